@@ -47,8 +47,9 @@ static const struct hb_names service_state_names = {
 } };
 
 static const struct hb_names service_reason_names = {
-	"service-reason", 5, (const char *const[]){
-	"none", "silent", "no-cpu", "error", "killed"
+	"service-reason", 8, (const char *const[]){
+	"none", "silent", "no-cpu", "error", "killed", "no-follower",
+	"no-unit", "no-process"
 } };
 
 static const struct hb_set key_set = {
@@ -174,13 +175,36 @@ static const struct hb_set peer_set = {
 	{ "qos", HB_KIND_NEST, .nest = &qos_set },
 } };
 
+static const struct hb_set service_set = {
+	"service", 10, (const struct hb_attr[]){
+	{ },
+	{ "name", HB_KIND_STRING },
+	{ "node", HB_KIND_STRING },
+	{ "state", HB_KIND_ENUM, 4, .names = &service_state_names },
+	{ "reason", HB_KIND_ENUM, 4, .names = &service_reason_names },
+	{ "since-ns", HB_KIND_NS },
+	{ "user", HB_KIND_UINT, 4 },
+	{ "detect-us", HB_KIND_US, 4,
+	  .min = HB_SERVICE_DETECT_MIN_US, .max = HB_SERVICE_DETECT_MAX_US },
+	{ "pid", HB_KIND_UINT },
+	{ "unit", HB_KIND_STRING },
+	{ "listed", HB_KIND_BOOL, 4 },
+} };
+
+static const struct hb_set services_set = {
+	"services", 1, (const struct hb_attr[]){
+	{ },
+	{ "service", HB_KIND_LIST, .nest = &service_set },
+} };
+
 static const struct hb_set change_set = {
-	"change", 4, (const struct hb_attr[]){
+	"change", 5, (const struct hb_attr[]){
 	{ },
 	{ "node", HB_KIND_NEST, .nest = &node_set },
 	{ "peer-new", HB_KIND_LIST, .nest = &peer_set },
 	{ "peer-set", HB_KIND_LIST, .nest = &peer_set },
 	{ "peer-del", HB_KIND_LIST, .nest = &peer_set },
+	{ "services", HB_KIND_NEST, .nest = &services_set },
 } };
 
 static const struct hb_set event_set = {
@@ -300,20 +324,6 @@ static const struct hb_set path_stats_set = {
 	{ "gap", HB_KIND_LIST, .nest = &bucket_set },
 	{ "tx-standby", HB_KIND_UINT },
 	{ "burst", HB_KIND_LIST, .nest = &burst_set },
-} };
-
-static const struct hb_set service_set = {
-	"service", 8, (const struct hb_attr[]){
-	{ },
-	{ "name", HB_KIND_STRING },
-	{ "node", HB_KIND_STRING },
-	{ "state", HB_KIND_ENUM, 4, .names = &service_state_names },
-	{ "reason", HB_KIND_ENUM, 4, .names = &service_reason_names },
-	{ "since-ns", HB_KIND_NS },
-	{ "user", HB_KIND_UINT, 4 },
-	{ "detect-us", HB_KIND_US, 4,
-	  .min = HB_SERVICE_DETECT_MIN_US, .max = HB_SERVICE_DETECT_MAX_US },
-	{ "pid", HB_KIND_UINT },
 } };
 
 const struct hb_operation hb_operations[] = {

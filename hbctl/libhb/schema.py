@@ -18,7 +18,7 @@ KINDS = {
     r"-ns$": "NS",
     r"-us$": "US",
     r"-ppb$": "PPB",
-    r"^(enabled|one-way|remote-defect|remote-maintenance)$": "BOOL",
+    r"^(enabled|listed|one-way|remote-defect|remote-maintenance)$": "BOOL",
     r"^(keys-set|key-found)$": "SLOTS",
     r"^ifindex$": "DEV",
 }
@@ -147,7 +147,7 @@ def print_json():
     objects = {name: each for name, each in sets.items() if "subset-of" not in each}
     stats = {"stats": {"$ref": "#/$defs/stats"}}
     defs = {name: json_object(each) for name, each in objects.items()
-            if name not in ("change", "events")}
+            if name not in ("change", "services", "events")}
     defs["node"] = json_object(sets["node"], **stats)
     defs["path"] = json_object(sets["path"], stats={"$ref": "#/$defs/path-stats"},
                                peer={"type": "string", "description": "Name of the peer."})

@@ -864,6 +864,8 @@ static void hb_change_use(struct hb_change *c)
 	struct hb_peer_next *next, *safe;
 
 	hb_change_use_node(c);
+	if (c->services)
+		hb_change_use_services(c);
 	list_for_each_entry_safe(next, safe, &c->peers, list) {
 		hb_change_use_peer(next);
 		kfree(next);
@@ -904,6 +906,7 @@ int hb_change_end(struct hb_change *c, int err, struct netlink_ext_ack *extack)
 	else
 		hb_change_use(c);
 	mutex_unlock(&c->hn->lock);
+	kvfree(c->services);
 	memzero_explicit(&c->secrets, sizeof(c->secrets));
 	return err;
 }

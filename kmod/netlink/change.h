@@ -35,6 +35,7 @@ enum hb_change_op {
  * @keys: where the request names a key of the node, or NULL
  * @socks: open if the port changes
  * @maintenance: of the node, or NULL
+ * @services: the new list of services, or NULL
  */
 struct hb_change {
 	struct hb_net *hn;
@@ -48,6 +49,7 @@ struct hb_change {
 	const struct nlattr *keys;
 	struct hb_socks socks;
 	const struct nlattr *maintenance;
+	struct hb_services_next *services;
 };
 
 /**
@@ -80,6 +82,26 @@ int hb_change_node(struct hb_change *c, const struct hb_nl_attrs *attrs);
  */
 int hb_change_peer(struct hb_change *c, const struct hb_nl_attrs *attrs,
 		   enum hb_change_op op);
+
+/**
+ * hb_change_services() - prepare a new list of services
+ * @c: the change
+ * @list: the nest HB_A_CHANGE_SERVICES, valid until hb_change_end()
+ * @extack: says what is wrong
+ *
+ * Context: process.
+ * Return: 0 or a negative error, with extack; then nothing may change.
+ */
+int hb_change_services(struct hb_change *c, const struct nlattr *list,
+		       struct netlink_ext_ack *extack);
+
+/**
+ * hb_change_use_services() - the part of hb_change_end() for services
+ * @c: the change, after hb_change_services()
+ *
+ * Context: process.
+ */
+void hb_change_use_services(struct hb_change *c);
 
 /**
  * hb_change_end() - carry out what was prepared, or forget it

@@ -1,30 +1,19 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Services: requests that change those of this node, and dumps of all. */
+/* Requests that change the services of this node. */
 #include <net/genetlink.h>
-#include <net/sock.h>
 
-#include "netlink/netlink.h"
+#include "netlink/change.h"
 #include "node/family.h"
 #include "node/services.h"
 #include "peer/services.h"
 #include "service/owner.h"
 
-/**
- * struct hb_nl_service_cursor - where a dump of services goes on
- * @index: number of the peer, or 0 for this node
- * @slot: number of the first service that was not sent yet
- */
-struct hb_nl_service_cursor {
-	unsigned long index;
-	unsigned int slot;
-};
-
-static int hb_nl_need_service_name(struct genl_info *info)
+static int hb_nl_need_service_name(const struct hb_nl_attrs *attrs)
 {
-	if (info->attrs[HB_A_SERVICE_NAME])
+	if (attrs->tb[HB_A_SERVICE_NAME])
 		return 0;
-	NL_SET_ERR_MSG(info->extack, "name the service");
-	NL_SET_ERR_ATTR_MISS(info->extack, NULL, HB_A_SERVICE_NAME);
+	NL_SET_ERR_MSG(attrs->extack, "name the service");
+	hb_nl_blame(attrs, NULL, HB_A_SERVICE_NAME);
 	return -EINVAL;
 }
 
@@ -32,7 +21,8 @@ static int hb_nl_need_service_name(struct genl_info *info)
 static int hb_nl_find_service(struct genl_info *info, struct hb_net *hn)
 {
 	const struct nlattr *name = info->attrs[HB_A_SERVICE_NAME];
-	int slot, err = hb_nl_need_service_name(info);
+	struct hb_nl_attrs attrs = hb_nl_attrs_of(info);
+	int slot, err = hb_nl_need_service_name(&attrs);
 
 	if (err)
 		return err;
@@ -41,31 +31,6 @@ static int hb_nl_find_service(struct genl_info *info, struct hb_net *hn)
 	if (slot < 0)
 		return hb_nl_refuse(info->extack, name, -ENOENT,
 				    "this node has no such service");
-	return slot;
-}
-
-/* A number for the service that a request adds, or a negative error */
-static int hb_nl_place_service(struct genl_info *info, struct hb_net *hn)
-{
-	const struct nlattr *name = info->attrs[HB_A_SERVICE_NAME];
-	int slot, err;
-
-	err = hb_nl_need_service_name(info) ?:
-	      hb_nl_parse_name(name, info->extack);
-	if (err)
-		return err;
-	if (!*hn->name)
-		return hb_nl_refuse(info->extack, name, -EINVAL,
-				    "the node has no name, without which it has no services: set it first");
-	if (hb_services_find(hn, nla_data(name)) >= 0)
-		return hb_nl_refuse(info->extack, name, -EEXIST,
-				    "this node has a service with this name");
-	if (hb_services_new(hn))
-		return -ENOMEM;
-	slot = hb_services_find(hn, "");
-	if (slot < 0)
-		return hb_nl_refuse(info->extack, name, -E2BIG,
-				    "a node has at most 64 services");
 	return slot;
 }
 
@@ -98,62 +63,111 @@ static int hb_nl_parse_service_user(const struct nlattr *attr, struct net *net,
 	return 0;
 }
 
-int hb_nl_service_new_doit(struct sk_buff *skb, struct genl_info *info)
+static int hb_nl_parse_service_unit(const struct hb_nl_attrs *attrs,
+				    struct hb_served *served)
 {
-	const struct nlattr *detect = info->attrs[HB_A_SERVICE_DETECT_US];
-	struct hb_net *hn = hb_net_of(genl_info_net(info));
-	struct hb_served served = {
-		.detect_us = detect ? nla_get_u32(detect) : 0,
-		.by_process = detect || info->attrs[HB_A_SERVICE_USER],
-	};
-	int state, slot;
+	const struct nlattr *unit = attrs->tb[HB_A_SERVICE_UNIT];
 
-	state = hb_nl_parse_service_user(info->attrs[HB_A_SERVICE_USER],
-					 hn->net, info->extack, &served.user) ?:
-		hb_nl_check_service_state(info->attrs[HB_A_SERVICE_STATE],
-					  info->extack);
+	if (!unit)
+		return 0;
+	if (served->by_process || attrs->tb[HB_A_SERVICE_STATE])
+		return hb_nl_refuse(attrs->extack, unit, -EINVAL,
+				    "systemd judges a unit: omit state, user and detect");
+	if (strscpy(served->unit, nla_data(unit), sizeof(served->unit)) < 1)
+		return hb_nl_refuse(attrs->extack, unit, -EINVAL,
+				    "the name of a unit has 1 to 255 bytes");
+	served->by_process = true;
+	served->state = HB_SERVICE_STATE_UNKNOWN;
+	served->reason = HB_SERVICE_REASON_NO_FOLLOWER;
+	return 0;
+}
+
+/* Fills @served with a new service. */
+static int hb_nl_parse_service(const struct hb_nl_attrs *attrs, struct net *net,
+			       struct hb_served *served)
+{
+	const struct nlattr *detect = attrs->tb[HB_A_SERVICE_DETECT_US];
+	const struct nlattr *user = attrs->tb[HB_A_SERVICE_USER];
+	int state = hb_nl_check_service_state(attrs->tb[HB_A_SERVICE_STATE],
+					      attrs->extack);
+	bool maintenance = state == HB_SERVICE_STATE_MAINTENANCE;
+
 	if (state < 0)
 		return state;
-	served.state = state;
-	served.maintenance = state == HB_SERVICE_STATE_MAINTENANCE;
-	if (served.maintenance)
-		served.state = HB_SERVICE_STATE_STOPPED;
-	mutex_lock(&hn->lock);
-	slot = hb_nl_place_service(info, hn);
-	if (slot >= 0) {
-		hb_services_add(hn, slot,
-				nla_data(info->attrs[HB_A_SERVICE_NAME]),
-				&served);
-		hb_news_spread(hn);
-	}
-	mutex_unlock(&hn->lock);
-	return min(slot, 0);
+	*served = (struct hb_served) {
+		.detect_us = detect ? nla_get_u32(detect) : 0,
+		.by_process = detect || user,
+		.maintenance = maintenance,
+		.state = maintenance ? HB_SERVICE_STATE_STOPPED : state,
+	};
+	return hb_nl_need_service_name(attrs) ?:
+	       hb_nl_parse_name(attrs->tb[HB_A_SERVICE_NAME], attrs->extack) ?:
+	       hb_nl_parse_service_user(user, net, attrs->extack,
+					&served->user) ?:
+	       hb_nl_parse_service_unit(attrs, served);
 }
 
-static int hb_nl_change_service(struct genl_info *info, u8 state)
+/* Makes the table, unless the node has no name or no room for @attr. */
+static int hb_nl_make_room(struct hb_net *hn, const char *node, bool full,
+			   const struct nlattr *attr,
+			   struct netlink_ext_ack *extack)
 {
-	struct hb_net *hn = hb_net_of(genl_info_net(info));
-	int slot;
+	if (!*node)
+		return hb_nl_refuse(extack, attr, -EINVAL,
+				    "the node has no name, without which it has no services: set it first");
+	if (full)
+		return hb_nl_refuse(extack, attr, -E2BIG,
+				    "a node has at most 64 services");
+	return hb_services_new(hn);
+}
 
+int hb_nl_service_new_doit(struct sk_buff *skb, struct genl_info *info)
+{
+	const struct nlattr *name = info->attrs[HB_A_SERVICE_NAME];
+	struct hb_net *hn = hb_net_of(genl_info_net(info));
+	struct hb_nl_attrs attrs = hb_nl_attrs_of(info);
+	struct hb_served served;
+	bool full;
+	int err;
+
+	err = hb_nl_parse_service(&attrs, hn->net, &served);
+	if (err)
+		return err;
 	mutex_lock(&hn->lock);
-	slot = hb_nl_find_service(info, hn);
-	if (slot >= 0 && hn->services->served[slot].by_process &&
-	    state != HB_SERVICE_STATE_NONE && state != HB_SERVICE_STATE_UP &&
-	    state != HB_SERVICE_STATE_MAINTENANCE)
-		slot = hb_nl_refuse(info->extack,
-				    info->attrs[HB_A_SERVICE_STATE], -EBUSY,
-				    "processes report for this service: only a maintenance can begin, and end with state up");
-	if (slot >= 0) {
-		if (!state)
-			hb_owner_dismiss(hn, slot);
-		hb_services_set(hn, slot, state);
+	full = hn->services && hb_services_find(hn, "") < 0;
+	if (hb_services_find(hn, nla_data(name)) >= 0)
+		err = hb_nl_refuse(info->extack, name, -EEXIST,
+				   "this node has a service with this name");
+	else
+		err = hb_nl_make_room(hn, hn->name, full, name, info->extack);
+	if (!err) {
+		hb_services_add(hn, nla_data(name), &served);
 		hb_news_spread(hn);
 	}
 	mutex_unlock(&hn->lock);
-	return min(slot, 0);
+	return err;
 }
 
-int hb_nl_service_set_doit(struct sk_buff *skb, struct genl_info *info)
+/* The follower names the unit, because the service may have a new one. */
+static int hb_nl_report_unit(struct genl_info *info, struct hb_net *hn, u8 slot)
+{
+	const struct nlattr *reason = info->attrs[HB_A_SERVICE_REASON];
+	const struct nlattr *attr = info->attrs[HB_A_SERVICE_STATE];
+	const struct nlattr *unit = info->attrs[HB_A_SERVICE_UNIT];
+	const char *own = hn->services->served[slot].unit;
+	u32 state = nla_get_u32(attr);
+
+	if (!unit || !*own || !hb_nl_is_name(unit, own))
+		return hb_nl_refuse(info->extack, unit ?: reason, -ENOENT,
+				    "a report names the unit of the service");
+	if (!state || state == HB_SERVICE_STATE_MAINTENANCE)
+		return hb_nl_refuse(info->extack, attr, -EINVAL,
+				    "a unit is up, frozen, exited, failed, stopped or unknown");
+	hb_services_report(hn, slot, state, reason ? nla_get_u32(reason) : 0);
+	return 0;
+}
+
+static int hb_nl_set_service(struct genl_info *info, struct hb_net *hn, u8 slot)
 {
 	const struct nlattr *attr = info->attrs[HB_A_SERVICE_STATE];
 	int state;
@@ -163,129 +177,180 @@ int hb_nl_service_set_doit(struct sk_buff *skb, struct genl_info *info)
 		NL_SET_ERR_ATTR_MISS(info->extack, NULL, HB_A_SERVICE_STATE);
 		return -EINVAL;
 	}
+	if (info->attrs[HB_A_SERVICE_UNIT] || info->attrs[HB_A_SERVICE_REASON])
+		return hb_nl_report_unit(info, hn, slot);
 	state = hb_nl_check_service_state(attr, info->extack);
-	return state < 0 ? state : hb_nl_change_service(info, state);
+	if (state < 0)
+		return state;
+	if (hn->services->served[slot].by_process &&
+	    state != HB_SERVICE_STATE_UP &&
+	    state != HB_SERVICE_STATE_MAINTENANCE)
+		return hb_nl_refuse(info->extack, attr, -EBUSY,
+				    "processes report for this service: only a maintenance can begin, and end with state up");
+	hb_services_set(hn, slot, state);
+	return 0;
+}
+
+int hb_nl_service_set_doit(struct sk_buff *skb, struct genl_info *info)
+{
+	struct hb_net *hn = hb_net_of(genl_info_net(info));
+	int slot, err;
+
+	mutex_lock(&hn->lock);
+	slot = hb_nl_find_service(info, hn);
+	err = slot < 0 ? slot : hb_nl_set_service(info, hn, slot);
+	if (!err)
+		hb_news_spread(hn);
+	mutex_unlock(&hn->lock);
+	return err;
+}
+
+static void hb_nl_remove_service(struct hb_net *hn, u8 slot)
+{
+	hb_owner_dismiss(hn, slot);
+	hb_services_set(hn, slot, HB_SERVICE_STATE_NONE);
 }
 
 int hb_nl_service_del_doit(struct sk_buff *skb, struct genl_info *info)
 {
-	return hb_nl_change_service(info, HB_SERVICE_STATE_NONE);
-}
+	struct hb_net *hn = hb_net_of(genl_info_net(info));
+	int slot;
 
-/* The service as it is now, if there is one. @peer is NULL for this node. */
-static bool hb_nl_read_service(struct hb_net *hn, struct hb_peer *peer,
-			       unsigned int slot, struct hb_service *service)
-{
-	const struct hb_service *known = NULL;
-
-	service->state = HB_SERVICE_STATE_NONE;
-	if (peer) {
-		spin_lock_bh(&peer->lock);
-		if (peer->services)
-			known = peer->services->slot[slot];
-		if (known)
-			*service = *known;
-		if (known && peer->state != HB_STATE_UP)
-			service->state = HB_SERVICE_STATE_UNKNOWN;
-		spin_unlock_bh(&peer->lock);
-	} else if (hn->services) {
-		spin_lock_bh(&hn->services->lock);
-		*service = hn->services->slot[slot];
-		spin_unlock_bh(&hn->services->lock);
-	}
-	return service->state;
-}
-
-/* What only this node knows of its service */
-static int hb_nl_put_served(struct sk_buff *skb, struct hb_services *services,
-			    unsigned int slot)
-{
-	struct hb_served served;
-	pid_t pid;
-
-	spin_lock_bh(&services->lock);
-	served = services->served[slot];
-	pid = served.owner ? hb_owner_pid(served.owner) : 0;
-	spin_unlock_bh(&services->lock);
-	if ((!uid_eq(served.user, GLOBAL_ROOT_UID) &&
-	     nla_put_u32(skb, HB_A_SERVICE_USER,
-			 from_kuid_munged(current_user_ns(), served.user))) ||
-	    (served.detect_us &&
-	     nla_put_u32(skb, HB_A_SERVICE_DETECT_US, served.detect_us)) ||
-	    (pid && nla_put_uint(skb, HB_A_SERVICE_PID, pid)))
-		return -EMSGSIZE;
-	return 0;
-}
-
-static int hb_nl_put_service(struct sk_buff *skb, const char *node,
-			     const struct hb_service *service)
-{
-	char name[HB_NAME_MAX + 1] = {};
-
-	memcpy(name, service->name, service->name_len);
-	if (nla_put_string(skb, HB_A_SERVICE_NAME, name) ||
-	    nla_put_string(skb, HB_A_SERVICE_NODE, node) ||
-	    nla_put_u32(skb, HB_A_SERVICE_STATE, service->state) ||
-	    nla_put_u32(skb, HB_A_SERVICE_REASON, service->reason) ||
-	    nla_put_uint(skb, HB_A_SERVICE_SINCE_NS,
-			 ktime_get_ns() - service->since_ns))
-		return -EMSGSIZE;
-	return 0;
-}
-
-/* The services of one node, from the cursor on */
-static int hb_nl_dump_node(struct sk_buff *skb, struct netlink_callback *cb,
-			   struct hb_net *hn, struct hb_peer *peer)
-{
-	struct hb_nl_service_cursor *cursor = (void *)cb->ctx;
-	struct hb_service service;
-	void *hdr;
-
-	for (; cursor->slot < HB_SERVICES_MAX; cursor->slot++) {
-		if (!hb_nl_read_service(hn, peer, cursor->slot, &service))
-			continue;
-		hdr = genlmsg_put(skb, NETLINK_CB(cb->skb).portid,
-				  cb->nlh->nlmsg_seq, &hb_nl_family,
-				  NLM_F_MULTI, HB_CMD_SERVICE_GET);
-		if (!hdr)
-			return -EMSGSIZE;
-		genl_dump_check_consistent(cb, hdr);
-		if (hb_nl_put_service(skb, peer ? peer->name : hn->name,
-				      &service) ||
-		    (!peer &&
-		     hb_nl_put_served(skb, hn->services, cursor->slot))) {
-			genlmsg_cancel(skb, hdr);
-			return -EMSGSIZE;
-		}
-		genlmsg_end(skb, hdr);
-	}
-	return 0;
-}
-
-int hb_nl_service_get_dumpit(struct sk_buff *skb, struct netlink_callback *cb)
-{
-	struct hb_nl_service_cursor *cursor = (void *)cb->ctx;
-	struct hb_net *hn = hb_net_of(sock_net(cb->skb->sk));
-	unsigned long index = cursor->index;
-	struct hb_peer *peer = NULL;
-
-	BUILD_BUG_ON(sizeof(*cursor) > sizeof(cb->ctx));
 	mutex_lock(&hn->lock);
-	cb->seq = hn->generation;
-	if (index)
-		peer = xa_find(&hn->index, &cursor->index, ULONG_MAX,
-			       XA_PRESENT);
-	/* The peer whose services were sent may have gone. */
-	if (cursor->index != index)
-		cursor->slot = 0;
-	while (!cursor->index || peer) {
-		if (hb_nl_dump_node(skb, cb, hn, peer))
-			break;
-		cursor->slot = 0;
-		cursor->index++;
-		peer = xa_find(&hn->index, &cursor->index, ULONG_MAX,
-			       XA_PRESENT);
+	slot = hb_nl_find_service(info, hn);
+	if (slot >= 0) {
+		hb_nl_remove_service(hn, slot);
+		hb_news_spread(hn);
 	}
 	mutex_unlock(&hn->lock);
-	return skb->len;
+	return min(slot, 0);
+}
+
+/* The list of the cluster file */
+
+/**
+ * struct hb_services_next - the services that a transaction lists
+ * @gone: numbers of the services to remove, a bit each
+ * @n: number of listed services
+ * @name: their names, in the request
+ * @served: their settings
+ */
+struct hb_services_next {
+	u64 gone;
+	unsigned int n;
+	const char *name[HB_SERVICES_MAX];
+	struct hb_served served[HB_SERVICES_MAX];
+};
+
+static int hb_change_service(struct hb_change *c, const struct nlattr *nest,
+			     struct netlink_ext_ack *extack)
+{
+	struct hb_services_next *next = c->services;
+	struct nlattr *tb[HB_A_SERVICE_UNIT + 1];
+	struct hb_nl_attrs attrs = { .tb = tb, .nest = nest, .extack = extack };
+	unsigned int i;
+	int err;
+
+	err = hb_nl_make_room(c->hn, c->name, next->n == HB_SERVICES_MAX, nest,
+			      extack) ?:
+	      nla_parse_nested(tb, HB_A_SERVICE_UNIT, nest,
+			       hb_service_change_nl_policy, extack) ?:
+	      hb_nl_parse_service(&attrs, c->hn->net, &next->served[next->n]);
+	if (err)
+		return err;
+	for (i = 0; i < next->n; i++) {
+		if (hb_nl_is_name(tb[HB_A_SERVICE_NAME], next->name[i]))
+			return hb_nl_refuse(extack, nest, -EINVAL,
+					    "a request names each service once");
+	}
+	next->served[next->n].listed = true;
+	next->name[next->n++] = nla_data(tb[HB_A_SERVICE_NAME]);
+	return 0;
+}
+
+/* Finds the services that go. Returns how many services there will be. */
+static unsigned int hb_change_count_services(struct hb_change *c)
+{
+	const struct hb_services *services = c->hn->services;
+	struct hb_services_next *next = c->services;
+	unsigned int i, count = next->n;
+	u64 named = 0;
+	int slot;
+
+	for (i = 0; i < next->n; i++) {
+		slot = hb_services_find(c->hn, next->name[i]);
+		if (slot < 0)
+			continue;
+		named |= BIT_ULL(slot);
+		if (strcmp(services->served[slot].unit, next->served[i].unit))
+			next->gone |= BIT_ULL(slot);
+	}
+	for (i = 0; services && i < HB_SERVICES_MAX; i++) {
+		if (!services->slot[i].name_len || named & BIT_ULL(i))
+			continue;
+		if (services->served[i].listed)
+			next->gone |= BIT_ULL(i);
+		else
+			count++;
+	}
+	return count;
+}
+
+int hb_change_services(struct hb_change *c, const struct nlattr *list,
+		       struct netlink_ext_ack *extack)
+{
+	const struct nlattr *nest;
+	int rem, err;
+
+	if (c->services)
+		return hb_nl_refuse(extack, list, -EINVAL,
+				    "a request names each service once");
+	c->services = kvzalloc(sizeof(*c->services), GFP_KERNEL_ACCOUNT);
+	if (!c->services)
+		return -ENOMEM;
+	nla_for_each_nested(nest, list, rem) {
+		err = hb_change_service(c, nest, extack);
+		if (err)
+			return err;
+	}
+	return hb_nl_make_room(c->hn, c->name,
+			       hb_change_count_services(c) > HB_SERVICES_MAX,
+			       list, extack);
+}
+
+static void hb_change_use_service(struct hb_services *services, u8 slot,
+				  const struct hb_served *next)
+{
+	struct hb_served *served = &services->served[slot];
+
+	spin_lock_bh(&services->lock);
+	if (served->owner && served->detect_us != next->detect_us)
+		hb_owner_retime_locked(served->owner);
+	served->detect_us = next->detect_us;
+	served->user = next->user;
+	served->by_process |= next->by_process;
+	served->listed = true;
+	spin_unlock_bh(&services->lock);
+}
+
+void hb_change_use_services(struct hb_change *c)
+{
+	const struct hb_services_next *next = c->services;
+	struct hb_net *hn = c->hn;
+	unsigned int i;
+	int slot;
+
+	for (i = 0; i < HB_SERVICES_MAX; i++) {
+		if (next->gone & BIT_ULL(i))
+			hb_nl_remove_service(hn, i);
+	}
+	for (i = 0; i < next->n; i++) {
+		slot = hb_services_find(hn, next->name[i]);
+		if (slot < 0)
+			hb_services_add(hn, next->name[i], &next->served[i]);
+		else
+			hb_change_use_service(hn->services, slot,
+					      &next->served[i]);
+	}
+	hb_news_spread(hn);
 }

@@ -234,7 +234,9 @@ int hb_nl_change_doit(struct sk_buff *skb, struct genl_info *info)
 	nlmsg_for_each_attr(attr, info->nlhdr, GENL_HDRLEN, rem) {
 		if (err)
 			break;
-		if (nla_type(attr) != HB_A_CHANGE_NODE) {
+		if (nla_type(attr) == HB_A_CHANGE_SERVICES) {
+			err = hb_change_services(&c, attr, info->extack);
+		} else if (nla_type(attr) != HB_A_CHANGE_NODE) {
 			err = hb_nl_change_nest(&c, attr, info->extack);
 		} else if (attr != node) {
 			NL_SET_ERR_MSG_ATTR(info->extack, attr,

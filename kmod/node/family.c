@@ -97,6 +97,17 @@ const struct nla_policy hb_peer_change_nl_policy[HB_A_PEER_MAINTENANCE_US + 1] =
 	[HB_A_PEER_MAINTENANCE_US] = { .type = NLA_UINT, },
 };
 
+const struct nla_policy hb_service_change_nl_policy[HB_A_SERVICE_UNIT + 1] = {
+	[HB_A_SERVICE_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
+	[HB_A_SERVICE_USER] = { .type = NLA_U32, },
+	[HB_A_SERVICE_DETECT_US] = NLA_POLICY_FULL_RANGE(NLA_U32, &hb_a_service_detect_us_range),
+	[HB_A_SERVICE_UNIT] = { .type = NLA_NUL_STRING, .len = HB_UNIT_MAX, },
+};
+
+const struct nla_policy hb_services_nl_policy[HB_A_SERVICES_SERVICE + 1] = {
+	[HB_A_SERVICES_SERVICE] = NLA_POLICY_NESTED(hb_service_change_nl_policy),
+};
+
 /* HB_CMD_NODE_GET - do */
 static const struct nla_policy hb_node_get_nl_policy[HB_A_NODE_KEY + 1] = {
 	[HB_A_NODE_KEY] = NLA_POLICY_NESTED(hb_key_nl_policy),
@@ -185,11 +196,12 @@ static const struct nla_policy hb_path_get_nl_policy[HB_A_PEER_NAME + 1] = {
 };
 
 /* HB_CMD_CHANGE - do */
-static const struct nla_policy hb_change_nl_policy[HB_A_CHANGE_PEER_DEL + 1] = {
+static const struct nla_policy hb_change_nl_policy[HB_A_CHANGE_SERVICES + 1] = {
 	[HB_A_CHANGE_NODE] = NLA_POLICY_NESTED(hb_node_change_nl_policy),
 	[HB_A_CHANGE_PEER_NEW] = NLA_POLICY_NESTED(hb_peer_change_nl_policy),
 	[HB_A_CHANGE_PEER_SET] = NLA_POLICY_NESTED(hb_peer_change_nl_policy),
 	[HB_A_CHANGE_PEER_DEL] = NLA_POLICY_NESTED(hb_peer_change_nl_policy),
+	[HB_A_CHANGE_SERVICES] = NLA_POLICY_NESTED(hb_services_nl_policy),
 };
 
 /* HB_CMD_EVENT_GET - dump */
@@ -203,17 +215,20 @@ static const struct nla_policy hb_path_stats_get_nl_policy[HB_A_PATH_STATS_PEER 
 };
 
 /* HB_CMD_SERVICE_NEW - do */
-static const struct nla_policy hb_service_new_nl_policy[HB_A_SERVICE_DETECT_US + 1] = {
+static const struct nla_policy hb_service_new_nl_policy[HB_A_SERVICE_UNIT + 1] = {
 	[HB_A_SERVICE_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
 	[HB_A_SERVICE_STATE] = NLA_POLICY_MAX(NLA_U32, 7),
 	[HB_A_SERVICE_USER] = { .type = NLA_U32, },
 	[HB_A_SERVICE_DETECT_US] = NLA_POLICY_FULL_RANGE(NLA_U32, &hb_a_service_detect_us_range),
+	[HB_A_SERVICE_UNIT] = { .type = NLA_NUL_STRING, .len = HB_UNIT_MAX, },
 };
 
 /* HB_CMD_SERVICE_SET - do */
-static const struct nla_policy hb_service_set_nl_policy[HB_A_SERVICE_STATE + 1] = {
+static const struct nla_policy hb_service_set_nl_policy[HB_A_SERVICE_UNIT + 1] = {
 	[HB_A_SERVICE_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
 	[HB_A_SERVICE_STATE] = NLA_POLICY_MAX(NLA_U32, 7),
+	[HB_A_SERVICE_REASON] = NLA_POLICY_MAX(NLA_U32, 7),
+	[HB_A_SERVICE_UNIT] = { .type = NLA_NUL_STRING, .len = HB_UNIT_MAX, },
 };
 
 /* HB_CMD_SERVICE_DEL - do */
@@ -297,7 +312,7 @@ static const struct genl_split_ops hb_nl_ops[] = {
 		.cmd		= HB_CMD_CHANGE,
 		.doit		= hb_nl_change_doit,
 		.policy		= hb_change_nl_policy,
-		.maxattr	= HB_A_CHANGE_PEER_DEL,
+		.maxattr	= HB_A_CHANGE_SERVICES,
 		.flags		= GENL_UNS_ADMIN_PERM | GENL_CMD_CAP_DO,
 	},
 	{
@@ -323,14 +338,14 @@ static const struct genl_split_ops hb_nl_ops[] = {
 		.cmd		= HB_CMD_SERVICE_NEW,
 		.doit		= hb_nl_service_new_doit,
 		.policy		= hb_service_new_nl_policy,
-		.maxattr	= HB_A_SERVICE_DETECT_US,
+		.maxattr	= HB_A_SERVICE_UNIT,
 		.flags		= GENL_UNS_ADMIN_PERM | GENL_CMD_CAP_DO,
 	},
 	{
 		.cmd		= HB_CMD_SERVICE_SET,
 		.doit		= hb_nl_service_set_doit,
 		.policy		= hb_service_set_nl_policy,
-		.maxattr	= HB_A_SERVICE_STATE,
+		.maxattr	= HB_A_SERVICE_UNIT,
 		.flags		= GENL_UNS_ADMIN_PERM | GENL_CMD_CAP_DO,
 	},
 	{

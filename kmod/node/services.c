@@ -64,16 +64,17 @@ bool hb_services_update_locked(struct hb_net *hn, u8 slot)
 	struct hb_services *services = hn->services;
 	struct hb_service *service = &services->slot[slot];
 	struct hb_served *served = &services->served[slot];
+	u8 reason = served->maintenance ? HB_SERVICE_REASON_NONE :
+					  served->reason;
 	u8 was = service->state;
 
 	lockdep_assert_held(&services->lock);
 	service->state = served->maintenance ? HB_SERVICE_STATE_MAINTENANCE :
 					       served->state;
-	if (service->state == was)
+	if (service->state == was && service->reason == reason)
 		return false;
 	service->since_ns = ktime_get_ns();
-	service->reason = served->maintenance ? HB_SERVICE_REASON_NONE :
-						served->reason;
+	service->reason = reason;
 	hb_event_log_service(hn, hn->name, hn->id, service, was);
 	if (!service->state)
 		service->name_len = 0;
@@ -83,10 +84,11 @@ bool hb_services_update_locked(struct hb_net *hn, u8 slot)
 	return true;
 }
 
-void hb_services_add(struct hb_net *hn, u8 slot, const char *name,
+void hb_services_add(struct hb_net *hn, const char *name,
 		     const struct hb_served *served)
 {
 	struct hb_services *services = hn->services;
+	int slot = hb_services_find(hn, "");
 	struct hb_service *service = &services->slot[slot];
 
 	spin_lock_bh(&services->lock);
@@ -110,6 +112,17 @@ void hb_services_set(struct hb_net *hn, u8 slot, u8 state)
 		served->state = state;
 		served->reason = HB_SERVICE_REASON_NONE;
 	}
+	hb_services_update_locked(hn, slot);
+	spin_unlock_bh(&services->lock);
+}
+
+void hb_services_report(struct hb_net *hn, u8 slot, u8 state, u8 reason)
+{
+	struct hb_services *services = hn->services;
+
+	spin_lock_bh(&services->lock);
+	services->served[slot].state = state;
+	services->served[slot].reason = reason;
 	hb_services_update_locked(hn, slot);
 	spin_unlock_bh(&services->lock);
 }

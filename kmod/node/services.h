@@ -22,9 +22,14 @@ struct hb_owner;
  * @reason: enum hb_service_reason
  * @maintenance: an operator works on the service
  * @by_process: processes report for the service: one has done so, or there is a
- *	user or a detection time; written under the namespace's lock, too
+ *	user, a detection time or a unit
+ * @listed: the service comes from the cluster file
  * @owner: this process, or NULL
  * @paid_ns: its registrations are paid for up to this time
+ * @unit: systemd unit whose state the service has, or ""
+ *
+ * Writers of @user, @detect_us, @by_process, @listed and @unit also hold the
+ * namespace's lock. So either lock protects a reader of these fields.
  */
 struct hb_served {
 	kuid_t user;
@@ -33,8 +38,10 @@ struct hb_served {
 	u8 reason;
 	bool maintenance;
 	bool by_process;
+	bool listed;
 	struct hb_owner *owner;
 	u64 paid_ns;
+	char unit[HB_UNIT_MAX + 1];
 };
 
 /**
@@ -83,8 +90,7 @@ int hb_services_find(struct hb_net *hn, const char *name);
 
 /**
  * hb_services_add() - add a service
- * @hn: the node
- * @slot: number of an empty slot
+ * @hn: the node, which has an empty slot
  * @name: name of the service
  * @served: the service
  *
@@ -92,7 +98,7 @@ int hb_services_find(struct hb_net *hn, const char *name);
  *
  * Context: process, under the namespace's lock.
  */
-void hb_services_add(struct hb_net *hn, u8 slot, const char *name,
+void hb_services_add(struct hb_net *hn, const char *name,
 		     const struct hb_served *served);
 
 /**
@@ -108,6 +114,19 @@ void hb_services_add(struct hb_net *hn, u8 slot, const char *name,
  * Context: process, under the namespace's lock.
  */
 void hb_services_set(struct hb_net *hn, u8 slot, u8 state);
+
+/**
+ * hb_services_report() - say what became of the unit of a service
+ * @hn: the node
+ * @slot: number of the service
+ * @state: enum hb_service_state; during a maintenance, it applies afterwards
+ * @reason: enum hb_service_reason
+ *
+ * Follow up with hb_news_spread().
+ *
+ * Context: process, under the namespace's lock.
+ */
+void hb_services_report(struct hb_net *hn, u8 slot, u8 state, u8 reason);
 
 /**
  * hb_services_update_locked() - tell what became of a service

@@ -238,6 +238,8 @@ static bool hb_owner_judge_locked(struct hb_owner *owner)
 	if (owner->slot < 0 || owner->frozen)
 		return false;
 	detect = (u64)hb_owner_served(owner)->detect_us * NSEC_PER_USEC;
+	if (!detect)
+		return false;
 	/* While the machine goes to sleep and wakes up, no process runs. */
 	if (READ_ONCE(owner->hn->asleep)) {
 		hb_timer_arm(&owner->timer, now + detect);
@@ -344,6 +346,13 @@ void hb_owner_dismiss(struct hb_net *hn, u8 slot)
 	spin_unlock_bh(&hn->services->lock);
 }
 
+void hb_owner_retime_locked(struct hb_owner *owner)
+{
+	lockdep_assert_held(&owner->hn->services->lock);
+	owner->excused_ns = ktime_get_ns();
+	hb_timer_arm(&owner->timer, owner->excused_ns);
+}
+
 pid_t hb_owner_pid(const struct hb_owner *owner)
 {
 	return pid_vnr(owner->pid);
@@ -365,7 +374,7 @@ static int hb_owner_begin(struct hb_owner *owner, int slot)
 	int err = 0;
 
 	spin_lock_bh(&services->lock);
-	if (served->owner)
+	if (served->owner || *served->unit)
 		err = -EBUSY;
 	else if (!hb_owner_pay_locked(served, 0))
 		err = -EAGAIN;

@@ -53,6 +53,14 @@ int hb_owner_report(struct hb_owner *owner);
 void hb_owner_dismiss(struct hb_net *hn, u8 slot);
 
 /**
+ * hb_owner_retime_locked() - the detection time of the service has changed
+ * @owner: the owner; it gets the whole new time for its next report
+ *
+ * Context: under &hb_services.lock.
+ */
+void hb_owner_retime_locked(struct hb_owner *owner);
+
+/**
  * hb_owner_pid() - number of the process
  * @owner: the owner
  *

@@ -145,6 +145,8 @@ def requests(a, _b):
     swap = [{"peer-del": [{"name": old}], "peer-new": [{**OTHER, "name": new, "auth": "none"}]}
             for old, new in ("cd", "dc")]
     failed += sweep_request(a, "change", swap[0], ("change", swap[1]))
+    failed += sweep_request(a, "change", {"services": {"service": [{"name": "pg"}]}, **swap[0]},
+                            ("change", {"services": {}, **swap[1]}))
     a.do(*forget)
     assert failed > 10, f"only {failed} allocations"
 

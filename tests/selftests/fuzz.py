@@ -111,6 +111,10 @@ def good_requests(node):
                      if setting.good and setting.path not in ("name", "port")]
     requests += [("node-set", {"leave": True}), ("peer-set", {"all": True, "enabled": 1}),
                  ("peer-get", {"name": "p"}), ("event-get", {"since": 1})]
+    unit, process = {"name": "u", "unit": "u.service"}, {"name": "s", "detect-us": 10000, "user": 1}
+    requests += [("change", {"services": {"service": [unit, process]}}),
+                 ("service-set", {**unit, "state": "exited", "reason": "error"}),
+                 ("service-del", {"name": "s"}), ("service-new", process)]
     requests += [(name, {}) for name in node.ynl.ops if name.endswith("-get")]
     return [node.ynl._encode_message(node.ynl.ops[request], attrs, [], 1)[16:]
             for request, attrs in requests]

@@ -156,7 +156,7 @@ class Node:
 
     def state(self):
         """What only requests and peers can change: attributes, and counters."""
-        items = [self.do("node-get")] + self.peers()
+        items = [self.do("node-get"), *self.peers(), *self.ynl.dump("service-get", {})]
         for item in items:
             if "maintenance-us" in item:
                 item["maintenance-us"] = "on"

@@ -355,8 +355,37 @@ def services(a, _b):
             no(a, "ENOENT", "name", none, request, name=name,
                **({} if request == "service-del" else {"state": "up"}))
     check("services", {item["state"] for item in a.ynl.dump("service-get", {})}, {"stopped"})
-    for number in range(64):
-        yes(a, "service-del", name=f"s{number}")
+    for names, code, blame, why in (
+            (["s0", "new"], "E2BIG", "", "a node has at most 64 services"),
+            ([f"s{number}" for number in range(65)], "E2BIG", ".service",
+             "a node has at most 64 services"),
+            (["s0", "s1", "s0"], "EINVAL", ".service", "a request names each service once")):
+        no(a, code, f"services{blame}", why, "change", peer_del=[{"name": "b"}],
+           services={"service": [{"name": name} for name in names]})
+    # The first list adopts all services, and the second list needs their room.
+    for names in "s", "t", "":
+        yes(a, "change", services={"service": [
+            {"name": f"{name}{number}"} for name in names for number in range(64)]})
+    check("services", a.ynl.dump("service-get", {}), [])
+
+
+def units(a, _b):
+    for more in {"user": 0}, {"detect-us": 10000}, {"state": "up"}:
+        no(a, "EINVAL", "unit", "systemd judges a unit: omit state, user and detect",
+           "service-new", name="pg", unit="pg.service", **more)
+    no(a, "EINVAL", "unit", "the name of a unit has 1 to 255 bytes", "service-new", name="pg",
+       unit="")
+    yes(a, "service-new", name="pg", unit="u" * 255)
+    yes(a, "service-new", name="web")
+    for name, blame, value in ("pg", "unit", "u"), ("pg", "reason", "error"), ("web", "unit", ""):
+        no(a, "ENOENT", blame, "a report names the unit of the service", "service-set",
+           name=name, state="up", **{blame: value})
+    for state in "none", "maintenance":
+        no(a, "EINVAL", "state", "a unit is up, frozen, exited, failed, stopped or unknown",
+           "service-set", name="pg", state=state, unit="u" * 255)
+    check("a process", a.hbctl("service", "run", "pg", "--", "true")[0], 1)
+    for name in "pg", "web":
+        yes(a, "service-del", name=name)
 
 
 def attributes_of_replies(a, _b):
@@ -430,5 +459,5 @@ def every_text_has_a_test(_a, _b):
 sys.exit(run_tests((
     node_without_a_name, another_name, pair_is_up, node, keys_of_the_node, peers,
     keys_of_a_peer, addresses, paths, detection, transactions, packets_of_a_new_peer,
-    user_namespace, services, attributes_of_replies, privileges, privileges_of_hbctl,
+    user_namespace, services, units, attributes_of_replies, privileges, privileges_of_hbctl,
     every_text_has_a_test)))

@@ -91,6 +91,11 @@ definitions:
     value: 3600000000
     doc: Longest detection time of a service, one hour.
   -
+    type: const
+    name: unit-max
+    value: 255
+    doc: Longest name of a systemd unit, in bytes.
+  -
     type: enum
     name: state
     doc: State of a peer or a path, as this node sees it.
@@ -307,7 +312,7 @@ definitions:
         doc: An operator works on it.
       -
         name: unknown
-        doc: Its node is not up. Only replies have this state.
+        doc: Its node is not up, or hb cannot follow its unit.
   -
     type: enum
     name: service-reason
@@ -330,6 +335,15 @@ definitions:
       -
         name: killed
         doc: A signal ended the process.
+      -
+        name: no-follower
+        doc: The service has a unit, but hb-units does not run.
+      -
+        name: no-unit
+        doc: systemd does not know the unit.
+      -
+        name: no-process
+        doc: The unit is active, but has no process that could fail.
 
 attribute-sets:
   -
@@ -863,6 +877,14 @@ attribute-sets:
         nested-attributes: peer-change
         multi-attr: true
         doc: As for peer-del, for a named peer.
+      -
+        name: services
+        type: nest
+        nested-attributes: services
+        doc: |
+          The services in the cluster file. This list replaces the last list.
+          Services from service-new stay. A service keeps its state and its
+          process, unless its unit changes.
   -
     name: event
     attributes:
@@ -1043,6 +1065,39 @@ attribute-sets:
         name: pid
         type: uint
         doc: The process that reports for this service; for this node only.
+      -
+        name: unit
+        type: string
+        doc: |
+          The systemd unit whose state the service has; for this node only.
+          hb-units follows the unit. The kernel only stores the name.
+        checks:
+          min-len: 1
+          max-len: unit-max
+      -
+        name: listed
+        type: u32
+        doc: 1 if the service comes from the cluster file; for this node only.
+  -
+    name: service-change
+    subset-of: service
+    attributes:
+      -
+        name: name
+      -
+        name: user
+      -
+        name: detect-us
+      -
+        name: unit
+  -
+    name: services
+    attributes:
+      -
+        name: service
+        type: nest
+        nested-attributes: service-change
+        multi-attr: true
   -
     name: events
     attributes:
@@ -1488,6 +1543,7 @@ operations:
             - peer-new
             - peer-set
             - peer-del
+            - services
     -
       name: event-get
       doc: |
@@ -1591,11 +1647,13 @@ operations:
             - state
             - user
             - detect-us
+            - unit
     -
       name: service-set
       doc: |
         Say what became of a service of this node. If a process reports for it,
-        only a maintenance can begin, and end with the state up.
+        only a maintenance can begin, and end with the state up. A request with
+        the unit of the service reports for this unit, and can give a reason.
       attribute-set: service
       flags: [uns-admin-perm]
       do:
@@ -1603,6 +1661,8 @@ operations:
           attributes:
             - name
             - state
+            - reason
+            - unit
     -
       name: service-del
       doc: Remove a service from this node.
@@ -1627,6 +1687,8 @@ operations:
             - user
             - detect-us
             - pid
+            - unit
+            - listed
 
 mcast-groups:
   list:

@@ -27,6 +27,7 @@
 #define HB_SERVICES_MAX			64
 #define HB_SERVICE_DETECT_MIN_US	10000
 #define HB_SERVICE_DETECT_MAX_US	3600000000
+#define HB_UNIT_MAX			255
 
 /**
  * enum hb_state - State of a peer or a path, as this node sees it.
@@ -190,7 +191,7 @@ enum hb_blame {
  * @HB_SERVICE_STATE_FAILED: Somebody found out that it does not work.
  * @HB_SERVICE_STATE_STOPPED: It was stopped on purpose, or never started.
  * @HB_SERVICE_STATE_MAINTENANCE: An operator works on it.
- * @HB_SERVICE_STATE_UNKNOWN: Its node is not up. Only replies have this state.
+ * @HB_SERVICE_STATE_UNKNOWN: Its node is not up, or hb cannot follow its unit.
  */
 enum hb_service_state {
 	HB_SERVICE_STATE_NONE,
@@ -214,6 +215,11 @@ enum hb_service_state {
  * @HB_SERVICE_REASON_ERROR: The process ended with an exit status other than
  *   0.
  * @HB_SERVICE_REASON_KILLED: A signal ended the process.
+ * @HB_SERVICE_REASON_NO_FOLLOWER: The service has a unit, but hb-units does
+ *   not run.
+ * @HB_SERVICE_REASON_NO_UNIT: systemd does not know the unit.
+ * @HB_SERVICE_REASON_NO_PROCESS: The unit is active, but has no process that
+ *   could fail.
  */
 enum hb_service_reason {
 	HB_SERVICE_REASON_NONE,
@@ -221,6 +227,9 @@ enum hb_service_reason {
 	HB_SERVICE_REASON_NO_CPU,
 	HB_SERVICE_REASON_ERROR,
 	HB_SERVICE_REASON_KILLED,
+	HB_SERVICE_REASON_NO_FOLLOWER,
+	HB_SERVICE_REASON_NO_UNIT,
+	HB_SERVICE_REASON_NO_PROCESS,
 };
 
 enum {
@@ -348,6 +357,7 @@ enum {
 	HB_A_CHANGE_PEER_NEW,
 	HB_A_CHANGE_PEER_SET,
 	HB_A_CHANGE_PEER_DEL,
+	HB_A_CHANGE_SERVICES,
 
 	__HB_A_CHANGE_MAX,
 	HB_A_CHANGE_MAX = (__HB_A_CHANGE_MAX - 1)
@@ -398,9 +408,18 @@ enum {
 	HB_A_SERVICE_USER,
 	HB_A_SERVICE_DETECT_US,
 	HB_A_SERVICE_PID,
+	HB_A_SERVICE_UNIT,
+	HB_A_SERVICE_LISTED,
 
 	__HB_A_SERVICE_MAX,
 	HB_A_SERVICE_MAX = (__HB_A_SERVICE_MAX - 1)
+};
+
+enum {
+	HB_A_SERVICES_SERVICE = 1,
+
+	__HB_A_SERVICES_MAX,
+	HB_A_SERVICES_MAX = (__HB_A_SERVICES_MAX - 1)
 };
 
 enum {
