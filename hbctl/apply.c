@@ -22,6 +22,10 @@
  * @node_set: whether the node changes
  * @v: changes of peers, in the order of the request
  * @n: number of changes
+ * @listed: services that the last file gave this node
+ * @wanted: services that this file gives this node
+ * @n_wanted: number of @wanted
+ * @services_set: whether both lists differ
  */
 struct plan {
 	struct hb_cluster cluster;
@@ -36,6 +40,15 @@ struct plan {
 		bool paths;			/* its paths change */
 	} *v;
 	size_t n;
+	struct hb_list listed;
+	struct wanted {
+		const struct hb_member *to;
+		const struct hb_rec *from;	/* NULL: add the service */
+		__u64 user;
+		bool same;
+	} wanted[HB_SERVICES_MAX];
+	size_t n_wanted;
+	bool services_set;
 };
 
 static int node_read(struct hb *hb, struct hb_list *node,
@@ -220,6 +233,47 @@ static int compare_members(const void *a, const void *b)
 	return strverscmp((*va)->name, (*vb)->name);
 }
 
+static int service_compare(struct plan *plan, const struct hb_member *v)
+{
+	struct wanted *wanted = &plan->wanted[plan->n_wanted++];
+	const struct hb_rec *from;
+	int code;
+	size_t i;
+
+	wanted->to = v;
+	hb_place(plan->cluster.file, v->line, 0);
+	code = v->cfg.user ? hb_service_user(v->cfg.user, &wanted->user) : 0;
+	hb_place(NULL, 0, 0);
+	for (i = 0; i < plan->listed.n; i++) {
+		from = plan->listed.v[i];
+		if (strcmp(hb_str(from, HB_A_SERVICE_NAME), v->name))
+			continue;
+		wanted->from = from;
+		wanted->same =
+			hb_uint(from, HB_A_SERVICE_USER) == wanted->user &&
+			hb_uint(from, HB_A_SERVICE_DETECT_US) ==
+				v->cfg.val[HB_WORD_SERVICE_DETECT] &&
+			!strcmp(hb_str(from, HB_A_SERVICE_UNIT),
+				v->cfg.unit ?: "");
+	}
+	plan->services_set |= !wanted->same;
+	return code;
+}
+
+static int services_compare(struct hb *hb, struct plan *plan)
+{
+	const struct hb_member *v = plan->cluster.services;
+	int code = hb_services_read(hb, "apply", &plan->listed);
+	size_t i;
+
+	hb_list_keep(&plan->listed, HB_A_SERVICE_LISTED, 1);
+	for (i = 0; !code && i < plan->cluster.n_services; i++)
+		if (hb_cluster_names(&v[i], plan->self))
+			code = service_compare(plan, &v[i]);
+	plan->services_set |= plan->n_wanted != plan->listed.n;
+	return code;
+}
+
 static int plan_make(struct hb *hb, struct plan *plan)
 {
 	const struct hb_member **members, *v = plan->cluster.v;
@@ -232,6 +286,8 @@ static int plan_make(struct hb *hb, struct plan *plan)
 	if (!code)
 		code = hb_list_read(hb, HB_CMD_PEER_GET, "apply", NULL,
 				    &plan->peers);
+	if (!code)
+		code = services_compare(hb, plan);
 	if (code)
 		return code;
 	members = calloc(plan->cluster.n, sizeof(*members));
@@ -281,8 +337,28 @@ static void print_paths(const struct hb_cfg *cfg)
 		       *addr->dev ? "%" : "", addr->dev);
 }
 
-/* Returns whether there are changes. */
-static bool plan_print(const struct plan *plan)
+static void print_services(const struct plan *plan)
+{
+	const struct wanted *wanted, *end = &plan->wanted[plan->n_wanted];
+	char name[HB_FMT_SIZE];
+	size_t i;
+
+	for (wanted = plan->wanted; wanted < end; wanted++)
+		if (!wanted->same)
+			printf("%c service %s\n", wanted->from ? '~' : '+',
+			       wanted->to->name);
+	for (i = 0; i < plan->listed.n; i++) {
+		for (wanted = plan->wanted; wanted < end; wanted++)
+			if (wanted->from == plan->listed.v[i])
+				break;
+		hb_fmt_attr(plan->listed.v[i], HB_A_SERVICE_NAME, name,
+			    sizeof(name));
+		if (wanted == end)
+			printf("- service %s\n", name);
+	}
+}
+
+static void plan_print(const struct plan *plan)
 {
 	const struct change *change;
 	char name[HB_FMT_SIZE];
@@ -306,7 +382,7 @@ static bool plan_print(const struct plan *plan)
 			print_paths(&cfg);
 		putchar('\n');
 	}
-	return plan->node_set || plan->n;
+	print_services(plan);
 }
 
 /* The node signs with the first key. */
@@ -349,6 +425,28 @@ static void put_peer(struct hb_conn *conn, const struct plan *plan,
 	hb_nest_end(conn);
 }
 
+static void put_services(struct hb_conn *conn, const struct plan *plan)
+{
+	const struct wanted *wanted, *end = &plan->wanted[plan->n_wanted];
+	const struct hb_cfg *cfg;
+
+	hb_nest_begin(conn, HB_A_CHANGE_SERVICES);
+	for (wanted = plan->wanted; wanted < end; wanted++) {
+		cfg = &wanted->to->cfg;
+		hb_nest_begin(conn, HB_A_SERVICES_SERVICE);
+		hb_put_str(conn, HB_A_SERVICE_NAME, wanted->to->name);
+		if (cfg->unit)
+			hb_put_str(conn, HB_A_SERVICE_UNIT, cfg->unit);
+		if (cfg->user)
+			hb_put_uint(conn, HB_A_SERVICE_USER, wanted->user);
+		if (hb_cfg_has(cfg, HB_WORD_SERVICE_DETECT))
+			hb_put_uint(conn, HB_A_SERVICE_DETECT_US,
+				    cfg->val[HB_WORD_SERVICE_DETECT]);
+		hb_nest_end(conn);
+	}
+	hb_nest_end(conn);
+}
+
 /* The kernel names the change that it refused by its number. */
 static int report(const struct hb_error *error, const struct plan *plan)
 {
@@ -376,6 +474,8 @@ static int plan_send(struct hb *hb, const struct plan *plan)
 		put_node(hb->conn, plan);
 	for (i = 0; i < plan->n; i++)
 		put_peer(hb->conn, plan, &plan->v[i]);
+	if (plan->services_set)
+		put_services(hb->conn, plan);
 	if (hb_send(hb->conn, NULL) < 0)
 		code = report(hb_error(hb->conn), plan);
 	hb_place(NULL, 0, 0);
@@ -387,6 +487,7 @@ static void plan_free(struct plan *plan)
 	free(plan->v);
 	plan->v = NULL;
 	plan->n = 0;
+	hb_list_free(&plan->listed);
 	hb_list_free(&plan->peers);
 	hb_list_free(&plan->node);
 }
@@ -422,10 +523,12 @@ static int plan_run(struct hb *hb, struct plan *plan)
 	code = plan_make(hb, plan);
 	if (code)
 		return code;
-	if (hb->opts.given & HB_OPT_DIFF)
-		return plan_print(plan) ? HB_EXIT_FOUND : 0;
-	if (!plan->node_set && !plan->n)
+	if (!plan->node_set && !plan->n && !plan->services_set)
 		return 0;
+	if (hb->opts.given & HB_OPT_DIFF) {
+		plan_print(plan);
+		return HB_EXIT_FOUND;
+	}
 	code = check_left(plan);
 	if (!code)
 		code = plan_send(hb, plan);

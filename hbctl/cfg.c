@@ -15,6 +15,7 @@
 #define PATH_CMDS	(HB_CFG_PATH | PEER_CMDS)
 #define KEY_CMDS	(HB_CFG_NODE_SET | PEER_CMDS)
 #define FILE_CMDS	(HB_CFG_CLUSTER | HB_CFG_NODE)
+#define SECTIONS	(FILE_CMDS | HB_CFG_SERVICE)
 
 /**
  * struct word - a word of a command line, or a setting of the cluster file
@@ -151,6 +152,24 @@ static int parse_watch(struct hb_cfg *cfg, const struct word *word, char *val,
 	return 0;
 }
 
+static int parse_unit(struct hb_cfg *cfg, const struct word *word, char *val,
+		      __u64 *num)
+{
+	(void)num;
+	cfg->unit = val;
+	return parse_check(word, val, hb_parse_unit(val));
+}
+
+/* Only the nodes with the service need to know this user. */
+static int parse_user(struct hb_cfg *cfg, const struct word *word, char *val,
+		      __u64 *num)
+{
+	(void)word;
+	(void)num;
+	cfg->user = val;
+	return 0;
+}
+
 static int parse_yes(struct hb_cfg *cfg, const struct word *word, char *val,
 		     __u64 *num)
 {
@@ -175,7 +194,7 @@ static int parse_action(struct hb_cfg *cfg, const struct word *word, char *val,
 
 static const struct word words[] = {
 	[HB_WORD_PORT] = { "port", "Port",
-			   HB_CFG_NODE_SET | PATH_CMDS | FILE_CMDS,
+			   HB_CFG_NODE_SET | PATH_CMDS | SECTIONS,
 			   parse_number },
 	[HB_WORD_INTERVAL] = { "interval", "Interval", PEER_CMDS | FILE_CMDS,
 			       parse_time, HB_A_PEER_INTERVAL_US },
@@ -214,7 +233,12 @@ static const struct word words[] = {
 	[HB_WORD_DRY_RUN] = { NULL, "DryRun", HB_CFG_CLUSTER, parse_yes },
 	[HB_WORD_ACTION_LIMIT] = { NULL, "ActionLimit", HB_CFG_CLUSTER,
 				   parse_number },
-	[HB_WORD_ACTION] = { NULL, "Action", FILE_CMDS, parse_action },
+	[HB_WORD_ACTION] = { NULL, "Action", SECTIONS, parse_action },
+	[HB_WORD_NODES] = { NULL, "Nodes", HB_CFG_SERVICE, parse_watch },
+	[HB_WORD_UNIT] = { NULL, "Unit", HB_CFG_SERVICE, parse_unit },
+	[HB_WORD_USER] = { NULL, "User", HB_CFG_SERVICE, parse_user },
+	[HB_WORD_SERVICE_DETECT] = { NULL, "Detect", HB_CFG_SERVICE,
+				     parse_time },
 };
 
 unsigned int hb_cfg_attr(enum hb_word word)
@@ -248,7 +272,7 @@ __u64 hb_cfg_default(enum hb_word word)
 /* What a command or a section calls a word */
 static const char *word_name(enum hb_cfg_cmd cmd, unsigned int word)
 {
-	return cmd & FILE_CMDS ? words[word].key : words[word].name;
+	return cmd & SECTIONS ? words[word].key : words[word].name;
 }
 
 /* Returns ARRAY_SIZE(words), and prints what is known, if there is none. */
@@ -264,7 +288,7 @@ static unsigned int word_find(enum hb_cfg_cmd cmd, const char *name)
 	for (i = 0; i < ARRAY_SIZE(words); i++)
 		if (words[i].cmds & cmd)
 			hb_guess_try(&guess, word_name(cmd, i));
-	hb_guess_fail(&guess, cmd & FILE_CMDS ? "setting" : "word");
+	hb_guess_fail(&guess, cmd & SECTIONS ? "setting" : "word");
 	return i;
 }
 
@@ -375,12 +399,15 @@ static int limits_check(const struct hb_cfg *cfg, enum hb_word word,
 	static const struct hb_attr port = {
 		.kind = HB_KIND_UINT, .min = 1, .max = UINT16_MAX,
 	};
+	const struct hb_set *service = hb_operations[HB_CMD_SERVICE_NEW].set;
 	const struct hb_set *peer = hb_operations[HB_CMD_PEER_SET].set;
 	const struct hb_attr *attr = &peer->attrs[words[word].attr];
 	char why[HB_FMT_SIZE];
 
 	if (word == HB_WORD_PORT)
 		attr = &port;
+	if (word == HB_WORD_SERVICE_DETECT)
+		attr = &service->attrs[HB_A_SERVICE_DETECT_US];
 	if (word >= HB_WORD_INTEGERS || !attr->max ||
 	    (cfg->val[word] >= attr->min && cfg->val[word] <= attr->max))
 		return 0;

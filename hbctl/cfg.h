@@ -17,6 +17,7 @@ enum hb_cfg_cmd {
 	HB_CFG_PATH = 0x8,
 	HB_CFG_CLUSTER = 0x10,
 	HB_CFG_NODE = 0x20,
+	HB_CFG_SERVICE = 0x40,
 };
 
 /* Words with an integer */
@@ -37,6 +38,7 @@ enum hb_word {
 	HB_WORD_PROFILE,
 	HB_WORD_DRY_RUN,
 	HB_WORD_ACTION_LIMIT,
+	HB_WORD_SERVICE_DETECT,
 	HB_WORD_INTEGERS,
 	/* Other words */
 	HB_WORD_NAME = HB_WORD_INTEGERS,
@@ -45,6 +47,9 @@ enum hb_word {
 	HB_WORD_KEY_FILE,
 	HB_WORD_WATCH,
 	HB_WORD_ACTION,
+	HB_WORD_NODES,
+	HB_WORD_UNIT,
+	HB_WORD_USER,
 };
 
 /**
@@ -52,7 +57,9 @@ enum hb_word {
  * @given: the words that were there, a bit each
  * @val: integers, by enum hb_word
  * @name: of the node
- * @watch: names of nodes
+ * @watch: names of the nodes that a node watches, or that have a service
+ * @unit: systemd unit of a service
+ * @user: who may report for a service
  * @paths: addresses with their devices
  * @n_paths: number of @paths
  * @dev: device of the only path
@@ -66,6 +73,8 @@ struct hb_cfg {
 	__u64 val[HB_WORD_INTEGERS];
 	const char *name;
 	char *watch;
+	const char *unit;
+	const char *user;
 	struct hb_addr paths[HB_PATHS_MAX];
 	unsigned int n_paths;
 	char dev[IF_NAMESIZE];

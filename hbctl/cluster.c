@@ -53,45 +53,50 @@ static const char *name_check(const char *name)
 	while (isalnum((unsigned char)name[len]) ||
 	       (name[len] && strchr("._-:@", name[len])))
 		len++;
-	if (!len && !*name)
-		return "needs a name, as in [Node web-1]";
 	if (name[len])
 		return "can have letters, digits and ._-:@ in its name";
 	return len > HB_NAME_MAX ? "has a name of more than 63 bytes" : NULL;
 }
 
-static struct hb_member *member_find(const struct hb_cluster *cluster,
-				     const char *name, size_t len)
+static struct hb_member *list_find(struct hb_member *v, size_t n,
+				   const char *name, size_t len)
 {
-	size_t i;
-
-	for (i = 0; i < cluster->n; i++)
-		if (!strncmp(cluster->v[i].name, name, len) &&
-		    !cluster->v[i].name[len])
-			return &cluster->v[i];
+	for (; n--; v++)
+		if (!strncmp(v->name, name, len) && !v->name[len])
+			return v;
 	return NULL;
 }
 
-static int member_add(struct hb_cluster *cluster, const struct hb_conf *conf)
+static struct hb_member *member_find(const struct hb_cluster *cluster,
+				     const char *name, size_t len)
+{
+	return list_find(cluster->v, cluster->n, name, len);
+}
+
+static int list_add(struct hb_member **list, size_t *n, const char *kind,
+		    const struct hb_conf *conf)
 {
 	const char *why = name_check(conf->name);
 	struct hb_member *v;
 
+	if (!*conf->name)
+		return hb_fail(HB_EXIT_USAGE,
+			       "a %s needs a name, as in [%s web-1]", kind,
+			       conf->section);
 	if (why)
-		return hb_fail(HB_EXIT_USAGE, "a node %s", why);
-	v = member_find(cluster, conf->name, strlen(conf->name));
+		return hb_fail(HB_EXIT_USAGE, "a %s %s", kind, why);
+	v = list_find(*list, *n, conf->name, strlen(conf->name));
 	if (v)
-		return hb_fail(HB_EXIT_USAGE, "node %s is in line %u too",
+		return hb_fail(HB_EXIT_USAGE, "%s %s is in line %u too", kind,
 			       v->name, v->line);
 	/* twice the space whenever the number is a power of 2 */
-	if (!(cluster->n & (cluster->n - 1))) {
-		v = reallocarray(cluster->v, cluster->n ? 2 * cluster->n : 1,
-				 sizeof(*v));
+	if (!(*n & (*n - 1))) {
+		v = reallocarray(*list, *n ? 2 * *n : 1, sizeof(*v));
 		if (!v)
 			return hb_fail(HB_EXIT_KERNEL, "out of memory");
-		cluster->v = v;
+		*list = v;
 	}
-	cluster->v[cluster->n++] = (struct hb_member){
+	(*list)[(*n)++] = (struct hb_member){
 		.name = conf->name, .line = conf->line,
 	};
 	return 0;
@@ -101,14 +106,18 @@ static int section_begin(struct hb_cluster *cluster, const struct hb_conf *conf)
 {
 	struct hb_guess guess;
 
-	if (!strcmp(conf->section, "Node")) {
-		hb_place(cluster->file, conf->line, conf->val_col);
-		return member_add(cluster, conf);
-	}
+	hb_place(cluster->file, conf->line, conf->val_col);
+	if (!strcmp(conf->section, "Node"))
+		return list_add(&cluster->v, &cluster->n, "node", conf);
+	if (!strcmp(conf->section, "Service"))
+		return list_add(&cluster->services, &cluster->n_services,
+				"service", conf);
+	hb_place(cluster->file, conf->line, conf->col);
 	if (strcmp(conf->section, "Cluster")) {
 		hb_guess_start(&guess, conf->section);
 		hb_guess_try(&guess, "Cluster");
 		hb_guess_try(&guess, "Node");
+		hb_guess_try(&guess, "Service");
 		return hb_guess_fail(&guess, "section");
 	}
 	if (*conf->name)
@@ -174,17 +183,21 @@ static int setting_take(struct hb_cluster *cluster, const struct hb_conf *conf)
 	if (!conf->section)
 		return hb_fail(HB_EXIT_USAGE,
 			       "a setting needs a section before it: [Cluster] or [Node NAME]");
-	if (strcmp(conf->section, "Cluster")) {
+	if (!strcmp(conf->section, "Node")) {
 		section = HB_CFG_NODE;
 		last = &cluster->v[cluster->n - 1];
-		cfg = &last->cfg;
+	} else if (!strcmp(conf->section, "Service")) {
+		section = HB_CFG_SERVICE;
+		last = &cluster->services[cluster->n_services - 1];
 	}
+	if (last)
+		cfg = &last->cfg;
 	code = hb_cfg_key(cfg, section, conf->key, &word);
 	if (code)
 		return code;
 	hb_place(cluster->file, conf->line, conf->val_col);
 	code = hb_cfg_value(cfg, section, word, conf->val);
-	if (word == HB_WORD_WATCH) {
+	if (word == HB_WORD_WATCH || word == HB_WORD_NODES) {
 		last->watch = conf->line;
 		last->watch_col = conf->val_col;
 	}
@@ -247,10 +260,58 @@ static int watch_check(const struct hb_cluster *cluster,
 	return 0;
 }
 
+/* Without a port, these actions would hit all other services of the node. */
+static bool needs_port(const struct hb_cfg *cfg)
+{
+	unsigned int i;
+
+	for (i = 0; i < cfg->n_actions; i++)
+		if (cfg->actions[i].kind == HB_ACTION_TCP_ABORT ||
+		    cfg->actions[i].kind == HB_ACTION_HAPROXY)
+			return true;
+	return false;
+}
+
+static int service_check(const struct hb_cluster *cluster,
+			 const struct hb_member *v)
+{
+	const struct hb_cfg *cfg = &v->cfg;
+
+	hb_place(cluster->file, v->line, 0);
+	if (cfg->unit && (cfg->user || hb_cfg_has(cfg, HB_WORD_SERVICE_DETECT)))
+		return hb_fail(HB_EXIT_USAGE,
+			       "service %s: systemd judges a Unit, so omit User and Detect",
+			       v->name);
+	if (needs_port(cfg) && !hb_cfg_has(cfg, HB_WORD_PORT))
+		return hb_fail(HB_EXIT_USAGE,
+			       "service %s needs its TCP Port for tcp-abort and haproxy",
+			       v->name);
+	return watch_check(cluster, v);
+}
+
+static int node_check(const struct hb_cluster *cluster,
+		      const struct hb_member *v)
+{
+	size_t i, n = 0;
+
+	hb_place(cluster->file, v->line, 0);
+	if (!v->cfg.n_paths)
+		return hb_fail(HB_EXIT_USAGE, "node %s needs an Address",
+			       v->name);
+	for (i = 0; i < cluster->n_services; i++)
+		n += hb_cluster_names(&cluster->services[i], v);
+	if (n > HB_SERVICES_MAX)
+		return hb_fail(HB_EXIT_USAGE,
+			       "node %s has %zu services, but the limit is %u",
+			       v->name, n, HB_SERVICES_MAX);
+	return watch_check(cluster, v);
+}
+
 static int whole_check(struct hb_cluster *cluster)
 {
 	struct hb_member *v;
 	int code = 0;
+	size_t i;
 
 	hb_place(cluster->file, cluster->line, 0);
 	if (!cluster->cfg.n_secrets)
@@ -261,14 +322,11 @@ static int whole_check(struct hb_cluster *cluster)
 			       "the file needs a section [Node NAME] for each node");
 	hb_cfg_use_profile(&cluster->cfg);
 	for (v = cluster->v; !code && v < &cluster->v[cluster->n]; v++) {
-		hb_place(cluster->file, v->line, 0);
 		hb_cfg_use_profile(&v->cfg);
-		if (!v->cfg.n_paths)
-			code = hb_fail(HB_EXIT_USAGE,
-				       "node %s needs an Address", v->name);
-		else
-			code = watch_check(cluster, v);
+		code = node_check(cluster, v);
 	}
+	for (i = 0; !code && i < cluster->n_services; i++)
+		code = service_check(cluster, &cluster->services[i]);
 	return code;
 }
 
@@ -289,6 +347,7 @@ int hb_cluster_read(struct hb_cluster *cluster, const char *file)
 void hb_cluster_free(struct hb_cluster *cluster)
 {
 	free(cluster->v);
+	free(cluster->services);
 	free(cluster->text);
 	explicit_bzero(cluster, sizeof(*cluster));
 }
@@ -350,7 +409,7 @@ const struct hb_member *hb_cluster_self(const struct hb_cluster *cluster)
 	return NULL;
 }
 
-static bool watches(const struct hb_member *a, const struct hb_member *b)
+bool hb_cluster_names(const struct hb_member *a, const struct hb_member *b)
 {
 	const char *name = a->cfg.watch;
 	size_t len;
@@ -368,7 +427,7 @@ static bool watches(const struct hb_member *a, const struct hb_member *b)
 
 bool hb_cluster_linked(const struct hb_member *a, const struct hb_member *b)
 {
-	return a != b && (watches(a, b) || watches(b, a));
+	return a != b && (hb_cluster_names(a, b) || hb_cluster_names(b, a));
 }
 
 __u64 hb_cluster_value(const struct hb_cluster *cluster,

@@ -7,10 +7,10 @@
 #include "conf.h"
 
 /**
- * struct hb_member - a node in the file
+ * struct hb_member - a node or a service in the file
  * @name: its name
  * @line: line of its section
- * @watch: line of the setting Watch
+ * @watch: line of the setting Watch or Nodes
  * @watch_col: where the value of this setting starts
  * @cfg: its settings
  */
@@ -30,6 +30,8 @@ struct hb_member {
  * @cfg: settings in this section
  * @v: the nodes
  * @n: number of nodes
+ * @services: the services
+ * @n_services: number of services
  */
 struct hb_cluster {
 	const char *file;
@@ -38,6 +40,8 @@ struct hb_cluster {
 	struct hb_cfg cfg;
 	struct hb_member *v;
 	size_t n;
+	struct hb_member *services;
+	size_t n_services;
 };
 
 /* Read and check a file. Returns an exit code, and prints what is wrong. */
@@ -52,6 +56,9 @@ const struct hb_member *hb_cluster_self(const struct hb_cluster *cluster);
 /* Whether two nodes exchange heartbeats, because one of them watches the other
  */
 bool hb_cluster_linked(const struct hb_member *a, const struct hb_member *b);
+
+/* Whether @a watches the node @b, or the service @a runs on @b */
+bool hb_cluster_names(const struct hb_member *a, const struct hb_member *b);
 
 /* The setting of a node, or else of the cluster, or else the default */
 __u64 hb_cluster_value(const struct hb_cluster *cluster,

@@ -131,6 +131,9 @@ void hb_peers_print(struct hb *hb, const char *key,
 void hb_peers_free(struct hb_peers *peers);
 void hb_paths_explain(struct hb *hb, const struct hb_list *peers);
 int hb_service_state(const char *word, __u64 *state);
+int hb_service_user(const char *word, __u64 *number);
+int hb_service_order(const void *a, const void *b);
+bool hb_service_is_down(const struct hb_rec *service);
 int hb_services_read(struct hb *hb, const char *verb, struct hb_list *list);
 int hb_stats_read(struct hb *hb, struct hb_list *list);
 int hb_stats_read_peers(struct hb *hb, const char *name,

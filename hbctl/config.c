@@ -150,9 +150,33 @@ static void print_peer(const struct hb_rec *peer, const struct hb_list *peers)
 	print_words(peers, peer);
 }
 
+static void print_attr(const struct hb_rec *rec, unsigned int attr,
+		       const char *before, const char *after)
+{
+	char text[HB_FMT_SIZE];
+
+	hb_fmt_attr(rec, attr, text, sizeof(text));
+	if (*text)
+		printf("%s%s%s\n", before, text, after);
+}
+
+/* The kernel knows the settings only for the services of this node. */
+static void print_service(const struct hb_rec *service)
+{
+	print_attr(service, HB_A_SERVICE_NAME, "\n[Service ", "]");
+	print_attr(service, HB_A_SERVICE_NODE, "Nodes=", "");
+	print_attr(service, HB_A_SERVICE_UNIT, "Unit=", "");
+	print_attr(service, HB_A_SERVICE_USER, "User=", "");
+	if (!service->tb[HB_A_SERVICE_DETECT_US])
+		return;
+	printf("Detect=");
+	print_time(hb_uint(service, HB_A_SERVICE_DETECT_US));
+	putchar('\n');
+}
+
 int hb_config(struct hb *hb, int argc, char **argv)
 {
-	struct hb_list node = { }, peers = { };
+	struct hb_list node = { }, peers = { }, services = { };
 	size_t i;
 	int code;
 
@@ -163,6 +187,9 @@ int hb_config(struct hb *hb, int argc, char **argv)
 	if (!code)
 		code = hb_list_read(hb, HB_CMD_PEER_GET, "config", NULL,
 				    &peers);
+	if (!code)
+		code = hb_services_read(hb, "config", &services);
+	hb_list_keep(&services, HB_A_SERVICE_LISTED, 1);
 	if (!code && !node.v[0]->tb[HB_A_NODE_NAME])
 		code = hb_fail(HB_EXIT_NOSUCH, "the node has no name yet");
 	if (!code) {
@@ -172,7 +199,10 @@ int hb_config(struct hb *hb, int argc, char **argv)
 		print_self(node.v[0], &peers);
 		for (i = 0; i < peers.n; i++)
 			print_peer(peers.v[i], &peers);
+		for (i = 0; i < services.n; i++)
+			print_service(services.v[i]);
 	}
+	hb_list_free(&services);
 	hb_list_free(&peers);
 	hb_list_free(&node);
 	return code;

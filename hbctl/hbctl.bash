@@ -105,7 +105,7 @@ _hbctl_words()
 		;;
 	service) _hbctl_reply "show add set run wait del" ;;
 	"service show" | "service set" | "service run" | "service wait" | "service del") _hbctl_reply "$(_hbctl_services)" ;;
-	"service add "*) _hbctl_reply "state user detect" ;;
+	"service add "*) _hbctl_reply "state user detect unit" ;;
 	"service set "* | "service wait "*) _hbctl_reply "state" ;;
 	apply) mapfile -t COMPREPLY < <(compgen -f -- "$cur") ;;
 	leave) _hbctl_reply "reboot shutdown" ;;

@@ -57,7 +57,7 @@ static const struct hb_cmd commands[] = {
 	{ "service", "show", hb_service_show, "[SERVICE]",
 	  "show the services of all nodes", HB_OPT_DETAILS },
 	{ "service", "add", hb_service_add,
-	  "SERVICE [state STATE] [user USER] [detect DUR]",
+	  "SERVICE [state STATE] [user USER] [detect DUR] [unit UNIT]",
 	  "add a service to this node", 0 },
 	{ "service", "set", hb_service_set, "SERVICE state STATE",
 	  "tell all nodes what became of a service of this node", 0 },

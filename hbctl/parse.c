@@ -245,3 +245,20 @@ unsigned int hb_parse_distance(const char *a, const char *b)
 	}
 	return row[lb];
 }
+
+/* The rules are those of systemd.unit(5). */
+const char *hb_parse_unit(const char *s)
+{
+	const char *suffix = strrchr(s, '.');
+
+	if (strlen(s) > HB_UNIT_MAX)
+		return "has more than 255 bytes";
+	if (!suffix || suffix == s || strcmp(suffix, ".service"))
+		return "is no full name, such as nginx.service";
+	if (suffix[-1] == '@')
+		return "is a template; write its instance after the @";
+	for (; *s; s++)
+		if (!isalnum((unsigned char)*s) && !strchr(":-_.\\@", *s))
+			return "can have letters, digits and :-_.\\@ only";
+	return NULL;
+}

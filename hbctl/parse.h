@@ -36,6 +36,7 @@ const char *hb_parse_uint(const char *s, __u64 *val);
 const char *hb_parse_duration(const char *s, __u64 *ns);
 const char *hb_parse_size(const char *s, __u64 *bytes);
 const char *hb_parse_dev(const char *s, char dev[IF_NAMESIZE]);
+const char *hb_parse_unit(const char *s);
 const char *hb_parse_addr(const char *s, struct hb_addr *addr);
 const char *hb_parse_key(const char *text, size_t len,
 			 unsigned char key[HB_KEY_LEN]);

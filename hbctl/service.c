@@ -20,7 +20,8 @@ static const struct hb_field columns[] = {
 	{ }
 };
 
-static int compare(const void *a, const void *b)
+/* By name, then by node; for qsort() */
+int hb_service_order(const void *a, const void *b)
 {
 	const struct hb_rec *const *ra = a, *const *rb = b;
 
@@ -38,8 +39,17 @@ int hb_services_read(struct hb *hb, const char *verb, struct hb_list *list)
 	hb_request(hb->conn, HB_CMD_SERVICE_GET);
 	code = hb_ask(hb, list, verb, NULL);
 	if (!code && list->n)
-		qsort(list->v, list->n, sizeof(*list->v), compare);
+		qsort(list->v, list->n, sizeof(*list->v), hb_service_order);
 	return code;
+}
+
+bool hb_service_is_down(const struct hb_rec *service)
+{
+	__u64 state = hb_uint(service, HB_A_SERVICE_STATE);
+
+	return state == HB_SERVICE_STATE_FROZEN ||
+	       state == HB_SERVICE_STATE_EXITED ||
+	       state == HB_SERVICE_STATE_FAILED;
 }
 
 /* Move the services with this name to the front, in their order. */
@@ -112,16 +122,35 @@ static int put_state(struct hb_conn *conn, const char *word)
 	return code;
 }
 
-/* A name, or a number */
-static int put_user(struct hb_conn *conn, const char *word)
+/* A name, or a number. At boot, a directory of users may come late. */
+int hb_service_user(const char *word, __u64 *number)
 {
 	const struct passwd *user = getpwnam(word);
-	__u64 number = user ? user->pw_uid : 0;
 
-	if (!user && (hb_parse_uint(word, &number) || number > ~0U))
-		return hb_value_fail("user", word,
-				     "is no user of this machine");
-	hb_put_uint(conn, HB_A_SERVICE_USER, number);
+	*number = user ? user->pw_uid : 0;
+	if (user || (!hb_parse_uint(word, number) && *number < ~0U))
+		return 0;
+	hb_value_fail("user", word, "is no user of this machine");
+	return HB_EXIT_NOSUCH;
+}
+
+static int put_user(struct hb_conn *conn, const char *word)
+{
+	__u64 number;
+	int code = hb_service_user(word, &number);
+
+	if (!code)
+		hb_put_uint(conn, HB_A_SERVICE_USER, number);
+	return code;
+}
+
+static int put_unit(struct hb_conn *conn, const char *word)
+{
+	const char *why = hb_parse_unit(word);
+
+	if (why)
+		return hb_value_fail("unit", word, why);
+	hb_put_str(conn, HB_A_SERVICE_UNIT, word);
 	return 0;
 }
 
@@ -143,6 +172,7 @@ static const struct {
 	{ "state", put_state },
 	{ "user", put_user },
 	{ "detect", put_detect },
+	{ "unit", put_unit },
 };
 
 /* The first @n of @words, each with a value */

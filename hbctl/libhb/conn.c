@@ -225,7 +225,8 @@ void hb_nest_end(struct hb_conn *conn)
 {
 	conn->set = conn->nests[--conn->depth].outer;
 	if (!conn->error.code)
-		nla_nest_end(conn->msg, conn->nests[conn->depth].nla);
+		nla_nest_end_keep_empty(conn->msg,
+					conn->nests[conn->depth].nla);
 }
 
 static int on_valid(struct nl_msg *msg, void *arg)

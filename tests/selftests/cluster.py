@@ -10,7 +10,7 @@ import random
 import sys
 import tempfile
 
-from nodes import HBCTL, check, run, run_tests, wait_for
+from nodes import HBCTL, check, enter, run, run_tests, wait_for
 
 EDITS = int(os.environ.get("EDITS", 30))
 BREAKS = {
@@ -130,6 +130,41 @@ def test_config_prints_the_same(a, b, file):
         check(text, code, 0)
         file.write(text.replace("/etc/hb/key", file.used[0]).splitlines())
         apply(node, file, 0, "--diff")
+
+
+def test_services(a, b, file):
+    """A new file keeps the process of a service, and the services that no file added."""
+    def load(*lines):
+        file.write([*file.lines(), "[Service other]", "Nodes=b", "User=only-on-b", *lines])
+        planned = apply(a, file, 3, "--diff")
+        check("changes", apply(a, file), planned)
+        apply(a, file, 0, "--diff")
+        return planned.splitlines()
+
+    def seen(**states):
+        wait_for(states, lambda: {"own": "up", **states} == {
+            item["name"]: item["state"] for item in b.ynl.dump("service-get", {})})
+
+    a.do("service-new", {"name": "own", "state": "up"})
+    check("new", load("[Service pg]", "[Service web]", "Nodes=b a", "Unit=web.service"),
+          ["+ service pg", "+ service web"])
+    seen(pg="stopped", web="unknown")
+    enter(f"/run/netns/{a.space}")
+    with open("/dev/hb/service", "wb", buffering=0) as device:
+        enter("/proc/1/ns/net")
+        device.write(b"pg")
+        check("changed", load("[Service pg]", "Detect=1h", "[Service web]", "Unit=www.service"),
+              ["~ service pg", "~ service web"])
+        test_config_prints_the_same(a, b, file)
+        check("removed", load("[Service pg]", "Detect=1h"), ["- service web"])
+        load("[Service pg]", "Detect=1h", "User=7")
+        load("[Service pg]")
+        seen(pg="up")
+        load("[Service pg]", "Detect=10ms")
+        seen(pg="frozen")
+        load()
+        seen()
+    a.do("service-del", {"name": "own"})
 
 
 def test_leave_for_a_reboot(a, b, file):
