@@ -16,7 +16,7 @@
 #define DUMP_TRIES	10
 /* Bytes of the longest request: a change of some 10,000 peers */
 #define REQUEST_MAX	1048576
-/* A dump names one object at most. */
+/* Other requests name one object at most. */
 #define QUESTION_MAX	4096
 
 /* One request and its answer */
@@ -162,7 +162,8 @@ void hb_request(struct hb_conn *conn, unsigned int cmd)
 	if (hb_connect(conn))
 		return;
 	/* libnl clears all of it. */
-	conn->msg = nlmsg_alloc_size(dump ? QUESTION_MAX : REQUEST_MAX);
+	conn->msg = nlmsg_alloc_size(cmd == HB_CMD_CHANGE ? REQUEST_MAX :
+							    QUESTION_MAX);
 	if (!conn->msg || !genlmsg_put(conn->msg, NL_AUTO_PORT, NL_AUTO_SEQ,
 				       conn->family, 0,
 				       dump ? NLM_F_DUMP : 0, cmd,
