@@ -2,6 +2,7 @@
 /* Make the kernel do what the cluster file says: find the differences, and send
  * all of them in one request.
  */
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -270,6 +271,8 @@ static int services_compare(struct hb *hb, struct plan *plan)
 	for (i = 0; !code && i < plan->cluster.n_services; i++)
 		if (hb_cluster_names(&v[i], plan->self))
 			code = service_compare(plan, &v[i]);
+	if (!code && plan->n_wanted && hb_error(hb->conn)->code == EOPNOTSUPP)
+		return hb_report(hb_error(hb->conn), "services", NULL);
 	plan->services_set |= plan->n_wanted != plan->listed.n;
 	return code;
 }

@@ -58,6 +58,9 @@ static void explain(const struct hb_error *error, char *buf, size_t size)
 	else if (error->code == ENOPKG)
 		snprintf(text, sizeof(text), "module hb is not loaded. %s",
 			 hb_module_remedy(remedy, sizeof(remedy)));
+	else if (error->code == EOPNOTSUPP)
+		strcpy(text,
+		       "the loaded module is too old for this; load the new module with 'modprobe -r hb && systemctl reload-or-restart hb'");
 	else if (error->code == EPERM)
 		strcpy(text, "not permitted, needs CAP_NET_ADMIN");
 	else
@@ -85,8 +88,12 @@ int hb_report(const struct hb_error *error, const char *verb, const char *name)
 int hb_ask(struct hb *hb, struct hb_list *reply, const char *verb,
 	   const char *name)
 {
-	int err = hb_send(hb->conn, reply);
+	return hb_answer(hb, hb_send(hb->conn, reply), verb, name);
+}
 
+/* Explain the result @err of hb_send(). Returns an exit code. */
+int hb_answer(struct hb *hb, int err, const char *verb, const char *name)
+{
 	if (err < 0)
 		return hb_report(hb_error(hb->conn), verb, name);
 	if (err)

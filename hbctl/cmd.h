@@ -114,6 +114,7 @@ struct hb_peers {
 
 int hb_ask(struct hb *hb, struct hb_list *reply, const char *verb,
 	   const char *name);
+int hb_answer(struct hb *hb, int err, const char *verb, const char *name);
 int hb_report(const struct hb_error *error, const char *verb, const char *name);
 void hb_limits(const struct hb_attr *attr, __u64 min, __u64 max, char *buf,
 	       size_t size);

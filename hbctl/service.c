@@ -31,16 +31,18 @@ int hb_service_order(const void *a, const void *b)
 			  hb_str(*rb, HB_A_SERVICE_NODE));
 }
 
-/* Read the services of all nodes, in the order of their names. */
+/* Read the services of all nodes, in the order of their names. After an
+ * upgrade, the loaded module may know no services.
+ */
 int hb_services_read(struct hb *hb, const char *verb, struct hb_list *list)
 {
-	int code;
+	int err;
 
 	hb_request(hb->conn, HB_CMD_SERVICE_GET);
-	code = hb_ask(hb, list, verb, NULL);
-	if (!code && list->n)
+	err = hb_send(hb->conn, list);
+	if (list->n)
 		qsort(list->v, list->n, sizeof(*list->v), hb_service_order);
-	return code;
+	return err == -EOPNOTSUPP ? 0 : hb_answer(hb, err, verb, NULL);
 }
 
 bool hb_service_is_down(const struct hb_rec *service)
