@@ -19,10 +19,9 @@ LIB	:= libhb.so.0
 LIB_OBJS := $(filter $(O)/libhb/%,$(OBJS))
 LIB_LIBS := libnl-3.0 libnl-genl-3.0
 LIBS	:= $(LIB_LIBS) ncursesw
-# hb-act shares most files with hbctl, but needs no terminal.
-ACT_OBJS := $(patsubst %.c,$(O)/%.o,$(wildcard act/*.c)) \
-	$(filter-out $(O)/main.o $(O)/top%.o,$(OBJS))
-ACT_LIBS := libsystemd libnftables
+PROGRAMS := hbctl hb-act hb-units
+DAEMON_OBJS := $(patsubst %.c,$(O)/%.o,$(wildcard act/*.c units/*.c))
+DAEMON_LIBS := libsystemd libnftables
 
 CFLAGS	?= -O2 -g
 # our linux/hb.h comes before any that is installed
@@ -43,16 +42,19 @@ Q := @
 say = @printf '  %-7s %s\n' $(1) $(2);
 endif
 
-all: $(O)/hbctl $(O)/hb-act $(O)/$(LIB)
+all: $(PROGRAMS:%=$(O)/%) $(O)/$(LIB)
 
 $(O)/hbctl: $(OBJS)
 	$(call say,LD,$(@F))
 	$(Q)$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(HB_LIBS)
 
-$(O)/hb-act: $(ACT_OBJS)
+$(O)/hb-act: $(filter $(O)/act/%,$(DAEMON_OBJS))
+$(O)/hb-units: $(filter $(O)/units/%,$(DAEMON_OBJS))
+# The daemons share most files with hbctl, but need no terminal.
+$(O)/hb-act $(O)/hb-units: $(filter-out $(O)/main.o $(O)/top%.o,$(OBJS))
 	$(call say,LD,$(@F))
 	$(Q)$(CC) $(CFLAGS) $(LDFLAGS) -Wl,--as-needed,-z,now -o $@ $^ $(HB_LIBS) \
-		$(shell $(PKG_CONFIG) --libs $(ACT_LIBS))
+		$(shell $(PKG_CONFIG) --libs $(DAEMON_LIBS))
 
 $(O)/$(LIB): $(LIB_OBJS) libhb/libhb.map
 	$(call say,LD,$(@F))
@@ -76,10 +78,8 @@ install-lib: $(O)/$(LIB)
 		libhb/libhb.pc.in > $(DESTDIR)$(LIBDIR)/pkgconfig/libhb.pc
 
 install: all install-lib
-	install -D -m 0755 $(O)/hbctl $(DESTDIR)$(SBINDIR)/hbctl
-	install -D -m 0644 hbctl.8 $(DESTDIR)$(MANDIR)/man8/hbctl.8
-	install -D -m 0755 $(O)/hb-act $(DESTDIR)$(SBINDIR)/hb-act
-	install -D -m 0644 hb-act.8 $(DESTDIR)$(MANDIR)/man8/hb-act.8
+	install -D -m 0755 -t $(DESTDIR)$(SBINDIR) $(PROGRAMS:%=$(O)/%)
+	install -D -m 0644 -t $(DESTDIR)$(MANDIR)/man8 $(PROGRAMS:=.8)
 	install -D -m 0644 hb.conf.5 $(DESTDIR)$(MANDIR)/man5/hb.conf.5
 	install -D -m 0644 -t $(DESTDIR)$(UNITDIR) $(UNITS)
 	cd $(DESTDIR)$(UNITDIR) && sed -i 's|/usr/sbin|$(SBINDIR)|' $(UNITS)
@@ -87,8 +87,8 @@ install: all install-lib
 	install -D -m 0644 hbctl.bash $(DESTDIR)$(COMPDIR)/hbctl
 
 clean:
-	$(Q)rm -f $(OBJS) $(ACT_OBJS) $(OBJS:.o=.d) $(ACT_OBJS:.o=.d) $(O)/hbctl $(O)/hb-act $(O)/$(LIB)
+	$(Q)rm -f $(OBJS:.o=.[od]) $(DAEMON_OBJS:.o=.[od]) $(PROGRAMS:%=$(O)/%) $(O)/$(LIB)
 
--include $(OBJS:.o=.d) $(ACT_OBJS:.o=.d)
+-include $(OBJS:.o=.d) $(DAEMON_OBJS:.o=.d)
 
 .PHONY: all install install-lib clean

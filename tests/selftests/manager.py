@@ -48,8 +48,8 @@ class Manager:
             shutil.copy(unit, UNITS)
         run("mount", "-t", "cgroup2", "none", "/sys/fs/cgroup")
         process = subprocess.Popen(
-            ("unshare", "--pid", "--kill-child", SYSTEMD, "--system", "--log-target=null",
-             "--show-status=no"), env=dict(os.environ, container="guest"),
+            ("unshare", "--pid", "--kill-child", "--mount-proc", SYSTEMD, "--system",
+             "--log-target=null", "--show-status=no"), env=dict(os.environ, container="guest"),
             stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         atexit.register(process.kill)
         self.lib = ctypes.CDLL("libsystemd.so.0")

@@ -1,0 +1,130 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: GPL-2.0
+#
+# hb-units follows systemd units on node a. Node b learns what systemd knows. HB_FILES
+# brings systemd into the guest.
+
+import contextlib
+import os
+import signal
+import subprocess
+import sys
+import time
+
+from manager import UNITS, Manager
+from nodes import HBCTL, add_both, check, run, run_tests, wait_for
+
+FOLLOWER = os.path.join(os.path.dirname(HBCTL), "hb-units")
+PROGRAM = """import os, signal, socket, time
+signal.signal(signal.SIGUSR1, lambda *_: os._exit(3))
+signal.signal(signal.SIGUSR2, lambda *_: time.sleep(1000))
+while True:
+    socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM).sendto(
+        b"READY=1\\nWATCHDOG=1", os.environ["NOTIFY_SOCKET"])
+    time.sleep(0.1)
+"""
+SERVICE = f"""[Unit]
+StartLimitIntervalSec=0
+[Service]
+Type=notify
+WatchdogSec=5
+ExecStart=/usr/bin/python3 {UNITS}/program
+ExecReload=/bin/sleep 0.1
+"""
+manager = Manager()
+
+
+@contextlib.contextmanager
+def news(node, *want):
+    """The node reports exactly these changes."""
+    since = node.do("stats-get")["events"] + 1
+
+    def got():
+        return [f"{event['service-to']} {event['service-reason']}".removesuffix(" none")
+                for event in node.events(since)]
+    yield
+    wait_for(want, lambda: len(got()) >= len(want))
+    check("news", got(), list(want))
+
+
+@contextlib.contextmanager
+def following(node):
+    command = ("nsenter", f"--net=/run/netns/{node.space}", FOLLOWER)
+    with subprocess.Popen(command) as process:
+        try:
+            yield
+        finally:
+            process.kill()
+    run(*command, "--stopped")
+
+
+def state(node):
+    return node.json("service")[0]["state"]
+
+
+def job(verb, unit="app.service"):
+    assert manager.call(f"{verb}Unit".encode(), unit, "replace") >= 0
+
+
+def kill(number):
+    with open("/sys/fs/cgroup/system.slice/app.service/cgroup.procs", encoding="ascii") as file:
+        os.kill(min(map(int, file)), number)
+
+
+def life_of_a_unit(a, b):
+    add_both(a, b)
+    manager.write("program", PROGRAM)
+    with following(a):
+        with news(b, "unknown no-follower", "unknown no-unit"):
+            check("add", a.hbctl("service", "add", "app", "unit", "app.service"), (0, ""))
+        with news(b, "stopped"):
+            manager.write("app.service", SERVICE)
+            manager.call(b"Reload")
+        with news(b, "up"):
+            job("Start")
+        for number, *want in ((signal.SIGKILL, "exited killed"), (signal.SIGUSR1, "exited error"),
+                              (signal.SIGUSR2, "frozen silent", "failed silent")):
+            with news(b, *want):
+                job("Reload")
+                manager.call(b"Reload")
+                time.sleep(1)
+                kill(number)
+            with news(b, "stopped", "up"):
+                job("Start")
+        with news(b, "stopped", "up"):
+            job("Restart")
+
+
+def systemd_restarts_the_unit(a, b):
+    """A new follower finds the service. A maintenance hides the changes."""
+    manager.write("app.service", SERVICE + "Restart=always\n")
+    manager.call(b"Reload")
+    check("without a follower", state(b), "unknown")
+    with following(a):
+        wait_for("up", lambda: state(b) == "up")
+        with news(b, "exited killed", "stopped", "up"):
+            kill(signal.SIGKILL)
+        with news(b, "maintenance", "stopped"):
+            a.do("service-set", {"name": "app", "state": "maintenance"})
+            job("Stop")
+            time.sleep(1)
+            a.do("service-set", {"name": "app", "state": "up"})
+    a.do("service-del", {"name": "app"})
+
+
+def alias_and_unit_without_a_process(a, b):
+    os.symlink("app.service", f"{UNITS}/alias.service")
+    manager.write("all.service", "[Service]\nType=oneshot\nRemainAfterExit=yes\n"
+                  "ExecStart=/bin/true\n")
+    manager.call(b"Reload")
+    with following(a):
+        with news(b, "unknown no-follower", "unknown no-unit"):
+            a.do("service-new", {"name": "bad", "unit": "no name"})
+        for name, want in ("alias", "up"), ("all", "unknown no-process"):
+            with news(b, "unknown no-follower", "stopped"):
+                a.do("service-new", {"name": name, "unit": f"{name}.service"})
+            with news(b, want):
+                job("Start", f"{name}.service")
+
+
+sys.exit(run_tests((life_of_a_unit, systemd_restarts_the_unit, alias_and_unit_without_a_process)))
