@@ -59,6 +59,7 @@ struct hb_top_row {
  * @n_shown: number of @shown
  * @count: number of peers of each rank
  * @read_ns: when they were read
+ * @services: of all nodes, problems first
  * @events: messages with the last events
  * @trouble: why there is nothing to show, or an empty string
  * @sort: order of the peers
@@ -76,6 +77,7 @@ struct hb_top {
 	size_t n_shown;
 	size_t count[HB_TOP_RANKS];
 	__u64 read_ns;
+	struct hb_list services;
 	struct hb_list events;
 	char trouble[256];
 	enum hb_top_sort sort;
@@ -91,6 +93,8 @@ struct hb_top {
 int hb_top_read(struct hb_top *top, __u64 now);
 /* Apply the order and the filter. */
 void hb_top_arrange(struct hb_top *top);
+bool hb_top_shows_service(const struct hb_top *top,
+			  const struct hb_rec *service);
 void hb_top_free(struct hb_top *top);
 
 /* The terminal; hb_top_screen() returns an exit code. */

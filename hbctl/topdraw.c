@@ -437,12 +437,64 @@ static int draw_rows(struct hb_top *top, int y)
 	return y;
 }
 
-/* Events get a third of the lines, and those that the peers do not need. */
+static void draw_service(const struct hb_rec *service)
+{
+	bool up = hb_uint(service, HB_A_SERVICE_STATE) == HB_SERVICE_STATE_UP;
+	bool down = hb_service_is_down(service);
+	chtype attr = down ? color(RED) | A_BOLD : color(up ? GREEN : YELLOW);
+	int width = -column_width(columns);
+	char text[HB_FMT_SIZE];
+
+	print(attr, down ? "x " : "  ");
+	hb_fmt_attr(service, HB_A_SERVICE_NAME, text, sizeof(text));
+	print(0, "%-*.*s ", width, width, text);
+	hb_fmt_attr(service, HB_A_SERVICE_STATE, text, sizeof(text));
+	print(attr, "%-19s ", text);
+	hb_fmt_attr(service, HB_A_SERVICE_NODE, text, sizeof(text));
+	print(0, "on %s", text);
+	put_duration(hb_uint(service, HB_A_SERVICE_SINCE_NS), text,
+		     sizeof(text));
+	print(0, " for %s", text);
+	hb_fmt_attr(service, HB_A_SERVICE_REASON, text, sizeof(text));
+	if (hb_uint(service, HB_A_SERVICE_REASON))
+		print(0, " (%s)", text);
+}
+
+/* Returns the line below the last service, which is at most @end. */
+static int draw_services(const struct hb_top *top, int y, int end)
+{
+	size_t i, up = 0, hidden = 0;
+	const struct hb_rec *service;
+	int head = y++;
+
+	for (i = 0; i < top->services.n; i++) {
+		service = top->services.v[i];
+		up += hb_uint(service, HB_A_SERVICE_STATE) ==
+		      HB_SERVICE_STATE_UP;
+		if (y < end && hb_top_shows_service(top, service)) {
+			line_start(y++);
+			draw_service(service);
+		} else {
+			hidden++;
+		}
+	}
+	line_start(head);
+	print(A_BOLD, "SERVICES");
+	print(0, "  %zu of %zu up", up, top->services.n);
+	if (hidden)
+		print(0, ", %zu not shown", hidden);
+	return y;
+}
+
+/* Events get a third of the lines, and services a quarter. Both also get the
+ * lines that the peers do not need.
+ */
 void hb_top_draw(struct hb_top *top)
 {
 	int events = LINES < 12 ? 0 : LINES / 3, y;
+	int services = events && top->services.n ? LINES / 4 : 0;
 
-	top->page = LINES - 3 - events;
+	top->page = LINES - 3 - events - services;
 	erase();
 	if (*top->trouble) {
 		line_start(0);
@@ -452,6 +504,8 @@ void hb_top_draw(struct hb_top *top)
 		line_start(1);
 		draw_head();
 		y = draw_rows(top, 2);
+		if (services)
+			y = draw_services(top, y + 1, LINES - 1 - events);
 		if (events)
 			draw_events(top, y + 1);
 	}

@@ -159,6 +159,33 @@ static int read_events(struct hb_top *top)
 	return 0;
 }
 
+static int service_rank(const void *item)
+{
+	const struct hb_rec *service = *(const struct hb_rec **)item;
+
+	if (hb_uint(service, HB_A_SERVICE_STATE) == HB_SERVICE_STATE_UP)
+		return 2;
+	return !hb_service_is_down(service);
+}
+
+static int compare_services(const void *a, const void *b)
+{
+	return service_rank(a) - service_rank(b) ?: hb_service_order(a, b);
+}
+
+static int read_services(struct hb_top *top)
+{
+	struct hb_list *list = &top->services;
+	int err;
+
+	hb_list_free(list);
+	hb_request(top->hb->conn, HB_CMD_SERVICE_GET);
+	err = hb_send(top->hb->conn, list);
+	if (list->n)
+		qsort(list->v, list->n, sizeof(*list->v), compare_services);
+	return err > 0 || err == -EOPNOTSUPP ? 0 : err;
+}
+
 static int read_node(struct hb_top *top)
 {
 	struct hb_list node = { };
@@ -179,6 +206,8 @@ int hb_top_read(struct hb_top *top, __u64 now)
 
 	if (!err)
 		err = read_events(top);
+	if (!err)
+		err = read_services(top);
 	if (!err)
 		err = read_peers(top, now);
 	if (!err)
@@ -234,6 +263,17 @@ static bool matches(const struct hb_top *top, const struct hb_rec *peer)
 	       !strcmp(state, top->filter);
 }
 
+bool hb_top_shows_service(const struct hb_top *top,
+			  const struct hb_rec *service)
+{
+	char state[HB_FMT_SIZE];
+
+	hb_fmt_attr(service, HB_A_SERVICE_STATE, state, sizeof(state));
+	return strcasestr(hb_str(service, HB_A_SERVICE_NAME), top->filter) ||
+	       strcasestr(hb_str(service, HB_A_SERVICE_NODE), top->filter) ||
+	       !strcmp(state, top->filter);
+}
+
 void hb_top_arrange(struct hb_top *top)
 {
 	struct hb_top_row **shown;
@@ -253,6 +293,7 @@ void hb_top_arrange(struct hb_top *top)
 void hb_top_free(struct hb_top *top)
 {
 	hb_list_free(&top->peers);
+	hb_list_free(&top->services);
 	hb_list_free(&top->events);
 	free(top->rows);
 	free(top->shown);

@@ -100,6 +100,20 @@ def it_needs_no_colours(a, _b):
             check("colours", terminal.colours() != {"default"}, colours)
 
 
+def broken_services_come_first(a, b):
+    for number in range(20):
+        b.do("service-new", {"name": f"web{number}", "state": "up"})
+    with top(a) as terminal:
+        shows(terminal, "SERVICES  20 of 20 up, 12 not shown", "EVENTS")
+        b.do("service-set", {"name": "web19", "state": "frozen"})
+        terminal.wait_for("web19 first", lambda lines: "19 of 20 up" in lines[6] and
+                          lines[7].split()[:5] == ["x", "web19", "frozen", "on", "b"])
+        terminal.press("/web18\n")
+        shows(terminal, "19 not shown", "  web18  ")
+    for number in range(20):
+        b.do("service-del", {"name": f"web{number}"})
+
+
 def the_demo_stops_nodes(_a, _b):
     """`make demo` on a terminal"""
     terminal = Terminal(f"{ROOT}/tests/demo/top.sh")
@@ -120,5 +134,5 @@ def the_module_can_go_and_return(a, _b):
 
 
 sys.exit(run_tests([problems_come_first, keys_sort_and_filter, it_fits_any_terminal,
-                    it_scrolls_to_the_last_peer, it_needs_no_colours, the_demo_stops_nodes,
-                    the_module_can_go_and_return]))
+                    it_scrolls_to_the_last_peer, it_needs_no_colours, broken_services_come_first,
+                    the_demo_stops_nodes, the_module_can_go_and_return]))
