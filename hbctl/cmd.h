@@ -131,7 +131,7 @@ void hb_peers_print(struct hb *hb, const char *key,
 		    const struct hb_peers *peers);
 void hb_peers_free(struct hb_peers *peers);
 void hb_paths_explain(struct hb *hb, const struct hb_list *peers);
-int hb_service_state(const char *word, __u64 *state);
+int hb_service_word(const char *word, __u64 *state);
 int hb_service_user(const char *word, __u64 *number);
 int hb_service_order(const void *a, const void *b);
 bool hb_service_is_down(const struct hb_rec *service);

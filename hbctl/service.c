@@ -98,7 +98,7 @@ int hb_service_show(struct hb *hb, int argc, char **argv)
 }
 
 /* A state that a service can be given */
-int hb_service_state(const char *word, __u64 *state)
+int hb_service_word(const char *word, __u64 *state)
 {
 	const struct hb_attr *attr = &hb_operations[HB_CMD_SERVICE_GET]
 					      .set->attrs[HB_A_SERVICE_STATE];
@@ -117,7 +117,7 @@ int hb_service_state(const char *word, __u64 *state)
 static int put_state(struct hb_conn *conn, const char *word)
 {
 	__u64 state;
-	int code = hb_service_state(word, &state);
+	int code = hb_service_word(word, &state);
 
 	if (!code)
 		hb_put_uint(conn, HB_A_SERVICE_STATE, state);

@@ -128,6 +128,6 @@ int hb_service_wait(struct hb *hb, int argc, char **argv)
 			       "say the service and its state, as in 'pg state up'");
 	if (argc > 3)
 		return hb_extra_word(argv[3]);
-	code = hb_service_state(argv[2], &state);
+	code = hb_service_word(argv[2], &state);
 	return code ? code : wait_for(hb, look_at_service, state, argc, argv);
 }

@@ -66,6 +66,7 @@ void hb_close(struct hb_conn *conn)
 		return;
 	msg_free(conn);
 	hb_list_free(&conn->peers);
+	hb_list_free(&conn->services);
 	hb_list_free(&conn->pages);
 	nl_socket_free(conn->sk);
 	nl_socket_free(conn->events);
@@ -339,4 +340,18 @@ uint64_t hb_incarnation(struct hb_conn *conn)
 		val = hb_uint(node.v[0], HB_A_NODE_INCARNATION);
 	hb_list_free(&node);
 	return val;
+}
+
+/* Replace @list with a complete list. */
+int hb_dump(struct hb_conn *conn, unsigned int cmd, struct hb_list *list)
+{
+	int err;
+
+	hb_list_free(list);
+	hb_request(conn, cmd);
+	err = hb_send(conn, list);
+	if (err > 0)
+		return hb_fault(conn, EAGAIN,
+				"other changes disturbed every try to read the list");
+	return err;
 }

@@ -242,7 +242,23 @@ const char *hb_event_state(const struct hb_event *event)
 
 const char *hb_event_reason(const struct hb_event *event)
 {
-	return hb_enum(hb_event_rec(event), HB_A_EVENT_REASON);
+	const struct hb_rec *rec = hb_event_rec(event);
+
+	if (rec->tb[HB_A_EVENT_SERVICE])
+		return hb_enum(rec, HB_A_EVENT_SERVICE_REASON);
+	return hb_enum(rec, HB_A_EVENT_REASON);
+}
+
+const char *hb_event_service(const struct hb_event *event)
+{
+	return hb_str(hb_event_rec(event), HB_A_EVENT_SERVICE);
+}
+
+const char *hb_event_service_state(const struct hb_event *event)
+{
+	if (!*hb_event_service(event))
+		return "";
+	return hb_enum(hb_event_rec(event), HB_A_EVENT_SERVICE_TO);
 }
 
 uint64_t hb_event_silence_ns(const struct hb_event *event)

@@ -12,6 +12,7 @@ extern "C" {
 struct hb_conn;
 struct hb_peer;
 struct hb_event;
+struct hb_service;
 
 /* For hb_subscribe(): the next event */
 #define HB_NOW	UINT64_MAX
@@ -45,7 +46,15 @@ const char *hb_event_type(const struct hb_event *event);
 const char *hb_event_peer(const struct hb_event *event);
 const char *hb_event_state(const struct hb_event *event);
 const char *hb_event_reason(const struct hb_event *event);
+const char *hb_event_service(const struct hb_event *event);
+const char *hb_event_service_state(const struct hb_event *event);
 uint64_t hb_event_silence_ns(const struct hb_event *event);
+
+int hb_read_services(struct hb_conn *conn);
+const struct hb_service *hb_next_service(struct hb_conn *conn);
+const char *hb_service_name(const struct hb_service *service);
+const char *hb_service_node(const struct hb_service *service);
+const char *hb_service_state(const struct hb_service *service);
 
 int hb_service_open(const char *service);
 int hb_service_report(int fd);

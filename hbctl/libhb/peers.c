@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The peers of this node */
-#include <errno.h>
-
 #include "private.h"
 
 static const struct hb_rec *rec_of(const struct hb_peer *peer)
@@ -11,15 +9,8 @@ static const struct hb_rec *rec_of(const struct hb_peer *peer)
 
 int hb_read_peers(struct hb_conn *conn)
 {
-	int err;
-
 	conn->n_taken = 0;
-	hb_request(conn, HB_CMD_PEER_GET);
-	err = hb_send(conn, &conn->peers);
-	if (err > 0)
-		return hb_fault(conn, EAGAIN,
-				"other changes disturbed every try to read the peers");
-	return err;
+	return hb_dump(conn, HB_CMD_PEER_GET, &conn->peers);
 }
 
 const struct hb_peer *hb_next_peer(struct hb_conn *conn)

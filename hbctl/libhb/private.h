@@ -25,6 +25,8 @@
  * @error: of the last request
  * @peers: result of hb_read_peers()
  * @n_taken: number of @peers that hb_next_peer() has returned
+ * @services: result of hb_read_services()
+ * @services_taken: number of @services that hb_next_service() has returned
  * @pages: messages with events
  * @page: number of the present message
  * @event: last event that was taken from this message, or NULL
@@ -52,6 +54,8 @@ struct hb_conn {
 	struct hb_error error;
 	struct hb_list peers;
 	size_t n_taken;
+	struct hb_list services;
+	size_t services_taken;
 	struct hb_list pages;
 	size_t page;
 	struct hb_rec *event;
@@ -64,6 +68,7 @@ struct hb_conn {
 };
 
 int hb_connect(struct hb_conn *conn);
+int hb_dump(struct hb_conn *conn, unsigned int cmd, struct hb_list *list);
 int hb_fault(struct hb_conn *conn, int code, const char *text);
 
 int hb_list_push(struct hb_list *list, const struct hb_set *set,

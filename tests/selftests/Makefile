@@ -4,7 +4,7 @@
 
 O	?= $(CURDIR)/../../build/selftests
 
-TEST_GEN_FILES := fakepeer flood genl mortal replay follow follow++
+TEST_GEN_FILES := fakepeer flood genl mortal replay follow follow++ serve
 TARGETS	:= $(TEST_GEN_FILES:%=$(O)/%)
 
 HEADERS	:= $(CURDIR)/include/linux/build_bug.h \
@@ -38,11 +38,14 @@ $(O)/libhb: $(wildcard $(LIBHB)/*) | $(O)
 	$(Q)$(MAKE) -s --no-print-directory -C $(LIBHB)/.. install-lib DESTDIR=$@ PREFIX=/usr
 	$(Q)touch $@
 
-$(O)/follow: COMPILE := $(CC)
+$(O)/follow $(O)/serve: COMPILE := $(CC)
 $(O)/follow++: COMPILE := $(CXX) -x c++
-$(O)/follow $(O)/follow++: $(LIBHB)/examples/follow.c $(O)/libhb
+$(O)/follow $(O)/follow++: $(LIBHB)/examples/follow.c
+$(O)/serve: $(LIBHB)/examples/serve.c
+$(O)/follow $(O)/follow++ $(O)/serve: $(O)/libhb
 	@printf '  %-7s %s\n' CC $(@F)
-	$(Q)$(COMPILE) -Wall -Wextra -o $@ $< -x none -Wl,-rpath,'$$ORIGIN/libhb/usr/lib' \
+	$(Q)$(COMPILE) -Wall -Wextra -o $@ $(filter %.c,$^) -x none \
+		-Wl,-rpath,'$$ORIGIN/libhb/usr/lib' \
 		$$(PKG_CONFIG_SYSROOT_DIR=$(O)/libhb PKG_CONFIG_LIBDIR=$(O)/libhb/usr/lib/pkgconfig \
 			pkg-config --cflags --libs libhb)
 

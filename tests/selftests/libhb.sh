@@ -38,6 +38,24 @@ test_a_peer_dies_and_returns()
 	expect "b is now down, reason: timeout" "b is now up, reason: none"
 }
 
+test_a_process_reports_and_sees_services()
+{
+	local pid first=("worker on a is up" "pg on b is stopped")
+	hb "$A" service add worker detect 1s
+	hb "$B" service add pg
+	hb "$A" service wait pg state stopped
+	nsenter --net="/run/netns/$A" serve > "$TMP/serve" &
+	pid=$!
+	printed serve "${first[@]}"
+	sleep 2
+	hb "$B" service run pg -- false
+	printed serve "${first[@]}" "pg on b is now up, reason: none" \
+		"pg on b is now exited, reason: error"
+	hb "$A" service del worker
+	wait $pid && fail "the process reports for a deleted service"
+	return 0
+}
+
 # The last test, as it unloads the module
 test_the_module_is_unloaded()
 {
