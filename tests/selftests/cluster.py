@@ -226,7 +226,7 @@ def test_a_thousand_nodes(a, _b, file):
         f"10.{net}.{4 + int(name[1:]) // 250}.{1 + int(name[1:]) % 250}" for net in (2, 3)]
     file.write()
     apply(a, file)
-    check("peers", len(a.peers()), 1000)
+    check("peers", a.do("node-get")["peers"], 1000)
     apply(a, file, 0, "--diff")
     a.do("peer-del", {"all": True})
 

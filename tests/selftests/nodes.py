@@ -63,10 +63,12 @@ def run(*words):
 
 
 def wait_for(what, condition):
-    end = time.monotonic() + WAIT
+    """An emulator sleeps for free, but each look is slow."""
+    end, pause = time.monotonic() + WAIT, 0.01
     while not condition():
         assert time.monotonic() < end, f"{what} does not happen"
-        time.sleep(0.01)
+        time.sleep(pause)
+        pause = min(1.2 * pause, 0.2)
 
 
 def enter(space):

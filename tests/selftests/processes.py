@@ -6,6 +6,7 @@
 
 import contextlib
 import errno
+import functools
 import os
 import signal
 import subprocess
@@ -105,11 +106,16 @@ def error_of(process):
     return errno.errorcode.get(process.wait())
 
 
+@functools.cache
+def has_notifiers():
+    with open("/proc/kallsyms", encoding="ascii") as file:
+        return " mmu_notifier_register\n" in file.read()
+
+
 def exited_before_its_children(node, process):
     """A kernel without MMU notifiers knows the end only when all children have ended."""
-    with open("/proc/kallsyms", encoding="ascii") as file:
-        if " mmu_notifier_register\n" in file.read():
-            becomes(node, "exited")
+    if has_notifiers():
+        becomes(node, "exited")
     process.end_children()
     becomes(node, "exited")
 
