@@ -61,6 +61,8 @@ class Events:
 
     def complaints(self):
         for number, event in enumerate(self.life.events, self.life.since):
+            if event["type"] == "service":
+                continue
             truth = {"seq": {number}, **self.truth(event, self.views[event["peer"]])}
             wrong = [f"{key} is {event.get(key)}, not {truth.get(key)}"
                      for key in sorted({*event, *truth})

@@ -22,6 +22,7 @@ class History:
     def __init__(self, plan):
         self.plan = plan
         self.lives = []         # of all nodes
+        self.survivors = []     # the lives that lasted until the end
         self.cuts = {}          # (network, sender, receiver): spans without a packet
         self.stalls = []        # spans in which the machine, and so every node, stood still
         self.shaped = {}        # node: spans of loss or delay on its way out, in network 0

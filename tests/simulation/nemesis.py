@@ -8,6 +8,8 @@ import random
 # In units of a detection time, K x T
 QUIET, EPISODE, GAP = 2, 40, 4
 LONG = 6
+# Meanwhile, the services of two nodes change so often.
+CHANGES, STATES = 24, ("none", "up", "frozen", "exited", "stopped", "maintenance")
 
 
 class Plan:
@@ -37,6 +39,9 @@ class Plan:
                 free = at + span + self.unit_ms
             self.add(rng, kind, at, span)
             at += self.unit_ms * rng.uniform(0.1, GAP)
+        for node in rng.choices(rng.sample(names, 2), k=CHANGES):
+            self.operations.append({"at": rng.uniform(0, at), "op": "service", "node": node,
+                                    "which": rng.randrange(3), "state": rng.choice(STATES)})
 
     def add(self, rng, kind, at, span):
         operation = {"at": round(at), "op": kind, "for": span, **KINDS[kind](rng, self)}

@@ -8,6 +8,8 @@
 #   one, or if the peer has gone. With two networks this has to be so in both of them.
 # - A path fails if and only if its network does.
 # - A life that has ended does not come back.
+# - A node ends with the true services of its peers. From its first news on, the node has
+#   reported each change, in order.
 # - Each field of each event is true: see events.py.
 
 from events import SLACK_NS, TIMEOUTS, Events
@@ -23,6 +25,12 @@ def states(life, peer=None):
             peer in (None, event["peer"])]
 
 
+def is_story(seen, old, new):
+    """Some old changes, and then all new changes, in order"""
+    count, old = len(seen) - len(new), iter(old)
+    return seen[count:] == new and all(change in old for change in seen[:count])
+
+
 class Oracle:
     def __init__(self, world):
         self.world, self.history, self.plan = world, world.history, world.plan
@@ -33,10 +41,38 @@ class Oracle:
             peers = self.world.peers_of(life.node)
             for check in (Events(self.history, life, peers).complaints(),
                           self.false(life), self.failed(life),
+                          *(self.news(life, other) for other in self.history.lives
+                            if other.node in peers or other is life),
                           *(self.returned(life, peer) for peer in peers),
                           *(self.untold(life, peer) for peer in peers)):
                 for line in check:
                     yield f"{life.node}: {line}"
+
+    def news(self, life, other):
+        """What a life reported about the services of another life"""
+        events = [event for event in life.events
+                  if event.get("service", "").startswith(f"{other.begin_ns}-")]
+        table = {}
+        for event in events:
+            if event["service_from"] != table.pop(event["service"], "none"):
+                yield f"a service had another state before: {event}"
+            if event["service_to"] != "none":
+                table[event["service"]] = event["service_to"]
+        shown = {item["name"]: item["state"] for item in life.services
+                 if item["name"].startswith(f"{other.begin_ns}-")}
+        watches, lives = (one in self.history.survivors for one in (life, other))
+        if watches and not table == shown == (other.states if lives else {}):
+            yield f"{other.node} has {other.states}; events say {table}, and the list {shown}"
+        # The next life removes the services of this life.
+        seen = [(event["service"], event["service_to"]) for event in events
+                if other in self.history.lives_of(other.node, *[event["monotonic_ns"]] * 2)]
+        if not seen:
+            return
+        made = [change[1:] for change in other.changes]
+        old = sum(when <= events[0]["monotonic_ns"] for when, *_ in other.changes)
+        ends = [len(made)] if watches and lives else range(old, len(made) + 1)
+        if not any(is_story(seen, made[:old], made[old:end]) for end in ends):
+            yield f"{other.node} changed {made}, not {seen}"
 
     def returned(self, life, peer):
         seen = []

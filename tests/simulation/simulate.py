@@ -30,8 +30,8 @@ def one(cluster, plan):
     return {"seed": plan.seed, "wrong": wrong, "operations": len(plan.operations),
             "hash": hashlib.sha256(json.dumps(events).encode()).hexdigest()[:16],
             "kinds": sorted({f"{event['type']} {event['to']} {event['reason']} "
-                             f"{event.get('blame', '')}".strip() for event in events}),
-            "events": len(events), "deaths": sum(event["to"] in oracle.GONE
+                             f"{event.get('blame', '')}".strip() for event in events if "to" in event}),
+            "events": len(events), "deaths": sum(event.get("to") in oracle.GONE
                                                  for event in events)}
 
 

@@ -86,6 +86,7 @@ class Life:
     def __init__(self, node, watched):
         self.node, self.begin_ns, self.end_ns = node, now_ns(), None
         self.client = client.Client(node)
+        self.states, self.changes = {}, []      # of its services
         self.since, self.stats_before = self.client.next_event(), self.client.do("stats-get")
         self.monitor = Monitor(node) if watched else None
 
@@ -96,6 +97,7 @@ class Life:
             self.end_ns = now_ns()
             self.events = self.client.events(self.since)
             self.peers = self.client.dump("peer-get")
+            self.services = self.client.dump("service-get")
             self.stats = self.client.do("stats-get")
         self.client.close()
         if self.monitor:
@@ -224,11 +226,15 @@ class World:
 
     def end(self):
         """End every life, and then remove the peers."""
+        time.sleep(self.plan.unit_ms / 1000)    # for the last news
+        self.history.survivors = list(self.lives.values())
         for name in list(self.lives):
             self.stop(name)
         for name in self.names:
             with contextlib.closing(client.Client(name)) as node:
                 node.do("peer-del", all=True)
+                for service in node.dump("service-get"):
+                    node.do("service-del", name=service["name"])
         time.sleep(1)
 
     # How operations begin and end
@@ -322,6 +328,21 @@ class World:
 
     def end_retime(self, op):
         self.begin_retime({**op, "interval_ms": self.plan.interval_ms})
+
+    def begin_service(self, op):
+        """The name of a service tells the life of its node."""
+        life, state = self.lives.get(op["node"]), op["state"]
+        name = life and f"{life.begin_ns}-{op['which']}"
+        if not life or life.states.get(name, "none") == state:
+            return
+        life.changes.append((now_ns(), name, state))
+        if state == "none":
+            life.client.do("service-del", name=name)
+            del life.states[name]
+        else:
+            life.client.do("service-set" if name in life.states else "service-new",
+                           name=name, state=state)
+            life.states[name] = state
 
     def begin_roll(self, _op):
         old, self.slot = self.slot, 3 - self.slot
