@@ -272,10 +272,24 @@ static bool needs_port(const struct hb_cfg *cfg)
 	return false;
 }
 
+/* The return of one node would overwrite the death of another node. */
+static int files_check(const struct hb_cfg *cfg, size_t nodes)
+{
+	unsigned int i;
+
+	for (i = 0; nodes > 1 && i < cfg->n_actions; i++)
+		if (cfg->actions[i].kind == HB_ACTION_TRACK_FILE &&
+		    !strstr(cfg->actions[i].arg[0], "%n"))
+			return hb_fail(HB_EXIT_USAGE,
+				       "several nodes share this track-file; write %%n for the name of the node");
+	return 0;
+}
+
 static int service_check(const struct hb_cluster *cluster,
 			 const struct hb_member *v)
 {
 	const struct hb_cfg *cfg = &v->cfg;
+	size_t i, nodes = 0;
 
 	hb_place(cluster->file, v->line, 0);
 	if (cfg->unit && (cfg->user || hb_cfg_has(cfg, HB_WORD_SERVICE_DETECT)))
@@ -286,17 +300,25 @@ static int service_check(const struct hb_cluster *cluster,
 		return hb_fail(HB_EXIT_USAGE,
 			       "service %s needs its TCP Port for tcp-abort and haproxy",
 			       v->name);
-	return watch_check(cluster, v);
+	for (i = 0; i < cluster->n; i++)
+		nodes += hb_cluster_names(v, &cluster->v[i]);
+	return files_check(cfg, nodes) ?: watch_check(cluster, v);
 }
 
 static int node_check(const struct hb_cluster *cluster,
 		      const struct hb_member *v)
 {
+	const char *colon = strrchr(v->name, ':');
 	size_t i, n = 0;
 
 	hb_place(cluster->file, v->line, 0);
 	if (!v->cfg.n_paths)
 		return hb_fail(HB_EXIT_USAGE, "node %s needs an Address",
+			       v->name);
+	if (colon && list_find(cluster->services, cluster->n_services,
+			       colon + 1, strlen(colon + 1)))
+		return hb_fail(HB_EXIT_USAGE,
+			       "the name %s means a service on a node",
 			       v->name);
 	for (i = 0; i < cluster->n_services; i++)
 		n += hb_cluster_names(&cluster->services[i], v);
@@ -310,8 +332,8 @@ static int node_check(const struct hb_cluster *cluster,
 static int whole_check(struct hb_cluster *cluster)
 {
 	struct hb_member *v;
-	int code = 0;
 	size_t i;
+	int code;
 
 	hb_place(cluster->file, cluster->line, 0);
 	if (!cluster->cfg.n_secrets)
@@ -320,6 +342,7 @@ static int whole_check(struct hb_cluster *cluster)
 	if (!cluster->n)
 		return hb_fail(HB_EXIT_USAGE,
 			       "the file needs a section [Node NAME] for each node");
+	code = files_check(&cluster->cfg, cluster->n - 1);
 	hb_cfg_use_profile(&cluster->cfg);
 	for (v = cluster->v; !code && v < &cluster->v[cluster->n]; v++) {
 		hb_cfg_use_profile(&v->cfg);

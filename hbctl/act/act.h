@@ -38,9 +38,12 @@ enum act_target { ACT_UP, ACT_DOWN, ACT_LEAVING, ACT_TARGETS };
 enum act_wish { ACT_KEEP, ACT_START, ACT_STOP };
 
 /**
- * struct act_node - a node of the cluster file
- * @member: its section
+ * struct act_node - a node of the cluster file, or a service on one node
+ * @name: NODE or NODE:SERVICE
+ * @member: section of the node
+ * @service: section of the service, or NULL
  * @alive: the last thing that was done was for a living node
+ * @dead: the node is down, and hb-act has acted
  * @redo: hb-act ended before the actions did
  * @left: it said goodbye, or -1 if this needs another look
  * @held_ns: when its death last needed no action (CLOCK_MONOTONIC)
@@ -53,8 +56,11 @@ enum act_wish { ACT_KEEP, ACT_START, ACT_STOP };
  * @calls: that systemd has not answered
  */
 struct act_node {
+	char name[2 * (HB_NAME_MAX + 1)];
 	const struct hb_member *member;
+	const struct hb_member *service;
 	bool alive;
+	bool dead;
 	bool redo;
 	int left;
 	__u64 held_ns;
@@ -84,6 +90,12 @@ struct act {
 	__u64 limit;
 };
 
+/* The TCP port of a service. 0 means all ports of the node. */
+static inline unsigned int act_port(const struct act_node *node)
+{
+	return node->service ? node->service->cfg.val[HB_WORD_PORT] : 0;
+}
+
 /* Create or remove the file of a node. */
 void act_mark(const char *folder, const char *name, bool exists);
 
@@ -92,6 +104,8 @@ void act_mark(const char *folder, const char *name, bool exists);
  */
 bool act_judge(const struct act *act, const struct hb_list *peers,
 	       const struct hb_rec *dead, char *why, size_t size);
+bool act_judge_service(const struct act *act, const struct act_node *dead,
+		       char *why, size_t size);
 struct act_node *act_node(const struct act *act, const char *name);
 
 /* job.c: run the actions of a node. */
@@ -102,9 +116,9 @@ void act_jobs_reap(const struct act *act);
 void act_busy_update(const struct act_node *node);
 
 /* The actions; they return exit codes. */
-int act_tcp_abort(const struct act *act, const struct hb_cfg *node);
-int act_haproxy(const char *socket, const struct hb_cfg *node, bool down);
-int act_track_file(const char *file, bool down);
+int act_tcp_abort(const struct act *act, const struct act_node *node);
+int act_haproxy(const char *socket, const struct act_node *node, bool down);
+int act_track_file(const char *pattern, const char *node, bool down);
 int act_nftables(const char *const set[], const struct hb_cfg *node, bool down);
 
 /* tcp.c: milliseconds since this machine received anything from the node over
@@ -131,5 +145,6 @@ void __printf(3, 4) act_log(enum act_message id, const char *name,
 			    const char *fmt, ...);
 
 void act_log_state(const struct hb_rec *event);
+void act_log_service(const struct hb_rec *event);
 
 #endif

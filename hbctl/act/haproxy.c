@@ -17,12 +17,13 @@
 /* Bits of srv_check_state in HAProxy's management guide */
 #define CHECK_CONFIGURED	0x2
 
-enum column { BACKEND, SERVER, ADDRESS, CHECK, COLUMNS };
+enum column { BACKEND, SERVER, ADDRESS, PORT, CHECK, COLUMNS };
 
 static const char *const names[] = {
 	[BACKEND] = "be_name",
 	[SERVER] = "srv_name",
 	[ADDRESS] = "srv_addr",
+	[PORT] = "srv_port",
 	[CHECK] = "srv_check_state",
 };
 
@@ -99,10 +100,11 @@ static void command_add(FILE *out, char *cell[COLUMNS], bool down)
 			cell[BACKEND], cell[SERVER]);
 }
 
-static int servers_find(const char *path, const struct hb_cfg *node, bool down,
-			FILE *out)
+static int servers_find(const char *path, const struct act_node *node,
+			bool down, FILE *out)
 {
-	int at[COLUMNS] = { -1, -1, -1, -1 };
+	int port = act_port(node);
+	int at[COLUMNS] = { -1, -1, -1, -1, -1 };
 	FILE *in = ask(path, "show servers state\n");
 	char *line = NULL, *cell[COLUMNS];
 	size_t size = 0;
@@ -110,7 +112,9 @@ static int servers_find(const char *path, const struct hb_cfg *node, bool down,
 	if (!in)
 		return HB_EXIT_KERNEL;
 	while (getline(&line, &size, in) > 0)
-		if (split(line, at, cell) && is_of(node, cell[ADDRESS]))
+		if (split(line, at, cell) &&
+		    is_of(&node->member->cfg, cell[ADDRESS]) &&
+		    (!port || port == atoi(cell[PORT])))
 			command_add(out, cell, down);
 	free(line);
 	fclose(in);
@@ -138,7 +142,7 @@ static int answers_check(FILE *in)
 	return code;
 }
 
-int act_haproxy(const char *socket, const struct hb_cfg *node, bool down)
+int act_haproxy(const char *socket, const struct act_node *node, bool down)
 {
 	char *commands = NULL;
 	size_t size = 0;

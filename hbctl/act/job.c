@@ -36,13 +36,13 @@ static int add(struct act_node *node, const struct hb_cfg *cfg)
 
 int act_jobs_init(struct act *act, struct act_node *node)
 {
-	int code = add(node, &act->cluster.cfg);
-
-	return code ? code : add(node, &node->member->cfg);
+	if (node->service)
+		return add(node, &node->service->cfg);
+	return add(node, &act->cluster.cfg) ?: add(node, &node->member->cfg);
 }
 
 static int job_do(const struct act *act, const struct hb_action *action,
-		  const struct hb_cfg *node, bool down)
+		  const struct act_node *node, bool down)
 {
 	switch (action->kind) {
 	case HB_ACTION_TCP_ABORT:
@@ -50,9 +50,9 @@ static int job_do(const struct act *act, const struct hb_action *action,
 	case HB_ACTION_HAPROXY:
 		return act_haproxy(action->arg[0], node, down);
 	case HB_ACTION_TRACK_FILE:
-		return act_track_file(action->arg[0], down);
+		return act_track_file(action->arg[0], node->member->name, down);
 	case HB_ACTION_NFTABLES:
-		return act_nftables(action->arg, node, down);
+		return act_nftables(action->arg, &node->member->cfg, down);
 	}
 	return 0;
 }
@@ -60,7 +60,7 @@ static int job_do(const struct act *act, const struct hb_action *action,
 static void job_end(const struct act_node *node, struct act_job *job,
 		    int status)
 {
-	const char *name = node->member->name;
+	const char *name = node->name;
 	char text[HB_FMT_SIZE];
 
 	job->pid = 0;
@@ -90,13 +90,13 @@ static void job_fork(const struct act *act, const struct act_node *node,
 	sigemptyset(&none);
 	sigprocmask(SIG_SETMASK, &none, NULL);
 	alarm(PATIENCE);
-	_exit(job_do(act, job->action, &node->member->cfg, job->down));
+	_exit(job_do(act, job->action, node, job->down));
 }
 
 static void job_start(const struct act *act, const struct act_node *node,
 		      struct act_job *job)
 {
-	const char *name = node->member->name;
+	const char *name = node->name;
 	char text[HB_FMT_SIZE];
 
 	job->want = false;
@@ -113,8 +113,8 @@ static void job_start(const struct act *act, const struct act_node *node,
 		job_fork(act, node, job);
 	else
 		job_end(node, job,
-			W_EXITCODE(job_do(act, job->action,
-					  &node->member->cfg, job->down), 0));
+			W_EXITCODE(job_do(act, job->action, node, job->down),
+				   0));
 }
 
 void act_busy_update(const struct act_node *node)
@@ -126,7 +126,7 @@ void act_busy_update(const struct act_node *node)
 		busy |= node->wish[i] != ACT_KEEP;
 	for (i = 0; i < node->n_jobs; i++)
 		busy |= node->jobs[i].pid;
-	act_mark(ACT_BUSY, node->member->name, busy);
+	act_mark(ACT_BUSY, node->name, busy);
 }
 
 void act_jobs_run(const struct act *act, struct act_node *node, bool down)

@@ -130,3 +130,21 @@ bool act_judge(const struct act *act, const struct hb_list *peers,
 		return false;
 	return true;
 }
+
+/* The node of the service has judged already. But a service that fails on many
+ * nodes probably waits for something that they share.
+ */
+bool act_judge_service(const struct act *act, const struct act_node *dead,
+		       char *why, size_t size)
+{
+	const struct act_node *other;
+	unsigned int acted = 1;
+
+	for (other = act->nodes; other < act->nodes + act->n; other++)
+		acted += other != dead && other->service == dead->service &&
+			 is_recent(act, other);
+	snprintf(why, size,
+		 "the service failed on %u nodes within a minute, and ActionLimit is %llu",
+		 acted, act->limit);
+	return acted > act->limit;
+}

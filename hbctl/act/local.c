@@ -3,6 +3,7 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <nftables/libnftables.h>
 #include <stdio.h>
 #include <string.h>
@@ -12,11 +13,20 @@
 #include "act.h"
 
 /* keepalived reads the file whenever a program closes it after writing. */
-int act_track_file(const char *file, bool down)
+int act_track_file(const char *pattern, const char *node, bool down)
 {
-	int fd = open(file, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
-	bool done = fd >= 0 && write(fd, down ? "1\n" : "0\n", 2) == 2;
+	const char *at = strstr(pattern, "%n");
+	char file[PATH_MAX];
+	bool done;
+	int fd;
 
+	if (at)
+		snprintf(file, sizeof(file), "%.*s%s%s", (int)(at - pattern),
+			 pattern, node, at + 2);
+	else
+		snprintf(file, sizeof(file), "%s", pattern);
+	fd = open(file, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
+	done = fd >= 0 && write(fd, down ? "1\n" : "0\n", 2) == 2;
 	if (!done)
 		hb_fail(HB_EXIT_KERNEL, "%s: %s", file, strerror(errno));
 	close(fd);

@@ -20,6 +20,7 @@
 } while (0)
 
 #define ID_STATE	"c6f0d3d1ac2f4b0e8a40a1f8b1a7d0e1"
+#define ID_SERVICE	"5d28e0b7f4a14c6e9b03c7a1d86f52e9"
 #define ID_ACTION	"3f1c1de2f1a24a8a9b7d5f6c0e9b42d7"
 #define ID_WITHHELD	"9a5e7c33d2f94c0fb3a8e6d4157f20bc"
 #define ID_FAILED	"71b0c4a8e6534f2f8d19c5a27b3e90f4"
@@ -61,4 +62,21 @@ void act_log_state(const struct hb_rec *event)
 	     "HB_REASON=%s", reason, "HB_SILENCE_NS=%llu",
 	     hb_uint(event, HB_A_EVENT_SILENCE_NS), "HB_SEQ=%llu",
 	     hb_uint(event, HB_A_EVENT_SEQ));
+}
+
+void act_log_service(const struct hb_rec *event)
+{
+	char name[HB_FMT_SIZE], state[HB_FMT_SIZE], reason[HB_FMT_SIZE];
+	char text[5 * HB_FMT_SIZE], service[HB_FMT_SIZE];
+
+	hb_fmt_attr(event, HB_A_EVENT_PEER, name, sizeof(name));
+	hb_fmt_attr(event, HB_A_EVENT_SERVICE, service, sizeof(service));
+	hb_fmt_attr(event, HB_A_EVENT_SERVICE_TO, state, sizeof(state));
+	hb_fmt_attr(event, HB_A_EVENT_SERVICE_REASON, reason, sizeof(reason));
+	snprintf(text, sizeof(text), hb_uint(event, HB_A_EVENT_SERVICE_REASON) ?
+		 "%s:%s is %s (%s)" : "%s:%s is %s", name, service, state,
+		 reason);
+	SEND(text, ID_SERVICE, LOG_NOTICE, "HB_PEER=%s", name, "HB_SERVICE=%s",
+	     service, "HB_SERVICE_STATE=%s", state, "HB_REASON=%s", reason,
+	     "HB_SEQ=%llu", hb_uint(event, HB_A_EVENT_SEQ));
 }

@@ -56,41 +56,51 @@ static bool is_marked(const char *folder, const char *name)
 	return !access(path, F_OK);
 }
 
+/* Each node begins with its name. */
 static int compare(const void *a, const void *b)
 {
-	const struct act_node *na = a, *nb = b;
-
-	return strcmp(na->member->name, nb->member->name);
+	return strcmp(a, b);
 }
 
 struct act_node *act_node(const struct act *all, const char *name)
 {
-	const struct hb_member member = { .name = name };
-	const struct act_node key = { .member = &member };
-
-	return bsearch(&key, all->nodes, all->n, sizeof(key), compare);
+	return bsearch(name, all->nodes, all->n, sizeof(*all->nodes), compare);
 }
 
 /* Actions that did not end have to run again. */
+static int node_add(const struct hb_member *member,
+		    const struct hb_member *service)
+{
+	struct act_node *node = &act.nodes[act.n++];
+	char *name = node->name;
+
+	snprintf(name, sizeof(node->name), service ? "%s:%s" : "%s",
+		 member->name, service ? service->name : "");
+	node->member = member;
+	node->service = service;
+	node->alive = is_marked(ACT_ALIVE, name);
+	node->redo = is_marked(ACT_BUSY, name);
+	node->left = node->redo ? -1 : is_marked(ACT_LEFT, name);
+	return act_jobs_init(&act, node);
+}
+
 static int nodes_init(void)
 {
-	struct act_node *node;
-	const char *name;
+	const struct hb_cluster *cluster = &act.cluster;
+	const struct hb_member *v;
 	int code = 0;
 	size_t i;
 
-	act.n = act.cluster.n;
-	act.nodes = calloc(act.n, sizeof(*act.nodes));
+	/* Only the used part takes memory. */
+	act.nodes = calloc(cluster->n * (1 + HB_SERVICES_MAX),
+			   sizeof(*act.nodes));
 	if (!act.nodes)
 		return hb_fail(HB_EXIT_KERNEL, "out of memory");
-	for (i = 0; i < act.n && !code; i++) {
-		node = &act.nodes[i];
-		node->member = &act.cluster.v[i];
-		name = node->member->name;
-		node->alive = is_marked(ACT_ALIVE, name);
-		node->redo = is_marked(ACT_BUSY, name);
-		node->left = node->redo ? -1 : is_marked(ACT_LEFT, name);
-		code = act_jobs_init(&act, node);
+	for (v = cluster->v; v < cluster->v + cluster->n && !code; v++) {
+		code = node_add(v, NULL);
+		for (i = 0; i < cluster->n_services && !code; i++)
+			if (hb_cluster_names(&cluster->services[i], v))
+				code = node_add(v, &cluster->services[i]);
 	}
 	qsort(act.nodes, act.n, sizeof(*act.nodes), compare);
 	return code;
@@ -99,7 +109,7 @@ static int nodes_init(void)
 /* Until the files say that all is done, the next hb-act does it again. */
 static void node_handle(struct act_node *node, bool alive)
 {
-	const char *name = node->member->name;
+	const char *name = node->name;
 
 	node->alive = alive;
 	node->redo = false;
@@ -116,19 +126,21 @@ static void node_left(struct act_node *node, bool left)
 	if (node->left == left)
 		return;
 	node->left = left;
-	act_mark(ACT_BUSY, node->member->name, true);
-	act_mark(ACT_LEFT, node->member->name, left);
+	act_mark(ACT_BUSY, node->name, true);
+	act_mark(ACT_LEFT, node->name, left);
 	act_unit_set(&act, node, ACT_LEAVING, left);
 	act_busy_update(node);
 }
 
+/* A service needs neither @peers nor @peer. */
 static void node_judge(struct act_node *node, const struct hb_list *peers,
 		       const struct hb_rec *peer)
 {
-	const char *name = node->member->name;
+	const char *name = node->name;
 	char why[sizeof(node->withheld)];
 
-	if (act_judge(&act, peers, peer, why, sizeof(why))) {
+	if (node->service ? act_judge_service(&act, node, why, sizeof(why)) :
+			    act_judge(&act, peers, peer, why, sizeof(why))) {
 		node->held_ns = act.now_ns;
 	} else if (node->held_ns && act.now_ns < node->held_ns + SETTLE_NS) {
 		/* After an outage of this machine, peers return one by one. */
@@ -144,12 +156,66 @@ static void node_judge(struct act_node *node, const struct hb_list *peers,
 	strcpy(node->withheld, why);
 }
 
+/* Returns whether the node has to be judged. */
+static bool node_take(struct act_node *node, bool up, bool down, bool left)
+{
+	node_left(node, left);
+	if (down && (node->alive || node->redo))
+		return true;
+	*node->withheld = 0;
+	if (up)
+		node->held_ns = 0;
+	if (up && (!node->alive || node->redo))
+		node_handle(node, true);
+	return false;
+}
+
+/* Returns whether a death waits for its actions. */
+static bool service_take(const struct hb_rec *service)
+{
+	__u64 state = hb_uint(service, HB_A_SERVICE_STATE);
+	struct act_node *node;
+	char name[sizeof(node->name)];
+
+	snprintf(name, sizeof(name), "%s:%s",
+		 hb_str(service, HB_A_SERVICE_NODE),
+		 hb_str(service, HB_A_SERVICE_NAME));
+	node = act_node(&act, name);
+	if (!node || !node->service)
+		return false;
+	if (node_take(node, state == HB_SERVICE_STATE_UP,
+		      hb_service_is_down(service),
+		      state == HB_SERVICE_STATE_STOPPED))
+		node_judge(node, NULL, NULL);
+	return *node->withheld;
+}
+
+static int services_take(bool *waits)
+{
+	struct hb_list services = { };
+	struct act_node *node;
+	size_t i;
+	int code;
+
+	/* Services die with their node. */
+	for (node = act.nodes; node < act.nodes + act.n; node++)
+		if (node->service && (node->alive || node->redo) &&
+		    act_node(&act, node->member->name)->dead)
+			node_handle(node, false);
+	code = hb_services_read(&act.hb, "services", &services);
+	for (i = 0; i < services.n; i++)
+		*waits |= service_take(services.v[i]);
+	hb_list_free(&services);
+	return code;
+}
+
 /* Returns an exit code. @waits: a death waits for its actions. */
 static int peers_take(bool *waits)
 {
 	struct hb_list peers = { };
 	struct act_node *node;
 	__u64 state;
+	bool down;
 	size_t i;
 	int code;
 
@@ -158,29 +224,27 @@ static int peers_take(bool *waits)
 	act.now_ns = hb_clock_ns(CLOCK_MONOTONIC);
 	for (i = 0; i < peers.n; i++) {
 		node = act_node(&act, hb_str(peers.v[i], HB_A_PEER_NAME));
-		if (!node)
+		if (!node || node->service)
 			continue;
 		state = hb_uint(peers.v[i], HB_A_PEER_STATE);
-		node_left(node, state == HB_STATE_LEFT);
-		if (state == HB_STATE_DOWN && (node->alive || node->redo) &&
-		    !hb_peer_is_excused(peers.v[i]))
+		down = state == HB_STATE_DOWN &&
+		       !hb_peer_is_excused(peers.v[i]);
+		if (node_take(node, state == HB_STATE_UP, down,
+			      state == HB_STATE_LEFT))
 			node_judge(node, &peers, peers.v[i]);
-		else
-			*node->withheld = 0;
-		if (state == HB_STATE_UP)
-			node->held_ns = 0;
-		if (state == HB_STATE_UP && (!node->alive || node->redo))
-			node_handle(node, true);
+		node->dead = down && !node->alive;
 		*waits |= *node->withheld;
 	}
 	hb_list_free(&peers);
-	return code;
+	return code || !act.cluster.n_services ? code : services_take(waits);
 }
 
 static void event_take(const struct hb_rec *event)
 {
 	struct act_node *node = act_node(&act, hb_str(event, HB_A_EVENT_PEER));
 
+	if (hb_uint(event, HB_A_EVENT_TYPE) == HB_EVENT_TYPE_SERVICE)
+		act_log_service(event);
 	if (hb_uint(event, HB_A_EVENT_TYPE) != HB_EVENT_TYPE_STATE)
 		return;
 	if (node)

@@ -159,17 +159,19 @@ static int abort_one(struct nl_sock *sk, struct inet_diag_req_v2 *req)
 	return err == -NLE_OBJ_NOTFOUND ? 0 : err;
 }
 
-int act_tcp_abort(const struct act *act, const struct hb_cfg *node)
+int act_tcp_abort(const struct act *act, const struct act_node *node)
 {
+	unsigned int port = act_port(node);
 	struct nl_sock *sk = nl_socket_alloc();
 	int err = sk ? nl_connect(sk, NETLINK_SOCK_DIAG) : -NLE_NOMEM;
 	int failed = 0;
 	size_t i;
 
 	if (!err)
-		err = look(act, node);
+		err = look(act, &node->member->cfg);
 	for (i = 0; !err && i < seen.n; i++)
-		failed = abort_one(sk, &seen.v[i]) ?: failed;
+		if (!port || port == ntohs(seen.v[i].id.idiag_dport))
+			failed = abort_one(sk, &seen.v[i]) ?: failed;
 	nl_socket_free(sk);
 	err = err ?: failed;
 	return err ? hb_fail(HB_EXIT_KERNEL, "tcp-abort: %s",

@@ -162,7 +162,7 @@ static int answer(sd_bus_message *msg, void *arg, sd_bus_error *error)
 {
 	const sd_bus_error *why = sd_bus_message_get_error(msg);
 	struct act_node *node = arg;
-	const char *name = node->member->name;
+	const char *name = node->name;
 
 	(void)error;
 	if (why && !sd_bus_error_has_name(why, BUS ".NoSuchUnit"))
@@ -177,7 +177,7 @@ static int answer(sd_bus_message *msg, void *arg, sd_bus_error *error)
 static void unit_call(const struct act *act, const char *method,
 		      struct act_node *node, const char *unit)
 {
-	const char *name = node->member->name;
+	const char *name = node->name;
 
 	if (act->dry_run) {
 		act_log(ACT_ACTION, name, "dry run: %s %s", method, unit);
@@ -200,7 +200,7 @@ static void unit_start(const struct act *act, const char *state,
 	char unit[HB_FMT_SIZE], any[64];
 
 	snprintf(unit, sizeof(unit), " hb-%s@%s.target ", state,
-		 node->member->name);
+		 node->name);
 	/* A unit can be enabled for all nodes. */
 	snprintf(any, sizeof(any), " hb-%s@.target ", state);
 	if (list_find(active, unit) ||
@@ -216,7 +216,7 @@ static void unit_stop(const struct act *act, const char *state,
 	char unit[HB_FMT_SIZE], *listed;
 
 	snprintf(unit, sizeof(unit), " hb-%s@%s.target ", state,
-		 node->member->name);
+		 node->name);
 	listed = list_find(active, unit);
 	/* Change the name in the list, so the next death starts the target. */
 	if (listed)

@@ -294,16 +294,55 @@ def test_only_heartbeats_are_blocked(fleet):
     """The node still talks over TCP. When that ends as well, the node is dead."""
     here, blocked = fleet.nodes[:2]
     rules = ("ip", "netns", "exec", blocked.space, "nft")
-    run(*rules, "add table ip t; add chain ip t out { type filter hook output priority 0; }; "
-        "add rule ip t out udp dport 7694 drop")
+    run(*rules, "add table ip t; add chain ip t out { type filter hook output priority 0; }")
     with acting(fleet) as actor, connection(here, blocked) as (_, far):
+        drop = subprocess.Popen((*rules, "add rule ip t out udp dport 7694 drop"))
         while not actor.says("still answers over TCP"):
             far.send(b"x")
             time.sleep(0.01)
+        drop.wait()
         check("file", content(fleet.track), "0")
         with blocked.silent():
             wait_for("the file", lambda: content(fleet.track) == "1")
         run(*rules, "delete table ip t")
+
+
+def test_services(fleet):
+    """Actions hit only the port of the service, on as many nodes as the limit allows."""
+    here, second, third = fleet.nodes[:3]
+
+    def put(node, state):
+        node.do("service-set", {"name": "pg", "state": state})
+        actor.wait(f"{node.name}:pg is {state}")
+
+    def files(want):
+        wait_for(f"files {want}", lambda: want == "".join(
+            content(f"{fleet.track}-n{number}.pg") or "-" for number in range(1, 5)))
+
+    with connection(here, second) as (near, _), connection(here, second) as (spared, answer):
+        fleet.settings["ActionLimit"] = 2
+        fleet.sections = ["[Service pg]", "Nodes=n1 n2 n3", f"Port={near.getpeername()[1]}",
+                          "Action=tcp-abort", f"Action=track-file {fleet.track}-%n.pg"]
+        fleet.roll_out(fleet.keys[:1])
+        with acting(fleet) as actor:
+            for node in here, second, third:
+                put(node, "up")
+            for state in "maintenance", "stopped", "up":
+                put(second, state)
+            files("000-")
+            check("actions", actor.says("pg is down"), False)
+            with third.silent():
+                files("001-")
+            for state in "frozen", "up", "exited":
+                put(second, state)
+                files("000-" if state == "up" else "010-")
+            check("aborted", select.select([near], [], [], 20)[0], [near])
+            answer.send(b"x")
+            check("the node", (spared.recv(1), content(fleet.track)), (b"x", "0"))
+            put(here, "failed")
+            put(third, "failed")
+            actor.wait("no actions for n3:pg: the service failed on 3 nodes")
+            files("110-")
 
 
 def main():

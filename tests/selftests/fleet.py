@@ -28,6 +28,7 @@ class Fleet:
         self.keys = [f"{folder}/{name}" for name in ("old", "new")]
         self.settings = {"Interval": f"{INTERVAL_MS}ms"}
         self.of_node = {}       # more lines
+        self.sections = []      # lines at the end
         self.rng = random.Random(1)
         self.switch = Node("switch")
         self.switch.ip("link add br0 type bridge")
@@ -67,7 +68,7 @@ class Fleet:
             lines += [f"[Node {node.name}]", f"Address={self.address(int(node.name[1:]))}",
                       *self.of_node.get(node.name, [])]
         with open(self.file, "w", encoding="utf-8") as file:
-            file.write("\n".join(lines) + "\n")
+            file.write("\n".join(lines + self.sections) + "\n")
 
     def roll_out(self, keys):
         """The operator copies the file to one node after the other."""

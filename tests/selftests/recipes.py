@@ -46,6 +46,7 @@ def action(title):
 
 HAPROXY, KEEPALIVED, NFTABLES = ("Take servers out of HAProxy", "Move an address with keepalived",
                                  "Block a dead node with nftables")
+SERVICE = "Act when a service fails"
 
 
 @contextlib.contextmanager
@@ -57,10 +58,10 @@ def program(node, *words):
     process.wait()
 
 
-def served(node, number):
-    """A server on port 80 of this node"""
+def served(node, number, port=80):
+    """A server on this node"""
     enter(f"/run/netns/{node.space}")
-    server = socket.create_server((f"10.0.0.{number}", 80))
+    server = socket.create_server((f"10.0.0.{number}", port))
     enter("/proc/1/ns/net")
     return server
 
@@ -71,6 +72,15 @@ def client(node):
     sock.settimeout(20)
     enter("/proc/1/ns/net")
     return sock
+
+
+def moves(old, user, server):
+    """The old connection ends, and a new connection reaches this server."""
+    check("the connection", old.recv(1), b"")
+    with client(user) as new:
+        new.connect(("10.0.0.1", 80))
+        server.settimeout(20)
+        server.accept()[0].close()
 
 
 def test_haproxy(fleet):
@@ -84,11 +94,26 @@ def test_haproxy(fleet):
             program(here, "haproxy", "-db", "-f", config), client(user) as one:
         wait_for("HAProxy", lambda: not one.connect_ex(("10.0.0.1", 80)))
         with first.accept()[0], acting(fleet), dead.silent():
-            check("the connection", one.recv(1), b"")
-            with client(user) as two:
-                two.connect(("10.0.0.1", 80))
-                second.settimeout(20)
-                second.accept()[0].close()
+            moves(one, user, second)
+
+
+def test_service(fleet):
+    """HAProxy gives up the server of a frozen service, but no other server on that node."""
+    config = f"{fleet.folder}/haproxy.cfg"
+    with open(config, "w", encoding="ascii") as file:
+        file.write(blocks(HAPROXY)[0] + FRONTEND.replace("10.0.0.3:80", "10.0.0.2:81"))
+    fleet.sections = [line for line in blocks(SERVICE)[0].splitlines()
+                      if not line.startswith(("Nodes", "Unit"))]
+    fleet.roll_out(fleet.keys[:1])
+    here, host, _, user = fleet.nodes
+    host.do("service-set", {"name": "web", "state": "up"})
+    with served(host, 2) as first, served(host, 2, 81) as second, \
+            program(here, "haproxy", "-db", "-f", config), client(user) as one:
+        wait_for("HAProxy", lambda: not one.connect_ex(("10.0.0.1", 80)))
+        with first.accept()[0], acting(fleet) as actor:
+            actor.wait("because n2:web is up")
+            host.do("service-set", {"name": "web", "state": "frozen"})
+            moves(one, user, second)
 
 
 def has_address(node):
