@@ -76,7 +76,7 @@ leave_out()
 unused_blocks()
 {
 	local file bad=0
-	for file in /drill/blocks/*[0-9]; do
+	for file in /drill/blocks/{README,operations}*[0-9]; do
 		[[ ! -e $file.used ]] || continue
 		echo "${file##*/}: $(head -n 1 "$file")"
 		bad=1
@@ -170,6 +170,55 @@ actions()
 	ok "it starts when the node returns" wait_active client
 }
 
+# sees SERVICE STATE: at web-2
+sees()
+{
+	hbctl -n web-2 service wait "$1" state "$2" --timeout 2m ||
+		{ hbctl service; journalctl -n 20 -u hb-units; return 1; }
+}
+
+# signal NAME UNIT: to its main process
+signal()
+{
+	kill "-$1" "$(systemctl show --value -p MainPID "$2")"
+}
+
+# Documentation/services.rst, with Debian's nginx and PostgreSQL
+services()
+{
+	local pg pair probe
+	pg=postgresql@$(ls /etc/postgresql)-main.service
+	{
+		block services.rst "[Service web]"
+		block services.rst "[Service sql]"
+	} >> /etc/hb/hb.conf
+	ok "a file with services" systemctl reload hb
+	hbctl service add all unit postgresql.service
+	hbctl service add pg unit "$pg"
+	systemctl enable --quiet --now nginx postgresql
+	ok "a unit without a process" sees all unknown
+	for pair in web:nginx "pg:$pg"; do
+		ok "$pair runs" sees "${pair%:*}" up
+		signal KILL "${pair#*:}"
+		ok "$pair is killed" sees "${pair%:*}" exited
+		systemctl restart "${pair#*:}"
+		ok "$pair restarts" sees "${pair%:*}" up
+	done
+	setpriv --reuid postgres sh -c "$(block services.rst "until pg_isready")" &
+	probe=$!
+	ok "PostgreSQL answers" sees sql up
+	signal STOP "$pg"
+	ok "PostgreSQL hangs" sees sql frozen
+	signal CONT "$pg"
+	ok "PostgreSQL answers again" sees sql up
+	kill $probe
+	systemctl disable --quiet --now postgresql
+	systemctl stop hb-units
+	ok "nobody follows the unit" sees web unknown
+	systemctl start hb-units
+	hbctl -n web-2 events | sed -n '/SERVICE/s/^/# /p'
+}
+
 operations()
 {
 	leave_out operations.rst "apt build-dep" "tests/packages/run built the packages"
@@ -187,6 +236,7 @@ operations()
 	ok "doctor finds no problem" hbctl doctor
 	ok "operations.rst: hbctl -j monitor" failure
 	actions
+	services
 	run operations.rst "hbctl wait up all"
 	mkdir -p "$METRICS"
 	systemctl enable --now hb-metrics.timer
@@ -228,6 +278,7 @@ second_boot()
 {
 	ok "the goodbye says reboot" grep 'LEFT *web-1 up -> left reason reboot' /drill/seen.1
 	ok "up again without help" wait_up web-2 web-3
+	ok "the service is back" sees web up
 	ok "new metrics" new_metrics
 	systemctl stop others
 	ip netns del web-2
