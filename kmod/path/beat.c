@@ -120,7 +120,7 @@ void hb_beat_add_news(struct hb_path *path, struct hb_effects *fx, u64 now)
 	struct hb_told *told = &path->told;
 	u64 changes, last;
 
-	if (!services || !fx->path || !hb_session_live(&path->session))
+	if (!services || !fx->path)
 		return;
 	if (told->seq && path->remote.heard_seq >= told->seq) {
 		known->heard = max(known->heard, told->last);
@@ -129,7 +129,7 @@ void hb_beat_add_news(struct hb_path *path, struct hb_effects *fx, u64 now)
 	}
 	changes = atomic64_read(&services->changes);
 	/* The peer begins to listen. */
-	if (!known->heard && !told->seq)
+	if (!known->heard && !known->from)
 		known->from = changes;
 	if (told->agreed && known->heard == changes)
 		return;

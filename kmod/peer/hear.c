@@ -195,8 +195,13 @@ static int hb_hear_asked(struct hb_path *path, struct hb_effects *fx,
 	if (!hb_beat_may_answer(path, now))
 		return HB_A_STATS_RX_DROP_ANSWER_LIMIT;
 	hb_beat_send(path, fx, HB_WIRE_BEAT, now);
-	/* It has no news, so that it was heard says nothing about them. */
-	path->told.seq = 0;
+	/* With this answer, the peer trusts our services again. */
+	hb_beat_add_news(path, fx, now);
+	/* What we heard in another session acknowledges nothing. */
+	if (pdu->session != path->session.theirs) {
+		fx->pdu.heard_seq = 0;
+		fx->pdu.hold_us = HB_WIRE_HOLD_NONE;
+	}
 	fx->pdu.session = hb_session_answer(&path->session, pdu->session);
 	fx->pdu.echo = pdu->session;
 	hb_stats_add(hn->counters, HB_A_STATS_TX_ANSWERS);
@@ -289,7 +294,7 @@ static void hb_hear_new_session(struct hb_path *path, struct hb_effects *fx,
 	hb_timer_arm(&path->tx_timer, now);
 	hb_gasp_stale();
 	hb_hear_take_life(path, fx, pdu, now);
-	/* The peer may have heard this number before this node restarted. */
+	/* Older modules answer with a number of their last session. */
 	path->remote.heard_seq = 0;
 }
 

@@ -194,14 +194,15 @@ class Fake:
         self.last = HEADER.unpack(data[:HEADER.size])
         return data[HEADER.size:]
 
-    def beat(self, value=None):
-        """Answer the last packet, with news or without."""
+    def beat(self, value=None, ask=0):
+        """Answer the last packet, with news or without. Or ask for this session."""
         _, _, _, _, _, _, b, fake, session, _, seq, _, *_ = self.last
         self.seq += 1
         more = b"" if value is None else struct.pack(">HH", NEWS, len(value)) + value
         self.socket.sendto(HEADER.pack(
-            1, 1, 0, HEADER.size + len(more), 200, 0, fake, b, 77, session, self.seq, 99,
-            10 ** 5, 10 ** 5, 0, 0, seq, 0, 0, 0, 0, 0, 0) + more, ("10.0.0.2", 7694))
+            1, 1, 0, HEADER.size + len(more), 200, 0, fake, b, ask or 77, 0 if ask else session,
+            self.seq, 99 + ask, 10 ** 5, 10 ** 5, 0, 0, seq, 0, 0, 0, 0, 0, 0) + more,
+            ("10.0.0.2", 7694))
 
 
 def change(number, slot, state, name=b"", reason=0, age_us=0):
@@ -251,6 +252,20 @@ def contradictions(a, b):
     fake.socket.close()
 
 
+def answers_have_news(a, b):
+    """An answer makes b up, so it has the news. It acknowledges nothing of another session."""
+    fake = Fake(a)
+    fake.seq = 1000
+    fake.hear()
+    fake.beat()
+    b.do("service-new", {"name": "postgres"})
+    fake.beat(ask=78)
+    while fake.last[9] != 78:
+        more = fake.hear()
+    check("news, and heard_seq", (b"postgres" in more, fake.last[16]), (True, 0))
+    fake.socket.close()
+
+
 def same_bytes(a, b):
     """Only news make a packet longer, and only until they have arrived."""
     add_both(a, b)
@@ -270,4 +285,4 @@ def same_bytes(a, b):
 
 sys.exit(run_tests((
     same_bytes, peers_learn, each_change_in_order, missed_changes, whole_table, another_number,
-    node_is_down, new_life, contradictions)))
+    node_is_down, new_life, contradictions, answers_have_news)))
