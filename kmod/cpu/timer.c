@@ -315,7 +315,7 @@ static void hb_timers_wake_watcher(struct hb_timers *timers, int cpu,
 	if (next == cpu || !READ_ONCE(standby))
 		return;
 	timers->watcher_cpu = next;
-	timers->grace_ns = grace_ns;
+	timers->grace_ns = min(timers->grace_ns, grace_ns);
 	hb_runner_call(&timers->watcher, next);
 }
 
@@ -337,7 +337,9 @@ void hb_timer_arm(struct hb_timer *timer, u64 at_ns)
 	timer->node.expires = ns_to_ktime(at_ns);
 	if (timerqueue_add(&timers->queue, &timer->node))
 		hb_timers_wake_owner(timers, cpu);
-	if (timer->grace_ns < timers->grace_ns && num_online_cpus() > 1)
+	if (num_online_cpus() > 1 &&
+	    (timer->grace_ns < timers->grace_ns ||
+	     at_ns + timer->grace_ns < atomic64_read(&timers->watcher.at)))
 		hb_timers_wake_watcher(timers, cpu, timer->grace_ns);
 	raw_spin_unlock(&timers->lock);
 	local_irq_restore(flags);

@@ -98,6 +98,27 @@ test_standby_beats_for_a_stalled_cpu()
 	dies stall 0
 }
 
+# News move the heartbeats to another CPU and back. Meanwhile, CPU 0 has only a far deadline.
+test_standby_wakes_for_an_earlier_timer()
+{
+	local before process
+	with
+	hb "$A" service add far detect 1h
+	background "$TMP/far" taskset 1 "$HBCTL" -n "$A" service run far -- sleep 1000
+	process=$!
+	fresh 3
+	taskset 2 "$HBCTL" -n "$A" service add news
+	settle
+	taskset 1 "$HBCTL" -n "$A" service del news
+	settle
+	before=$(standbys)
+	stall 0
+	check_num "beats of the standby" "$(standbys)" -gt "$before"
+	kill "$process"
+	wait "$process"
+	hb "$A" service del far
+}
+
 # A node that begins with one CPU is protected as soon as it has another one.
 test_standby_is_back_with_its_cpu()
 {
