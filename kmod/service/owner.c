@@ -11,6 +11,7 @@
 #include <linux/pid.h>
 #include <linux/sched/mm.h>
 #include <linux/sched/signal.h>
+#include <linux/sched/task.h>
 #include <linux/slab.h>
 #include <linux/workqueue.h>
 
@@ -32,9 +33,10 @@
  * struct hb_owner - a process that reports for a service
  * @hn: its node
  * @pid: the process
+ * @task: the thread that registered; keeps the exit code of the process
  * @mn: tells when the memory of the process goes
  * @mm: this memory, or NULL
- * @follow: the process may have begun a new program, with other memory
+ * @follow: looks for new memory of the process, and for its end
  * @reported_ns: when it reported last
  * @reporter: thread that did so
  * @ran_ns: how long this thread had run by then
@@ -48,9 +50,10 @@
 struct hb_owner {
 	struct hb_net *hn;
 	struct pid *pid;
+	struct task_struct *task;
 	struct mmu_notifier mn;
 	struct mm_struct *mm;
-	struct work_struct follow;
+	struct delayed_work follow;
 	atomic64_t reported_ns;
 	pid_t reporter;
 	u64 ran_ns;
@@ -99,21 +102,12 @@ static void hb_owner_end(struct hb_owner *owner, u8 state, u8 reason)
 /* Has the process a thread that has not ended? */
 static bool hb_owner_lives(struct hb_owner *owner, u8 *reason)
 {
-	struct task_struct *process;
-	bool lives = false;
-	int code;
+	const struct task_struct *task = owner->task;
+	int code = task->signal->group_exit_code ?: task->exit_code;
 
-	rcu_read_lock();
-	process = pid_task(owner->pid, PIDTYPE_TGID);
-	if (process) {
-		lives = atomic_read(&process->signal->live);
-		code = process->signal->group_exit_code ?: process->exit_code;
-		*reason = code & 0x7f ? HB_SERVICE_REASON_KILLED :
-			  code ? HB_SERVICE_REASON_ERROR :
-				 HB_SERVICE_REASON_NONE;
-	}
-	rcu_read_unlock();
-	return lives;
+	*reason = code & 0x7f ? HB_SERVICE_REASON_KILLED :
+		  code ? HB_SERVICE_REASON_ERROR : HB_SERVICE_REASON_NONE;
+	return atomic_read(&task->signal->live);
 }
 
 /* In the last thread of the process, or in whoever looked at its memory last.
@@ -127,7 +121,7 @@ static void hb_owner_release(struct mmu_notifier *mn, struct mm_struct *mm)
 	if (READ_ONCE(owner->slot) < 0)
 		return;
 	if (hb_owner_lives(owner, &reason))
-		schedule_work(&owner->follow);
+		mod_delayed_work(system_highpri_wq, &owner->follow, 0);
 	else
 		hb_owner_end(owner, HB_SERVICE_STATE_EXITED, reason);
 }
@@ -136,21 +130,21 @@ static const struct mmu_notifier_ops hb_owner_mn_ops = {
 	.release = hb_owner_release,
 };
 
-/* Fails without memory, and while the process has a signal. hb_owner_report()
+/* Fails without memory, and while the process has a signal. hb_owner_follow()
  * tries again. @mm is in use.
  */
 static void hb_owner_listen(struct hb_owner *owner, struct mm_struct *mm)
 {
 	owner->mn.ops = &hb_owner_mn_ops;
 	if (!mmu_notifier_register(&owner->mn, mm))
-		WRITE_ONCE(owner->mm, mm);
+		owner->mm = mm;
 }
 
 static void hb_owner_ignore(struct hb_owner *owner)
 {
 	if (owner->mm)
 		mmu_notifier_unregister(&owner->mn, owner->mm);
-	WRITE_ONCE(owner->mm, NULL);
+	owner->mm = NULL;
 }
 
 /* The memory of the process, or NULL. The main thread may have ended before the
@@ -177,10 +171,14 @@ static struct mm_struct *hb_owner_memory(const struct hb_owner *owner)
 
 /* The process has begun a new program. If it ends meanwhile, mmput() tells.
  * hb_owner_ignore() may queue this work once more. It finds the same memory.
+ *
+ * The notifier is silent if a child shares the memory, as after vfork(). So the
+ * work also runs once a second.
  */
 static void hb_owner_follow(struct work_struct *work)
 {
-	struct hb_owner *owner = container_of(work, struct hb_owner, follow);
+	struct hb_owner *owner = container_of(work, struct hb_owner,
+					      follow.work);
 	struct mm_struct *mm = hb_owner_memory(owner);
 	u8 reason = HB_SERVICE_REASON_NONE;
 
@@ -192,6 +190,8 @@ static void hb_owner_follow(struct work_struct *work)
 	}
 	if (mm)
 		mmput(mm);
+	if (READ_ONCE(owner->slot) >= 0)
+		queue_delayed_work(system_highpri_wq, &owner->follow, HZ);
 }
 
 /* Did the thread that reported last want to run, but hardly did? */
@@ -325,8 +325,6 @@ int hb_owner_report(struct hb_owner *owner)
 	if (READ_ONCE(owner->slot) < 0)
 		return -ENOENT;
 	hb_owner_note(owner);
-	if (current->mm != READ_ONCE(owner->mm))
-		schedule_work(&owner->follow);
 	/* Pairs with hb_owner_judge_locked(). */
 	smp_mb();
 	if (READ_ONCE(owner->frozen))
@@ -415,7 +413,8 @@ struct hb_owner *hb_owner_new(struct hb_net *hn, const struct file *file,
 	owner->hn = hn;
 	owner->slot = -1;
 	owner->pid = get_pid(task_tgid(current));
-	INIT_WORK(&owner->follow, hb_owner_follow);
+	owner->task = get_task_struct(current);
+	INIT_DELAYED_WORK(&owner->follow, hb_owner_follow);
 	hb_timer_init(&owner->timer, hb_owner_judge);
 	mutex_lock(&hn->lock);
 	slot = hb_owner_find(hn, file, name);
@@ -428,8 +427,8 @@ struct hb_owner *hb_owner_new(struct hb_net *hn, const struct file *file,
 	hb_news_spread(hn);
 	hb_owner_listen(owner, current->mm);
 	/* The worker has no signals. */
-	if (!owner->mm)
-		schedule_work(&owner->follow);
+	queue_delayed_work(system_highpri_wq, &owner->follow,
+			   owner->mm ? HZ : 0);
 	return owner;
 }
 
@@ -444,9 +443,10 @@ void hb_owner_free(struct hb_owner *owner)
 	 * Before, the work can have been queued once more.
 	 */
 	hb_timer_stop(&owner->timer);
-	cancel_work_sync(&owner->follow);
+	cancel_delayed_work_sync(&owner->follow);
 	hb_owner_ignore(owner);
-	cancel_work_sync(&owner->follow);
+	cancel_delayed_work_sync(&owner->follow);
+	put_task_struct(owner->task);
 	put_pid(owner->pid);
 	kfree(owner);
 }

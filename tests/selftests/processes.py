@@ -112,12 +112,12 @@ def has_notifiers():
         return " mmu_notifier_register\n" in file.read()
 
 
-def exited_before_its_children(node, process):
-    """A kernel without MMU notifiers knows the end only when all children have ended."""
+def exited_before_its_children(a, b, process):
+    """With MMU notifiers, hb knows the end before the parent does."""
     if has_notifiers():
-        becomes(node, "exited")
+        check("at once", state(a), "exited")
+    becomes(b, "exited")
     process.end_children()
-    becomes(node, "exited")
 
 
 ## Tests
@@ -157,9 +157,23 @@ def children_live_on(a, b):
     check("error of the child", os.read(read, 1), bytes([errno.EPERM]))
     becomes(b, "up")
     process.end()
-    exited_before_its_children(b, process)
+    exited_before_its_children(a, b, process)
     for fd in read, write:
         os.close(fd)
+
+
+def a_child_shares_the_memory(a, b):
+    """The child of posix_spawn() hangs before it begins its program."""
+    add(a)
+    os.mkfifo("/run/hang")
+    process = serve(a, lambda fd: os.posix_spawn("/bin/true", ["true"], {}, file_actions=[
+        (os.POSIX_SPAWN_OPEN, 0, "/run/hang", os.O_RDONLY, 0)]))
+    time.sleep(2)
+    process.end()
+    becomes(b, "exited")
+    check("reason", last(b), ("exited", "killed"))
+    process.end_children()
+    os.unlink("/run/hang")
 
 
 def signals(a, b):
@@ -179,7 +193,7 @@ def signals(a, b):
         process = Process(a, work)
         becomes(b, "up")
         process.end()
-        exited_before_its_children(b, process)
+        exited_before_its_children(a, b, process)
         time.sleep(1)
 
 
@@ -223,7 +237,7 @@ def new_program(a, b):
     time.sleep(1)
     check("state", (state(b), state(a)), ("up", "up"))
     process.end()
-    exited_before_its_children(b, process)
+    exited_before_its_children(a, b, process)
     process = serve(a, lambda fd: os.execlp("sh", "sh", "-c", KEEP))
     becomes(b, "stopped")
     process.end()
@@ -364,4 +378,4 @@ def no_module_no_file(_a, _b):
 sys.exit(run_tests((
     service_ends_with_its_process, children_live_on, signals, frozen, new_program,
     any_program, who_may_report, too_often, all_at_once, maintenance, removed_service,
-    module_stays, no_module_no_file)))
+    a_child_shares_the_memory, module_stays, no_module_no_file)))
