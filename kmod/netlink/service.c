@@ -94,6 +94,10 @@ static int hb_nl_parse_service(const struct hb_nl_attrs *attrs, struct net *net,
 
 	if (state < 0)
 		return state;
+	if ((detect || user) && !maintenance &&
+	    state != HB_SERVICE_STATE_STOPPED)
+		return hb_nl_refuse(attrs->extack, detect ?: user, -EINVAL,
+				    "with user or detect, a process gives the state");
 	*served = (struct hb_served) {
 		.detect_us = detect ? nla_get_u32(detect) : 0,
 		.by_process = detect || user,
@@ -318,19 +322,29 @@ int hb_change_services(struct hb_change *c, const struct nlattr *list,
 			       list, extack);
 }
 
-static void hb_change_use_service(struct hb_services *services, u8 slot,
+static void hb_change_use_service(struct hb_net *hn, u8 slot,
 				  const struct hb_served *next)
 {
-	struct hb_served *served = &services->served[slot];
+	struct hb_served *served = &hn->services->served[slot];
+	bool retime = served->detect_us != next->detect_us;
 
-	spin_lock_bh(&services->lock);
-	if (served->owner && served->detect_us != next->detect_us)
-		hb_owner_retime_locked(served->owner);
+	spin_lock_bh(&hn->services->lock);
+	/* Without user and detection time, scripts may set the state again. */
+	if (!served->owner && !next->by_process &&
+	    (retime || !uid_eq(served->user, next->user)))
+		served->by_process = false;
 	served->detect_us = next->detect_us;
 	served->user = next->user;
-	served->by_process |= next->by_process;
 	served->listed = true;
-	spin_unlock_bh(&services->lock);
+	if (served->owner && retime)
+		hb_owner_retime_locked(served->owner);
+	/* Nobody could correct the state that a script has set. */
+	if (next->by_process && !served->by_process) {
+		served->by_process = true;
+		served->state = HB_SERVICE_STATE_STOPPED;
+		hb_services_update_locked(hn, slot);
+	}
+	spin_unlock_bh(&hn->services->lock);
 }
 
 void hb_change_use_services(struct hb_change *c)
@@ -349,8 +363,7 @@ void hb_change_use_services(struct hb_change *c)
 		if (slot < 0)
 			hb_services_add(hn, next->name[i], &next->served[i]);
 		else
-			hb_change_use_service(hn->services, slot,
-					      &next->served[i]);
+			hb_change_use_service(hn, slot, &next->served[i]);
 	}
 	hb_news_spread(hn);
 }

@@ -346,7 +346,17 @@ void hb_owner_dismiss(struct hb_net *hn, u8 slot)
 
 void hb_owner_retime_locked(struct hb_owner *owner)
 {
+	u64 detect = (u64)hb_owner_served(owner)->detect_us * NSEC_PER_USEC;
+
 	lockdep_assert_held(&owner->hn->services->lock);
+	if (!detect) {
+		WRITE_ONCE(owner->frozen, false);
+		hb_owner_set_locked(owner, HB_SERVICE_STATE_UP,
+				    HB_SERVICE_REASON_NONE);
+		return;
+	}
+	/* The process itself may keep its CPU from running timers. */
+	owner->timer.grace_ns = min_t(u64, detect / 4, NSEC_PER_SEC);
 	owner->excused_ns = ktime_get_ns();
 	hb_timer_arm(&owner->timer, owner->excused_ns);
 }
@@ -383,8 +393,7 @@ static int hb_owner_begin(struct hb_owner *owner, int slot)
 		hb_owner_set_locked(owner, HB_SERVICE_STATE_UP,
 				    HB_SERVICE_REASON_NONE);
 		hb_owner_note(owner);
-		if (served->detect_us)
-			hb_timer_arm(&owner->timer, ktime_get_ns());
+		hb_owner_retime_locked(owner);
 	}
 	spin_unlock_bh(&services->lock);
 	return err;

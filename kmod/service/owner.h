@@ -56,6 +56,8 @@ void hb_owner_dismiss(struct hb_net *hn, u8 slot);
  * hb_owner_retime_locked() - the detection time of the service has changed
  * @owner: the owner; it gets the whole new time for its next report
  *
+ * Follow up with hb_news_spread().
+ *
  * Context: under &hb_services.lock.
  */
 void hb_owner_retime_locked(struct hb_owner *owner);

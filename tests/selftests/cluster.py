@@ -162,9 +162,15 @@ def test_services(a, b, file):
         seen(pg="up")
         load("[Service pg]", "Detect=10ms")
         seen(pg="frozen")
+        load("[Service pg]")
+        seen(pg="up")
         load()
         seen()
-    a.do("service-del", {"name": "own"})
+    load("[Service own]", "Detect=1s")
+    seen(own="stopped")
+    load("[Service own]")
+    a.do("service-set", {"name": "own", "state": "failed"})
+    load()
 
 
 def test_leave_for_a_reboot(a, b, file):

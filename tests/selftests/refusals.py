@@ -340,6 +340,8 @@ def services(a, _b):
         for state in ("none", "unknown"):
             no(a, "EINVAL", "state", states, request, name="s0", state=state)
         check(request, a.refuses(request, {"name": "s0", "state": 8})[1]["bad-attr"], ".state")
+    no(a, "EINVAL", "user", "with user or detect, a process gives the state", "service-new",
+       name="s0", user=0, state="up")
     no(a, "EINVAL", "no state", "say the state of the service", "service-set", name="s0")
     no(a, "EINVAL", "user", "this is no number of a user", "service-new", name="s0",
        user=2 ** 32 - 1)
