@@ -2,6 +2,8 @@
 /* When a peer gets its heartbeats on a path. */
 #include <linux/math64.h>
 #include <linux/random.h>
+#include <linux/user_namespace.h>
+#include <net/net_namespace.h>
 
 #include "path/detect.h"
 #include "path/pace.h"
@@ -61,7 +63,9 @@ void hb_pace_hasten(struct hb_path *path, u64 now)
 	u64 last = path->tx_times[path->tx_seq % HB_TX_TIMES];
 	u64 at = max(now, last + HB_INTERVAL_MIN_US * NSEC_PER_USEC);
 
-	if (hb_session_live(&path->session) &&
+	/* A user namespace has a limit for its heartbeats. */
+	if (path->hn->net->user_ns == &init_user_ns &&
+	    hb_session_live(&path->session) &&
 	    hb_timer_deadline(&path->tx_timer) > at)
 		hb_timer_arm(&path->tx_timer, at);
 }

@@ -164,15 +164,15 @@ void hb_news_spread(struct hb_net *hn)
 	unsigned long i;
 
 	rcu_read_lock();
-	local_bh_disable();
 	xa_for_each(&hn->index, i, peer) {
-		spin_lock(&peer->lock);
+		spin_lock_bh(&peer->lock);
 		if (!peer->dead) {
 			hb_for_each_path(path, peer)
 				hb_pace_hasten(path, now);
 		}
-		spin_unlock(&peer->lock);
+		spin_unlock_bh(&peer->lock);
 	}
+	local_bh_disable();
 	hb_event_flush(hn);
 	local_bh_enable();
 	rcu_read_unlock();
