@@ -838,12 +838,26 @@ static void hb_change_use_name(const struct hb_change *c)
 	c->hn->incarnation = get_random_u64();
 }
 
+/* Routing rules can depend on the source port, so each path looks again. */
+static void hb_change_use_port(struct hb_change *c)
+{
+	struct hb_peer *peer;
+	struct hb_path *path;
+	unsigned long i;
+
+	hb_sock_use(c->hn, c->port, &c->socks);
+	xa_for_each(&c->hn->index, i, peer) {
+		hb_for_each_path(path, peer)
+			hb_engine_move_path(path, &path->route.to);
+	}
+}
+
 static void hb_change_use_node(struct hb_change *c)
 {
 	struct hb_net *hn = c->hn;
 
 	if (c->socks.sk4)
-		hb_sock_use(hn, c->port, &c->socks);
+		hb_change_use_port(c);
 	/* The end of a process writes the name to an event. */
 	if (c->rename && hn->services) {
 		spin_lock_bh(&hn->services->lock);
