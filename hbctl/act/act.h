@@ -14,7 +14,8 @@
  */
 #define ACT_ALIVE	"/run/hb/alive"
 #define ACT_BUSY	"/run/hb/busy"
-/* The same for nodes that left on purpose */
+/* The same for dead nodes, and for nodes that left on purpose */
+#define ACT_DEAD	"/run/hb/dead"
 #define ACT_LEFT	"/run/hb/left"
 
 /**
@@ -43,7 +44,7 @@ enum act_wish { ACT_KEEP, ACT_START, ACT_STOP };
  * @member: section of the node
  * @service: section of the service, or NULL
  * @alive: the last thing that was done was for a living node
- * @dead: the node is down, and hb-act has acted
+ * @dead: the last thing that was done was for a dead node
  * @redo: hb-act ended before the actions did
  * @left: it said goodbye, or -1 if this needs another look
  * @held_ns: when its death last needed no action (CLOCK_MONOTONIC)

@@ -79,6 +79,7 @@ static int node_add(const struct hb_member *member,
 	node->member = member;
 	node->service = service;
 	node->alive = is_marked(ACT_ALIVE, name);
+	node->dead = is_marked(ACT_DEAD, name);
 	node->redo = is_marked(ACT_BUSY, name);
 	node->left = node->redo ? -1 : is_marked(ACT_LEFT, name);
 	return act_jobs_init(&act, node);
@@ -112,10 +113,12 @@ static void node_handle(struct act_node *node, bool alive)
 	const char *name = node->name;
 
 	node->alive = alive;
+	node->dead = !alive;
 	node->redo = false;
 	act_mark(ACT_BUSY, name, true);
 	act_jobs_run(&act, node, !alive);
 	act_mark(ACT_ALIVE, name, alive);
+	act_mark(ACT_DEAD, name, !alive);
 	act_unit_set(&act, node, alive ? ACT_UP : ACT_DOWN, true);
 	act_unit_set(&act, node, alive ? ACT_DOWN : ACT_UP, false);
 	act_busy_update(node);
@@ -232,7 +235,6 @@ static int peers_take(bool *waits)
 		if (node_take(node, state == HB_STATE_UP, down,
 			      state == HB_STATE_LEFT))
 			node_judge(node, &peers, peers.v[i]);
-		node->dead = down && !node->alive;
 		*waits |= *node->withheld;
 	}
 	hb_list_free(&peers);
@@ -371,6 +373,7 @@ static int run(const char *file)
 	mkdir("/run/hb", 0755);
 	mkdir(ACT_ALIVE, 0755);
 	mkdir(ACT_BUSY, 0755);
+	mkdir(ACT_DEAD, 0755);
 	mkdir(ACT_LEFT, 0755);
 	code = nodes_init();
 	if (!code)

@@ -11,7 +11,6 @@ import ctypes
 import glob
 import os
 import select
-import shutil
 import signal
 import socket
 import subprocess
@@ -159,7 +158,7 @@ def test_hb_act(fleet):
 
 
 def test_script(fleet):
-    shutil.rmtree("/run/hb/alive")      # hb-act left these files
+    run("touch", "/run/hb/dead/n5", "/run/hb/dead/empty")       # The targets ask for this.
     with subprocess.Popen(("ip", "netns", "exec", fleet.nodes[0].space, "bash", "-c",
                            SCRIPT.replace("TRACK", fleet.track).replace(
                                "SOCKET", fleet.haproxy)), start_new_session=True,

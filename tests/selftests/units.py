@@ -64,6 +64,22 @@ def test_killed_while_a_node_dies(fleet):
         check(f"starts after {moment}", handled()["n2"], before + 1)
 
 
+def test_targets_tell_the_truth(fleet):
+    """Nobody can start a target for another state, or for a node that was never heard."""
+    manager, node = fleet.manager, fleet.nodes[1]
+    manager.write("hb-left@.target.d/used.conf", "")
+    with acting(fleet):
+        for name in "down@n2", "left@n2", "down@new", "up@new":
+            manager.call(b"StartUnit", f"hb-{name}.target", "replace")
+            time.sleep(1)
+            check(name, manager.is_active(f"hb-{name}.target"), False)
+        node.hbctl("leave")
+        wait_for("left", lambda: manager.is_active("hb-left@n2.target"))
+        check("down", manager.is_active("hb-down@n2.target"), False)
+        node.hbctl("peer", "enable", "all")
+        wait_for("back", lambda: not manager.is_active("hb-left@n2.target"))
+
+
 def test_deleted_while_dead(fleet):
     """The target of this node stops, and no other one."""
     targets = [f"hb-down@{node.name}.target" for node in fleet.nodes[1:3]]
