@@ -78,6 +78,7 @@ struct act_node {
  * struct act - everything
  * @nodes: by name
  * @now_ns: CLOCK_MONOTONIC, when the peers were read
+ * @wait_ms: when to look again without an event, or -1
  * @dry_run: print actions instead
  * @limit: of nodes that die within a minute
  */
@@ -87,6 +88,7 @@ struct act {
 	struct act_node *nodes;
 	size_t n;
 	__u64 now_ns;
+	int wait_ms;
 	bool dry_run;
 	__u64 limit;
 };
@@ -100,13 +102,20 @@ static inline unsigned int act_port(const struct act_node *node)
 /* Create or remove the file of a node. */
 void act_mark(const char *folder, const char *name, bool exists);
 
-/* judge.c: explain in @why, of @size bytes, why a death needs no action now.
- * Returns false if it does need one.
+enum act_verdict {
+	ACT_GO,
+	ACT_HOLD,
+	ACT_UNSURE,	/* the next heartbeats of other nodes decide */
+};
+
+/* judge.c: does a death need its actions now? With ACT_HOLD, @why gets the
+ * reason, in @size bytes.
  */
-bool act_judge(const struct act *act, const struct hb_list *peers,
-	       const struct hb_rec *dead, char *why, size_t size);
-bool act_judge_service(const struct act *act, const struct act_node *dead,
-		       char *why, size_t size);
+enum act_verdict act_judge(const struct act *act, const struct hb_list *peers,
+			   const struct hb_rec *dead, char *why, size_t size);
+enum act_verdict act_judge_service(const struct act *act,
+				   const struct act_node *dead, char *why,
+				   size_t size);
 struct act_node *act_node(const struct act *act, const char *name);
 
 /* job.c: run the actions of a node. */

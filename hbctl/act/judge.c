@@ -8,6 +8,8 @@
 #include "act.h"
 
 #define SECOND	1000000000ULL
+/* The longest step of TCP's clock */
+#define JIFFY	(SECOND / 100)
 
 static bool is_down(const struct hb_rec *peer)
 {
@@ -21,11 +23,13 @@ static bool is_together(const struct hb_rec *peer, const struct hb_rec *dead)
 {
 	__u64 silence = hb_uint(peer, HB_A_PEER_SILENCE_NS);
 	__u64 other = hb_uint(dead, HB_A_PEER_SILENCE_NS);
+	__u64 apart = hb_peer_interval_ns(silence > other ? peer : dead);
 
 	if (!is_down(peer) && (hb_uint(peer, HB_A_PEER_STATE) != HB_STATE_UP ||
 			       2 * silence <= 3 * hb_peer_interval_ns(peer)))
 		return false;
-	return silence < other + SECOND && other < silence + SECOND;
+	apart += SECOND;
+	return silence < other + apart && other < silence + apart;
 }
 
 /* A heartbeat came after the first one of @dead was missing. */
@@ -58,16 +62,20 @@ static bool is_unplugged(const struct hb_rec *dead)
 }
 
 /* The node lives if it sent something in the last detection time, after its
- * first missing heartbeat was due.
+ * first missing heartbeat was due. A packet after the verdict proves that
+ * heartbeats are blocked. Then the connection may pause for a minute.
  */
 static bool is_heard_by_tcp(const struct act *act, const struct act_node *node,
 			    const struct hb_rec *dead)
 {
 	__u64 detect = 1000 * hb_uint(dead, HB_A_PEER_DETECT_US);
 	__u64 due = 3 * hb_peer_interval_ns(dead) / 2;
+	__u64 silence = hb_uint(dead, HB_A_PEER_SILENCE_NS);
 	long long ms = act_tcp_silence(act, &node->member->cfg);
+	__u64 ns = 1000000 * ms;
 
-	return ms >= 0 && 1000000 * ms + due < detect;
+	return ms >= 0 && (ns + due < detect ||
+			   (ns + JIFFY + detect < silence && ns < 60 * SECOND));
 }
 
 /* This machine may have caused the silence, if the silence has just begun. */
@@ -85,39 +93,58 @@ static bool is_recent(const struct act *act, const struct act_node *node)
 	return node->acted_ns && act->now_ns < node->acted_ns + 60 * SECOND;
 }
 
-bool act_judge(const struct act *act, const struct hb_list *peers,
-	       const struct hb_rec *dead, char *why, size_t size)
+/**
+ * struct tally - what the peers say about a death
+ * @silent: fell silent with the dead node, or still wait for their own actions
+ * @up: the other peers that are up
+ * @heard: those of @up that were heard since
+ * @acted: count for the limit
+ */
+struct tally {
+	unsigned int silent, up, heard, acted;
+};
+
+static void tally_add(struct tally *n, const struct act *act,
+		      const struct hb_rec *peer, const struct hb_rec *dead)
 {
-	const char *name = hb_str(dead, HB_A_PEER_NAME);
-	const struct act_node *node = act_node(act, name), *other;
-	unsigned int total = 0, silent = 0, heard = 0, acted = 0;
+	struct act_node *node = act_node(act, hb_str(peer, HB_A_PEER_NAME));
+	bool together = is_together(peer, dead);
+
+	n->acted += together || (node && is_recent(act, node));
+	if (together || (node && *node->withheld && is_down(peer))) {
+		n->silent++;
+		return;
+	}
+	n->up += hb_uint(peer, HB_A_PEER_STATE) == HB_STATE_UP;
+	n->heard += is_heard(peer, dead);
+}
+
+enum act_verdict act_judge(const struct act *act, const struct hb_list *peers,
+			   const struct hb_rec *dead, char *why, size_t size)
+{
+	struct act_node *node = act_node(act, hb_str(dead, HB_A_PEER_NAME));
 	bool panic = hb_uint(dead, HB_A_PEER_REASON) == HB_REASON_PANIC;
-	bool together;
+	struct tally n = { };
 	size_t i;
 
-	for (i = 0; i < peers->n; i++) {
-		together = is_together(peers->v[i], dead);
-		other = act_node(act, hb_str(peers->v[i], HB_A_PEER_NAME));
-		total += together ||
-			 hb_uint(peers->v[i], HB_A_PEER_STATE) == HB_STATE_UP;
-		silent += together;
-		heard += !together && is_heard(peers->v[i], dead);
-		acted += together || (other && is_recent(act, other));
-	}
+	for (i = 0; i < peers->n; i++)
+		tally_add(&n, act, peers->v[i], dead);
 	if (hb_uint(dead, HB_A_PEER_HELD_US))
 		snprintf(why, size, "the node is heard again");
-	else if (panic && acted <= act->limit)
-		return false;
+	else if (panic && n.acted <= act->limit)
+		return ACT_GO;
 	else if (is_unplugged(dead))
 		snprintf(why, size, "this machine has no link to the node");
-	else if (total > 1 && silent > heard)
+	else if (n.silent > 1 && n.silent > n.up)
 		snprintf(why, size,
 			 "%u of %u nodes fell silent together, so this machine may be the problem",
-			 silent, total);
-	else if (acted > act->limit)
+			 n.silent, n.silent + n.up);
+	else if (n.up && n.silent > n.heard)
+		return ACT_UNSURE;
+	else if (n.acted > act->limit)
 		snprintf(why, size,
 			 "%u nodes died within a minute, and ActionLimit is %llu",
-			 acted, act->limit);
+			 n.acted, act->limit);
 	else if (is_late(node, dead))
 		snprintf(why, size, "this machine itself was %llu ms late",
 			 node->late_ns / 1000000);
@@ -127,15 +154,16 @@ bool act_judge(const struct act *act, const struct hb_list *peers,
 			 hb_cluster_value(&act->cluster, node->member,
 					  HB_WORD_PORT));
 	else
-		return false;
-	return true;
+		return ACT_GO;
+	return ACT_HOLD;
 }
 
 /* The node of the service has judged already. But a service that fails on many
  * nodes probably waits for something that they share.
  */
-bool act_judge_service(const struct act *act, const struct act_node *dead,
-		       char *why, size_t size)
+enum act_verdict act_judge_service(const struct act *act,
+				   const struct act_node *dead, char *why,
+				   size_t size)
 {
 	const struct act_node *other;
 	unsigned int acted = 1;
@@ -146,5 +174,5 @@ bool act_judge_service(const struct act *act, const struct act_node *dead,
 	snprintf(why, size,
 		 "the service failed on %u nodes within a minute, and ActionLimit is %llu",
 		 acted, act->limit);
-	return acted > act->limit;
+	return acted > act->limit ? ACT_HOLD : ACT_GO;
 }

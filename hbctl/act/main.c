@@ -135,15 +135,30 @@ static void node_left(struct act_node *node, bool left)
 	act_busy_update(node);
 }
 
+/* What withholds actions can pass without an event. */
+static void look_again(int ms)
+{
+	if (act.wait_ms < 0 || ms < act.wait_ms)
+		act.wait_ms = ms;
+}
+
 /* A service needs neither @peers nor @peer. */
 static void node_judge(struct act_node *node, const struct hb_list *peers,
 		       const struct hb_rec *peer)
 {
 	const char *name = node->name;
 	char why[sizeof(node->withheld)];
+	enum act_verdict verdict;
 
-	if (node->service ? act_judge_service(&act, node, why, sizeof(why)) :
-			    act_judge(&act, peers, peer, why, sizeof(why))) {
+	if (node->service)
+		verdict = act_judge_service(&act, node, why, sizeof(why));
+	else
+		verdict = act_judge(&act, peers, peer, why, sizeof(why));
+	if (verdict == ACT_UNSURE) {
+		look_again(10);
+		return;
+	}
+	if (verdict == ACT_HOLD) {
 		node->held_ns = act.now_ns;
 	} else if (node->held_ns && act.now_ns < node->held_ns + SETTLE_NS) {
 		/* After an outage of this machine, peers return one by one. */
@@ -157,6 +172,7 @@ static void node_judge(struct act_node *node, const struct hb_list *peers,
 	if (!*node->withheld)
 		act_log(ACT_WITHHELD, name, "no actions for %s: %s", name, why);
 	strcpy(node->withheld, why);
+	look_again(1000);
 }
 
 /* Returns whether the node has to be judged. */
@@ -173,8 +189,7 @@ static bool node_take(struct act_node *node, bool up, bool down, bool left)
 	return false;
 }
 
-/* Returns whether a death waits for its actions. */
-static bool service_take(const struct hb_rec *service)
+static void service_take(const struct hb_rec *service)
 {
 	__u64 state = hb_uint(service, HB_A_SERVICE_STATE);
 	struct act_node *node;
@@ -185,15 +200,14 @@ static bool service_take(const struct hb_rec *service)
 		 hb_str(service, HB_A_SERVICE_NAME));
 	node = act_node(&act, name);
 	if (!node || !node->service)
-		return false;
+		return;
 	if (node_take(node, state == HB_SERVICE_STATE_UP,
 		      hb_service_is_down(service),
 		      state == HB_SERVICE_STATE_STOPPED))
 		node_judge(node, NULL, NULL);
-	return *node->withheld;
 }
 
-static int services_take(bool *waits)
+static int services_take(void)
 {
 	struct hb_list services = { };
 	struct act_node *node;
@@ -207,13 +221,13 @@ static int services_take(bool *waits)
 			node_handle(node, false);
 	code = hb_services_read(&act.hb, "services", &services);
 	for (i = 0; i < services.n; i++)
-		*waits |= service_take(services.v[i]);
+		service_take(services.v[i]);
 	hb_list_free(&services);
 	return code;
 }
 
-/* Returns an exit code. @waits: a death waits for its actions. */
-static int peers_take(bool *waits)
+/* Returns an exit code. */
+static int peers_take(void)
 {
 	struct hb_list peers = { };
 	struct act_node *node;
@@ -222,7 +236,7 @@ static int peers_take(bool *waits)
 	size_t i;
 	int code;
 
-	*waits = false;
+	act.wait_ms = -1;
 	code = hb_list_read(&act.hb, HB_CMD_PEER_GET, "peers", NULL, &peers);
 	act.now_ns = hb_clock_ns(CLOCK_MONOTONIC);
 	for (i = 0; i < peers.n; i++) {
@@ -235,10 +249,11 @@ static int peers_take(bool *waits)
 		if (node_take(node, state == HB_STATE_UP, down,
 			      state == HB_STATE_LEFT))
 			node_judge(node, &peers, peers.v[i]);
-		*waits |= *node->withheld;
+		if (node->alive && hb_peer_is_excused(peers.v[i]))
+			look_again(1000);
 	}
 	hb_list_free(&peers);
-	return code || !act.cluster.n_services ? code : services_take(waits);
+	return code || !act.cluster.n_services ? code : services_take();
 }
 
 static void event_take(const struct hb_rec *event)
@@ -332,23 +347,21 @@ static int loop(void)
 		{ act_units_fd(), POLLIN },
 	};
 	__u64 life = hb_incarnation(act.hb.conn);
-	bool waits;
 	int code, n;
 
 	code = events_take();
 	event_save(life);
 	if (!code)
-		code = peers_take(&waits);
+		code = peers_take();
 	sd_notify(0, "READY=1");
 	while (!code) {
-		/* What withholds actions can pass without an event. */
-		n = poll(pfd, 3, waits ? 1000 : -1);
+		n = poll(pfd, 3, act.wait_ms);
 		if (pfd[0].revents) {
 			code = events_take();
 			event_save(life);
 		}
 		if (!code && (!n || pfd[0].revents))
-			code = peers_take(&waits);
+			code = peers_take();
 		if (pfd[1].revents)
 			signals_take(pfd[1].fd);
 		if (pfd[2].revents & ~POLLIN)

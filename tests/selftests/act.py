@@ -256,6 +256,36 @@ def test_a_node_dies_behind_a_lost_link(fleet):
         wait_for("the file", lambda: content(fleet.track) == "1")
 
 
+def test_other_intervals(fleet):
+    """Slow nodes fall silent seconds apart. Their next heartbeats confirm a fast death."""
+    fleet.settings["Interval"] = "4s"
+    fleet.of_node["n2"].append("Interval=20ms")
+    fleet.roll_out(fleet.keys[:1])
+    time.sleep(5)
+    with acting(fleet) as actor, fleet.nodes[1].silent():
+        actor.wait("because n2 is down")
+        check("withheld", actor.says("no actions"), False)
+    with acting(fleet) as actor, fleet.switch.silent("port1"):
+        time.sleep(25)
+        check("dead nodes", os.listdir("/run/hb/dead"), [])
+    fleet.settings["Interval"] = "20ms"
+    fleet.of_node["n2"].pop()
+    fleet.roll_out(fleet.keys[:1])
+
+
+def test_a_maintenance_ends(fleet):
+    """No event tells that a dead node has lost its excuse."""
+    Actor(fleet).end()
+    here = fleet.nodes[0]
+    with fleet.nodes[1].silent():
+        wait_for("down", lambda: here.peer("n2")["state"] == "down")
+        here.do("peer-set", {"name": "n2", "maintenance-us": 2 * 10 ** 6})
+        actor = Actor(fleet)
+        actor.wait("because n2 is down")
+        check("maintenance", here.peer("n2").get("maintenance-us"), None)
+        actor.end()
+
+
 def test_too_many_nodes_die(fleet):
     fleet.settings["ActionLimit"] = 1
     fleet.write(fleet.keys[:1])
@@ -301,8 +331,12 @@ def test_only_heartbeats_are_blocked(fleet):
             far.send(b"x")
             time.sleep(0.01)
         drop.wait()
-        check("file", content(fleet.track), "0")
+        time.sleep(0.1)
+        far.send(b"x")
+        time.sleep(8)
+        check("file after a pause", content(fleet.track), "0")
         with blocked.silent():
+            time.sleep(55)
             wait_for("the file", lambda: content(fleet.track) == "1")
         run(*rules, "delete table ip t")
 
