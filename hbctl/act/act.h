@@ -25,6 +25,7 @@
  * @down: the process acts because the node died, not because it returned
  * @want: another process has to run after this one, ...
  * @want_down: ... for this reason
+ * @retry_ns: when to repeat a failed action (CLOCK_MONOTONIC), or 0
  */
 struct act_job {
 	const struct hb_action *action;
@@ -32,6 +33,7 @@ struct act_job {
 	bool down;
 	bool want;
 	bool want_down;
+	__u64 retry_ns;
 };
 
 /* Targets of a node in systemd, and what has to happen to each */
@@ -122,6 +124,8 @@ struct act_node *act_node(const struct act *act, const char *name);
 int act_jobs_init(struct act *act, struct act_node *node);
 void act_jobs_run(const struct act *act, struct act_node *node, bool down);
 void act_jobs_reap(const struct act *act);
+/* Repeat failed actions that are due. Returns whether other ones wait. */
+bool act_jobs_retry(const struct act *act);
 /* Save whether something is left to do for the node. */
 void act_busy_update(const struct act_node *node);
 

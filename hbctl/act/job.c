@@ -11,11 +11,13 @@
 #include <unistd.h>
 #include <sys/wait.h>
 
+#include "../event.h"
 #include "../fmt.h"
 #include "act.h"
 
 /* Seconds until a process that hangs is ended */
 #define PATIENCE	10
+#define RETRY_NS	15000000000ULL
 
 static int add(struct act_node *node, const struct hb_cfg *cfg)
 {
@@ -64,6 +66,8 @@ static void job_end(const struct act_node *node, struct act_job *job,
 	char text[HB_FMT_SIZE];
 
 	job->pid = 0;
+	if (status)
+		job->retry_ns = hb_deadline(RETRY_NS);
 	hb_action_text(job->action, text, sizeof(text));
 	if (WIFSIGNALED(status) && WTERMSIG(status) == SIGALRM)
 		act_log(ACT_FAILED, name, "%s for %s: no end after 10 s", text,
@@ -100,6 +104,7 @@ static void job_start(const struct act *act, const struct act_node *node,
 	char text[HB_FMT_SIZE];
 
 	job->want = false;
+	job->retry_ns = 0;
 	job->down = job->want_down;
 	/* All nodes share the file, and some have no HAProxy. */
 	if (job->action->kind == HB_ACTION_HAPROXY &&
@@ -166,4 +171,22 @@ void act_jobs_reap(const struct act *act)
 	while ((pid = waitpid(-1, &status, WNOHANG)) > 0)
 		for (i = 0; i < act->n; i++)
 			node_reap(act, &act->nodes[i], pid, status);
+}
+
+bool act_jobs_retry(const struct act *act)
+{
+	const struct act_node *node;
+	struct act_job *job;
+	bool waits = false;
+	unsigned int i;
+
+	for (node = act->nodes; node < act->nodes + act->n; node++) {
+		for (i = 0; i < node->n_jobs; i++) {
+			job = &node->jobs[i];
+			if (job->retry_ns && job->retry_ns <= act->now_ns)
+				job_start(act, node, job);
+			waits |= job->retry_ns;
+		}
+	}
+	return waits;
 }

@@ -34,26 +34,38 @@ void act_mark(const char *folder, const char *name, bool exists)
 	char path[256];
 	int fd;
 
-	/* A dry run handles no death. */
-	if (act.dry_run && (!exists || strcmp(folder, ACT_ALIVE)))
+	/* A dry run handles no death, and leaves all work to a real run. */
+	if (act.dry_run && (!exists || (strcmp(folder, ACT_ALIVE) &&
+					strcmp(folder, ACT_BUSY))))
 		return;
 	snprintf(path, sizeof(path), "%s/%s", folder, name);
 	if (!exists) {
 		unlink(path);
 		return;
 	}
-	fd = creat(path, 0644);
+	fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0644);
 	if (fd < 0)
 		act_log(ACT_FAILED, name, "%s: %s", path, strerror(errno));
 	close(fd);
 }
 
-static bool is_marked(const char *folder, const char *name)
+/* When the file of a node was created (CLOCK_MONOTONIC), or 0 without a file */
+static __u64 marked_ns(const char *folder, const char *name)
 {
+	__u64 age, now = hb_clock_ns(CLOCK_MONOTONIC);
 	char path[256];
+	struct stat st;
 
 	snprintf(path, sizeof(path), "%s/%s", folder, name);
-	return !access(path, F_OK);
+	if (stat(path, &st))
+		return 0;
+	age = hb_clock_ns(CLOCK_REALTIME) - st.st_mtime * 1000000000ULL;
+	return age < now ? now - age : 1;
+}
+
+static bool is_marked(const char *folder, const char *name)
+{
+	return marked_ns(folder, name);
 }
 
 /* Each node begins with its name. */
@@ -79,7 +91,8 @@ static int node_add(const struct hb_member *member,
 	node->member = member;
 	node->service = service;
 	node->alive = is_marked(ACT_ALIVE, name);
-	node->dead = is_marked(ACT_DEAD, name);
+	node->acted_ns = marked_ns(ACT_DEAD, name);
+	node->dead = node->acted_ns;
 	node->redo = is_marked(ACT_BUSY, name);
 	node->left = node->redo ? -1 : is_marked(ACT_LEFT, name);
 	return act_jobs_init(&act, node);
@@ -179,6 +192,8 @@ static void node_judge(struct act_node *node, const struct hb_list *peers,
 static bool node_take(struct act_node *node, bool up, bool down, bool left)
 {
 	node_left(node, left);
+	if (down && node->redo && node->dead && !node->alive)
+		node_handle(node, false);
 	if (down && (node->alive || node->redo))
 		return true;
 	*node->withheld = 0;
@@ -313,6 +328,19 @@ static void event_save(__u64 life)
 	close(fd);
 }
 
+/* The new hb-act repeats all actions. They may be new, or their programs may
+ * have forgotten them.
+ */
+static void restart(void)
+{
+	struct act_node *node;
+
+	for (node = act.nodes; node < act.nodes + act.n; node++)
+		if (node->alive || node->dead)
+			act_mark(ACT_BUSY, node->name, true);
+	execv("/proc/self/exe", args);
+}
+
 /* SIGHUP: the cluster file has changed. If it is right, hb-act starts again. */
 static void signals_take(int fd)
 {
@@ -322,7 +350,7 @@ static void signals_take(int fd)
 	while (read(fd, &info, sizeof(info)) > 0) {
 		if (info.ssi_signo == SIGHUP &&
 		    !hb_cluster_read(&cluster, act.cluster.file))
-			execv("/proc/self/exe", args);
+			restart();
 		hb_cluster_free(&cluster);
 		act_jobs_reap(&act);
 	}
@@ -355,6 +383,8 @@ static int loop(void)
 		code = peers_take();
 	sd_notify(0, "READY=1");
 	while (!code) {
+		if (act_jobs_retry(&act))
+			look_again(1000);
 		n = poll(pfd, 3, act.wait_ms);
 		if (pfd[0].revents) {
 			code = events_take();

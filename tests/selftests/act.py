@@ -167,12 +167,30 @@ def test_deaths_while_hb_act_is_away(fleet):
 def test_an_action_fails(fleet):
     with acting(fleet) as actor, fleet.nodes[3].silent():
         actor.wait("nftables: Error: No such file or directory")
+        here, nft = fleet.nodes[0], ("ip", "netns", "exec", fleet.nodes[0].space, "nft")
+        run(*nft, "add table ip late; add set ip late dead { type ipv4_addr; }")
+        actor.wait("late dead: done because n4 is down")
+        run(*nft, "flush set ip late dead")
+        actor.process.send_signal(signal.SIGHUP)
+        wait_for("the set after a reload", lambda: dead_set(here, "ip", "late"))
 
 
 def test_dry_run(fleet):
     with acting(fleet, "--dry-run") as actor, fleet.nodes[1].silent():
         actor.wait("dry run: track-file")
         check("file", content(fleet.track), "0")
+
+
+def test_a_return_during_a_dry_run(fleet):
+    actor = Actor(fleet)
+    with fleet.nodes[1].silent():
+        wait_for("done", lambda: actor.says("because n2 is down") and
+                 "n2" not in os.listdir("/run/hb/busy"))
+        actor.end()
+    actor = Actor(fleet, "--dry-run", ready=False)
+    actor.wait("because n2 is up")
+    actor.end()
+    Actor(fleet).end()
 
 
 def test_reload(fleet):
@@ -193,6 +211,8 @@ def test_reload(fleet):
 
 def test_an_action_hangs(fleet):
     with acting(fleet) as actor:
+        wait_for("no action", lambda: not os.listdir("/run/hb/busy"))
+        actor.lines.clear()
         with fleet.nodes[2].silent():
             wait_for("an action runs", lambda: os.listdir("/run/hb/busy") == ["n3"])
             with fleet.nodes[1].silent():
@@ -398,7 +418,7 @@ def main():
                 "n2": ["Action=tcp-abort", f"Action=track-file {fleet.track}",
                        "Action=nftables ip filter dead"],
                 "n3": [f"Action=haproxy {folder}/haproxy"],
-                "n4": ["Action=nftables ip filter nowhere"],
+                "n4": ["Action=nftables ip late dead"],
                 "n5": [f"Action=haproxy {folder}/haproxy"],
             }
             fleet.roll_out(fleet.keys[:1])
