@@ -233,6 +233,7 @@ static const struct word words[] = {
 	[HB_WORD_DRY_RUN] = { NULL, "DryRun", HB_CFG_CLUSTER, parse_yes },
 	[HB_WORD_ACTION_LIMIT] = { NULL, "ActionLimit", HB_CFG_CLUSTER,
 				   parse_number },
+	[HB_WORD_ACT_ON_LEAVE] = { NULL, "ActOnLeave", SECTIONS, parse_yes },
 	[HB_WORD_ACTION] = { NULL, "Action", SECTIONS, parse_action },
 	[HB_WORD_NODES] = { NULL, "Nodes", HB_CFG_SERVICE, parse_watch },
 	[HB_WORD_UNIT] = { NULL, "Unit", HB_CFG_SERVICE, parse_unit },

@@ -17,6 +17,8 @@
 /* The same for dead nodes, and for nodes that left on purpose */
 #define ACT_DEAD	"/run/hb/dead"
 #define ACT_LEFT	"/run/hb/left"
+/* The same for nodes whose actions ran because of ActOnLeave */
+#define ACT_OUT		"/run/hb/out"
 
 /**
  * struct act_job - one action for one node
@@ -47,6 +49,7 @@ enum act_wish { ACT_KEEP, ACT_START, ACT_STOP };
  * @service: section of the service, or NULL
  * @alive: the last thing that was done was for a living node
  * @dead: the last thing that was done was for a dead node
+ * @out: its actions ran because it is away on purpose
  * @redo: hb-act ended before the actions did
  * @left: it said goodbye, or -1 if this needs another look
  * @held_ns: when its death last needed no action (CLOCK_MONOTONIC)
@@ -64,6 +67,7 @@ struct act_node {
 	const struct hb_member *service;
 	bool alive;
 	bool dead;
+	bool out;
 	bool redo;
 	int left;
 	__u64 held_ns;

@@ -59,6 +59,12 @@ static int job_do(const struct act *act, const struct hb_action *action,
 	return 0;
 }
 
+static const char *job_cause(const struct act_node *node,
+			     const struct act_job *job)
+{
+	return !job->down ? "up" : node->out ? "away" : "down";
+}
+
 static void job_end(const struct act_node *node, struct act_job *job,
 		    int status)
 {
@@ -76,7 +82,7 @@ static void job_end(const struct act_node *node, struct act_job *job,
 		act_log(ACT_FAILED, name, "%s for %s failed", text, name);
 	else
 		act_log(ACT_ACTION, name, "%s: done because %s is %s", text,
-			name, job->down ? "down" : "up");
+			name, job_cause(node, job));
 }
 
 static void job_fork(const struct act *act, const struct act_node *node,
@@ -113,7 +119,7 @@ static void job_start(const struct act *act, const struct act_node *node,
 	hb_action_text(job->action, text, sizeof(text));
 	if (act->dry_run)
 		act_log(ACT_ACTION, name, "dry run: %s because %s is %s", text,
-			name, job->down ? "down" : "up");
+			name, job_cause(node, job));
 	else if (job->action->kind == HB_ACTION_HAPROXY)
 		job_fork(act, node, job);
 	else

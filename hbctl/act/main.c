@@ -94,6 +94,7 @@ static int node_add(const struct hb_member *member,
 	node->acted_ns = marked_ns(ACT_DEAD, name);
 	node->dead = node->acted_ns;
 	node->redo = is_marked(ACT_BUSY, name);
+	node->out = !node->redo && is_marked(ACT_OUT, name);
 	node->left = node->redo ? -1 : is_marked(ACT_LEFT, name);
 	return act_jobs_init(&act, node);
 }
@@ -127,6 +128,7 @@ static void node_handle(struct act_node *node, bool alive)
 
 	node->alive = alive;
 	node->dead = !alive;
+	node->out = false;
 	node->redo = false;
 	act_mark(ACT_BUSY, name, true);
 	act_jobs_run(&act, node, !alive);
@@ -134,6 +136,7 @@ static void node_handle(struct act_node *node, bool alive)
 	act_mark(ACT_DEAD, name, !alive);
 	act_unit_set(&act, node, alive ? ACT_UP : ACT_DOWN, true);
 	act_unit_set(&act, node, alive ? ACT_DOWN : ACT_UP, false);
+	act_mark(ACT_OUT, name, false);
 	act_busy_update(node);
 }
 
@@ -145,6 +148,20 @@ static void node_left(struct act_node *node, bool left)
 	act_mark(ACT_BUSY, node->name, true);
 	act_mark(ACT_LEFT, node->name, left);
 	act_unit_set(&act, node, ACT_LEAVING, left);
+	act_busy_update(node);
+}
+
+/* The node is away on purpose. Its targets still tell this from a death. */
+static void node_away(struct act_node *node)
+{
+	if (node->out || !node->alive ||
+	    !hb_cluster_value(&act.cluster, node->service ?: node->member,
+			      HB_WORD_ACT_ON_LEAVE))
+		return;
+	node->out = true;
+	act_mark(ACT_BUSY, node->name, true);
+	act_mark(ACT_OUT, node->name, true);
+	act_jobs_run(&act, node, true);
 	act_busy_update(node);
 }
 
@@ -199,7 +216,7 @@ static bool node_take(struct act_node *node, bool up, bool down, bool left)
 	*node->withheld = 0;
 	if (up)
 		node->held_ns = 0;
-	if (up && (!node->alive || node->redo))
+	if (up && (!node->alive || node->out || node->redo))
 		node_handle(node, true);
 	return false;
 }
@@ -220,6 +237,10 @@ static void service_take(const struct hb_rec *service)
 		      hb_service_is_down(service),
 		      state == HB_SERVICE_STATE_STOPPED))
 		node_judge(node, NULL, NULL);
+	if (node->left || state == HB_SERVICE_STATE_MAINTENANCE ||
+	    (state == HB_SERVICE_STATE_UNKNOWN &&
+	     act_node(&act, node->member->name)->left > 0))
+		node_away(node);
 }
 
 static int services_take(void)
@@ -264,6 +285,8 @@ static int peers_take(void)
 		if (node_take(node, state == HB_STATE_UP, down,
 			      state == HB_STATE_LEFT))
 			node_judge(node, &peers, peers.v[i]);
+		if (node->left || hb_peer_is_excused(peers.v[i]))
+			node_away(node);
 		if (node->alive && hb_peer_is_excused(peers.v[i]))
 			look_again(1000);
 	}
@@ -417,6 +440,7 @@ static int run(const char *file)
 	mkdir(ACT_ALIVE, 0755);
 	mkdir(ACT_BUSY, 0755);
 	mkdir(ACT_DEAD, 0755);
+	mkdir(ACT_OUT, 0755);
 	mkdir(ACT_LEFT, 0755);
 	code = nodes_init();
 	if (!code)

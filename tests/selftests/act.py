@@ -164,6 +164,20 @@ def test_deaths_while_hb_act_is_away(fleet):
     actor.end()
 
 
+def test_a_node_leaves(fleet):
+    """Actions run only if the file asks for them. The next hb-act undoes them."""
+    for setting, want in ("yes", "1"), ("no", "0"):
+        fleet.settings["ActOnLeave"] = setting
+        fleet.write(fleet.keys[:1])
+        actor = Actor(fleet)
+        fleet.nodes[1].hbctl("leave")
+        actor.wait("n2 is left")
+        time.sleep(0.5)
+        check(setting, (content(fleet.track), os.listdir("/run/hb/dead")), (want, []))
+        actor.end()
+        fleet.nodes[1].hbctl("peer", "enable", "all")
+
+
 def test_an_action_fails(fleet):
     with acting(fleet) as actor, fleet.nodes[3].silent():
         actor.wait("nftables: Error: No such file or directory")
