@@ -107,10 +107,10 @@ def test_service(fleet):
     fleet.roll_out(fleet.keys[:1])
     here, host, _, user = fleet.nodes
     host.do("service-set", {"name": "web", "state": "up"})
-    with served(host, 2) as first, served(host, 2, 81) as second, \
+    with acting(fleet) as actor, served(host, 2) as first, served(host, 2, 81) as second, \
             program(here, "haproxy", "-db", "-f", config), client(user) as one:
         wait_for("HAProxy", lambda: not one.connect_ex(("10.0.0.1", 80)))
-        with first.accept()[0], acting(fleet) as actor:
+        with first.accept()[0]:
             actor.wait("because n2:web is up")
             host.do("service-set", {"name": "web", "state": "frozen"})
             moves(one, user, second)
@@ -137,8 +137,10 @@ def test_keepalived(fleet):
 
 def test_nftables(fleet):
     here, dead = fleet.nodes[:2]
-    with acting(fleet), dead.silent():
-        wait_for("the set", lambda: dead_set(here, "inet", "hb") == ["10.0.0.2"])
+    with acting(fleet):
+        with dead.silent():
+            wait_for("the set", lambda: dead_set(here, "inet", "hb") == ["10.0.0.2"])
+        wait_for("the return", lambda: not dead_set(here, "inet", "hb"))
 
 
 def main():
