@@ -13,6 +13,9 @@
 #include "cmd.h"
 #include "fmt.h"
 
+/* The longest detection time that the kernel takes */
+#define CEILING_MAX	((__u64)HB_INTERVAL_MAX_US * 255)
+
 /* Settings of a pair of nodes; the others are settings of one peer. */
 static const enum hb_word timing[] = {
 	HB_WORD_INTERVAL, HB_WORD_MULTIPLIER, HB_WORD_DETECT, HB_WORD_FLOOR,
@@ -163,7 +166,8 @@ static int address_check(const struct hb_cluster *cluster,
 		for (other = v->cfg.paths; other < end; other++) {
 			if (other != addr && other->len == addr->len &&
 			    !memcmp(other->bytes, addr->bytes, addr->len) &&
-			    !strcmp(other->dev, addr->dev))
+			    (!strcmp(other->dev, addr->dev) ||
+			     (&v->cfg == cfg && (!*other->dev || !*addr->dev))))
 				return hb_fail(HB_EXIT_USAGE,
 					       "this is an address of node %s too",
 					       v->name);
@@ -305,16 +309,36 @@ static int service_check(const struct hb_cluster *cluster,
 	return files_check(cfg, nodes) ?: watch_check(cluster, v);
 }
 
+/* What the kernel of each peer would refuse */
+static const char *bounds_refuse(const struct hb_cluster *cluster,
+				 const struct hb_member *v)
+{
+	struct hb_cfg cfg;
+
+	hb_cluster_peer(cluster, v, v, &cfg);
+	if (cfg.val[HB_WORD_DETECT] != HB_DETECT_ADAPTIVE)
+		return NULL;
+	if (cfg.val[HB_WORD_FLOOR] < cfg.val[HB_WORD_INTERVAL])
+		return "Floor must be at least the Interval";
+	if (cfg.val[HB_WORD_CEILING] < cfg.val[HB_WORD_FLOOR])
+		return "Ceiling is below Floor, or below Interval x Multiplier";
+	return cfg.val[HB_WORD_CEILING] > CEILING_MAX ?
+	       "Floor and Ceiling must be at most 255m" : NULL;
+}
+
 static int node_check(const struct hb_cluster *cluster,
 		      const struct hb_member *v)
 {
 	const char *colon = strrchr(v->name, ':');
+	const char *why = bounds_refuse(cluster, v);
 	size_t i, n = 0;
 
 	hb_place(cluster->file, v->line, 0);
 	if (!v->cfg.n_paths)
 		return hb_fail(HB_EXIT_USAGE, "node %s needs an Address",
 			       v->name);
+	if (why)
+		return hb_fail(HB_EXIT_USAGE, "node %s: %s", v->name, why);
 	if (colon && list_find(cluster->services, cluster->n_services,
 			       colon + 1, strlen(colon + 1)))
 		return hb_fail(HB_EXIT_USAGE,
@@ -503,9 +527,6 @@ static const struct hb_member *timing_of(const struct hb_cluster *cluster,
 		return a < b ? a : b;
 	return (__s64)slower > 0 ? a : b;
 }
-
-/* The longest detection time that the kernel takes */
-#define CEILING_MAX	((__u64)HB_INTERVAL_MAX_US * 255)
 
 /* The kernel tells the bounds in force, so they are always given. */
 static void set_bounds(struct hb_cfg *cfg)

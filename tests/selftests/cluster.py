@@ -9,6 +9,7 @@ import os
 import random
 import sys
 import tempfile
+import time
 
 from nodes import HBCTL, check, enter, run, run_tests, wait_for
 
@@ -88,16 +89,23 @@ def apply(node, file, code=0, *options):
     return out
 
 
-def test_the_kernel_refuses_one(a, _b, file):
-    """The error names the node's line. Nothing changes, so the next request can begin anew."""
-    file.nodes = {"a": {}, "x1": {}, "x2": {"Detect": "adaptive", "Floor": "1ms"}, "x3": {}}
-    file.write()
-    line = list(file.lines()).index("[Node x2]") + 1
-    before = a.state()
+def refused(node, file, name):
+    """The kernel refuses the last part of the file. The error names the node's line."""
+    node.do("service-new", {"name": "own"})
+    file.write([*file.lines(), *(f"[Service s{number}]" for number in range(64))])
+    line = list(file.lines()).index(f"[Node {name}]") + 1
+    before = node.state()
     for _ in range(2):
-        out = apply(a, file, 1)
-        assert f"{file.path}:{line}: node x2: floor is at least 1 interval" in out, out
-        check("state", a.state(), before)
+        out = apply(node, file, 1)
+        assert f"{file.path}:{line}: node {name}: a node has at most 64" in out, out
+        check("state", node.state(), before)
+    node.do("service-del", {"name": "own"})
+
+
+def test_the_kernel_refuses_one(a, _b, file):
+    a.do("node-set", {"name": "a"})
+    file.nodes = {"x1": {}, "a": {}, "x2": {}}
+    refused(a, file, "a")
     file.nodes = {"a": {}, "b": {}}
 
 
@@ -187,13 +195,11 @@ def test_leave_for_a_reboot(a, b, file):
 def test_a_new_name_and_port(a, b, file):
     """They need a node that has left. If the kernel refuses the file, the old peers stay."""
     old = file.nodes
-    file.nodes = {"a1": {"Port": 7001}, "b": {}, "x1": {"Detect": "adaptive", "Floor": "1ms"}}
+    file.nodes = {"a1": {"Port": 7001}, "b": {}, "x1": {}}
     file.write()
     assert "has to leave first" in apply(a, file, 1)
     check("leave", a.hbctl("leave"), (0, ""))
-    before = a.state()
-    assert "node x1: floor is at least 1 interval" in apply(a, file, 1)
-    check("state", a.state(), before)
+    refused(a, file, "a1")
     del file.nodes["x1"]
     for nodes, name in ((file.nodes, "a1"), (old, "a")):
         file.nodes = nodes
@@ -231,7 +237,9 @@ def test_a_thousand_nodes(a, _b, file):
     file.addresses = lambda name: ["10.0.0.1", "10.1.0.1"] if name == "a" else [
         f"10.{net}.{4 + int(name[1:]) // 250}.{1 + int(name[1:]) % 250}" for net in (2, 3)]
     file.write()
+    began = time.monotonic()
     apply(a, file)
+    print(f"# 1,000 nodes took {time.monotonic() - began:.2f} s")
     check("peers", a.do("node-get")["peers"], 1000)
     apply(a, file, 0, "--diff")
     a.do("peer-del", {"all": True})
