@@ -366,10 +366,12 @@ static void plan_print(const struct plan *plan)
 	const struct change *change;
 	char name[HB_FMT_SIZE];
 	struct hb_cfg cfg;
+	size_t i;
 
 	if (plan->node_set)
 		printf("~ node %s\n", plan->self->name);
-	for (change = plan->v; change < &plan->v[plan->n]; change++) {
+	for (i = 0; i < plan->n; i++) {
+		change = &plan->v[i];
 		if (!change->to) {
 			hb_fmt_attr(change->from, HB_A_PEER_NAME, name,
 				    sizeof(name));
@@ -488,8 +490,7 @@ static int plan_send(struct hb *hb, const struct plan *plan)
 static void plan_free(struct plan *plan)
 {
 	free(plan->v);
-	plan->v = NULL;
-	plan->n = 0;
+	hb_cluster_free(&plan->cluster);
 	hb_list_free(&plan->listed);
 	hb_list_free(&plan->peers);
 	hb_list_free(&plan->node);
@@ -516,27 +517,31 @@ static int check_left(const struct plan *plan)
 	return 0;
 }
 
-static int plan_run(struct hb *hb, struct plan *plan)
+/* Returns HB_EXIT_FOUND if there are changes. */
+static int plan_read(struct hb *hb, struct plan *plan, const char *file)
 {
-	int code;
+	int code = hb_cluster_read(&plan->cluster, file);
 
+	if (code || hb->opts.given & HB_OPT_CHECK)
+		return code;
 	plan->self = hb_cluster_self(&plan->cluster);
 	if (!plan->self)
 		return HB_EXIT_NOSUCH;
 	code = plan_make(hb, plan);
 	if (code)
 		return code;
-	if (!plan->node_set && !plan->n && !plan->services_set)
-		return 0;
-	if (hb->opts.given & HB_OPT_DIFF) {
-		plan_print(plan);
+	if (plan->node_set || plan->n || plan->services_set)
 		return HB_EXIT_FOUND;
-	}
-	code = check_left(plan);
-	if (!code)
-		code = plan_send(hb, plan);
-	if (!code)
-		plan_print(plan);
+	return 0;
+}
+
+/* The exit code of apply --diff */
+int hb_apply_compare(struct hb *hb, const char *file)
+{
+	struct plan plan = { };
+	int code = plan_read(hb, &plan, file);
+
+	plan_free(&plan);
 	return code;
 }
 
@@ -549,10 +554,11 @@ int hb_apply(struct hb *hb, int argc, char **argv)
 		return hb_extra_word(argv[1]);
 	if (hb->opts.given & HB_OPT_CHECK && hb->opts.given & HB_OPT_DIFF)
 		return hb_fail(HB_EXIT_USAGE, "say either --check or --diff");
-	code = hb_cluster_read(&plan.cluster, argc ? argv[0] : DEFAULT_FILE);
-	if (!code && !(hb->opts.given & HB_OPT_CHECK))
-		code = plan_run(hb, &plan);
+	code = plan_read(hb, &plan, argc ? argv[0] : DEFAULT_FILE);
+	if (code == HB_EXIT_FOUND && !(hb->opts.given & HB_OPT_DIFF))
+		code = check_left(&plan) ?: plan_send(hb, &plan);
+	if (!code || code == HB_EXIT_FOUND)
+		plan_print(&plan);
 	plan_free(&plan);
-	hb_cluster_free(&plan.cluster);
 	return code;
 }

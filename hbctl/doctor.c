@@ -379,7 +379,45 @@ static const char *check_paths(struct finding *f, const struct hb_rec *node,
 	return "firewall";
 }
 
-/* Peers that do not answer explain themselves in the overview. */
+/* Only root can read the key. */
+static unsigned int examine_file(struct hb *hb)
+{
+	struct finding f = { };
+	int code;
+
+	if (geteuid() || access(CONFIG, F_OK))
+		return 0;
+	code = hb_apply_compare(hb, CONFIG);
+	if (code == HB_EXIT_FOUND) {
+		problem(&f, "This node does not do what %s says.", CONFIG);
+		remedy(&f,
+		       "See 'hbctl apply --diff', then run 'systemctl reload-or-restart hb'.");
+	} else if (code) {
+		problem(&f, "%s has a mistake, so hb will not start at boot.",
+			CONFIG);
+		remedy(&f, "'hbctl apply --diff' names the mistake.");
+	}
+	return finding_print(&hb->out, "file", &f);
+}
+
+static unsigned int examine_peer(struct hb_out *out, const struct hb_rec *peer)
+{
+	char name[HB_FMT_SIZE], addr[HB_FMT_SIZE];
+	const struct hb_rec *path = NULL;
+	unsigned int n = 0;
+	struct finding f;
+
+	hb_fmt_attr(peer, HB_A_PEER_NAME, name, sizeof(name));
+	while ((path = hb_nested(peer, HB_A_PEER_PATH, path))) {
+		if (!hb_path_advice(path, f.remedy, sizeof(f.remedy)))
+			continue;
+		hb_fmt_path(path, addr, sizeof(addr));
+		problem(&f, "Node %s is not up at %s.", name, addr);
+		n += finding_print(out, "peer", &f);
+	}
+	return n;
+}
+
 static int examine_node(struct hb *hb, struct hb_peers *peers, unsigned int *n)
 {
 	struct hb_list node = { };
@@ -398,6 +436,7 @@ static int examine_node(struct hb *hb, struct hb_peers *peers, unsigned int *n)
 		f = (struct finding){ };
 		name = check_paths(&f, node.v[0], &peers->list);
 		*n += finding_print(&hb->out, name, &f);
+		*n += examine_file(hb);
 	}
 	hb_list_free(&node);
 	return code;
@@ -419,10 +458,12 @@ static int examine(struct hb *hb)
 		n += finding_print(&hb->out, checks[i].name, &f);
 	}
 	code = examine_node(hb, &peers, &n);
+	for (i = 0; i < peers.list.n; i++)
+		n += examine_peer(&hb->out, peers.list.v[i]);
 	hb_out_array_end(&hb->out);
 	if (!n && !code && !hb->out.json)
-		puts("No problem found on this machine.");
-	hb_paths_explain(hb, &peers.list);
+		puts(geteuid() ? "No problem found, but root can check more." :
+				 "No problem found on this machine.");
 	hb_peers_free(&peers);
 	return code ? code : n ? HB_EXIT_FOUND : 0;
 }

@@ -50,27 +50,35 @@ static const char *const advice[] = {
 static const char silence[] =
 	"no answer yet; does a firewall block UDP port %llu?";
 
-static void path_explain(struct hb_out *out, const struct hb_rec *path,
-			 bool *first)
+/* Returns false if there is no advice. */
+bool hb_path_advice(const struct hb_rec *path, char *buf, size_t size)
 {
 	__u64 state = hb_uint(path, HB_A_PATH_STATE);
 	__u64 obstacle = hb_uint(path, HB_A_PATH_OBSTACLE);
 	const char *text = NULL;
-	char peer[HB_FMT_SIZE], addr[HB_FMT_SIZE];
 
 	if (state != HB_STATE_INIT && state != HB_STATE_DOWN)
-		return;
+		return false;
 	if (path->tb[HB_A_PATH_OBSTACLE] && obstacle < ARRAY_SIZE(advice))
 		text = advice[obstacle];
 	else if (state == HB_STATE_INIT)
 		text = silence;
-	if (!text)
+	if (text)
+		snprintf(buf, size, text, hb_uint(path, HB_A_PATH_PORT));
+	return text;
+}
+
+static void path_explain(struct hb_out *out, const struct hb_rec *path,
+			 bool *first)
+{
+	char peer[HB_FMT_SIZE], addr[HB_FMT_SIZE], text[HB_FMT_SIZE];
+
+	if (!hb_path_advice(path, text, sizeof(text)))
 		return;
 	hb_fmt_path(path, addr, sizeof(addr));
 	hb_fmt_attr(path->parent, HB_A_PEER_NAME, peer, sizeof(peer));
-	fprintf(out->fp, "%s%s at %s: ", *first ? "\n" : "", peer, addr);
-	fprintf(out->fp, text, hb_uint(path, HB_A_PATH_PORT));
-	putc('\n', out->fp);
+	fprintf(out->fp, "%s%s at %s: %s\n", *first ? "\n" : "", peer, addr,
+		text);
 	*first = false;
 }
 

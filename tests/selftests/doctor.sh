@@ -59,6 +59,23 @@ test_a_dead_peer_is_no_firewall()
 	unsilence "$B"
 }
 
+test_the_file_and_the_key()
+{
+	# A file of the machine itself is not ours to replace.
+	[[ ! -e /etc/hb ]] || skip "this machine has a cluster file" || return
+	mkdir /etc/hb
+	"$HBCTL" key generate /etc/hb/key
+	printf '[Cluster]\nKey=/etc/hb/key\n' > /etc/hb/hb.conf
+	check "a mistake" finds "$A" file 2> /dev/null
+	printf '[Node %s]\nAddress=10.0.0.%s\n' a 1 b 2 >> /etc/hb/hb.conf
+	check "not applied" finds "$A" file
+	hb "$A" apply > /dev/null
+	check_not "applied" finds "$A" file
+	check "another key" busywait finds "$A" peer
+	rm -r /etc/hb
+	hb "$A" node set key-file "$TMP/key"
+}
+
 test_mtu()
 {
 	hb "$B" peer del all
