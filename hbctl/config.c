@@ -193,7 +193,8 @@ int hb_config(struct hb *hb, int argc, char **argv)
 	if (!code && !node.v[0]->tb[HB_A_NODE_NAME])
 		code = hb_fail(HB_EXIT_NOSUCH, "the node has no name yet");
 	if (!code) {
-		puts("# The kernel does not know the file of its key.");
+		puts("# Do not replace the cluster file with this. It lacks");
+		puts("# key files, actions, and what only other nodes need.");
 		puts("[Cluster]\nKey=/etc/hb/key");
 		print_words(&peers, NULL);
 		print_self(node.v[0], &peers);
