@@ -49,8 +49,8 @@ _hbctl_value()
 		_hbctl_reply "default lan-fast wan"
 		;;
 	detect)
-		# of tune it is a duration
-		[[ ${COMP_WORDS[*]} != *\ @(tune|service)\ * ]] || return 0
+		# of a service it is a duration
+		[[ ${COMP_WORDS[*]} != *\ service\ * ]] || return 0
 		_hbctl_reply "fixed adaptive"
 		;;
 	state)
@@ -66,7 +66,7 @@ _hbctl_value()
 	user)
 		mapfile -t COMPREPLY < <(compgen -u -- "$cur")
 		;;
-	name | addr | port | interval | multiplier | floor | ceiling | hold-up | return-within | for | mistakes | since | \
+	name | addr | port | interval | multiplier | floor | ceiling | hold-up | return-within | for | within | mistakes | since | \
 		--count | --duration | --rcvbuf | --exec | --timeout) ;;
 	*)
 		return 1
@@ -114,8 +114,8 @@ _hbctl_words()
 	"wait "*) _hbctl_reply "all $(_hbctl_peers)" ;;
 	check*) _hbctl_reply "$(_hbctl_peers)" ;;
 	stats) _hbctl_reply "peers" ;;
-	tune) _hbctl_reply "detect mistakes $(_hbctl_peers)" ;;
-	"tune "*) _hbctl_reply "detect mistakes" ;;
+	tune) _hbctl_reply "within mistakes $(_hbctl_peers)" ;;
+	"tune "*) _hbctl_reply "within mistakes" ;;
 	key) _hbctl_reply "generate" ;;
 	"key generate") mapfile -t COMPREPLY < <(compgen -f -- "$cur") ;;
 	esac

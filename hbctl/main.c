@@ -89,7 +89,7 @@ static const struct hb_cmd commands[] = {
 	{ "metrics", NULL, hb_metrics, "", "print metrics for Prometheus", 0 },
 	{ "stats", NULL, hb_stats, "[peers [NAME]] [--histogram]",
 	  "show counters", HB_OPT_HISTOGRAM | HB_OPT_DETAILS },
-	{ "tune", NULL, hb_tune, "[NAME] [detect DUR | mistakes N/UNIT]",
+	{ "tune", NULL, hb_tune, "[NAME] [within DUR | mistakes N/UNIT]",
 	  "recommend an interval and a multiplier",
 	  HB_OPT_DETAILS },
 	{ "doctor", NULL, hb_doctor, "[--report]",

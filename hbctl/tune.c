@@ -377,10 +377,10 @@ static int parse_detect(const char *word, double *detect)
 	if (!why && ns > DETECT_MAX_US * 1000)
 		why = "is longer than 255 times the longest interval, 60s";
 	*detect = ns / NS;
-	return why ? hb_value_fail("detect", word, why) : 0;
+	return why ? hb_value_fail("within", word, why) : 0;
 }
 
-/* [PEER] [detect DUR | mistakes PER-TIME] */
+/* [PEER] [within DUR | mistakes PER-TIME] */
 static int parse_args(int argc, char **argv, const char **name,
 		      struct wish *wish)
 {
@@ -397,12 +397,12 @@ static int parse_args(int argc, char **argv, const char **name,
 		return 0;
 	if (argc > 2)
 		return hb_extra_word(argv[2]);
-	if (!strcmp(argv[0], "detect"))
+	if (!strcmp(argv[0], "within"))
 		return parse_detect(argv[1], &wish->detect);
 	if (!strcmp(argv[0], "mistakes"))
 		return parse_rate(argv[1], &wish->rate);
 	hb_guess_start(&guess, argv[0]);
-	hb_guess_try(&guess, "detect");
+	hb_guess_try(&guess, "within");
 	hb_guess_try(&guess, "mistakes");
 	return hb_guess_fail(&guess, "word");
 }

@@ -32,7 +32,7 @@ READING="--color=never
 	path show
 	-s path show b
 	tune b mistakes 1/day
-	tune detect 1s"
+	tune within 1s"
 
 monitor()
 {
@@ -363,12 +363,12 @@ test_advice_within_limits()
 {
 	local dur
 	for dur in 100us 199us 200us 1ms 10m 4h 15300s; do
-		check_eq "detect $dur" "$(advice detect $dur '.proposed |
+		check_eq "within $dur" "$(advice within $dur '.proposed |
 			.interval_us >= 100 and .interval_us <= 60000000 and
 			.multiplier >= 1 and .multiplier <= 255 and
 			.interval_us * .multiplier == .detect_us')" true
 	done
-	check_eq "in time" "$(advice detect 4h '.proposed |
+	check_eq "in time" "$(advice within 4h '.proposed |
 		.detect_us > 14399000000 and .detect_us <= 14400000000')" true
 	check_eq "what can't be" \
 		"$(advice mistakes 0.0000000000000000000000000001/year \
@@ -376,7 +376,7 @@ test_advice_within_limits()
 			.multiplier <= 255' 2> /dev/null)" true
 	# what it proposes can be set
 	hb "$A" peer set b multiplier \
-		"$(advice detect 15300s .proposed.multiplier)" || fail "refused"
+		"$(advice within 15300s .proposed.multiplier)" || fail "refused"
 	hb "$A" peer set b detect adaptive ceiling 77s floor 66s
 	check_num "adaptive, present" "$(advice .present.detect_us)" -ge 66000000
 	check_eq "adaptive, present" "$(advice .present.detect)" '"adaptive"'
