@@ -116,13 +116,18 @@ readme()
 	leave_out README.md "$ hbctl -n watch monitor" "make demo prints it"
 	leave_out README.md "make demo" "these are stages of tests/run"
 	run README.md "apt install"
+	SECONDS=0
 	ok "a key" hbctl key generate /etc/hb/key
 	block README.md "[Cluster]" > /etc/hb/hb.conf
 	run README.md "systemctl restart hb"
 	ok "the other node" hbctl -n web-2 apply
 	ok "up" wait_up web-2
+	echo "# from the installed packages to up: $SECONDS s"
 	ok "a reload changes nothing" sh -c 'systemctl reload hb && hbctl apply --diff'
+	systemctl stop hb-act
 	ok "an upgrade" dpkg -i /drill/hbctl_*.deb
+	ok "stopped actions stay stopped" sh -c '! systemctl is-active hb-act'
+	systemctl start hb-act
 	ok "still up, in the same life" is_up
 }
 
@@ -240,7 +245,7 @@ operations()
 	actions
 	services
 	run operations.rst "hbctl wait up all"
-	mkdir -p "$METRICS"
+	install -d -o nobody "$METRICS"
 	systemctl enable --now hb-metrics.timer
 	ok "metrics" new_metrics
 	run operations.rst "modprobe -r hb"
@@ -269,7 +274,7 @@ first_boot()
 leftovers()
 {
 	local left
-	left=$(ls -d /etc/hb /lib/modules/*/updates/dkms/hb* /usr/src/hb* /var/lib/dkms/hb \
+	left=$(ls -d /etc/hb /run/hb /lib/modules/*/updates/dkms/hb* /usr/src/hb* /var/lib/dkms/hb \
 		/sys/module/hb /etc/systemd/system/*/hb.service \
 		/var/lib/systemd/deb-systemd-helper-*/hb* "$METRICS"/hb.* 2> /dev/null)
 	echo "$left"
@@ -287,6 +292,7 @@ second_boot()
 	ip netns del web-3
 	ok "purge" apt-get purge -qy hbctl hb-dkms
 	ok "nothing is left" leftovers
+	ok "nothing runs" sh -c '! systemctl is-active hb hb-act hb-units'
 	echo "1..$(< /drill/n)"
 	systemctl poweroff
 }
