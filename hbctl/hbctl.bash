@@ -66,7 +66,7 @@ _hbctl_value()
 	user)
 		mapfile -t COMPREPLY < <(compgen -u -- "$cur")
 		;;
-	name | addr | port | interval | multiplier | floor | ceiling | hold-up | return-within | for | within | mistakes | since | \
+	name | addr | port | interval | multiplier | floor | ceiling | hold-up | return-within | for | within | unit | mistakes | since | \
 		--count | --duration | --rcvbuf | --exec | --timeout) ;;
 	*)
 		return 1

@@ -16,7 +16,8 @@
 #define OBJECT		"/org/freedesktop/systemd1"
 #define PROPERTIES	"org.freedesktop.DBus.Properties"
 
-enum property { LOAD, ACTIVE, SUB, RESULT, N_PROPERTIES };
+/* ENDED is our own: "yes" if the unit stopped running without a job */
+enum property { LOAD, ACTIVE, SUB, RESULT, ENDED, N_PROPERTIES };
 
 /* See org.freedesktop.systemd1(5). */
 static const char *const properties[] = {
@@ -38,7 +39,7 @@ static const struct rule {
 	.state = HB_SERVICE_STATE_##_state, \
 	.reason = HB_SERVICE_REASON_##_reason
 	{ "inactive",	LOAD,	 "not-found",	 IS(UNKNOWN, NO_UNIT) },
-	{ "inactive",	SUB,	 "dead",	 IS(STOPPED, NONE) },
+	{ "inactive",	ENDED,	 "",		 IS(STOPPED, NONE) },
 	{ "active",	SUB,	 "exited",	 IS(UNKNOWN, NO_PROCESS) },
 	{ "active",	SUB,	 NULL,		 IS(UP, NONE) },
 	{ "reloading",	SUB,	 NULL,		 IS(UP, NONE) },
@@ -48,7 +49,7 @@ static const struct rule {
 	{ NULL,		RESULT,	 "exit-code",	 IS(EXITED, ERROR) },
 	{ NULL,		RESULT,	 "killed",	 IS(EXITED, KILLED) },
 	{ "failed",	SUB,	 NULL,		 IS(FAILED, NONE) },
-	{ NULL,		SUB,	 "auto-restart", IS(EXITED, NONE) },
+	{ NULL,		ENDED,	 "yes",		 IS(EXITED, NONE) },
 	{ NULL,		SUB,	 NULL,		 IS(STOPPED, NONE) },
 }, abandoned = { IS(UNKNOWN, NO_FOLLOWER) }, missing = { IS(UNKNOWN, NO_UNIT) };
 
@@ -57,11 +58,13 @@ static const struct rule {
  * @call: the question for its properties, or NULL after the answer
  * @match: the subscription to its changes
  * @value: its properties
+ * @job: number of the job that starts or stops the unit, or 0
  */
 static struct unit {
 	sd_bus_slot *call;
 	sd_bus_slot *match;
 	char value[N_PROPERTIES][64];
+	uint32_t job;
 } units[HB_SERVICES_MAX];
 
 static struct hb hb;
@@ -122,12 +125,15 @@ static void unit_read(struct unit *unit, sd_bus_message *msg)
 	must(sd_bus_message_enter_container(msg, 'a', "{sv}"));
 	while (must(sd_bus_message_enter_container(msg, 'e', "sv"))) {
 		must(sd_bus_message_read(msg, "s", &name));
-		for (i = 0; i < N_PROPERTIES && !fits(name, properties[i]); i++)
+		for (i = 0; i < ENDED && !fits(name, properties[i]); i++)
 			;
-		if (i < N_PROPERTIES) {
+		if (i < ENDED) {
 			must(sd_bus_message_read(msg, "v", "s", &value));
 			snprintf(unit->value[i], sizeof(*unit->value), "%s",
 				 value);
+		} else if (fits(name, "Job")) {
+			must(sd_bus_message_read(msg, "v", "(uo)", &unit->job,
+						 NULL));
 		} else {
 			must(sd_bus_message_skip(msg, "v"));
 		}
@@ -142,13 +148,20 @@ static int on_change(sd_bus_message *msg, void *arg, sd_bus_error *error)
 {
 	struct unit *unit = arg;
 	char was[sizeof(*unit->value)];
+	bool asked = unit->job;
 
 	(void)error;
 	strcpy(was, unit->value[SUB]);
 	must(sd_bus_message_skip(msg, "s"));
 	unit_read(unit, msg);
-	if (!unit->call && !fits(unit->value[SUB], was))
-		unit_report(unit);
+	if (unit->call || fits(unit->value[SUB], was))
+		return 0;
+	/* With ExecStart=-, systemd calls even a crash a success. */
+	if (asked || unit->job)
+		*unit->value[ENDED] = 0;
+	else if (fits(was, "running"))
+		strcpy(unit->value[ENDED], "yes");
+	unit_report(unit);
 	return 0;
 }
 

@@ -83,6 +83,7 @@ def life_of_a_unit(a, b):
         with news(b, "up"):
             job("Start")
         for number, *want in ((signal.SIGKILL, "exited killed"), (signal.SIGUSR1, "exited error"),
+                              (signal.SIGTERM, "exited"),
                               (signal.SIGUSR2, "frozen silent", "failed silent")):
             with news(b, *want):
                 job("Reload")
