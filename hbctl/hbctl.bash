@@ -55,7 +55,7 @@ _hbctl_value()
 		;;
 	state)
 		if [[ ${COMP_WORDS[*]} == *" service "* ]]; then
-			_hbctl_reply "up frozen exited failed stopped maintenance"
+			_hbctl_reply "up frozen exited failed stopped maintenance unknown"
 			return
 		fi
 		_hbctl_reply "init up down left admin-down"

@@ -97,7 +97,7 @@ int hb_service_show(struct hb *hb, int argc, char **argv)
 	return code;
 }
 
-/* A state that a service can be given */
+/* A state that a service can have */
 int hb_service_word(const char *word, __u64 *state)
 {
 	const struct hb_attr *attr = &hb_operations[HB_CMD_SERVICE_GET]
@@ -106,7 +106,7 @@ int hb_service_word(const char *word, __u64 *state)
 
 	hb_guess_start(&guess, word);
 	for (*state = HB_SERVICE_STATE_UP;
-	     *state <= HB_SERVICE_STATE_MAINTENANCE; ++*state) {
+	     *state <= HB_SERVICE_STATE_UNKNOWN; ++*state) {
 		if (!strcmp(attr->names->v[*state], word))
 			return 0;
 		hb_guess_try(&guess, attr->names->v[*state]);
