@@ -234,22 +234,30 @@ static int compare_members(const void *a, const void *b)
 	return strverscmp((*va)->name, (*vb)->name);
 }
 
-static int service_compare(struct plan *plan, const struct hb_member *v)
+/* A directory of users can fail, but the node has to send heartbeats anyway. */
+static void service_compare(struct plan *plan, const struct hb_member *v)
 {
 	struct wanted *wanted = &plan->wanted[plan->n_wanted++];
 	const struct hb_rec *from;
-	int code;
+	bool unknown;
 	size_t i;
 
 	wanted->to = v;
 	hb_place(plan->cluster.file, v->line, 0);
-	code = v->cfg.user ? hb_service_user(v->cfg.user, &wanted->user) : 0;
+	unknown = v->cfg.user && hb_service_user(v->cfg.user, &wanted->user);
+	if (unknown) {
+		hb_warn("service %s keeps its last user, or else root",
+			v->name);
+		wanted->user = 0;
+	}
 	hb_place(NULL, 0, 0);
 	for (i = 0; i < plan->listed.n; i++) {
 		from = plan->listed.v[i];
 		if (strcmp(hb_str(from, HB_A_SERVICE_NAME), v->name))
 			continue;
 		wanted->from = from;
+		if (unknown)
+			wanted->user = hb_uint(from, HB_A_SERVICE_USER);
 		wanted->same =
 			hb_uint(from, HB_A_SERVICE_USER) == wanted->user &&
 			hb_uint(from, HB_A_SERVICE_DETECT_US) ==
@@ -258,7 +266,6 @@ static int service_compare(struct plan *plan, const struct hb_member *v)
 				v->cfg.unit ?: "");
 	}
 	plan->services_set |= !wanted->same;
-	return code;
 }
 
 static int services_compare(struct hb *hb, struct plan *plan)
@@ -270,7 +277,7 @@ static int services_compare(struct hb *hb, struct plan *plan)
 	hb_list_keep(&plan->listed, HB_A_SERVICE_LISTED, 1);
 	for (i = 0; !code && i < plan->cluster.n_services; i++)
 		if (hb_cluster_names(&v[i], plan->self))
-			code = service_compare(plan, &v[i]);
+			service_compare(plan, &v[i]);
 	if (!code && plan->n_wanted && hb_error(hb->conn)->code == EOPNOTSUPP)
 		return hb_report(hb_error(hb->conn), "services", NULL);
 	plan->services_set |= plan->n_wanted != plan->listed.n;

@@ -124,7 +124,7 @@ static int put_state(struct hb_conn *conn, const char *word)
 	return code;
 }
 
-/* A name, or a number. At boot, a directory of users may come late. */
+/* A name, or a number. */
 int hb_service_user(const char *word, __u64 *number)
 {
 	const struct passwd *user = getpwnam(word);
@@ -132,8 +132,7 @@ int hb_service_user(const char *word, __u64 *number)
 	*number = user ? user->pw_uid : 0;
 	if (user || (!hb_parse_uint(word, number) && *number < ~0U))
 		return 0;
-	hb_value_fail("user", word, "is no user of this machine");
-	return HB_EXIT_NOSUCH;
+	return hb_value_fail("user", word, "is no user of this machine");
 }
 
 static int put_user(struct hb_conn *conn, const char *word)
