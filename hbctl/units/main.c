@@ -59,12 +59,14 @@ static const struct rule {
  * @match: the subscription to its changes
  * @value: its properties
  * @job: number of the job that starts or stops the unit, or 0
+ * @down: the last report was a failure
  */
 static struct unit {
 	sd_bus_slot *call;
 	sd_bus_slot *match;
 	char value[N_PROPERTIES][64];
 	uint32_t job;
+	bool down;
 } units[HB_SERVICES_MAX];
 
 static struct hb hb;
@@ -106,6 +108,12 @@ static void unit_report(struct unit *unit)
 	while (!fits(unit->value[ACTIVE], rule->active) ||
 	       !fits(unit->value[rule->property], rule->value))
 		rule++;
+	/* A failure lasts until the unit works again. */
+	if (unit->down && rule->state == HB_SERVICE_STATE_STOPPED &&
+	    (unit->job || fits(unit->value[ACTIVE], "activating")))
+		return;
+	unit->down = rule->state >= HB_SERVICE_STATE_FROZEN &&
+		     rule->state <= HB_SERVICE_STATE_FAILED;
 	report(services.v[unit - units], rule);
 }
 
@@ -206,6 +214,7 @@ static void unit_follow(struct unit *unit, const struct hb_rec *service)
 		report(service, &missing);
 		return;
 	}
+	unit->down = hb_service_is_down(service);
 	must(sd_bus_match_signal(bus, &unit->match, BUS, path, PROPERTIES,
 				 "PropertiesChanged", on_change, unit));
 	/* Otherwise systemd forgets an inactive unit without a last word. */

@@ -90,7 +90,7 @@ def life_of_a_unit(a, b):
                 manager.call(b"Reload")
                 time.sleep(1)
                 kill(number)
-            with news(b, "stopped", "up"):
+            with news(b, "up"):
                 job("Start")
         with news(b, "stopped", "up"):
             job("Restart")
@@ -103,7 +103,9 @@ def systemd_restarts_the_unit(a, b):
     check("without a follower", state(b), "unknown")
     with following(a):
         wait_for("up", lambda: state(b) == "up")
-        with news(b, "exited killed", "stopped", "up"):
+        manager.call(b"Reexecute")
+        time.sleep(2)
+        with news(b, "exited killed", "up"):
             kill(signal.SIGKILL)
         with news(b, "maintenance", "stopped"):
             a.do("service-set", {"name": "app", "state": "maintenance"})
