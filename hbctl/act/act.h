@@ -8,17 +8,16 @@
 #include "../cluster.h"
 #include "../cmd.h"
 
-/* Folders with a file for each node that is not dead, and for each node whose
- * actions have not ended. systemd units check the first folder. After a
- * restart, hb-act knows from both what is left to do.
+/* Folders with a file for each node in a state. The systemd targets check the
+ * first three. After a restart, hb-act knows from them what is left to do.
  */
 #define ACT_ALIVE	"/run/hb/alive"
-#define ACT_BUSY	"/run/hb/busy"
-/* The same for dead nodes, and for nodes that left on purpose */
 #define ACT_DEAD	"/run/hb/dead"
 #define ACT_LEFT	"/run/hb/left"
-/* The same for nodes whose actions ran because of ActOnLeave */
-#define ACT_OUT		"/run/hb/out"
+#define ACT_OUT		"/run/hb/out"	/* actions ran because of ActOnLeave */
+#define ACT_BUSY	"/run/hb/busy"	/* actions have not ended */
+#define ACT_RETRY	"/run/hb/retry"	/* an action has failed */
+#define ACT_HELD	"/run/hb/held"	/* actions are withheld */
 
 /**
  * struct act_job - one action for one node
@@ -49,7 +48,8 @@ enum act_wish { ACT_KEEP, ACT_START, ACT_STOP };
  * @service: section of the service, or NULL
  * @alive: the last thing that was done was for a living node
  * @dead: the last thing that was done was for a dead node
- * @out: its actions ran because it is away on purpose
+ * @away: it has left, or is silent in a maintenance
+ * @out: its actions ran because it is away
  * @redo: hb-act ended before the actions did
  * @left: it said goodbye, or -1 if this needs another look
  * @held_ns: when its death last needed no action (CLOCK_MONOTONIC)
@@ -67,6 +67,7 @@ struct act_node {
 	const struct hb_member *service;
 	bool alive;
 	bool dead;
+	bool away;
 	bool out;
 	bool redo;
 	int left;

@@ -130,13 +130,17 @@ static void job_start(const struct act *act, const struct act_node *node,
 
 void act_busy_update(const struct act_node *node)
 {
-	bool busy = node->redo || node->calls;
+	bool busy = node->redo || node->calls, retry = false;
 	unsigned int i;
 
 	for (i = 0; i < ACT_TARGETS; i++)
 		busy |= node->wish[i] != ACT_KEEP;
-	for (i = 0; i < node->n_jobs; i++)
+	for (i = 0; i < node->n_jobs; i++) {
 		busy |= node->jobs[i].pid;
+		retry |= node->jobs[i].retry_ns;
+	}
+	if (!busy)
+		act_mark(ACT_RETRY, node->name, retry);
 	act_mark(ACT_BUSY, node->name, busy);
 }
 
@@ -189,8 +193,10 @@ bool act_jobs_retry(const struct act *act)
 	for (node = act->nodes; node < act->nodes + act->n; node++) {
 		for (i = 0; i < node->n_jobs; i++) {
 			job = &node->jobs[i];
-			if (job->retry_ns && job->retry_ns <= act->now_ns)
+			if (job->retry_ns && job->retry_ns <= act->now_ns) {
 				job_start(act, node, job);
+				act_busy_update(node);
+			}
 			waits |= job->retry_ns;
 		}
 	}

@@ -3,6 +3,7 @@
  * say that something changed. What to do follows from the state of the peers
  * then, so the death of a node that is back already causes no action.
  */
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -16,6 +17,7 @@
 #include <unistd.h>
 
 #include "../event.h"
+#include "../fmt.h"
 #include "../parse.h"
 #include "act.h"
 
@@ -31,7 +33,7 @@ static char **args;
 
 void act_mark(const char *folder, const char *name, bool exists)
 {
-	char path[256];
+	char path[HB_FMT_SIZE];
 	int fd;
 
 	/* A dry run handles no death, and leaves all work to a real run. */
@@ -53,7 +55,7 @@ void act_mark(const char *folder, const char *name, bool exists)
 static __u64 marked_ns(const char *folder, const char *name)
 {
 	__u64 age, now = hb_clock_ns(CLOCK_MONOTONIC);
-	char path[256];
+	char path[HB_FMT_SIZE];
 	struct stat st;
 
 	snprintf(path, sizeof(path), "%s/%s", folder, name);
@@ -93,10 +95,36 @@ static int node_add(const struct hb_member *member,
 	node->alive = is_marked(ACT_ALIVE, name);
 	node->acted_ns = marked_ns(ACT_DEAD, name);
 	node->dead = node->acted_ns;
-	node->redo = is_marked(ACT_BUSY, name);
+	node->redo = is_marked(ACT_BUSY, name) || is_marked(ACT_RETRY, name);
+	if (is_marked(ACT_HELD, name))
+		node->held_ns = hb_clock_ns(CLOCK_MONOTONIC);
 	node->out = !node->redo && is_marked(ACT_OUT, name);
 	node->left = node->redo ? -1 : is_marked(ACT_LEFT, name);
 	return act_jobs_init(&act, node);
+}
+
+/* Create the folders, and forget the nodes that are no longer in the file. */
+static void marks_init(void)
+{
+	static const char *const folders[] = {
+		ACT_ALIVE, ACT_DEAD, ACT_LEFT, ACT_OUT, ACT_BUSY, ACT_RETRY,
+		ACT_HELD,
+	};
+	const struct dirent *entry;
+	size_t i;
+	DIR *dir;
+
+	mkdir("/run/hb", 0755);
+	for (i = 0; i < ARRAY_SIZE(folders); i++) {
+		mkdir(folders[i], 0755);
+		dir = opendir(folders[i]);
+		if (!dir)
+			continue;
+		while ((entry = readdir(dir)))
+			if (!act_node(&act, entry->d_name))
+				act_mark(folders[i], entry->d_name, false);
+		closedir(dir);
+	}
 }
 
 static int nodes_init(void)
@@ -118,6 +146,8 @@ static int nodes_init(void)
 				code = node_add(v, &cluster->services[i]);
 	}
 	qsort(act.nodes, act.n, sizeof(*act.nodes), compare);
+	if (!code)
+		marks_init();
 	return code;
 }
 
@@ -154,7 +184,7 @@ static void node_left(struct act_node *node, bool left)
 /* The node is away on purpose. Its targets still tell this from a death. */
 static void node_away(struct act_node *node)
 {
-	if (node->out || !node->alive ||
+	if (node->out || node->dead ||
 	    !hb_cluster_value(&act.cluster, node->service ?: node->member,
 			      HB_WORD_ACT_ON_LEAVE))
 		return;
@@ -190,6 +220,7 @@ static void node_judge(struct act_node *node, const struct hb_list *peers,
 	}
 	if (verdict == ACT_HOLD) {
 		node->held_ns = act.now_ns;
+		act_mark(ACT_HELD, name, true);
 	} else if (node->held_ns && act.now_ns < node->held_ns + SETTLE_NS) {
 		/* After an outage of this machine, peers return one by one. */
 		snprintf(why, sizeof(why), "the node may return soon");
@@ -209,13 +240,15 @@ static void node_judge(struct act_node *node, const struct hb_list *peers,
 static bool node_take(struct act_node *node, bool up, bool down, bool left)
 {
 	node_left(node, left);
-	if (down && node->redo && node->dead && !node->alive)
+	if (!up && node->redo && node->dead && !node->alive)
 		node_handle(node, false);
-	if (down && (node->alive || node->redo))
+	if (down && (node->alive || !node->dead))
 		return true;
 	*node->withheld = 0;
-	if (up)
+	if (up && node->held_ns) {
 		node->held_ns = 0;
+		act_mark(ACT_HELD, node->name, false);
+	}
 	if (up && (!node->alive || node->out || node->redo))
 		node_handle(node, true);
 	return false;
@@ -239,7 +272,7 @@ static void service_take(const struct hb_rec *service)
 		node_judge(node, NULL, NULL);
 	if (node->left || state == HB_SERVICE_STATE_MAINTENANCE ||
 	    (state == HB_SERVICE_STATE_UNKNOWN &&
-	     act_node(&act, node->member->name)->left > 0))
+	     act_node(&act, node->member->name)->away))
 		node_away(node);
 }
 
@@ -252,7 +285,7 @@ static int services_take(void)
 
 	/* Services die with their node. */
 	for (node = act.nodes; node < act.nodes + act.n; node++)
-		if (node->service && (node->alive || node->redo) &&
+		if (node->service && (!node->dead || node->redo) &&
 		    act_node(&act, node->member->name)->dead)
 			node_handle(node, false);
 	code = hb_services_read(&act.hb, "services", &services);
@@ -285,9 +318,10 @@ static int peers_take(void)
 		if (node_take(node, state == HB_STATE_UP, down,
 			      state == HB_STATE_LEFT))
 			node_judge(node, &peers, peers.v[i]);
-		if (node->left || hb_peer_is_excused(peers.v[i]))
+		node->away = node->left || hb_peer_is_excused(peers.v[i]);
+		if (node->away)
 			node_away(node);
-		if (node->alive && hb_peer_is_excused(peers.v[i]))
+		if (!node->dead && hb_peer_is_excused(peers.v[i]))
 			look_again(1000);
 	}
 	hb_list_free(&peers);
@@ -359,7 +393,7 @@ static void restart(void)
 	struct act_node *node;
 
 	for (node = act.nodes; node < act.nodes + act.n; node++)
-		if (node->alive || node->dead)
+		if (node->alive || node->dead || node->out)
 			act_mark(ACT_BUSY, node->name, true);
 	execv("/proc/self/exe", args);
 }
@@ -436,12 +470,6 @@ static int run(const char *file)
 	act.dry_run = act.dry_run || act.cluster.cfg.val[HB_WORD_DRY_RUN];
 	act.limit = hb_cluster_value(&act.cluster, act.cluster.v,
 				     HB_WORD_ACTION_LIMIT);
-	mkdir("/run/hb", 0755);
-	mkdir(ACT_ALIVE, 0755);
-	mkdir(ACT_BUSY, 0755);
-	mkdir(ACT_DEAD, 0755);
-	mkdir(ACT_OUT, 0755);
-	mkdir(ACT_LEFT, 0755);
 	code = nodes_init();
 	if (!code)
 		code = act_units_open(&act);

@@ -165,6 +165,10 @@ static int answer(sd_bus_message *msg, void *arg, sd_bus_error *error)
 	const char *name = node->name;
 
 	(void)error;
+	/* systemd restarts itself. The next hb-act repeats the call. */
+	if (sd_bus_error_has_names(why, SD_BUS_ERROR_NO_REPLY,
+				   SD_BUS_ERROR_SERVICE_UNKNOWN))
+		exit(hb_fail(HB_EXIT_KERNEL, "systemd: %s", why->message));
 	if (why && !sd_bus_error_has_name(why, BUS ".NoSuchUnit"))
 		act_log(ACT_FAILED, name, "systemd refuses targets of %s: %s",
 			name, why->message);

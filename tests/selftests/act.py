@@ -286,7 +286,12 @@ def test_a_node_dies_behind_a_lost_link(fleet):
     with acting(fleet) as actor, fleet.nodes[1].silent():
         fleet.plug("down", 1)
         actor.wait("no actions for n2")
+        actor.process.send_signal(signal.SIGSTOP)
         fleet.plug("up", 1)
+        fleet.nodes[0].hbctl("wait", "up", "n3", "n4", "n5")
+        for number in signal.SIGHUP, signal.SIGCONT:
+            actor.process.send_signal(number)
+        actor.wait("n2: the node may return soon")
         wait_for("the file", lambda: content(fleet.track) == "1")
 
 
@@ -392,13 +397,15 @@ def test_services(fleet):
         fleet.sections = ["[Service pg]", "Nodes=n1 n2 n3", f"Port={near.getpeername()[1]}",
                           "Action=tcp-abort", f"Action=track-file {fleet.track}-%n.pg"]
         fleet.roll_out(fleet.keys[:1])
+        here.do("service-set", {"name": "pg", "state": "frozen"})
         with acting(fleet) as actor:
+            files("1---")
             for node in here, second, third:
                 put(node, "up")
             for state in "maintenance", "stopped", "up":
                 put(second, state)
             files("000-")
-            check("actions", actor.says("pg is down"), False)
+            check("actions", actor.says("n2:pg is down"), False)
             with third.silent():
                 files("001-")
             for state in "frozen", "up", "exited":

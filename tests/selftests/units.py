@@ -91,6 +91,7 @@ def test_deleted_while_dead(fleet):
         actor.process.send_signal(signal.SIGHUP)
         wait_for("its end", lambda: not fleet.manager.is_active(targets[0]))
         check("the other target", fleet.manager.is_active(targets[1]), True)
+        check("dead nodes", os.listdir("/run/hb/dead"), ["n3"])
         fleet.nodes.insert(1, deleted)
         fleet.write(fleet.keys[:1])
         actor.process.send_signal(signal.SIGHUP)
