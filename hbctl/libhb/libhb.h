@@ -58,6 +58,7 @@ const char *hb_service_state(const struct hb_service *service);
 
 int hb_service_open(const char *service);
 int hb_service_report(int fd);
+int hb_service_stop(int fd);
 
 #ifdef __cplusplus
 }

@@ -47,9 +47,9 @@ static const struct hb_names service_state_names = {
 } };
 
 static const struct hb_names service_reason_names = {
-	"service-reason", 8, (const char *const[]){
+	"service-reason", 9, (const char *const[]){
 	"none", "silent", "no-cpu", "error", "killed", "no-follower",
-	"no-unit", "no-process"
+	"no-unit", "no-process", "closed"
 } };
 
 static const struct hb_set key_set = {

@@ -52,3 +52,11 @@ int hb_service_report(int fd)
 {
 	return write(fd, "\n", 1) < 0 ? -errno : 0;
 }
+
+int hb_service_stop(int fd)
+{
+	int err = write(fd, "stop", 4) < 0 ? -errno : 0;
+
+	close(fd);
+	return err;
+}

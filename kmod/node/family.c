@@ -227,7 +227,7 @@ static const struct nla_policy hb_service_new_nl_policy[HB_A_SERVICE_UNIT + 1] =
 static const struct nla_policy hb_service_set_nl_policy[HB_A_SERVICE_UNIT + 1] = {
 	[HB_A_SERVICE_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
 	[HB_A_SERVICE_STATE] = NLA_POLICY_MAX(NLA_U32, 7),
-	[HB_A_SERVICE_REASON] = NLA_POLICY_MAX(NLA_U32, 7),
+	[HB_A_SERVICE_REASON] = NLA_POLICY_MAX(NLA_U32, 8),
 	[HB_A_SERVICE_UNIT] = { .type = NLA_NUL_STRING, .len = HB_UNIT_MAX, },
 };
 

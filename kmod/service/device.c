@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* /dev/hb/service: processes report for services. The first write names the
- * service, and each further one says that the process works.
+ * service, and each further one says that the process works. The word "stop"
+ * ends the service on purpose.
  *
  * An open descriptor keeps the module. So the kernel refuses to unload the
  * module before hb has done anything, and peers notice nothing.
@@ -99,6 +100,14 @@ static int hb_device_register(struct file *file, const char __user *buf,
 	return 0;
 }
 
+static bool hb_device_is_stop(const char __user *buf, size_t len)
+{
+	char word[sizeof("stop\n")] = {};
+
+	return len >= strlen("stop") && len < sizeof(word) &&
+	       !copy_from_user(word, buf, len) && sysfs_streq(word, "stop");
+}
+
 static ssize_t hb_device_write(struct file *file, const char __user *buf,
 			       size_t len, loff_t *pos)
 {
@@ -109,7 +118,7 @@ static ssize_t hb_device_write(struct file *file, const char __user *buf,
 	/* Pairs with hb_device_register(). */
 	owner = smp_load_acquire(&handle->owner);
 	if (owner) {
-		err = hb_owner_report(owner);
+		err = hb_owner_report(owner, hb_device_is_stop(buf, len));
 		return err ?: len;
 	}
 	mutex_lock(&handle->lock);

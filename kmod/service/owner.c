@@ -318,12 +318,17 @@ static void hb_owner_note(struct hb_owner *owner)
 	atomic64_set(&owner->reported_ns, ktime_get_ns());
 }
 
-int hb_owner_report(struct hb_owner *owner)
+int hb_owner_report(struct hb_owner *owner, bool stop)
 {
 	if (task_tgid(current) != owner->pid)
 		return -EPERM;
 	if (READ_ONCE(owner->slot) < 0)
 		return -ENOENT;
+	if (stop) {
+		hb_owner_end(owner, HB_SERVICE_STATE_STOPPED,
+			     HB_SERVICE_REASON_NONE);
+		return 0;
+	}
 	hb_owner_note(owner);
 	/* Pairs with hb_owner_judge_locked(). */
 	smp_mb();
@@ -446,8 +451,12 @@ void hb_owner_free(struct hb_owner *owner)
 	u8 reason = HB_SERVICE_REASON_NONE;
 	bool lives = hb_owner_lives(owner, &reason);
 
-	hb_owner_end(owner, lives ? HB_SERVICE_STATE_STOPPED :
-				    HB_SERVICE_STATE_EXITED, reason);
+	/* Many languages close their files on the way out of a crash. */
+	if (lives)
+		hb_owner_end(owner, HB_SERVICE_STATE_FAILED,
+			     HB_SERVICE_REASON_CLOSED);
+	else
+		hb_owner_end(owner, HB_SERVICE_STATE_EXITED, reason);
 	/* From now on, nothing arms the timer or changes what is listened to.
 	 * Before, the work can have been queued once more.
 	 */

@@ -27,7 +27,7 @@ struct hb_owner *hb_owner_new(struct hb_net *hn, const struct file *file,
  * hb_owner_free() - the last descriptor was closed
  * @owner: the owner
  *
- * If the process still lives, the service is stopped.
+ * If the process still lives, the service has failed.
  *
  * Context: process; waits for callbacks.
  */
@@ -36,12 +36,13 @@ void hb_owner_free(struct hb_owner *owner);
 /**
  * hb_owner_report() - the process reports that it works
  * @owner: the owner
+ * @stop: this is the last report, and the service stops on purpose
  *
  * Context: process.
  * Return: 0, or -EPERM if this is another process, or -ENOENT if the service
- * was removed.
+ * was removed or stopped.
  */
-int hb_owner_report(struct hb_owner *owner);
+int hb_owner_report(struct hb_owner *owner, bool stop);
 
 /**
  * hb_owner_dismiss() - a service is being removed

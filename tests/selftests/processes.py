@@ -239,11 +239,14 @@ def new_program(a, b):
     process.end()
     exited_before_its_children(a, b, process)
     process = serve(a, lambda fd: os.execlp("sh", "sh", "-c", KEEP))
-    becomes(b, "stopped")
+    becomes(b, "failed")
     process.end()
-    process = serve(a, os.close)
-    becomes(b, "stopped")
-    process.end()
+    for word, *want in ((b"stop", "stopped", "none"), (b"stops", "failed", "closed"),
+                        (b"stop\n", "stopped", "none")):
+        process = serve(a, lambda fd, word=word: os.write(fd, word) and os.close(fd))
+        becomes(b, want[0])
+        process.end()
+        check(word, last(b), tuple(want))
 
 
 def write_as_root(_ready):

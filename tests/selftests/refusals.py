@@ -352,6 +352,7 @@ def services(a, _b):
         for state in "failed", "exited":
             no(a, "EBUSY", "state", "processes report for this service: only a maintenance can "
                "begin, and end with state up", "service-set", name="s0", state=state)
+        device.write(b"stop")
     for request in ("service-set", "service-del"):
         for name in ("", "s64"):
             no(a, "ENOENT", "name", none, request, name=name,

@@ -344,6 +344,9 @@ definitions:
       -
         name: no-process
         doc: The unit is active, but has no process that could fail.
+      -
+        name: closed
+        doc: The process closed its file without the word stop.
 
 attribute-sets:
   -

@@ -220,6 +220,8 @@ enum hb_service_state {
  * @HB_SERVICE_REASON_NO_UNIT: systemd does not know the unit.
  * @HB_SERVICE_REASON_NO_PROCESS: The unit is active, but has no process that
  *   could fail.
+ * @HB_SERVICE_REASON_CLOSED: The process closed its file without the word
+ *   stop.
  */
 enum hb_service_reason {
 	HB_SERVICE_REASON_NONE,
@@ -230,6 +232,7 @@ enum hb_service_reason {
 	HB_SERVICE_REASON_NO_FOLLOWER,
 	HB_SERVICE_REASON_NO_UNIT,
 	HB_SERVICE_REASON_NO_PROCESS,
+	HB_SERVICE_REASON_CLOSED,
 };
 
 enum {
