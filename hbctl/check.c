@@ -102,7 +102,30 @@ static void counts_print(const struct hb_names *states, const size_t *counts)
 	putchar('\n');
 }
 
-static enum status report(struct hb_rec *const *peers, size_t n)
+/* The services that do not work, on these peers or else on all nodes */
+static int services_pick(struct hb *hb, int argc, char **argv,
+			 struct hb_list *list, size_t *n)
+{
+	int j, code = hb_services_read(hb, "check", list);
+	struct hb_rec *service;
+	size_t i;
+
+	for (*n = i = 0; i < list->n; i++) {
+		service = list->v[i];
+		for (j = 0; j < argc; j++)
+			if (!strcmp(hb_str(service, HB_A_SERVICE_NODE),
+				    argv[j]))
+				break;
+		if (!hb_service_needs_help(service) || (argc && j == argc))
+			continue;
+		list->v[i] = list->v[*n];
+		list->v[(*n)++] = service;
+	}
+	return code;
+}
+
+static enum status report(struct hb_rec *const *peers, size_t n,
+			  struct hb_rec *const *services, size_t broken)
 {
 	const struct hb_names *states =
 		peers[0]->set->attrs[HB_A_PEER_STATE].names;
@@ -117,9 +140,16 @@ static enum status report(struct hb_rec *const *peers, size_t n)
 		status = status_of(peers[i]);
 		worst = status > worst ? status : worst;
 	}
+	for (i = 0; i < broken && worst != STATUS_CRITICAL; i++)
+		worst = hb_service_is_down(services[i]) ? STATUS_CRITICAL :
+							  STATUS_WARNING;
 	printf("HB %s - %zu of %zu peers up", words[worst], counts[HB_STATE_UP],
 	       n);
 	peers_print(peers, n);
+	for (i = 0; i < broken && i < NAMES_MAX; i++) {
+		fputs("; ", stdout);
+		hb_service_print(services[i]);
+	}
 	counts_print(states, counts);
 	return worst;
 }
@@ -128,12 +158,14 @@ static enum status report(struct hb_rec *const *peers, size_t n)
 int hb_check(struct hb *hb, int argc, char **argv)
 {
 	enum status status = STATUS_UNKNOWN;
-	struct hb_list peers = { };
-	size_t n;
+	struct hb_list peers = { }, services = { };
+	size_t n, broken;
 
 	hb_fail_as("HB UNKNOWN - ");
-	if (!hb_peers_pick(hb, "check", argc, argv, &peers, &n))
-		status = report(peers.v, n);
+	if (!hb_peers_pick(hb, "check", argc, argv, &peers, &n) &&
+	    !services_pick(hb, argc, argv, &services, &broken))
+		status = report(peers.v, n, services.v, broken);
+	hb_list_free(&services);
 	hb_list_free(&peers);
 	return status;
 }

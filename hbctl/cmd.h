@@ -137,6 +137,8 @@ int hb_service_word(const char *word, __u64 *state);
 int hb_service_user(const char *word, __u64 *number);
 int hb_service_order(const void *a, const void *b);
 bool hb_service_is_down(const struct hb_rec *service);
+bool hb_service_needs_help(const struct hb_rec *service);
+void hb_service_print(const struct hb_rec *service);
 int hb_services_read(struct hb *hb, const char *verb, struct hb_list *list);
 int hb_stats_read(struct hb *hb, struct hb_list *list);
 int hb_stats_read_peers(struct hb *hb, const char *name,

@@ -101,6 +101,24 @@ int hb_leave(struct hb *hb, int argc, char **argv)
 }
 
 /* Everything at a glance: the node, then its peers. */
+static int broken_services_print(struct hb *hb)
+{
+	struct hb_list services = { };
+	int code = hb_services_read(hb, "services", &services);
+	size_t i, n = 0;
+
+	for (i = 0; i < services.n; i++) {
+		if (!hb_service_needs_help(services.v[i]))
+			continue;
+		if (!n++)
+			putchar('\n');
+		hb_service_print(services.v[i]);
+		putchar('\n');
+	}
+	hb_list_free(&services);
+	return code;
+}
+
 int hb_overview(struct hb *hb, int argc, char **argv)
 {
 	struct hb_list node = { }, stats = { };
@@ -120,6 +138,8 @@ int hb_overview(struct hb *hb, int argc, char **argv)
 		hb_out_obj_end(&hb->out);
 		hb_out_array_end(&hb->out);
 	}
+	if (!code && !hb->out.json)
+		code = broken_services_print(hb);
 	hb_peers_free(&peers);
 	hb_list_free(&node);
 	hb_list_free(&stats);

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "cmd.h"
+#include "fmt.h"
 #include "libhb.h"
 #include "parse.h"
 
@@ -54,9 +55,33 @@ bool hb_service_is_down(const struct hb_rec *service)
 	       state == HB_SERVICE_STATE_FAILED;
 }
 
+/* It is down, or hb cannot follow its unit. */
+bool hb_service_needs_help(const struct hb_rec *service)
+{
+	return hb_service_is_down(service) ||
+	       hb_uint(service, HB_A_SERVICE_REASON);
+}
+
+/* As in "service db-1:pg frozen (silent)" */
+void hb_service_print(const struct hb_rec *service)
+{
+	char text[HB_FMT_SIZE];
+
+	hb_fmt_attr(service, HB_A_SERVICE_NODE, text, sizeof(text));
+	printf("service %s", text);
+	hb_fmt_attr(service, HB_A_SERVICE_NAME, text, sizeof(text));
+	printf(":%s", text);
+	hb_fmt_attr(service, HB_A_SERVICE_STATE, text, sizeof(text));
+	printf(" %s", text);
+	hb_fmt_attr(service, HB_A_SERVICE_REASON, text, sizeof(text));
+	if (hb_uint(service, HB_A_SERVICE_REASON))
+		printf(" (%s)", text);
+}
+
 /* Move the services with this name to the front, in their order. */
 static int services_pick(struct hb_list *list, const char *name, size_t *n)
 {
+	const char *was, *is = "";
 	struct hb_rec *service;
 	struct hb_guess guess;
 	size_t i;
@@ -65,8 +90,11 @@ static int services_pick(struct hb_list *list, const char *name, size_t *n)
 	hb_guess_start(&guess, name);
 	for (i = 0; i < list->n; i++) {
 		service = list->v[i];
-		hb_guess_try(&guess, hb_str(service, HB_A_SERVICE_NAME));
-		if (strcmp(hb_str(service, HB_A_SERVICE_NAME), name))
+		was = is;
+		is = hb_str(service, HB_A_SERVICE_NAME);
+		if (strcmp(is, was))
+			hb_guess_try(&guess, is);
+		if (strcmp(is, name))
 			continue;
 		list->v[i] = list->v[*n];
 		list->v[(*n)++] = service;
@@ -239,7 +267,7 @@ static int run_fail(const char *service, int err)
 		{ ENOENT, HB_EXIT_NOSUCH, "this node has no such service" },
 		{ EACCES, HB_EXIT_PERM, "the service belongs to another user" },
 		{ EBUSY, HB_EXIT_KERNEL, "another process reports for it" },
-		{ EAGAIN, HB_EXIT_KERNEL, "it came up too often" },
+		{ EAGAIN, HB_EXIT_KERNEL, "too many starts; wait a second" },
 	};
 	size_t i;
 

@@ -54,11 +54,16 @@ static int look_at_service(struct hb *hb, __u64 state, int argc, char **argv,
 {
 	struct hb_list list = { };
 	int code = hb_services_read(hb, "service wait", &list);
+	char full[HB_FMT_SIZE];
+	const char *name;
 	size_t i;
 
 	snprintf(late, size, "%s is %s on no node", argv[0], argv[argc - 1]);
 	for (i = 0; i < list.n; i++) {
-		if (!strcmp(hb_str(list.v[i], HB_A_SERVICE_NAME), argv[0]) &&
+		name = hb_str(list.v[i], HB_A_SERVICE_NAME);
+		snprintf(full, sizeof(full), "%s:%s",
+			 hb_str(list.v[i], HB_A_SERVICE_NODE), name);
+		if ((!strcmp(name, argv[0]) || !strcmp(full, argv[0])) &&
 		    hb_uint(list.v[i], HB_A_SERVICE_STATE) == state)
 			*late = 0;
 	}

@@ -35,6 +35,7 @@ static bool hb_nl_read_service(struct hb_net *hn, struct hb_peer *peer,
 		if (known && peer->state != HB_STATE_UP) {
 			service->state = HB_SERVICE_STATE_UNKNOWN;
 			service->reason = HB_SERVICE_REASON_NONE;
+			service->since_ns = peer->since_ns;
 		}
 		spin_unlock_bh(&peer->lock);
 	} else if (hn->services) {
