@@ -270,8 +270,7 @@ static bool needs_port(const struct hb_cfg *cfg)
 	unsigned int i;
 
 	for (i = 0; i < cfg->n_actions; i++)
-		if (cfg->actions[i].kind == HB_ACTION_TCP_ABORT ||
-		    cfg->actions[i].kind == HB_ACTION_HAPROXY)
+		if (cfg->actions[i].kind != HB_ACTION_TRACK_FILE)
 			return true;
 	return false;
 }
@@ -302,7 +301,7 @@ static int service_check(const struct hb_cluster *cluster,
 			       v->name);
 	if (needs_port(cfg) && !hb_cfg_has(cfg, HB_WORD_PORT))
 		return hb_fail(HB_EXIT_USAGE,
-			       "service %s needs its TCP Port for tcp-abort and haproxy",
+			       "service %s needs a Port, or its actions would hit the whole node",
 			       v->name);
 	for (i = 0; i < cluster->n; i++)
 		nodes += hb_cluster_names(v, &cluster->v[i]);

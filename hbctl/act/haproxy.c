@@ -154,6 +154,9 @@ int act_haproxy(const char *socket, const struct act_node *node, bool down)
 		fputc('\n', out);
 		fclose(out);
 	}
+	if (!code && down && size == 1)
+		hb_warn("%s: HAProxy has no server with this address%s",
+			node->name, node->service ? " and port" : "");
 	if (!code && size > 1) {
 		in = ask(socket, commands);
 		code = in ? answers_check(in) : HB_EXIT_KERNEL;

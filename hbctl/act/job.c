@@ -54,7 +54,8 @@ static int job_do(const struct act *act, const struct hb_action *action,
 	case HB_ACTION_TRACK_FILE:
 		return act_track_file(action->arg[0], node->member->name, down);
 	case HB_ACTION_NFTABLES:
-		return act_nftables(action->arg, &node->member->cfg, down);
+		return act_nftables(action->arg, &node->member->cfg,
+				    act_port(node), down);
 	}
 	return 0;
 }
@@ -114,8 +115,12 @@ static void job_start(const struct act *act, const struct act_node *node,
 	job->down = job->want_down;
 	/* All nodes share the file, and some have no HAProxy. */
 	if (job->action->kind == HB_ACTION_HAPROXY &&
-	    access(job->action->arg[0], F_OK))
+	    access(job->action->arg[0], F_OK)) {
+		if (job->down)
+			hb_warn("%s: no HAProxy has the socket %s here", name,
+				job->action->arg[0]);
 		return;
+	}
 	hb_action_text(job->action, text, sizeof(text));
 	if (act->dry_run)
 		act_log(ACT_ACTION, name, "dry run: %s because %s is %s", text,

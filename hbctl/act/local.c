@@ -34,10 +34,11 @@ int act_track_file(const char *pattern, const char *node, bool down)
 }
 
 /* A set has addresses of one kind, and a node can have both. */
-int act_nftables(const char *const set[], const struct hb_cfg *node, bool down)
+int act_nftables(const char *const set[], const struct hb_cfg *node,
+		 unsigned int port, bool down)
 {
 	static struct nft_ctx *nft;
-	char command[HB_FMT_SIZE], addr[INET6_ADDRSTRLEN];
+	char command[HB_FMT_SIZE], addr[INET6_ADDRSTRLEN + sizeof(" . 65535")];
 	unsigned int i, done = 0;
 	const char *error;
 
@@ -48,6 +49,8 @@ int act_nftables(const char *const set[], const struct hb_cfg *node, bool down)
 	for (i = 0; i < node->n_paths; i++) {
 		inet_ntop(node->paths[i].len == 4 ? AF_INET : AF_INET6,
 			  node->paths[i].bytes, addr, sizeof(addr));
+		if (port)
+			sprintf(addr + strlen(addr), " . %u", port);
 		snprintf(command, sizeof(command), "%s element %s %s %s { %s }",
 			 down ? "add" : "delete", set[0], set[1], set[2], addr);
 		done += !nft_run_cmd_from_buffer(nft, command);

@@ -393,9 +393,12 @@ def test_services(fleet):
             content(f"{fleet.track}-n{number}.pg") or "-" for number in range(1, 5)))
 
     with connection(here, second) as (near, _), connection(here, second) as (spared, answer):
-        fleet.settings["ActionLimit"] = 2
-        fleet.sections = ["[Service pg]", "Nodes=n1 n2 n3", f"Port={near.getpeername()[1]}",
-                          "Action=tcp-abort", f"Action=track-file {fleet.track}-%n.pg"]
+        run("ip", "netns", "exec", here.space, "nft",
+            "add table ip pg; add set ip pg dead { type ipv4_addr . inet_service; }")
+        fleet.settings["ActionLimit"], port = 2, near.getpeername()[1]
+        fleet.sections = ["[Service pg]", "Nodes=n1 n2 n3", f"Port={port}",
+                          "Action=nftables ip pg dead", "Action=tcp-abort",
+                          f"Action=track-file {fleet.track}-%n.pg"]
         fleet.roll_out(fleet.keys[:1])
         here.do("service-set", {"name": "pg", "state": "frozen"})
         with acting(fleet) as actor:
@@ -411,6 +414,7 @@ def test_services(fleet):
             for state in "frozen", "up", "exited":
                 put(second, state)
                 files("000-" if state == "up" else "010-")
+            check("set", dead_set(here, "ip", "pg"), [{"concat": ["10.0.0.2", port]}])
             check("aborted", select.select([near], [], [], 20)[0], [near])
             answer.send(b"x")
             check("the node", (spared.recv(1), content(fleet.track)), (b"x", "0"))
