@@ -134,6 +134,12 @@ static bool hb_drain_cpu_done(int cpu, u64 since, u64 patience_ns)
 	return true;
 }
 
+bool hb_drain_cpu_ran(int cpu, u64 since)
+{
+	return cpu == smp_processor_id() ||
+	       hb_drain_cpu_done(cpu, since, HB_DRAIN_PATIENCE_NS);
+}
+
 /* With receive packet steering (RPS), a beat passes CPUs that do not hear the
  * peer.
  */

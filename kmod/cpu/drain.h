@@ -52,6 +52,18 @@ bool hb_drain_done(struct hb_drain *drain, const struct hb_drain_query *query,
 		   int *cpu);
 
 /**
+ * hb_drain_cpu_ran() - has a CPU run since a certain time?
+ * @cpu: the CPU
+ * @since: CLOCK_MONOTONIC in ns
+ *
+ * This asks the CPU. Call again a little later.
+ *
+ * Context: softirq.
+ * Return: true if it has run, or has not answered for one second.
+ */
+bool hb_drain_cpu_ran(int cpu, u64 since);
+
+/**
  * hb_drain_init() - prepare
  *
  * Context: process.

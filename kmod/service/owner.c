@@ -15,6 +15,7 @@
 #include <linux/slab.h>
 #include <linux/workqueue.h>
 
+#include "cpu/drain.h"
 #include "cpu/stall.h"
 #include "cpu/timer.h"
 #include "node/services.h"
@@ -28,6 +29,9 @@
 #define HB_OWNER_CREDIT_NS	(10 * NSEC_PER_SEC)
 /* Number of stalls that excuse a silence, as for peers */
 #define HB_OWNER_EXCUSES	10
+/* How soon to look whether another CPU has answered */
+#define HB_OWNER_LOOK_MIN_NS	(20 * NSEC_PER_USEC)
+#define HB_OWNER_LOOK_MAX_NS	NSEC_PER_MSEC
 
 /**
  * struct hb_owner - a process that reports for a service
@@ -194,6 +198,25 @@ static void hb_owner_follow(struct work_struct *work)
 		queue_delayed_work(system_highpri_wq, &owner->follow, HZ);
 }
 
+/* The thread that reported last, or NULL. Under RCU. */
+static struct task_struct *hb_owner_thread(const struct hb_owner *owner)
+{
+	return pid_task(find_pid_ns(owner->reporter, &init_pid_ns),
+			PIDTYPE_PID);
+}
+
+static int hb_owner_cpu(const struct hb_owner *owner)
+{
+	struct task_struct *thread;
+	int cpu;
+
+	rcu_read_lock();
+	thread = hb_owner_thread(owner);
+	cpu = thread ? task_cpu(thread) : smp_processor_id();
+	rcu_read_unlock();
+	return cpu;
+}
+
 /* Did the thread that reported last want to run, but hardly did? */
 static bool hb_owner_got_no_cpu(const struct hb_owner *owner, u64 silence)
 {
@@ -201,8 +224,7 @@ static bool hb_owner_got_no_cpu(const struct hb_owner *owner, u64 silence)
 	bool starved = false;
 
 	rcu_read_lock();
-	thread = pid_task(find_pid_ns(owner->reporter, &init_pid_ns),
-			  PIDTYPE_PID);
+	thread = hb_owner_thread(owner);
 	if (thread)
 		starved = task_is_running(thread) &&
 			  thread->se.sum_exec_runtime - owner->ran_ns <
@@ -211,28 +233,43 @@ static bool hb_owner_got_no_cpu(const struct hb_owner *owner, u64 silence)
 	return starved;
 }
 
-/* This node stood still, perhaps with the process. */
-static bool hb_owner_excused(struct hb_owner *owner, u64 reported, u64 detect)
+/* When to judge again, or 0 if the process is frozen. A thread cannot report
+ * while its CPU stands still, whatever its priority. So this CPU has to answer
+ * first. If it has none of our timers, only a late answer tells of its stall.
+ */
+static u64 hb_owner_respite(struct hb_owner *owner, u64 reported, u64 detect,
+			    u64 now)
 {
+	u64 since = max(reported, owner->excused_ns), due = since + detect;
 	struct hb_stall stall;
+	int cpu;
 
+	if (due > now)
+		return due;
 	if (reported > owner->excused_ns)
 		owner->excuses = 0;
-	if (owner->excuses == HB_OWNER_EXCUSES ||
-	    !hb_stall_since(smp_processor_id(),
-			    max(reported, owner->excused_ns), detect / 8,
-			    &stall))
-		return false;
+	if (owner->excuses == HB_OWNER_EXCUSES)
+		return 0;
+	cpu = hb_owner_cpu(owner);
+	if (!hb_drain_cpu_ran(cpu, due))
+		return now + clamp_t(u64, (now - due) / 2, HB_OWNER_LOOK_MIN_NS,
+				     HB_OWNER_LOOK_MAX_NS);
+	if (now - due > detect / 8)
+		owner->excused_ns = now;
+	else if (hb_stall_since(cpu, since, detect / 8, &stall) ||
+		 hb_stall_since(smp_processor_id(), since, detect / 8, &stall))
+		owner->excused_ns = stall.end_ns;
+	else
+		return 0;
 	owner->excuses++;
-	owner->excused_ns = stall.end_ns;
-	return true;
+	return owner->excused_ns + detect;
 }
 
 /* Returns whether the peers have to know. */
 static bool hb_owner_judge_locked(struct hb_owner *owner)
 {
 	u64 reported = atomic64_read(&owner->reported_ns);
-	u64 detect, now = ktime_get_ns();
+	u64 detect, again, now = ktime_get_ns();
 	u8 reason;
 
 	if (owner->slot < 0 || owner->frozen)
@@ -247,10 +284,9 @@ static bool hb_owner_judge_locked(struct hb_owner *owner)
 	}
 	owner->excused_ns = max(owner->excused_ns,
 				READ_ONCE(owner->hn->woke_ns));
-	if (max(reported, owner->excused_ns) + detect > now ||
-	    hb_owner_excused(owner, reported, detect)) {
-		hb_timer_arm(&owner->timer,
-			     max(reported, owner->excused_ns) + detect);
+	again = hb_owner_respite(owner, reported, detect, now);
+	if (again) {
+		hb_timer_arm(&owner->timer, again);
 		return false;
 	}
 	WRITE_ONCE(owner->frozen, true);

@@ -478,9 +478,34 @@ test_one_way_is_told()
 	check_num "counted" "$(stat "$A" one_ways)" -gt 0
 }
 
+# The judge is on CPU 0, where the process has registered. The process then runs on CPU 1.
+test_process_on_a_stalled_cpu_is_not_frozen()
+{
+	local pid since
+	with
+	fresh 3
+	"$HBCTL" -n "$A" service add pg detect $((5 * T))ms
+	since=$(next_event "$A")
+	ip netns exec "$A" taskset -c 0 chrt -f 1 python3 -Sc "import os, time
+fd = os.open('/dev/hb/service', os.O_WRONLY)
+while os.write(fd, b'pg'):
+    time.sleep($T / 1000)
+    os.sched_setaffinity(0, {1})" &
+	pid=$!
+	timeout 20 "$HBCTL" -n "$A" service wait pg state up > /dev/null || fail "not up"
+	settle
+	stall 1
+	check_eq frozen "$("$HBCTL" -n "$A" events since "$since" | grep -c -e '-> frozen')" 0
+	kill -STOP $pid
+	timeout 20 "$HBCTL" -n "$A" service wait pg state frozen > /dev/null || fail "not frozen"
+	kill -KILL $pid
+	wait $pid 2> /dev/null
+	"$HBCTL" -n "$A" service del pg
+}
+
 need_module
 need_netem
-need taskset chrt ethtool pgrep
+need taskset chrt ethtool pgrep python3
 [[ $(nproc) -gt 1 ]] || skip_all "there is one CPU only"
 load_stall
 defer with
