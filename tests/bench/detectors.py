@@ -121,6 +121,10 @@ class Detector:
     def stamp(self, line):
         """The time of the verdict (CLOCK_REALTIME, ns), if the line contains it."""
 
+    def reason(self, line):
+        """The reason of the verdict."""
+        return "down"
+
     def close(self):
         for node in self.pair:
             node.close()
@@ -162,6 +166,33 @@ class HbOpen(Hb):
 
     name = "hb-open"
     auth = "none"
+
+
+class Service(Hb):
+    """An ordinary process on node b reports every 10 ms. Node a tells when it is frozen."""
+
+    name = "service"
+    up, down = r'"service_to":"up"', r'"service_to":"frozen"'
+    worker_priority = 0
+
+    def __init__(self, number, interval_ms, _realtime):
+        super().__init__(number, interval_ms, True)
+        node = self.pair[1]
+        nodes.run("hbctl", "-n", node.name, "service", "add", "pg", "detect", "30ms")
+        node.spawn(node.inside("tests/bench/worker.py", "hb"), priority=self.worker_priority)
+
+    def watchers(self):
+        return self.pair[:1]
+
+    def reason(self, line):
+        return json.loads(line)["service_reason"]
+
+
+class ServiceRealtime(Service):
+    """With the priority that services.rst advises."""
+
+    name = "service-rt"
+    worker_priority = REALTIME
 
 
 class Bird(Detector):
@@ -388,3 +419,4 @@ class Tipc(Detector):
 
 ALL = {kind.name: kind for kind in
        (Hb, HbFast, HbOpen, Bird, Frr, KeepalivedBfd, Vrrp, Tipc, Corosync, Serf)}
+SERVICES = {kind.name: kind for kind in (Service, ServiceRealtime)}

@@ -13,8 +13,11 @@
 # A module that is already loaded stays. So this shows what hb does without its standby:
 #
 #   tests/guest/run qemu-6.12 -- bash -c 'insmod $HB_KO standby=0; tests/bench/ladder.py'
+#
+# How often is a working process `frozen`? Use --detectors service,service-rt --deaths 0.
 
 import argparse
+import collections
 import json
 import os
 import random
@@ -86,12 +89,12 @@ class Load:
 
 
 def live(pairs, seconds):
-    """The number of false reports for each detector. All nodes are alive."""
-    false = dict.fromkeys(pairs.detectors, 0)
+    """The number of false reports for each detector and reason. All nodes are alive."""
+    false = {name: collections.Counter() for name in pairs.detectors}
     end = time.monotonic() + seconds
     while (left := end - time.monotonic()) > 0:
         for report in pairs.read(left):
-            false[report.name] += 1
+            false[report.name][report.reason] += 1
     return false
 
 
@@ -151,8 +154,8 @@ def measure(pairs, load_name, args):
     for name, detector in pairs.detectors.items():
         yield {"figure": "ladder", "load": load_name, "detector": name,
                "interval_ms": detector.interval_ms, "period_ms": detector.period_ms,
-               "realtime": args.realtime, "seconds": args.seconds, "false": false[name],
-               "deaths": deaths[name]}
+               "realtime": args.realtime, "seconds": args.seconds, "false": false[name].total(),
+               "reasons": false[name], "deaths": deaths[name]}
 
 
 def is_right(figure, deaths):

@@ -26,6 +26,8 @@ declare -A groups=(
 	[recipes]="haproxy keepalived nftables"
 	[units]="systemd dbus-daemon"
 	[actions]="systemd dbus-daemon haproxy socat postgresql"
+	[services]="systemd dbus-daemon haproxy default-jre-headless libzookeeper-java
+		libzookeeper-mt2"
 	[model]="spin gcc libc6-dev"
 	[packages]="debhelper dh-dkms dpkg-dev fakeroot lintian debootstrap e2fsprogs"
 	[bench]="gnuplot-nox debian-archive-keyring"
