@@ -98,7 +98,7 @@ void hb_pace_due(struct hb_path *path, struct hb_effects *fx, u64 now, u64 late)
 	if (late > hb_detect_guard_ns(path))
 		hb_beat_note_stall(path, late, now);
 	hb_beat_send(path, fx, HB_WIRE_BEAT, now);
-	if (hb_session_live(&path->session))
+	if (READ_ONCE(path->hn->services) && hb_session_live(&path->session))
 		hb_beat_add_news(path, fx, now);
 	fx->pdu.late_us = min_t(u64, div_u64(late, NSEC_PER_USEC), U32_MAX);
 	if (next <= now)

@@ -39,7 +39,8 @@ static void hb_step_transmit_all(struct hb_peer *peer, struct hb_effects *fx)
 		spin_unlock(&peer->lock);
 	}
 	rcu_read_unlock();
-	kfree(fx->letter);
+	if (unlikely(fx->letter))
+		kfree(fx->letter);
 }
 
 void hb_step_apply(struct hb_peer *peer, struct hb_effects *fx)
