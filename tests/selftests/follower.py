@@ -28,6 +28,8 @@ StartLimitIntervalSec=0
 [Service]
 Type=notify
 WatchdogSec=5
+LimitCORE=64K
+WorkingDirectory=/run
 ExecStart=/usr/bin/python3 {UNITS}/program
 ExecReload=/bin/sleep 0.1
 """
@@ -83,7 +85,7 @@ def life_of_a_unit(a, b):
         with news(b, "up"):
             job("Start")
         for number, *want in ((signal.SIGKILL, "exited killed"), (signal.SIGUSR1, "exited error"),
-                              (signal.SIGTERM, "exited"),
+                              (signal.SIGTERM, "exited"), (signal.SIGSEGV, "exited killed"),
                               (signal.SIGUSR2, "frozen silent", "failed silent")):
             with news(b, *want):
                 job("Reload")

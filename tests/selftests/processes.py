@@ -139,6 +139,10 @@ def service_ends_with_its_process(a, b):
     process.end()
     becomes(b, "exited")
     check("reason", last(b), ("exited", "killed"))
+    with a.silent():
+        becomes(b, "unknown")
+        check("reason while a is down", b.json("service")[0]["reason"], "none")
+    becomes(b, "exited")
 
 
 def children_live_on(a, b):
@@ -283,7 +287,10 @@ def who_may_report(a, b):
     check("other service", error_of(serve(a, user=NOBODY - 1)), "EACCES")
     check("no such service", error_of(serve(a, name="web2")), "ENOENT")
     check("no name", error_of(serve(a, name="")), "ENOENT")
+    add(a, "n" * 63)
+    check("longest name", error_of(serve(a, lambda fd: os._exit(0), "n" * 63)), None)
     check("long name", error_of(serve(a, name="n" * 64)), "ENOENT")
+    a.do("service-del", {"name": "n" * 63})
     check("written by root", error_of(Process(a, write_as_root)), "EACCES")
     process = serve(a, name="web", user=NOBODY - 1)
     becomes(b, "up", "web")

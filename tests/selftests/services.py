@@ -4,13 +4,14 @@
 # Services: every node learns those of its peers, and each change in order. Lost packets,
 # new sessions and new lives of a node change nothing in that.
 
+import ctypes
 import os
 import socket
 import struct
 import sys
 import time
 
-from nodes import HEADER, add_both, check, enter, run_tests, wait_for
+from nodes import HEADER, ROOT, add_both, check, enter, run_tests, wait_for
 
 KEPT = 64               # services, and changes, that a node keeps
 STATES = ("up", "frozen", "exited", "failed", "stopped", "maintenance")
@@ -78,6 +79,18 @@ def peers_learn(a, b):
         assert event["age-ns"] < 10 ** 9, event
 
 
+def libhb_reads_again(a, _b):
+    """A program does so after it has lost events. Node a has one service."""
+    lib = ctypes.CDLL(f"{ROOT}/build/selftests/libhb/usr/lib/libhb.so.0")
+    lib.hb_open.restype = lib.hb_next_service.restype = ctypes.POINTER(ctypes.c_char)
+    enter(f"/run/netns/{a.space}")
+    conn = lib.hb_open()
+    got = [(lib.hb_read_services(conn), bool(lib.hb_next_service(conn))) for _ in range(2)]
+    lib.hb_close(conn)
+    enter("/proc/1/ns/net")
+    check("error, and a service", got, [(0, True)] * 2)
+
+
 def each_change_in_order(a, b):
     """Each packet has a chance of 40% to get lost, in both directions."""
     meet(a, b)
@@ -86,6 +99,7 @@ def each_change_in_order(a, b):
     since, states = next_event(b), STATES[1:] * 6
     with a.silent(netem="loss 40%"), b.silent(netem="loss 40%"):
         put(a, "pg", *states)
+        wait_for("all news", lambda: len(news(b, since)) >= len(states))
         learn(b, "a", {"pg": states[-1]})
     check("news", news(b, since), list(zip(("pg",) * 99, ("up", *states), states)))
 
@@ -194,13 +208,14 @@ class Fake:
         self.last = HEADER.unpack(data[:HEADER.size])
         return data[HEADER.size:]
 
-    def beat(self, value=None, ask=0):
-        """Answer the last packet, with news or without. Or ask for this session."""
+    def beat(self, value=None, ask=0, agree=False):
+        """Answer the last packet, with news or without. Or ask for a session, or agree to it."""
         _, _, _, _, _, _, b, fake, session, _, seq, _, *_ = self.last
         self.seq += 1
         more = b"" if value is None else struct.pack(">HH", NEWS, len(value)) + value
+        echo = session if agree or not ask else 0
         self.socket.sendto(HEADER.pack(
-            1, 1, 0, HEADER.size + len(more), 200, 0, fake, b, ask or 77, 0 if ask else session,
+            1, 1, 0, HEADER.size + len(more), 200, 0, fake, b, ask or 77, echo,
             self.seq, 99 + ask, 10 ** 5, 10 ** 5, 0, 0, seq, 0, 0, 0, 0, 0, 0) + more,
             ("10.0.0.2", 7694))
 
@@ -266,6 +281,20 @@ def answers_have_news(a, b):
     fake.socket.close()
 
 
+def a_new_life_need_not_ask(a, _b):
+    """A peer knew the services of b, and has restarted."""
+    fake = Fake(a)
+    fake.seq = 2000
+    while fake.hear():
+        fake.beat()
+    fake.beat(ask=79)
+    while fake.last[9] != 79:
+        fake.hear()
+    fake.beat(ask=79, agree=True)
+    wait_for("news", lambda: b"postgres" in fake.hear())
+    fake.socket.close()
+
+
 def same_bytes(a, b):
     """Only news make a packet longer, and only until they have arrived."""
     add_both(a, b)
@@ -284,5 +313,6 @@ def same_bytes(a, b):
 
 
 sys.exit(run_tests((
-    same_bytes, peers_learn, each_change_in_order, missed_changes, whole_table, another_number,
-    node_is_down, new_life, contradictions, answers_have_news)))
+    same_bytes, peers_learn, libhb_reads_again, each_change_in_order, missed_changes,
+    whole_table, another_number, node_is_down, new_life, contradictions, answers_have_news,
+    a_new_life_need_not_ask)))
