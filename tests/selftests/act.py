@@ -235,6 +235,28 @@ def test_an_action_hangs(fleet):
         actor.wait("for n3: no end after 10 s")
 
 
+def test_a_node_returns_during_an_action(fleet):
+    """HAProxy answers only after the return. Then it has to learn of the return, too."""
+    path = f"{fleet.track}.haproxy"
+    fleet.of_node["n2"].insert(0, f"Action=haproxy {path}")
+    fleet.write(fleet.keys[:1])
+    with acting(fleet) as actor, socket.socket(socket.AF_UNIX) as haproxy:
+        wait_for("no action", lambda: not os.listdir("/run/hb/busy"))
+        haproxy.bind(path)
+        haproxy.listen()
+        haproxy.settimeout(20)
+        with fleet.nodes[1].silent():
+            wait_for("the death", lambda: content(fleet.track) == "1")
+        wait_for("the return", lambda: content(fleet.track) == "0")
+        for state in "down", "up":
+            with haproxy.accept()[0] as asked:
+                asked.recv(99)
+                asked.send(b"# srv_check_state\n")
+            actor.wait(f"haproxy: done because n2 is {state}")
+    fleet.of_node["n2"].pop(0)
+    fleet.write(fleet.keys[:1])
+
+
 def test_two_actions_end_together(fleet):
     """hb-act gets one signal for both."""
     with acting(fleet) as actor, fleet.nodes[2].silent(), fleet.nodes[4].silent():
@@ -398,7 +420,8 @@ def test_services(fleet):
         fleet.settings["ActionLimit"], port = 2, near.getpeername()[1]
         fleet.sections = ["[Service pg]", "Nodes=n1 n2 n3", f"Port={port}",
                           "Action=nftables ip pg dead", "Action=tcp-abort",
-                          f"Action=track-file {fleet.track}-%n.pg"]
+                          f"Action=track-file {fleet.track}-%n.pg",
+                          "[Service web]", "Nodes=n2", f"Action=track-file {fleet.track}.web"]
         fleet.roll_out(fleet.keys[:1])
         here.do("service-set", {"name": "pg", "state": "frozen"})
         with acting(fleet) as actor:
@@ -422,6 +445,8 @@ def test_services(fleet):
             put(third, "failed")
             actor.wait("no actions for n3:pg: the service failed on 3 nodes")
             files("110-")
+            second.do("service-set", {"name": "web", "state": "failed"})
+            actor.wait("because n2:web is down")
 
 
 def main():
