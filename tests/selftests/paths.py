@@ -272,6 +272,7 @@ def a_second_path_holds_nobody(a, b):
     wait_for("the second path", lambda: a.path("b", 1)["silence-ns"] < 10 ** 7)
     assert a.peer("b")["held-us"] < held
     wait_for("up", lambda: a.peer("b")["state"] == "up")
+    check("mistakes", a.peer("b")["mistakes"], a.peer("b")["downs"])
 
 
 def a_thousand_peers_in_one_request(a, b):

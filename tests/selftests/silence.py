@@ -87,18 +87,20 @@ def a_silent_peer_is_asked_less_often(a, b):
 
 
 def a_peer_that_reboots_is_expected_back(a, b):
-    """Also if its shutdown stops the network first."""
-    for reason in (REBOOT, DEVICE):
+    """Also if its shutdown stops the network first. A longer maintenance gives it more time."""
+    for reason, maintenance in (REBOOT, 0), (DEVICE, 0), (REBOOT, 9000000):
         a.do("peer-del", {"name": "b"})
         fake = FakePeer(b)
         a.do("peer-new", {"name": "b", "path": [{"addr4": "10.0.0.2", "port": 7694}],
                           "auth": "none", "return-within-us": 2000000})
         fake.say(BEAT)
         wait_for("up", lambda: a.peer("b")["state"] == "up")
+        a.do("peer-set", {"name": "b", "maintenance-us": maintenance})
         fake.say(GOODBYE, reason)
         wait_for("its goodbye", lambda: a.peer("b")["state"] == "left")
         wait_for("its death", lambda: a.peer("b")["state"] == "down")
         check("reason", a.peer("b")["reason"], "overdue")
+        check("rest of the maintenance", a.peer("b").get("maintenance-us"), None)
         fake.sock.close()
 
 
