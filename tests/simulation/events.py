@@ -81,10 +81,12 @@ class Events:
         end = self.life.end_ns
         came = is_state and event["to"] == "up"
         lives = self.history.lives_of(peer, now if came else view.heard or view.since, now)
+        # The history learns of a step of the clock a moment later.
+        real = min((self.history.realtime(now + lag) - lag for lag in (0, SLACK_NS)),
+                   key=lambda real: abs(real - event["realtime_ns"]))
         truth = {
             "type": {"state", "mistake", "stall", self.way(event, view)},
-            "realtime_ns": between(self.history.realtime(now) - SLACK_NS,
-                                   self.history.realtime(now) + SLACK_NS),
+            "realtime_ns": between(real - SLACK_NS, real + SLACK_NS),
             "monotonic_ns": between(view.when, end),
             "peer": {peer},
             "peer_id": {life.id for life in lives},
