@@ -202,7 +202,8 @@ services()
 	ok "a file with services" systemctl reload hb
 	hbctl service add all unit postgresql.service
 	hbctl service add pg unit "$pg"
-	systemctl enable --quiet --now nginx postgresql
+	systemctl enable --quiet --now nginx
+	systemctl start postgresql
 	ok "a unit without a process" sees all unknown
 	for pair in web:nginx "pg:$pg"; do
 		ok "$pair runs" sees "${pair%:*}" up
@@ -219,7 +220,9 @@ services()
 	signal CONT "$pg"
 	ok "PostgreSQL answers again" sees sql up
 	kill $probe
-	systemctl disable --quiet --now postgresql
+	systemctl daemon-reload
+	systemctl stop postgresql
+	ok "a planned stop" sees pg stopped
 	systemctl stop hb-units
 	ok "nobody follows the unit" sees web unknown
 	systemctl start hb-units
