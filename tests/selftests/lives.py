@@ -179,9 +179,10 @@ class Side:
             check("quality", qos, want)
             between("observed", seen, observed + (self.before - up_at if up_at else 0),
                     observed + (self.after - up_at if up_at else 0))
-            for got, right in zip(share, (seen / (seen + sum(wrong)),
-                                          seen / (self.after - first))):
-                between("share", got / 10 ** 9, right - 1e-6, right * 1.01 + 1e-6)
+            right = seen / (seen + sum(wrong))
+            between("accuracy", share[0] / 10 ** 9, right - 1e-6, right * 1.01 + 1e-6)
+            between("availability", share[1] / 10 ** 9, seen / (self.after - first) - 1e-6,
+                    seen / (self.before - first) + 1e-6)
 
     def check_counters(self):
         """The counters of the node are those of its only path."""
