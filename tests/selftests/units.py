@@ -103,6 +103,9 @@ def test_many_die_at_once(fleet):
     before, wanted = handled(), {f"n{number}" for number in numbers}
     first = Actor(fleet)
     wait_for("idle", is_idle)
+    silent = socket.socket(socket.AF_UNIX)
+    silent.bind(fleet.haproxy)
+    silent.listen()
     fleet.plug("down", *numbers)
     kill_at(first, "alive", DELETE, DEATHS // 2)
     began = time.monotonic()
@@ -112,6 +115,7 @@ def test_many_die_at_once(fleet):
     check("an end", second.says("no end after"), False)
     wait_for("the units", lambda: set(handled() - before) == wanted)
     print(f"# started after {time.monotonic() - began:.1f} s")
+    os.unlink(fleet.haproxy)
     wait_for("idle", is_idle)
     fleet.plug("up", *numbers)
     wait_for("all are up", fleet.is_up)
@@ -132,9 +136,7 @@ def main():
     with tempfile.TemporaryDirectory() as folder:
         fleet = Fleet(folder)
         fleet.manager, fleet.track = manager, f"{folder}/track"
-        silent = socket.socket(socket.AF_UNIX)
-        silent.bind(f"{folder}/haproxy")
-        silent.listen()
+        fleet.haproxy = f"{folder}/haproxy"
 
         def prepare(_a, _b):
             # If more than half of the nodes die, hb-act does nothing.
@@ -144,7 +146,7 @@ def main():
             fleet.of_node = {node.name: ["Watch=n1"] for node in fleet.nodes[1:]}
             fleet.of_node["n2"].append(f"Action=track-file {fleet.track}")
             for node in fleet.nodes[2:]:
-                fleet.of_node[node.name].append(f"Action=haproxy {folder}/haproxy")
+                fleet.of_node[node.name].append(f"Action=haproxy {fleet.haproxy}")
             fleet.roll_out(fleet.keys[:1])
 
         return fleet.run_tests(prepare, globals())
