@@ -158,6 +158,7 @@ def test_hb_act(fleet):
 
 
 def test_script(fleet):
+    run("rm", "-r", "/run/hb/alive")    # The next hb-act then resets the track file.
     run("touch", "/run/hb/dead/n5", "/run/hb/dead/empty")       # The targets ask for this.
     with subprocess.Popen(("ip", "netns", "exec", fleet.nodes[0].space, "bash", "-c",
                            SCRIPT.replace("TRACK", fleet.track).replace(
