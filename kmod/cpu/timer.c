@@ -167,12 +167,14 @@ static void hb_runner_called(void *info)
 }
 
 /* The lock is held. A call that is still under way will see all that was
- * changed before the lock is released.
+ * changed before the lock is released. Returns whether @cpu gets the call.
  */
-static void hb_runner_call(struct hb_runner *runner, int cpu)
+static bool hb_runner_call(struct hb_runner *runner, int cpu)
 {
-	if (!smp_call_function_single_async(cpu, &runner->csd))
-		runner->calls++;
+	if (smp_call_function_single_async(cpu, &runner->csd))
+		return false;
+	runner->calls++;
+	return true;
 }
 
 static u64 hb_runner_late_ns(const struct hb_runner *runner, ktime_t now)
@@ -314,9 +316,9 @@ static void hb_timers_wake_watcher(struct hb_timers *timers, int cpu,
 
 	if (next == cpu || !READ_ONCE(standby))
 		return;
-	timers->watcher_cpu = next;
 	timers->grace_ns = min(timers->grace_ns, grace_ns);
-	hb_runner_call(&timers->watcher, next);
+	if (hb_runner_call(&timers->watcher, next))
+		timers->watcher_cpu = next;
 }
 
 /* While interrupts are off, no CPU goes offline. */

@@ -55,7 +55,7 @@ test_handed_on_beats_unheard_are_a_death()
 }
 
 # CPU 1 watches CPU 0, but stands still. CPU 2 watches CPU 0 when that stands still, too.
-test_two_cpus_stand_still()
+two_cpus_stand_still()
 {
 	AT_B=10.0.1.2 meet_on_cpu0 interval ${T}ms auth none
 	pause_ms $((2 * T))
@@ -65,6 +65,10 @@ test_two_cpus_stand_still()
 	check_num "longest silence, ns" "$(hb "$A" -j stats peers b |
 		jq '.[0].gap_max_ns')" -lt $((3 * T * 1000000))
 }
+
+# Which CPU watches depends on the timers before, so the test repeats.
+ALL_TESTS="handed_on_beats_are_heard handed_on_beats_unheard_are_a_death
+	$(printf 'two_cpus_stand_still %.0s' {1..6})"
 
 need_module
 need taskset
