@@ -78,6 +78,9 @@ struct hb_runner {
  * @owner: the CPU itself. If it goes offline, its alarm moves to another CPU,
  *	which calls the timers that are left.
  * @watcher: the next CPU, or the one after it if the next CPU is stuck
+ * @spare: becomes @watcher when another CPU begins to watch. A CPU that is
+ *	stuck can hold the tasklet of @watcher.
+ * @pair: the memory of @watcher and @spare
  * @watcher_cpu: number of the last CPU that was asked to watch
  */
 struct hb_timers {
@@ -85,7 +88,9 @@ struct hb_timers {
 	struct timerqueue_head queue;
 	u64 grace_ns;
 	struct hb_runner owner;
-	struct hb_runner watcher;
+	struct hb_runner *watcher;
+	struct hb_runner *spare;
+	struct hb_runner pair[2];
 	int watcher_cpu;
 };
 
@@ -138,7 +143,7 @@ static ktime_t hb_runner_next(const struct hb_runner *runner)
 		return KTIME_MAX;
 	if (runner == &timers->owner)
 		return first->expires;
-	if (!hb_timers_watched_here(timers))
+	if (runner == timers->spare || !hb_timers_watched_here(timers))
 		return KTIME_MAX;
 	return ktime_add_ns(first->expires, timers->grace_ns);
 }
@@ -150,7 +155,7 @@ static void hb_runner_set_alarm(struct hb_runner *runner)
 	atomic64_set(&runner->at, at);
 	if (at != KTIME_MAX)
 		hrtimer_start(&runner->alarm, at, HB_TIMER_MODE);
-	else if (runner == &runner->timers->watcher)
+	else if (runner == runner->timers->watcher)
 		runner->timers->grace_ns = U64_MAX;
 }
 
@@ -162,6 +167,8 @@ static void hb_runner_called(void *info)
 
 	raw_spin_lock(&timers->lock);
 	runner->calls--;
+	if (runner == timers->spare)
+		swap(timers->watcher, timers->spare);
 	hb_runner_set_alarm(runner);
 	raw_spin_unlock(&timers->lock);
 }
@@ -221,7 +228,7 @@ static void hb_runner_run(struct hb_runner *runner)
 		hb_stall_note(now, hb_runner_late_ns(runner, now));
 	/* The next timer that is armed asks another CPU to watch. */
 	if (runner == &timers->owner &&
-	    hb_runner_late_ns(&timers->watcher, now) > timers->grace_ns)
+	    hb_runner_late_ns(timers->watcher, now) > timers->grace_ns)
 		timers->grace_ns = U64_MAX;
 	runner->running = true;
 	while (due <= now) {
@@ -317,7 +324,7 @@ static void hb_timers_wake_watcher(struct hb_timers *timers, int cpu,
 	if (next == cpu || !READ_ONCE(standby))
 		return;
 	timers->grace_ns = min(timers->grace_ns, grace_ns);
-	if (hb_runner_call(&timers->watcher, next))
+	if (hb_runner_call(timers->spare, next))
 		timers->watcher_cpu = next;
 }
 
@@ -341,7 +348,7 @@ void hb_timer_arm(struct hb_timer *timer, u64 at_ns)
 		hb_timers_wake_owner(timers, cpu);
 	if (num_online_cpus() > 1 &&
 	    (timer->grace_ns < timers->grace_ns ||
-	     at_ns + timer->grace_ns < atomic64_read(&timers->watcher.at)))
+	     at_ns + timer->grace_ns < atomic64_read(&timers->watcher->at)))
 		hb_timers_wake_watcher(timers, cpu, timer->grace_ns);
 	raw_spin_unlock(&timers->lock);
 	local_irq_restore(flags);
@@ -389,7 +396,10 @@ void hb_timers_init(void)
 		timers->grace_ns = U64_MAX;
 		timers->watcher_cpu = cpu;
 		hb_runner_init(&timers->owner, timers);
-		hb_runner_init(&timers->watcher, timers);
+		timers->watcher = &timers->pair[0];
+		timers->spare = &timers->pair[1];
+		hb_runner_init(timers->watcher, timers);
+		hb_runner_init(timers->spare, timers);
 	}
 }
 
@@ -410,6 +420,7 @@ void hb_timers_exit(void)
 	for_each_possible_cpu(cpu) {
 		timers = per_cpu_ptr(&hb_timers, cpu);
 		hb_runner_exit(&timers->owner);
-		hb_runner_exit(&timers->watcher);
+		hb_runner_exit(&timers->pair[0]);
+		hb_runner_exit(&timers->pair[1]);
 	}
 }
