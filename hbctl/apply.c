@@ -11,6 +11,7 @@
 #include "cluster.h"
 #include "cmd.h"
 #include "fmt.h"
+#include "group.h"
 
 #define DEFAULT_FILE	"/etc/hb/hb.conf"
 
@@ -27,6 +28,10 @@
  * @wanted: services that this file gives this node
  * @n_wanted: number of @wanted
  * @services_set: whether both lists differ
+ * @groups: groups of this node as they are
+ * @teams: groups that the file gives this node
+ * @n_teams: number of @teams
+ * @groups_set: whether both lists differ
  */
 struct plan {
 	struct hb_cluster cluster;
@@ -50,6 +55,10 @@ struct plan {
 	} wanted[HB_SERVICES_MAX];
 	size_t n_wanted;
 	bool services_set;
+	struct hb_groups groups;
+	struct hb_team teams[HB_TEAMS_MAX];
+	size_t n_teams;
+	bool groups_set;
 };
 
 static int node_read(struct hb *hb, struct hb_list *node,
@@ -284,6 +293,32 @@ static int services_compare(struct hb *hb, struct plan *plan)
 	return code;
 }
 
+/* As in a diff, or 0 for a group that stays */
+static char team_sign(const struct plan *plan, const struct hb_team *team)
+{
+	const struct hb_rec *group = hb_group_find(&plan->groups, team->name);
+
+	if (!group)
+		return '+';
+	return hb_team_is(team, group, &plan->groups.members) ? 0 : '~';
+}
+
+static int groups_compare(struct hb *hb, struct plan *plan)
+{
+	int code = hb_groups_read(hb, "apply", &plan->groups);
+	size_t i;
+
+	plan->n_teams = hb_teams_of(&plan->cluster, plan->self, plan->teams);
+	if (!code && plan->n_teams && hb_error(hb->conn)->code == EOPNOTSUPP)
+		return hb_report(hb_error(hb->conn), "groups", NULL);
+	plan->groups_set = plan->n_teams != plan->groups.list.n;
+	/* With a new name, this node is another member. */
+	for (i = 0; i < plan->n_teams; i++)
+		if (plan->node_set || team_sign(plan, &plan->teams[i]))
+			plan->groups_set = true;
+	return code;
+}
+
 static int plan_make(struct hb *hb, struct plan *plan)
 {
 	const struct hb_member **members, *v = plan->cluster.v;
@@ -297,7 +332,7 @@ static int plan_make(struct hb *hb, struct plan *plan)
 		code = hb_list_read(hb, HB_CMD_PEER_GET, "apply", NULL,
 				    &plan->peers);
 	if (!code)
-		code = services_compare(hb, plan);
+		code = services_compare(hb, plan) ?: groups_compare(hb, plan);
 	if (code)
 		return code;
 	members = calloc(plan->cluster.n, sizeof(*members));
@@ -307,7 +342,7 @@ static int plan_make(struct hb *hb, struct plan *plan)
 		return hb_fail(HB_EXIT_KERNEL, "out of memory");
 	}
 	for (i = 0; i < plan->cluster.n; i++)
-		if (hb_cluster_linked(plan->self, &v[i]))
+		if (hb_cluster_linked(&plan->cluster, plan->self, &v[i]))
 			members[n++] = &v[i];
 	qsort(members, n, sizeof(*members), compare_members);
 	code = peers_compare(plan, members, n);
@@ -368,6 +403,27 @@ static void print_services(const struct plan *plan)
 	}
 }
 
+static void print_groups(const struct plan *plan)
+{
+	const struct hb_team *team, *end = &plan->teams[plan->n_teams];
+	char name[HB_FMT_SIZE];
+	size_t i;
+
+	for (team = plan->teams; team < end; team++)
+		if (team_sign(plan, team))
+			printf("%c group %s\n", team_sign(plan, team),
+			       team->name);
+	for (i = 0; i < plan->groups.list.n; i++) {
+		hb_fmt_attr(plan->groups.list.v[i], HB_A_GROUP_NAME, name,
+			    sizeof(name));
+		for (team = plan->teams; team < end; team++)
+			if (!strcmp(team->name, name))
+				break;
+		if (team == end)
+			printf("- group %s\n", name);
+	}
+}
+
 static void plan_print(const struct plan *plan)
 {
 	const struct change *change;
@@ -395,6 +451,7 @@ static void plan_print(const struct plan *plan)
 		putchar('\n');
 	}
 	print_services(plan);
+	print_groups(plan);
 }
 
 /* The node signs with the first key. */
@@ -488,6 +545,12 @@ static int plan_send(struct hb *hb, const struct plan *plan)
 		put_peer(hb->conn, plan, &plan->v[i]);
 	if (plan->services_set)
 		put_services(hb->conn, plan);
+	if (plan->groups_set) {
+		hb_nest_begin(hb->conn, HB_A_CHANGE_GROUPS);
+		for (i = 0; i < plan->n_teams; i++)
+			hb_team_put(&plan->teams[i], hb->conn);
+		hb_nest_end(hb->conn);
+	}
 	if (hb_send(hb->conn, NULL) < 0)
 		code = report(hb_error(hb->conn), plan);
 	hb_place(NULL, 0, 0);
@@ -498,6 +561,7 @@ static void plan_free(struct plan *plan)
 {
 	free(plan->v);
 	hb_cluster_free(&plan->cluster);
+	hb_groups_free(&plan->groups);
 	hb_list_free(&plan->listed);
 	hb_list_free(&plan->peers);
 	hb_list_free(&plan->node);
@@ -537,7 +601,7 @@ static int plan_read(struct hb *hb, struct plan *plan, const char *file)
 	code = plan_make(hb, plan);
 	if (code)
 		return code;
-	if (plan->node_set || plan->n || plan->services_set)
+	if (plan->node_set || plan->n || plan->services_set || plan->groups_set)
 		return HB_EXIT_FOUND;
 	return 0;
 }

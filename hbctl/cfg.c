@@ -15,7 +15,8 @@
 #define PATH_CMDS	(HB_CFG_PATH | PEER_CMDS)
 #define KEY_CMDS	(HB_CFG_NODE_SET | PEER_CMDS)
 #define FILE_CMDS	(HB_CFG_CLUSTER | HB_CFG_NODE)
-#define SECTIONS	(FILE_CMDS | HB_CFG_SERVICE)
+#define ACT_CMDS	(FILE_CMDS | HB_CFG_SERVICE)
+#define SECTIONS	(ACT_CMDS | HB_CFG_GROUP)
 
 /**
  * struct word - a word of a command line, or a setting of the cluster file
@@ -192,9 +193,44 @@ static int parse_action(struct hb_cfg *cfg, const struct word *word, char *val,
 	return hb_action_parse(&cfg->actions[cfg->n_actions++], val);
 }
 
+static const char *target_refuse(__u64 fence, const char *target)
+{
+	size_t len = strlen(target);
+
+	if (len > HB_FENCE_TARGET_MAX)
+		return "has more than 127 bytes";
+	if (fence == HB_FENCE_WATCHDOG)
+		return *target == '/' ? NULL : "is not the path of a device";
+	if (fence != HB_FENCE_CGROUP)
+		return len ? "is one word too many" : NULL;
+	if (!len || strchr("/.", *target) || target[len - 1] == '/' ||
+	    strstr(target, "//") || strstr(target, "/.") ||
+	    strpbrk(target, " \t"))
+		return "is not a path below /sys/fs/cgroup, like db.slice";
+	if (strstr(target, ".service") || strstr(target, ".scope"))
+		return "cannot stay frozen; give the unit a Slice instead";
+	return NULL;
+}
+
+/* METHOD [TARGET] */
+static int parse_fence(struct hb_cfg *cfg, const struct word *word, char *val,
+		       __u64 *num)
+{
+	const struct hb_set *group = hb_operations[HB_CMD_GROUP_GET].set;
+	int code = hb_enum_word(group->attrs[HB_A_GROUP_FENCE].names,
+				strsep(&val, " \t"), num);
+
+	if (code)
+		return code;
+	cfg->target = *num == HB_FENCE_WATCHDOG ? "/dev/watchdog" : "";
+	if (val)
+		cfg->target = val + strspn(val, " \t");
+	return parse_check(word, cfg->target, target_refuse(*num, cfg->target));
+}
+
 static const struct word words[] = {
 	[HB_WORD_PORT] = { "port", "Port",
-			   HB_CFG_NODE_SET | PATH_CMDS | SECTIONS,
+			   HB_CFG_NODE_SET | PATH_CMDS | ACT_CMDS,
 			   parse_number },
 	[HB_WORD_INTERVAL] = { "interval", "Interval", PEER_CMDS | FILE_CMDS,
 			       parse_time, HB_A_PEER_INTERVAL_US },
@@ -230,16 +266,22 @@ static const struct word words[] = {
 	[HB_WORD_KEY_FILE] = { "key-file", "Key", KEY_CMDS | HB_CFG_CLUSTER,
 			       parse_key },
 	[HB_WORD_WATCH] = { "watch", "Watch", HB_CFG_NODE, parse_watch },
-	[HB_WORD_DRY_RUN] = { NULL, "DryRun", HB_CFG_CLUSTER, parse_yes },
+	[HB_WORD_DRY_RUN] = { NULL, "DryRun", HB_CFG_CLUSTER | HB_CFG_GROUP,
+			      parse_yes },
 	[HB_WORD_ACTION_LIMIT] = { NULL, "ActionLimit", HB_CFG_CLUSTER,
 				   parse_number },
-	[HB_WORD_ACT_ON_LEAVE] = { NULL, "ActOnLeave", SECTIONS, parse_yes },
-	[HB_WORD_ACTION] = { NULL, "Action", SECTIONS, parse_action },
-	[HB_WORD_NODES] = { NULL, "Nodes", HB_CFG_SERVICE, parse_watch },
+	[HB_WORD_ACT_ON_LEAVE] = { NULL, "ActOnLeave", ACT_CMDS, parse_yes },
+	[HB_WORD_ACTION] = { NULL, "Action", ACT_CMDS, parse_action },
+	[HB_WORD_NODES] = { NULL, "Nodes", HB_CFG_SERVICE | HB_CFG_GROUP,
+			    parse_watch },
 	[HB_WORD_UNIT] = { NULL, "Unit", HB_CFG_SERVICE, parse_unit },
 	[HB_WORD_USER] = { NULL, "User", HB_CFG_SERVICE, parse_user },
 	[HB_WORD_SERVICE_DETECT] = { NULL, "Detect", HB_CFG_SERVICE,
 				     parse_time },
+	[HB_WORD_QUORUM] = { NULL, "Quorum", HB_CFG_GROUP, parse_number },
+	[HB_WORD_LEASE_TIME] = { NULL, "LeaseTime", HB_CFG_GROUP, parse_time },
+	[HB_WORD_FENCE] = { NULL, "Fence", HB_CFG_GROUP, parse_fence },
+	[HB_WORD_FENCE_TIME] = { NULL, "FenceTime", HB_CFG_GROUP, parse_time },
 };
 
 unsigned int hb_cfg_attr(enum hb_word word)
@@ -401,6 +443,7 @@ static int limits_check(const struct hb_cfg *cfg, enum hb_word word,
 		.kind = HB_KIND_UINT, .min = 1, .max = UINT16_MAX,
 	};
 	const struct hb_set *service = hb_operations[HB_CMD_SERVICE_NEW].set;
+	const struct hb_set *group = hb_operations[HB_CMD_GROUP_GET].set;
 	const struct hb_set *peer = hb_operations[HB_CMD_PEER_SET].set;
 	const struct hb_attr *attr = &peer->attrs[words[word].attr];
 	char why[HB_FMT_SIZE];
@@ -409,6 +452,8 @@ static int limits_check(const struct hb_cfg *cfg, enum hb_word word,
 		attr = &port;
 	if (word == HB_WORD_SERVICE_DETECT)
 		attr = &service->attrs[HB_A_SERVICE_DETECT_US];
+	if (word == HB_WORD_LEASE_TIME || word == HB_WORD_FENCE_TIME)
+		attr = &group->attrs[HB_A_GROUP_LEASE_TIME_US];
 	if (word >= HB_WORD_INTEGERS || !attr->max ||
 	    (cfg->val[word] >= attr->min && cfg->val[word] <= attr->max))
 		return 0;

@@ -18,6 +18,7 @@ enum hb_cfg_cmd {
 	HB_CFG_CLUSTER = 0x10,
 	HB_CFG_NODE = 0x20,
 	HB_CFG_SERVICE = 0x40,
+	HB_CFG_GROUP = 0x80,
 };
 
 /* Words with an integer */
@@ -40,6 +41,10 @@ enum hb_word {
 	HB_WORD_ACTION_LIMIT,
 	HB_WORD_ACT_ON_LEAVE,
 	HB_WORD_SERVICE_DETECT,
+	HB_WORD_QUORUM,
+	HB_WORD_LEASE_TIME,
+	HB_WORD_FENCE,
+	HB_WORD_FENCE_TIME,
 	HB_WORD_INTEGERS,
 	/* Other words */
 	HB_WORD_NAME = HB_WORD_INTEGERS,
@@ -58,9 +63,10 @@ enum hb_word {
  * @given: the words that were there, a bit each
  * @val: integers, by enum hb_word
  * @name: of the node
- * @watch: names of the nodes that a node watches, or that have a service
+ * @watch: names of the nodes that a node watches, or of a service or a group
  * @unit: systemd unit of a service
  * @user: who may report for a service
+ * @target: cgroup or watchdog of a fence
  * @paths: addresses with their devices
  * @n_paths: number of @paths
  * @dev: device of the only path
@@ -76,6 +82,7 @@ struct hb_cfg {
 	char *watch;
 	const char *unit;
 	const char *user;
+	const char *target;
 	struct hb_addr paths[HB_PATHS_MAX];
 	unsigned int n_paths;
 	char dev[IF_NAMESIZE];

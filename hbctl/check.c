@@ -6,6 +6,7 @@
 
 #include "cmd.h"
 #include "fmt.h"
+#include "group.h"
 #include "parse.h"
 
 /* More would not fit into the buffers of some monitoring systems. */
@@ -125,7 +126,8 @@ static int services_pick(struct hb *hb, int argc, char **argv,
 }
 
 static enum status report(struct hb_rec *const *peers, size_t n,
-			  struct hb_rec *const *services, size_t broken)
+			  struct hb_rec *const *services, size_t broken,
+			  const struct hb_groups *groups)
 {
 	const struct hb_names *states =
 		peers[0]->set->attrs[HB_A_PEER_STATE].names;
@@ -143,6 +145,8 @@ static enum status report(struct hb_rec *const *peers, size_t n,
 	for (i = 0; i < broken && worst != STATUS_CRITICAL; i++)
 		worst = hb_service_is_down(services[i]) ? STATUS_CRITICAL :
 							  STATUS_WARNING;
+	if (worst == STATUS_OK && hb_groups_complain(groups, NULL, NULL))
+		worst = STATUS_WARNING;
 	printf("HB %s - %zu of %zu peers up", words[worst], counts[HB_STATE_UP],
 	       n);
 	peers_print(peers, n);
@@ -150,6 +154,7 @@ static enum status report(struct hb_rec *const *peers, size_t n,
 		fputs("; ", stdout);
 		hb_service_print(services[i]);
 	}
+	hb_groups_complain(groups, "; ", "");
 	counts_print(states, counts);
 	return worst;
 }
@@ -159,12 +164,15 @@ int hb_check(struct hb *hb, int argc, char **argv)
 {
 	enum status status = STATUS_UNKNOWN;
 	struct hb_list peers = { }, services = { };
+	struct hb_groups groups = { };
 	size_t n, broken;
 
 	hb_fail_as("HB UNKNOWN - ");
 	if (!hb_peers_pick(hb, "check", argc, argv, &peers, &n) &&
-	    !services_pick(hb, argc, argv, &services, &broken))
-		status = report(peers.v, n, services.v, broken);
+	    !services_pick(hb, argc, argv, &services, &broken) &&
+	    (argc || !hb_groups_read(hb, "check", &groups)))
+		status = report(peers.v, n, services.v, broken, &groups);
+	hb_groups_free(&groups);
 	hb_list_free(&services);
 	hb_list_free(&peers);
 	return status;

@@ -115,12 +115,16 @@ static int section_begin(struct hb_cluster *cluster, const struct hb_conf *conf)
 	if (!strcmp(conf->section, "Service"))
 		return list_add(&cluster->services, &cluster->n_services,
 				"service", conf);
+	if (!strcmp(conf->section, "Group"))
+		return list_add(&cluster->groups, &cluster->n_groups, "group",
+				conf);
 	hb_place(cluster->file, conf->line, conf->col);
 	if (strcmp(conf->section, "Cluster")) {
 		hb_guess_start(&guess, conf->section);
 		hb_guess_try(&guess, "Cluster");
 		hb_guess_try(&guess, "Node");
 		hb_guess_try(&guess, "Service");
+		hb_guess_try(&guess, "Group");
 		return hb_guess_fail(&guess, "section");
 	}
 	if (*conf->name)
@@ -193,6 +197,9 @@ static int setting_take(struct hb_cluster *cluster, const struct hb_conf *conf)
 	} else if (!strcmp(conf->section, "Service")) {
 		section = HB_CFG_SERVICE;
 		last = &cluster->services[cluster->n_services - 1];
+	} else if (!strcmp(conf->section, "Group")) {
+		section = HB_CFG_GROUP;
+		last = &cluster->groups[cluster->n_groups - 1];
 	}
 	if (last)
 		cfg = &last->cfg;
@@ -373,7 +380,9 @@ static int whole_check(struct hb_cluster *cluster)
 	}
 	for (i = 0; !code && i < cluster->n_services; i++)
 		code = service_check(cluster, &cluster->services[i]);
-	return code;
+	for (i = 0; !code && i < cluster->n_groups; i++)
+		code = watch_check(cluster, &cluster->groups[i]);
+	return code ?: hb_teams_check(cluster);
 }
 
 int hb_cluster_read(struct hb_cluster *cluster, const char *file)
@@ -394,6 +403,7 @@ void hb_cluster_free(struct hb_cluster *cluster)
 {
 	free(cluster->v);
 	free(cluster->services);
+	free(cluster->groups);
 	free(cluster->text);
 	explicit_bzero(cluster, sizeof(*cluster));
 }
@@ -471,9 +481,18 @@ bool hb_cluster_names(const struct hb_member *a, const struct hb_member *b)
 	}
 }
 
-bool hb_cluster_linked(const struct hb_member *a, const struct hb_member *b)
+bool hb_cluster_linked(const struct hb_cluster *cluster,
+		       const struct hb_member *a, const struct hb_member *b)
 {
-	return a != b && (hb_cluster_names(a, b) || hb_cluster_names(b, a));
+	size_t i;
+
+	if (a == b)
+		return false;
+	for (i = 0; i < cluster->n_groups; i++)
+		if (hb_cluster_names(&cluster->groups[i], a) &&
+		    hb_cluster_names(&cluster->groups[i], b))
+			return true;
+	return hb_cluster_names(a, b) || hb_cluster_names(b, a);
 }
 
 __u64 hb_cluster_value(const struct hb_cluster *cluster,

@@ -7,7 +7,7 @@
 #include "conf.h"
 
 /**
- * struct hb_member - a node or a service in the file
+ * struct hb_member - a node, a service or a group in the file
  * @name: its name
  * @line: line of its section
  * @watch: line of the setting Watch or Nodes
@@ -32,6 +32,8 @@ struct hb_member {
  * @n: number of nodes
  * @services: the services
  * @n_services: number of services
+ * @groups: the groups
+ * @n_groups: number of groups
  */
 struct hb_cluster {
 	const char *file;
@@ -42,6 +44,8 @@ struct hb_cluster {
 	size_t n;
 	struct hb_member *services;
 	size_t n_services;
+	struct hb_member *groups;
+	size_t n_groups;
 };
 
 /* Read and check a file. Returns an exit code, and prints what is wrong. */
@@ -53,11 +57,13 @@ void hb_cluster_free(struct hb_cluster *cluster);
  */
 const struct hb_member *hb_cluster_self(const struct hb_cluster *cluster);
 
-/* Whether two nodes exchange heartbeats, because one of them watches the other
+/* Whether two nodes exchange heartbeats: one of them watches the other, or they
+ * share a group.
  */
-bool hb_cluster_linked(const struct hb_member *a, const struct hb_member *b);
+bool hb_cluster_linked(const struct hb_cluster *cluster,
+		       const struct hb_member *a, const struct hb_member *b);
 
-/* Whether @a watches the node @b, or the service @a runs on @b */
+/* Whether @a watches the node @b, or the service or group @a names @b */
 bool hb_cluster_names(const struct hb_member *a, const struct hb_member *b);
 
 /* The setting of a node, or else of the cluster, or else the default */
@@ -68,5 +74,34 @@ __u64 hb_cluster_value(const struct hb_cluster *cluster,
 void hb_cluster_peer(const struct hb_cluster *cluster,
 		     const struct hb_member *self,
 		     const struct hb_member *other, struct hb_cfg *cfg);
+
+/**
+ * struct hb_team - a group with all its settings, as the kernel gets it
+ * @name: its name
+ * @member: its nodes
+ * @n: number of nodes
+ * @val: integers, by HB_A_GROUP_...; 0 is omitted
+ * @target: cgroup or watchdog of the fence, or ""
+ */
+struct hb_team {
+	const char *name;
+	const struct hb_member *member[HB_MEMBERS_MAX];
+	size_t n;
+	__u64 val[HB_A_GROUP_DRY_RUN + 1];
+	const char *target;
+};
+
+/* No more fit into a heartbeat. */
+#define HB_TEAMS_MAX	16
+
+/* team.c: check all groups. Returns an exit code, and prints what is wrong. */
+int hb_teams_check(const struct hb_cluster *cluster);
+/* Fill @teams with the groups of a node. Returns their number. */
+size_t hb_teams_of(const struct hb_cluster *cluster,
+		   const struct hb_member *self, struct hb_team *teams);
+/* Whether the kernel has this group with these members already */
+bool hb_team_is(const struct hb_team *team, const struct hb_rec *group,
+		const struct hb_list *members);
+void hb_team_put(const struct hb_team *team, struct hb_conn *conn);
 
 #endif

@@ -14,7 +14,7 @@ enum hb_exit {
 	HB_EXIT_OK = 0,
 	HB_EXIT_KERNEL = 1,	/* the kernel, netlink or a file refused */
 	HB_EXIT_USAGE = 2,
-	HB_EXIT_FOUND = 3,	/* apply --diff or doctor found something */
+	HB_EXIT_FOUND = 3,	/* a difference, a problem, or no lease */
 	HB_EXIT_ABSENT = 4,	/* no module, or another version */
 	HB_EXIT_PERM = 5,
 	HB_EXIT_NOSUCH = 6,	/* peer, device or network namespace */
@@ -92,6 +92,8 @@ int hb_service_run(struct hb *hb, int argc, char **argv);
 int hb_service_add(struct hb *hb, int argc, char **argv);
 int hb_service_set(struct hb *hb, int argc, char **argv);
 int hb_service_del(struct hb *hb, int argc, char **argv);
+int hb_group(struct hb *hb, int argc, char **argv);
+int hb_lease(struct hb *hb, int argc, char **argv);
 int hb_events(struct hb *hb, int argc, char **argv);
 int hb_monitor(struct hb *hb, int argc, char **argv);
 int hb_stats(struct hb *hb, int argc, char **argv);

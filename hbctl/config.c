@@ -9,6 +9,7 @@
 #include "cfg.h"
 #include "cmd.h"
 #include "fmt.h"
+#include "group.h"
 #include "reach.h"
 
 /* A time in the largest unit that expresses it exactly */
@@ -160,6 +161,16 @@ static void print_attr(const struct hb_rec *rec, unsigned int attr,
 		printf("%s%s%s\n", before, text, after);
 }
 
+static void print_time_attr(const struct hb_rec *rec, unsigned int attr,
+			    const char *before)
+{
+	if (!rec->tb[attr])
+		return;
+	fputs(before, stdout);
+	print_time(hb_uint(rec, attr));
+	putchar('\n');
+}
+
 /* The kernel knows the settings only for the services of this node. */
 static void print_service(const struct hb_rec *service)
 {
@@ -167,16 +178,38 @@ static void print_service(const struct hb_rec *service)
 	print_attr(service, HB_A_SERVICE_NODE, "Nodes=", "");
 	print_attr(service, HB_A_SERVICE_UNIT, "Unit=", "");
 	print_attr(service, HB_A_SERVICE_USER, "User=", "");
-	if (!service->tb[HB_A_SERVICE_DETECT_US])
-		return;
-	printf("Detect=");
-	print_time(hb_uint(service, HB_A_SERVICE_DETECT_US));
-	putchar('\n');
+	print_time_attr(service, HB_A_SERVICE_DETECT_US, "Detect=");
+}
+
+static void print_group(const struct hb_rec *group,
+			const struct hb_list *members)
+{
+	const char *before = "Nodes=";
+	char text[HB_FMT_SIZE] = " ";
+	size_t i;
+
+	print_attr(group, HB_A_GROUP_NAME, "\n[Group ", "]");
+	for (i = 0; i < members->n; i++) {
+		if (strcmp(hb_str(members->v[i], HB_A_MEMBER_GROUP),
+			   hb_str(group, HB_A_GROUP_NAME)))
+			continue;
+		hb_fmt_attr(members->v[i], HB_A_MEMBER_NAME, text + 1,
+			    sizeof(text) - 1);
+		printf("%s%s", before, text + 1);
+		before = " ";
+	}
+	print_attr(group, HB_A_GROUP_QUORUM, "\nQuorum=", "");
+	print_time_attr(group, HB_A_GROUP_LEASE_TIME_US, "LeaseTime=");
+	hb_fmt_attr(group, HB_A_GROUP_FENCE_TARGET, text + 1, sizeof(text) - 1);
+	print_attr(group, HB_A_GROUP_FENCE, "Fence=", text[1] ? text : "");
+	print_time_attr(group, HB_A_GROUP_FENCE_TIME_US, "FenceTime=");
+	print_attr(group, HB_A_GROUP_DRY_RUN, "DryRun=", "");
 }
 
 int hb_config(struct hb *hb, int argc, char **argv)
 {
 	struct hb_list node = { }, peers = { }, services = { };
+	struct hb_groups groups = { };
 	size_t i;
 	int code;
 
@@ -188,7 +221,8 @@ int hb_config(struct hb *hb, int argc, char **argv)
 		code = hb_list_read(hb, HB_CMD_PEER_GET, "config", NULL,
 				    &peers);
 	if (!code)
-		code = hb_services_read(hb, "config", &services);
+		code = hb_services_read(hb, "config", &services) ?:
+		       hb_groups_read(hb, "config", &groups);
 	hb_list_keep(&services, HB_A_SERVICE_LISTED, 1);
 	if (!code && !node.v[0]->tb[HB_A_NODE_NAME])
 		code = hb_fail(HB_EXIT_NOSUCH, "the node has no name yet");
@@ -202,7 +236,10 @@ int hb_config(struct hb *hb, int argc, char **argv)
 			print_peer(peers.v[i], &peers);
 		for (i = 0; i < services.n; i++)
 			print_service(services.v[i]);
+		for (i = 0; i < groups.list.n; i++)
+			print_group(groups.list.v[i], &groups.members);
 	}
+	hb_groups_free(&groups);
 	hb_list_free(&services);
 	hb_list_free(&peers);
 	hb_list_free(&node);

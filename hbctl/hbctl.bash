@@ -24,6 +24,11 @@ _hbctl_services()
 	_hbctl_column 1 service show
 }
 
+_hbctl_groups()
+{
+	hbctl group 2>/dev/null | awk '/^group / { print $2 }'
+}
+
 _hbctl_reply()
 {
 	mapfile -t COMPREPLY < <(compgen -W "$1" -- "$cur")
@@ -81,7 +86,7 @@ _hbctl_words()
 	peer+=" detect floor ceiling hold-up return-within auth $keys"
 
 	case ${words[*]} in
-	"") _hbctl_reply "apply config node peer path service leave top monitor events wait check metrics stats tune doctor key help" ;;
+	"") _hbctl_reply "apply config node peer path service group lease leave top monitor events wait check metrics stats tune doctor key help" ;;
 	node) _hbctl_reply "show set maintenance" ;;
 	"node maintenance" | "peer maintenance "*) _hbctl_reply "for end" ;;
 	"node set"*) _hbctl_reply "name port $keys key-clear" ;;
@@ -107,10 +112,13 @@ _hbctl_words()
 	"service show" | "service set" | "service run" | "service wait" | "service del") _hbctl_reply "$(_hbctl_services)" ;;
 	"service add "*) _hbctl_reply "state user detect unit" ;;
 	"service set "* | "service wait "*) _hbctl_reply "state" ;;
+	group | lease) _hbctl_reply "$(_hbctl_groups)" ;;
+	"lease "*" "*) ;;
+	"lease "*) _hbctl_reply "request release" ;;
 	apply) mapfile -t COMPREPLY < <(compgen -f -- "$cur") ;;
 	leave) _hbctl_reply "reboot shutdown" ;;
 	events | monitor) _hbctl_reply "since" ;;
-	wait) _hbctl_reply "up down left" ;;
+	wait) _hbctl_reply "up down left confirmed takeover" ;;
 	"wait "*) _hbctl_reply "all $(_hbctl_peers)" ;;
 	check*) _hbctl_reply "$(_hbctl_peers)" ;;
 	stats) _hbctl_reply "peers" ;;

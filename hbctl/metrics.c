@@ -4,6 +4,7 @@
 
 #include "cmd.h"
 #include "fmt.h"
+#include "group.h"
 
 /**
  * struct metric - a metric, with one value for each node, peer or path
@@ -48,6 +49,17 @@ static const struct metric of_services[] = {
 	{ }
 };
 
+static const struct metric of_groups[] = {
+	{ "group_state", "Quorum of this node; the value is always 1.",
+	  HB_A_GROUP_STATE },
+	{ "group_members", "Members of the group.", HB_A_GROUP_MEMBERS },
+	{ "group_present", "Members that are heard and have the same settings.",
+	  HB_A_GROUP_PRESENT },
+	{ "lease_state", "Lease of this node; the value is always 1.",
+	  HB_A_GROUP_LEASE_STATE },
+	{ }
+};
+
 /* @before separates the label from what precedes it. */
 static void label_print(char before, const char *name, const char *text)
 {
@@ -70,6 +82,9 @@ static void labels_print(const struct metric *m, const struct hb_rec *rec)
 		label_print('{', "service", text);
 		hb_fmt_attr(rec, HB_A_SERVICE_NODE, text, sizeof(text));
 		label_print(',', "peer", text);
+	} else if (hb_is(rec, "group")) {
+		hb_fmt_attr(rec, HB_A_GROUP_NAME, text, sizeof(text));
+		label_print('{', "group", text);
 	} else {
 		hb_fmt_attr(peer, HB_A_PEER_NAME, text, sizeof(text));
 		label_print('{', "peer", text);
@@ -134,6 +149,7 @@ static void metrics_print(const struct metric *m, const struct hb_list *list,
 int hb_metrics(struct hb *hb, int argc, char **argv)
 {
 	struct hb_list stats = { }, peers = { }, services = { };
+	struct hb_groups groups = { };
 	int code;
 
 	if (argc)
@@ -143,13 +159,16 @@ int hb_metrics(struct hb *hb, int argc, char **argv)
 		code = hb_list_read(hb, HB_CMD_PEER_GET, "metrics", NULL,
 				    &peers);
 	if (!code)
-		code = hb_services_read(hb, "metrics", &services);
+		code = hb_services_read(hb, "metrics", &services) ?:
+		       hb_groups_read(hb, "metrics", &groups);
 	if (!code) {
 		metrics_print(of_node, &stats, 0);
 		metrics_print(of_peers, &peers, 0);
 		metrics_print(of_paths, &peers, HB_A_PEER_PATH);
 		metrics_print(of_services, &services, 0);
+		metrics_print(of_groups, &groups.list, 0);
 	}
+	hb_groups_free(&groups);
 	hb_list_free(&services);
 	hb_list_free(&peers);
 	hb_list_free(&stats);

@@ -128,6 +128,9 @@ static void event_exec(const struct hb_rec *event, const char *command)
 		{ "HB_REASON", HB_A_EVENT_REASON, HB_A_EVENT_SERVICE_REASON },
 		{ "HB_SERVICE", HB_A_EVENT_SERVICE },
 		{ "HB_SERVICE_STATE", HB_A_EVENT_SERVICE_TO },
+		{ "HB_GROUP", HB_A_EVENT_GROUP },
+		{ "HB_LEASE", HB_A_EVENT_LEASE },
+		{ "HB_QUORUM", HB_A_EVENT_QUORUM },
 		{ "HB_SEQ", HB_A_EVENT_SEQ },
 	};
 	const char *const argv[] = { "sh", "-c", command, NULL };

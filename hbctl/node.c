@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "cfg.h"
-#include "cmd.h"
+#include "group.h"
 
 static const struct hb_field node_line[] = {
 	{ HB_A_NODE_NAME, "node" },
@@ -100,11 +100,12 @@ int hb_leave(struct hb *hb, int argc, char **argv)
 	return hb_ask(hb, NULL, "leave", NULL);
 }
 
-/* Everything at a glance: the node, then its peers. */
-static int broken_services_print(struct hb *hb)
+static int problems_print(struct hb *hb)
 {
 	struct hb_list services = { };
-	int code = hb_services_read(hb, "services", &services);
+	struct hb_groups groups = { };
+	int code = hb_services_read(hb, "services", &services) ?:
+		   hb_groups_read(hb, "groups", &groups);
 	size_t i, n = 0;
 
 	for (i = 0; i < services.n; i++) {
@@ -115,10 +116,15 @@ static int broken_services_print(struct hb *hb)
 		hb_service_print(services.v[i]);
 		putchar('\n');
 	}
+	if (hb_groups_complain(&groups, NULL, NULL))
+		putchar('\n');
+	hb_groups_complain(&groups, "", "\n");
+	hb_groups_free(&groups);
 	hb_list_free(&services);
 	return code;
 }
 
+/* Everything at a glance: the node, then its peers. */
 int hb_overview(struct hb *hb, int argc, char **argv)
 {
 	struct hb_list node = { }, stats = { };
@@ -139,7 +145,7 @@ int hb_overview(struct hb *hb, int argc, char **argv)
 		hb_out_array_end(&hb->out);
 	}
 	if (!code && !hb->out.json)
-		code = broken_services_print(hb);
+		code = problems_print(hb);
 	hb_peers_free(&peers);
 	hb_list_free(&node);
 	hb_list_free(&stats);

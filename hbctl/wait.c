@@ -7,21 +7,7 @@
 
 #include "event.h"
 #include "fmt.h"
-
-static int parse_state(const char *word, __u64 *state)
-{
-	const struct hb_attr *attr =
-		&hb_operations[HB_CMD_PEER_GET].set->attrs[HB_A_PEER_STATE];
-	struct hb_guess guess;
-
-	hb_guess_start(&guess, word);
-	for (*state = HB_STATE_UP; *state <= HB_STATE_LEFT; ++*state) {
-		if (!strcmp(attr->names->v[*state], word))
-			return 0;
-		hb_guess_try(&guess, attr->names->v[*state]);
-	}
-	return hb_guess_fail(&guess, "state");
-}
+#include "group.h"
 
 /* Are all in this state? If not, @late says who is in another one. Returns an
  * exit code.
@@ -71,6 +57,45 @@ static int look_at_service(struct hb *hb, __u64 state, int argc, char **argv,
 	return code;
 }
 
+/* The member is in this state in each of its groups that can get there. */
+static int look_at_member(const struct hb_groups *groups, __u64 state,
+			  const char *name, char *late, size_t size)
+{
+	bool takeover = state == HB_MEMBER_STATE_TAKEOVER, found = false;
+	char text[HB_FMT_SIZE], is[HB_FMT_SIZE];
+	const struct hb_rec *group, *member;
+	size_t i;
+
+	hb_fmt_text(name, text, sizeof(text));
+	for (i = 0; i < groups->list.n; i++) {
+		group = groups->list.v[i];
+		member = hb_member_find(&groups->members,
+					hb_str(group, HB_A_GROUP_NAME), name);
+		if (!member || (takeover && !hb_group_fences(group)))
+			continue;
+		found = true;
+		hb_fmt_attr(member, HB_A_MEMBER_STATE, is, sizeof(is));
+		if (hb_uint(member, HB_A_MEMBER_STATE) < state)
+			snprintf(late, size, "%s is still %s", text, is);
+	}
+	return found ? 0 : hb_fail(HB_EXIT_NOSUCH,
+				   "this node shares no group%s with '%s'",
+				   takeover ? " that fences" : "", text);
+}
+
+static int look_at_members(struct hb *hb, __u64 state, int argc, char **argv,
+			   char *late, size_t size)
+{
+	struct hb_groups groups = { };
+	int code = hb_groups_read(hb, "wait", &groups);
+
+	*late = 0;
+	while (!code && argc--)
+		code = look_at_member(&groups, state, *argv++, late, size);
+	hb_groups_free(&groups);
+	return code;
+}
+
 /* Wait for an event. Returns an exit code. */
 static int next_event(struct hb_conn *conn, int ms)
 {
@@ -95,6 +120,9 @@ static int wait_for(struct hb *hb, look_fn *look, __u64 state, int argc,
 		code = look(hb, state, argc, argv, late, sizeof(late));
 		if (code || !*late)
 			return code;
+		/* Votes that count again cause no second event. */
+		if (look == look_at_members && (left < 0 || left > 100))
+			left = 100;
 		code = left ? next_event(hb->conn, left) : 0;
 	} while (!code && left);
 	if (code)
@@ -103,23 +131,38 @@ static int wait_for(struct hb *hb, look_fn *look, __u64 state, int argc,
 	return hb_fail(HB_EXIT_TIMEOUT, "%s after %s", late, after);
 }
 
-/* up|down|left NAME...|all */
+/* STATE NAME...|all */
 int hb_wait(struct hb *hb, int argc, char **argv)
 {
-	__u64 state;
+	static const char *const words[] = {
+		"up", "down", "left", "confirmed", "takeover",
+	};
+	static const struct {
+		look_fn *look;
+		__u64 state;
+	} goals[] = {
+		{ look_at_peers, HB_STATE_UP },
+		{ look_at_peers, HB_STATE_DOWN },
+		{ look_at_peers, HB_STATE_LEFT },
+		{ look_at_members, HB_MEMBER_STATE_CONFIRMED },
+		{ look_at_members, HB_MEMBER_STATE_TAKEOVER },
+	};
+	static const struct hb_names names = { "state", 5, words };
+	__u64 i;
 	int code;
 
 	if (!argc)
 		return hb_fail(HB_EXIT_USAGE,
-			       "the state is missing: up, down or left");
-	code = parse_state(argv[0], &state);
+			       "the state is missing: up, down, left, confirmed or takeover");
+	code = hb_enum_word(&names, argv[0], &i);
 	if (!code)
 		code = hb_need_name(--argc);
 	if (code)
 		return code;
-	if (argc == 1 && !strcmp(argv[1], "all"))
+	if (argc == 1 && !strcmp(argv[1], "all") &&
+	    goals[i].look == look_at_peers)
 		argc = 0;
-	return wait_for(hb, look_at_peers, state, argc, argv + 1);
+	return wait_for(hb, goals[i].look, goals[i].state, argc, argv + 1);
 }
 
 /* SERVICE state STATE */

@@ -9,6 +9,7 @@
 #include <linux/suspend.h>
 #include <linux/timekeeping.h>
 
+#include "group/lease.h"
 #include "peer/engine.h"
 #include "peer/gasp.h"
 #include "machine.h"
@@ -42,12 +43,28 @@ static void hb_machine_sleep(struct hb_net *hn, unsigned long reason)
  */
 static void hb_machine_wake(struct hb_net *hn, unsigned long reason)
 {
+	struct hb_group *group;
+
 	if (!hn->asleep)
 		return;
+	/* The clock stood still, so old votes would count too long. */
+	list_for_each_entry(group, &hn->groups, list) {
+		hb_lease_abandon(group);
+		hb_group_start(group);
+	}
 	if (*hn->name)
 		hn->incarnation = get_random_u64();
 	WRITE_ONCE(hn->woke_ns, ktime_get_ns());
 	hb_machine_switch(hn, false, reason);
+}
+
+/* The application would sleep through the end of its lease, and work on. */
+static void hb_machine_suspend(struct hb_net *hn, unsigned long veto)
+{
+	if (hn->net->user_ns == &init_user_ns && hb_leases_are_held(hn))
+		*(bool *)veto = true;
+	else if (!*(bool *)veto)
+		hb_machine_sleep(hn, HB_REASON_SUSPEND);
 }
 
 static int hb_machine_reboot(struct notifier_block *nb, unsigned long code,
@@ -62,19 +79,24 @@ static int hb_machine_reboot(struct notifier_block *nb, unsigned long code,
 static int hb_machine_pm(struct notifier_block *nb, unsigned long event,
 			 void *unused)
 {
+	bool veto = false;
+
 	switch (event) {
 	case PM_SUSPEND_PREPARE:
 	case PM_HIBERNATION_PREPARE:
 	case PM_RESTORE_PREPARE:
-		hb_nets_each(hb_machine_sleep, HB_REASON_SUSPEND);
-		break;
+		hb_nets_each(hb_machine_suspend, (unsigned long)&veto);
+		if (!veto)
+			break;
+		pr_warn("no suspend while this node holds a lease\n");
+		fallthrough;
 	case PM_POST_SUSPEND:
 	case PM_POST_HIBERNATION:
 	case PM_POST_RESTORE:
 		hb_nets_each(hb_machine_wake, HB_REASON_SUSPEND);
 		break;
 	}
-	return NOTIFY_DONE;
+	return veto ? notifier_from_errno(-EBUSY) : NOTIFY_DONE;
 }
 
 /* Do packets on this path leave over a device, perhaps over a VLAN on it? The

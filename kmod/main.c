@@ -5,6 +5,7 @@
 #include <linux/slab.h>
 
 #include "cpu/drain.h"
+#include "group/lease.h"
 #include "peer/engine.h"
 #include "node/event.h"
 #include "peer/gasp.h"
@@ -29,6 +30,7 @@ static int __net_init hb_net_init(struct net *net)
 	hn->net = net;
 	hn->generation = 1;
 	mutex_init(&hn->lock);
+	INIT_LIST_HEAD(&hn->groups);
 	spin_lock_init(&hn->refusals.lock);
 	hn->counters = alloc_percpu(struct hb_counters);
 	if (!hn->counters)
@@ -45,8 +47,13 @@ static int __net_init hb_net_init(struct net *net)
 static void __net_exit hb_net_pre_exit(struct net *net)
 {
 	struct hb_net *hn = hb_net_of(net);
+	struct hb_group *group, *safe;
 
 	mutex_lock(&hn->lock);
+	list_for_each_entry_safe(group, safe, &hn->groups, list) {
+		hb_lease_abandon(group);
+		hb_group_del(group);
+	}
 	hb_engine_del_all(hn, hb_net_end_reason);
 	hb_sock_mute(hn);
 	mutex_unlock(&hn->lock);

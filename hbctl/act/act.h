@@ -6,7 +6,7 @@
 #include <sys/types.h>
 
 #include "../cluster.h"
-#include "../cmd.h"
+#include "../group.h"
 
 /* Folders with a file for each node in a state. The systemd targets check the
  * first three. After a restart, hb-act knows from them what is left to do.
@@ -84,6 +84,7 @@ struct act_node {
 /**
  * struct act - everything
  * @nodes: by name
+ * @groups: as they were when the peers were read
  * @now_ns: CLOCK_MONOTONIC, when the peers were read
  * @wait_ms: when to look again without an event, or -1
  * @dry_run: print actions instead
@@ -94,6 +95,7 @@ struct act {
 	struct hb_cluster cluster;
 	struct act_node *nodes;
 	size_t n;
+	struct hb_groups groups;
 	__u64 now_ns;
 	int wait_ms;
 	bool dry_run;
@@ -166,5 +168,6 @@ void __printf(3, 4) act_log(enum act_message id, const char *name,
 
 void act_log_state(const struct hb_rec *event);
 void act_log_service(const struct hb_rec *event);
+void act_log_group(struct hb_rec *event);
 
 #endif

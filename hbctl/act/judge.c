@@ -88,6 +88,23 @@ static bool is_late(const struct act_node *node, const struct hb_rec *dead)
 	       2 * (detect + node->late_ns);
 }
 
+/* A group with the node, in which this machine misses most members, or NULL */
+static const char *isolated_in(const struct act *act, const char *node)
+{
+	const struct hb_list *list = &act->groups.list;
+	const char *name;
+	size_t i;
+
+	for (i = 0; i < list->n; i++) {
+		name = hb_str(list->v[i], HB_A_GROUP_NAME);
+		if (hb_uint(list->v[i], HB_A_GROUP_STATE) ==
+		    HB_GROUP_STATE_ISOLATED &&
+		    hb_member_find(&act->groups.members, name, node))
+			return name;
+	}
+	return NULL;
+}
+
 static bool is_recent(const struct act *act, const struct act_node *node)
 {
 	return node->acted_ns && act->now_ns < node->acted_ns + 60 * SECOND;
@@ -124,6 +141,7 @@ enum act_verdict act_judge(const struct act *act, const struct hb_list *peers,
 {
 	struct act_node *node = act_node(act, hb_str(dead, HB_A_PEER_NAME));
 	bool panic = hb_uint(dead, HB_A_PEER_REASON) == HB_REASON_PANIC;
+	const char *group = isolated_in(act, node->name);
 	struct tally n = { };
 	size_t i;
 
@@ -135,6 +153,9 @@ enum act_verdict act_judge(const struct act *act, const struct hb_list *peers,
 		return ACT_GO;
 	else if (is_unplugged(dead))
 		snprintf(why, size, "this machine has no link to the node");
+	else if (group)
+		snprintf(why, size, "this machine is isolated in group %s",
+			 group);
 	else if (n.silent > 1 && n.silent > n.up)
 		snprintf(why, size,
 			 "%u of %u nodes fell silent together, so this machine may be the problem",

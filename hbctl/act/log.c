@@ -7,6 +7,7 @@
 #include <unistd.h>
 #include <systemd/sd-journal.h>
 
+#include "../event.h"
 #include "../fmt.h"
 #include "act.h"
 
@@ -21,6 +22,7 @@
 
 #define ID_STATE	"c6f0d3d1ac2f4b0e8a40a1f8b1a7d0e1"
 #define ID_SERVICE	"5d28e0b7f4a14c6e9b03c7a1d86f52e9"
+#define ID_GROUP	"e4b96a1c07d84f35a2c8f1d07b5e63a9"
 #define ID_ACTION	"3f1c1de2f1a24a8a9b7d5f6c0e9b42d7"
 #define ID_WITHHELD	"9a5e7c33d2f94c0fb3a8e6d4157f20bc"
 #define ID_FAILED	"71b0c4a8e6534f2f8d19c5a27b3e90f4"
@@ -78,5 +80,25 @@ void act_log_service(const struct hb_rec *event)
 		 reason);
 	SEND(text, ID_SERVICE, LOG_NOTICE, "HB_PEER=%s", name, "HB_SERVICE=%s",
 	     service, "HB_SERVICE_STATE=%s", state, "HB_REASON=%s", reason,
+	     "HB_SEQ=%llu", hb_uint(event, HB_A_EVENT_SEQ));
+}
+
+void act_log_group(struct hb_rec *event)
+{
+	char type[HB_FMT_SIZE], text[2 * HB_FMT_SIZE] = "";
+	struct hb hb = {
+		.opts.no_timestamp = true,
+		.out.fp = fmemopen(text, sizeof(text), "w"),
+	};
+
+	if (!hb.out.fp)
+		return;
+	hb_event_print(&hb, event);
+	fclose(hb.out.fp);
+	hb_fmt_attr(event, HB_A_EVENT_TYPE, type, sizeof(type));
+	SEND(text, ID_GROUP, LOG_NOTICE, "HB_EVENT=%s", type,
+	     "HB_PEER=%s", hb_str(event, HB_A_EVENT_PEER),
+	     "HB_GROUP=%s", hb_str(event, HB_A_EVENT_GROUP),
+	     "HB_LEASE=%llu", hb_uint(event, HB_A_EVENT_LEASE),
 	     "HB_SEQ=%llu", hb_uint(event, HB_A_EVENT_SEQ));
 }

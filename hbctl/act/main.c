@@ -307,6 +307,9 @@ static int peers_take(void)
 
 	act.wait_ms = -1;
 	code = hb_list_read(&act.hb, HB_CMD_PEER_GET, "peers", NULL, &peers);
+	hb_groups_free(&act.groups);
+	if (!code && act.cluster.n_groups)
+		code = hb_groups_read(&act.hb, "groups", &act.groups);
 	act.now_ns = hb_clock_ns(CLOCK_MONOTONIC);
 	for (i = 0; i < peers.n; i++) {
 		node = act_node(&act, hb_str(peers.v[i], HB_A_PEER_NAME));
@@ -328,12 +331,14 @@ static int peers_take(void)
 	return code || !act.cluster.n_services ? code : services_take();
 }
 
-static void event_take(const struct hb_rec *event)
+static void event_take(struct hb_rec *event)
 {
 	struct act_node *node = act_node(&act, hb_str(event, HB_A_EVENT_PEER));
 
 	if (hb_uint(event, HB_A_EVENT_TYPE) == HB_EVENT_TYPE_SERVICE)
 		act_log_service(event);
+	if (event->tb[HB_A_EVENT_GROUP])
+		act_log_group(event);
 	if (hb_uint(event, HB_A_EVENT_TYPE) != HB_EVENT_TYPE_STATE)
 		return;
 	if (node)

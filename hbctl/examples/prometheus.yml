@@ -73,6 +73,24 @@ groups:
           summary: Service {{ $labels.service }} on {{ $labels.peer }} does not work
           description: Run hbctl service on any node to see the reason.
 
+      - alert: HbGroupIncomplete
+        expr: max by (group) (hb_group_members - hb_group_present) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: Group {{ $labels.group }} misses members
+          description: Another failure can fence the leader. Run hbctl group on a member.
+
+      - alert: HbCannotLead
+        expr: hb_group_state{state!="quorum"} or hb_lease_state{state="expired"}
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $labels.instance }} cannot lead group {{ $labels.group }}: {{ $labels.state }}'
+          description: Run hbctl group and hbctl events on this node.
+
       - alert: HbStalls
         expr: increase(hb_stalls_total[10m]) > 0
         for: 20m

@@ -26,8 +26,10 @@ static const struct hb_names auth_names = {
 } };
 
 static const struct hb_names event_type_names = {
-	"event-type", 7, (const char *const[]){
-	"state", "mistake", "stall", "one-way", "two-way", "path", "service"
+	"event-type", 17, (const char *const[]){
+	"state", "mistake", "stall", "one-way", "two-way", "path", "service",
+	"confirmed", "disputed", "takeover", "quorum", "isolated", "differs",
+	"lease", "released", "expired", "fenced"
 } };
 
 static const struct hb_names detect_names = {
@@ -50,6 +52,37 @@ static const struct hb_names service_reason_names = {
 	"service-reason", 9, (const char *const[]){
 	"none", "silent", "no-cpu", "error", "killed", "no-follower",
 	"no-unit", "no-process", "closed"
+} };
+
+static const struct hb_names fence_names = {
+	"fence", 4, (const char *const[]){
+	"event", "cgroup", "watchdog", "reboot"
+} };
+
+static const struct hb_names group_state_names = {
+	"group-state", 3, (const char *const[]){
+	"no-quorum", "quorum", "isolated"
+} };
+
+static const struct hb_names quorum_change_names = {
+	"quorum-change", 2, (const char *const[]){
+	"lost", "gained"
+} };
+
+static const struct hb_names member_state_names = {
+	"member-state", 6, (const char *const[]){
+	"unknown", "up", "silent", "disputed", "confirmed", "takeover"
+} };
+
+static const struct hb_names difference_names = {
+	"difference", 9, (const char *const[]){
+	"none", "never-heard", "no-group", "members", "quorum", "fence",
+	"dry-run", "lease-time", "fence-time"
+} };
+
+static const struct hb_names lease_state_names = {
+	"lease-state", 4, (const char *const[]){
+	"none", "valid", "fencing", "expired"
 } };
 
 static const struct hb_set key_set = {
@@ -197,18 +230,70 @@ static const struct hb_set services_set = {
 	{ "service", HB_KIND_LIST, .nest = &service_set },
 } };
 
+static const struct hb_set witness_set = {
+	"witness", 1, (const struct hb_attr[]){
+	{ },
+	{ "name", HB_KIND_STRING },
+} };
+
+static const struct hb_set member_set = {
+	"member", 10, (const struct hb_attr[]){
+	{ },
+	{ "name", HB_KIND_STRING },
+	{ "group", HB_KIND_STRING },
+	{ "state", HB_KIND_ENUM, 4, .names = &member_state_names },
+	{ "difference", HB_KIND_ENUM, 4, .names = &difference_names },
+	{ "votes", HB_KIND_UINT },
+	{ "heard-by", HB_KIND_UINT },
+	{ "members", HB_KIND_UINT },
+	{ "witness", HB_KIND_LIST, .nest = &witness_set },
+	{ "lease", HB_KIND_UINT },
+	{ "ended-lease", HB_KIND_UINT },
+} };
+
+static const struct hb_set group_set = {
+	"group", 15, (const struct hb_attr[]){
+	{ },
+	{ "name", HB_KIND_STRING },
+	{ "member", HB_KIND_LIST, .nest = &member_set },
+	{ "quorum", HB_KIND_UINT, 4,
+	  .min = 2, .max = HB_MEMBERS_MAX },
+	{ "lease-time-us", HB_KIND_US, 4,
+	  .min = HB_GROUP_TIME_MIN_US, .max = HB_GROUP_TIME_MAX_US },
+	{ "fence", HB_KIND_ENUM, 4, .names = &fence_names },
+	{ "fence-time-us", HB_KIND_US, 4,
+	  .min = HB_GROUP_TIME_MIN_US, .max = HB_GROUP_TIME_MAX_US },
+	{ "fence-target", HB_KIND_STRING },
+	{ "dry-run", HB_KIND_BOOL, 4,
+	  .min = 0, .max = 1 },
+	{ "lease", HB_KIND_UINT },
+	{ "watchdog-fd", HB_KIND_UINT, 4 },
+	{ "state", HB_KIND_ENUM, 4, .names = &group_state_names },
+	{ "members", HB_KIND_UINT },
+	{ "present", HB_KIND_UINT },
+	{ "lease-state", HB_KIND_ENUM, 4, .names = &lease_state_names },
+	{ "lease-left-ns", HB_KIND_NS },
+} };
+
+static const struct hb_set groups_set = {
+	"groups", 1, (const struct hb_attr[]){
+	{ },
+	{ "group", HB_KIND_LIST, .nest = &group_set },
+} };
+
 static const struct hb_set change_set = {
-	"change", 5, (const struct hb_attr[]){
+	"change", 6, (const struct hb_attr[]){
 	{ },
 	{ "node", HB_KIND_NEST, .nest = &node_set },
 	{ "peer-new", HB_KIND_LIST, .nest = &peer_set },
 	{ "peer-set", HB_KIND_LIST, .nest = &peer_set },
 	{ "peer-del", HB_KIND_LIST, .nest = &peer_set },
 	{ "services", HB_KIND_NEST, .nest = &services_set },
+	{ "groups", HB_KIND_NEST, .nest = &groups_set },
 } };
 
 static const struct hb_set event_set = {
-	"event", 30, (const struct hb_attr[]){
+	"event", 40, (const struct hb_attr[]){
 	{ },
 	{ "seq", HB_KIND_UINT },
 	{ "type", HB_KIND_ENUM, 4, .names = &event_type_names },
@@ -240,6 +325,16 @@ static const struct hb_set event_set = {
 	{ "service-to", HB_KIND_ENUM, 4, .names = &service_state_names },
 	{ "service-reason", HB_KIND_ENUM, 4, .names = &service_reason_names },
 	{ "age-ns", HB_KIND_NS },
+	{ "group", HB_KIND_STRING },
+	{ "votes", HB_KIND_UINT },
+	{ "heard-by", HB_KIND_UINT },
+	{ "members", HB_KIND_UINT },
+	{ "quorum", HB_KIND_ENUM, 4, .names = &quorum_change_names },
+	{ "difference", HB_KIND_ENUM, 4, .names = &difference_names },
+	{ "lease", HB_KIND_UINT },
+	{ "fence", HB_KIND_ENUM, 4, .names = &fence_names },
+	{ "dry-run", HB_KIND_BOOL, 4 },
+	{ "processes", HB_KIND_UINT },
 } };
 
 static const struct hb_set events_set = {
@@ -346,4 +441,8 @@ const struct hb_operation hb_operations[] = {
 	[HB_CMD_SERVICE_SET] = { &service_set },
 	[HB_CMD_SERVICE_DEL] = { &service_set },
 	[HB_CMD_SERVICE_GET] = { &service_set, true },
+	[HB_CMD_GROUP_GET] = { &group_set, true },
+	[HB_CMD_MEMBER_GET] = { &member_set, true },
+	[HB_CMD_LEASE_NEW] = { &group_set },
+	[HB_CMD_LEASE_DEL] = { &group_set },
 };

@@ -18,7 +18,7 @@ KINDS = {
     r"-ns$": "NS",
     r"-us$": "US",
     r"-ppb$": "PPB",
-    r"^(enabled|listed|one-way|remote-defect|remote-maintenance)$": "BOOL",
+    r"^(dry-run|enabled|listed|one-way|remote-defect|remote-maintenance)$": "BOOL",
     r"^(keys-set|key-found)$": "SLOTS",
     r"^ifindex$": "DEV",
 }
@@ -147,7 +147,7 @@ def print_json():
     objects = {name: each for name, each in sets.items() if "subset-of" not in each}
     stats = {"stats": {"$ref": "#/$defs/stats"}}
     defs = {name: json_object(each) for name, each in objects.items()
-            if name not in ("change", "services", "events")}
+            if name not in ("change", "services", "groups", "events")}
     defs["node"] = json_object(sets["node"], **stats)
     defs["path"] = json_object(sets["path"], stats={"$ref": "#/$defs/path-stats"},
                                peer={"type": "string", "description": "Name of the peer."})
@@ -161,7 +161,8 @@ def print_json():
                                    peer={"type": "string", "description": "Name of the peer."})
     defs.update((name, {"type": "object", "additionalProperties": False, "properties": keys})
                 for name, keys in COMPUTED.items())
-    lists = ["node", "peer", "path", "service", "event", "stats", "path-stats", *COMPUTED]
+    lists = ["node", "peer", "path", "service", "group", "member", "event", "stats",
+             "path-stats", *COMPUTED]
     overview = {"type": "object", "additionalProperties": False, "properties": {
         "node": {"$ref": "#/$defs/node"},
         "peers": {"type": "array", "items": {"$ref": "#/$defs/peer"}}}}

@@ -61,6 +61,7 @@ void hb_change_begin(struct hb_change *c, struct hb_net *hn)
 		.secrets = hn->secrets,
 	};
 	INIT_LIST_HEAD(&c->peers);
+	INIT_LIST_HEAD(&c->groups);
 }
 
 static struct hb_peer_next *hb_change_next(struct hb_change *c,
@@ -723,6 +724,9 @@ static int hb_change_check_name(const struct hb_change *c,
 
 	if (!c->rename)
 		return 0;
+	if (!c->has_groups && !list_empty(&c->hn->groups))
+		return hb_nl_refuse(extack, c->rename, -EBUSY,
+				    "name can't change while the groups list the old name");
 	xa_for_each(&c->hn->index, i, peer) {
 		if (peer->next && (peer->next->op == HB_CHANGE_NEW ||
 				   peer->next->op == HB_CHANGE_DEL))
@@ -880,6 +884,9 @@ static void hb_change_use(struct hb_change *c)
 	hb_change_use_node(c);
 	if (c->services)
 		hb_change_use_services(c);
+	/* Before the peers, so that their first heartbeats have views */
+	if (c->has_groups)
+		hb_change_use_groups(c);
 	list_for_each_entry_safe(next, safe, &c->peers, list) {
 		hb_change_use_peer(next);
 		kfree(next);
@@ -895,6 +902,7 @@ static void hb_change_forget(struct hb_change *c)
 	unsigned int i;
 
 	hb_sock_free(&c->socks);
+	hb_change_forget_groups(c);
 	list_for_each_entry_safe(next, safe, &c->peers, list) {
 		for (i = 0; i < next->npaths; i++) {
 			if (hb_change_is_new(next->path[i].path))

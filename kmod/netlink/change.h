@@ -36,6 +36,8 @@ enum hb_change_op {
  * @socks: open if the port changes
  * @maintenance: of the node, or NULL
  * @services: the new list of services, or NULL
+ * @has_groups: @groups replaces the groups of the node
+ * @groups: the new groups
  */
 struct hb_change {
 	struct hb_net *hn;
@@ -50,6 +52,8 @@ struct hb_change {
 	struct hb_socks socks;
 	const struct nlattr *maintenance;
 	struct hb_services_next *services;
+	bool has_groups;
+	struct list_head groups;
 };
 
 /**
@@ -102,6 +106,22 @@ int hb_change_services(struct hb_change *c, const struct nlattr *list,
  * Context: process.
  */
 void hb_change_use_services(struct hb_change *c);
+
+/**
+ * hb_change_groups() - prepare a new list of groups
+ * @c: the change
+ * @list: the nest HB_A_CHANGE_GROUPS
+ * @extack: says what is wrong
+ *
+ * Context: process.
+ * Return: 0 or a negative error, with extack; then nothing may change.
+ */
+int hb_change_groups(struct hb_change *c, const struct nlattr *list,
+		     struct netlink_ext_ack *extack);
+
+/* The parts of hb_change_end() for groups, after success and after an error */
+void hb_change_use_groups(struct hb_change *c);
+void hb_change_forget_groups(struct hb_change *c);
 
 /**
  * hb_change_end() - carry out what was prepared, or forget it

@@ -3,6 +3,7 @@
 #include <linux/sched.h>
 #include <net/genetlink.h>
 
+#include "group/lease.h"
 #include "netlink/change.h"
 #include "node/family.h"
 #include "peer/engine.h"
@@ -143,6 +144,13 @@ static int hb_nl_check_leave(struct hb_net *hn, struct genl_info *info,
 				    info->attrs[HB_A_NODE_LEAVE_REASON],
 				    -EINVAL,
 				    "the node has no name, so it is in no cluster");
+	/* A reboot goes on anyway, so the fence must stop the application. */
+	if (reason == HB_REASON_LEAVE && hb_leases_are_held(hn))
+		return hb_nl_refuse(info->extack,
+				    info->attrs[HB_A_NODE_LEAVE] ?:
+				    info->attrs[HB_A_NODE_LEAVE_REASON],
+				    -EBUSY,
+				    "this node holds a lease, and would be fenced: release the lease first");
 	return 0;
 }
 
@@ -236,6 +244,8 @@ int hb_nl_change_doit(struct sk_buff *skb, struct genl_info *info)
 			break;
 		if (nla_type(attr) == HB_A_CHANGE_SERVICES) {
 			err = hb_change_services(&c, attr, info->extack);
+		} else if (nla_type(attr) == HB_A_CHANGE_GROUPS) {
+			err = hb_change_groups(&c, attr, info->extack);
 		} else if (nla_type(attr) != HB_A_CHANGE_NODE) {
 			err = hb_nl_change_nest(&c, attr, info->extack);
 		} else if (attr != node) {

@@ -105,6 +105,40 @@ static void hb_event_put_service(u8 **pos, const struct hb_event *ev)
 	hb_event_put_uint(pos, HB_A_EVENT_AGE_NS, ev->duration_ns);
 }
 
+static void hb_event_put_group(u8 **pos, const struct hb_event *ev)
+{
+	const struct hb_group_event *group = &ev->group;
+
+	hb_event_put_name(pos, HB_A_EVENT_GROUP, group->name,
+			  strnlen(group->name, sizeof(group->name)));
+	if (group->lease)
+		hb_event_put_uint(pos, HB_A_EVENT_LEASE, group->lease);
+	switch (ev->type) {
+	case HB_EVENT_TYPE_CONFIRMED:
+	case HB_EVENT_TYPE_DISPUTED:
+	case HB_EVENT_TYPE_TAKEOVER:
+		hb_event_put_u32(pos, HB_A_EVENT_VOTES, group->votes);
+		hb_event_put_u32(pos, HB_A_EVENT_HEARD_BY, group->heard_by);
+		hb_event_put_u32(pos, HB_A_EVENT_MEMBERS, group->members);
+		hb_event_put_uint(pos, HB_A_EVENT_SILENCE_NS, ev->silence_ns);
+		break;
+	case HB_EVENT_TYPE_QUORUM:
+		hb_event_put_u32(pos, HB_A_EVENT_QUORUM, group->detail);
+		break;
+	case HB_EVENT_TYPE_DIFFERS:
+		hb_event_put_u32(pos, HB_A_EVENT_DIFFERENCE, group->detail);
+		break;
+	case HB_EVENT_TYPE_FENCED:
+		hb_event_put_u32(pos, HB_A_EVENT_PROCESSES, group->processes);
+		fallthrough;
+	case HB_EVENT_TYPE_EXPIRED:
+		hb_event_put_u32(pos, HB_A_EVENT_FENCE, group->detail);
+		hb_event_put_u32(pos, HB_A_EVENT_DRY_RUN, group->dry_run);
+		hb_event_put_uint(pos, HB_A_EVENT_LATE_NS, ev->late_ns);
+		break;
+	}
+}
+
 static void hb_event_put_change(u8 **pos, const struct hb_event *ev)
 {
 	hb_event_put_path(pos, ev);
@@ -130,6 +164,8 @@ bool hb_event_put(struct sk_buff *skb, const struct hb_event *ev)
 	hb_event_put_uint(&pos, HB_A_EVENT_PEER_ID, ev->peer_id);
 	if (ev->type == HB_EVENT_TYPE_SERVICE)
 		hb_event_put_service(&pos, ev);
+	else if (ev->type >= HB_EVENT_TYPE_CONFIRMED)
+		hb_event_put_group(&pos, ev);
 	else
 		hb_event_put_change(&pos, ev);
 	((struct nlattr *)nest)->nla_len = pos - nest;

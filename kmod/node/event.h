@@ -14,6 +14,18 @@ struct sk_buff;
 /* Bound of what one event takes in a message, name included */
 #define HB_EVENT_MAX_SIZE	328
 
+/* The part of an event about a group. The name may have no 0 at its end. */
+struct hb_group_event {
+	char name[HB_NAME_MAX] __nonstring;
+	u8 detail;		/* the quorum, the difference or the fence */
+	u64 lease;
+	u32 processes;
+	u8 votes;
+	u8 heard_by;
+	u8 members;
+	bool dry_run;
+};
+
 /* An event. The netlink specification describes its attributes. */
 struct hb_event {
 	u64 seq;		/* set by hb_event_log() */
@@ -32,6 +44,7 @@ struct hb_event {
 			struct hb_addr addr;	/* of a path that changed */
 		};
 		char service[HB_NAME_MAX + 1];	/* of HB_EVENT_TYPE_SERVICE */
+		struct hb_group_event group;
 	};
 	u32 cpu;
 	u32 missed;

@@ -31,7 +31,32 @@ static const struct netlink_range_validation hb_a_service_detect_us_range = {
 	.max	= HB_SERVICE_DETECT_MAX_US,
 };
 
+static const struct netlink_range_validation hb_a_group_lease_time_us_range = {
+	.min	= HB_GROUP_TIME_MIN_US,
+	.max	= HB_GROUP_TIME_MAX_US,
+};
+
+static const struct netlink_range_validation hb_a_group_fence_time_us_range = {
+	.min	= HB_GROUP_TIME_MIN_US,
+	.max	= HB_GROUP_TIME_MAX_US,
+};
+
 /* Common nested types */
+const struct nla_policy hb_group_change_nl_policy[HB_A_GROUP_DRY_RUN + 1] = {
+	[HB_A_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
+	[HB_A_GROUP_MEMBER] = NLA_POLICY_NESTED(hb_member_change_nl_policy),
+	[HB_A_GROUP_QUORUM] = NLA_POLICY_RANGE(NLA_U32, 2, HB_MEMBERS_MAX),
+	[HB_A_GROUP_LEASE_TIME_US] = NLA_POLICY_FULL_RANGE(NLA_U32, &hb_a_group_lease_time_us_range),
+	[HB_A_GROUP_FENCE] = NLA_POLICY_MAX(NLA_U32, 3),
+	[HB_A_GROUP_FENCE_TIME_US] = NLA_POLICY_FULL_RANGE(NLA_U32, &hb_a_group_fence_time_us_range),
+	[HB_A_GROUP_FENCE_TARGET] = { .type = NLA_NUL_STRING, .len = HB_FENCE_TARGET_MAX, },
+	[HB_A_GROUP_DRY_RUN] = NLA_POLICY_MAX(NLA_U32, 1),
+};
+
+const struct nla_policy hb_groups_nl_policy[HB_A_GROUPS_GROUP + 1] = {
+	[HB_A_GROUPS_GROUP] = NLA_POLICY_NESTED(hb_group_change_nl_policy),
+};
+
 const struct nla_policy hb_key_nl_policy[HB_A_KEY_SECRET + 1] = {
 	[HB_A_KEY_SLOT] = NLA_POLICY_RANGE(NLA_U32, 1, HB_KEY_SLOTS),
 	[HB_A_KEY_SECRET] = NLA_POLICY_EXACT_LEN(HB_KEY_LEN),
@@ -45,6 +70,10 @@ const struct nla_policy hb_lateness_nl_policy[HB_A_LATENESS_LOCAL_NS + 1] = {
 	[HB_A_LATENESS_PEER_NS] = { .type = NLA_UINT, },
 	[HB_A_LATENESS_NETWORK_NS] = { .type = NLA_UINT, },
 	[HB_A_LATENESS_LOCAL_NS] = { .type = NLA_UINT, },
+};
+
+const struct nla_policy hb_member_change_nl_policy[HB_A_MEMBER_NAME + 1] = {
+	[HB_A_MEMBER_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
 };
 
 const struct nla_policy hb_node_change_nl_policy[HB_A_NODE_MAINTENANCE_US + 1] = {
@@ -196,12 +225,13 @@ static const struct nla_policy hb_path_get_nl_policy[HB_A_PEER_NAME + 1] = {
 };
 
 /* HB_CMD_CHANGE - do */
-static const struct nla_policy hb_change_nl_policy[HB_A_CHANGE_SERVICES + 1] = {
+static const struct nla_policy hb_change_nl_policy[HB_A_CHANGE_GROUPS + 1] = {
 	[HB_A_CHANGE_NODE] = NLA_POLICY_NESTED(hb_node_change_nl_policy),
 	[HB_A_CHANGE_PEER_NEW] = NLA_POLICY_NESTED(hb_peer_change_nl_policy),
 	[HB_A_CHANGE_PEER_SET] = NLA_POLICY_NESTED(hb_peer_change_nl_policy),
 	[HB_A_CHANGE_PEER_DEL] = NLA_POLICY_NESTED(hb_peer_change_nl_policy),
 	[HB_A_CHANGE_SERVICES] = NLA_POLICY_NESTED(hb_services_nl_policy),
+	[HB_A_CHANGE_GROUPS] = NLA_POLICY_NESTED(hb_groups_nl_policy),
 };
 
 /* HB_CMD_EVENT_GET - dump */
@@ -234,6 +264,18 @@ static const struct nla_policy hb_service_set_nl_policy[HB_A_SERVICE_UNIT + 1] =
 /* HB_CMD_SERVICE_DEL - do */
 static const struct nla_policy hb_service_del_nl_policy[HB_A_SERVICE_NAME + 1] = {
 	[HB_A_SERVICE_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
+};
+
+/* HB_CMD_LEASE_NEW - do */
+static const struct nla_policy hb_lease_new_nl_policy[HB_A_GROUP_WATCHDOG_FD + 1] = {
+	[HB_A_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
+	[HB_A_GROUP_LEASE] = { .type = NLA_UINT, },
+	[HB_A_GROUP_WATCHDOG_FD] = { .type = NLA_U32, },
+};
+
+/* HB_CMD_LEASE_DEL - do */
+static const struct nla_policy hb_lease_del_nl_policy[HB_A_GROUP_NAME + 1] = {
+	[HB_A_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
 };
 
 /* Ops table for hb */
@@ -312,7 +354,7 @@ static const struct genl_split_ops hb_nl_ops[] = {
 		.cmd		= HB_CMD_CHANGE,
 		.doit		= hb_nl_change_doit,
 		.policy		= hb_change_nl_policy,
-		.maxattr	= HB_A_CHANGE_SERVICES,
+		.maxattr	= HB_A_CHANGE_GROUPS,
 		.flags		= GENL_UNS_ADMIN_PERM | GENL_CMD_CAP_DO,
 	},
 	{
@@ -359,6 +401,30 @@ static const struct genl_split_ops hb_nl_ops[] = {
 		.cmd	= HB_CMD_SERVICE_GET,
 		.dumpit	= hb_nl_service_get_dumpit,
 		.flags	= GENL_CMD_CAP_DUMP,
+	},
+	{
+		.cmd	= HB_CMD_GROUP_GET,
+		.dumpit	= hb_nl_group_get_dumpit,
+		.flags	= GENL_CMD_CAP_DUMP,
+	},
+	{
+		.cmd	= HB_CMD_MEMBER_GET,
+		.dumpit	= hb_nl_member_get_dumpit,
+		.flags	= GENL_CMD_CAP_DUMP,
+	},
+	{
+		.cmd		= HB_CMD_LEASE_NEW,
+		.doit		= hb_nl_lease_new_doit,
+		.policy		= hb_lease_new_nl_policy,
+		.maxattr	= HB_A_GROUP_WATCHDOG_FD,
+		.flags		= GENL_UNS_ADMIN_PERM | GENL_CMD_CAP_DO,
+	},
+	{
+		.cmd		= HB_CMD_LEASE_DEL,
+		.doit		= hb_nl_lease_del_doit,
+		.policy		= hb_lease_del_nl_policy,
+		.maxattr	= HB_A_GROUP_NAME,
+		.flags		= GENL_UNS_ADMIN_PERM | GENL_CMD_CAP_DO,
 	},
 };
 

@@ -13,8 +13,11 @@
 #include <uapi/linux/hb.h>
 
 /* Common nested types */
+extern const struct nla_policy hb_group_change_nl_policy[HB_A_GROUP_DRY_RUN + 1];
+extern const struct nla_policy hb_groups_nl_policy[HB_A_GROUPS_GROUP + 1];
 extern const struct nla_policy hb_key_nl_policy[HB_A_KEY_SECRET + 1];
 extern const struct nla_policy hb_lateness_nl_policy[HB_A_LATENESS_LOCAL_NS + 1];
+extern const struct nla_policy hb_member_change_nl_policy[HB_A_MEMBER_NAME + 1];
 extern const struct nla_policy hb_node_change_nl_policy[HB_A_NODE_MAINTENANCE_US + 1];
 extern const struct nla_policy hb_path_nl_policy[HB_A_PATH_LATENESS + 1];
 extern const struct nla_policy hb_peer_change_nl_policy[HB_A_PEER_MAINTENANCE_US + 1];
@@ -40,6 +43,10 @@ int hb_nl_service_new_doit(struct sk_buff *skb, struct genl_info *info);
 int hb_nl_service_set_doit(struct sk_buff *skb, struct genl_info *info);
 int hb_nl_service_del_doit(struct sk_buff *skb, struct genl_info *info);
 int hb_nl_service_get_dumpit(struct sk_buff *skb, struct netlink_callback *cb);
+int hb_nl_group_get_dumpit(struct sk_buff *skb, struct netlink_callback *cb);
+int hb_nl_member_get_dumpit(struct sk_buff *skb, struct netlink_callback *cb);
+int hb_nl_lease_new_doit(struct sk_buff *skb, struct genl_info *info);
+int hb_nl_lease_del_doit(struct sk_buff *skb, struct genl_info *info);
 
 enum {
 	HB_NLGRP_EVENTS,

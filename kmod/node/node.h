@@ -121,6 +121,9 @@ struct hb_refusals {
  * @events: events of the namespace, from the naming of the node on; has its
  *	own lock
  * @services: services of the node, from the first one on; has its own lock
+ * @groups: groups of the node; written under @lock, read under RCU
+ * @views_len: bytes that @groups take in a heartbeat at most, or 0 without
+ *	groups; written under @lock, read without one
  */
 struct hb_net {
 	struct net *net;
@@ -145,6 +148,8 @@ struct hb_net {
 	struct hb_counters __percpu *counters;
 	struct hb_event_ring *events;
 	struct hb_services *services;
+	struct list_head groups;
+	u16 views_len;
 };
 
 extern unsigned int hb_net_id;

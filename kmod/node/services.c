@@ -169,13 +169,13 @@ u64 hb_services_write(struct hb_services *services, u64 after, u64 from,
 		      u64 now, u8 *buf, size_t *len)
 {
 	const struct hb_service *service;
-	size_t end;
+	size_t end, room = *len;
 
 	*len = hb_news_begin(after, buf);
 	spin_lock(&services->lock);
 	while ((service = hb_services_next_locked(services, after, from))) {
 		end = hb_news_add(service, now, buf, *len);
-		if (end == *len)
+		if (end == *len || end > room)
 			break;
 		*len = end;
 		after = service->change;

@@ -148,7 +148,7 @@ bool hb_services_update_locked(struct hb_net *hn, u8 slot);
  *	hears the last one of each service.
  * @now: CLOCK_MONOTONIC in ns
  * @buf: HB_WIRE_NEWS_MAX bytes
- * @len: set to the number of bytes written
+ * @len: room in the packet; set to the number of bytes written
  *
  * Context: softirq, or process with BH disabled.
  * Return: number of the last change in @buf.

@@ -138,6 +138,7 @@ void hb_beat_add_news(struct hb_path *path, struct hb_effects *fx, u64 now)
 		told->seq = 0;
 		return;
 	}
+	fx->letter->len = HB_WIRE_NEWS_MAX - READ_ONCE(path->hn->views_len);
 	last = hb_services_write(services, known->heard, known->from, now,
 				 fx->letter->value, &fx->letter->len);
 	if (told->seq)

@@ -101,6 +101,7 @@ void hb_engine_start(struct hb_peer *peer, const struct hb_peer_cfg *cfg)
 		hb_for_each_path(path, peer)
 			hb_engine_begin(path, peer->since_ns);
 	}
+	hb_step_tell_groups(peer, false);
 	spin_unlock_bh(&peer->lock);
 }
 
@@ -269,6 +270,7 @@ void hb_engine_del(struct hb_peer *peer, u8 reason)
 	hb_peer_del(peer);
 	spin_lock_bh(&peer->lock);
 	peer->dead = true;
+	hb_step_tell_groups(peer, false);
 	spin_unlock_bh(&peer->lock);
 	hb_for_each_path(path, peer) {
 		hb_engine_do(path, hb_engine_leave, reason);

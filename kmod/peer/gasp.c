@@ -249,7 +249,7 @@ static struct sk_buff *hb_gasp_frame(struct hb_path *path,
 
 	if (!skb)
 		return NULL;
-	skb_put(skb, hb_peer_write(path->peer, pdu, NULL,
+	skb_put(skb, hb_peer_write(path->peer, pdu, NULL, false,
 				   skb_tail_pointer(skb)));
 	hb_tx_push(skb, way);
 	skb->dev = way->dst->dev;

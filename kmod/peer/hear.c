@@ -3,6 +3,7 @@
 #include <linux/timekeeping.h>
 
 #include "cpu/stall.h"
+#include "group/group.h"
 #include "node/trace.h"
 #include "path/detect.h"
 #include "path/pace.h"
@@ -155,6 +156,8 @@ static void hb_hear_take_life(struct hb_path *path, struct hb_effects *fx,
 		hb_hear_set_one_way(path, fx, false, now);
 	hb_beat_measure_rtt(path, pdu, now);
 	hb_hear_learn(path, pdu, now);
+	if (!list_empty(&path->hn->groups))
+		hb_groups_hear(path->hn, pdu);
 	if (pdu->news)
 		hb_news_hear(path, fx, pdu, now);
 	if (path->told.seq)

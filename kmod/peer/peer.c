@@ -4,6 +4,7 @@
 #include <linux/slab.h>
 #include <linux/string.h>
 
+#include "group/group.h"
 #include "peer/peer.h"
 #include "peer/services.h"
 
@@ -164,7 +165,7 @@ void hb_peer_set_keys(struct hb_peer *peer, struct hb_keys *keys)
 }
 
 size_t hb_peer_write(const struct hb_peer *peer, struct hb_pdu *pdu,
-		     const struct hb_letter *letter, u8 *buf)
+		     const struct hb_letter *letter, bool views, u8 *buf)
 {
 	const struct hb_keys *keys = rcu_dereference(peer->keys);
 
@@ -176,6 +177,8 @@ size_t hb_peer_write(const struct hb_peer *peer, struct hb_pdu *pdu,
 	if (letter)
 		hb_wire_extend(pdu, buf, HB_WIRE_TLV_SERVICES, letter->value,
 			       letter->len);
+	if (views)
+		hb_groups_tell(peer->hn, pdu, buf);
 	if (keys)
 		hb_auth_sign(&keys->auth, buf, pdu->length);
 	return pdu->length;

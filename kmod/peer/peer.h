@@ -256,13 +256,14 @@ void hb_peer_set_keys(struct hb_peer *peer, struct hb_keys *keys);
  * @peer: whose key signs
  * @pdu: what to say; the flag of the tag and the length are set here
  * @letter: news that go with it, or NULL
- * @buf: HB_WIRE_SENT_LEN bytes; with @letter HB_WIRE_MAX_LEN
+ * @views: add the views of the groups; BH must be disabled then
+ * @buf: HB_WIRE_SENT_LEN bytes; with @letter or @views HB_WIRE_MAX_LEN
  *
  * Context: under RCU.
  * Return: their number.
  */
 size_t hb_peer_write(const struct hb_peer *peer, struct hb_pdu *pdu,
-		     const struct hb_letter *letter, u8 *buf);
+		     const struct hb_letter *letter, bool views, u8 *buf);
 
 /**
  * hb_path_new() - allocate a path that does not belong to its peer yet

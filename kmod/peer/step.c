@@ -5,6 +5,7 @@
 #include <linux/skbuff.h>
 #include <linux/slab.h>
 
+#include "group/group.h"
 #include "node/event.h"
 #include "node/trace.h"
 #include "path/tx.h"
@@ -14,12 +15,15 @@
 
 static int hb_step_transmit(struct hb_peer *peer, struct hb_effects *fx)
 {
+	bool views = READ_ONCE(peer->hn->views_len) &&
+		     fx->pdu.type == HB_WIRE_BEAT;
 	struct sk_buff *skb;
 
-	skb = hb_tx_alloc(fx->letter ? HB_WIRE_MAX_LEN : HB_WIRE_SENT_LEN);
+	skb = hb_tx_alloc(fx->letter || views ? HB_WIRE_MAX_LEN :
+						HB_WIRE_SENT_LEN);
 	if (!skb)
 		return -ENOMEM;
-	skb_put(skb, hb_peer_write(peer, &fx->pdu, fx->letter,
+	skb_put(skb, hb_peer_write(peer, &fx->pdu, fx->letter, views,
 				   skb_tail_pointer(skb)));
 	trace_hb_tx(peer->id, fx->pdu.seq, fx->pdu.session, fx->pdu.echo);
 	return hb_tx_send(fx->path, skb, fx->confirm);
@@ -127,6 +131,22 @@ static void hb_step_end(struct hb_peer *peer, u64 now)
 	}
 }
 
+void hb_step_tell_groups(struct hb_peer *peer, bool silent)
+{
+	enum hb_contact contact = HB_CONTACT_AWAITED;
+
+	lockdep_assert_held(&peer->lock);
+	if (list_empty(&peer->hn->groups))
+		return;
+	if (peer->dead || peer->state == HB_STATE_ADMIN_DOWN)
+		contact = HB_CONTACT_NONE;
+	else if (hb_peer_is_heard(peer))
+		contact = HB_CONTACT_HEARD;
+	else if (silent)
+		contact = HB_CONTACT_SILENT;
+	hb_groups_contact(peer->hn, peer->id, contact);
+}
+
 void hb_step(struct hb_peer *peer, struct hb_effects *fx,
 	     const struct hb_fact *fact)
 {
@@ -153,6 +173,8 @@ void hb_step(struct hb_peer *peer, struct hb_effects *fx,
 		if (step.act & HB_ACT_END)
 			hb_step_end(peer, fact->now);
 	} while (step.act & HB_ACT_AGAIN);
+	if (fact->event != HB_FSM_BEAT)
+		hb_step_tell_groups(peer, fact->event == HB_FSM_EXPIRED);
 }
 
 void hb_step_path(struct hb_peer *peer, struct hb_effects *fx,

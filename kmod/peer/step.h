@@ -63,4 +63,13 @@ u64 hb_step_held_ns(const struct hb_peer *peer, u64 now);
  */
 void hb_step_apply(struct hb_peer *peer, struct hb_effects *fx);
 
+/**
+ * hb_step_tell_groups() - tell the groups whether this node hears a peer
+ * @peer: the peer
+ * @silent: the detection time has passed, unless a path is still heard
+ *
+ * Context: under the peer's lock.
+ */
+void hb_step_tell_groups(struct hb_peer *peer, bool silent);
+
 #endif /* _HB_STEP_H */

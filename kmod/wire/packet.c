@@ -82,6 +82,8 @@ static void hb_wire_read_hdr(const struct hb_wire_hdr *hdr, struct hb_pdu *pdu)
 	/* A reason that a later version adds is no reason to drop. */
 	pdu->reason = hdr->reason < HB_REASONS ? hdr->reason : HB_REASON_NONE;
 	pdu->news = NULL;
+	pdu->views = NULL;
+	pdu->views_len = 0;
 }
 
 static bool hb_wire_interval_ok(u32 us)
@@ -117,6 +119,9 @@ static int hb_wire_walk(const u8 *pos, size_t left, struct hb_pdu *pdu)
 		if (tlv.type == cpu_to_be16(HB_WIRE_TLV_SERVICES)) {
 			pdu->news = pos + sizeof(tlv);
 			pdu->news_len = size - sizeof(tlv);
+		} else if (tlv.type == cpu_to_be16(HB_WIRE_TLV_GROUPS)) {
+			pdu->views = pos + sizeof(tlv);
+			pdu->views_len = size - sizeof(tlv);
 		}
 		pos += size;
 		left -= size;

@@ -33,9 +33,11 @@ struct hb_pdu {
 	u8 path;
 	u8 health;
 	u8 reason;
-	/* Only in a packet that was received: the value of the extension */
+	/* Only in a packet that was received: the values of extensions */
 	u16 news_len;
+	u16 views_len;
 	const u8 *news;
+	const u8 *views;
 };
 
 /**

@@ -18,7 +18,7 @@ enum hb_wire_limits {
 /* Types of extensions. A receiver skips those that it does not know. */
 enum hb_wire_tlv_type {
 	HB_WIRE_TLV_SERVICES = 1,	/* news about the sender's services */
-	HB_WIRE_TLV_GROUP = 2,		/* for later: whom the sender hears */
+	HB_WIRE_TLV_GROUPS = 2,		/* whom the sender hears */
 };
 
 enum hb_wire_type {
@@ -131,6 +131,44 @@ struct hb_wire_service {
 	u8	state;
 	u8	reason;
 	u8	name_len;
+} __packed;
+
+enum hb_wire_view_flags {
+	HB_WIRE_V_LEASE = 0x01,		/* struct hb_wire_lease follows */
+	HB_WIRE_V_DRY_RUN = 0x02,
+	HB_WIRE_V_HOLDS = 0x04,
+	HB_WIRE_V_CONFIRMS = 0x08,
+};
+
+/**
+ * struct hb_wire_view - the head of a view; see &struct hb_view
+ * @group: hash of the name of the group
+ * @members: hash of the names of the members
+ * @n: number of members
+ * @quorum: number of votes that decide
+ * @fence: enum hb_fence
+ * @flags: enum hb_wire_view_flags
+ *
+ * HB_WIRE_TLV_GROUPS has a view for each group of both nodes. A view ends with
+ * two bytes for every 8 members, in the order of their names. A bit in the
+ * first byte means alive, in the second byte silent, and in both bytes a vote.
+ */
+struct hb_wire_view {
+	__be32	group;
+	__be64	members;
+	u8	n;
+	u8	quorum;
+	u8	fence;
+	u8	flags;
+} __packed;
+
+/* The part of a view that leases need; see &struct hb_view */
+struct hb_wire_lease {
+	__be32	lease_us;
+	__be32	fence_us;
+	__be64	stamp;
+	__be64	echo;
+	__be64	lease;
 } __packed;
 
 #endif /* _HB_PROTO_H */

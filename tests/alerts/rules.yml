@@ -74,6 +74,10 @@ tests:
       - { series: 'hb_service_state{instance="a", peer="b", service="pg", state="exited"}', values: 1x120 }
       - { series: 'hb_service_state{instance="a", peer="c", service="pg", state="stopped"}', values: 1x120 }
       - { series: 'hb_stalls_total{instance="a"}', values: 0+1x120 }
+      - { series: 'hb_group_members{instance="a", group="db"}', values: 3x120 }
+      - { series: 'hb_group_present{instance="a", group="db"}', values: 2x120 }
+      - { series: 'hb_group_state{instance="a", group="db", state="quorum"}', values: 1x120 }
+      - { series: 'hb_lease_state{instance="b", group="db", state="expired"}', values: 1x120 }
       - { series: 'node_textfile_mtime_seconds{instance="a", file="/x/hb.prom"}', values: 0x120 }
       - { series: 'node_textfile_mtime_seconds{instance="b", file="/x/hb.prom"}', values: 0+15x120 }
     promql_expr_test:
@@ -86,3 +90,5 @@ tests:
           - { labels: '{alertname="HbServiceDown", peer="b"}', value: 1 }
           - { labels: '{alertname="HbStalls", instance="a"}', value: 1 }
           - { labels: '{alertname="HbMetricsOld", instance="a"}', value: 1 }
+          - { labels: '{alertname="HbGroupIncomplete"}', value: 1 }
+          - { labels: '{alertname="HbCannotLead", instance="b"}', value: 1 }

@@ -7,6 +7,7 @@
 
 #include "wire/packet.h"
 #include "wire/services.h"
+#include "wire/view.h"
 #include "fuzz.h"
 
 #define HDR_LEN		sizeof(struct hb_wire_hdr)
@@ -111,6 +112,7 @@ static void write_again(const u8 *value, size_t len)
 
 static void try(const u8 *buf, size_t len)
 {
+	struct hb_view view;
 	struct hb_pdu pdu;
 	int drop = hb_wire_decode(buf, len, &pdu);
 
@@ -122,6 +124,8 @@ static void try(const u8 *buf, size_t len)
 	encode_again(buf, &pdu);
 	if (pdu.news)
 		write_again(pdu.news, pdu.news_len);
+	if (hb_view_find(0, pdu.views, pdu.views_len, &view))
+		FUZZ_CHECK(hb_view_len(&view.terms) <= pdu.views_len);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

@@ -47,7 +47,7 @@ def completions():
             many = "..." in rest[0]
             offers = re.sub(r"\[.*?\]|\.{3}", "", rest.pop(0)).split("|")
             offers = {MEANING.get(word, word) for word in offers
-                      if word != "ADDR" and name not in ("peer add", "service add")}
+                      if word not in ("ADDR", "GROUP") and name not in ("peer add", "service add")}
             yield f"{before} _", offers
             before += " x"
             again = offers if many else again

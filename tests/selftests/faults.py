@@ -147,6 +147,10 @@ def requests(a, _b):
     failed += sweep_request(a, "change", swap[0], ("change", swap[1]))
     failed += sweep_request(a, "change", {"services": {"service": [{"name": "pg"}]}, **swap[0]},
                             ("change", {"services": {}, **swap[1]}))
+    groups = [{"name": name, "member": [{"name": "a"}, {"name": "x"}], "lease-time-us": 1000}
+              for name in "gh"]
+    failed += sweep_request(a, "change", {"groups": {"group": groups}, **swap[0]},
+                            ("change", {"groups": {}, **swap[1]}))
     a.do(*forget)
     assert failed > 10, f"only {failed} allocations"
 

@@ -34,7 +34,7 @@ BEAT, GOODBYE = 1, 2                                    # enum hb_wire_type
 
 # Attributes of a node or peer that change without a request
 LIVE = {"silence-ns", "since-ns", "rtt-ns", "qos", "lateness", "remote-stalled-us",
-        "held-us", "reason", "obstacle", "rx-beats", "rx-lost"}
+        "held-us", "reason", "obstacle", "rx-beats", "rx-lost", "lease-left-ns"}
 # Counters that change only with the configuration, or with the state of a peer
 STEADY = ("tx-errors", "tx-goodbyes", "events", "gasps-ready")
 
@@ -158,7 +158,8 @@ class Node:
 
     def state(self):
         """What only requests and peers can change: attributes, and counters."""
-        items = [self.do("node-get"), *self.peers(), *self.ynl.dump("service-get", {})]
+        items = [self.do("node-get"), *self.peers(), *self.ynl.dump("service-get", {}),
+                 *self.ynl.dump("group-get", {})]
         for item in items:
             if "maintenance-us" in item:
                 item["maintenance-us"] = "on"

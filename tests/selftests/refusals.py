@@ -17,9 +17,10 @@ import socket
 import subprocess
 import sys
 import tempfile
+import time
 
 from attributes import OF_A_PATH, key
-from nodes import HBCTL, ROOT, NlError, Node, add_both, check, enter, run_tests, \
+from nodes import HBCTL, ROOT, NlError, Node, add_both, check, enter, run, run_tests, \
     wait_for
 
 AT = [{"addr4": "10.0.0.9"}]
@@ -35,7 +36,7 @@ def hyphens(attrs):
     return {name.replace("_", "-"): value for name, value in attrs.items()}
 
 
-def yes(node, request, **attrs):
+def yes(node, request, /, **attrs):
     node.do(request, hyphens(attrs))
 
 
@@ -292,6 +293,8 @@ def user_namespace(_a, _b):
     yes(c, "node-set", name="c")
     no(c, "EPERM", "user", "in a user namespace, no process can report", "service-new",
        name="pg", user=0)
+    no(c, "EPERM", "groups.group.fence", "in a user namespace, a group has no fence", "change",
+       groups={"group": [group("abc", fence="reboot", fence_time_us=1000)]})
     yes(c, "peer-new", name="p", path=PATHS[:5], auth="none", interval_us=1000, enabled=0)
     fast = {"path": PATHS[:1], "auth": "none", "interval-us": 100, "enabled": 0}
     for request, attrs in (("peer-new", {**fast, "name": "q"}),
@@ -391,6 +394,87 @@ def units(a, _b):
         yes(a, "service-del", name=name)
 
 
+def group(members="abx", name="g", **attrs):
+    return {"name": name, "member": [{"name": each} for each in members],
+            "lease-time-us": 10 ** 6, **hyphens(attrs)}
+
+
+def groups(a, _b):
+    cgroup = {"fence": "cgroup", "fence_time_us": 1000}
+    for blame, why, *cases in (
+            ("", "a group has 2 to 64 members", group("a"), group(["a", *map(str, range(64))])),
+            ("", "a group names each member once", group("aba")),
+            ("", "this node must be a member of each of its groups", group("bc")),
+            ("", "a request names each group once", group(name="good")),
+            ("", "a group needs a lease time", {"name": "g", "member": group()["member"]}),
+            (".member", "name the member", group(member=[{}, {}])),
+            (".member.name", "a name has letters, digits and ._-:@ only", group("a/")),
+            (".quorum", "a quorum is more than half of the members, and at most all members",
+             group("abcd", quorum=2), group(quorum=4)),
+            ("", "a fence needs a fence time, and a target if it is a cgroup or a watchdog",
+             group(fence="reboot"), group(**cgroup), group(fence_target="x")),
+            (".fence-target", "a cgroup is a plain path below /sys/fs/cgroup, as in db.slice",
+             *(group(fence_target=path, **cgroup) for path in ("/x", "x/", "x//y", "x/..")))):
+        for case in cases:
+            no(a, "EINVAL", "groups.group" + blame, why, "change", peer_del=[{"name": "b"}],
+               groups={"group": [group(name="good"), case]})
+    no(a, "E2BIG", "groups.group",
+       "a heartbeat has room for 6 groups of 8 members, or 4 groups of 64", "change",
+       groups={"group": [group(name=name) for name in "1234567"]})
+    c = Node("c")
+    yes(c, "change", node={"name": "a"}, groups={"group": [group(name=name) for name in "123456"]})
+    no(c, "EBUSY", "name", "name can't change while the groups list the old name", "node-set",
+       name="b")
+    yes(c, "change", node={"name": "b"}, groups={"group": [group()]})
+    check("its member", [each["state"] for each in c.ynl.dump("member-get", {})],
+          ["unknown", "up", "unknown"])
+    c.close()
+
+
+def leases(a, b):
+    def refused(code, why, name, lease=1, **attrs):
+        tested.add(why)
+        check_refusal(a, "lease-new", {"name": name, "lease": lease, **hyphens(attrs)},
+                      (code, None, why))
+
+    fences = [group(name=name, fence=name, fence_target="none", fence_time_us=1000)
+              for name in ("cgroup", "watchdog")]
+    for each in a, b:
+        yes(each, "change", groups={"group": [group(), group("ab", "two"), *fences,
+                                              group(each.name + "xy", "alone")]})
+    time.sleep(2)
+    no(a, "EINVAL", "no name", "name the group", "lease-del")
+    no(a, "ENOENT", "name", "this node has no such group", "lease-del", name="none")
+    no(a, "EINVAL", "lease", "a lease needs a number, 1 or higher", "lease-new", name="g", lease=0)
+    no(a, "EINVAL", "name", "the quorum needs all members, so nobody could take over: add a member",
+       "lease-new", name="two", lease=1)
+    refused("EAGAIN", "too few members confirm that they hear this node", "alone")
+    for fd in 0, 999:
+        refused("EBADF", "the fence needs an open watchdog", "watchdog", watchdog_fd=fd)
+    for kind, code, why in (
+            ("tmpfs", "ENODEV", "the fence needs the root of cgroup v2 at /sys/fs/cgroup"),
+            ("cgroup2", "ENOENT",
+             "the cgroup of the fence is missing or read-only: start its slice first")):
+        run("mount", "-t", kind, "none", "/sys/fs/cgroup")
+        refused(code, why, "cgroup")
+    run("umount", "/sys/fs/cgroup", "/sys/fs/cgroup")
+    why = "a cgroup fence needs CAP_KILL, and other fences need CAP_SYS_BOOT"
+    for name, capability in ("cgroup", "kill"), ("watchdog", "sys_boot"):
+        assert why in subprocess.getoutput(
+            f"setpriv --bounding-set -{capability} {HBCTL} -n {a.space} lease {name} release")
+    # The second text needs a machine that resets, see fences.py. The third text needs a race.
+    tested.update((why, "the lease has expired, and the fence is at work",
+                   "this node is about to stop"))
+    yes(a, "lease-new", name="g", lease=2 ** 64 - 1)
+    refused("ESTALE", "a lease needs a higher number than the last lease", "g", 2 ** 64 - 1)
+    no(a, "EBUSY", "leave", "this node holds a lease, and would be fenced: release the lease first",
+       "node-set", leave=True)
+    no(a, "EBUSY", "groups", "a group can't change while a member holds a lease: release the "
+       "lease first", "change", groups={})
+    yes(a, "lease-del", name="g")
+    yes(a, "change", groups={})
+
+
 def attributes_of_replies(a, _b):
     """No request takes an attribute that only replies have."""
     for request, op in a.family.ops.items():
@@ -462,5 +546,5 @@ def every_text_has_a_test(_a, _b):
 sys.exit(run_tests((
     node_without_a_name, another_name, pair_is_up, node, keys_of_the_node, peers,
     keys_of_a_peer, addresses, paths, detection, transactions, packets_of_a_new_peer,
-    user_namespace, services, units, attributes_of_replies, privileges, privileges_of_hbctl,
-    every_text_has_a_test)))
+    user_namespace, services, units, groups, leases, attributes_of_replies, privileges,
+    privileges_of_hbctl, every_text_has_a_test)))

@@ -4,11 +4,13 @@
 
 #include "wire/packet.c"
 #include "wire/services.c"
+#include "wire/view.c"
 #include "wire/auth.c"
 #include "wire/session.c"
 #include "rules/fsm.c"
 #include "rules/blame.c"
 #include "rules/qos.c"
+#include "rules/quorum.c"
 #include "rules/damping.c"
 #include "rules/estimator.c"
 

@@ -33,6 +33,8 @@ void kunit_add_suite(struct kunit_suite *suite);
 void kunit_fail(struct kunit *test, bool abort, const char *file, int line,
 		const char *format, ...);
 
+#define kunit_info(_test, ...)	((void)(_test), printf("# " __VA_ARGS__))
+
 #define KUNIT_CASE(_name)	{ .name = #_name, .run_case = _name }
 #define KUNIT_CASE_PARAM(_name, _gen) \
 	{ .name = #_name, .run_case = _name, .generate_params = _gen }

@@ -96,6 +96,33 @@ definitions:
     value: 255
     doc: Longest name of a systemd unit, in bytes.
   -
+    type: const
+    name: views-max
+    value: 300
+    doc: |
+      Bytes in a heartbeat for all groups of a node. A group takes 16 bytes, 32
+      for leases, and 2 for every 8 members.
+  -
+    type: const
+    name: members-max
+    value: 64
+    doc: Number of members that a group can have.
+  -
+    type: const
+    name: group-time-min-us
+    value: 1000
+    doc: Shortest lease time and fence time, in microseconds.
+  -
+    type: const
+    name: group-time-max-us
+    value: 600000000
+    doc: Longest lease time and fence time, in microseconds.
+  -
+    type: const
+    name: fence-target-max
+    value: 127
+    doc: Longest path of a cgroup or a watchdog, in bytes.
+  -
     type: enum
     name: state
     doc: State of a peer or a path, as this node sees it.
@@ -256,6 +283,36 @@ definitions:
       -
         name: service
         doc: A service of a peer, or of this node, changed its state.
+      -
+        name: confirmed
+        doc: A quorum of a group does not hear a member.
+      -
+        name: disputed
+        doc: This node does not hear a member, but other members do.
+      -
+        name: takeover
+        doc: The lease of a member has ended, and its fence time has passed.
+      -
+        name: quorum
+        doc: This node has gained or lost the quorum of a group.
+      -
+        name: isolated
+        doc: This node does not hear most members of a group.
+      -
+        name: differs
+        doc: A member has other settings for a group. Its votes do not count.
+      -
+        name: lease
+        doc: This node has got a lease.
+      -
+        name: released
+        doc: The application has given up the lease of this node.
+      -
+        name: expired
+        doc: The lease of this node has ended. The fence starts.
+      -
+        name: fenced
+        doc: The fence has killed a cgroup, or would have acted in a dry run.
   -
     type: enum
     name: detect
@@ -347,6 +404,114 @@ definitions:
       -
         name: closed
         doc: The process closed its file without the word stop.
+  -
+    type: enum
+    name: fence
+    entries:
+      -
+        name: event
+        doc: Only an event reports the end of a lease. Nobody can take over.
+      -
+        name: cgroup
+        doc: Kill all processes of a cgroup, and freeze the cgroup.
+      -
+        name: watchdog
+        doc: Stop feeding a watchdog.
+      -
+        name: reboot
+        doc: Kill all processes, and reset the machine.
+  -
+    type: enum
+    name: group-state
+    entries:
+      -
+        name: no-quorum
+        doc: This node hears too few members with the same settings.
+      -
+        name: quorum
+        doc: This node and the members that it hears are a quorum.
+      -
+        name: isolated
+        doc: More than half of the members are silent.
+  -
+    type: enum
+    name: quorum-change
+    entries:
+      -
+        name: lost
+        doc: The quorum is lost.
+      -
+        name: gained
+        doc: The quorum is gained.
+  -
+    type: enum
+    name: member-state
+    entries:
+      -
+        name: unknown
+        doc: This node has not listened to the member long enough.
+      -
+        name: up
+        doc: This node hears the member.
+      -
+        name: silent
+        doc: This node does not hear the member. No quorum agrees.
+      -
+        name: disputed
+        doc: This node does not hear the member, but other members do.
+      -
+        name: confirmed
+        doc: A quorum does not hear the member.
+      -
+        name: takeover
+        doc: A quorum proves that the member has no lease, and is fenced.
+  -
+    type: enum
+    name: difference
+    entries:
+      -
+        name: none
+        doc: The member has the same settings.
+      -
+        name: never-heard
+        doc: This node has not heard the member yet.
+      -
+        name: no-group
+        doc: The member does not have the group, or omits this node from it.
+      -
+        name: members
+        doc: The member lists other members.
+      -
+        name: quorum
+        doc: The member has another quorum.
+      -
+        name: fence
+        doc: The member has another method of fencing.
+      -
+        name: dry-run
+        doc: Only one of both nodes makes a dry run.
+      -
+        name: lease-time
+        doc: The member has another lease time.
+      -
+        name: fence-time
+        doc: The member has another fence time.
+  -
+    type: enum
+    name: lease-state
+    entries:
+      -
+        name: none
+        doc: This node has no lease.
+      -
+        name: valid
+        doc: No member can take over from this node.
+      -
+        name: fencing
+        doc: The lease has ended, and the fence is at work.
+      -
+        name: expired
+        doc: The lease has ended. A new lease needs a higher number.
 
 attribute-sets:
   -
@@ -888,6 +1053,13 @@ attribute-sets:
           The services in the cluster file. This list replaces the last list.
           Services from service-new stay. A service keeps its state and its
           process, unless its unit changes.
+      -
+        name: groups
+        type: nest
+        nested-attributes: groups
+        doc: |
+          The groups of this node. This list replaces the last list. A group
+          cannot change while a member holds a lease.
   -
     name: event
     attributes:
@@ -960,7 +1132,7 @@ attribute-sets:
         type: uint
         doc: |
           How late the timer that judged ran, in nanoseconds; for a stall, how
-          long this node was late.
+          long this node was late. For a lease, the time since its end.
       -
         name: missed
         type: uint
@@ -1022,6 +1194,46 @@ attribute-sets:
         doc: |
           How long ago the service changed, by the clock of its node, in
           nanoseconds. This includes no time on the network.
+      -
+        name: group
+        type: string
+        doc: Name of the group. The peer is then a member, perhaps this node.
+      -
+        name: votes
+        type: uint
+        doc: Members that do not hear the peer.
+      -
+        name: heard-by
+        type: uint
+        doc: Members that hear the peer.
+      -
+        name: members
+        type: uint
+        doc: Number of members in the group.
+      -
+        name: quorum
+        type: u32
+        enum: quorum-change
+      -
+        name: difference
+        type: u32
+        enum: difference
+      -
+        name: lease
+        type: uint
+        doc: Number of the lease. Omitted if no number is known.
+      -
+        name: fence
+        type: u32
+        enum: fence
+      -
+        name: dry-run
+        type: u32
+        doc: The fence has done nothing.
+      -
+        name: processes
+        type: uint
+        doc: Processes that the fence has found.
   -
     name: service
     doc: A service of a node.
@@ -1100,6 +1312,182 @@ attribute-sets:
         name: service
         type: nest
         nested-attributes: service-change
+        multi-attr: true
+  -
+    name: witness
+    attributes:
+      -
+        name: name
+        type: string
+        doc: Name of a member.
+  -
+    name: member
+    attributes:
+      -
+        name: name
+        type: string
+        doc: Name of the node.
+        checks:
+          min-len: 1
+          max-len: name-max
+      -
+        name: group
+        type: string
+        doc: Name of the group.
+      -
+        name: state
+        type: u32
+        enum: member-state
+      -
+        name: difference
+        type: u32
+        enum: difference
+      -
+        name: votes
+        type: uint
+        doc: Members that do not hear this member.
+      -
+        name: heard-by
+        type: uint
+        doc: Members that hear this member.
+      -
+        name: members
+        type: uint
+        doc: Number of members in the group.
+      -
+        name: witness
+        type: nest
+        nested-attributes: witness
+        multi-attr: true
+        doc: The first 8 members that hear a disputed member.
+      -
+        name: lease
+        type: uint
+        doc: Number of the lease that the member holds.
+      -
+        name: ended-lease
+        type: uint
+        doc: Number of the lease that the last takeover has named.
+  -
+    name: member-change
+    subset-of: member
+    attributes:
+      -
+        name: name
+  -
+    name: group
+    attributes:
+      -
+        name: name
+        type: string
+        doc: Name of the group.
+        checks:
+          min-len: 1
+          max-len: name-max
+      -
+        name: member
+        type: nest
+        nested-attributes: member-change
+        multi-attr: true
+        doc: All members, with this node, in any order.
+      -
+        name: quorum
+        type: u32
+        doc: |
+          More than half of the members. The default is the smallest majority.
+        checks:
+          min: 2
+          max: members-max
+      -
+        name: lease-time-us
+        type: u32
+        doc: How long a confirmed heartbeat extends a lease, in microseconds.
+        checks:
+          min: group-time-min-us
+          max: group-time-max-us
+      -
+        name: fence
+        type: u32
+        enum: fence
+      -
+        name: fence-time-us
+        type: u32
+        doc: The longest time that the fence takes, in microseconds.
+        checks:
+          min: group-time-min-us
+          max: group-time-max-us
+      -
+        name: fence-target
+        type: string
+        doc: |
+          Path of the cgroup below /sys/fs/cgroup, or path of the watchdog
+          device.
+        checks:
+          min-len: 1
+          max-len: fence-target-max
+      -
+        name: dry-run
+        type: u32
+        doc: The fence only reports. Nobody can take over.
+        checks:
+          max: 1
+      -
+        name: lease
+        type: uint
+        doc: Number of the last lease of this node.
+      -
+        name: watchdog-fd
+        type: u32
+        doc: |
+          Open watchdog for the fence. The caller sets the timeout to less than
+          half of the fence time, and writes the magic character V.
+      -
+        name: state
+        type: u32
+        enum: group-state
+      -
+        name: members
+        type: uint
+        doc: Number of members.
+      -
+        name: present
+        type: uint
+        doc: This node, and the members with the same settings that it hears.
+      -
+        name: lease-state
+        type: u32
+        enum: lease-state
+      -
+        name: lease-left-ns
+        type: uint
+        doc: How long no quorum can vote against this node, in nanoseconds.
+  -
+    name: group-change
+    subset-of: group
+    attributes:
+      -
+        name: name
+      -
+        name: member
+      -
+        name: quorum
+      -
+        name: lease-time-us
+      -
+        name: fence
+      -
+        name: fence-time-us
+      -
+        name: fence-target
+      -
+        name: dry-run
+  -
+    name: groups
+    attributes:
+      -
+        name: group
+        type: nest
+        nested-attributes: group-change
         multi-attr: true
   -
     name: events
@@ -1547,6 +1935,7 @@ operations:
             - peer-set
             - peer-del
             - services
+            - groups
     -
       name: event-get
       doc: |
@@ -1692,6 +2081,68 @@ operations:
             - pid
             - unit
             - listed
+    -
+      name: group-get
+      doc: Read the groups of this node, with its leases.
+      attribute-set: group
+      dump:
+        reply:
+          attributes:
+            - name
+            - quorum
+            - lease-time-us
+            - fence
+            - fence-time-us
+            - fence-target
+            - dry-run
+            - lease
+            - state
+            - members
+            - present
+            - lease-state
+            - lease-left-ns
+    -
+      name: member-get
+      doc: Read the members of all groups.
+      attribute-set: member
+      dump:
+        reply:
+          attributes:
+            - name
+            - group
+            - state
+            - difference
+            - votes
+            - heard-by
+            - members
+            - witness
+            - lease
+            - ended-lease
+    -
+      name: lease-new
+      doc: |
+        Request a lease with a higher number than before, and arm the fence. A
+        cgroup fence needs CAP_KILL. A watchdog or reboot fence needs
+        CAP_SYS_BOOT.
+      attribute-set: group
+      flags: [uns-admin-perm]
+      do:
+        request:
+          attributes:
+            - name
+            - lease
+            - watchdog-fd
+    -
+      name: lease-del
+      doc: |
+        The application has stopped. End the lease without a fence, or thaw a
+        fenced cgroup. This needs the same capability as lease-new.
+      attribute-set: group
+      flags: [uns-admin-perm]
+      do:
+        request:
+          attributes:
+            - name
 
 mcast-groups:
   list:

@@ -28,6 +28,11 @@
 #define HB_SERVICE_DETECT_MIN_US	10000
 #define HB_SERVICE_DETECT_MAX_US	3600000000
 #define HB_UNIT_MAX			255
+#define HB_VIEWS_MAX			300
+#define HB_MEMBERS_MAX			64
+#define HB_GROUP_TIME_MIN_US		1000
+#define HB_GROUP_TIME_MAX_US		600000000
+#define HB_FENCE_TARGET_MAX		127
 
 /**
  * enum hb_state - State of a peer or a path, as this node sees it.
@@ -147,6 +152,21 @@ enum hb_auth {
  *   its state.
  * @HB_EVENT_TYPE_SERVICE: A service of a peer, or of this node, changed its
  *   state.
+ * @HB_EVENT_TYPE_CONFIRMED: A quorum of a group does not hear a member.
+ * @HB_EVENT_TYPE_DISPUTED: This node does not hear a member, but other members
+ *   do.
+ * @HB_EVENT_TYPE_TAKEOVER: The lease of a member has ended, and its fence time
+ *   has passed.
+ * @HB_EVENT_TYPE_QUORUM: This node has gained or lost the quorum of a group.
+ * @HB_EVENT_TYPE_ISOLATED: This node does not hear most members of a group.
+ * @HB_EVENT_TYPE_DIFFERS: A member has other settings for a group. Its votes
+ *   do not count.
+ * @HB_EVENT_TYPE_LEASE: This node has got a lease.
+ * @HB_EVENT_TYPE_RELEASED: The application has given up the lease of this
+ *   node.
+ * @HB_EVENT_TYPE_EXPIRED: The lease of this node has ended. The fence starts.
+ * @HB_EVENT_TYPE_FENCED: The fence has killed a cgroup, or would have acted in
+ *   a dry run.
  */
 enum hb_event_type {
 	HB_EVENT_TYPE_STATE,
@@ -156,6 +176,16 @@ enum hb_event_type {
 	HB_EVENT_TYPE_TWO_WAY,
 	HB_EVENT_TYPE_PATH,
 	HB_EVENT_TYPE_SERVICE,
+	HB_EVENT_TYPE_CONFIRMED,
+	HB_EVENT_TYPE_DISPUTED,
+	HB_EVENT_TYPE_TAKEOVER,
+	HB_EVENT_TYPE_QUORUM,
+	HB_EVENT_TYPE_ISOLATED,
+	HB_EVENT_TYPE_DIFFERS,
+	HB_EVENT_TYPE_LEASE,
+	HB_EVENT_TYPE_RELEASED,
+	HB_EVENT_TYPE_EXPIRED,
+	HB_EVENT_TYPE_FENCED,
 };
 
 /**
@@ -233,6 +263,107 @@ enum hb_service_reason {
 	HB_SERVICE_REASON_NO_UNIT,
 	HB_SERVICE_REASON_NO_PROCESS,
 	HB_SERVICE_REASON_CLOSED,
+};
+
+/**
+ * enum hb_fence
+ * @HB_FENCE_EVENT: Only an event reports the end of a lease. Nobody can take
+ *   over.
+ * @HB_FENCE_CGROUP: Kill all processes of a cgroup, and freeze the cgroup.
+ * @HB_FENCE_WATCHDOG: Stop feeding a watchdog.
+ * @HB_FENCE_REBOOT: Kill all processes, and reset the machine.
+ */
+enum hb_fence {
+	HB_FENCE_EVENT,
+	HB_FENCE_CGROUP,
+	HB_FENCE_WATCHDOG,
+	HB_FENCE_REBOOT,
+};
+
+/**
+ * enum hb_group_state
+ * @HB_GROUP_STATE_NO_QUORUM: This node hears too few members with the same
+ *   settings.
+ * @HB_GROUP_STATE_QUORUM: This node and the members that it hears are a
+ *   quorum.
+ * @HB_GROUP_STATE_ISOLATED: More than half of the members are silent.
+ */
+enum hb_group_state {
+	HB_GROUP_STATE_NO_QUORUM,
+	HB_GROUP_STATE_QUORUM,
+	HB_GROUP_STATE_ISOLATED,
+};
+
+/**
+ * enum hb_quorum_change
+ * @HB_QUORUM_CHANGE_LOST: The quorum is lost.
+ * @HB_QUORUM_CHANGE_GAINED: The quorum is gained.
+ */
+enum hb_quorum_change {
+	HB_QUORUM_CHANGE_LOST,
+	HB_QUORUM_CHANGE_GAINED,
+};
+
+/**
+ * enum hb_member_state
+ * @HB_MEMBER_STATE_UNKNOWN: This node has not listened to the member long
+ *   enough.
+ * @HB_MEMBER_STATE_UP: This node hears the member.
+ * @HB_MEMBER_STATE_SILENT: This node does not hear the member. No quorum
+ *   agrees.
+ * @HB_MEMBER_STATE_DISPUTED: This node does not hear the member, but other
+ *   members do.
+ * @HB_MEMBER_STATE_CONFIRMED: A quorum does not hear the member.
+ * @HB_MEMBER_STATE_TAKEOVER: A quorum proves that the member has no lease, and
+ *   is fenced.
+ */
+enum hb_member_state {
+	HB_MEMBER_STATE_UNKNOWN,
+	HB_MEMBER_STATE_UP,
+	HB_MEMBER_STATE_SILENT,
+	HB_MEMBER_STATE_DISPUTED,
+	HB_MEMBER_STATE_CONFIRMED,
+	HB_MEMBER_STATE_TAKEOVER,
+};
+
+/**
+ * enum hb_difference
+ * @HB_DIFFERENCE_NONE: The member has the same settings.
+ * @HB_DIFFERENCE_NEVER_HEARD: This node has not heard the member yet.
+ * @HB_DIFFERENCE_NO_GROUP: The member does not have the group, or omits this
+ *   node from it.
+ * @HB_DIFFERENCE_MEMBERS: The member lists other members.
+ * @HB_DIFFERENCE_QUORUM: The member has another quorum.
+ * @HB_DIFFERENCE_FENCE: The member has another method of fencing.
+ * @HB_DIFFERENCE_DRY_RUN: Only one of both nodes makes a dry run.
+ * @HB_DIFFERENCE_LEASE_TIME: The member has another lease time.
+ * @HB_DIFFERENCE_FENCE_TIME: The member has another fence time.
+ */
+enum hb_difference {
+	HB_DIFFERENCE_NONE,
+	HB_DIFFERENCE_NEVER_HEARD,
+	HB_DIFFERENCE_NO_GROUP,
+	HB_DIFFERENCE_MEMBERS,
+	HB_DIFFERENCE_QUORUM,
+	HB_DIFFERENCE_FENCE,
+	HB_DIFFERENCE_DRY_RUN,
+	HB_DIFFERENCE_LEASE_TIME,
+	HB_DIFFERENCE_FENCE_TIME,
+};
+
+/**
+ * enum hb_lease_state
+ * @HB_LEASE_STATE_NONE: This node has no lease.
+ * @HB_LEASE_STATE_VALID: No member can take over from this node.
+ * @HB_LEASE_STATE_FENCING: The lease has ended, and the fence is at work.
+ * @HB_LEASE_STATE_EXPIRED: The lease has ended. A new lease needs a higher
+ *   number.
+ */
+enum hb_lease_state {
+	HB_LEASE_STATE_NONE,
+	HB_LEASE_STATE_VALID,
+	HB_LEASE_STATE_FENCING,
+	HB_LEASE_STATE_EXPIRED,
 };
 
 enum {
@@ -361,6 +492,7 @@ enum {
 	HB_A_CHANGE_PEER_SET,
 	HB_A_CHANGE_PEER_DEL,
 	HB_A_CHANGE_SERVICES,
+	HB_A_CHANGE_GROUPS,
 
 	__HB_A_CHANGE_MAX,
 	HB_A_CHANGE_MAX = (__HB_A_CHANGE_MAX - 1)
@@ -397,6 +529,16 @@ enum {
 	HB_A_EVENT_SERVICE_TO,
 	HB_A_EVENT_SERVICE_REASON,
 	HB_A_EVENT_AGE_NS,
+	HB_A_EVENT_GROUP,
+	HB_A_EVENT_VOTES,
+	HB_A_EVENT_HEARD_BY,
+	HB_A_EVENT_MEMBERS,
+	HB_A_EVENT_QUORUM,
+	HB_A_EVENT_DIFFERENCE,
+	HB_A_EVENT_LEASE,
+	HB_A_EVENT_FENCE,
+	HB_A_EVENT_DRY_RUN,
+	HB_A_EVENT_PROCESSES,
 
 	__HB_A_EVENT_MAX,
 	HB_A_EVENT_MAX = (__HB_A_EVENT_MAX - 1)
@@ -423,6 +565,57 @@ enum {
 
 	__HB_A_SERVICES_MAX,
 	HB_A_SERVICES_MAX = (__HB_A_SERVICES_MAX - 1)
+};
+
+enum {
+	HB_A_WITNESS_NAME = 1,
+
+	__HB_A_WITNESS_MAX,
+	HB_A_WITNESS_MAX = (__HB_A_WITNESS_MAX - 1)
+};
+
+enum {
+	HB_A_MEMBER_NAME = 1,
+	HB_A_MEMBER_GROUP,
+	HB_A_MEMBER_STATE,
+	HB_A_MEMBER_DIFFERENCE,
+	HB_A_MEMBER_VOTES,
+	HB_A_MEMBER_HEARD_BY,
+	HB_A_MEMBER_MEMBERS,
+	HB_A_MEMBER_WITNESS,
+	HB_A_MEMBER_LEASE,
+	HB_A_MEMBER_ENDED_LEASE,
+
+	__HB_A_MEMBER_MAX,
+	HB_A_MEMBER_MAX = (__HB_A_MEMBER_MAX - 1)
+};
+
+enum {
+	HB_A_GROUP_NAME = 1,
+	HB_A_GROUP_MEMBER,
+	HB_A_GROUP_QUORUM,
+	HB_A_GROUP_LEASE_TIME_US,
+	HB_A_GROUP_FENCE,
+	HB_A_GROUP_FENCE_TIME_US,
+	HB_A_GROUP_FENCE_TARGET,
+	HB_A_GROUP_DRY_RUN,
+	HB_A_GROUP_LEASE,
+	HB_A_GROUP_WATCHDOG_FD,
+	HB_A_GROUP_STATE,
+	HB_A_GROUP_MEMBERS,
+	HB_A_GROUP_PRESENT,
+	HB_A_GROUP_LEASE_STATE,
+	HB_A_GROUP_LEASE_LEFT_NS,
+
+	__HB_A_GROUP_MAX,
+	HB_A_GROUP_MAX = (__HB_A_GROUP_MAX - 1)
+};
+
+enum {
+	HB_A_GROUPS_GROUP = 1,
+
+	__HB_A_GROUPS_MAX,
+	HB_A_GROUPS_MAX = (__HB_A_GROUPS_MAX - 1)
 };
 
 enum {
@@ -534,6 +727,10 @@ enum {
 	HB_CMD_SERVICE_SET,
 	HB_CMD_SERVICE_DEL,
 	HB_CMD_SERVICE_GET,
+	HB_CMD_GROUP_GET,
+	HB_CMD_MEMBER_GET,
+	HB_CMD_LEASE_NEW,
+	HB_CMD_LEASE_DEL,
 
 	__HB_CMD_MAX,
 	HB_CMD_MAX = (__HB_CMD_MAX - 1)

@@ -1,0 +1,145 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* The groups of a node: the rules of rules/quorum.c with a clock and a lock. */
+#ifndef _HB_GROUP_H
+#define _HB_GROUP_H
+
+#include <linux/spinlock.h>
+#include <linux/wait.h>
+
+#include "cpu/timer.h"
+#include "node/node.h"
+#include "rules/quorum.h"
+#include "wire/packet.h"
+
+struct hb_guard;
+
+/* A member of a group: the name of the node, and its identity on the wire */
+struct hb_member {
+	char name[HB_NAME_MAX + 1];
+	u64 id;
+};
+
+/**
+ * struct hb_group - a group; new settings make a new group
+ * @list: in &hb_net.groups
+ * @rcu: frees the group
+ * @hn: the namespace
+ * @id: hash of @name
+ * @name: name
+ * @target: cgroup or watchdog of the fence, or ""
+ * @guard: the armed fence, or NULL; under the namespace's lock
+ * @wait: woken when the fence has struck
+ * @lock: protects all that follows, except for the constant terms and members.
+ *	Taken in softirq, under a peer's lock. Events are written under @lock.
+ * @dead: removed; the group says nothing and arms no timer
+ * @woken: @timer is due
+ * @struck: the timer has done its part of the fence
+ * @timer: takes the next step
+ * @q: votes and lease
+ * @member: the members, by name
+ */
+struct hb_group {
+	struct list_head list;
+	struct rcu_head rcu;
+	struct hb_net *hn;
+	u32 id;
+	char name[HB_NAME_MAX + 1];
+	char target[HB_FENCE_TARGET_MAX + 1];
+	struct hb_guard *guard;
+	wait_queue_head_t wait;
+
+	spinlock_t lock;	/* protects all that follows but the members */
+	bool dead;
+	bool woken;
+	bool struck;
+	struct hb_timer timer;
+	struct hb_quorum q;
+	struct hb_member member[];
+};
+
+/**
+ * hb_group_new() - allocate a group without settings
+ * @hn: the namespace
+ * @name: name of the group
+ * @n: number of members, at most HB_MEMBERS_MAX
+ *
+ * Context: process.
+ * Return: the group, or NULL. kvfree() frees a group that was never added.
+ */
+struct hb_group *hb_group_new(struct hb_net *hn, const char *name,
+			      unsigned int n);
+
+/**
+ * hb_group_find() - look up a group
+ * @groups: a list of groups
+ * @name: name of the group
+ *
+ * Context: process, under the namespace's lock.
+ * Return: the group or NULL.
+ */
+struct hb_group *hb_group_find(struct list_head *groups, const char *name);
+
+/**
+ * hb_group_member() - look up a member
+ * @group: the group
+ * @id: identity of a node on the wire
+ *
+ * Context: any.
+ * Return: number of the member, or -1.
+ */
+int hb_group_member(const struct hb_group *group, u64 id);
+
+/**
+ * hb_group_start() - begin a new life, in which the group listens to nobody yet
+ * @group: has its settings, and no valid lease
+ *
+ * Context: process, under the namespace's lock.
+ */
+void hb_group_start(struct hb_group *group);
+
+/**
+ * hb_group_del() - remove a group, and free it after a grace period
+ * @group: in the list of its namespace, without a guard
+ *
+ * Context: process, under the namespace's lock.
+ */
+void hb_group_del(struct hb_group *group);
+
+/**
+ * hb_group_wake_locked() - let the timer take a step and send the events
+ * @group: the group
+ *
+ * Context: under the group's lock.
+ */
+void hb_group_wake_locked(struct hb_group *group);
+
+/**
+ * hb_groups_contact() - tell all groups what the detector knows about a peer
+ * @hn: the namespace
+ * @id: identity of the peer
+ * @contact: the finding
+ *
+ * Context: under the peer's lock.
+ */
+void hb_groups_contact(struct hb_net *hn, u64 id, enum hb_contact contact);
+
+/**
+ * hb_groups_hear() - give all groups a heartbeat that counts as life
+ * @hn: the namespace
+ * @pdu: the heartbeat
+ *
+ * Context: softirq, under RCU and the peer's lock.
+ */
+void hb_groups_hear(struct hb_net *hn, const struct hb_pdu *pdu);
+
+/**
+ * hb_groups_tell() - add the views of all groups with the receiver
+ * @hn: the namespace
+ * @pdu: a heartbeat
+ * @buf: its bytes, not signed yet; room for HB_WIRE_MAX_LEN bytes
+ *
+ * Context: under RCU, with BH disabled.
+ */
+void hb_groups_tell(struct hb_net *hn, struct hb_pdu *pdu, u8 *buf);
+
+#endif /* _HB_GROUP_H */

@@ -1,0 +1,337 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Requests that change the groups and the leases of this node. */
+#include <linux/rculist.h>
+#include <linux/siphash.h>
+#include <linux/sort.h>
+#include <net/genetlink.h>
+
+#include "group/lease.h"
+#include "netlink/change.h"
+#include "node/family.h"
+#include "peer/step.h"
+#include "wire/view.h"
+
+/* A member begins with its name. */
+static int hb_nl_member_order(const void *a, const void *b)
+{
+	return strcmp(a, b);
+}
+
+static int hb_nl_parse_member(const struct nlattr *nest,
+			      struct netlink_ext_ack *extack,
+			      struct hb_member *member)
+{
+	const struct nlattr *name = nla_find_nested(nest, HB_A_MEMBER_NAME);
+
+	if (!name)
+		return hb_nl_refuse(extack, nest, -EINVAL, "name the member");
+	strscpy(member->name, nla_data(name), sizeof(member->name));
+	member->id = hb_auth_node_id(member->name);
+	return hb_nl_parse_name(name, extack);
+}
+
+static int hb_nl_parse_members(const struct hb_nl_attrs *attrs, u64 self,
+			       struct hb_group *group)
+{
+	struct hb_terms *terms = &group->q.terms;
+	static const siphash_key_t zero;
+	const struct nlattr *attr;
+	int i = 0, rem, err;
+
+	nla_for_each_nested(attr, attrs->nest, rem) {
+		if (nla_type(attr) != HB_A_GROUP_MEMBER)
+			continue;
+		err = hb_nl_parse_member(attr, attrs->extack,
+					 &group->member[i++]);
+		if (err)
+			return err;
+	}
+	sort(group->member, terms->n, sizeof(*group->member),
+	     hb_nl_member_order, NULL);
+	for (i = 0; i < terms->n; i++) {
+		if (hb_group_member(group, group->member[i].id) != i)
+			return hb_nl_refuse(attrs->extack, attrs->nest, -EINVAL,
+					    "a group names each member once");
+		terms->members = siphash_2u64(terms->members,
+					      group->member[i].id, &zero);
+	}
+	i = hb_group_member(group, self);
+	if (i < 0)
+		return hb_nl_refuse(attrs->extack, attrs->nest, -EINVAL,
+				    "this node must be a member of each of its groups");
+	group->q.self = i;
+	return 0;
+}
+
+/* The fence compares this text with the paths that the kernel prints. */
+static bool hb_nl_is_cgroup(const char *path)
+{
+	do {
+		if (!*path || *path == '/' || *path == '.')
+			return false;
+		path = strchrnul(path, '/');
+	} while (*path++);
+	return true;
+}
+
+static int hb_nl_check_fence(const struct hb_nl_attrs *attrs,
+			     const struct hb_group *group)
+{
+	const struct hb_terms *terms = &group->q.terms;
+	struct netlink_ext_ack *extack = attrs->extack;
+	bool target = terms->fence == HB_FENCE_CGROUP ||
+		      terms->fence == HB_FENCE_WATCHDOG;
+
+	if (target != !!*group->target || (terms->fence && !terms->fence_us))
+		return hb_nl_refuse(extack, attrs->nest, -EINVAL,
+				    "a fence needs a fence time, and a target if it is a cgroup or a watchdog");
+	if (terms->fence == HB_FENCE_CGROUP && !hb_nl_is_cgroup(group->target))
+		return hb_nl_refuse(extack, attrs->tb[HB_A_GROUP_FENCE_TARGET],
+				    -EINVAL,
+				    "a cgroup is a plain path below /sys/fs/cgroup, as in db.slice");
+	if (terms->fence && group->hn->net->user_ns != &init_user_ns)
+		return hb_nl_refuse(extack, attrs->tb[HB_A_GROUP_FENCE], -EPERM,
+				    "in a user namespace, a group has no fence");
+	return 0;
+}
+
+static u32 hb_nl_u32(const struct nlattr *attr, u32 fallback)
+{
+	return attr ? nla_get_u32(attr) : fallback;
+}
+
+static int hb_nl_parse_terms(const struct hb_nl_attrs *attrs,
+			     struct hb_group *group)
+{
+	struct hb_terms *terms = &group->q.terms;
+	struct nlattr **tb = attrs->tb;
+
+	terms->quorum = hb_nl_u32(tb[HB_A_GROUP_QUORUM], terms->n / 2 + 1);
+	terms->lease_us = hb_nl_u32(tb[HB_A_GROUP_LEASE_TIME_US], 0);
+	terms->fence = hb_nl_u32(tb[HB_A_GROUP_FENCE], HB_FENCE_EVENT);
+	terms->fence_us = hb_nl_u32(tb[HB_A_GROUP_FENCE_TIME_US], 0);
+	terms->dry_run = hb_nl_u32(tb[HB_A_GROUP_DRY_RUN], false);
+	if (tb[HB_A_GROUP_FENCE_TARGET])
+		strscpy(group->target, nla_data(tb[HB_A_GROUP_FENCE_TARGET]),
+			sizeof(group->target));
+	if (2 * terms->quorum <= terms->n || terms->quorum > terms->n)
+		return hb_nl_refuse(attrs->extack, tb[HB_A_GROUP_QUORUM],
+				    -EINVAL,
+				    "a quorum is more than half of the members, and at most all members");
+	if (!terms->lease_us)
+		return hb_nl_refuse(attrs->extack, attrs->nest, -EINVAL,
+				    "a group needs a lease time");
+	return hb_nl_check_fence(attrs, group);
+}
+
+static int hb_nl_need_group_name(const struct hb_nl_attrs *attrs)
+{
+	if (attrs->tb[HB_A_GROUP_NAME])
+		return hb_nl_parse_name(attrs->tb[HB_A_GROUP_NAME],
+					attrs->extack);
+	NL_SET_ERR_MSG(attrs->extack, "name the group");
+	hb_nl_blame(attrs, NULL, HB_A_GROUP_NAME);
+	return -EINVAL;
+}
+
+static int hb_change_group(struct hb_change *c, const struct nlattr *nest,
+			   struct netlink_ext_ack *extack)
+{
+	struct nlattr *tb[HB_A_GROUP_DRY_RUN + 1], *attr;
+	struct hb_nl_attrs attrs = { .tb = tb, .nest = nest, .extack = extack };
+	struct hb_group *group, *other;
+	int rem, err, n = 0;
+
+	err = nla_parse_nested(tb, HB_A_GROUP_DRY_RUN, nest,
+			       hb_group_change_nl_policy, extack) ?:
+	      hb_nl_need_group_name(&attrs);
+	if (err)
+		return err;
+	nla_for_each_nested(attr, nest, rem)
+		n += nla_type(attr) == HB_A_GROUP_MEMBER;
+	if (n < 2 || n > HB_MEMBERS_MAX)
+		return hb_nl_refuse(extack, nest, -EINVAL,
+				    "a group has 2 to 64 members");
+	group = hb_group_new(c->hn, nla_data(tb[HB_A_GROUP_NAME]), n);
+	if (!group)
+		return -ENOMEM;
+	list_add_tail(&group->list, &c->groups);
+	list_for_each_entry(other, &c->groups, list) {
+		if (other != group && other->id == group->id)
+			return hb_nl_refuse(extack, nest, -EINVAL,
+					    "a request names each group once");
+	}
+	return hb_nl_parse_members(&attrs, c->id, group) ?:
+	       hb_nl_parse_terms(&attrs, group);
+}
+
+static bool hb_change_keeps(const struct hb_group *old,
+			    const struct hb_group *new)
+{
+	return new && !hb_terms_compare(&old->q.terms, &new->q.terms) &&
+	       old->q.self == new->q.self && !strcmp(old->target, new->target);
+}
+
+static unsigned int hb_change_views_len(struct list_head *groups)
+{
+	struct hb_group *group;
+	unsigned int len = 0;
+
+	list_for_each_entry(group, groups, list)
+		len += hb_view_len(&group->q.terms);
+	return len;
+}
+
+int hb_change_groups(struct hb_change *c, const struct nlattr *list,
+		     struct netlink_ext_ack *extack)
+{
+	const struct nlattr *nest;
+	struct hb_group *old, *new;
+	int rem, err;
+
+	c->has_groups = true;
+	nla_for_each_nested(nest, list, rem) {
+		err = hb_change_group(c, nest, extack);
+		if (err)
+			return err;
+		if (hb_change_views_len(&c->groups) > HB_VIEWS_MAX)
+			return hb_nl_refuse(extack, nest, -E2BIG,
+					    "a heartbeat has room for 6 groups of 8 members, or 4 groups of 64");
+	}
+	/* A member with other settings confirms no lease, so the holder would
+	 * be fenced.
+	 */
+	list_for_each_entry(old, &c->hn->groups, list) {
+		new = hb_group_find(&c->groups, old->name);
+		if (!hb_change_keeps(old, new) && hb_lease_is_held(old, true))
+			return hb_nl_refuse(extack, list, -EBUSY,
+					    "a group can't change while a member holds a lease: release the lease first");
+	}
+	return 0;
+}
+
+static void hb_change_start_group(struct hb_group *group)
+{
+	struct hb_peer *peer;
+	unsigned int i;
+
+	hb_group_start(group);
+	list_del(&group->list);
+	list_add_tail_rcu(&group->list, &group->hn->groups);
+	for (i = 0; i < group->q.terms.n; i++) {
+		peer = hb_peer_find(group->hn, group->member[i].id);
+		if (!peer)
+			continue;
+		spin_lock_bh(&peer->lock);
+		hb_step_tell_groups(peer, hb_peer_fell_silent(peer));
+		spin_unlock_bh(&peer->lock);
+	}
+}
+
+/* Later heartbeats may repeat fewer services than the last heartbeat had. */
+static void hb_change_set_views_len(struct hb_net *hn, unsigned int len)
+{
+	struct hb_peer *peer;
+	struct hb_path *path;
+	unsigned long i;
+
+	WRITE_ONCE(hn->views_len, len ? len + HB_WIRE_TLV_HDR_LEN : 0);
+	xa_for_each(&hn->index, i, peer) {
+		spin_lock_bh(&peer->lock);
+		hb_for_each_path(path, peer)
+			path->told.seq = 0;
+		spin_unlock_bh(&peer->lock);
+	}
+}
+
+void hb_change_use_groups(struct hb_change *c)
+{
+	struct hb_group *old, *new, *safe;
+
+	hb_change_set_views_len(c->hn, hb_change_views_len(&c->groups));
+	list_for_each_entry_safe(old, safe, &c->hn->groups, list) {
+		new = hb_group_find(&c->groups, old->name);
+		if (hb_change_keeps(old, new)) {
+			list_del(&new->list);
+			kvfree(new);
+			continue;
+		}
+		hb_lease_abandon(old);
+		/* An expired lease stays expired. */
+		if (new && old->q.lease_state) {
+			new->q.lease_state = old->q.lease_state;
+			new->q.lease = old->q.lease;
+		}
+		hb_group_del(old);
+	}
+	list_for_each_entry_safe(new, safe, &c->groups, list)
+		hb_change_start_group(new);
+}
+
+void hb_change_forget_groups(struct hb_change *c)
+{
+	struct hb_group *group, *safe;
+
+	list_for_each_entry_safe(group, safe, &c->groups, list)
+		kvfree(group);
+}
+
+/* Leases */
+
+static int hb_nl_request_lease(struct genl_info *info, struct hb_group *group)
+{
+	const struct nlattr *lease = info->attrs[HB_A_GROUP_LEASE];
+	const struct nlattr *fd = info->attrs[HB_A_GROUP_WATCHDOG_FD];
+	const struct nlattr *name = info->attrs[HB_A_GROUP_NAME];
+
+	if (!lease || !nla_get_uint(lease))
+		return hb_nl_refuse(info->extack, lease ?: name, -EINVAL,
+				    "a lease needs a number, 1 or higher");
+	if (group->q.terms.quorum == group->q.terms.n)
+		return hb_nl_refuse(info->extack, name, -EINVAL,
+				    "the quorum needs all members, so nobody could take over: add a member");
+	/* The machine is about to suspend or to reboot. */
+	if (group->hn->asleep)
+		return hb_nl_refuse(info->extack, name, -EAGAIN,
+				    "this node is about to stop");
+	return hb_lease_request(group, nla_get_uint(lease), hb_nl_u32(fd, -1),
+				info->extack);
+}
+
+static int hb_nl_lease_locked(struct sk_buff *skb, struct genl_info *info,
+			      struct hb_net *hn)
+{
+	const struct nlattr *name = info->attrs[HB_A_GROUP_NAME];
+	struct hb_group *group = hb_group_find(&hn->groups, nla_data(name));
+	int cap;
+
+	if (!group)
+		return hb_nl_refuse(info->extack, name, -ENOENT,
+				    "this node has no such group");
+	cap = group->q.terms.fence == HB_FENCE_CGROUP ? CAP_KILL : CAP_SYS_BOOT;
+	if (hb_terms_fence(&group->q.terms) && !netlink_capable(skb, cap))
+		return hb_nl_refuse(info->extack, name, -EPERM,
+				    "a cgroup fence needs CAP_KILL, and other fences need CAP_SYS_BOOT");
+	if (info->genlhdr->cmd == HB_CMD_LEASE_DEL)
+		return hb_lease_release(group, info->extack);
+	return hb_nl_request_lease(info, group);
+}
+
+int hb_nl_lease_new_doit(struct sk_buff *skb, struct genl_info *info)
+{
+	struct hb_net *hn = hb_net_of(genl_info_net(info));
+	struct hb_nl_attrs attrs = hb_nl_attrs_of(info);
+	int err = hb_nl_need_group_name(&attrs);
+
+	if (err)
+		return err;
+	mutex_lock(&hn->lock);
+	err = hb_nl_lease_locked(skb, info, hn);
+	mutex_unlock(&hn->lock);
+	return err;
+}
+
+int hb_nl_lease_del_doit(struct sk_buff *skb, struct genl_info *info)
+{
+	return hb_nl_lease_new_doit(skb, info);
+}

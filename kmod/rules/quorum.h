@@ -1,0 +1,258 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Votes and leases of one group, as one member sees them. Pure: no clock, no
+ * lock. Documentation/networking/hb-leases.rst proves these rules.
+ *
+ * All times are ns on CLOCK_MONOTONIC_RAW. The caller serialises all calls, in
+ * any context, and reads the clock under the same lock. A set of members has
+ * one bit for each member.
+ */
+#ifndef _HB_QUORUM_H
+#define _HB_QUORUM_H
+
+#include <linux/types.h>
+#include <uapi/linux/hb.h>
+
+/**
+ * struct hb_terms - the settings that all members must share
+ * @members: hash of the names of the members
+ * @lease_us: lease time L
+ * @fence_us: fence time F
+ * @n: number of members, 2 to HB_MEMBERS_MAX
+ * @quorum: more than half of @n
+ * @fence: enum hb_fence
+ * @dry_run: the fence only reports
+ */
+struct hb_terms {
+	u64 members;
+	u32 lease_us;
+	u32 fence_us;
+	u8 n;
+	u8 quorum;
+	u8 fence;
+	bool dry_run;
+};
+
+/**
+ * struct hb_opinion - what a member says about the other members
+ * @alive: members that it hears
+ * @silent: members that were silent for their detection time
+ * @votes: those of @silent that were also silent for the time S
+ */
+struct hb_opinion {
+	u64 alive;
+	u64 silent;
+	u64 votes;
+};
+
+/**
+ * struct hb_view - what a heartbeat says about a group
+ * @terms: settings of the sender
+ * @says: opinion of the sender
+ * @stamp: clock of the sender, plus a random number of its life
+ * @echo: last @stamp that the sender has heard from the receiver
+ * @lease: number of the sender's valid or expired lease, or 0
+ * @holds: this lease is valid
+ * @confirms: the sender confirms the lease of the receiver
+ */
+struct hb_view {
+	struct hb_terms terms;
+	struct hb_opinion says;
+	u64 stamp;
+	u64 echo;
+	u64 lease;
+	bool holds;
+	bool confirms;
+};
+
+/**
+ * struct hb_voter - what this node knows about a member
+ * @says: its last opinion
+ * @stamp: its last stamp
+ * @lease: number of its lease, or 0
+ * @ended: number that the last takeover has named, or 0
+ * @heard_ns: its last heartbeat, or when this node began to listen
+ * @quiet_ns: this node confirms nothing to the member before this time
+ * @confirms_ns: the member confirms the lease of this node until this time
+ * @votes_ns: its votes count until this time
+ * @doubt_ns: since when only other members hear it, or 0
+ * @holds: its lease is valid
+ * @difference: enum hb_difference
+ * @told_difference: @difference in the last event
+ * @told: enum hb_member_state in the last event since its last heartbeat
+ */
+struct hb_voter {
+	struct hb_opinion says;
+	u64 stamp;
+	u64 lease;
+	u64 ended;
+	u64 heard_ns;
+	u64 quiet_ns;
+	u64 confirms_ns;
+	u64 votes_ns;
+	u64 doubt_ns;
+	bool holds;
+	u8 difference;
+	u8 told_difference;
+	u8 told;
+};
+
+/**
+ * struct hb_quorum - a group, as one member sees it
+ * @terms: settings
+ * @self: number of this member
+ * @state: enum hb_group_state
+ * @lease_state: enum hb_lease_state
+ * @lapsed: the time of the lease has run out, whatever arrives now
+ * @lease: number of the last lease
+ * @lease_ns: the lease lasts at least until this time
+ * @life: random number that tells the stamps of this life from older stamps
+ * @listens: members that this node listens to
+ * @agreed: other members whose last heartbeat had the same @terms
+ * @says: opinion of this member
+ * @voter: one for each member
+ * @report: takes an event (enum hb_event_type) about a member
+ */
+struct hb_quorum {
+	struct hb_terms terms;
+	u8 self;
+	u8 state;
+	u8 lease_state;
+	bool lapsed;
+	u64 lease;
+	u64 lease_ns;
+	u64 life;
+	u64 listens;
+	u64 agreed;
+	struct hb_opinion says;
+	struct hb_voter *voter;
+	void (*report)(struct hb_quorum *q, u8 type, u8 member, u64 now);
+};
+
+/**
+ * enum hb_contact - what the detector knows about a member
+ * @HB_CONTACT_NONE: this node does not listen
+ * @HB_CONTACT_HEARD: heartbeats arrive
+ * @HB_CONTACT_AWAITED: no heartbeats arrive, but there was no verdict
+ * @HB_CONTACT_SILENT: the member was silent for its detection time
+ */
+enum hb_contact {
+	HB_CONTACT_NONE,
+	HB_CONTACT_HEARD,
+	HB_CONTACT_AWAITED,
+	HB_CONTACT_SILENT,
+};
+
+/**
+ * hb_terms_fence() - does the end of a lease stop the application?
+ * @terms: settings
+ *
+ * Return: false for the method event, and in a dry run.
+ */
+static inline bool hb_terms_fence(const struct hb_terms *terms)
+{
+	return terms->fence != HB_FENCE_EVENT && !terms->dry_run;
+}
+
+/**
+ * hb_terms_compare() - find the first difference
+ * @a: settings
+ * @b: other settings
+ *
+ * Return: enum hb_difference.
+ */
+u8 hb_terms_compare(const struct hb_terms *a, const struct hb_terms *b);
+
+/**
+ * hb_quorum_start() - forget all members, as after a restart
+ * @q: has no valid lease; terms, self, voter and report are set
+ * @life: a random number
+ * @now: the time
+ */
+void hb_quorum_start(struct hb_quorum *q, u64 life, u64 now);
+
+/**
+ * hb_quorum_contact() - take a finding of the detector
+ * @q: the group; hb_quorum_step() must follow
+ * @member: another member
+ * @contact: the finding
+ * @now: the time
+ */
+void hb_quorum_contact(struct hb_quorum *q, u8 member, enum hb_contact contact,
+		       u64 now);
+
+/**
+ * hb_quorum_tell() - make the view for a heartbeat
+ * @q: the group
+ * @member: the receiver
+ * @now: the time
+ * @view: filled
+ */
+void hb_quorum_tell(const struct hb_quorum *q, u8 member, u64 now,
+		    struct hb_view *view);
+
+/**
+ * hb_quorum_hear() - take a heartbeat
+ * @q: the group
+ * @member: the sender
+ * @view: its view, or NULL if the heartbeat has none for this group
+ * @now: the time
+ *
+ * Return: true if hb_quorum_step() must follow.
+ */
+bool hb_quorum_hear(struct hb_quorum *q, u8 member, const struct hb_view *view,
+		    u64 now);
+
+/**
+ * hb_quorum_step() - decide, and report what has changed
+ * @q: the group
+ * @now: the time
+ *
+ * A lease that has ended gets the state fencing. The caller carries out the
+ * fence, and then sets the state expired.
+ *
+ * Return: the latest time for the next call, or U64_MAX.
+ */
+u64 hb_quorum_step(struct hb_quorum *q, u64 now);
+
+/**
+ * hb_quorum_judge() - count the opinions about a member
+ * @q: the group
+ * @member: any member
+ * @now: the time
+ * @by: filled with the members that hear it, miss it and vote against it
+ *
+ * Return: enum hb_member_state.
+ */
+u8 hb_quorum_judge(const struct hb_quorum *q, u8 member, u64 now,
+		   struct hb_opinion *by);
+
+/**
+ * hb_quorum_safe_ns() - until when can no quorum vote against this member?
+ * @q: the group
+ *
+ * Return: the time until which n - quorum members confirm. 0 if the quorum
+ * needs all members; such a group has no leases.
+ */
+u64 hb_quorum_safe_ns(const struct hb_quorum *q);
+
+/**
+ * hb_quorum_request() - begin a lease, or give a valid lease a new number
+ * @q: the group; hb_quorum_step() must follow
+ * @lease: number from the consensus engine
+ * @now: the time
+ *
+ * Return: 0, -ESTALE if @lease is not higher than before, -EBUSY while the
+ * fence is at work, or -EAGAIN if too few members confirm.
+ */
+int hb_quorum_request(struct hb_quorum *q, u64 lease, u64 now);
+
+/**
+ * hb_quorum_release() - the application has stopped, and needs no fence
+ * @q: the group
+ * @now: the time
+ *
+ * Return: 0, or -EBUSY while the fence is at work.
+ */
+int hb_quorum_release(struct hb_quorum *q, u64 now);
+
+#endif /* _HB_QUORUM_H */
