@@ -19,9 +19,9 @@ LIB	:= libhb.so.0
 LIB_OBJS := $(filter $(O)/libhb/%,$(OBJS))
 LIB_LIBS := libnl-3.0 libnl-genl-3.0
 LIBS	:= $(LIB_LIBS) ncursesw
-PROGRAMS := hbctl hb-act hb-units
-DAEMON_OBJS := $(patsubst %.c,$(O)/%.o,$(wildcard act/*.c units/*.c))
-DAEMON_LIBS := libsystemd libnftables
+PROGRAMS := hbctl hb-act hb-units hb-etcd
+DAEMON_OBJS := $(patsubst %.c,$(O)/%.o,$(wildcard act/*.c units/*.c etcd/*.c))
+DAEMON_LIBS := libsystemd libnftables libcurl jansson
 
 CFLAGS	?= -O2 -g
 # our linux/hb.h comes before any that is installed
@@ -50,11 +50,12 @@ $(O)/hbctl: $(OBJS)
 
 $(O)/hb-act: $(filter $(O)/act/%,$(DAEMON_OBJS))
 $(O)/hb-units: $(filter $(O)/units/%,$(DAEMON_OBJS))
+$(O)/hb-etcd: $(filter $(O)/etcd/%,$(DAEMON_OBJS))
 # The daemons share most files with hbctl, but need no terminal.
-$(O)/hb-act $(O)/hb-units: $(filter-out $(O)/main.o $(O)/top%.o,$(OBJS))
+$(filter-out %/hbctl,$(PROGRAMS:%=$(O)/%)): $(filter-out $(O)/main.o $(O)/top%.o,$(OBJS))
 	$(call say,LD,$(@F))
 	$(Q)$(CC) $(CFLAGS) $(LDFLAGS) -Wl,--as-needed,-z,now -o $@ $^ $(HB_LIBS) \
-		$(shell $(PKG_CONFIG) --libs $(DAEMON_LIBS))
+		$(shell $(PKG_CONFIG) --libs $(DAEMON_LIBS)) -lresolv
 
 $(O)/$(LIB): $(LIB_OBJS) libhb/libhb.map
 	$(call say,LD,$(@F))
