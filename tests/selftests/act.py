@@ -402,6 +402,18 @@ def test_only_heartbeats_are_blocked(fleet):
         run(*rules, "delete table ip t")
 
 
+def test_isolated_in_a_group(fleet):
+    """Half of all peers still answer, but no other member does."""
+    fleet.sections = ["[Group db]", "Nodes=n1 n2 n4"]
+    fleet.roll_out(fleet.keys[:1])
+    with acting(fleet) as actor, fleet.nodes[3].silent():
+        actor.wait("CONFIRMED n4 group db votes 2 of 3")
+        with fleet.nodes[1].silent():
+            actor.wait("no actions for n2: this machine is isolated in group db")
+    fleet.sections = []
+    fleet.roll_out(fleet.keys[:1])
+
+
 def test_services(fleet):
     """Actions hit only the port of the service, on as many nodes as the limit allows."""
     here, second, third = fleet.nodes[:3]

@@ -7,6 +7,7 @@
 #
 #   node 1 ... node N: eth0 10.0.0.N, all on one bridge
 
+import contextlib
 import os
 import random
 import subprocess
@@ -60,6 +61,23 @@ class Fleet:
         """Set these ports of the switch up or down at the same time."""
         subprocess.run(("ip", "-n", self.switch.space, "-batch", "-"), check=True, text=True,
                        input="".join(f"link set port{number} {state}\n" for number in numbers))
+
+    @contextlib.contextmanager
+    def cut(self, lost):
+        """At one moment, the switch begins to drop all from a to b if lost(a, b)."""
+        numbers = range(1, len(self.nodes) + 1)
+        nft = ("ip", "netns", "exec", self.switch.space, "nft")
+        run(*nft, "table netdev cut {" + "".join(
+            f"chain c{a} {{ type filter hook ingress device port{a} priority 0;" +
+            "".join(f"ip daddr {self.address(b)} drop;" for b in numbers if lost(a, b)) + "};"
+            for a in numbers) + "}")
+        try:
+            yield
+        finally:
+            run(*nft, "delete table netdev cut")
+
+    def cut_off(self, *side):
+        return self.cut(lambda a, b: (a in side) != (b in side))
 
     def write(self, keys):
         lines = ["[Cluster]", *(f"Key={key}" for key in keys),

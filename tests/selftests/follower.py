@@ -11,6 +11,7 @@ import subprocess
 import sys
 import time
 
+from groups import take_lease
 from manager import UNITS, Manager
 from nodes import HBCTL, add_both, check, run, run_tests, wait_for
 
@@ -132,4 +133,26 @@ def alias_and_unit_without_a_process(a, b):
                 job("Start", f"{name}.service")
 
 
-sys.exit(run_tests((life_of_a_unit, systemd_restarts_the_unit, alias_and_unit_without_a_process)))
+def a_fenced_slice_stays_dead(a, b):
+    """systemd restarts the service, but the service waits for the next lease."""
+    manager.write("db.service", "[Service]\nSlice=db.slice\nRestart=always\n"
+                  "ExecStart=/bin/sh -c 'echo >> /run/starts; exec sleep 1d'\n")
+    job("Start", "db.service")
+    wait_for("the start", lambda: os.path.exists("/run/starts"))
+    for node in a, b:
+        node.do("change", {"groups": {"group": [{
+            "name": "db", "member": [{"name": name} for name in "abc"], "fence": "cgroup",
+            "fence-target": "db.slice", "lease-time-us": 500000, "fence-time-us": 100000}]}})
+    take_lease(a)
+    with b.silent():
+        time.sleep(5)
+    manager.call(b"Reload")
+    job("Restart", "db.service")
+    time.sleep(100)
+    check("starts", os.path.getsize("/run/starts"), 1)
+    take_lease(a)
+    wait_for("the next start", lambda: os.path.getsize("/run/starts") == 2)
+
+
+sys.exit(run_tests((life_of_a_unit, systemd_restarts_the_unit, alias_and_unit_without_a_process,
+                    a_fenced_slice_stays_dead)))

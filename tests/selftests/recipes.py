@@ -13,11 +13,11 @@ import subprocess
 import sys
 import tempfile
 
-from act import acting, dead_set
+import pages
+from act import acting, connection, dead_set
 from fleet import Fleet
-from nodes import ROOT, Node, check, enter, skip, wait_for
+from nodes import Node, check, enter, skip, wait_for
 
-PAGE = os.path.join(ROOT, "Documentation/actions.rst")
 FRONTEND = """
 defaults
     mode tcp
@@ -32,12 +32,7 @@ listen db
 
 
 def blocks(title):
-    """The literal blocks of a section"""
-    with open(PAGE, encoding="utf-8") as file:
-        text = file.read()
-    section = re.search(rf"^{title}\n=+\n(.*?)(?=^[^\n]+\n===|\Z)", text, re.M | re.S)[1]
-    return [re.sub(r"^    ", "", block, flags=re.M)
-            for block in re.findall(r"::\n\n((?:    .*\n|\n)+)", section)]
+    return pages.blocks("actions", title)
 
 
 def action(title):
@@ -135,6 +130,13 @@ def test_keepalived(fleet):
         wait_for("the address again", lambda: has_address(here))
 
 
+def test_tcp_abort(fleet):
+    here, _, dead = fleet.nodes[:3]
+    with acting(fleet), connection(here, dead) as (near, _), dead.silent(), \
+            contextlib.suppress(ConnectionAbortedError):
+        raise AssertionError(near.recv(1))
+
+
 def test_nftables(fleet):
     here, dead = fleet.nodes[:2]
     with acting(fleet):
@@ -161,6 +163,7 @@ def main():
             enter("/proc/1/ns/net")
             fleet.settings.update(Interval="20ms", Multiplier=3)
             fleet.of_node["n2"] = [action(HAPROXY), action(KEEPALIVED), action(NFTABLES)]
+            fleet.of_node["n3"] = [action("Abort connections to a dead node")]
             fleet.roll_out(fleet.keys[:1])
 
         return fleet.run_tests(prepare, globals())

@@ -14,7 +14,7 @@ tests=("$@")
 	restart.sh timing.sh damping.sh maintenance.sh verdict.sh hop.sh storm.sh flood.sh
 	lives.py cards.py paths.py silence.py settings.py refusals.py changes.py replies.py services.py
 	processes.py dumps.py tool.sh libhb.sh top.py goodbye.sh events.sh
-	trace.sh memory.sh shortage.sh faults.py fuzz.py
+	groups.py fences.py trace.sh memory.sh shortage.sh faults.py fuzz.py
 	unload.sh races.sh)
 
 n=0 bad=0

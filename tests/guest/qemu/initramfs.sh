@@ -21,7 +21,7 @@ programs=(
 )
 modules=(
 	veth dummy bridge bonding ifb tun ipip macvlan vrf 8021q nlmon pktgen af_packet
-	overlay tipc
+	overlay tipc softdog i6300esb
 	sch_netem sch_ingress sch_prio sch_tbf sch_fq
 	cls_u32 cls_flower cls_matchall act_gact act_mirred
 	nf_tables nft_limit nft_numgen
@@ -160,7 +160,7 @@ project_part()
 	[[ ! -f $built/kmod/hb.ko ]] ||
 		cp "$built"/{kmod/hb.ko,tests/selftests/modules/hb_{delay,panic,stall}.ko} "$root/hb"
 	for part in tests/selftests tests/demo tests/bench kmod hbctl/libhb/examples \
-		    build/selftests Documentation/netlink hbctl/hb-*@.target; do
+		    build/selftests Documentation/{netlink,failover.rst} hbctl/hb-*@.target; do
 		[[ ! -e $part ]] || cp -r --parents "$part" "$root/hb"
 	done
 	[[ ! -d ${RIVALS:-} ]] || cp -a "$RIVALS" "$root/rivals"

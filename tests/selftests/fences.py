@@ -1,0 +1,179 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: GPL-2.0
+#
+# fences.py [watchdog|reboot]: the first of three nodes holds a lease, and is cut off. Its
+# fence kills a cgroup. With an argument, the fence resets the machine, see tests/resets/run.
+
+import os
+import subprocess
+import sys
+import time
+
+from groups import CGROUP, FENCE, group, main, news, numbers, set_group, take_lease
+from nodes import check, run, wait_for
+
+
+def read(path):
+    with open(path, encoding="ascii") as file:
+        return file.read()
+
+
+def start(command, cgroup=CGROUP):
+    os.makedirs(cgroup, exist_ok=True)
+    process = subprocess.Popen(("sh", "-c", f"echo 0 > {cgroup}/cgroup.procs; {command}"))
+    wait_for("the process", lambda: str(process.pid) in read(f"{cgroup}/cgroup.procs").split())
+    return process
+
+
+def users():
+    return int(read("/sys/module/hb/refcnt"))
+
+
+def expire(fleet):
+    """Returns the event `fenced`."""
+    holder = fleet.nodes[0]
+    with fleet.cut_off(1):
+        wait_for("the end", lambda: group(holder)["lease-state"] == "expired")
+    wait_for("all are up", fleet.is_up)
+    return next(event for event in news(holder) if event["type"] == "fenced")
+
+
+def test_dry_run(fleet):
+    take_lease(set_group(fleet, 3, FENCE, "DryRun=yes")[0])
+    process = start("exec sleep 1d")
+    event = expire(fleet)
+    check("result", (event["dry-run"], event["processes"], process.poll(), users(),
+                     read(f"{CGROUP}/cgroup.freeze")), (1, 1, None, 0, "0\n"))
+    process.kill()
+    process.wait()
+
+
+def test_kills_only_its_cgroup(fleet):
+    """The cgroup is recreated during the lease. One path is longer than the kernel's buffer."""
+    holder = set_group(fleet, 3, FENCE)[0]
+    take_lease(holder)
+    take_lease(holder)
+    check("the module stays", users(), 1)
+    os.rmdir(CGROUP)
+    inside = [start("exec sleep 1d", CGROUP + below) for below in ("", "/" + 200 * "x")]
+    outside = [start("exec sleep 1d", path) for path in (CGROUP + "2", CGROUP[:-1])]
+    check("processes", expire(fleet)["processes"], 2)
+    check("inside", [process.wait(20) for process in inside], [-9, -9])
+    check("outside", [process.poll() for process in outside], [None, None])
+    check("the module is free", users(), 0)
+    for process in outside:
+        process.kill()
+    os.rmdir(f"{CGROUP}/{200 * 'x'}")
+
+
+def test_stays_dead(fleet):
+    holder = fleet.nodes[0]
+    for thaw in lambda: take_lease(holder), lambda: holder.hbctl("lease", "db", "release"):
+        process = start("true")
+        check("an old number", holder.hbctl("lease", "db", "request", 1)[0], 1)
+        time.sleep(1)
+        check("frozen", process.poll(), None)
+        thaw()
+        check("thawed", process.wait(20), 0)
+        take_lease(holder)
+        expire(fleet)
+
+
+def test_release_disarms(fleet):
+    holder = fleet.nodes[0]
+    take_lease(holder)
+    process = start("exec sleep 1d")
+    holder.do("lease-del", {"name": "db"})
+    with fleet.cut_off(1):
+        time.sleep(1)
+        assert "too few members" in holder.hbctl("lease", "db", "request", next(numbers))[1]
+    check("result", (process.poll(), users()), (None, 0))
+    process.kill()
+    process.wait()
+
+
+def test_needs_no_cpu_time(fleet):
+    """The application takes the whole CPU, at a higher priority than any thread."""
+    take_lease(set_group(fleet, 3, FENCE, "LeaseTime=500ms")[0])
+    os.mkfifo(f"{fleet.folder}/go")
+    hog = start(f"exec chrt -f 99 sh -c 'read x < {fleet.folder}/go; while :; do :; done'")
+    with open(f"{fleet.folder}/go", "wb", buffering=0) as go, fleet.cut_off(1):
+        go.write(b"\n")
+        check("its end", hog.wait(20), -9)
+    event = next(event for event in news(fleet.nodes[0]) if event["type"] == "fenced")
+    print(f"# fenced after {event['late-ns'] // 1000} us")
+    assert event["late-ns"] < 10 ** 8 or not os.environ["HB_ICOUNT"], event
+
+
+def test_processes_that_fork(fleet):
+    count = int(os.environ.get("PROCESSES", 10))
+    take_lease(fleet.nodes[0])
+    process = start(f"for i in $(seq {count}); do sleep 1d & done; while :; do sleep 0.01; done")
+    while len(read(f"{CGROUP}/cgroup.procs").split()) <= count:
+        time.sleep(1)
+    event = expire(fleet)
+    print(f"# {event['processes']} processes after {event['late-ns'] // 1000} us")
+    process.wait(20)
+    wait_for("no process", lambda: "populated 0" in read(f"{CGROUP}/cgroup.events"))
+
+
+def test_watchdog_is_fed_and_stopped(fleet):
+    if not os.path.exists("/dev/watchdog"):
+        run("modprobe", "softdog")
+    holder, other, _ = set_group(fleet, 3, "Fence=watchdog", "FenceTime=5s")
+    for _ in range(2):
+        check("request", holder.hbctl("lease", "db", "request", next(numbers)), (0, ""))
+    assert "uses this watchdog" in other.hbctl("lease", "db", "request", next(numbers))[1]
+    time.sleep(3)
+    check("release", holder.hbctl("lease", "db", "release"), (0, ""))
+    time.sleep(3)
+
+
+def suspend(fleet):
+    """A lease forbids a suspend. After a suspend, the group starts again."""
+    sleep = ("echo 0 > /sys/module/suspend/parameters/pm_test_delay; cd /sys/power; "
+             "echo freezer > pm_test; echo freeze > state")
+    holder = set_group(fleet, 3, FENCE, "LeaseTime=5s")[1]
+    take_lease(holder)
+    assert "busy" in subprocess.getoutput(f"bash -c '{sleep}'")
+    wait_for("all are up", fleet.is_up)
+    holder.do("lease-del", {"name": "db"})
+    run("bash", "-c", sleep)
+    assert "too few members" in holder.hbctl("lease", "db", "request", next(numbers))[1]
+    take_lease(holder)
+
+
+if os.path.exists("/sys/power/pm_test"):
+    test_suspend = suspend
+
+
+def test_namespace_ends(fleet):
+    take_lease(set_group(fleet, 3, FENCE, "LeaseTime=5s")[0])
+    process = start("exec sleep 1d")
+    holder = fleet.nodes.pop(0)
+    holder.ynl.sock.close()
+    holder.close()
+    check("its end", process.wait(20), -9)
+    wait_for("the module is free", lambda: not users())
+    check("frozen", read(f"{CGROUP}/cgroup.freeze"), "1\n")
+    os.rmdir(CGROUP)
+
+
+def reset(fleet):
+    """The machine resets within half of the fence time, although the network heals."""
+    run("modprobe", "i6300esb")
+    holder, other, _ = set_group(fleet, 3, f"Fence={sys.argv[1]}")
+    check("request", holder.hbctl("lease", "db", "request", 1), (0, ""))
+    time.sleep(12)
+    print("# armed", flush=True)
+    with fleet.cut_off(1):
+        wait_for("the end", lambda: group(holder)["lease-state"] != "valid")
+    began = time.monotonic()
+    assert "fence is at work" in holder.hbctl("lease", "db", "release")[1]
+    while time.monotonic() - began < group(other)["fence-time-us"] / 2e6:
+        print(f"# alive after {time.monotonic() - began:.1f} s", flush=True)
+        time.sleep(0.1)
+
+
+if __name__ == "__main__":
+    sys.exit(main(3, {"test_reset": reset} if sys.argv[1:] else globals()))

@@ -1,0 +1,282 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: GPL-2.0
+#
+# Documentation/patroni.rst and election.rst, with Debian's etcd, Patroni and PostgreSQL.
+# n1 and n2 can lead. n3 runs etcd. ROUNDS is the number of failovers of Patroni, and PLAIN=1
+# measures them without hb.
+
+import contextlib
+import glob
+import itertools
+import json
+import os
+import re
+import shutil
+import signal
+import subprocess
+import sys
+import threading
+import time
+
+import psycopg2
+
+import groups
+import nodes
+from fences import read
+from nodes import check, run, wait_for
+from pages import blocks
+
+nodes.WAIT = 300
+PLAIN = os.environ.get("PLAIN")
+ETCD = "http://10.0.0.3:2379"
+
+
+class Unit:
+    """What systemd does: run a command in a cgroup, and restart it."""
+
+    def __init__(self, fleet, node, words, env=None, cgroup=""):
+        self.log = f"{fleet.folder}/{node.name}.log"
+        self.words = ("sh", "-c", f'echo 0 > /sys/fs/cgroup/{cgroup}/cgroup.procs; '
+                      f'exec nsenter --net=/run/netns/{node.space} "$@" >> {self.log} 2>&1',
+                      "-", *words)
+        self.env, self.ended = {**os.environ, **(env or {})}, False
+        self.power, self.process = threading.Lock(), None
+        threading.Thread(target=self.keep, daemon=True).start()
+
+    def keep(self):
+        while not self.ended:
+            with self.power:
+                self.process = subprocess.Popen(self.words, env=self.env, cwd="/",
+                                                start_new_session=True)
+            self.process.wait()
+            time.sleep(1)
+
+    def close(self):
+        self.ended = True
+        self.process.kill()
+
+
+def kill(node):
+    with open(f"/sys/fs/cgroup/{node.name}.slice/cgroup.kill", "w", encoding="ascii") as file:
+        file.write("1")
+
+
+def etcdctl(fleet, *words):
+    return subprocess.run(("ip", "netns", "exec", fleet.nodes[2].space, "etcdctl", "--endpoints",
+                           ETCD, *words), check=False, capture_output=True, text=True)
+
+
+@contextlib.contextmanager
+def cluster(fleet, conf, env):
+    """etcd, hb and hb-etcd as a page says. Yields a function that starts more units.
+    The nodes share a kernel, so each has its own slice."""
+    env = dict(line.split("=") for line in env.split())
+    head, name, section = re.split(r"\[Group (\w+)]", conf.replace("[Cluster]", ""))
+    with contextlib.ExitStack() as units:
+        def start(node, *words, fenced=False):
+            return units.enter_context(contextlib.closing(Unit(
+                fleet, node, words, env, f"{node.name}.slice" if fenced else "")))
+
+        fleet.nodes[2].ip("link set lo up")
+        start(fleet.nodes[2], "env", "-i", "etcd", "--data-dir", f"{fleet.folder}/etcd-{name}",
+              "--listen-client-urls", ETCD, "--advertise-client-urls", ETCD,
+              "--log-package-levels", "*=E")
+        wait_for("etcd", lambda: not etcdctl(fleet, "get", "x").returncode)
+        for node in fleet.nodes:
+            os.makedirs(f"/sys/fs/cgroup/{node.name}.slice", exist_ok=True)
+            units.callback(kill, node)
+            if PLAIN:
+                continue
+            units.callback(node.hbctl, "lease", name, "release")
+            fleet.file = f"{fleet.folder}/{node.name}.conf"
+            fleet.settings = {"Port": "7694\n" + head}
+            fleet.sections = [f"[Group {name}]", re.sub("Nodes=.*", "", section).replace(
+                f"{name}.slice", f"{node.name}.slice")]
+            fleet.write(fleet.keys[:1])
+            check("apply", node.hbctl("apply", fleet.file)[0], 0)
+            if node is not fleet.nodes[2]:
+                start(node, "hb-etcd", name, env["LEADER_KEY"])
+        try:
+            yield start
+        except Exception:
+            run("sh", "-c", f"tail -n 40 {fleet.folder}/*.log")
+            raise
+    time.sleep(1)
+
+
+def holds(node):
+    return groups.group(node)["lease-state"] == "valid"
+
+
+def test_election(fleet):
+    """Each line of work has a number that is as high as all numbers before."""
+    script, conf, env, _ = blocks("election")
+    work = f"{fleet.folder}/work"
+    run("touch", work)
+
+    def next_leader(last):
+        wait_for("a leader", lambda: int(("0 " + read(work)).split()[-1]) > last)
+        name, number = read(work).split()[-2:]
+        return int(name[1:]), int(number)
+
+    with cluster(fleet, conf, env) as start:
+        units = [start(node, "bash", "-c", script, "elect", "app", "sh", "-c",
+                       f"while sleep 0.2; do echo {node.name} $HB_LEASE >> {work}; done",
+                       fenced=True) for node in fleet.nodes[:2]]
+        leader, number = next_leader(0)
+        for _ in range(2):
+            time.sleep(2)
+            with fleet.cut_off(leader):
+                leader, number = next_leader(number)
+        # Nobody can take over, so the leader removes its own key.
+        fleet.nodes[2].hbctl("leave")
+        with fleet.cut(lambda a, b: {a, b} == {1, 2}):
+            wait_for("the key", lambda: f"n{leader} is fenced, and lease {number} " in
+                     read(units[leader - 1].log))
+        fleet.nodes[2].hbctl("peer", "enable", "all")
+        leader, number = next_leader(number)
+        with units[leader - 1].power:
+            os.killpg(units[leader - 1].process.pid, signal.SIGTERM)
+            next_leader(number)
+    numbers = [int(word) for word in read(work).split()[1::2]]
+    check("the order", numbers, sorted(numbers))
+
+
+def test_a_late_takeover_spares_a_new_leader(fleet):
+    """hb-etcd starts on n3 when the fenced node leads again. etcd wants a password."""
+    _, conf, env, _ = blocks("election")
+    leader, _, late = fleet.nodes
+    with cluster(fleet, conf, env) as start:
+        etcdctl(fleet, "put", "/app/leader", "n1")
+        time.sleep(3)
+        check("a lease for an empty cgroup", holds(leader), False)
+        start(leader, "sleep", "1d", fenced=True)
+        wait_for("the lease", lambda: holds(leader))
+        time.sleep(1)
+        with fleet.cut_off(1):
+            wait_for("the takeover", lambda: not etcdctl(fleet, "get", "/app/leader").stdout)
+            for command in ("put /app/leader n1", "user add root:x", "user grant-role root root",
+                            "auth enable"):
+                etcdctl(fleet, *command.split())
+            unit = start(late, "env", "ETCDCTL_USER=root:x",
+                         f"ETCDCTL_ENDPOINTS=10.0.0.3:1,{ETCD}/", "hb-etcd", "app", "/app/leader")
+            wait_for("etcd", lambda: "2379/ answers" in read(unit.log))
+            assert "n1" in etcdctl(fleet, "--user", "root:x", "get", "/app/leader").stdout
+
+
+def patroni_file(fleet, number):
+    home, address = f"{fleet.folder}/pg{number}", fleet.address(number)
+    os.mkdir(home)
+    shutil.chown(home, "postgres")
+    user = {"username": "postgres", "password": "x"}
+    with open(f"{home}.yml", "w", encoding="ascii") as file:
+        json.dump({
+            "scope": "main", "name": f"n{number}", "etcd3": {"url": ETCD},
+            "restapi": dict.fromkeys(("listen", "connect_address"), f"{address}:8008"),
+            "bootstrap": {"initdb": ["no-sync"], "dcs": {"synchronous_mode": True, "postgresql": {
+                "use_pg_rewind": True,
+                "parameters": {"shared_buffers": "4MB", "max_connections": 25}}}},
+            "postgresql": {
+                **dict.fromkeys(("listen", "connect_address"), f"{address}:5432"),
+                "data_dir": f"{home}/data", "pgpass": f"{home}/pgpass",
+                "bin_dir": max(glob.glob("/usr/lib/postgresql/*/bin")),
+                "pg_hba": ["local all all trust", "host all,replication all all trust"],
+                "authentication": {"replication": user, "superuser": user},
+                "parameters": {"unix_socket_directories": home, "log_min_messages": "log"}}},
+            file)
+    return f"{home}.yml"
+
+
+class Client:
+    """A client on the machine of a server, so no partition hides the server."""
+
+    rows = itertools.count()
+
+    def __init__(self, fleet, number, commit="on"):
+        self.address = {"host": f"{fleet.folder}/pg{number}", "user": "postgres",
+                        "options": f"-c synchronous_commit={commit}"}
+        self.db, self.written, self.ended = None, {}, False
+
+    def ask(self, query):
+        """The first column, or None after an error"""
+        try:
+            if not self.db or self.db.closed:
+                self.db = psycopg2.connect(**self.address)
+                self.db.autocommit = True
+            cursor = self.db.cursor()
+            cursor.execute(query)
+            return [row[0] for row in cursor]
+        except psycopg2.Error:
+            return None
+
+    def write(self):
+        while not self.ended:
+            row, began = next(self.rows), time.monotonic()
+            if self.ask(f"insert into t values ({row}) returning 1"):
+                self.written[row] = began, time.monotonic()
+            time.sleep(0.2 if PLAIN else 0.04)
+
+    def __enter__(self):
+        threading.Thread(target=self.write, daemon=True).start()
+        return self
+
+    def __exit__(self, *_):
+        self.ended = True
+
+
+def fail_over(fleet, old, unit, power):
+    """The client `local` needs no replica, so it would find a second writer."""
+    with Client(fleet, old) as safe, Client(fleet, old, "local") as local, \
+            Client(fleet, 3 - old) as new:
+        wait_for("writes", lambda: len(safe.written) > 3 and local.written and new.db)
+        with fleet.cut_off(old), unit.power if power else contextlib.nullcontext():
+            began = max(safe.written.copy().values())[0]
+            if power:
+                kill(fleet.nodes[old - 1])
+            wait_for("the first write", lambda: new.written)
+        time.sleep(3)
+    first = min(new.written.copy().values())[1]
+    return {"failure": "power" if power else "partition", "seconds": round(first - began, 3),
+            "double": sum(start > first for start, _ in local.written.copy().values()),
+            "acknowledged": len(safe.written),
+            "lost": len(set(safe.written) - set(Client(fleet, 3 - old).ask("table t")))}
+
+
+def test_patroni(fleet):
+    _, rules, conf, env = blocks("patroni")
+    os.chmod(fleet.folder, 0o755)
+    with cluster(fleet, conf, env) as start:
+        units, clients = {}, {}
+        for number, node in enumerate(fleet.nodes[:2], 1):
+            node.ip("link set lo up")
+            run("ip", "netns", "exec", node.space, "nft", rules)
+            if not PLAIN:
+                start(node, "unshare", "-m", "sh", "-c",
+                      f"mount -t tmpfs none /run; exec hb-act {fleet.file}")
+            units[number] = start(node, "setpriv", "--reuid=postgres", "--regid=postgres",
+                                  "--clear-groups", "--reset-env", "patroni",
+                                  patroni_file(fleet, number), fenced=True)
+            clients[number] = Client(fleet, number)
+            wait_for("PostgreSQL", lambda: clients[number].ask("select 1") or time.sleep(2))
+        clients[1].ask("create table t (i int)")
+        for turn in range(int(os.environ.get("ROUNDS", 2))):
+            old = 1 + turn % 2
+            wait_for("a synchronous replica", lambda: clients[old].ask(
+                "select 1 from pg_stat_replication where sync_state = 'sync'") and
+                f'"sync_standby":"n{3 - old}"' in
+                etcdctl(fleet, "get", "/service/main/sync").stdout or time.sleep(2))
+            # Patroni has a loop of 10 s. The failures meet all its phases.
+            time.sleep(1 + turn * 3.7 % 10)
+            result = fail_over(fleet, old, units[old], turn % 4 in (1, 2))
+            print("#", json.dumps(result), flush=True)
+            if not PLAIN:
+                check("writes", (result["double"], result["lost"]), (0, 0))
+                check("keys that hb removed",
+                      read(units[3 - old].log).count("removed /service"), turn // 2 + 1)
+        if os.environ.get("LOGS"):
+            run("sh", "-c", f"tail -n 70 {fleet.folder}/n[12].log")
+
+
+if __name__ == "__main__":
+    sys.exit(groups.main(3, {"test_patroni": test_patroni} if "ROUNDS" in os.environ
+                         else globals()))
