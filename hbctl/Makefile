@@ -19,9 +19,10 @@ LIB	:= libhb.so.0
 LIB_OBJS := $(filter $(O)/libhb/%,$(OBJS))
 LIB_LIBS := libnl-3.0 libnl-genl-3.0
 LIBS	:= $(LIB_LIBS) ncursesw
-PROGRAMS := hbctl hb-act hb-units hb-etcd
-DAEMON_OBJS := $(patsubst %.c,$(O)/%.o,$(wildcard act/*.c units/*.c etcd/*.c))
-DAEMON_LIBS := libsystemd libnftables libcurl jansson
+PROGRAMS := hbctl hb-act hb-units hb-etcd hb-ring
+DAEMON_OBJS := $(patsubst %.c,$(O)/%.o,$(wildcard act/*.c units/*.c etcd/*.c ring/*.c))
+DAEMON_LIBS := libsystemd libnftables libcurl jansson \
+	$(shell $(PKG_CONFIG) --exists msgpack-c && echo msgpack-c || echo msgpack)
 
 CFLAGS	?= -O2 -g
 # our linux/hb.h comes before any that is installed
@@ -51,6 +52,7 @@ $(O)/hbctl: $(OBJS)
 $(O)/hb-act: $(filter $(O)/act/%,$(DAEMON_OBJS))
 $(O)/hb-units: $(filter $(O)/units/%,$(DAEMON_OBJS))
 $(O)/hb-etcd: $(filter $(O)/etcd/%,$(DAEMON_OBJS))
+$(O)/hb-ring: $(filter $(O)/ring/%,$(DAEMON_OBJS)) $(O)/etcd/etcd.o
 # The daemons share most files with hbctl, but need no terminal.
 $(filter-out %/hbctl,$(PROGRAMS:%=$(O)/%)): $(filter-out $(O)/main.o $(O)/top%.o,$(OBJS))
 	$(call say,LD,$(@F))

@@ -407,10 +407,13 @@ static void print_groups(const struct plan *plan)
 {
 	const struct hb_team *team, *end = &plan->teams[plan->n_teams];
 	char name[HB_FMT_SIZE];
+	bool ring = false;
 	size_t i;
 
 	for (team = plan->teams; team < end; team++)
-		if (team_sign(plan, team))
+		if (team->subject)
+			ring |= team_sign(plan, team);
+		else if (team_sign(plan, team))
 			printf("%c group %s\n", team_sign(plan, team),
 			       team->name);
 	for (i = 0; i < plan->groups.list.n; i++) {
@@ -419,9 +422,13 @@ static void print_groups(const struct plan *plan)
 		for (team = plan->teams; team < end; team++)
 			if (!strcmp(team->name, name))
 				break;
-		if (team == end)
+		if (team == end && *name == '@')
+			ring = true;
+		else if (team == end)
 			printf("- group %s\n", name);
 	}
+	if (ring)
+		puts("~ ring");
 }
 
 static void plan_print(const struct plan *plan)
@@ -595,6 +602,15 @@ static int plan_read(struct hb *hb, struct plan *plan, const char *file)
 
 	if (code || hb->opts.given & HB_OPT_CHECK)
 		return code;
+	code = hb_ring_make(&plan->cluster);
+	if (code)
+		return code;
+	/* At boot, hb-ring comes later. */
+	if (plan->cluster.cfg.val[HB_WORD_MEMBERS] &&
+	    !*plan->cluster.roster.self) {
+		hb_warn("no members are known yet; hb-ring applies the file when its engine answers");
+		return 0;
+	}
 	plan->self = hb_cluster_self(&plan->cluster);
 	if (!plan->self)
 		return HB_EXIT_NOSUCH;

@@ -228,6 +228,35 @@ static int parse_fence(struct hb_cfg *cfg, const struct word *word, char *val,
 	return parse_check(word, cfg->target, target_refuse(*num, cfg->target));
 }
 
+/* ring N. The groups of more observers would not fit into a heartbeat. */
+static int parse_ring(struct hb_cfg *cfg, const struct word *word, char *val,
+		      __u64 *num)
+{
+	(void)cfg;
+	if (!strncmp(val, "ring ", 5) && !hb_parse_uint(val + 5, num) &&
+	    *num >= 4 && *num <= 12 && !(*num % 2))
+		return 0;
+	return parse_check(word, val, "must be ring 4, 6, 8, 10 or 12");
+}
+
+/* ENGINE [PLACE] */
+static int parse_members(struct hb_cfg *cfg, const struct word *word, char *val,
+			 __u64 *num)
+{
+	static const char *const names[] = { "file", "serf", "etcd" };
+	static const char *const places[] = { "", "127.0.0.1:7373", "/hb" };
+	static const struct hb_names engines = { "engine", 3, names };
+	int code = hb_enum_word(&engines, strsep(&val, " \t"), num);
+
+	if (code)
+		return code;
+	cfg->target = val ? val + strspn(val, " \t") : places[*num];
+	if (val && (!*num || strpbrk(cfg->target, " \t") || strlen(val) > 200))
+		return parse_check(word, cfg->target,
+				   "is not one address of serf or prefix in etcd");
+	return 0;
+}
+
 static const struct word words[] = {
 	[HB_WORD_PORT] = { "port", "Port",
 			   HB_CFG_NODE_SET | PATH_CMDS | ACT_CMDS,
@@ -282,6 +311,8 @@ static const struct word words[] = {
 	[HB_WORD_LEASE_TIME] = { NULL, "LeaseTime", HB_CFG_GROUP, parse_time },
 	[HB_WORD_FENCE] = { NULL, "Fence", HB_CFG_GROUP, parse_fence },
 	[HB_WORD_FENCE_TIME] = { NULL, "FenceTime", HB_CFG_GROUP, parse_time },
+	[HB_WORD_RING] = { NULL, "Watch", HB_CFG_CLUSTER, parse_ring },
+	[HB_WORD_MEMBERS] = { NULL, "Members", HB_CFG_CLUSTER, parse_members },
 };
 
 unsigned int hb_cfg_attr(enum hb_word word)
@@ -349,7 +380,7 @@ static int word_begin(struct hb_cfg *cfg, enum hb_cfg_cmd cmd,
 	if (hb_cfg_has(cfg, word) && !word_repeats(cmd, word))
 		return hb_fail(HB_EXIT_USAGE, "'%s' is there twice",
 			       word_name(cmd, word));
-	cfg->given |= 1U << word;
+	cfg->given |= 1ULL << word;
 	return 0;
 }
 
@@ -418,7 +449,7 @@ static int cfg_keys(struct hb_cfg *cfg, enum hb_cfg_cmd cmd)
 	if (!key || cmd == HB_CFG_NODE_SET)
 		return 0;
 	if (!hb_cfg_has(cfg, HB_WORD_AUTH)) {
-		cfg->given |= 1U << HB_WORD_AUTH;
+		cfg->given |= 1ULL << HB_WORD_AUTH;
 		cfg->val[HB_WORD_AUTH] = HB_AUTH_PEER_KEY;
 	}
 	if (cfg->val[HB_WORD_AUTH] != HB_AUTH_PEER_KEY)
@@ -477,7 +508,7 @@ static void use_default(struct hb_cfg *cfg, enum hb_word word, __u64 val)
 {
 	if (hb_cfg_has(cfg, word))
 		return;
-	cfg->given |= 1U << word;
+	cfg->given |= 1ULL << word;
 	cfg->val[word] = val;
 }
 

@@ -21,6 +21,13 @@ enum hb_cfg_cmd {
 	HB_CFG_GROUP = 0x80,
 };
 
+/* Who knows the members of a ring */
+enum hb_engine {
+	HB_ENGINE_FILE,
+	HB_ENGINE_SERF,
+	HB_ENGINE_ETCD,
+};
+
 /* Words with an integer */
 enum hb_word {
 	HB_WORD_PORT,
@@ -45,6 +52,8 @@ enum hb_word {
 	HB_WORD_LEASE_TIME,
 	HB_WORD_FENCE,
 	HB_WORD_FENCE_TIME,
+	HB_WORD_RING,
+	HB_WORD_MEMBERS,
 	HB_WORD_INTEGERS,
 	/* Other words */
 	HB_WORD_NAME = HB_WORD_INTEGERS,
@@ -66,7 +75,7 @@ enum hb_word {
  * @watch: names of the nodes that a node watches, or of a service or a group
  * @unit: systemd unit of a service
  * @user: who may report for a service
- * @target: cgroup or watchdog of a fence
+ * @target: cgroup or watchdog of a fence, or the word after an engine
  * @paths: addresses with their devices
  * @n_paths: number of @paths
  * @dev: device of the only path
@@ -76,7 +85,7 @@ enum hb_word {
  * @n_actions: number of @actions
  */
 struct hb_cfg {
-	unsigned int given;
+	__u64 given;
 	__u64 val[HB_WORD_INTEGERS];
 	const char *name;
 	char *watch;
@@ -94,7 +103,7 @@ struct hb_cfg {
 
 static inline bool hb_cfg_has(const struct hb_cfg *cfg, enum hb_word word)
 {
-	return cfg->given & 1U << word;
+	return cfg->given & 1ULL << word;
 }
 
 /* Functions that return int return an exit code, and print what is wrong. */

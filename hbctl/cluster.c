@@ -49,7 +49,7 @@ fail:
 		       "%s", strerror(errno));
 }
 
-static const char *name_check(const char *name)
+const char *hb_name_refuse(const char *name)
 {
 	size_t len = 0;
 
@@ -79,7 +79,7 @@ static struct hb_member *member_find(const struct hb_cluster *cluster,
 static int list_add(struct hb_member **list, size_t *n, const char *kind,
 		    const struct hb_conf *conf)
 {
-	const char *why = name_check(conf->name);
+	const char *why = hb_name_refuse(conf->name);
 	struct hb_member *v;
 
 	if (!*conf->name)
@@ -137,7 +137,7 @@ static int section_begin(struct hb_cluster *cluster, const struct hb_conf *conf)
 }
 
 /* What the kernel would refuse on all nodes, perhaps not before they reboot */
-static const char *address_refuse(const struct hb_addr *addr)
+const char *hb_address_refuse(const struct hb_addr *addr)
 {
 	in_addr_t first = addr->bytes[0];
 	struct in6_addr v6;
@@ -159,7 +159,7 @@ static int address_check(const struct hb_cluster *cluster,
 			 const struct hb_cfg *cfg)
 {
 	const struct hb_addr *addr = &cfg->paths[cfg->n_paths - 1], *other;
-	const char *why = address_refuse(addr);
+	const char *why = hb_address_refuse(addr);
 	const struct hb_member *v;
 	const struct hb_addr *end;
 
@@ -369,7 +369,11 @@ static int whole_check(struct hb_cluster *cluster)
 	if (!cluster->cfg.n_secrets)
 		return hb_fail(HB_EXIT_USAGE,
 			       "[Cluster] needs a Key; 'hbctl key generate FILE' makes one");
-	if (!cluster->n)
+	if (cluster->cfg.val[HB_WORD_MEMBERS] &&
+	    !cluster->cfg.val[HB_WORD_RING])
+		return hb_fail(HB_EXIT_USAGE,
+			       "Members needs a ring; add Watch=ring 8");
+	if (!cluster->n && !cluster->cfg.val[HB_WORD_MEMBERS])
 		return hb_fail(HB_EXIT_USAGE,
 			       "the file needs a section [Node NAME] for each node");
 	code = files_check(&cluster->cfg, cluster->n - 1);
@@ -404,6 +408,8 @@ void hb_cluster_free(struct hb_cluster *cluster)
 	free(cluster->v);
 	free(cluster->services);
 	free(cluster->groups);
+	free(cluster->ring);
+	free(cluster->roster.v);
 	free(cluster->text);
 	explicit_bzero(cluster, sizeof(*cluster));
 }
@@ -437,11 +443,15 @@ static bool has_address(const struct ifaddrs *all, const struct hb_member *v)
 /* An address proves more than a name, which copies of a machine share. */
 const struct hb_member *hb_cluster_self(const struct hb_cluster *cluster)
 {
-	const struct hb_member *self = NULL, *other = NULL;
+	const struct hb_member *self, *other = NULL;
 	char host[HB_NAME_MAX + 1] = "";
 	struct ifaddrs *all = NULL;
 	size_t i;
 
+	self = member_find(cluster, cluster->roster.self,
+			   strlen(cluster->roster.self));
+	if (self)
+		return self;
 	getifaddrs(&all);
 	for (i = 0; i < cluster->n; i++) {
 		if (!has_address(all, &cluster->v[i]))
@@ -481,9 +491,17 @@ bool hb_cluster_names(const struct hb_member *a, const struct hb_member *b)
 	}
 }
 
+/* In a ring, a node without a list watches only its neighbours. */
+static bool watches(const struct hb_cluster *cluster, const struct hb_member *a,
+		    const struct hb_member *b)
+{
+	return (a->cfg.watch || !cluster->ring) && hb_cluster_names(a, b);
+}
+
 bool hb_cluster_linked(const struct hb_cluster *cluster,
 		       const struct hb_member *a, const struct hb_member *b)
 {
+	const struct hb_member *near[HB_MEMBERS_MAX];
 	size_t i;
 
 	if (a == b)
@@ -492,7 +510,10 @@ bool hb_cluster_linked(const struct hb_cluster *cluster,
 		if (hb_cluster_names(&cluster->groups[i], a) &&
 		    hb_cluster_names(&cluster->groups[i], b))
 			return true;
-	return hb_cluster_names(a, b) || hb_cluster_names(b, a);
+	for (i = hb_ring_around(cluster, a, near); i--; )
+		if (near[i] == b)
+			return true;
+	return watches(cluster, a, b) || watches(cluster, b, a);
 }
 
 __u64 hb_cluster_value(const struct hb_cluster *cluster,
@@ -568,7 +589,7 @@ static void set_bounds(struct hb_cfg *cfg)
 
 static void set_word(struct hb_cfg *cfg, enum hb_word word, __u64 val)
 {
-	cfg->given |= 1U << word;
+	cfg->given |= 1ULL << word;
 	cfg->val[word] = val;
 }
 

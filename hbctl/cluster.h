@@ -5,6 +5,7 @@
 
 #include "cfg.h"
 #include "conf.h"
+#include "roster.h"
 
 /**
  * struct hb_member - a node, a service or a group in the file
@@ -12,6 +13,7 @@
  * @line: line of its section
  * @watch: line of the setting Watch or Nodes
  * @watch_col: where the value of this setting starts
+ * @seat: its place in the ring
  * @cfg: its settings
  */
 struct hb_member {
@@ -19,6 +21,7 @@ struct hb_member {
 	unsigned int line;
 	unsigned int watch;
 	unsigned int watch_col;
+	size_t seat;
 	struct hb_cfg cfg;
 };
 
@@ -34,6 +37,8 @@ struct hb_member {
  * @n_services: number of services
  * @groups: the groups
  * @n_groups: number of groups
+ * @roster: the nodes that an engine knows
+ * @ring: the nodes in the order of the ring, or NULL
  */
 struct hb_cluster {
 	const char *file;
@@ -46,11 +51,26 @@ struct hb_cluster {
 	size_t n_services;
 	struct hb_member *groups;
 	size_t n_groups;
+	struct hb_roster roster;
+	struct hb_member **ring;
 };
 
 /* Read and check a file. Returns an exit code, and prints what is wrong. */
 int hb_cluster_read(struct hb_cluster *cluster, const char *file);
 void hb_cluster_free(struct hb_cluster *cluster);
+
+/* Why no node can have this name or address, or NULL */
+const char *hb_name_refuse(const char *name);
+const char *hb_address_refuse(const struct hb_addr *addr);
+
+/* ring.c: add the nodes of an engine, and seat all nodes if there is a ring.
+ * Returns an exit code.
+ */
+int hb_ring_make(struct hb_cluster *cluster);
+__u64 hb_ring_hash(const char *name);
+/* Fill @near with a node and its observers. Returns their number. */
+size_t hb_ring_around(const struct hb_cluster *cluster,
+		      const struct hb_member *v, const struct hb_member **near);
 
 /* The node that this machine is. Prints an error and returns NULL if the file
  * does not tell.
@@ -78,13 +98,15 @@ void hb_cluster_peer(const struct hb_cluster *cluster,
 /**
  * struct hb_team - a group with all its settings, as the kernel gets it
  * @name: its name
+ * @subject: the node that the other nodes observe, or NULL
  * @member: its nodes
  * @n: number of nodes
  * @val: integers, by HB_A_GROUP_...; 0 is omitted
  * @target: cgroup or watchdog of the fence, or ""
  */
 struct hb_team {
-	const char *name;
+	char name[HB_NAME_MAX + 1];
+	const struct hb_member *subject;
 	const struct hb_member *member[HB_MEMBERS_MAX];
 	size_t n;
 	__u64 val[HB_A_GROUP_DRY_RUN + 1];

@@ -94,6 +94,7 @@ int hb_service_set(struct hb *hb, int argc, char **argv);
 int hb_service_del(struct hb *hb, int argc, char **argv);
 int hb_group(struct hb *hb, int argc, char **argv);
 int hb_lease(struct hb *hb, int argc, char **argv);
+int hb_members(struct hb *hb, int argc, char **argv);
 int hb_events(struct hb *hb, int argc, char **argv);
 int hb_monitor(struct hb *hb, int argc, char **argv);
 int hb_stats(struct hb *hb, int argc, char **argv);

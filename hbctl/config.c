@@ -188,6 +188,8 @@ static void print_group(const struct hb_rec *group,
 	char text[HB_FMT_SIZE] = " ";
 	size_t i;
 
+	if (group->tb[HB_A_GROUP_SUBJECT])
+		return;
 	print_attr(group, HB_A_GROUP_NAME, "\n[Group ", "]");
 	for (i = 0; i < members->n; i++) {
 		if (strcmp(hb_str(members->v[i], HB_A_MEMBER_GROUP),

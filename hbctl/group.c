@@ -170,11 +170,32 @@ static const char *group_problem(const struct hb_rec *group)
 
 	if (state == HB_GROUP_STATE_ISOLATED)
 		return "this node is isolated";
-	if (state != HB_GROUP_STATE_QUORUM)
+	if (state != HB_GROUP_STATE_QUORUM && !group->tb[HB_A_GROUP_SUBJECT])
 		return "this node has no quorum";
 	if (hb_uint(group, HB_A_GROUP_LEASE_STATE) > HB_LEASE_STATE_VALID)
 		return "the lease of this node has expired";
 	return NULL;
+}
+
+/* Observers judge only their subject. */
+static bool is_judged(const struct hb_rec *group, const struct hb_rec *member)
+{
+	return !group->tb[HB_A_GROUP_SUBJECT] ||
+	       !strcmp(hb_str(group, HB_A_GROUP_SUBJECT),
+		       hb_str(member, HB_A_MEMBER_NAME));
+}
+
+static bool is_problem(const struct hb_groups *groups,
+		       const struct hb_rec *member)
+{
+	__u64 state = hb_uint(member, HB_A_MEMBER_STATE);
+	const struct hb_rec *group;
+
+	group = hb_group_find(groups, hb_str(member, HB_A_MEMBER_GROUP));
+	if (group && group->tb[HB_A_GROUP_SUBJECT])
+		return is_judged(group, member) && state > HB_MEMBER_STATE_UP;
+	return state != HB_MEMBER_STATE_UP ||
+	       hb_uint(member, HB_A_MEMBER_DIFFERENCE);
 }
 
 size_t hb_groups_complain(const struct hb_groups *groups, const char *before,
@@ -194,10 +215,7 @@ size_t hb_groups_complain(const struct hb_groups *groups, const char *before,
 	}
 	for (i = 0; i < groups->members.n; i++) {
 		rec = groups->members.v[i];
-		if (hb_uint(rec, HB_A_MEMBER_STATE) == HB_MEMBER_STATE_UP &&
-		    !hb_uint(rec, HB_A_MEMBER_DIFFERENCE))
-			continue;
-		if (++n > 10 || !before)
+		if (!is_problem(groups, rec) || ++n > 10 || !before)
 			continue;
 		fputs(before, stdout);
 		attr_print("group ", rec, HB_A_MEMBER_GROUP);
@@ -210,7 +228,7 @@ size_t hb_groups_complain(const struct hb_groups *groups, const char *before,
 }
 
 static void members_print(struct hb_out *out, const struct hb_list *members,
-			  const char *group)
+			  const struct hb_rec *group)
 {
 	static const struct hb_field all[] = { { } };
 	char name[HB_FMT_SIZE];
@@ -221,7 +239,7 @@ static void members_print(struct hb_out *out, const struct hb_list *members,
 			    strlen(hb_str(members->v[i], HB_A_MEMBER_NAME)));
 	hb_out_array(out, "member");
 	for (i = 0; i < members->n; i++) {
-		if (!is_in(members->v[i], group))
+		if (!is_in(members->v[i], hb_str(group, HB_A_GROUP_NAME)))
 			continue;
 		if (out->json) {
 			hb_out_rec(out, NULL, members->v[i], all);
@@ -230,7 +248,10 @@ static void members_print(struct hb_out *out, const struct hb_list *members,
 		hb_fmt_attr(members->v[i], HB_A_MEMBER_NAME, name,
 			    sizeof(name));
 		printf("  %-*s  ", (int)width, name);
-		verdict_print(members->v[i]);
+		if (is_judged(group, members->v[i]))
+			verdict_print(members->v[i]);
+		else
+			printf("observer");
 		putchar('\n');
 	}
 	hb_out_array_end(out);
@@ -246,13 +267,13 @@ static void groups_print(struct hb_out *out, const struct hb_groups *groups,
 	hb_out_array(out, NULL);
 	for (i = 0; i < groups->list.n; i++) {
 		name = hb_str(groups->list.v[i], HB_A_GROUP_NAME);
-		if (only && strcmp(only, name))
+		if (only ? strcmp(only, name) : *name == '@')
 			continue;
 		hb_out_obj(out, NULL);
 		hb_out_attrs(out, groups->list.v[i], group_line);
 		if (!out->json)
 			hb_out_line_end(out);
-		members_print(out, &groups->members, name);
+		members_print(out, &groups->members, groups->list.v[i]);
 		hb_out_obj_end(out);
 	}
 	hb_out_array_end(out);

@@ -86,7 +86,7 @@ _hbctl_words()
 	peer+=" detect floor ceiling hold-up return-within auth $keys"
 
 	case ${words[*]} in
-	"") _hbctl_reply "apply config node peer path service group lease leave top monitor events wait check metrics stats tune doctor key help" ;;
+	"") _hbctl_reply "apply config node peer path service group lease members leave top monitor events wait check metrics stats tune doctor key help" ;;
 	node) _hbctl_reply "show set maintenance" ;;
 	"node maintenance" | "peer maintenance "*) _hbctl_reply "for end" ;;
 	"node set"*) _hbctl_reply "name port $keys key-clear" ;;

@@ -73,6 +73,8 @@ static const struct hb_cmd commands[] = {
 	  "show what the members of a group say about each other", 0 },
 	{ "lease", NULL, hb_lease, "GROUP [request N | release]",
 	  "show, begin or end the lease of this node", 0 },
+	{ "members", NULL, hb_members, "[TEXT]",
+	  "show the problems of a whole ring, or search its nodes", 0 },
 	{ "apply", NULL, hb_apply, "[FILE] [--check | --diff]",
 	  "configure this node as the cluster file says",
 	  HB_OPT_CHECK | HB_OPT_DIFF },

@@ -108,7 +108,9 @@ static void value_print(const struct metric *m, const struct hb_rec *rec)
 {
 	__u64 val = hb_uint(rec, m->attr);
 
-	if (!rec->tb[m->attr])
+	/* A ring has thousands of groups. */
+	if (!rec->tb[m->attr] ||
+	    (hb_is(rec, "group") && rec->tb[HB_A_GROUP_SUBJECT]))
 		return;
 	printf("hb_%s", m->name);
 	if (!hb_is(rec, "stats"))

@@ -4,6 +4,7 @@
 
 #include "cfg.h"
 #include "group.h"
+#include "roster.h"
 
 static const struct hb_field node_line[] = {
 	{ HB_A_NODE_NAME, "node" },
@@ -120,6 +121,7 @@ static int problems_print(struct hb *hb)
 		putchar('\n');
 	hb_groups_complain(&groups, "", "\n");
 	hb_groups_free(&groups);
+	hb_roster_brief();
 	hb_list_free(&services);
 	return code;
 }

@@ -32,9 +32,8 @@ static __u64 team_read(const struct hb_cluster *cluster,
 	const __u64 *val = group->cfg.val;
 	const struct hb_member *v;
 
-	*team = (struct hb_team){
-		.name = group->name, .target = group->cfg.target ?: "",
-	};
+	*team = (struct hb_team){ .target = group->cfg.target ?: "" };
+	snprintf(team->name, sizeof(team->name), "%s", group->name);
 	for (v = cluster->v; v < cluster->v + cluster->n; v++) {
 		if (!hb_cluster_names(group, v))
 			continue;
@@ -66,6 +65,13 @@ static int team_check(const struct hb_cluster *cluster,
 
 	hb_place(cluster->file, group->line, 0);
 	hb_fmt_duration(3000 * interval, least, sizeof(least));
+	if (*team.name == '@')
+		return hb_fail(HB_EXIT_USAGE,
+			       "only the groups of a ring begin with @");
+	if (cluster->cfg.val[HB_WORD_MEMBERS] && !group->cfg.watch)
+		return hb_fail(HB_EXIT_USAGE,
+			       "group %s needs Nodes, because the members of the cluster change",
+			       team.name);
 	if (team.n < 2 || team.n > HB_MEMBERS_MAX)
 		return hb_fail(HB_EXIT_USAGE,
 			       "group %s needs 2 to %u nodes, but has %zu",
@@ -90,11 +96,28 @@ static int team_check(const struct hb_cluster *cluster,
 	return 0;
 }
 
+/* The group @NAME: a node and its observers */
+static void team_around(const struct hb_cluster *cluster,
+			const struct hb_member *v, struct hb_team *team)
+{
+	*team = (struct hb_team){ .subject = v, .target = "" };
+	if (strlen(v->name) < HB_NAME_MAX)
+		snprintf(team->name, sizeof(team->name), "@%s", v->name);
+	else
+		snprintf(team->name, sizeof(team->name), "@%llx",
+			 hb_ring_hash(v->name));
+	team->n = hb_ring_around(cluster, v, team->member);
+	team->val[HB_A_GROUP_QUORUM] = team->n / 2 + 1;
+}
+
 size_t hb_teams_of(const struct hb_cluster *cluster,
 		   const struct hb_member *self, struct hb_team *teams)
 {
-	size_t i, n = 0;
+	const struct hb_member *near[HB_MEMBERS_MAX];
+	size_t i, n = hb_ring_around(cluster, self, near);
 
+	for (i = 0; i < n; i++)
+		team_around(cluster, near[i], &teams[i]);
 	for (i = 0; i < cluster->n_groups && n < HB_TEAMS_MAX; i++)
 		if (hb_cluster_names(&cluster->groups[i], self))
 			team_read(cluster, &cluster->groups[i], &teams[n++]);
@@ -106,7 +129,9 @@ static int room_check(const struct hb_cluster *cluster,
 		      const struct hb_member *v)
 {
 	struct hb_team teams[HB_TEAMS_MAX];
-	size_t i, bytes = 0, n = hb_teams_of(cluster, v, teams);
+	size_t i, n = hb_teams_of(cluster, v, teams);
+	size_t ring = cluster->cfg.val[HB_WORD_RING];
+	size_t bytes = ring ? (ring + 1) * (16 + (ring + 8) / 8 * 2) : 0;
 
 	for (i = 0; i < n; i++)
 		bytes += 48 + (teams[i].n + 7) / 8 * 2;
@@ -114,8 +139,8 @@ static int room_check(const struct hb_cluster *cluster,
 		return 0;
 	hb_place(cluster->file, v->line, 0);
 	return hb_fail(HB_EXIT_USAGE,
-		       "node %s is in too many groups; the limit is 6 groups of 8 nodes, or 4 groups of 64",
-		       v->name);
+		       "node %s is in too many groups; they need %zu bytes of a heartbeat, but the limit is %u; see 'man hb.conf'",
+		       v->name, bytes, HB_VIEWS_MAX);
 }
 
 int hb_teams_check(const struct hb_cluster *cluster)
@@ -159,6 +184,8 @@ void hb_team_put(const struct hb_team *team, struct hb_conn *conn)
 	for (i = 0; i < ARRAY_SIZE(integers); i++)
 		if (team->val[integers[i]])
 			hb_put_uint(conn, integers[i], team->val[integers[i]]);
+	if (team->subject)
+		hb_put_str(conn, HB_A_GROUP_SUBJECT, team->subject->name);
 	if (*team->target)
 		hb_put_str(conn, HB_A_GROUP_FENCE_TARGET, team->target);
 	hb_nest_end(conn);

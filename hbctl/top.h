@@ -4,6 +4,7 @@
 #define HBCTL_TOP_H
 
 #include "cmd.h"
+#include "roster.h"
 
 /* Problems come first, in this order. */
 enum hb_top_rank {
@@ -60,6 +61,7 @@ struct hb_top_row {
  * @count: number of peers of each rank
  * @read_ns: when they were read
  * @services: of all nodes, problems first
+ * @roster: all nodes of a ring, problems first
  * @events: messages with the last events
  * @trouble: why there is nothing to show, or an empty string
  * @sort: order of the peers
@@ -78,6 +80,7 @@ struct hb_top {
 	size_t count[HB_TOP_RANKS];
 	__u64 read_ns;
 	struct hb_list services;
+	struct hb_roster roster;
 	struct hb_list events;
 	char trouble[256];
 	enum hb_top_sort sort;

@@ -486,15 +486,61 @@ static int draw_services(const struct hb_top *top, int y, int end)
 	return y;
 }
 
-/* Events get a third of the lines, and services a quarter. Both also get the
- * lines that the peers do not need.
+static void draw_listed(const struct hb_listed *node, __u64 now)
+{
+	bool down = node->state == HB_ROSTER_DOWN;
+	chtype attr = down ? color(RED) | A_BOLD :
+		      color(node->state == HB_ROSTER_UP ? GREEN : YELLOW);
+	char since[64];
+
+	put_duration(now - node->since_ns, since, sizeof(since));
+	print(attr, down ? "x " : "  ");
+	print(0, "%-*s ", -column_width(columns), node->name);
+	print(attr, "%-19s ", hb_roster_states[node->state]);
+	print(0, "at %s for %s", node->address, since);
+}
+
+/* Without a filter, only the problems. Returns the next line, at most @end. */
+static int draw_roster(const struct hb_top *top, int y, int end)
+{
+	__u64 now = hb_clock_ns(CLOCK_MONOTONIC);
+	const struct hb_listed *node;
+	char text[HB_FMT_SIZE];
+	size_t i, hidden = 0;
+	int head = y++;
+
+	for (i = 0; i < top->roster.n; i++) {
+		node = &top->roster.v[i];
+		if (*top->filter ? !hb_roster_matches(node, top->filter) :
+				   node->state == HB_ROSTER_UP)
+			continue;
+		hidden += y >= end;
+		if (y < end) {
+			line_start(y++);
+			draw_listed(node, now);
+		}
+	}
+	hb_roster_summary(&top->roster, text, sizeof(text));
+	line_start(head);
+	print(A_BOLD, "CLUSTER");
+	print(0, "  %s", text);
+	if (hidden)
+		print(0, "; %zu more, press / to search", hidden);
+	return y;
+}
+
+/* Events get a third of the lines. Services and a ring get a quarter each. All
+ * also get the lines that the peers do not need.
  */
 void hb_top_draw(struct hb_top *top)
 {
 	int events = LINES < 12 ? 0 : LINES / 3, y;
 	int services = events && top->services.n ? LINES / 4 : 0;
+	int roster = events && top->roster.n ? LINES / 4 : 0;
 
-	top->page = LINES - 3 - events - services;
+	if (roster)
+		events = LINES / 6;
+	top->page = LINES - 3 - events - services - roster;
 	erase();
 	if (*top->trouble) {
 		line_start(0);
@@ -504,6 +550,9 @@ void hb_top_draw(struct hb_top *top)
 		line_start(1);
 		draw_head();
 		y = draw_rows(top, 2);
+		if (roster)
+			y = draw_roster(top, y + 1,
+					LINES - 1 - events - services);
 		if (services)
 			y = draw_services(top, y + 1, LINES - 1 - events);
 		if (events)

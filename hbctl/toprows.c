@@ -204,6 +204,9 @@ int hb_top_read(struct hb_top *top, __u64 now)
 {
 	int err = read_node(top);
 
+	free(top->roster.v);
+	hb_roster_read(&top->roster);
+	hb_roster_rank(&top->roster);
 	if (!err)
 		err = read_events(top);
 	if (!err)
@@ -297,6 +300,8 @@ void hb_top_free(struct hb_top *top)
 	hb_list_free(&top->events);
 	free(top->rows);
 	free(top->shown);
+	free(top->roster.v);
+	top->roster = (struct hb_roster){ };
 	top->rows = NULL;
 	top->shown = NULL;
 	top->n_shown = 0;

@@ -308,12 +308,17 @@ static int peers_take(void)
 	act.wait_ms = -1;
 	code = hb_list_read(&act.hb, HB_CMD_PEER_GET, "peers", NULL, &peers);
 	hb_groups_free(&act.groups);
-	if (!code && act.cluster.n_groups)
+	if (!code &&
+	    (act.cluster.n_groups || act.cluster.cfg.val[HB_WORD_RING]))
 		code = hb_groups_read(&act.hb, "groups", &act.groups);
 	act.now_ns = hb_clock_ns(CLOCK_MONOTONIC);
 	for (i = 0; i < peers.n; i++) {
 		node = act_node(&act, hb_str(peers.v[i], HB_A_PEER_NAME));
 		if (!node || node->service)
+			continue;
+		/* A peer that gets other neighbours in a ring lives on. */
+		if (act.cluster.cfg.val[HB_WORD_RING] &&
+		    hb_uint(peers.v[i], HB_A_PEER_REASON) == HB_REASON_GOODBYE)
 			continue;
 		state = hb_uint(peers.v[i], HB_A_PEER_STATE);
 		down = state == HB_STATE_DOWN &&
@@ -467,21 +472,22 @@ static int loop(void)
 
 static int run(const char *file)
 {
+	static const struct hb_member any;
 	int code;
 
 	code = hb_cluster_read(&act.cluster, file);
 	if (code)
 		return code;
 	act.dry_run = act.dry_run || act.cluster.cfg.val[HB_WORD_DRY_RUN];
-	act.limit = hb_cluster_value(&act.cluster, act.cluster.v,
-				     HB_WORD_ACTION_LIMIT);
+	act.limit = hb_cluster_value(&act.cluster, &any, HB_WORD_ACTION_LIMIT);
 	code = nodes_init();
 	if (!code)
 		code = act_units_open(&act);
 	if (code)
 		return code;
 	/* The kernel loads its module for this now, not when a node dies. */
-	act_tcp_silence(&act, &act.cluster.v->cfg);
+	if (act.cluster.n)
+		act_tcp_silence(&act, &act.cluster.v->cfg);
 	hb_on_gap(act.hb.conn, events_lost, NULL);
 	if (hb_subscribe(act.hb.conn, event_next()))
 		return hb_report(hb_error(act.hb.conn), "events", NULL);

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0
 /* etcd through its JSON gateway. libcurl brings HTTP and TLS. */
 #include <curl/curl.h>
-#include <jansson.h>
+#include <errno.h>
 #include <resolv.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
+#include <unistd.h>
 
 #include "../cmd.h"
 #include "etcd.h"
-
-/* For each endpoint. etcd needs this long to elect a new leader. */
-#define TIMEOUT_MS	1000L
 
 static CURL *curl;
 static const char *endpoints, *endpoint;
@@ -23,14 +23,14 @@ static void set_from_env(int option, const char *name)
 		curl_easy_setopt(curl, option, getenv(name));
 }
 
-bool etcd_open(void)
+bool etcd_open(long timeout_ms)
 {
 	endpoints = getenv("ETCDCTL_ENDPOINTS") ?: "127.0.0.1:2379";
 	endpoint = endpoints;
 	curl = curl_easy_init();
 	if (!curl)
 		return !hb_fail(1, "out of memory");
-	curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, TIMEOUT_MS);
+	curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, timeout_ms);
 	curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, error);
 	curl_easy_setopt(curl, CURLOPT_PROXY, "");
 	if (getenv("ETCDCTL_CACERT") || getenv("ETCDCTL_CERT"))
@@ -41,12 +41,12 @@ bool etcd_open(void)
 	return true;
 }
 
-/* Each good reply has a header. */
 static json_t *reply_read(const char *text)
 {
 	json_t *reply = json_loads(text, 0, NULL);
 
-	if (json_object_get(reply, "header"))
+	if (json_object_get(reply, "header") ||
+	    json_object_get(reply, "result"))
 		return reply;
 	snprintf(error, sizeof(error), "%s",
 		 json_string_value(json_object_get(reply, "message")) ?: text);
@@ -54,12 +54,11 @@ static json_t *reply_read(const char *text)
 	return NULL;
 }
 
-static json_t *post(const char *path, const json_t *request)
+static bool transfer(const char *path, const json_t *request, FILE *fp)
 {
-	char *body = json_dumps(request, 0), *text = NULL, url[512];
-	size_t len = strcspn(endpoint, ","), size;
-	FILE *fp = open_memstream(&text, &size);
-	json_t *reply = NULL;
+	char *body = json_dumps(request, 0), url[512];
+	size_t len = strcspn(endpoint, ",");
+	bool ok;
 
 	len -= len && endpoint[len - 1] == '/';
 	snprintf(url, sizeof(url), "%.*s/v3/%s", (int)len, endpoint, path);
@@ -67,13 +66,53 @@ static json_t *post(const char *path, const json_t *request)
 	curl_easy_setopt(curl, CURLOPT_HTTPHEADER, token);
 	curl_easy_setopt(curl, CURLOPT_POSTFIELDS, body);
 	curl_easy_setopt(curl, CURLOPT_WRITEDATA, fp);
-	if (body && fp && !curl_easy_perform(curl) && !fflush(fp))
-		reply = reply_read(text);
-	if (fp)
-		fclose(fp);
-	free(text);
+	ok = body && !curl_easy_perform(curl);
 	free(body);
+	return !fclose(fp) && ok;
+}
+
+static json_t *post(const char *path, const json_t *request)
+{
+	json_t *reply = NULL;
+	char *text = NULL;
+	size_t size;
+	FILE *fp = open_memstream(&text, &size);
+
+	if (fp && transfer(path, request, fp))
+		reply = reply_read(text);
+	free(text);
 	return reply;
+}
+
+/* A child waits for the replies, on a connection of its own. */
+int etcd_stream(const char *path, json_t *request)
+{
+	int fd[2], pid = pipe(fd) ?: fork();
+	FILE *fp;
+
+	if (pid < 0)
+		return hb_fail(-1, "etcd: %s", strerror(errno));
+	if (pid) {
+		json_decref(request);
+		close(fd[1]);
+		return fd[0];
+	}
+	prctl(PR_SET_PDEATHSIG, SIGKILL);
+	close(fd[0]);
+	curl = curl_easy_duphandle(curl);
+	curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, 0L);
+	curl_easy_setopt(curl, CURLOPT_TCP_KEEPALIVE, 1L);
+	fp = fdopen(fd[1], "w");
+	_exit(!fp || setvbuf(fp, NULL, _IONBF, 0) ||
+	      !transfer(path, request, fp));
+}
+
+const char *etcd_own_address(void)
+{
+	char *address = "";
+
+	curl_easy_getinfo(curl, CURLINFO_LOCAL_IP, &address);
+	return address;
 }
 
 /* ETCDCTL_USER is NAME:PASSWORD. */
@@ -98,8 +137,7 @@ static bool log_in(void)
 	return token;
 }
 
-/* Frees @request. After an error, the next call tries the next endpoint. */
-static json_t *call(const char *path, json_t *request)
+json_t *etcd_call(const char *path, json_t *request)
 {
 	json_t *reply = log_in() ? post(path, request) : NULL;
 	size_t len = strcspn(endpoint, ",");
@@ -119,7 +157,7 @@ static json_t *call(const char *path, json_t *request)
 	return reply;
 }
 
-static json_t *base64(const char *text)
+json_t *etcd_encode(const char *text)
 {
 	char buf[2048];
 	int len = b64_ntop((const u_char *)text, strlen(text), buf,
@@ -128,20 +166,32 @@ static json_t *base64(const char *text)
 	return len < 0 ? NULL : json_string(buf);
 }
 
+void etcd_decode(const json_t *item, char *buf, size_t size)
+{
+	int len = b64_pton(json_string_value(item) ?: "", (u_char *)buf,
+			   size - 1);
+
+	buf[len < 0 ? 0 : len] = 0;
+}
+
+__u64 etcd_number(const json_t *object, const char *key)
+{
+	return strtoull(json_string_value(json_object_get(object, key)) ?: "",
+			NULL, 10);
+}
+
 bool etcd_holds(const char *key, const char *value, __u64 *revision)
 {
-	json_t *reply, *pair, *want = base64(value);
-	const char *number;
+	json_t *reply, *pair;
+	char text[256];
 	bool ok;
 
-	reply = call("kv/range", json_pack("{s:o}", "key", base64(key)));
+	reply = etcd_call("kv/range",
+			  json_pack("{s:o}", "key", etcd_encode(key)));
 	pair = json_array_get(json_object_get(reply, "kvs"), 0);
-	number = json_string_value(json_object_get(pair, "mod_revision"));
-	*revision = 0;
-	if (number && json_equal(json_object_get(pair, "value"), want))
-		*revision = strtoull(number, NULL, 10);
-	ok = reply && want;
-	json_decref(want);
+	etcd_decode(json_object_get(pair, "value"), text, sizeof(text));
+	*revision = strcmp(text, value) ? 0 : etcd_number(pair, "mod_revision");
+	ok = reply;
 	json_decref(reply);
 	return ok;
 }
@@ -149,17 +199,17 @@ bool etcd_holds(const char *key, const char *value, __u64 *revision)
 bool etcd_remove(const char *key, const char *value, __u64 revision,
 		 bool *removed)
 {
-	json_t *reply, *name, *number;
+	json_t *reply, *name, *number, *bytes = etcd_encode(key);
 	bool ok;
 
-	name = json_pack("{s:o,s:s,s:o}", "key", base64(key), "target", "VALUE",
-			 "value", base64(value));
-	number = json_pack("{s:o,s:s,s:o}", "key", base64(key), "target", "MOD",
+	name = json_pack("{s:O,s:s,s:o}", "key", bytes, "target", "VALUE",
+			 "value", etcd_encode(value));
+	number = json_pack("{s:O,s:s,s:o}", "key", bytes, "target", "MOD",
 			   "mod_revision", json_sprintf("%llu", revision));
-	reply = call("kv/txn",
-		     json_pack("{s:[o,o],s:[{s:{s:o}}]}", "compare", name,
-			       number, "success", "request_delete_range", "key",
-			       base64(key)));
+	reply = etcd_call("kv/txn",
+			  json_pack("{s:[o,o],s:[{s:{s:o}}]}", "compare", name,
+				    number, "success", "request_delete_range",
+				    "key", bytes));
 	*removed = json_is_true(json_object_get(reply, "succeeded"));
 	ok = reply;
 	json_decref(reply);

@@ -5,10 +5,22 @@
 #ifndef HB_ETCD_H
 #define HB_ETCD_H
 
+#include <jansson.h>
 #include <stdbool.h>
 #include <linux/types.h>
 
-bool etcd_open(void);
+bool etcd_open(long timeout_ms);
+/* Frees @request. After an error, the next call tries the next endpoint. */
+json_t *etcd_call(const char *path, json_t *request);
+/* The same for endless replies. Returns a pipe with a reply a line, or -1. */
+int etcd_stream(const char *path, json_t *request);
+/* This end of the last connection */
+const char *etcd_own_address(void);
+/* Keys and values are in base64. Numbers are strings. Errors give "" and 0. */
+json_t *etcd_encode(const char *text);
+void etcd_decode(const json_t *item, char *buf, size_t size);
+__u64 etcd_number(const json_t *object, const char *key);
+
 /* @revision becomes the last change of the key, or 0 for any other value. */
 bool etcd_holds(const char *key, const char *value, __u64 *revision);
 /* In one transaction: delete the key if it has this value and revision. */

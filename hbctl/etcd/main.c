@@ -19,6 +19,8 @@
 /* How soon a new leader gets its lease, and how soon a failed step repeats */
 #define POLL_MS		500
 #define RETRY_MS	50
+/* For each endpoint. etcd needs this long to elect a new leader. */
+#define TIMEOUT_MS	1000
 
 static struct hb hb;
 static const char *name, *key;
@@ -178,5 +180,5 @@ int main(int argc, char **argv)
 	hb.conn = hb_open();
 	if (!hb.conn)
 		return hb_fail(HB_EXIT_KERNEL, "out of memory");
-	return etcd_open() ? run() : HB_EXIT_KERNEL;
+	return etcd_open(TIMEOUT_MS) ? run() : HB_EXIT_KERNEL;
 }

@@ -252,7 +252,7 @@ static const struct hb_set member_set = {
 } };
 
 static const struct hb_set group_set = {
-	"group", 15, (const struct hb_attr[]){
+	"group", 16, (const struct hb_attr[]){
 	{ },
 	{ "name", HB_KIND_STRING },
 	{ "member", HB_KIND_LIST, .nest = &member_set },
@@ -266,6 +266,7 @@ static const struct hb_set group_set = {
 	{ "fence-target", HB_KIND_STRING },
 	{ "dry-run", HB_KIND_BOOL, 4,
 	  .min = 0, .max = 1 },
+	{ "subject", HB_KIND_STRING },
 	{ "lease", HB_KIND_UINT },
 	{ "watchdog-fd", HB_KIND_UINT, 4 },
 	{ "state", HB_KIND_ENUM, 4, .names = &group_state_names },

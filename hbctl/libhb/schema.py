@@ -91,6 +91,7 @@ COMPUTED = {
         "loss_again_ppb", "gap_max_ns", "delays", "late_max_ns"), NUMBER),
         **dict.fromkeys(("present", "proposed"), {
             "type": "object", "additionalProperties": False, "properties": TIMING})},
+    "members": {**dict.fromkeys(("name", "state", "addr"), TEXT), "since_ns": NUMBER},
     "doctor": dict.fromkeys(("check", "problem", "remedy"), TEXT),
 }
 

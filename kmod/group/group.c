@@ -129,7 +129,11 @@ static void hb_group_tick(struct hb_timer *timer)
 
 void hb_group_wake_locked(struct hb_group *group)
 {
+	const struct hb_quorum *q = &group->q;
+
 	lockdep_assert_held(&group->lock);
+	WRITE_ONCE(group->mute, hb_quorum_observes(q) &&
+				!(q->says.silent & BIT_ULL(q->subject)));
 	/* Many calls must not push the step away. */
 	if (!group->dead && !group->woken)
 		hb_timer_arm(&group->timer, ktime_get_ns());
@@ -259,6 +263,8 @@ void hb_groups_tell(struct hb_net *hn, struct hb_pdu *pdu, u8 *buf)
 	struct hb_view view;
 
 	list_for_each_entry_rcu(group, &hn->groups, list) {
+		if (READ_ONCE(group->mute))
+			continue;
 		member = hb_group_other(group, pdu->dst);
 		size = hb_view_len(&group->q.terms);
 		if (member < 0 || len + size > room)

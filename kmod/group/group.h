@@ -32,6 +32,7 @@ struct hb_member {
  * @lock: protects all that follows, except for the constant terms and members.
  *	Taken in softirq, under a peer's lock. Events are written under @lock.
  * @dead: removed; the group says nothing and arms no timer
+ * @mute: heartbeats omit the view; also read without @lock
  * @woken: @timer is due
  * @struck: the timer has done its part of the fence
  * @timer: takes the next step
@@ -50,6 +51,7 @@ struct hb_group {
 
 	spinlock_t lock;	/* protects all that follows but the members */
 	bool dead;
+	bool mute;
 	bool woken;
 	bool struck;
 	struct hb_timer timer;

@@ -39,8 +39,12 @@ static bool hb_nl_put_group(struct sk_buff *skb, const struct hb_group *group,
 	       (*group->target &&
 		nla_put_string(skb, HB_A_GROUP_FENCE_TARGET, group->target)) ||
 	       hb_nl_put_some(skb, HB_A_GROUP_DRY_RUN, q->terms.dry_run) ||
+	       (hb_quorum_observes(q) &&
+		nla_put_string(skb, HB_A_GROUP_SUBJECT,
+			       group->member[q->subject].name)) ||
 	       hb_nl_put_some(skb, HB_A_GROUP_LEASE, q->lease) ||
-	       nla_put_u32(skb, HB_A_GROUP_STATE, q->state) ||
+	       ((!hb_quorum_observes(q) || q->subject == q->self) &&
+		nla_put_u32(skb, HB_A_GROUP_STATE, q->state)) ||
 	       nla_put_uint(skb, HB_A_GROUP_MEMBERS, q->terms.n) ||
 	       nla_put_uint(skb, HB_A_GROUP_PRESENT,
 			    hweight64(q->says.alive & q->agreed) + 1) ||

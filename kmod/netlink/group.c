@@ -95,6 +95,27 @@ static int hb_nl_check_fence(const struct hb_nl_attrs *attrs,
 	return 0;
 }
 
+static int hb_nl_parse_subject(const struct hb_nl_attrs *attrs,
+			       struct hb_group *group)
+{
+	const struct nlattr *name = attrs->tb[HB_A_GROUP_SUBJECT];
+	struct hb_terms *terms = &group->q.terms;
+	int i;
+
+	if (name ? terms->lease_us || terms->fence_us : !terms->lease_us)
+		return hb_nl_refuse(attrs->extack, attrs->nest, -EINVAL,
+				    "a group has either a lease time, or a subject and no fence");
+	if (!name)
+		return 0;
+	i = hb_group_member(group, hb_auth_node_id(nla_data(name)));
+	if (i < 0)
+		return hb_nl_refuse(attrs->extack, name, -EINVAL,
+				    "the subject must be a member");
+	group->q.subject = i;
+	terms->members += i;
+	return 0;
+}
+
 static u32 hb_nl_u32(const struct nlattr *attr, u32 fallback)
 {
 	return attr ? nla_get_u32(attr) : fallback;
@@ -118,10 +139,8 @@ static int hb_nl_parse_terms(const struct hb_nl_attrs *attrs,
 		return hb_nl_refuse(attrs->extack, tb[HB_A_GROUP_QUORUM],
 				    -EINVAL,
 				    "a quorum is more than half of the members, and at most all members");
-	if (!terms->lease_us)
-		return hb_nl_refuse(attrs->extack, attrs->nest, -EINVAL,
-				    "a group needs a lease time");
-	return hb_nl_check_fence(attrs, group);
+	return hb_nl_parse_subject(attrs, group) ?:
+	       hb_nl_check_fence(attrs, group);
 }
 
 static int hb_nl_need_group_name(const struct hb_nl_attrs *attrs)
@@ -137,12 +156,12 @@ static int hb_nl_need_group_name(const struct hb_nl_attrs *attrs)
 static int hb_change_group(struct hb_change *c, const struct nlattr *nest,
 			   struct netlink_ext_ack *extack)
 {
-	struct nlattr *tb[HB_A_GROUP_DRY_RUN + 1], *attr;
+	struct nlattr *tb[HB_A_GROUP_SUBJECT + 1], *attr;
 	struct hb_nl_attrs attrs = { .tb = tb, .nest = nest, .extack = extack };
 	struct hb_group *group, *other;
 	int rem, err, n = 0;
 
-	err = nla_parse_nested(tb, HB_A_GROUP_DRY_RUN, nest,
+	err = nla_parse_nested(tb, HB_A_GROUP_SUBJECT, nest,
 			       hb_group_change_nl_policy, extack) ?:
 	      hb_nl_need_group_name(&attrs);
 	if (err)

@@ -42,7 +42,7 @@ static const struct netlink_range_validation hb_a_group_fence_time_us_range = {
 };
 
 /* Common nested types */
-const struct nla_policy hb_group_change_nl_policy[HB_A_GROUP_DRY_RUN + 1] = {
+const struct nla_policy hb_group_change_nl_policy[HB_A_GROUP_SUBJECT + 1] = {
 	[HB_A_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
 	[HB_A_GROUP_MEMBER] = NLA_POLICY_NESTED(hb_member_change_nl_policy),
 	[HB_A_GROUP_QUORUM] = NLA_POLICY_RANGE(NLA_U32, 2, HB_MEMBERS_MAX),
@@ -51,6 +51,7 @@ const struct nla_policy hb_group_change_nl_policy[HB_A_GROUP_DRY_RUN + 1] = {
 	[HB_A_GROUP_FENCE_TIME_US] = NLA_POLICY_FULL_RANGE(NLA_U32, &hb_a_group_fence_time_us_range),
 	[HB_A_GROUP_FENCE_TARGET] = { .type = NLA_NUL_STRING, .len = HB_FENCE_TARGET_MAX, },
 	[HB_A_GROUP_DRY_RUN] = NLA_POLICY_MAX(NLA_U32, 1),
+	[HB_A_GROUP_SUBJECT] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
 };
 
 const struct nla_policy hb_groups_nl_policy[HB_A_GROUPS_GROUP + 1] = {

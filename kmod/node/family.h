@@ -13,7 +13,7 @@
 #include <uapi/linux/hb.h>
 
 /* Common nested types */
-extern const struct nla_policy hb_group_change_nl_policy[HB_A_GROUP_DRY_RUN + 1];
+extern const struct nla_policy hb_group_change_nl_policy[HB_A_GROUP_SUBJECT + 1];
 extern const struct nla_policy hb_groups_nl_policy[HB_A_GROUPS_GROUP + 1];
 extern const struct nla_policy hb_key_nl_policy[HB_A_KEY_SECRET + 1];
 extern const struct nla_policy hb_lateness_nl_policy[HB_A_LATENESS_LOCAL_NS + 1];

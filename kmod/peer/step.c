@@ -144,6 +144,10 @@ void hb_step_tell_groups(struct hb_peer *peer, bool silent)
 		contact = HB_CONTACT_HEARD;
 	else if (silent)
 		contact = HB_CONTACT_SILENT;
+	else if (peer->state == HB_STATE_DOWN &&
+		 (peer->reason == HB_REASON_PANIC ||
+		  peer->reason == HB_REASON_OVERDUE))
+		contact = HB_CONTACT_DEAD;
 	hb_groups_contact(peer->hn, peer->id, contact);
 }
 

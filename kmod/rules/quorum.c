@@ -167,7 +167,8 @@ void hb_quorum_contact(struct hb_quorum *q, u8 member, enum hb_contact contact,
 		q->says.alive &= ~bit;
 	if (contact == HB_CONTACT_NONE)
 		q->listens &= ~bit;
-	if (contact == HB_CONTACT_SILENT)
+	if (contact == HB_CONTACT_SILENT ||
+	    (contact == HB_CONTACT_DEAD && hb_quorum_observes(q)))
 		q->says.silent |= bit;
 }
 
@@ -218,6 +219,14 @@ bool hb_quorum_hear(struct hb_quorum *q, u8 member, const struct hb_view *view,
 	hb_quorum_listen(q, member, now);
 	q->says.alive |= bit;
 	voter->told = HB_MEMBER_STATE_UP;
+	/* An observer without a view does not miss the subject. */
+	if (!view && hb_quorum_observes(q)) {
+		news |= voter->says.silent;
+		voter->says = (struct hb_opinion) { BIT_ULL(q->subject) };
+		voter->difference = HB_DIFFERENCE_NONE;
+		q->agreed |= bit;
+		return news;
+	}
 	voter->difference = view ? hb_terms_compare(&q->terms, &view->terms) :
 				   HB_DIFFERENCE_NO_GROUP;
 	news |= voter->difference != voter->told_difference;
@@ -345,10 +354,23 @@ static void hb_quorum_step_group(struct hb_quorum *q, u64 now)
 		q->state = HB_GROUP_STATE_NO_QUORUM;
 	if (q->state == was)
 		return;
-	if (was == HB_GROUP_STATE_QUORUM || q->state == HB_GROUP_STATE_QUORUM)
+	if (!hb_quorum_observes(q) &&
+	    (was == HB_GROUP_STATE_QUORUM || q->state == HB_GROUP_STATE_QUORUM))
 		q->report(q, HB_EVENT_TYPE_QUORUM, q->self, now);
 	if (q->state == HB_GROUP_STATE_ISOLATED)
 		q->report(q, HB_EVENT_TYPE_ISOLATED, q->self, now);
+}
+
+static void hb_quorum_step_subject(struct hb_quorum *q, u64 now)
+{
+	struct hb_opinion by;
+
+	if (q->subject == q->self)
+		hb_quorum_step_group(q, now);
+	else
+		hb_quorum_tell_verdict(q, q->subject,
+				       hb_quorum_judge(q, q->subject, now, &by),
+				       now);
 }
 
 u64 hb_quorum_step(struct hb_quorum *q, u64 now)
@@ -356,6 +378,10 @@ u64 hb_quorum_step(struct hb_quorum *q, u64 now)
 	u64 next = hb_quorum_step_lease(q, now);
 	unsigned int i;
 
+	if (hb_quorum_observes(q)) {
+		hb_quorum_step_subject(q, now);
+		return U64_MAX;
+	}
 	for (i = 0; i < q->terms.n; i++)
 		next = min(next, hb_quorum_step_silence(q, i, now));
 	hb_quorum_step_group(q, now);

@@ -15,7 +15,7 @@
 /**
  * struct hb_terms - the settings that all members must share
  * @members: hash of the names of the members
- * @lease_us: lease time L
+ * @lease_us: lease time L, or 0 in a group of observers
  * @fence_us: fence time F
  * @n: number of members, 2 to HB_MEMBERS_MAX
  * @quorum: more than half of @n
@@ -100,6 +100,7 @@ struct hb_voter {
  * struct hb_quorum - a group, as one member sees it
  * @terms: settings
  * @self: number of this member
+ * @subject: in a group of observers, the only member that they judge
  * @state: enum hb_group_state
  * @lease_state: enum hb_lease_state
  * @lapsed: the time of the lease has run out, whatever arrives now
@@ -115,6 +116,7 @@ struct hb_voter {
 struct hb_quorum {
 	struct hb_terms terms;
 	u8 self;
+	u8 subject;
 	u8 state;
 	u8 lease_state;
 	bool lapsed;
@@ -133,12 +135,14 @@ struct hb_quorum {
  * @HB_CONTACT_NONE: this node does not listen
  * @HB_CONTACT_HEARD: heartbeats arrive
  * @HB_CONTACT_AWAITED: no heartbeats arrive, but there was no verdict
+ * @HB_CONTACT_DEAD: the member has reported a panic, or is overdue
  * @HB_CONTACT_SILENT: the member was silent for its detection time
  */
 enum hb_contact {
 	HB_CONTACT_NONE,
 	HB_CONTACT_HEARD,
 	HB_CONTACT_AWAITED,
+	HB_CONTACT_DEAD,
 	HB_CONTACT_SILENT,
 };
 
@@ -151,6 +155,20 @@ enum hb_contact {
 static inline bool hb_terms_fence(const struct hb_terms *terms)
 {
 	return terms->fence != HB_FENCE_EVENT && !terms->dry_run;
+}
+
+/**
+ * hb_quorum_observes() - is this a group of observers?
+ * @q: the group
+ *
+ * Observers come and go while their subject lives. So they vote only after a
+ * verdict of the detector, and have no leases.
+ *
+ * Return: true if so.
+ */
+static inline bool hb_quorum_observes(const struct hb_quorum *q)
+{
+	return !q->terms.lease_us;
 }
 
 /**

@@ -400,13 +400,16 @@ def group(members="abx", name="g", **attrs):
 
 
 def groups(a, _b):
+    bare = {"name": "g", "member": group()["member"]}
     cgroup = {"fence": "cgroup", "fence_time_us": 1000}
     for blame, why, *cases in (
             ("", "a group has 2 to 64 members", group("a"), group(["a", *map(str, range(64))])),
             ("", "a group names each member once", group("aba")),
             ("", "this node must be a member of each of its groups", group("bc")),
             ("", "a request names each group once", group(name="good")),
-            ("", "a group needs a lease time", {"name": "g", "member": group()["member"]}),
+            ("", "a group has either a lease time, or a subject and no fence", bare,
+             group(subject="b"), {**bare, "subject": "b", "fence-time-us": 1000}),
+            (".subject", "the subject must be a member", {**bare, "subject": "c"}),
             (".member", "name the member", group(member=[{}, {}])),
             (".member.name", "a name has letters, digits and ._-:@ only", group("a/")),
             (".quorum", "a quorum is more than half of the members, and at most all members",

@@ -1432,6 +1432,16 @@ attribute-sets:
         checks:
           max: 1
       -
+        name: subject
+        type: string
+        doc: |
+          The other members observe this member, and judge nobody else. Such a
+          group has no lease time. Heartbeats carry its view only while the
+          subject is silent.
+        checks:
+          min-len: 1
+          max-len: name-max
+      -
         name: lease
         type: uint
         doc: Number of the last lease of this node.
@@ -1481,6 +1491,8 @@ attribute-sets:
         name: fence-target
       -
         name: dry-run
+      -
+        name: subject
   -
     name: groups
     attributes:
@@ -2095,6 +2107,7 @@ operations:
             - fence-time-us
             - fence-target
             - dry-run
+            - subject
             - lease
             - state
             - members

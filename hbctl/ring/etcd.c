@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Members and news in etcd. PREFIX/members/NAME has the address of a node, as
+ * long as its hb-ring runs. PREFIX/news/NAME has its state.
+ */
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "../etcd/etcd.h"
+#include "ring.h"
+
+static const char *prefix;
+static json_t *lease;
+static int watch;
+
+static json_t *key_of(const char *folder, const char *name)
+{
+	char key[512];
+
+	snprintf(key, sizeof(key), "%s%s%s", prefix, folder, name);
+	return etcd_encode(key);
+}
+
+static bool put(const char *folder, const char *name, const char *value,
+		json_t *id)
+{
+	json_t *reply;
+	bool ok;
+
+	reply = etcd_call("kv/put",
+			  json_pack("{s:o,s:o,s:O*}", "key", key_of(folder, name),
+				    "value", etcd_encode(value), "lease", id));
+	ok = reply;
+	json_decref(reply);
+	return ok;
+}
+
+static bool etcd_publish(const char *name, enum hb_roster_state state)
+{
+	return put("/news/", name, hb_roster_states[state], NULL);
+}
+
+/* A key that was deleted has no value. */
+static void pair_take(const json_t *pair)
+{
+	char key[512] = "", value[64], *rest = key + strlen(prefix);
+
+	etcd_decode(json_object_get(pair, "key"), key, sizeof(key));
+	etcd_decode(json_object_get(pair, "value"), value, sizeof(value));
+	if (!strncmp(rest, "/members/", 9))
+		ring_member(rest + 9, *value ? value : NULL,
+			    *value ? HB_ROSTER_UP : HB_ROSTER_SUSPECT);
+	else if (!strncmp(rest, "/news/", 6))
+		ring_news(rest + 6, value, etcd_number(pair, "mod_revision"));
+}
+
+static bool line_take(const char *line, size_t len)
+{
+	json_t *reply = json_loadb(line, len, 0, NULL), *event;
+	const json_t *result = json_object_get(reply, "result");
+	bool ok = result && !json_object_get(result, "canceled");
+	size_t i;
+
+	json_array_foreach(json_object_get(result, "events"), i, event)
+		pair_take(json_object_get(event, "kv"));
+	json_decref(reply);
+	return ok || !hb_fail(1, "etcd has canceled the watch");
+}
+
+static bool etcd_take(void)
+{
+	static size_t len;
+	static char *buf;
+	char *line, *end;
+	ssize_t got;
+
+	buf = realloc(buf, len + 65536);
+	got = buf ? read(watch, buf + len, 65536) : -1;
+	if (got <= 0)
+		return !hb_fail(1, "the connection to etcd has ended");
+	len += got;
+	for (line = buf; (end = memchr(line, '\n', len)); line = end + 1) {
+		if (!line_take(line, end - line))
+			return false;
+		len -= end + 1 - line;
+	}
+	memmove(buf, line, len);
+	return true;
+}
+
+/* This also notices a dead endpoint, which the watch does not. */
+static bool etcd_tend(void)
+{
+	json_t *reply = etcd_call("lease/keepalive",
+				  json_pack("{s:O}", "ID", lease));
+	bool ok = etcd_number(json_object_get(reply, "result"), "TTL");
+
+	if (reply && !ok)
+		hb_warn("etcd has removed this node");
+	json_decref(reply);
+	return ok;
+}
+
+static bool join(void)
+{
+	const char *name = getenv("HB_NAME"), *address = getenv("HB_ADDRESS");
+	char host[HB_NAME_MAX + 2] = "";
+	json_t *reply = NULL;
+	int tries;
+
+	/* Each try goes to the next endpoint. */
+	for (tries = 0; !reply && tries < 7; tries++)
+		reply = etcd_call("lease/grant",
+				  json_pack("{s:i}", "TTL", 3 * ENGINE_TEND_S));
+	lease = json_object_get(reply, "ID");
+	if (!lease)
+		return false;
+	gethostname(host, sizeof(host) - 1);
+	name = name ?: host;
+	address = address ?: etcd_own_address();
+	if (!strncmp(address, "127.", 4) || !strcmp(address, "::1"))
+		return !hb_fail(1, "other nodes cannot reach %s; set HB_ADDRESS",
+				address);
+	ring_self(name);
+	return put("/members/", name, address, lease) &&
+	       etcd_publish(name, HB_ROSTER_UP);
+}
+
+static int etcd_start(const char *place)
+{
+	json_t *range, *reply, *pair;
+	__u64 revision;
+	size_t i;
+
+	prefix = place;
+	if (!etcd_open(5000) || !join())
+		return -1;
+	/* The character after the slash is 0. */
+	range = json_pack("{s:o,s:o}", "key", key_of("/", ""), "range_end",
+			  key_of("0", ""));
+	reply = etcd_call("kv/range", json_incref(range));
+	if (!reply)
+		return -1;
+	json_array_foreach(json_object_get(reply, "kvs"), i, pair)
+		pair_take(pair);
+	revision = etcd_number(json_object_get(reply, "header"), "revision");
+	json_decref(reply);
+	json_object_set_new(range, "start_revision", json_integer(revision + 1));
+	watch = etcd_stream("watch", json_pack("{s:o}", "create_request", range));
+	return watch;
+}
+
+const struct engine etcd_engine = {
+	etcd_start, etcd_take, etcd_tend, etcd_publish,
+};

@@ -1,0 +1,381 @@
+// SPDX-License-Identifier: GPL-2.0
+/* hb-ring: keep the roster, follow it with the ring, and publish what this node
+ * knows better. Nothing depends on single events. An observer speaks whenever
+ * the roster contradicts its kernel.
+ */
+#define SD_JOURNAL_SUPPRESS_LOCATION
+#include <poll.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <syslog.h>
+#include <unistd.h>
+#include <sys/param.h>
+#include <systemd/sd-journal.h>
+
+#include "../event.h"
+#include "../fmt.h"
+#include "../group.h"
+#include "ring.h"
+
+#define MS		1000000ULL
+#define SECOND		(1000 * MS)
+/* The observers stay when the engine misses a node, because engines err. */
+#define UNSEAT_NS	(60 * SECOND)
+#define FORGET_NS	(24 * 3600 * SECOND)
+/* One observer speaks after the other, until the news has arrived. */
+#define TURN_NS		(500 * MS)
+#define AGAIN_NS	(5 * SECOND)
+/* An event lists all changes until a pause. */
+#define PAUSE_NS	(2 * SECOND)
+#define GATHER_NS	(10 * SECOND)
+
+static struct hb hb;
+static struct hb_roster roster;
+static const struct engine *engine;
+static char *file = "/etc/hb/hb.conf";
+static bool unsaved, unapplied, started;
+/* The time of this round, of the next round, and of changes without an event */
+static __u64 now, next, first_change, last_change;
+
+/* Is it time? If not, there will be a round then. */
+static bool is_due(__u64 at)
+{
+	if (at > now)
+		next = MIN(next, at);
+	return at <= now;
+}
+
+void ring_self(const char *name)
+{
+	snprintf(roster.self, sizeof(roster.self), "%s", name);
+}
+
+static bool is_usable(const char *name, const char *address)
+{
+	char text[HB_FMT_SIZE];
+	struct hb_addr addr;
+	static bool warned;
+
+	if (*name && !hb_name_refuse(name) && !strchr(address, '%') &&
+	    !hb_parse_addr(address, &addr) && !hb_address_refuse(&addr))
+		return true;
+	hb_fmt_text(name, text, sizeof(text));
+	if (!warned)
+		hb_warn("hb cannot use the name or address of member '%s', and ignores such members",
+			text);
+	warned = true;
+	return false;
+}
+
+void ring_member(const char *name, const char *address,
+		 enum hb_roster_state state)
+{
+	struct hb_listed *node = hb_roster_find(&roster, name);
+
+	if (address ? !is_usable(name, address) : !node)
+		return;
+	if (!node) {
+		node = hb_roster_add(&roster, name);
+		if (!node)
+			exit(hb_fail(HB_EXIT_KERNEL, "out of memory"));
+		node->news = HB_ROSTER_UP;
+		node->told = started ? HB_ROSTER_STATES : state;
+	}
+	if (address && strcmp(node->address, address)) {
+		snprintf(node->address, sizeof(node->address), "%s", address);
+		unapplied = true;
+	}
+	if (node->engine == state)
+		return;
+	/* A node that returns may have no observers who could say so. */
+	if (state == HB_ROSTER_UP && !node->seated)
+		node->news = HB_ROSTER_UP;
+	node->engine = state;
+	node->engine_ns = now;
+}
+
+/* Gossip arrives in any order. All nodes must break a tie in the same way. */
+void ring_news(const char *name, const char *state, __u64 order)
+{
+	struct hb_listed *node = hb_roster_find(&roster, name);
+	unsigned int i;
+
+	for (i = 0; node && i < HB_ROSTER_STATES; i++) {
+		if (strcmp(hb_roster_states[i], state) ||
+		    order * HB_ROSTER_STATES + i <= node->order)
+			continue;
+		node->order = order * HB_ROSTER_STATES + i;
+		node->news = i;
+	}
+}
+
+/* A node that was missing before this start has lost its seat elsewhere too. */
+static void node_update(struct hb_listed *node)
+{
+	enum hb_roster_state state = node->news;
+	bool seated = node->engine == HB_ROSTER_UP ||
+		      !strcmp(node->name, roster.self) ||
+		      (node->engine == HB_ROSTER_SUSPECT && node->seated &&
+		       !is_due(node->engine_ns + UNSEAT_NS));
+
+	if (state == HB_ROSTER_UP || node->engine == HB_ROSTER_LEFT)
+		state = node->engine;
+	unapplied |= seated != node->seated;
+	node->seated = seated;
+	if (state == node->state && node->since_ns)
+		return;
+	node->state = state;
+	node->since_ns = now;
+	unsaved = true;
+	first_change = first_change ?: now;
+	last_change = now;
+}
+
+static void nodes_update(void)
+{
+	size_t i, n = 0;
+
+	for (i = 0; i < roster.n; i++) {
+		node_update(&roster.v[i]);
+		if (roster.v[i].seated ||
+		    now < roster.v[i].engine_ns + FORGET_NS)
+			roster.v[n++] = roster.v[i];
+	}
+	roster.n = n;
+}
+
+/* As in "40 nodes down: r7-1 r7-2 ..." */
+static void event_log(enum hb_roster_state state)
+{
+	const char *word = hb_roster_states[state];
+	char *names = NULL, head[64];
+	size_t i, size, n = 0;
+	FILE *fp = open_memstream(&names, &size);
+
+	if (!fp)
+		return;
+	for (i = 0; i < roster.n; i++) {
+		if (roster.v[i].state != state || roster.v[i].told == state)
+			continue;
+		roster.v[i].told = state;
+		fprintf(fp, n++ ? " %s" : "%s", roster.v[i].name);
+	}
+	fclose(fp);
+	snprintf(head, sizeof(head), "%zu node%s %s", n, n > 1 ? "s" : "", word);
+	if (n && getenv("JOURNAL_STREAM"))
+		sd_journal_send("MESSAGE=%s: %s", head, names, "PRIORITY=%i",
+				state < HB_ROSTER_LEFT ? LOG_WARNING : LOG_NOTICE,
+				"MESSAGE_ID=b83d5f0e9c2a4617ad41f6c7e0952b3c",
+				"HB_STATE=%s", word, "HB_NODES=%s", names, NULL);
+	else if (n)
+		printf("%s: %s\n", head, names);
+	free(names);
+}
+
+static void events_log(void)
+{
+	unsigned int state;
+
+	if (!first_change ||
+	    !is_due(MIN(last_change + PAUSE_NS, first_change + GATHER_NS)))
+		return;
+	for (state = 0; state < HB_ROSTER_STATES; state++)
+		event_log(state);
+	first_change = 0;
+}
+
+/* What the kernel proves about a subject, or @news. Up and down never hold at
+ * the same time on different observers.
+ */
+static enum hb_roster_state verdict(const struct hb_rec *group,
+				    const struct hb_rec *member,
+				    const struct hb_rec *peer,
+				    enum hb_roster_state news)
+{
+	__u64 state = hb_uint(member, HB_A_MEMBER_STATE);
+	__u64 reason = hb_uint(peer, HB_A_PEER_REASON);
+	__u64 rest = hb_uint(group, HB_A_GROUP_MEMBERS) -
+		     hb_uint(member, HB_A_MEMBER_HEARD_BY);
+
+	if (state == HB_MEMBER_STATE_CONFIRMED)
+		return HB_ROSTER_DOWN;
+	if (state == HB_MEMBER_STATE_UP &&
+	    rest < hb_uint(group, HB_A_GROUP_QUORUM))
+		return HB_ROSTER_UP;
+	/* Other goodbyes concern only this node. An old goodbye proves nothing.
+	 */
+	if (hb_uint(peer, HB_A_PEER_STATE) == HB_STATE_LEFT &&
+	    reason != HB_REASON_GOODBYE && reason != HB_REASON_ADMIN &&
+	    hb_uint(peer, HB_A_PEER_SINCE_NS) < AGAIN_NS)
+		return HB_ROSTER_LEFT;
+	return news;
+}
+
+/* The number of heard observers that are closer to the subject */
+static unsigned int turn_of(const struct hb_list *members, const char *group,
+			    const char *subject)
+{
+	__u64 place = hb_ring_hash(subject);
+	__u64 mine = hb_ring_hash(roster.self) - place, its;
+	const struct hb_rec *member;
+	unsigned int turn = 0;
+	size_t i;
+
+	for (i = 0; i < members->n; i++) {
+		member = members->v[i];
+		its = hb_ring_hash(hb_str(member, HB_A_MEMBER_NAME)) - place;
+		if (its && MIN(its, -its) < MIN(mine, -mine) &&
+		    hb_uint(member, HB_A_MEMBER_STATE) == HB_MEMBER_STATE_UP)
+			turn += !strcmp(hb_str(member, HB_A_MEMBER_GROUP), group);
+	}
+	return turn;
+}
+
+static bool observe(const struct hb_groups *groups, const struct hb_rec *group,
+		    const struct hb_rec *peer)
+{
+	const char *subject = hb_str(group, HB_A_GROUP_SUBJECT);
+	struct hb_listed *node = hb_roster_find(&roster, subject);
+	const char *name = hb_str(group, HB_A_GROUP_NAME);
+	const struct hb_rec *member;
+	enum hb_roster_state state;
+
+	member = hb_member_find(&groups->members, name, subject);
+	if (!node || !member)
+		return true;
+	state = verdict(group, member, peer, node->news);
+	/* Votes that end cause no event. */
+	if (node->news != HB_ROSTER_UP)
+		is_due(now + TURN_NS);
+	if (state == node->news) {
+		node->speak_ns = 0;
+		return true;
+	}
+	/* News of a death can be faster than the own detector. */
+	if (!node->speak_ns)
+		node->speak_ns = now + TURN_NS *
+				 (turn_of(&groups->members, name, subject) +
+				  (state == HB_ROSTER_UP));
+	if (!is_due(node->speak_ns))
+		return true;
+	node->speak_ns = now + AGAIN_NS;
+	is_due(node->speak_ns);
+	return engine->publish(subject, state);
+}
+
+static int observe_all(const struct hb_list *peers)
+{
+	struct hb_groups groups = { };
+	int code = hb_groups_read(&hb, "groups", &groups);
+	const struct hb_rec *group;
+	size_t i, j;
+
+	for (i = 0; i < groups.list.n; i++) {
+		group = groups.list.v[i];
+		for (j = 0; !code && j < peers->n; j++)
+			if (!strcmp(hb_str(peers->v[j], HB_A_PEER_NAME),
+				    hb_str(group, HB_A_GROUP_SUBJECT)) &&
+			    !observe(&groups, group, peers->v[j]))
+				code = HB_EXIT_KERNEL;
+	}
+	hb_groups_free(&groups);
+	return code;
+}
+
+/* To apply the file would undo hbctl leave. */
+static bool has_left(const struct hb_list *peers)
+{
+	size_t i;
+
+	for (i = 0; i < peers->n; i++)
+		if (hb_uint(peers->v[i], HB_A_PEER_ENABLED))
+			return false;
+	return peers->n;
+}
+
+/* Members often join in bursts, and a bad file needs time to be corrected. */
+static void ring_apply(void)
+{
+	static __u64 at;
+
+	if (!is_due(at))
+		return;
+	unapplied = hb_apply(&hb, 1, &file);
+	at = now + (unapplied ? GATHER_NS : TURN_NS);
+	is_due(at);
+}
+
+static int round_run(void)
+{
+	struct hb_list peers = { };
+	int code;
+
+	nodes_update();
+	code = hb_list_read(&hb, HB_CMD_PEER_GET, "peers", NULL, &peers) ?:
+	       observe_all(&peers);
+	if (!code && (unsaved || unapplied ||
+		      is_due(roster.written_ns + HB_ROSTER_FRESH_S * SECOND)))
+		code = hb_roster_write(&roster);
+	unsaved = false;
+	if (!code && unapplied && !has_left(&peers))
+		ring_apply();
+	events_log();
+	hb_list_free(&peers);
+	return code;
+}
+
+/* After an error, systemd starts hb-ring again. The heartbeats go on. */
+static int run(int fd)
+{
+	struct pollfd pfd[] = { { fd, POLLIN }, { hb_fd(hb.conn), POLLIN } };
+	__u64 tend = now + ENGINE_TEND_S * SECOND;
+	int code;
+
+	started = true;
+	if (hb_subscribe(hb.conn, HB_NOW))
+		return hb_report(hb_error(hb.conn), "events", NULL);
+	while (!hb_events_skip(hb.conn)) {
+		now = hb_clock_ns(CLOCK_MONOTONIC);
+		if ((pfd[0].revents && !engine->take()) ||
+		    (now >= tend && !engine->tend()))
+			return HB_EXIT_KERNEL;
+		if (now >= tend)
+			tend = now + ENGINE_TEND_S * SECOND;
+		next = tend;
+		code = round_run();
+		if (code)
+			return code;
+		poll(pfd, 2, hb_time_left(next));
+	}
+	return hb_report(hb_error(hb.conn), "events", NULL);
+}
+
+int main(int argc, char **argv)
+{
+	static struct hb_cluster cluster;
+	int code, fd;
+
+	if (argc > 2 || (argc > 1 && *argv[1] == '-'))
+		return hb_fail(HB_EXIT_USAGE, "usage: hb-ring [FILE]");
+	file = argc > 1 ? argv[1] : file;
+	code = hb_cluster_read(&cluster, file);
+	if (code)
+		return code;
+	if (cluster.cfg.val[HB_WORD_MEMBERS] == HB_ENGINE_FILE) {
+		hb_roster_remove();
+		return 0;
+	}
+	engine = cluster.cfg.val[HB_WORD_MEMBERS] == HB_ENGINE_SERF ?
+		 &serf_engine : &etcd_engine;
+	setlinebuf(stdout);
+	signal(SIGPIPE, SIG_IGN);
+	hb.conn = hb_open();
+	if (!hb.conn)
+		return hb_fail(HB_EXIT_KERNEL, "out of memory");
+	now = hb_clock_ns(CLOCK_MONOTONIC);
+	fd = engine->open(cluster.cfg.target);
+	if (fd >= 0 && !hb_roster_find(&roster, roster.self))
+		return hb_fail(HB_EXIT_KERNEL, "this node is no usable member");
+	return fd < 0 ? HB_EXIT_KERNEL : run(fd);
+}
