@@ -530,6 +530,9 @@ static int report(const struct hb_error *error, const struct plan *plan)
 	unsigned int line = plan->self->line;
 	const char *name = plan->self->name;
 
+	if (error->code == EBUSY && strstr(error->path, "groups"))
+		return hb_fail(HB_EXIT_KERNEL,
+			       "a group cannot change while it has a lease; see 'hbctl group', and stop hb-etcd or release the lease first");
 	if (error->item >= plan->node_set && i < plan->n && plan->v[i].to) {
 		line = plan->v[i].to->line;
 		name = plan->v[i].to->name;

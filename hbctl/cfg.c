@@ -208,7 +208,7 @@ static const char *target_refuse(__u64 fence, const char *target)
 	    strpbrk(target, " \t"))
 		return "is not a path below /sys/fs/cgroup, like db.slice";
 	if (strstr(target, ".service") || strstr(target, ".scope"))
-		return "cannot stay frozen; give the unit a Slice instead";
+		return "ends with its unit; give the unit a Slice instead";
 	return NULL;
 }
 

@@ -19,6 +19,7 @@ static const struct hb_field group_line[] = {
 	{ HB_A_GROUP_FENCE_TARGET, "" },
 	{ HB_A_GROUP_FENCE_TIME_US, "within" },
 	{ HB_A_GROUP_DRY_RUN, "dry-run" },
+	{ HB_A_GROUP_LEASE_STATE, "lease" },
 	{ }
 };
 
@@ -173,7 +174,9 @@ static const char *group_problem(const struct hb_rec *group)
 	if (state != HB_GROUP_STATE_QUORUM && !group->tb[HB_A_GROUP_SUBJECT])
 		return "this node has no quorum";
 	if (hb_uint(group, HB_A_GROUP_LEASE_STATE) > HB_LEASE_STATE_VALID)
-		return "the lease of this node has expired";
+		return hb_group_fences(group) ?
+		       "this node is fenced until a new lease or a release" :
+		       "the lease of this node has expired";
 	return NULL;
 }
 

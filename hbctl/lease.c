@@ -53,26 +53,34 @@ static int watchdog_open(const struct hb_rec *group, int *fd)
 	return 0;
 }
 
-int hb_lease_request(struct hb *hb, const struct hb_rec *group, __u64 number)
+static int request_send(struct hb *hb, const char *name, __u64 number, int fd)
 {
-	__u64 state = hb_uint(group, HB_A_GROUP_LEASE_STATE);
-	const char *name = hb_str(group, HB_A_GROUP_NAME);
-	int code = 0, fd = -1;
-
 	hb_request(hb->conn, HB_CMD_LEASE_NEW);
 	hb_put_str(hb->conn, HB_A_GROUP_NAME, name);
 	hb_put_uint(hb->conn, HB_A_GROUP_LEASE, number);
-	if (hb_uint(group, HB_A_GROUP_FENCE) == HB_FENCE_WATCHDOG &&
-	    hb_group_fences(group) && state != HB_LEASE_STATE_VALID &&
-	    state != HB_LEASE_STATE_FENCING)
-		code = watchdog_open(group, &fd);
 	if (fd >= 0)
 		hb_put_uint(hb->conn, HB_A_GROUP_WATCHDOG_FD, fd);
-	if (!code)
-		code = hb_ask(hb, NULL, "lease", name);
-	if (fd >= 0)
-		close(fd);
-	return code;
+	return hb_send(hb->conn, NULL);
+}
+
+/* Some watchdogs cannot be stopped, so the kernel checks all else first. */
+int hb_lease_request(struct hb *hb, const struct hb_rec *group, __u64 number)
+{
+	const char *name = hb_str(group, HB_A_GROUP_NAME);
+	int fd, code = 0, err = request_send(hb, name, number, -1);
+
+	if (err == -ESTALE)
+		return hb_fail(HB_EXIT_KERNEL,
+			       "the next lease needs a higher number than %llu",
+			       hb_uint(group, HB_A_GROUP_LEASE));
+	if (err == -EBADF && group->tb[HB_A_GROUP_FENCE_TARGET]) {
+		code = watchdog_open(group, &fd);
+		if (!code)
+			err = request_send(hb, name, number, fd);
+		if (fd >= 0)
+			close(fd);
+	}
+	return code ?: hb_answer(hb, err, "lease", name);
 }
 
 int hb_lease_release(struct hb *hb, const struct hb_rec *group)

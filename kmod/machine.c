@@ -49,7 +49,7 @@ static void hb_machine_wake(struct hb_net *hn, unsigned long reason)
 		return;
 	/* The clock stood still, so old votes would count too long. */
 	list_for_each_entry(group, &hn->groups, list) {
-		hb_lease_abandon(group);
+		hb_lease_end(group);
 		hb_group_start(group);
 	}
 	if (*hn->name)
@@ -58,10 +58,12 @@ static void hb_machine_wake(struct hb_net *hn, unsigned long reason)
 	hb_machine_switch(hn, false, reason);
 }
 
-/* The application would sleep through the end of its lease, and work on. */
+/* The application would sleep through the end of its lease, and work on. A
+ * container without a fence has no say.
+ */
 static void hb_machine_suspend(struct hb_net *hn, unsigned long veto)
 {
-	if (hn->net->user_ns == &init_user_ns && hb_leases_are_held(hn))
+	if (hb_leases_are_held(hn, !net_eq(hn->net, &init_net)))
 		*(bool *)veto = true;
 	else if (!*(bool *)veto)
 		hb_machine_sleep(hn, HB_REASON_SUSPEND);

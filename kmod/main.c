@@ -91,6 +91,7 @@ static void hb_end(void)
 	hb_net_end_reason = HB_REASON_UNLOAD;
 	/* Waits for the callbacks that free peers, paths, keys and gasps. */
 	unregister_pernet_subsys(&hb_net_ops);
+	hb_cgroup_exit();
 	hb_drain_exit();
 	hb_timers_exit();
 	hb_peer_cache_exit();

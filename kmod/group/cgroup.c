@@ -1,71 +1,21 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Stop the processes of a cgroup. The file cgroup.kill would do, but it waits
- * for a mutex, and that takes any time.
+/* Stop the processes of a cgroup, and keep the cgroup dead.
+ *
+ * The files of cgroups cannot do this. cgroup.kill waits for a mutex, which
+ * takes any time. systemd resets cgroup.freeze when it restarts a service.
  */
+#include <linux/binfmts.h>
 #include <linux/cgroup.h>
-#include <linux/file.h>
-#include <linux/fs.h>
-#include <linux/magic.h>
-#include <linux/namei.h>
-#include <linux/netlink.h>
+#include <linux/module.h>
 #include <linux/sched/signal.h>
 #include <uapi/linux/hb.h>
 
 #include "group/cgroup.h"
 
-static struct file *hb_cgroup_file(const struct path *root, const char *name)
-{
-	char path[HB_FENCE_TARGET_MAX + sizeof("/cgroup.freeze")];
-
-	snprintf(path, sizeof(path), "%s/cgroup.freeze", name);
-	return file_open_root(root, path, O_WRONLY, 0);
-}
-
-static bool hb_cgroup_find_root(struct path *root)
-{
-	if (kern_path("/sys/fs/cgroup", LOOKUP_FOLLOW, root))
-		return false;
-	/* A container sees only a part of the tree, with other names. */
-	if (root->dentry->d_sb->s_magic == CGROUP2_SUPER_MAGIC &&
-	    IS_ROOT(root->dentry))
-		return true;
-	path_put(root);
-	return false;
-}
-
-int hb_cgroup_open(struct path *root, const char *name,
-		   struct netlink_ext_ack *extack)
-{
-	struct file *file;
-
-	if (!hb_cgroup_find_root(root)) {
-		NL_SET_ERR_MSG(extack,
-			       "the fence needs the root of cgroup v2 at /sys/fs/cgroup");
-		return -ENODEV;
-	}
-	file = hb_cgroup_file(root, name);
-	if (IS_ERR(file)) {
-		NL_SET_ERR_MSG(extack,
-			       "the cgroup of the fence is missing or read-only: start its slice first");
-		path_put(root);
-		return PTR_ERR(file);
-	}
-	fput(file);
-	return 0;
-}
-
-int hb_cgroup_freeze(const struct path *root, const char *name, bool frozen)
-{
-	struct file *file = hb_cgroup_file(root, name);
-	loff_t pos = 0;
-	ssize_t ret;
-
-	if (IS_ERR(file))
-		return PTR_ERR(file);
-	ret = kernel_write(file, frozen ? "1" : "0", 1, &pos);
-	fput(file);
-	return ret < 0 ? ret : 0;
-}
+static DEFINE_SPINLOCK(hb_bans_lock);	/* protects hb_bans; taken in softirq */
+static LIST_HEAD(hb_bans);
+static DEFINE_MUTEX(hb_gate_lock);	/* protects hb_gate_used */
+static bool hb_gate_used;
 
 /* The last answer; most threads are in the cgroup of the thread before. */
 struct hb_cgroup_memo {
@@ -73,24 +23,110 @@ struct hb_cgroup_memo {
 	bool inside;
 };
 
+#ifdef CONFIG_CGROUPS
+/* Users can nest cgroups very deeply, so only a short path is computed. */
+static bool hb_cgroup_is_below(const char *name, struct cgroup *cgroup)
+{
+	char path[HB_FENCE_TARGET_MAX + sizeof("/x")] = "";
+	const char *pos;
+	int level = 1;
+
+	for (pos = name; *pos; pos++)
+		level += *pos == '/';
+	cgroup = cgroup_ancestor(cgroup, level);
+	return cgroup && cgroup_path(cgroup, path, sizeof(path)) > 0 &&
+	       !strcmp(path + 1, name);
+}
+
 static bool hb_cgroup_has(const char *name, struct task_struct *task,
 			  struct hb_cgroup_memo *memo)
 {
-#ifdef CONFIG_CGROUPS
 	struct cgroup *cgroup = task_dfl_cgroup(task);
 
 	if (cgroup != memo->cgroup) {
-		char path[HB_FENCE_TARGET_MAX + sizeof("//")] = "";
-		size_t len = strlen(name);
-
-		/* The beginning of a longer path is enough. */
-		cgroup_path(cgroup, path, sizeof(path));
 		memo->cgroup = cgroup;
-		memo->inside = !strncmp(path + 1, name, len) &&
-			       (!path[len + 1] || path[len + 1] == '/');
+		memo->inside = !*name || hb_cgroup_is_below(name, cgroup);
 	}
+	return memo->inside;
+}
+
+/* A container sees only a part of the tree, with other names. */
+static bool hb_cgroup_exists(const char *name)
+{
+	struct cgroup *cgroup = cgroup_get_from_path(name);
+	bool same;
+
+	if (IS_ERR(cgroup))
+		return false;
+	same = hb_cgroup_is_below(name, cgroup);
+	cgroup_put(cgroup);
+	return same;
+}
+#else
+static bool hb_cgroup_has(const char *name, struct task_struct *task,
+			  struct hb_cgroup_memo *memo)
+{
+	return !*name;
+}
+
+static bool hb_cgroup_exists(const char *name)
+{
+	return false;
+}
 #endif
-	return !*name || memo->inside;
+
+/* A process that has passed before a ban is in the cgroup, and gets killed. */
+static int hb_gate_pass(struct linux_binprm *bprm)
+{
+	int err = -ENOEXEC;
+	struct hb_ban *ban;
+
+	rcu_read_lock();
+	spin_lock_bh(&hb_bans_lock);
+	list_for_each_entry(ban, &hb_bans, list) {
+		struct hb_cgroup_memo memo = {};
+
+		if (hb_cgroup_has(ban->name, current, &memo))
+			err = -EPERM;
+	}
+	spin_unlock_bh(&hb_bans_lock);
+	rcu_read_unlock();
+	return err;
+}
+
+/* A module can refuse execve() only as a binary format. This one loads nothing.
+ * The kernel allows its removal only when nobody uses the module.
+ */
+static struct linux_binfmt hb_gate = {
+	.module = THIS_MODULE,
+	.load_binary = hb_gate_pass,
+};
+
+bool hb_cgroup_prepare(const char *name)
+{
+	if (!hb_cgroup_exists(name))
+		return false;
+	mutex_lock(&hb_gate_lock);
+	if (!hb_gate_used)
+		insert_binfmt(&hb_gate);
+	hb_gate_used = true;
+	mutex_unlock(&hb_gate_lock);
+	return true;
+}
+
+void hb_cgroup_exit(void)
+{
+	if (hb_gate_used)
+		unregister_binfmt(&hb_gate);
+}
+
+void hb_cgroup_ban(struct hb_ban *ban, bool on)
+{
+	spin_lock_bh(&hb_bans_lock);
+	list_del_init(&ban->list);
+	if (on)
+		list_add(&ban->list, &hb_bans);
+	spin_unlock_bh(&hb_bans_lock);
 }
 
 /* A parent with SIGKILL cannot fork, and older children are later in the list.

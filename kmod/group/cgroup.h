@@ -5,33 +5,43 @@
 #ifndef _HB_CGROUP_H
 #define _HB_CGROUP_H
 
-#include <linux/path.h>
+#include <linux/list.h>
 #include <linux/types.h>
 
-struct netlink_ext_ack;
-
 /**
- * hb_cgroup_open() - find the root of all cgroups, and check a name
- * @root: filled on success; the caller calls path_put()
- * @name: a cgroup that the caller must be allowed to freeze
- * @extack: says what is wrong
- *
- * Context: process of the request.
- * Return: 0, -ENODEV without the root, or the error of opening the cgroup.
- */
-int hb_cgroup_open(struct path *root, const char *name,
-		   struct netlink_ext_ack *extack);
-
-/**
- * hb_cgroup_freeze() - freeze or thaw a cgroup, with all that joins it later
- * @root: from hb_cgroup_open()
+ * struct hb_ban - no program may start in a cgroup
+ * @list: in the list of all bans, or empty
  * @name: the cgroup
- * @frozen: false thaws
- *
- * Context: process; waits for other changes of cgroups.
- * Return: 0 or a negative error; -ENOENT if the cgroup is gone.
  */
-int hb_cgroup_freeze(const struct path *root, const char *name, bool frozen);
+struct hb_ban {
+	struct list_head list;
+	const char *name;
+};
+
+/**
+ * hb_cgroup_prepare() - check a name, and prepare for bans
+ * @name: the cgroup
+ *
+ * Context: process.
+ * Return: false if the cgroup does not exist.
+ */
+bool hb_cgroup_prepare(const char *name);
+
+/**
+ * hb_cgroup_exit() - undo all calls of hb_cgroup_prepare()
+ *
+ * Context: the end of the module.
+ */
+void hb_cgroup_exit(void);
+
+/**
+ * hb_cgroup_ban() - let execve() fail with EPERM in and below a cgroup
+ * @ban: the ban
+ * @on: false lifts the ban, if there is one
+ *
+ * Context: softirq or process.
+ */
+void hb_cgroup_ban(struct hb_ban *ban, bool on);
 
 /**
  * hb_cgroup_kill() - send SIGKILL to all processes in and below a cgroup

@@ -7,7 +7,6 @@
 #include <linux/reboot.h>
 #include <linux/slab.h>
 
-#include "group/cgroup.h"
 #include "group/group.h"
 #include "node/event.h"
 #include "wire/auth.h"
@@ -66,16 +65,19 @@ static void hb_group_report(struct hb_quorum *q, u8 type, u8 member, u64 now)
 	hb_group_log(container_of(q, struct hb_group, q), &ev, member, now);
 }
 
-/* The part of a fence that needs no process. The guard does the rest. */
+/* A fence that resets the machine stays at work until then. */
 static void hb_group_strike(struct hb_group *group)
 {
 	struct hb_event ev = { .type = HB_EVENT_TYPE_FENCED, .group = {} };
 	const struct hb_terms *terms = &group->q.terms;
+	bool resets = hb_terms_fence(terms) && terms->fence != HB_FENCE_CGROUP;
 
+	if (hb_terms_fence(terms) && !resets)
+		hb_cgroup_ban(&group->ban, true);
 	if (terms->fence == HB_FENCE_CGROUP || terms->fence == HB_FENCE_REBOOT)
 		ev.group.processes = hb_cgroup_kill(group->target,
 						    terms->dry_run);
-	if (terms->fence != HB_FENCE_CGROUP && hb_terms_fence(terms)) {
+	if (resets) {
 		pr_emerg("group %s: the lease has expired; the machine resets\n",
 			 group->name);
 		if (terms->fence == HB_FENCE_REBOOT)
@@ -84,16 +86,14 @@ static void hb_group_strike(struct hb_group *group)
 	spin_lock(&group->lock);
 	if (terms->fence == HB_FENCE_CGROUP || terms->dry_run)
 		hb_group_log(group, &ev, group->q.self, ktime_get_raw_ns());
-	if (!hb_terms_fence(terms))
+	if (!resets)
 		group->q.lease_state = HB_LEASE_STATE_EXPIRED;
-	group->struck = true;
+	complete_all(&group->struck);
 	spin_unlock(&group->lock);
-	wake_up_all(&group->wait);
-	if (hb_terms_fence(terms) &&
-	    ev.late_ns > (u64)terms->fence_us * NSEC_PER_USEC)
-		pr_crit("group %s: the fence took %llu us, but the fence time is %u us\n",
-			group->name, div_u64(ev.late_ns, NSEC_PER_USEC),
-			terms->fence_us);
+	if (hb_terms_fence(terms) && !resets)
+		pr_warn("group %s: the lease has expired; killed cgroup %s after %llu of %u us\n",
+			group->name, group->target,
+			div_u64(ev.late_ns, NSEC_PER_USEC), terms->fence_us);
 }
 
 /* adjtimex() can slow the clock of timers by 10 %. So come early, and look at
@@ -155,7 +155,9 @@ struct hb_group *hb_group_new(struct hb_net *hn, const char *name,
 	group->q.terms.n = n;
 	group->q.voter = (struct hb_voter *)&group->member[n];
 	group->q.report = hb_group_report;
-	init_waitqueue_head(&group->wait);
+	group->ban.name = group->target;
+	INIT_LIST_HEAD(&group->ban.list);
+	init_completion(&group->struck);
 	spin_lock_init(&group->lock);
 	hb_timer_init(&group->timer, hb_group_tick);
 	return group;

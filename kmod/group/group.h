@@ -3,15 +3,14 @@
 #ifndef _HB_GROUP_H
 #define _HB_GROUP_H
 
+#include <linux/completion.h>
 #include <linux/spinlock.h>
-#include <linux/wait.h>
 
 #include "cpu/timer.h"
+#include "group/cgroup.h"
 #include "node/node.h"
 #include "rules/quorum.h"
 #include "wire/packet.h"
-
-struct hb_guard;
 
 /* A member of a group: the name of the node, and its identity on the wire */
 struct hb_member {
@@ -27,14 +26,16 @@ struct hb_member {
  * @id: hash of @name
  * @name: name
  * @target: cgroup or watchdog of the fence, or ""
- * @guard: the armed fence, or NULL; under the namespace's lock
- * @wait: woken when the fence has struck
+ * @armed: the fence keeps the module loaded; under the namespace's lock
+ * @watchdog: the open watchdog of an armed fence, or NULL; likewise
+ * @feeder: thread that feeds @watchdog, or NULL; likewise
+ * @ban: keeps a killed cgroup dead
+ * @struck: the timer has carried out the fence
  * @lock: protects all that follows, except for the constant terms and members.
  *	Taken in softirq, under a peer's lock. Events are written under @lock.
  * @dead: removed; the group says nothing and arms no timer
  * @mute: heartbeats omit the view; also read without @lock
  * @woken: @timer is due
- * @struck: the timer has done its part of the fence
  * @timer: takes the next step
  * @q: votes and lease
  * @member: the members, by name
@@ -46,14 +47,16 @@ struct hb_group {
 	u32 id;
 	char name[HB_NAME_MAX + 1];
 	char target[HB_FENCE_TARGET_MAX + 1];
-	struct hb_guard *guard;
-	wait_queue_head_t wait;
+	bool armed;
+	struct file *watchdog;
+	struct task_struct *feeder;
+	struct hb_ban ban;
+	struct completion struck;
 
 	spinlock_t lock;	/* protects all that follows but the members */
 	bool dead;
 	bool mute;
 	bool woken;
-	bool struck;
 	struct hb_timer timer;
 	struct hb_quorum q;
 	struct hb_member member[];
@@ -101,7 +104,7 @@ void hb_group_start(struct hb_group *group);
 
 /**
  * hb_group_del() - remove a group, and free it after a grace period
- * @group: in the list of its namespace, without a guard
+ * @group: in the list of its namespace, not armed
  *
  * Context: process, under the namespace's lock.
  */

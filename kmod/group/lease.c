@@ -1,41 +1,18 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Begin and end the lease of this node, and arm its fence.
- *
- * An armed fence has a guard: a real-time thread for the parts that can sleep.
- * The guard feeds the watchdog, or freezes the cgroup after the timer has
- * killed its processes. The guard also keeps the module loaded.
+/* Begin and end the lease of this node, and arm its fence. A fence is armed
+ * from the first request until the release, also while its cgroup is dead.
  */
 #include <linux/file.h>
 #include <linux/fs.h>
 #include <linux/kthread.h>
 #include <linux/module.h>
 #include <linux/netlink.h>
-#include <linux/slab.h>
 #include <linux/watchdog.h>
 
-#include "group/cgroup.h"
 #include "group/lease.h"
 
 /* The shortest timeout of a watchdog is 1 s. */
-#define HB_GUARD_FEED	(HZ / 4)
-
-/**
- * struct hb_guard - an armed fence
- * @group: its group
- * @task: the thread
- * @ready: the thread has thawed the cgroup
- * @root: of all cgroups, for a cgroup fence
- * @watchdog: for a watchdog fence
- * @done: the thread has finished the fence, and has released the module
- */
-struct hb_guard {
-	struct hb_group *group;
-	struct task_struct *task;
-	struct completion ready;
-	struct path root;
-	struct file *watchdog;
-	bool done;
-};
+#define HB_LEASE_FEED	(HZ / 4)
 
 /* By the clock, because the timer may be stuck */
 static bool hb_lease_is_valid(struct hb_group *group)
@@ -48,16 +25,6 @@ static bool hb_lease_is_valid(struct hb_group *group)
 		ktime_get_raw_ns() < hb_quorum_safe_ns(q);
 	spin_unlock_bh(&group->lock);
 	return valid;
-}
-
-static bool hb_lease_is_struck(struct hb_group *group)
-{
-	bool struck;
-
-	spin_lock_bh(&group->lock);
-	struck = group->struck;
-	spin_unlock_bh(&group->lock);
-	return struck;
 }
 
 bool hb_lease_is_held(struct hb_group *group, bool anywhere)
@@ -76,158 +43,98 @@ bool hb_lease_is_held(struct hb_group *group, bool anywhere)
 	return held;
 }
 
-bool hb_leases_are_held(struct hb_net *hn)
+bool hb_leases_are_held(struct hb_net *hn, bool armed)
 {
 	struct hb_group *group;
 
 	list_for_each_entry(group, &hn->groups, list) {
-		if (hb_lease_is_held(group, false))
+		if ((group->armed || !armed) && hb_lease_is_held(group, false))
 			return true;
 	}
 	return false;
 }
 
-/* The guard */
-
-static bool hb_guard_feed(struct file *watchdog)
+static bool hb_lease_feed(struct file *watchdog)
 {
 	return S_ISCHR(file_inode(watchdog)->i_mode) &&
 	       watchdog->f_op->unlocked_ioctl &&
 	       !watchdog->f_op->unlocked_ioctl(watchdog, WDIOC_KEEPALIVE, 0);
 }
 
-static void hb_guard_freeze(struct hb_guard *guard, bool frozen)
-{
-	const struct hb_group *group = guard->group;
-	int err = hb_cgroup_freeze(&guard->root, group->target, frozen);
-
-	if (err)
-		pr_crit("group %s: cannot %s cgroup %s: error %d\n",
-			group->name, frozen ? "freeze" : "thaw", group->target,
-			err);
-}
-
-/* systemd may have restarted a service before the cgroup is frozen. */
-static void hb_guard_finish(struct hb_guard *guard)
-{
-	struct hb_group *group = guard->group;
-
-	hb_guard_freeze(guard, true);
-	hb_cgroup_kill(group->target, false);
-	pr_warn("group %s: the lease has expired; cgroup %s is killed and frozen\n",
-		group->name, group->target);
-	/* The end of the module waits for this thread. */
-	guard->done = true;
-	module_put(THIS_MODULE);
-	spin_lock_bh(&group->lock);
-	group->q.lease_state = HB_LEASE_STATE_EXPIRED;
-	spin_unlock_bh(&group->lock);
-}
-
-static bool hb_guard_has_work(struct hb_guard *guard)
-{
-	return guard->root.mnt && !guard->done &&
-	       hb_lease_is_struck(guard->group);
-}
-
 /* A pause between the check and the feeding is shorter than the timeout, or the
  * watchdog fires. So the machine resets within two timeouts.
  */
-static int hb_guard_run(void *data)
+static int hb_lease_feeder(void *data)
 {
-	struct hb_guard *guard = data;
-	struct hb_group *group = guard->group;
-	long pause = guard->watchdog ? HB_GUARD_FEED : MAX_SCHEDULE_TIMEOUT;
-	bool stop;
+	struct hb_group *group = data;
 
-	if (guard->root.mnt && hb_lease_is_valid(group))
-		hb_guard_freeze(guard, false);
-	complete(&guard->ready);
-	do {
-		wait_event_idle_timeout(group->wait, kthread_should_stop() ||
-					hb_guard_has_work(guard), pause);
-		stop = kthread_should_stop();
-		if (guard->watchdog && hb_lease_is_valid(group))
-			hb_guard_feed(guard->watchdog);
-		if (hb_guard_has_work(guard))
-			hb_guard_finish(guard);
-	} while (!stop);
+	while (!kthread_should_stop()) {
+		if (hb_lease_is_valid(group))
+			hb_lease_feed(group->watchdog);
+		schedule_timeout_idle(HB_LEASE_FEED);
+	}
 	return 0;
 }
 
-static void hb_guard_free(struct hb_guard *guard)
+static int hb_lease_take_watchdog(struct hb_group *group, int fd,
+				  struct netlink_ext_ack *extack)
 {
-	if (!guard)
-		return;
-	if (!IS_ERR_OR_NULL(guard->task))
-		kthread_stop(guard->task);
-	if (guard->root.mnt)
-		path_put(&guard->root);
-	/* The last close stops the watchdog. */
-	if (guard->watchdog)
-		fput(guard->watchdog);
-	if (!guard->done)
-		module_put(THIS_MODULE);
-	kfree(guard);
-}
+	struct task_struct *feeder;
 
-static int hb_guard_open(struct hb_guard *guard, int fd,
-			 struct netlink_ext_ack *extack)
-{
-	const struct hb_group *group = guard->group;
-	struct path root;
-	int err;
-
-	if (group->q.terms.fence == HB_FENCE_CGROUP) {
-		err = hb_cgroup_open(&root, group->target, extack);
-		if (err)
-			return err;
-		guard->root = root;
-	} else if (group->q.terms.fence == HB_FENCE_WATCHDOG) {
-		guard->watchdog = fget(fd);
-		if (!guard->watchdog || !hb_guard_feed(guard->watchdog)) {
-			NL_SET_ERR_MSG(extack,
-				       "the fence needs an open watchdog");
-			return -EBADF;
-		}
+	group->watchdog = fget(fd);
+	if (!group->watchdog || !hb_lease_feed(group->watchdog)) {
+		NL_SET_ERR_MSG(extack, "the fence needs an open watchdog");
+		return -EBADF;
 	}
-	guard->task = kthread_create(hb_guard_run, guard, "hb-fence/%s",
-				     group->name);
-	return PTR_ERR_OR_ZERO(guard->task);
+	feeder = kthread_run(hb_lease_feeder, group, "hb-feed/%s", group->name);
+	if (IS_ERR(feeder))
+		return PTR_ERR(feeder);
+	sched_set_fifo(feeder);
+	group->feeder = feeder;
+	return 0;
 }
 
-/* The thread does not run yet. */
-static struct hb_guard *hb_guard_new(struct hb_group *group, int fd,
-				     struct netlink_ext_ack *extack)
+/* After an error, the caller disarms what is new. */
+static int hb_lease_arm(struct hb_group *group, int fd,
+			struct netlink_ext_ack *extack)
 {
-	struct hb_guard *guard = kzalloc(sizeof(*guard), GFP_KERNEL);
-	int err;
+	const struct hb_terms *terms = &group->q.terms;
 
-	if (!guard)
-		return ERR_PTR(-ENOMEM);
-	guard->group = group;
-	init_completion(&guard->ready);
-	if (!try_module_get(THIS_MODULE)) {
+	if (terms->fence == HB_FENCE_CGROUP &&
+	    !hb_cgroup_prepare(group->target)) {
+		NL_SET_ERR_MSG(extack,
+			       "the cgroup of the fence does not exist: start its slice first");
+		return -ENOENT;
+	}
+	if (group->armed || !hb_terms_fence(terms))
+		return 0;
+	group->armed = try_module_get(THIS_MODULE);
+	if (!group->armed) {
 		NL_SET_ERR_MSG(extack, "this node is about to stop");
-		kfree(guard);
-		return ERR_PTR(-ENODEV);
+		return -ENODEV;
 	}
-	err = hb_guard_open(guard, fd, extack);
-	if (err) {
-		hb_guard_free(guard);
-		return ERR_PTR(err);
-	}
-	sched_set_fifo(guard->task);
-	return guard;
+	if (terms->fence != HB_FENCE_WATCHDOG)
+		return 0;
+	return hb_lease_take_watchdog(group, fd, extack);
 }
 
-static void hb_lease_set_guard(struct hb_group *group, struct hb_guard *guard)
+/* The last close stops the watchdog. The end of the module waits for each
+ * request, and for each namespace that ends.
+ */
+static void hb_lease_disarm(struct hb_group *group)
 {
-	hb_guard_free(group->guard);
-	group->guard = guard;
+	if (!group->armed)
+		return;
+	if (group->feeder)
+		kthread_stop(group->feeder);
+	if (group->watchdog)
+		fput(group->watchdog);
+	group->feeder = NULL;
+	group->watchdog = NULL;
+	group->armed = false;
+	hb_cgroup_ban(&group->ban, false);
+	module_put(THIS_MODULE);
 }
-
-/* Requests */
 
 static int hb_lease_refuse(int err, struct netlink_ext_ack *extack)
 {
@@ -239,100 +146,77 @@ static int hb_lease_refuse(int err, struct netlink_ext_ack *extack)
 			       "the lease has expired, and the fence is at work");
 	else if (err)
 		NL_SET_ERR_MSG(extack,
-			       "too few members confirm that they hear this node");
+			       "too few members hear this node and have the same settings");
 	return err;
 }
 
-int hb_lease_request(struct hb_group *group, u64 lease, int fd,
-		     struct netlink_ext_ack *extack)
+static int hb_lease_begin(struct hb_group *group, u64 lease,
+			  struct netlink_ext_ack *extack)
 {
-	bool held = hb_lease_is_held(group, false);
-	struct hb_guard *guard = NULL;
-	int err = -EBUSY;
+	int err;
 
-	if (!held && hb_terms_fence(&group->q.terms)) {
-		guard = hb_guard_new(group, fd, extack);
-		if (IS_ERR(guard))
-			return PTR_ERR(guard);
-	}
 	spin_lock_bh(&group->lock);
-	/* The old guard serves only a lease that is still valid. */
-	if (!held || group->q.lease_state == HB_LEASE_STATE_VALID)
-		err = hb_quorum_request(&group->q, lease, ktime_get_raw_ns());
+	err = hb_quorum_request(&group->q, lease, ktime_get_raw_ns());
 	if (!err) {
-		group->struck = false;
+		reinit_completion(&group->struck);
+		hb_cgroup_ban(&group->ban, false);
 		hb_group_wake_locked(group);
-		if (guard)
-			wake_up_process(guard->task);
 	}
 	spin_unlock_bh(&group->lock);
-	if (err) {
-		hb_guard_free(guard);
-	} else if (guard) {
-		wait_for_completion(&guard->ready);
-		hb_lease_set_guard(group, guard);
-	}
 	return hb_lease_refuse(err, extack);
 }
 
-/* The cgroup may also be frozen from before the module was loaded. */
-static int hb_lease_thaw(const struct hb_group *group,
-			 struct netlink_ext_ack *extack)
+/* Some watchdogs cannot be stopped. So -EBADF is the last possible error, and
+ * the caller can ask without a watchdog first.
+ */
+int hb_lease_request(struct hb_group *group, u64 lease, int fd,
+		     struct netlink_ext_ack *extack)
 {
-	struct netlink_ext_ack why = {};
-	struct path root;
+	bool armed = group->armed;
 	int err;
 
-	err = hb_cgroup_open(&root, group->target, &why);
-	if (err == -ENOENT)
-		return 0;
-	if (err) {
-		*extack = why;
-		return err;
-	}
-	err = hb_cgroup_freeze(&root, group->target, false);
-	path_put(&root);
+	spin_lock_bh(&group->lock);
+	err = hb_quorum_check(&group->q, lease, ktime_get_raw_ns());
+	spin_unlock_bh(&group->lock);
+	err = hb_lease_refuse(err, extack) ?: hb_lease_arm(group, fd, extack) ?:
+	      hb_lease_begin(group, lease, extack);
+	if (err && !armed)
+		hb_lease_disarm(group);
 	return err;
 }
 
 int hb_lease_release(struct hb_group *group, struct netlink_ext_ack *extack)
 {
-	const struct hb_terms *terms = &group->q.terms;
-	bool held = hb_lease_is_held(group, false);
 	int err;
 
-	if (!held && terms->fence == HB_FENCE_CGROUP && !terms->dry_run) {
-		err = hb_lease_thaw(group, extack);
-		if (err)
-			return err;
-	}
 	spin_lock_bh(&group->lock);
-	/* A fence that has finished meanwhile needs another request. */
-	if (held && group->q.lease_state != HB_LEASE_STATE_VALID)
-		err = -EBUSY;
-	else
-		err = hb_quorum_release(&group->q, ktime_get_raw_ns());
+	err = hb_quorum_release(&group->q, ktime_get_raw_ns());
 	hb_group_wake_locked(group);
 	spin_unlock_bh(&group->lock);
 	if (!err)
-		hb_lease_set_guard(group, NULL);
+		hb_lease_disarm(group);
 	return hb_lease_refuse(err, extack);
+}
+
+void hb_lease_end(struct hb_group *group)
+{
+	struct hb_quorum *q = &group->q;
+
+	if (!hb_lease_is_held(group, false))
+		return;
+	spin_lock_bh(&group->lock);
+	q->lapsed = q->lease_state == HB_LEASE_STATE_VALID;
+	q->lease_ns = min(q->lease_ns, ktime_get_raw_ns());
+	hb_group_wake_locked(group);
+	spin_unlock_bh(&group->lock);
+	wait_for_completion(&group->struck);
 }
 
 void hb_lease_abandon(struct hb_group *group)
 {
-	struct hb_quorum *q = &group->q;
-
-	if (hb_lease_is_held(group, false)) {
-		spin_lock_bh(&group->lock);
-		q->lapsed = q->lease_state == HB_LEASE_STATE_VALID;
-		q->lease_ns = min(q->lease_ns, ktime_get_raw_ns());
-		hb_group_wake_locked(group);
-		spin_unlock_bh(&group->lock);
-		wait_event(group->wait, hb_lease_is_struck(group));
-		/* The watchdog stays open until it resets the machine. */
-		if (group->guard && group->guard->watchdog)
-			get_file(group->guard->watchdog);
-	}
-	hb_lease_set_guard(group, NULL);
+	hb_lease_end(group);
+	/* The watchdog stays open until it resets the machine. */
+	if (group->watchdog)
+		get_file(group->watchdog);
+	hb_lease_disarm(group);
 }

@@ -222,9 +222,10 @@ int hb_change_groups(struct hb_change *c, const struct nlattr *list,
 	 */
 	list_for_each_entry(old, &c->hn->groups, list) {
 		new = hb_group_find(&c->groups, old->name);
-		if (!hb_change_keeps(old, new) && hb_lease_is_held(old, true))
+		if (!hb_change_keeps(old, new) &&
+		    (old->armed || hb_lease_is_held(old, true)))
 			return hb_nl_refuse(extack, list, -EBUSY,
-					    "a group can't change while a member holds a lease: release the lease first");
+					    "a group can't change while a member holds a lease, or this node is fenced: release the lease first");
 	}
 	return 0;
 }
@@ -275,12 +276,11 @@ void hb_change_use_groups(struct hb_change *c)
 			kvfree(new);
 			continue;
 		}
-		hb_lease_abandon(old);
-		/* An expired lease stays expired. */
-		if (new && old->q.lease_state) {
-			new->q.lease_state = old->q.lease_state;
+		/* Only the number stays. The new fence has not acted, so no
+		 * takeover may name an expired lease.
+		 */
+		if (new)
 			new->q.lease = old->q.lease;
-		}
 		hb_group_del(old);
 	}
 	list_for_each_entry_safe(new, safe, &c->groups, list)
@@ -328,7 +328,7 @@ static int hb_nl_lease_locked(struct sk_buff *skb, struct genl_info *info,
 		return hb_nl_refuse(info->extack, name, -ENOENT,
 				    "this node has no such group");
 	cap = group->q.terms.fence == HB_FENCE_CGROUP ? CAP_KILL : CAP_SYS_BOOT;
-	if (hb_terms_fence(&group->q.terms) && !netlink_capable(skb, cap))
+	if (group->q.terms.fence && !netlink_capable(skb, cap))
 		return hb_nl_refuse(info->extack, name, -EPERM,
 				    "a cgroup fence needs CAP_KILL, and other fences need CAP_SYS_BOOT");
 	if (info->genlhdr->cmd == HB_CMD_LEASE_DEL)

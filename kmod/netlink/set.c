@@ -145,7 +145,7 @@ static int hb_nl_check_leave(struct hb_net *hn, struct genl_info *info,
 				    -EINVAL,
 				    "the node has no name, so it is in no cluster");
 	/* A reboot goes on anyway, so the fence must stop the application. */
-	if (reason == HB_REASON_LEAVE && hb_leases_are_held(hn))
+	if (reason == HB_REASON_LEAVE && hb_leases_are_held(hn, false))
 		return hb_nl_refuse(info->extack,
 				    info->attrs[HB_A_NODE_LEAVE] ?:
 				    info->attrs[HB_A_NODE_LEAVE_REASON],

@@ -100,18 +100,23 @@ static bool hb_quorum_is_fencing(struct hb_quorum *q, u64 now)
 	return q->lapsed || q->lease_state == HB_LEASE_STATE_FENCING;
 }
 
-int hb_quorum_request(struct hb_quorum *q, u64 lease, u64 now)
+int hb_quorum_check(struct hb_quorum *q, u64 lease, u64 now)
 {
-	u64 safe = hb_quorum_safe_ns(q);
-
 	if (lease <= q->lease)
 		return -ESTALE;
 	if (hb_quorum_is_fencing(q, now))
 		return -EBUSY;
-	if (safe <= now)
-		return -EAGAIN;
+	return hb_quorum_safe_ns(q) <= now ? -EAGAIN : 0;
+}
+
+int hb_quorum_request(struct hb_quorum *q, u64 lease, u64 now)
+{
+	int err = hb_quorum_check(q, lease, now);
+
+	if (err)
+		return err;
 	q->lease = lease;
-	q->lease_ns = safe;
+	q->lease_ns = hb_quorum_safe_ns(q);
 	q->lease_state = HB_LEASE_STATE_VALID;
 	q->report(q, HB_EVENT_TYPE_LEASE, q->self, now);
 	return 0;

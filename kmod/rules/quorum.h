@@ -254,13 +254,23 @@ u8 hb_quorum_judge(const struct hb_quorum *q, u8 member, u64 now,
 u64 hb_quorum_safe_ns(const struct hb_quorum *q);
 
 /**
- * hb_quorum_request() - begin a lease, or give a valid lease a new number
- * @q: the group; hb_quorum_step() must follow
+ * hb_quorum_check() - would a request succeed?
+ * @q: the group
  * @lease: number from the consensus engine
  * @now: the time
  *
  * Return: 0, -ESTALE if @lease is not higher than before, -EBUSY while the
  * fence is at work, or -EAGAIN if too few members confirm.
+ */
+int hb_quorum_check(struct hb_quorum *q, u64 lease, u64 now);
+
+/**
+ * hb_quorum_request() - begin a lease, or give a valid lease a new number
+ * @q: the group; hb_quorum_step() must follow
+ * @lease: number from the consensus engine
+ * @now: the time
+ *
+ * Return: as hb_quorum_check().
  */
 int hb_quorum_request(struct hb_quorum *q, u64 lease, u64 now);
 

@@ -25,6 +25,10 @@ def start(command, cgroup=CGROUP):
     return process
 
 
+def can_start(cgroup=CGROUP):
+    return not subprocess.getstatusoutput(f"echo 0 > {cgroup}/cgroup.procs; exec /bin/true")[0]
+
+
 def users():
     return int(read("/sys/module/hb/refcnt"))
 
@@ -42,8 +46,8 @@ def test_dry_run(fleet):
     take_lease(set_group(fleet, 3, FENCE, "DryRun=yes")[0])
     process = start("exec sleep 1d")
     event = expire(fleet)
-    check("result", (event["dry-run"], event["processes"], process.poll(), users(),
-                     read(f"{CGROUP}/cgroup.freeze")), (1, 1, None, 0, "0\n"))
+    check("result", (event["dry-run"], event["processes"], process.poll(), users(), can_start()),
+          (1, 1, None, 0, True))
     process.kill()
     process.wait()
 
@@ -60,7 +64,8 @@ def test_kills_only_its_cgroup(fleet):
     check("processes", expire(fleet)["processes"], 2)
     check("inside", [process.wait(20) for process in inside], [-9, -9])
     check("outside", [process.poll() for process in outside], [None, None])
-    check("the module is free", users(), 0)
+    check("new programs", (can_start(f"{CGROUP}/{200 * 'x'}"), can_start(CGROUP + "2"), users()),
+          (False, True, 1))
     for process in outside:
         process.kill()
     os.rmdir(f"{CGROUP}/{200 * 'x'}")
@@ -68,15 +73,24 @@ def test_kills_only_its_cgroup(fleet):
 
 def test_stays_dead(fleet):
     holder = fleet.nodes[0]
-    for thaw in lambda: take_lease(holder), lambda: holder.hbctl("lease", "db", "release"):
-        process = start("true")
+    for free in lambda: take_lease(holder), lambda: holder.hbctl("lease", "db", "release"):
+        os.rmdir(CGROUP)
+        os.mkdir(CGROUP)
         check("an old number", holder.hbctl("lease", "db", "request", 1)[0], 1)
-        time.sleep(1)
-        check("frozen", process.poll(), None)
-        thaw()
-        check("thawed", process.wait(20), 0)
+        check("before", can_start(), False)
+        free()
+        check("after", can_start(), True)
         take_lease(holder)
         expire(fleet)
+
+
+def test_a_path_with_two_parts(fleet):
+    inside, outside = (start("exec sleep 1d", f"{CGROUP}2/{part}") for part in ("a/x", "b"))
+    take_lease(set_group(fleet, 3, FENCE + "2/a")[0])
+    expire(fleet)
+    check("result", (inside.wait(20), outside.poll()), (-9, None))
+    outside.kill()
+    set_group(fleet, 3, FENCE)
 
 
 def test_release_disarms(fleet):
@@ -155,7 +169,8 @@ def test_namespace_ends(fleet):
     holder.close()
     check("its end", process.wait(20), -9)
     wait_for("the module is free", lambda: not users())
-    check("frozen", read(f"{CGROUP}/cgroup.freeze"), "1\n")
+    run("rmmod", "hb")
+    check("without the module", can_start(), True)
     os.rmdir(CGROUP)
 
 

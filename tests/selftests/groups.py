@@ -128,7 +128,7 @@ def test_one_is_cut_off(fleet):
     last = fleet.nodes[4]
     check("lease", last.hbctl("lease", "db"), (3, "group db lease expired number 5\n"))
     assert "higher number" in last.hbctl("lease", "db", "request", 5)[1]
-    assert "group db: the lease of this node has expired" in last.hbctl()[1]
+    assert "group db: this node is fenced" in last.hbctl()[1]
     assert 'hb_lease_state{group="db",state="expired"} 1' in last.hbctl("metrics")[1]
     check("check", last.hbctl("check")[0], 1)
     check("a higher number", last.hbctl("lease", "db", "request", next(numbers)), (0, ""))
@@ -264,8 +264,26 @@ def test_changes(fleet):
     check("lease", group(holder)["lease-state"], "valid")
     with fleet.cut_off(2):
         time.sleep(1)
+    assert "release the lease first" in apply_on(fleet, holder)[1]
+    holder.do("lease-del", {"name": "db"})
     check("change", apply_on(fleet, holder, *same[:2], FENCE + "2"), (0, "~ group db\n"))
-    check("lease", holder.hbctl("lease", "db"), (3, f"group db lease expired number {number}\n"))
+    check("lease", holder.hbctl("lease", "db"), (3, f"group db lease none number {number}\n"))
+
+
+def test_end_of_a_dry_run(fleet):
+    """The lease has expired, but the application lives. No takeover may name this lease."""
+    here, holder, _ = set_group(fleet, 3, FENCE, "DryRun=yes")
+    take_lease(holder)
+    with fleet.cut_off(2):
+        time.sleep(1)
+    settle(fleet.nodes[:3])
+    fleet.sections.pop()
+    fleet.roll_out(fleet.keys[:1])
+    settle(fleet.nodes[:3])
+    with fleet.cut_off(2):
+        time.sleep(1)
+        check("takeovers", [event.get("lease") for event in news(here)
+                            if event["type"] == "takeover"], [None])
 
 
 def test_bad_files(fleet):

@@ -20,7 +20,7 @@ import tempfile
 import time
 
 from attributes import OF_A_PATH, key
-from nodes import HBCTL, ROOT, NlError, Node, add_both, check, enter, run, run_tests, \
+from nodes import HBCTL, ROOT, NlError, Node, add_both, check, enter, run_tests, \
     wait_for
 
 AT = [{"addr4": "10.0.0.9"}]
@@ -451,16 +451,10 @@ def leases(a, b):
     no(a, "EINVAL", "lease", "a lease needs a number, 1 or higher", "lease-new", name="g", lease=0)
     no(a, "EINVAL", "name", "the quorum needs all members, so nobody could take over: add a member",
        "lease-new", name="two", lease=1)
-    refused("EAGAIN", "too few members confirm that they hear this node", "alone")
+    refused("EAGAIN", "too few members hear this node and have the same settings", "alone")
     for fd in 0, 999:
         refused("EBADF", "the fence needs an open watchdog", "watchdog", watchdog_fd=fd)
-    for kind, code, why in (
-            ("tmpfs", "ENODEV", "the fence needs the root of cgroup v2 at /sys/fs/cgroup"),
-            ("cgroup2", "ENOENT",
-             "the cgroup of the fence is missing or read-only: start its slice first")):
-        run("mount", "-t", kind, "none", "/sys/fs/cgroup")
-        refused(code, why, "cgroup")
-    run("umount", "/sys/fs/cgroup", "/sys/fs/cgroup")
+    refused("ENOENT", "the cgroup of the fence does not exist: start its slice first", "cgroup")
     why = "a cgroup fence needs CAP_KILL, and other fences need CAP_SYS_BOOT"
     for name, capability in ("cgroup", "kill"), ("watchdog", "sys_boot"):
         assert why in subprocess.getoutput(
@@ -472,8 +466,8 @@ def leases(a, b):
     refused("ESTALE", "a lease needs a higher number than the last lease", "g", 2 ** 64 - 1)
     no(a, "EBUSY", "leave", "this node holds a lease, and would be fenced: release the lease first",
        "node-set", leave=True)
-    no(a, "EBUSY", "groups", "a group can't change while a member holds a lease: release the "
-       "lease first", "change", groups={})
+    no(a, "EBUSY", "groups", "a group can't change while a member holds a lease, or this node "
+       "is fenced: release the lease first", "change", groups={})
     yes(a, "lease-del", name="g")
     yes(a, "change", groups={})
 

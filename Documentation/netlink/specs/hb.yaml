@@ -413,7 +413,7 @@ definitions:
         doc: Only an event reports the end of a lease. Nobody can take over.
       -
         name: cgroup
-        doc: Kill all processes of a cgroup, and freeze the cgroup.
+        doc: Kill all processes of a cgroup, and let no program start there.
       -
         name: watchdog
         doc: Stop feeding a watchdog.
@@ -2148,7 +2148,7 @@ operations:
     -
       name: lease-del
       doc: |
-        The application has stopped. End the lease without a fence, or thaw a
+        The application has stopped. End the lease without a fence, or free a
         fenced cgroup. This needs the same capability as lease-new.
       attribute-set: group
       flags: [uns-admin-perm]

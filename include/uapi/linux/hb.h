@@ -269,7 +269,8 @@ enum hb_service_reason {
  * enum hb_fence
  * @HB_FENCE_EVENT: Only an event reports the end of a lease. Nobody can take
  *   over.
- * @HB_FENCE_CGROUP: Kill all processes of a cgroup, and freeze the cgroup.
+ * @HB_FENCE_CGROUP: Kill all processes of a cgroup, and let no program start
+ *   there.
  * @HB_FENCE_WATCHDOG: Stop feeding a watchdog.
  * @HB_FENCE_REBOOT: Kill all processes, and reset the machine.
  */

@@ -160,7 +160,7 @@ project_part()
 	[[ ! -f $built/kmod/hb.ko ]] ||
 		cp "$built"/{kmod/hb.ko,tests/selftests/modules/hb_{delay,panic,stall}.ko} "$root/hb"
 	for part in tests/selftests tests/demo tests/bench kmod hbctl/libhb/examples \
-		    build/selftests Documentation/{netlink,failover.rst} hbctl/hb-*@.target; do
+		    build/selftests Documentation/{netlink,*.rst} hbctl/hb-*@.target; do
 		[[ ! -e $part ]] || cp -r --parents "$part" "$root/hb"
 	done
 	[[ ! -d ${RIVALS:-} ]] || cp -a "$RIVALS" "$root/rivals"
