@@ -179,39 +179,3 @@ __u64 etcd_number(const json_t *object, const char *key)
 	return strtoull(json_string_value(json_object_get(object, key)) ?: "",
 			NULL, 10);
 }
-
-bool etcd_holds(const char *key, const char *value, __u64 *revision)
-{
-	json_t *reply, *pair;
-	char text[256];
-	bool ok;
-
-	reply = etcd_call("kv/range",
-			  json_pack("{s:o}", "key", etcd_encode(key)));
-	pair = json_array_get(json_object_get(reply, "kvs"), 0);
-	etcd_decode(json_object_get(pair, "value"), text, sizeof(text));
-	*revision = strcmp(text, value) ? 0 : etcd_number(pair, "mod_revision");
-	ok = reply;
-	json_decref(reply);
-	return ok;
-}
-
-bool etcd_remove(const char *key, const char *value, __u64 revision,
-		 bool *removed)
-{
-	json_t *reply, *name, *number, *bytes = etcd_encode(key);
-	bool ok;
-
-	name = json_pack("{s:O,s:s,s:o}", "key", bytes, "target", "VALUE",
-			 "value", etcd_encode(value));
-	number = json_pack("{s:O,s:s,s:o}", "key", bytes, "target", "MOD",
-			   "mod_revision", json_sprintf("%llu", revision));
-	reply = etcd_call("kv/txn",
-			  json_pack("{s:[o,o],s:[{s:{s:o}}]}", "compare", name,
-				    number, "success", "request_delete_range",
-				    "key", bytes));
-	*removed = json_is_true(json_object_get(reply, "succeeded"));
-	ok = reply;
-	json_decref(reply);
-	return ok;
-}

@@ -21,10 +21,4 @@ json_t *etcd_encode(const char *text);
 void etcd_decode(const json_t *item, char *buf, size_t size);
 __u64 etcd_number(const json_t *object, const char *key);
 
-/* @revision becomes the last change of the key, or 0 for any other value. */
-bool etcd_holds(const char *key, const char *value, __u64 *revision);
-/* In one transaction: delete the key if it has this value and revision. */
-bool etcd_remove(const char *key, const char *value, __u64 revision,
-		 bool *removed);
-
 #endif

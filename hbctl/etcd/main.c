@@ -8,11 +8,13 @@
  */
 #include <fcntl.h>
 #include <poll.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "../event.h"
+#include "../fmt.h"
 #include "../group.h"
 #include "etcd.h"
 
@@ -24,18 +26,77 @@
 
 static struct hb hb;
 static const char *name, *key;
+static sig_atomic_t stopping;
 static char self[HB_NAME_MAX + 1];
+
+/* In one transaction: if the key has this value and revision, do the operation.
+ * @revision becomes the new revision, or 0 if the key was different.
+ */
+static bool leader_change(const char *leader, __u64 *revision, json_t *op)
+{
+	json_t *reply, *value, *number;
+	bool ok;
+
+	value = json_pack("{s:o,s:s,s:o}", "key", etcd_encode(key), "target",
+			  "VALUE", "value", etcd_encode(leader));
+	number = json_pack("{s:o,s:s,s:I}", "key", etcd_encode(key), "target",
+			   "MOD", "mod_revision", (json_int_t)*revision);
+	reply = etcd_call("kv/txn", json_pack("{s:[o,o],s:[o]}", "compare",
+					      value, number, "success", op));
+	*revision = 0;
+	if (json_is_true(json_object_get(reply, "succeeded")))
+		*revision = etcd_number(json_object_get(reply, "header"),
+					"revision");
+	ok = reply;
+	json_decref(reply);
+	return ok;
+}
 
 static bool leader_remove(const char *leader, __u64 lease)
 {
-	bool removed;
+	__u64 revision = lease;
 
-	if (!etcd_remove(key, leader, lease, &removed))
+	if (!leader_change(leader, &revision,
+			   json_pack("{s:{s:o}}", "request_delete_range", "key",
+				     etcd_encode(key))))
 		return false;
-	if (removed)
+	if (revision)
 		fprintf(stderr,
 			"removed %s: %s is fenced, and lease %llu has ended\n",
 			key, leader, lease);
+	return true;
+}
+
+/* A new revision with the same value and TTL. No takeover names it yet. */
+static bool leader_renew(__u64 *revision)
+{
+	return leader_change(self, revision,
+			     json_pack("{s:{s:o,s:b,s:b}}", "request_put",
+				       "key", etcd_encode(key), "ignore_value",
+				       1, "ignore_lease", 1));
+}
+
+/* @revision becomes 0 unless this node leads. */
+static bool leader_read(const struct hb_list *members, __u64 *revision)
+{
+	static char last[HB_FMT_SIZE] = "?";
+	char leader[sizeof(last)], text[sizeof(last)];
+	json_t *reply, *pair;
+
+	reply = etcd_call("kv/range",
+			  json_pack("{s:o}", "key", etcd_encode(key)));
+	if (!reply)
+		return false;
+	pair = json_array_get(json_object_get(reply, "kvs"), 0);
+	etcd_decode(json_object_get(pair, "value"), text, sizeof(text));
+	*revision = strcmp(text, self) ? 0 : etcd_number(pair, "mod_revision");
+	json_decref(reply);
+	hb_fmt_text(text, leader, sizeof(leader));
+	if (!*leader && *last)
+		hb_warn("etcd has no key %s", key);
+	else if (strcmp(leader, last) && !hb_member_find(members, name, leader))
+		hb_warn("the leader '%s' is no member of group %s", leader, name);
+	strcpy(last, leader);
 	return true;
 }
 
@@ -77,12 +138,10 @@ static bool is_populated(const char *cgroup)
 }
 
 /* Why this leader gets no lease now, or NULL */
-static const char *obstacle(const struct hb_rec *group, __u64 revision)
+static const char *obstacle(const struct hb_rec *group)
 {
 	if (hb_uint(group, HB_A_GROUP_STATE) != HB_GROUP_STATE_QUORUM)
 		return "the group has no quorum";
-	if (revision <= hb_uint(group, HB_A_GROUP_LEASE))
-		return "the revision is not higher than the last lease";
 	/* A fence that misses the leader would allow two leaders. */
 	if (hb_uint(group, HB_A_GROUP_FENCE) == HB_FENCE_CGROUP &&
 	    !is_populated(hb_str(group, HB_A_GROUP_FENCE_TARGET)))
@@ -90,36 +149,47 @@ static const char *obstacle(const struct hb_rec *group, __u64 revision)
 	return NULL;
 }
 
+/* The kernel forgets old numbers at a reboot, so each lease gets a new one. */
 static void lead(const struct hb_rec *group, __u64 revision)
 {
-	const char *why = obstacle(group, revision);
+	const char *why = obstacle(group);
 	static const char *said;
+	static __u64 unused;
 
 	if (why && why != said)
 		hb_warn("this node leads without a lease: %s", why);
 	said = why;
-	if (!why && !hb_lease_request(&hb, group, revision))
-		fprintf(stderr, "this node leads, with lease %llu\n", revision);
+	if (why)
+		return;
+	if (revision != unused)
+		leader_renew(&revision);
+	unused = revision;
+	if (!revision || hb_lease_request(&hb, group, revision))
+		return;
+	unused = 0;
+	fprintf(stderr, "this node leads, with lease %llu\n", revision);
 }
 
-/* A revision never returns. So a node that has lost the key needs no fence. */
-static bool follow(const struct hb_rec *group)
+/* No takeover can remove a key that has changed, so the lease may end then. The
+ * application itself must stop when it loses the key in any other way.
+ */
+static bool follow(const struct hb_rec *group, const struct hb_list *members,
+		   bool last)
 {
 	__u64 state = hb_uint(group, HB_A_GROUP_LEASE_STATE);
 	__u64 revision, lease = hb_uint(group, HB_A_GROUP_LEASE);
-	static bool thawed;
 
-	if (state == HB_LEASE_STATE_FENCING)
+	if (state == HB_LEASE_STATE_FENCING || !leader_read(members, &revision))
 		return false;
+	if (!revision)
+		return !state || !hb_lease_release(&hb, group);
 	/* After a short outage, no other member takes over. */
-	if (state == HB_LEASE_STATE_EXPIRED && hb_group_fences(group) &&
-	    !leader_remove(self, lease))
-		return false;
-	if (!etcd_holds(key, self, &revision))
-		return false;
-	if (!revision && (state || !thawed))
-		thawed = !hb_lease_release(&hb, group);
-	if (revision && (state != HB_LEASE_STATE_VALID || revision != lease))
+	if (state == HB_LEASE_STATE_EXPIRED && hb_group_fences(group))
+		return leader_remove(self, revision) &&
+		       !hb_lease_release(&hb, group);
+	if (last)
+		return leader_renew(&revision) && !hb_lease_release(&hb, group);
+	if (state != HB_LEASE_STATE_VALID || revision != lease)
 		lead(group, revision);
 	return true;
 }
@@ -127,7 +197,7 @@ static bool follow(const struct hb_rec *group)
 /* A death causes other events first. A request to etcd for each of these events
  * could delay the takeover.
  */
-static int look(__u64 *next_ns)
+static int look(__u64 *next_ns, bool last)
 {
 	struct hb_groups groups = { };
 	int code = hb_groups_read(&hb, "groups", &groups);
@@ -136,14 +206,32 @@ static int look(__u64 *next_ns)
 
 	if (!group)
 		code = code ?: HB_EXIT_NOSUCH;
+	else if (last)
+		code = !follow(group, &groups.members, true);
 	else if (!take_over(&groups.members))
 		ms = RETRY_MS;
 	else if (!hb_time_left(*next_ns))
-		ms = follow(group) ? POLL_MS : RETRY_MS;
+		ms = follow(group, &groups.members, false) ? POLL_MS : RETRY_MS;
 	if (ms)
 		*next_ns = hb_deadline(ms * 1000000ULL);
 	hb_groups_free(&groups);
 	return code;
+}
+
+static void stop(int number)
+{
+	stopping = number;
+}
+
+/* A planned end disarms the fence. Each try goes to the next endpoint. */
+static int finish(void)
+{
+	int tries;
+
+	for (tries = 0; tries < 5; tries++)
+		if (!look(NULL, true))
+			return 0;
+	return hb_fail(HB_EXIT_KERNEL, "a lease of this node stays armed");
 }
 
 static int run(void)
@@ -162,7 +250,9 @@ static int run(void)
 	if (hb_subscribe(hb.conn, HB_NOW))
 		return hb_report(hb_error(hb.conn), "events", NULL);
 	while (!hb_events_skip(hb.conn)) {
-		code = look(&next_ns);
+		if (stopping)
+			return finish();
+		code = look(&next_ns, false);
 		if (code)
 			return code;
 		poll(&pfd, 1, hb_time_left(next_ns));
@@ -177,6 +267,8 @@ int main(int argc, char **argv)
 			       "usage: hb-etcd GROUP KEY; a key has 1 to 1024 bytes");
 	name = argv[1];
 	key = argv[2];
+	signal(SIGTERM, stop);
+	signal(SIGINT, stop);
 	hb.conn = hb_open();
 	if (!hb.conn)
 		return hb_fail(HB_EXIT_KERNEL, "out of memory");

@@ -91,6 +91,17 @@ groups:
           summary: '{{ $labels.instance }} cannot lead group {{ $labels.group }}: {{ $labels.state }}'
           description: Run hbctl group and hbctl events on this node.
 
+      - alert: HbNoLease
+        expr: >-
+          count by (group) (last_over_time(hb_lease_state{state="valid"}[1d]))
+          unless count by (group) (hb_lease_state{state="valid"})
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: No member of group {{ $labels.group }} holds a lease any more
+          description: There is no fast failover. See journalctl -u 'hb-etcd@*' on the leader.
+
       - alert: HbStalls
         expr: increase(hb_stalls_total[10m]) > 0
         for: 20m

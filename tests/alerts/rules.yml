@@ -78,6 +78,7 @@ tests:
       - { series: 'hb_group_present{instance="a", group="db"}', values: 2x120 }
       - { series: 'hb_group_state{instance="a", group="db", state="quorum"}', values: 1x120 }
       - { series: 'hb_lease_state{instance="b", group="db", state="expired"}', values: 1x120 }
+      - { series: 'hb_lease_state{instance="a", group="db", state="valid"}', values: 1x9 stale }
       - { series: 'node_textfile_mtime_seconds{instance="a", file="/x/hb.prom"}', values: 0x120 }
       - { series: 'node_textfile_mtime_seconds{instance="b", file="/x/hb.prom"}', values: 0+15x120 }
     promql_expr_test:
@@ -92,3 +93,4 @@ tests:
           - { labels: '{alertname="HbMetricsOld", instance="a"}', value: 1 }
           - { labels: '{alertname="HbGroupIncomplete"}', value: 1 }
           - { labels: '{alertname="HbCannotLead", instance="b"}', value: 1 }
+          - { labels: '{alertname="HbNoLease"}', value: 1 }

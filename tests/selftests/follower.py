@@ -14,6 +14,7 @@ import time
 from groups import take_lease
 from manager import UNITS, Manager
 from nodes import HBCTL, add_both, check, run, run_tests, wait_for
+from pages import blocks
 
 FOLLOWER = os.path.join(os.path.dirname(HBCTL), "hb-units")
 PROGRAM = """import os, signal, socket, time
@@ -134,8 +135,8 @@ def alias_and_unit_without_a_process(a, b):
 
 
 def a_fenced_slice_stays_dead(a, b):
-    """systemd restarts the service, but the service waits for the next lease."""
-    manager.write("db.service", "[Service]\nSlice=db.slice\nRestart=always\n"
+    """systemd restarts the service, but the service fails until the next lease."""
+    manager.write("db.service", blocks("patroni")[0].replace("pg.slice", "db.slice") +
                   "ExecStart=/bin/sh -c 'echo >> /run/starts; exec sleep 1d'\n")
     job("Start", "db.service")
     wait_for("the start", lambda: os.path.exists("/run/starts"))
@@ -148,7 +149,7 @@ def a_fenced_slice_stays_dead(a, b):
         time.sleep(5)
     manager.call(b"Reload")
     job("Restart", "db.service")
-    time.sleep(100)
+    time.sleep(10)
     check("starts", os.path.getsize("/run/starts"), 1)
     take_lease(a)
     wait_for("the next start", lambda: os.path.getsize("/run/starts") == 2)

@@ -95,7 +95,7 @@ def cluster(fleet, conf, env):
             fleet.write(fleet.keys[:1])
             check("apply", node.hbctl("apply", fleet.file)[0], 0)
             if node is not fleet.nodes[2]:
-                start(node, "hb-etcd", name, env["LEADER_KEY"])
+                node.daemon = start(node, "hb-etcd", name, env["LEADER_KEY"])
         try:
             yield start
         except Exception:
@@ -128,6 +128,20 @@ def test_election(fleet):
             time.sleep(2)
             with fleet.cut_off(leader):
                 leader, number = next_leader(number)
+        # The other node knows a lease that hb-etcd then gives up. The key must stay.
+        time.sleep(2)
+        node = fleet.nodes[leader - 1]
+        with node.daemon.power:
+            fleet.nodes[2 - leader].hbctl("peer", "set", node.name, "auth", "none")
+            node.daemon.process.terminate()
+            wait_for("the release", lambda: not holds(node))
+            with fleet.cut_off(leader):
+                check("takeover", fleet.nodes[2 - leader].hbctl("wait", "takeover", node.name)[0], 0)
+                time.sleep(2)
+            assert node.name in etcdctl(fleet, "get", "/app/leader").stdout
+            fleet.nodes[2 - leader].hbctl("peer", "set", node.name, "auth", "node-key")
+        wait_for("a new lease", lambda: holds(node))
+        number = groups.group(node)["lease"]
         # Nobody can take over, so the leader removes its own key.
         fleet.nodes[2].hbctl("leave")
         with fleet.cut(lambda a, b: {a, b} == {1, 2}):
@@ -273,8 +287,6 @@ def test_patroni(fleet):
                 check("writes", (result["double"], result["lost"]), (0, 0))
                 check("keys that hb removed",
                       read(units[3 - old].log).count("removed /service"), turn // 2 + 1)
-        if os.environ.get("LOGS"):
-            run("sh", "-c", f"tail -n 70 {fleet.folder}/n[12].log")
 
 
 if __name__ == "__main__":
