@@ -81,7 +81,7 @@ struct hb_runner {
  * @spare: becomes @watcher when another CPU begins to watch. A CPU that is
  *	stuck can hold the tasklet of @watcher.
  * @pair: the memory of @watcher and @spare
- * @watcher_cpu: number of the last CPU that was asked to watch
+ * @watcher_cpu: the CPU that has the alarm of @watcher
  */
 struct hb_timers {
 	raw_spinlock_t lock;	/* protects all that follows */
@@ -152,6 +152,8 @@ static void hb_runner_set_alarm(struct hb_runner *runner)
 {
 	ktime_t at = hb_runner_next(runner);
 
+	if (runner == runner->timers->watcher)
+		runner->timers->watcher_cpu = smp_processor_id();
 	atomic64_set(&runner->at, at);
 	if (at != KTIME_MAX)
 		hrtimer_start(&runner->alarm, at, HB_TIMER_MODE);
@@ -174,14 +176,12 @@ static void hb_runner_called(void *info)
 }
 
 /* The lock is held. A call that is still under way will see all that was
- * changed before the lock is released. Returns whether @cpu gets the call.
+ * changed before the lock is released.
  */
-static bool hb_runner_call(struct hb_runner *runner, int cpu)
+static void hb_runner_call(struct hb_runner *runner, int cpu)
 {
-	if (smp_call_function_single_async(cpu, &runner->csd))
-		return false;
-	runner->calls++;
-	return true;
+	if (!smp_call_function_single_async(cpu, &runner->csd))
+		runner->calls++;
 }
 
 static u64 hb_runner_late_ns(const struct hb_runner *runner, ktime_t now)
@@ -324,8 +324,7 @@ static void hb_timers_wake_watcher(struct hb_timers *timers, int cpu,
 	if (next == cpu || !READ_ONCE(standby))
 		return;
 	timers->grace_ns = min(timers->grace_ns, grace_ns);
-	if (hb_runner_call(timers->spare, next))
-		timers->watcher_cpu = next;
+	hb_runner_call(timers->spare, next);
 }
 
 /* While interrupts are off, no CPU goes offline. */
