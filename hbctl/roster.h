@@ -30,7 +30,7 @@ extern const char *const hb_roster_states[HB_ROSTER_STATES];
  * @seated: it has a place in the ring
  * @engine: only in hb-ring: what the engine says; up, left or suspect
  * @engine_ns: ... and since when
- * @news: only in hb-ring: what its observers said last; up, left or down
+ * @news: only in hb-ring: what its observers said last; suspect if outdated
  * @order: ... and its place among all news
  * @told: only in hb-ring: @state in the last event
  * @speak_ns: only in hb-ring: when this node corrects @news, or 0

@@ -525,7 +525,7 @@ static int draw_roster(const struct hb_top *top, int y, int end)
 	print(A_BOLD, "CLUSTER");
 	print(0, "  %s", text);
 	if (hidden)
-		print(0, "; %zu more, press / to search", hidden);
+		print(0, "; %zu not shown", hidden);
 	return y;
 }
 

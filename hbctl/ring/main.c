@@ -88,9 +88,11 @@ void ring_member(const char *name, const char *address,
 	}
 	if (node->engine == state)
 		return;
-	/* A node that returns may have no observers who could say so. */
-	if (state == HB_ROSTER_UP && !node->seated)
-		node->news = HB_ROSTER_UP;
+	/* A node that returns counts as up. Its observers must still say so,
+	 * because old news of its death can be under way.
+	 */
+	if (state == HB_ROSTER_UP && !node->seated && node->since_ns)
+		node->news = HB_ROSTER_SUSPECT;
 	node->engine = state;
 	node->engine_ns = now;
 }
@@ -119,7 +121,8 @@ static void node_update(struct hb_listed *node)
 		      (node->engine == HB_ROSTER_SUSPECT && node->seated &&
 		       !is_due(node->engine_ns + UNSEAT_NS));
 
-	if (state == HB_ROSTER_UP || node->engine == HB_ROSTER_LEFT)
+	if (state == HB_ROSTER_UP || state == HB_ROSTER_SUSPECT ||
+	    node->engine == HB_ROSTER_LEFT)
 		state = node->engine;
 	unapplied |= seated != node->seated;
 	node->seated = seated;
