@@ -14,12 +14,14 @@ import sys
 import tempfile
 import time
 
+import nodes
 from act import Actor, acting
-from fleet import Fleet
+from crowd import Crowd
 from manager import Manager
 from nodes import Node, check, wait_for
 
 DEATHS = int(os.environ.get("DEATHS", 20))
+nodes.WAIT = max(nodes.WAIT, DEATHS // 2)
 HANDLED = "/run/handled"
 CREATE, DELETE = 0x100, 0x200       # include/uapi/linux/inotify.h
 
@@ -99,14 +101,14 @@ def test_deleted_while_dead(fleet):
 
 def test_many_die_at_once(fleet):
     """hb-act is killed in the middle, while an action for each node hangs."""
-    numbers = range(2, DEATHS + 2)
-    before, wanted = handled(), {f"n{number}" for number in numbers}
+    dead = fleet.nodes[1:DEATHS + 1]
+    before, wanted = handled(), {node.name for node in dead}
     first = Actor(fleet)
     wait_for("idle", is_idle)
     silent = socket.socket(socket.AF_UNIX)
     silent.bind(fleet.haproxy)
     silent.listen()
-    fleet.plug("down", *numbers)
+    fleet.drop(dead)
     kill_at(first, "alive", DELETE, DEATHS // 2)
     began = time.monotonic()
     second = Actor(fleet, ready=False)
@@ -117,7 +119,7 @@ def test_many_die_at_once(fleet):
     print(f"# started after {time.monotonic() - began:.1f} s")
     os.unlink(fleet.haproxy)
     wait_for("idle", is_idle)
-    fleet.plug("up", *numbers)
+    fleet.drop(dead, "delete")
     wait_for("all are up", fleet.is_up)
     second.end()
     first.end()
@@ -134,14 +136,13 @@ def main():
                   f"ExecStart=/bin/sh -c 'echo %i >> {HANDLED}'\n")
     open(HANDLED, "w", encoding="ascii").close()
     with tempfile.TemporaryDirectory() as folder:
-        fleet = Fleet(folder)
+        fleet = Crowd(folder)
         fleet.manager, fleet.track = manager, f"{folder}/track"
         fleet.haproxy = f"{folder}/haproxy"
 
         def prepare(_a, _b):
             # If more than half of the nodes die, hb-act does nothing.
-            for _ in range(2 * DEATHS + 2):
-                fleet.join()
+            fleet.grow(2 * DEATHS + 2)
             fleet.settings.update(Interval="300ms", Multiplier=3, ActionLimit=DEATHS)
             fleet.of_node = {node.name: ["Watch=n1"] for node in fleet.nodes[1:]}
             fleet.of_node["n2"].append(f"Action=track-file {fleet.track}")
