@@ -81,6 +81,10 @@ static int hb_gate_pass(struct linux_binprm *bprm)
 	int err = -ENOEXEC;
 	struct hb_ban *ban;
 
+	/* The fence must not wait for this lock. Pairs with hb_cgroup_ban(). */
+	smp_mb();
+	if (list_empty(&hb_bans))
+		return err;
 	rcu_read_lock();
 	spin_lock_bh(&hb_bans_lock);
 	list_for_each_entry(ban, &hb_bans, list) {
@@ -127,6 +131,8 @@ void hb_cgroup_ban(struct hb_ban *ban, bool on)
 	if (on)
 		list_add(&ban->list, &hb_bans);
 	spin_unlock_bh(&hb_bans_lock);
+	/* A process sees the ban, or hb_cgroup_kill() sees its cgroup. */
+	smp_mb();
 }
 
 /* A parent with SIGKILL cannot fork, and older children are later in the list.
