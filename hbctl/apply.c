@@ -608,12 +608,9 @@ static int plan_read(struct hb *hb, struct plan *plan, const char *file)
 	code = hb_ring_make(&plan->cluster);
 	if (code)
 		return code;
-	/* At boot, hb-ring comes later. */
 	if (plan->cluster.cfg.val[HB_WORD_MEMBERS] &&
-	    !*plan->cluster.roster.self) {
-		hb_warn("no members are known yet; hb-ring applies the file when its engine answers");
+	    !*plan->cluster.roster.self)
 		return 0;
-	}
 	plan->self = hb_cluster_self(&plan->cluster);
 	if (!plan->self)
 		return HB_EXIT_NOSUCH;
@@ -635,6 +632,15 @@ int hb_apply_compare(struct hb *hb, const char *file)
 	return code;
 }
 
+/* hb-ring starts later, and does nothing for a node that has left. */
+static int await_members(struct hb *hb)
+{
+	hb_warn("no members are known yet; hb-ring applies the file when its engine answers");
+	if (hb->opts.given & HB_OPT_DIFF)
+		return 0;
+	return hb_peer_enable(hb, 1, (char *[]){ "all" });
+}
+
 int hb_apply(struct hb *hb, int argc, char **argv)
 {
 	struct plan plan = { };
@@ -645,6 +651,8 @@ int hb_apply(struct hb *hb, int argc, char **argv)
 	if (hb->opts.given & HB_OPT_CHECK && hb->opts.given & HB_OPT_DIFF)
 		return hb_fail(HB_EXIT_USAGE, "say either --check or --diff");
 	code = plan_read(hb, &plan, argc ? argv[0] : DEFAULT_FILE);
+	if (!code && !plan.self && !(hb->opts.given & HB_OPT_CHECK))
+		code = await_members(hb);
 	if (code == HB_EXIT_FOUND && !(hb->opts.given & HB_OPT_DIFF))
 		code = check_left(&plan) ?: plan_send(hb, &plan);
 	if (!code || code == HB_EXIT_FOUND)

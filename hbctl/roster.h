@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /* The roster: all nodes of a ring that an engine knows. hb-ring writes it to
- * /run/hb/members, or to the file in the variable HB_MEMBERS.
+ * /run/hb/members. Tests name another file in the variable HB_MEMBERS.
  */
 #ifndef HBCTL_ROSTER_H
 #define HBCTL_ROSTER_H
@@ -32,6 +32,7 @@ extern const char *const hb_roster_states[HB_ROSTER_STATES];
  * @engine_ns: ... and since when
  * @news: only in hb-ring: what its observers said last; suspect if outdated
  * @order: ... and its place among all news
+ * @news_ns: ... and its arrival
  * @told: only in hb-ring: @state in the last event
  * @speak_ns: only in hb-ring: when this node corrects @news, or 0
  */
@@ -45,6 +46,7 @@ struct hb_listed {
 	__u64 engine_ns;
 	enum hb_roster_state news;
 	__u64 order;
+	__u64 news_ns;
 	enum hb_roster_state told;
 	__u64 speak_ns;
 };

@@ -24,12 +24,12 @@ static json_t *key_of(const char *folder, const char *name)
 static bool put(const char *folder, const char *name, const char *value,
 		json_t *id)
 {
-	json_t *reply;
+	json_t *reply, *key = key_of(folder, name);
 	bool ok;
 
 	reply = etcd_call("kv/put",
-			  json_pack("{s:o,s:o,s:O*}", "key", key_of(folder, name),
-				    "value", etcd_encode(value), "lease", id));
+			  json_pack("{s:o,s:o,s:O*}", "key", key, "value",
+				    etcd_encode(value), "lease", id));
 	ok = reply;
 	json_decref(reply);
 	return ok;
@@ -101,6 +101,19 @@ static bool etcd_tend(void)
 	return ok;
 }
 
+/* All nodes restart after an outage of etcd, and each write reaches each node.
+ * So a key from before stays.
+ */
+static bool key_reuse(const json_t *reply, const char *address)
+{
+	const json_t *pair = json_array_get(json_object_get(reply, "kvs"), 0);
+	char old[64];
+
+	etcd_decode(json_object_get(pair, "value"), old, sizeof(old));
+	lease = json_object_get(pair, "lease");
+	return lease && !strcmp(old, address) && etcd_tend();
+}
+
 static bool join(void)
 {
 	const char *name = getenv("HB_NAME"), *address = getenv("HB_ADDRESS");
@@ -108,22 +121,26 @@ static bool join(void)
 	json_t *reply = NULL;
 	int tries;
 
-	/* Each try goes to the next endpoint. */
-	for (tries = 0; !reply && tries < 7; tries++)
-		reply = etcd_call("lease/grant",
-				  json_pack("{s:i}", "TTL", 3 * ENGINE_TEND_S));
-	lease = json_object_get(reply, "ID");
-	if (!lease)
-		return false;
 	gethostname(host, sizeof(host) - 1);
 	name = name ?: host;
-	address = address ?: etcd_own_address();
-	if (!strncmp(address, "127.", 4) || !strcmp(address, "::1"))
-		return !hb_fail(1, "other nodes cannot reach %s; set HB_ADDRESS",
-				address);
 	ring_self(name);
-	return put("/members/", name, address, lease) &&
-	       etcd_publish(name, HB_ROSTER_UP);
+	/* Each try goes to the next endpoint. */
+	for (tries = 0; !reply && tries < 7; tries++)
+		reply = etcd_call("kv/range",
+				  json_pack("{s:o}", "key",
+					    key_of("/members/", name)));
+	if (!reply)
+		return false;
+	address = strdupa(address ?: etcd_own_address());
+	if (!strncmp(address, "127.", 4) || !strcmp(address, "::1"))
+		return !hb_fail(1, "no other node reaches %s; set HB_ADDRESS",
+				address);
+	if (key_reuse(reply, address))
+		return true;
+	reply = etcd_call("lease/grant",
+			  json_pack("{s:i}", "TTL", 3 * ENGINE_TEND_S));
+	lease = json_object_get(reply, "ID");
+	return lease && put("/members/", name, address, lease);
 }
 
 static int etcd_start(const char *place)
@@ -145,8 +162,10 @@ static int etcd_start(const char *place)
 		pair_take(pair);
 	revision = etcd_number(json_object_get(reply, "header"), "revision");
 	json_decref(reply);
-	json_object_set_new(range, "start_revision", json_integer(revision + 1));
-	watch = etcd_stream("watch", json_pack("{s:o}", "create_request", range));
+	json_object_set_new(range, "start_revision",
+			    json_integer(revision + 1));
+	watch = etcd_stream("watch",
+			    json_pack("{s:o}", "create_request", range));
 	return watch;
 }
 

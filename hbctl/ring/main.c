@@ -26,6 +26,9 @@
 /* One observer speaks after the other, until the news has arrived. */
 #define TURN_NS		(500 * MS)
 #define AGAIN_NS	(5 * SECOND)
+/* While the engine contradicts news, observers repeat them, or they expire. */
+#define REPEAT_NS	(30 * SECOND)
+#define EXPIRE_NS	(3 * REPEAT_NS)
 /* An event lists all changes until a pause. */
 #define PAUSE_NS	(2 * SECOND)
 #define GATHER_NS	(10 * SECOND)
@@ -34,7 +37,7 @@ static struct hb hb;
 static struct hb_roster roster;
 static const struct engine *engine;
 static char *file = "/etc/hb/hb.conf";
-static bool unsaved, unapplied, started;
+static bool unsaved, unapplied = true, started;
 /* The time of this round, of the next round, and of changes without an event */
 static __u64 now, next, first_change, last_change;
 
@@ -109,10 +112,31 @@ void ring_news(const char *name, const char *state, __u64 order)
 			continue;
 		node->order = order * HB_ROSTER_STATES + i;
 		node->news = i;
+		node->news_ns = now;
 	}
 }
 
-/* A node that was missing before this start has lost its seat elsewhere too. */
+static bool is_contradicted(const struct hb_listed *node, __u64 age)
+{
+	return (node->news == HB_ROSTER_DOWN || node->news == HB_ROSTER_LEFT) &&
+	       node->engine == HB_ROSTER_UP && is_due(node->news_ns + age);
+}
+
+/* An engine can forget a dead node, and old news. */
+static void roster_recall(void)
+{
+	struct hb_listed *node;
+
+	hb_roster_read(&roster);
+	for (node = roster.v; node < roster.v + roster.n; node++) {
+		node->engine = HB_ROSTER_SUSPECT;
+		node->engine_ns = node->seated ? now : node->since_ns;
+		node->news = node->state;
+		node->news_ns = now;
+		node->told = node->state;
+	}
+}
+
 static void node_update(struct hb_listed *node)
 {
 	enum hb_roster_state state = node->news;
@@ -140,6 +164,8 @@ static void nodes_update(void)
 	size_t i, n = 0;
 
 	for (i = 0; i < roster.n; i++) {
+		if (is_contradicted(&roster.v[i], EXPIRE_NS))
+			roster.v[i].news = HB_ROSTER_SUSPECT;
 		node_update(&roster.v[i]);
 		if (roster.v[i].seated ||
 		    now < roster.v[i].engine_ns + FORGET_NS)
@@ -151,6 +177,7 @@ static void nodes_update(void)
 /* As in "40 nodes down: r7-1 r7-2 ..." */
 static void event_log(enum hb_roster_state state)
 {
+	int priority = state < HB_ROSTER_LEFT ? LOG_WARNING : LOG_NOTICE;
 	const char *word = hb_roster_states[state];
 	char *names = NULL, head[64];
 	size_t i, size, n = 0;
@@ -165,12 +192,13 @@ static void event_log(enum hb_roster_state state)
 		fprintf(fp, n++ ? " %s" : "%s", roster.v[i].name);
 	}
 	fclose(fp);
-	snprintf(head, sizeof(head), "%zu node%s %s", n, n > 1 ? "s" : "", word);
+	snprintf(head, sizeof(head), "%zu node%s %s", n, n > 1 ? "s" : "",
+		 word);
 	if (n && getenv("JOURNAL_STREAM"))
 		sd_journal_send("MESSAGE=%s: %s", head, names, "PRIORITY=%i",
-				state < HB_ROSTER_LEFT ? LOG_WARNING : LOG_NOTICE,
+				priority, "HB_STATE=%s", word,
 				"MESSAGE_ID=b83d5f0e9c2a4617ad41f6c7e0952b3c",
-				"HB_STATE=%s", word, "HB_NODES=%s", names, NULL);
+				"HB_NODES=%s", names, NULL);
 	else if (n)
 		printf("%s: %s\n", head, names);
 	free(names);
@@ -188,8 +216,8 @@ static void events_log(void)
 	first_change = 0;
 }
 
-/* What the kernel proves about a subject, or @news. Up and down never hold at
- * the same time on different observers.
+/* What the kernel proves about a subject, or else suspect. Up and down never
+ * hold at the same time on different observers.
  */
 static enum hb_roster_state verdict(const struct hb_rec *group,
 				    const struct hb_rec *member,
@@ -204,15 +232,17 @@ static enum hb_roster_state verdict(const struct hb_rec *group,
 	if (state == HB_MEMBER_STATE_CONFIRMED)
 		return HB_ROSTER_DOWN;
 	if (state == HB_MEMBER_STATE_UP &&
+	    hb_uint(peer, HB_A_PEER_STATE) == HB_STATE_UP &&
 	    rest < hb_uint(group, HB_A_GROUP_QUORUM))
 		return HB_ROSTER_UP;
 	/* Other goodbyes concern only this node. An old goodbye proves nothing.
 	 */
 	if (hb_uint(peer, HB_A_PEER_STATE) == HB_STATE_LEFT &&
 	    reason != HB_REASON_GOODBYE && reason != HB_REASON_ADMIN &&
-	    hb_uint(peer, HB_A_PEER_SINCE_NS) < AGAIN_NS)
+	    (hb_uint(peer, HB_A_PEER_SINCE_NS) < AGAIN_NS ||
+	     news == HB_ROSTER_LEFT))
 		return HB_ROSTER_LEFT;
-	return news;
+	return HB_ROSTER_SUSPECT;
 }
 
 /* The number of heard observers that are closer to the subject */
@@ -229,8 +259,9 @@ static unsigned int turn_of(const struct hb_list *members, const char *group,
 		member = members->v[i];
 		its = hb_ring_hash(hb_str(member, HB_A_MEMBER_NAME)) - place;
 		if (its && MIN(its, -its) < MIN(mine, -mine) &&
-		    hb_uint(member, HB_A_MEMBER_STATE) == HB_MEMBER_STATE_UP)
-			turn += !strcmp(hb_str(member, HB_A_MEMBER_GROUP), group);
+		    hb_uint(member, HB_A_MEMBER_STATE) == HB_MEMBER_STATE_UP &&
+		    !strcmp(hb_str(member, HB_A_MEMBER_GROUP), group))
+			turn++;
 	}
 	return turn;
 }
@@ -251,7 +282,8 @@ static bool observe(const struct hb_groups *groups, const struct hb_rec *group,
 	/* Votes that end cause no event. */
 	if (node->news != HB_ROSTER_UP)
 		is_due(now + TURN_NS);
-	if (state == node->news) {
+	if (state == HB_ROSTER_SUSPECT ||
+	    (state == node->news && !is_contradicted(node, REPEAT_NS))) {
 		node->speak_ns = 0;
 		return true;
 	}
@@ -377,6 +409,7 @@ int main(int argc, char **argv)
 	if (!hb.conn)
 		return hb_fail(HB_EXIT_KERNEL, "out of memory");
 	now = hb_clock_ns(CLOCK_MONOTONIC);
+	roster_recall();
 	fd = engine->open(cluster.cfg.target);
 	if (fd >= 0 && !hb_roster_find(&roster, roster.self))
 		return hb_fail(HB_EXIT_KERNEL, "this node is no usable member");

@@ -47,7 +47,7 @@ class Cluster(contextlib.ExitStack):
             process = subprocess.Popen(
                 ("nsenter", f"--net=/run/netns/{node.space}", *loop, program, *words), stdout=log,
                 stderr=log, env={**os.environ, "HB_NAME": node.name}, start_new_session=True)
-        self.callback(os.killpg, process.pid, signal.SIGKILL)
+        self.callback(lambda: process.poll() is None and os.killpg(process.pid, signal.SIGKILL))
         return process
 
     def log(self, node, program="hb-ring"):
@@ -58,6 +58,9 @@ class Cluster(contextlib.ExitStack):
             self.nodes.append(node)
             self.callback(node.hbctl, "leave")
             self.crowd.use_roster_of(node)
+            # The node has left a former cluster.
+            node.do("change", {"node": {"name": node.name}, "peer-new": [
+                {"name": "old", "path": [{"addr4": ROUTER}], "auth": "none", "enabled": 0}]})
             check("at boot", node.hbctl("apply")[0], 0)
             if self.engine == "serf":
                 node.agent = self.start(node, "serf", "agent", "-config-dir=/etc/serf",
@@ -101,47 +104,76 @@ class Cluster(contextlib.ExitStack):
         time.sleep(5)
         lines += re.findall(r"^\d+ nodes? .*", self.log(self.nodes[0])[start:], re.M)
 
+    def restart(self, node):
+        os.killpg(node.daemon.pid, signal.SIGKILL)
+        node.daemon = self.start(node, "hb-ring", again=True)
+        time.sleep(3)
+
     def pause(self, node, number):
         """The process that tells the engine that this node lives"""
         os.killpg((node.agent if self.engine == "serf" else node.daemon).pid, number)
 
 
-def live(crowd, engine):
+def live(crowd, engine, more):
     with Cluster(crowd, engine) as cluster:
         cluster.grow(3)
         check("members", cluster.nodes[2].hbctl("members"),
               (0, blocks("rings")[2].splitlines()[1] + "\n"))
-        cluster.grow(COUNT - 3)
+        cluster.grow(1)
+        cluster.grow(COUNT - 4)
         check("deaths", [node.name for node in cluster.nodes if "down" in cluster.log(node)], [])
         rack, last = cluster.nodes[-3:], cluster.nodes[-1]
         with crowd.dead(rack), cluster.journal() as lines:
             cluster.all_know("down", rack)
         check("the rack", lines, ["3 nodes down: " + " ".join(node.name for node in rack)])
         cluster.settle()
+        # A goodbye to one observer is no news.
+        last.hbctl("peer", "disable", last.peers()[0]["name"])
+        time.sleep(5)
+        since = cluster.roster(cluster.nodes[0])[last.name][1]
+        assert since < time.monotonic() - 5, since
+        last.hbctl("peer", "enable", "all")
         # Only the engine misses the node.
         cluster.pause(last, signal.SIGSTOP)
         cluster.all_know("suspect", [last])
+        time.sleep(3)
         check("its observers", {peer["state"] for peer in last.peers()}, {"up"})
         # The node dies, loses its seat, and returns.
         with crowd.dead([last]):
             cluster.all_know("down", [last])
             cluster.nodes[1].hbctl("leave", "reboot")
             time.sleep(70)
-            check("a node that has left", cluster.roster(cluster.nodes[0])[cluster.nodes[1].name][0],
-                  "left")
+            cluster.restart(cluster.nodes[0])
+            check("states", [cluster.roster(cluster.nodes[0])[node.name][0]
+                             for node in (cluster.nodes[1], last)], ["left", "down"])
             check("its observers", [node.name for node in cluster.nodes[2:-1]
                                     if f"'{last.name}'" in str(node.peers())], [])
         cluster.nodes[1].hbctl("peer", "enable", "all")
         cluster.pause(last, signal.SIGCONT)
         cluster.settle()
+        more(cluster, last)
+
+
+def agent_leaves(cluster, node):
+    cluster.pause(node, signal.SIGINT)
+    wait_for("serf", lambda: serf_says(cluster, cluster.nodes[0], "Leave"))
+    time.sleep(5)
+    check("its state", cluster.roster(cluster.nodes[0])[node.name][0], "left")
+
+
+def address_changes(cluster, node):
+    observer = next(other for other in cluster.nodes if other.name == node.peers()[0]["name"])
+    os.environ["HB_ADDRESS"] = "10.0.9.9"
+    cluster.restart(node)
+    wait_for("the address", lambda: observer.path(node.name)["addr4"] == "10.0.9.9")
 
 
 def test_serf(crowd):
-    live(crowd, "serf")
+    live(crowd, "serf", agent_leaves)
 
 
 def test_etcd(crowd):
-    live(crowd, "etcd")
+    live(crowd, "etcd", address_changes)
 
 
 def serf_says(cluster, node, event, name=r"\S+"):
