@@ -284,18 +284,64 @@ leftovers()
 	[[ ! $left ]]
 }
 
+# soon COMMAND: the shell command succeeds within three minutes
+soon()
+{
+	timeout 180 sh -c "until $1; do sleep 1; done" ||
+		{ hbctl; journalctl -n 30 -u app -u 'hb*' -u serf; return 1; }
+}
+
+# Documentation/election.rst, with the units of the package
+election()
+{
+	local node
+	block election.rst "#!/bin/bash" | install /dev/stdin /usr/local/bin/elect
+	printf '#!/bin/sh\necho >> /drill/led\nexec sleep 1d\n' |
+		install /dev/stdin /usr/local/bin/my-program
+	block election.rst "LEADER_KEY" | sed s/10.0.0.3/127.0.0.1/ > /etc/hb/etcd-app.env
+	block election.rst "[Unit]" > /etc/systemd/system/app.service
+	{ block election.rst "[Group app]" && echo LeaseTime=5s; } >> /etc/hb/hb.conf
+	for node in 2 3; do
+		hbctl -n web-$node apply > /dev/null
+	done
+	systemctl reload hb
+	systemctl start etcd app
+	ok "the program leads" soon "wc -l /drill/led | grep ^1"
+	systemctl restart hb
+	ok "a restart of hb kills nothing" soon "hbctl lease app && ! hbctl events | grep FENCED"
+	hbctl peer disable all
+	ok "the fence" soon "hbctl events | grep FENCED"
+	hbctl peer enable all
+	ok "the program leads again" soon "wc -l /drill/led | grep ^2"
+	systemctl stop app hb-etcd@app
+	systemctl stop etcd
+}
+
+# Documentation/rings.rst, on a node that had other peers before
+ring()
+{
+	rm /etc/hb/key
+	run rings.rst "hbctl key generate"
+	sed -i s/eth0/br0/ /etc/serf/hb.json
+	run rings.rst "systemctl restart serf"
+	ok "serf knows the members" soon "hbctl members web-1 | grep 10.0.0.1"
+	ok "the ring replaces the peers" soon "! hbctl peer show web-2"
+}
+
 second_boot()
 {
 	ok "the goodbye says reboot" grep 'LEFT *web-1 up -> left reason reboot' /drill/seen.1
 	ok "up again without help" wait_up web-2 web-3
 	ok "the service is back" sees web up
 	ok "new metrics" new_metrics
+	election
+	ring
 	systemctl stop others
 	ip netns del web-2
 	ip netns del web-3
 	ok "purge" apt-get purge -qy hbctl hb-dkms
 	ok "nothing is left" leftovers
-	ok "nothing runs" sh -c '! systemctl is-active hb hb-act hb-units'
+	ok "nothing runs" sh -c '! systemctl is-active hb hb-act hb-units hb-ring'
 	echo "1..$(< /drill/n)"
 	systemctl poweroff
 }

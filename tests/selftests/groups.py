@@ -192,6 +192,7 @@ def test_wait(fleet):
         check("too early", here.hbctl("wait", "takeover", "n3", "--timeout", "1ms"),
               (124, "hbctl: n3 is still confirmed after 1ms\n"))
         check("takeover", here.hbctl("wait", "takeover", "n3", "--timeout", "9s"), (0, ""))
+        check("still confirmed", here.hbctl("wait", "confirmed", "n3", "--timeout", "1s"), (0, ""))
 
 
 def test_drill(fleet):

@@ -156,6 +156,19 @@ def test_election(fleet):
     check("the order", numbers, sorted(numbers))
 
 
+def test_dry_run(fleet):
+    """The leader keeps its key, and gets a new lease for the next report."""
+    _, conf, env, _ = blocks("election")
+    leader = fleet.nodes[0]
+    with cluster(fleet, conf + "DryRun=yes", env) as start:
+        start(leader, "sleep", "1d", fenced=True)
+        etcdctl(fleet, "put", "/app/leader", "n1")
+        wait_for("the lease", lambda: holds(leader))
+        with fleet.cut_off(1):
+            wait_for("its end", lambda: not holds(leader))
+        wait_for("the next lease", lambda: holds(leader))
+
+
 def test_a_late_takeover_spares_a_new_leader(fleet):
     """hb-etcd starts on n3 when the fenced node leads again. etcd wants a password."""
     _, conf, env, _ = blocks("election")

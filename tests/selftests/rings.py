@@ -70,8 +70,13 @@ def test_the_file_gives_the_same_ring(crowd):
     far = min(set(range(2, COUNT)) - set(peers))
     crowd.of_node = {f"n{far}": ["Watch=n1"]}
     crowd.write(crowd.keys[:1])
-    said, crowd.file = here.hbctl("apply", "--diff", crowd.file), file
-    check("changes", said, (3, f"+ peer n{far} addr {crowd.address(far)}\n"))
+    said = [here.hbctl("apply", "--diff", crowd.file)]
+    # A section overrides what the engine says.
+    crowd.settings["Members"] = "serf"
+    crowd.write(crowd.keys[:1])
+    said.append(here.hbctl("apply", "--diff", crowd.file))
+    crowd.file = file
+    check("changes", said, 2 * [(3, f"+ peer n{far} addr {crowd.address(far)}\n")])
 
 
 def kill(crowd, victims):

@@ -337,9 +337,27 @@ static void hb_view_has_these_bytes(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, hb_view_find(7, buf, sizeof(buf), &read));
 }
 
+static void hb_view_has_every_member(struct kunit *test)
+{
+	struct hb_view view = { .terms.n = HB_MEMBERS_MAX }, read;
+	unsigned int i;
+	u8 buf[64];
+
+	for (i = 0; i < HB_MEMBERS_MAX; i++) {
+		view.says.alive = BIT_ULL(i ^ 1);
+		view.says.votes = BIT_ULL(i);
+		view.says.silent = BIT_ULL(i) | BIT_ULL(i ^ 2);
+		hb_view_write(7, &view, buf);
+		hb_view_find(7, buf, sizeof(buf), &read);
+		KUNIT_EXPECT_MEMEQ(test, &read.says, &view.says,
+				   sizeof(view.says));
+	}
+}
+
 static struct kunit_case hb_quorum_cases[] = {
 	KUNIT_CASE(hb_quorum_survives_attacks),
 	KUNIT_CASE(hb_view_has_these_bytes),
+	KUNIT_CASE(hb_view_has_every_member),
 	{}
 };
 
