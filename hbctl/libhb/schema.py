@@ -108,7 +108,8 @@ def json_key(attr):
 
 
 def json_type(attr):
-    nest = {"$ref": f'#/$defs/{attr.get("nested-attributes")}'}
+    name = attr.get("nested-attributes")
+    nest = {"$ref": f'#/$defs/{sets.get(name, {}).get("subset-of", name)}'}
     return {
         "HEX": {"type": "string", "pattern": "^0x[0-9a-f]{16}$"},
         "BOOL": {"type": "boolean"},
