@@ -200,9 +200,9 @@ def patroni_file(fleet, number):
         json.dump({
             "scope": "main", "name": f"n{number}", "etcd3": {"url": ETCD},
             "restapi": dict.fromkeys(("listen", "connect_address"), f"{address}:8008"),
-            "bootstrap": {"initdb": ["no-sync"], "dcs": {"synchronous_mode": True, "postgresql": {
-                "use_pg_rewind": True,
-                "parameters": {"shared_buffers": "4MB", "max_connections": 25}}}},
+            "bootstrap": {"initdb": ["no-sync", {"wal-segsize": "1"}], "dcs": {
+                "synchronous_mode": True, "postgresql": {"use_pg_rewind": True, "parameters": {
+                    "shared_buffers": "4MB", "max_connections": 25}}}},
             "postgresql": {
                 **dict.fromkeys(("listen", "connect_address"), f"{address}:5432"),
                 "data_dir": f"{home}/data", "pgpass": f"{home}/pgpass",

@@ -31,7 +31,7 @@ modules=(
 # What the tests in Python and the kernel's YNL import
 python="argparse, base64, collections, contextlib, ctypes, encodings.ascii, enum, fcntl,
 	functools, glob, importlib, io, ipaddress, json, os, pty, pyroute2.netlink.generic,
-	pyte, queue, random, re, select, selectors, shutil, signal, socket, struct,
+	pyte, queue, random, re, resource, select, selectors, shutil, signal, socket, struct,
 	subprocess, sys, tarfile, tempfile, termios, textwrap, time, traceback, typing,
 	uuid, yaml"
 data=(/etc/iproute2 /usr/share/iproute2 /usr/lib/tc /lib/terminfo /usr/share/terminfo
