@@ -12,7 +12,7 @@
 #include "../cmd.h"
 #include "etcd.h"
 
-static CURL *curl;
+static void *curl;
 static const char *endpoints, *endpoint;
 static struct curl_slist *token;
 static char error[CURL_ERROR_SIZE];

@@ -95,7 +95,8 @@ static bool leader_read(const struct hb_list *members, __u64 *revision)
 	if (!*leader && *last)
 		hb_warn("etcd has no key %s", key);
 	else if (strcmp(leader, last) && !hb_member_find(members, name, leader))
-		hb_warn("the leader '%s' is no member of group %s", leader, name);
+		hb_warn("the leader '%s' is no member of group %s", leader,
+			name);
 	strcpy(last, leader);
 	return true;
 }

@@ -133,7 +133,7 @@ void hb_group_wake_locked(struct hb_group *group)
 
 	lockdep_assert_held(&group->lock);
 	WRITE_ONCE(group->mute, hb_quorum_observes(q) &&
-				!(q->says.silent & BIT_ULL(q->subject)));
+		   !(q->says.silent & BIT_ULL(q->subject)));
 	/* Many calls must not push the step away. */
 	if (!group->dead && !group->woken)
 		hb_timer_arm(&group->timer, ktime_get_ns());
