@@ -6,20 +6,21 @@
 
 import os
 import re
-import subprocess
 import sys
 import time
 
 sys.path[0] = os.path.dirname(__file__) + "/../selftests"
 from crowd import write  # noqa: E402
 from fences import read  # noqa: E402
-from nodes import check  # noqa: E402
+from nodes import check, enter  # noqa: E402
 from rings import main  # noqa: E402
 
 
 def counters(crowd):
     """Packets and bytes that the nodes have sent, with Ethernet headers"""
-    said = subprocess.getoutput(f"ip netns exec {crowd.switch.space} cat /proc/net/dev")
+    enter(f"/run/netns/{crowd.switch.space}")
+    said = read("/proc/thread-self/net/dev")
+    enter("/proc/1/ns/net")
     rows = re.findall(r"n\d+: *(\d+) +(\d+)", said)
     return sum(int(row[1]) for row in rows), sum(int(row[0]) for row in rows), time.monotonic()
 
@@ -44,7 +45,7 @@ def measure(crowd, kind):
     idle = instructions(10)
     crowd.roll_out(crowd.keys[:1])
     time.sleep(5)
-    before, busy, after = counters(crowd), instructions(10), counters(crowd)
+    before, busy, after = counters(crowd), instructions(4), counters(crowd)
     packets, size_sum, seconds = (b - a for a, b in zip(before, after))
     print(f"# {kind} of {size}: {packets / seconds / size * interval / 1000:.1f} packets per node "
           f"and interval, {size_sum / packets:.0f} bytes and "
