@@ -9,7 +9,7 @@
 
 #include "node/event.h"
 
-static void *hb_event_put_head(u8 **pos, u16 type, u16 len)
+static __always_inline void *hb_event_put_head(u8 **pos, u16 type, u16 len)
 {
 	struct nlattr *nla = (struct nlattr *)*pos;
 
@@ -19,13 +19,13 @@ static void *hb_event_put_head(u8 **pos, u16 type, u16 len)
 	return nla_data(nla);
 }
 
-static void hb_event_put_u32(u8 **pos, u16 type, u32 value)
+static __always_inline void hb_event_put_u32(u8 **pos, u16 type, u32 value)
 {
 	*(u32 *)hb_event_put_head(pos, type, sizeof(value)) = value;
 }
 
 /* As nla_put_uint(): 4 bytes if the value fits */
-static void hb_event_put_uint(u8 **pos, u16 type, u64 value)
+static __always_inline void hb_event_put_uint(u8 **pos, u16 type, u64 value)
 {
 	if (value == (u32)value)
 		hb_event_put_u32(pos, type, value);
@@ -35,7 +35,8 @@ static void hb_event_put_uint(u8 **pos, u16 type, u64 value)
 }
 
 /* @name has no 0 at its end, but the attribute has. */
-static void hb_event_put_name(u8 **pos, u16 type, const char *name, size_t len)
+static __always_inline void hb_event_put_name(u8 **pos, u16 type,
+					      const char *name, size_t len)
 {
 	u8 *data = hb_event_put_head(pos, type, len + 1);
 

@@ -177,7 +177,7 @@ void hb_step(struct hb_peer *peer, struct hb_effects *fx,
 		if (step.act & HB_ACT_END)
 			hb_step_end(peer, fact->now);
 	} while (step.act & HB_ACT_AGAIN);
-	if (fact->event != HB_FSM_BEAT)
+	if (!list_empty(&peer->hn->groups) && fact->event != HB_FSM_BEAT)
 		hb_step_tell_groups(peer, fact->event == HB_FSM_EXPIRED);
 }
 
