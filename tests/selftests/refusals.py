@@ -457,8 +457,9 @@ def leases(a, b):
     refused("ENOENT", "the cgroup of the fence does not exist: start its slice first", "cgroup")
     why = "a cgroup fence needs CAP_KILL, and other fences need CAP_SYS_BOOT"
     for name, capability in ("cgroup", "kill"), ("watchdog", "sys_boot"):
-        assert why in subprocess.getoutput(
-            f"setpriv --bounding-set -{capability} {HBCTL} -n {a.space} lease {name} release")
+        assert why in subprocess.run(
+            ("setpriv", "--bounding-set", f"-{capability}", HBCTL, "-n", a.space, "lease", name,
+             "release"), check=False, capture_output=True, text=True).stderr
     # The second text needs a machine that resets, see fences.py. The third text needs a race.
     tested.update((why, "the lease has expired, and the fence is at work",
                    "this node is about to stop"))
