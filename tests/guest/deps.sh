@@ -25,7 +25,7 @@ declare -A groups=(
 	[fuzz]="clang libclang-rt-dev make libc6-dev pkg-config libnl-3-dev
 		libnl-genl-3-dev libncurses-dev libb2-dev libsodium-dev libjansson-dev"
 	[recipes]="haproxy keepalived nftables"
-	[patroni]="etcd-server etcd-client patroni postgresql python3-etcd python3-psycopg2"
+	[patroni]="etcd-server etcd-client openssl patroni postgresql python3-etcd python3-psycopg2"
 	[engines]="etcd-server etcd-client serf"
 	[units]="systemd dbus-daemon"
 	[actions]="systemd dbus-daemon haproxy socat postgresql"

@@ -18,7 +18,7 @@ work=$PWD/build/$vehicle${HB_GCOV:+-gcov}
 
 case $vehicle in
 uml-*)
-	kdir=$(tests/guest/uml/build.sh)
+	kdir=$(tests/guest/uml/build.sh "${vehicle#uml-}")
 	make=(make ARCH=um PAHOLE=false)
 	;;
 qemu-*)

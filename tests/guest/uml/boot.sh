@@ -6,28 +6,30 @@
 # to fd 3. The guest's memory is a file in $TMPDIR.
 #
 # Sleeping takes no time. With HB_ICOUNT, work takes no time either, so a run repeats
-# exactly, but time stands still while any process is busy.
+# exactly, but time stands still while any process is busy. Without HB_ICOUNT, the kernel
+# `fast` runs in real time, at the speed of this processor.
 
 set -eu
 cd "$(dirname "$0")/../../.."
 
 job=$2
-kernel=$(tests/guest/uml/build.sh)
+kernel=$(tests/guest/uml/build.sh "$1")
 
 args=(
 	"mem=${HB_MEM:-1G}" seccomp=on
 	root=none rootfstype=hostfs rootflags=/ ro
 	"uml_dir=$TMPDIR" noreboot panic=-1 quiet
 	con=null con0=fd:3 "con1=fd:0,fd:1" console=tty0
-	"time-travel${HB_ICOUNT:+=inf-cpu}" time-travel-start=1767225600000000000
-	# slab_debug switches off SLUB's caches of free objects (sheaves). Their stale
-	# pointers hide most leaks from kmemleak.
-	kasan_multi_shot slab_debug=F
 	dummy.numdummies=0 ifb.numifbs=0 bonding.max_bonds=0 fb_tunnels=none
 	printk.devkmsg=on kunit.enable=1 kunit.autorun=1 "init=$PWD/tests/guest/init"
 	hb_overlay=1 hb_tty=tty1 "hb_job=$job" "hb_term=${TERM:-dumb}"
 	${HB_SHELL:+hb_shell=1}
 )
+[[ $1 == fast && ! ${HB_ICOUNT:-} ]] ||
+	args+=("time-travel${HB_ICOUNT:+=inf-cpu}" time-travel-start=1767225600000000000)
+# slab_debug switches off SLUB's caches of free objects (sheaves). Their stale
+# pointers hide most leaks from kmemleak.
+[[ $1 != debug ]] || args+=(kasan_multi_shot slab_debug=F)
 
 # Simulated time takes its random numbers from this seed, see random.patch
 export UML_RANDOM_SEED="${HB_SEED:-0}"

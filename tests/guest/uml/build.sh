@@ -1,7 +1,8 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# Build User-Mode Linux 7.3 with all checks of the kernel, and print its build folder.
+# build.sh debug|fast: build User-Mode Linux 7.3, and print its build folder. `debug` has all
+# checks of the kernel. `fast` has none, and serves for measurements.
 # The folder holds the program `linux` and serves as KDIR for modules. Only a change of
 # the configuration or of the patches builds the kernel again.
 
@@ -11,6 +12,7 @@ cd "$(dirname "$0")/../../.."
 . tests/guest/kconfig.sh
 
 fragments=(tests/guest/{kernel,checks}.config tests/guest/uml/uml.config)
+[[ $1 == debug ]] || fragments[1]=tests/guest/uml/fast.config
 
 um()
 {
