@@ -66,7 +66,7 @@ static void hb_group_report(struct hb_quorum *q, u8 type, u8 member, u64 now)
 }
 
 /* A fence that resets the machine stays at work until then. */
-static void hb_group_strike(struct hb_group *group)
+static void hb_group_strike(struct hb_group *group, u64 end)
 {
 	struct hb_event ev = { .type = HB_EVENT_TYPE_FENCED, .group = {} };
 	const struct hb_terms *terms = &group->q.terms;
@@ -78,8 +78,9 @@ static void hb_group_strike(struct hb_group *group)
 		ev.group.processes = hb_cgroup_kill(group->target,
 						    terms->dry_run);
 	if (resets) {
-		pr_emerg("group %s: the lease has expired; the machine resets\n",
-			 group->name);
+		pr_emerg("group %s: the lease expired %llu us ago; the machine resets\n",
+			 group->name,
+			 div_u64(ktime_get_raw_ns() - end, NSEC_PER_USEC));
 		if (terms->fence == HB_FENCE_REBOOT)
 			emergency_restart();
 	}
@@ -118,12 +119,14 @@ static void hb_group_tick(struct hb_timer *timer)
 {
 	struct hb_group *group = container_of(timer, struct hb_group, timer);
 	bool expired;
+	u64 end;
 
 	spin_lock(&group->lock);
 	expired = !group->dead && hb_group_step_locked(group);
+	end = group->q.lease_ns;
 	spin_unlock(&group->lock);
 	if (expired)
-		hb_group_strike(group);
+		hb_group_strike(group, end);
 	hb_event_flush(group->hn);
 }
 

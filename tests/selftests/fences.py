@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0
 #
-# fences.py [watchdog|reboot]: the first of three nodes holds a lease, and is cut off. Its
-# fence kills a cgroup. With an argument, the fence resets the machine, see tests/resets/run.
+# fences.py [watchdog|reboot PROCESSES]: the first of three nodes holds a lease, and is cut off.
+# Its fence kills a cgroup. With arguments, the fence resets the machine, see tests/resets/run.
 
+import ctypes
 import os
 import subprocess
 import sys
@@ -22,6 +23,13 @@ def start(command, cgroup=CGROUP):
     os.makedirs(cgroup, exist_ok=True)
     process = subprocess.Popen(("sh", "-c", f"echo 0 > {cgroup}/cgroup.procs; {command}"))
     wait_for("the process", lambda: str(process.pid) in read(f"{cgroup}/cgroup.procs").split())
+    return process
+
+
+def start_many(count, then="exec sleep 1d", cgroup=CGROUP):
+    process = start(f"for i in $(seq {count}); do (sleep 1d &); done; {then}", cgroup)
+    while len(read(f"{cgroup}/cgroup.procs").split()) < count:
+        time.sleep(1)
     return process
 
 
@@ -120,15 +128,24 @@ def test_needs_no_cpu_time(fleet):
 
 
 def test_processes_that_fork(fleet):
-    count = int(os.environ.get("PROCESSES", 10))
     take_lease(fleet.nodes[0])
-    process = start(f"for i in $(seq {count}); do sleep 1d & done; while :; do sleep 0.01; done")
-    while len(read(f"{CGROUP}/cgroup.procs").split()) <= count:
-        time.sleep(1)
-    event = expire(fleet)
-    print(f"# {event['processes']} processes after {event['late-ns'] // 1000} us")
+    process = start_many(10, "while :; do sleep 0.01; done")
+    expire(fleet)
     process.wait(20)
     wait_for("no process", lambda: "populated 0" in read(f"{CGROUP}/cgroup.events"))
+
+
+def test_a_slow_clock_does_not_delay_the_fence(fleet):
+    """adjtimex() slows all timers by 10 %."""
+    def set_tick(us):
+        assert ctypes.CDLL(None).adjtimex((ctypes.c_long * 26)(0x4000, *10 * [0], us)) >= 0
+    take_lease(set_group(fleet, 3, FENCE, "LeaseTime=3s")[0])
+    set_tick(9000)
+    try:
+        event = expire(fleet)
+    finally:
+        set_tick(10000)
+    assert event["late-ns"] < 10 ** 7 or not os.environ["HB_ICOUNT"], event
 
 
 def test_watchdog_is_fed_and_stopped(fleet):
@@ -179,6 +196,11 @@ def reset(fleet):
     run("modprobe", "i6300esb")
     holder, other, _ = set_group(fleet, 3, f"Fence={sys.argv[1]}")
     check("request", holder.hbctl("lease", "db", "request", 1), (0, ""))
+    start_many(int(sys.argv[2]))
+    # The kernel logs when it tells the hardware to reset.
+    subprocess.run(("mount", "-t", "tracefs", "none", "/sys/kernel/tracing"), check=False)
+    run("sh", "-c", "cd /sys/kernel/tracing; echo p:reset acpi_reboot > kprobe_events; "
+        "echo 1 > events/kprobes/enable; echo 8 > /proc/sys/kernel/printk")
     time.sleep(12)
     print("# armed", flush=True)
     with fleet.cut_off(1):
