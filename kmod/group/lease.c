@@ -14,17 +14,14 @@
 /* The shortest timeout of a watchdog is 1 s. */
 #define HB_LEASE_FEED	(HZ / 4)
 
-/* By the clock, because the timer may be stuck */
 static bool hb_lease_is_valid(struct hb_group *group)
 {
-	const struct hb_quorum *q = &group->q;
-	bool valid;
+	u8 state;
 
 	spin_lock_bh(&group->lock);
-	valid = q->lease_state == HB_LEASE_STATE_VALID && !q->lapsed &&
-		ktime_get_raw_ns() < hb_quorum_safe_ns(q);
+	state = hb_quorum_lease_state(&group->q, ktime_get_raw_ns());
 	spin_unlock_bh(&group->lock);
-	return valid;
+	return state == HB_LEASE_STATE_VALID;
 }
 
 bool hb_lease_is_held(struct hb_group *group, bool anywhere)
@@ -166,8 +163,8 @@ static int hb_lease_begin(struct hb_group *group, u64 lease,
 	return hb_lease_refuse(err, extack);
 }
 
-/* Some watchdogs cannot be stopped. So -EBADF is the last possible error, and
- * the caller can ask without a watchdog first.
+/* Some watchdogs cannot be stopped. So the caller asks without a watchdog
+ * first, and gets -EBADF only if nothing else is wrong at that moment.
  */
 int hb_lease_request(struct hb_group *group, u64 lease, int fd,
 		     struct netlink_ext_ack *extack)

@@ -14,20 +14,11 @@ static int hb_nl_put_some(struct sk_buff *skb, int attr, u64 value)
 	return value ? nla_put_uint(skb, attr, value) : 0;
 }
 
-/* The timer may be late, so the clock decides. */
-static u8 hb_nl_lease_state(const struct hb_quorum *q, u64 now)
-{
-	if (q->lease_state == HB_LEASE_STATE_VALID &&
-	    (q->lapsed || hb_quorum_safe_ns(q) <= now))
-		return HB_LEASE_STATE_FENCING;
-	return q->lease_state;
-}
-
 static bool hb_nl_put_group(struct sk_buff *skb, const struct hb_group *group,
 			    u64 now)
 {
 	const struct hb_quorum *q = &group->q;
-	u8 lease = hb_nl_lease_state(q, now);
+	u8 lease = hb_quorum_lease_state(q, now);
 
 	return nla_put_string(skb, HB_A_GROUP_NAME, group->name) ||
 	       nla_put_u32(skb, HB_A_GROUP_QUORUM, q->terms.quorum) ||
@@ -73,7 +64,7 @@ static int hb_nl_put_witnesses(struct sk_buff *skb,
 static u64 hb_nl_member_lease(const struct hb_quorum *q, u8 i, u64 now)
 {
 	if (i == q->self)
-		return hb_nl_lease_state(q, now) == HB_LEASE_STATE_VALID ?
+		return hb_quorum_lease_state(q, now) == HB_LEASE_STATE_VALID ?
 		       q->lease : 0;
 	return q->says.alive & q->agreed & BIT_ULL(i) && q->voter[i].holds ?
 	       q->voter[i].lease : 0;

@@ -84,6 +84,14 @@ u64 hb_quorum_safe_ns(const struct hb_quorum *q)
 	return safe;
 }
 
+u8 hb_quorum_lease_state(const struct hb_quorum *q, u64 now)
+{
+	if (q->lease_state == HB_LEASE_STATE_VALID &&
+	    (q->lapsed || hb_quorum_safe_ns(q) <= now))
+		return HB_LEASE_STATE_FENCING;
+	return q->lease_state;
+}
+
 /* Comes before each new confirmation, because the timer can be late. */
 static void hb_quorum_extend(struct hb_quorum *q, u64 now)
 {
@@ -94,17 +102,11 @@ static void hb_quorum_extend(struct hb_quorum *q, u64 now)
 	q->lapsed = now >= q->lease_ns;
 }
 
-static bool hb_quorum_is_fencing(struct hb_quorum *q, u64 now)
-{
-	hb_quorum_extend(q, now);
-	return q->lapsed || q->lease_state == HB_LEASE_STATE_FENCING;
-}
-
-int hb_quorum_check(struct hb_quorum *q, u64 lease, u64 now)
+int hb_quorum_check(const struct hb_quorum *q, u64 lease, u64 now)
 {
 	if (lease <= q->lease)
 		return -ESTALE;
-	if (hb_quorum_is_fencing(q, now))
+	if (hb_quorum_lease_state(q, now) == HB_LEASE_STATE_FENCING)
 		return -EBUSY;
 	return hb_quorum_safe_ns(q) <= now ? -EAGAIN : 0;
 }
@@ -124,7 +126,7 @@ int hb_quorum_request(struct hb_quorum *q, u64 lease, u64 now)
 
 int hb_quorum_release(struct hb_quorum *q, u64 now)
 {
-	if (hb_quorum_is_fencing(q, now))
+	if (hb_quorum_lease_state(q, now) == HB_LEASE_STATE_FENCING)
 		return -EBUSY;
 	if (q->lease_state != HB_LEASE_STATE_NONE)
 		q->report(q, HB_EVENT_TYPE_RELEASED, q->self, now);

@@ -254,6 +254,15 @@ u8 hb_quorum_judge(const struct hb_quorum *q, u8 member, u64 now,
 u64 hb_quorum_safe_ns(const struct hb_quorum *q);
 
 /**
+ * hb_quorum_lease_state() - the state by the clock, also if the timer is late
+ * @q: the group
+ * @now: the time
+ *
+ * Return: enum hb_lease_state.
+ */
+u8 hb_quorum_lease_state(const struct hb_quorum *q, u64 now);
+
+/**
  * hb_quorum_check() - would a request succeed?
  * @q: the group
  * @lease: number from the consensus engine
@@ -262,7 +271,7 @@ u64 hb_quorum_safe_ns(const struct hb_quorum *q);
  * Return: 0, -ESTALE if @lease is not higher than before, -EBUSY while the
  * fence is at work, or -EAGAIN if too few members confirm.
  */
-int hb_quorum_check(struct hb_quorum *q, u64 lease, u64 now);
+int hb_quorum_check(const struct hb_quorum *q, u64 lease, u64 now);
 
 /**
  * hb_quorum_request() - begin a lease, or give a valid lease a new number
