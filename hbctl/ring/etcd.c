@@ -4,10 +4,13 @@
  */
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "../etcd/etcd.h"
 #include "ring.h"
+
+#define DAY_S	(24 * 3600)
 
 static const char *prefix;
 static json_t *lease;
@@ -28,16 +31,35 @@ static bool put(const char *folder, const char *name, const char *value,
 	bool ok;
 
 	reply = etcd_call("kv/put",
-			  json_pack("{s:o,s:o,s:O*}", "key", key, "value",
+			  json_pack("{s:o,s:o,s:O}", "key", key, "value",
 				    etcd_encode(value), "lease", id));
 	ok = reply;
 	json_decref(reply);
 	return ok;
 }
 
+static json_t *lease_grant(int seconds)
+{
+	json_t *id, *reply = etcd_call("lease/grant",
+				       json_pack("{s:i}", "TTL", seconds));
+
+	id = json_incref(json_object_get(reply, "ID"));
+	json_decref(reply);
+	return id;
+}
+
+/* etcd deletes news after one to two days, because names come and go. */
 static bool etcd_publish(const char *name, enum hb_roster_state state)
 {
-	return put("/news/", name, hb_roster_states[state], NULL);
+	static time_t day;
+	static json_t *id;
+
+	if (!id || day != time(NULL) / DAY_S) {
+		day = time(NULL) / DAY_S;
+		json_decref(id);
+		id = lease_grant(2 * DAY_S);
+	}
+	return id && put("/news/", name, hb_roster_states[state], id);
 }
 
 /* A key that was deleted has no value. */
@@ -137,9 +159,7 @@ static bool join(void)
 				address);
 	if (key_reuse(reply, address))
 		return true;
-	reply = etcd_call("lease/grant",
-			  json_pack("{s:i}", "TTL", 3 * ENGINE_TEND_S));
-	lease = json_object_get(reply, "ID");
+	lease = lease_grant(3 * ENGINE_TEND_S);
 	return lease && put("/members/", name, address, lease);
 }
 
