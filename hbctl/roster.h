@@ -13,7 +13,7 @@
 /* Problems come first. */
 enum hb_roster_state {
 	HB_ROSTER_DOWN,		/* its observers have confirmed this */
-	HB_ROSTER_SUSPECT,	/* only the engine misses the node */
+	HB_ROSTER_SUSPECT,	/* missed, but not confirmed */
 	HB_ROSTER_LEFT,
 	HB_ROSTER_UP,
 	HB_ROSTER_STATES,
@@ -30,11 +30,12 @@ extern const char *const hb_roster_states[HB_ROSTER_STATES];
  * @seated: it has a place in the ring
  * @engine: only in hb-ring: what the engine says; up, left or suspect
  * @engine_ns: ... and since when
- * @news: only in hb-ring: what its observers said last; suspect if outdated
+ * @news: only in hb-ring: what its observers said last, or NO_NEWS
  * @order: ... and its place among all news
  * @news_ns: ... and its arrival
  * @told: only in hb-ring: @state in the last event
  * @speak_ns: only in hb-ring: when this node corrects @news, or 0
+ * @speaks: ... and with which state
  */
 struct hb_listed {
 	char name[HB_NAME_MAX + 1];
@@ -49,6 +50,7 @@ struct hb_listed {
 	__u64 news_ns;
 	enum hb_roster_state told;
 	__u64 speak_ns;
+	enum hb_roster_state speaks;
 };
 
 /**

@@ -32,6 +32,10 @@
 /* An event lists all changes until a pause. */
 #define PAUSE_NS	(2 * SECOND)
 #define GATHER_NS	(10 * SECOND)
+/* A round writes the whole roster, so one round takes a burst of news. */
+#define REST_US		10000
+/* Only the engine knows the state. */
+#define NO_NEWS		HB_ROSTER_STATES
 
 static struct hb hb;
 static struct hb_roster roster;
@@ -95,12 +99,19 @@ void ring_member(const char *name, const char *address,
 	 * because old news of its death can be under way.
 	 */
 	if (state == HB_ROSTER_UP && !node->seated && node->since_ns)
-		node->news = HB_ROSTER_SUSPECT;
+		node->news = NO_NEWS;
 	node->engine = state;
 	node->engine_ns = now;
 }
 
-/* Gossip arrives in any order. All nodes must break a tie in the same way. */
+static bool is_gone(enum hb_roster_state news)
+{
+	return news == HB_ROSTER_DOWN || news == HB_ROSTER_LEFT;
+}
+
+/* Gossip arrives in any order. All nodes must break a tie in the same way. A
+ * suspicion never hides a death, whichever arrives first.
+ */
 void ring_news(const char *name, const char *state, __u64 order)
 {
 	struct hb_listed *node = hb_roster_find(&roster, name);
@@ -108,9 +119,11 @@ void ring_news(const char *name, const char *state, __u64 order)
 
 	for (i = 0; node && i < HB_ROSTER_STATES; i++) {
 		if (strcmp(hb_roster_states[i], state) ||
-		    order * HB_ROSTER_STATES + i <= node->order)
+		    order * HB_ROSTER_STATES + i <= node->order ||
+		    (i == HB_ROSTER_SUSPECT && is_gone(node->news)))
 			continue;
-		node->order = order * HB_ROSTER_STATES + i;
+		if (i != HB_ROSTER_SUSPECT)
+			node->order = order * HB_ROSTER_STATES + i;
 		node->news = i;
 		node->news_ns = now;
 	}
@@ -118,7 +131,7 @@ void ring_news(const char *name, const char *state, __u64 order)
 
 static bool is_contradicted(const struct hb_listed *node, __u64 age)
 {
-	return (node->news == HB_ROSTER_DOWN || node->news == HB_ROSTER_LEFT) &&
+	return node->news != HB_ROSTER_UP && node->news != NO_NEWS &&
 	       node->engine == HB_ROSTER_UP && is_due(node->news_ns + age);
 }
 
@@ -131,7 +144,8 @@ static void roster_recall(void)
 	for (node = roster.v; node < roster.v + roster.n; node++) {
 		node->engine = HB_ROSTER_SUSPECT;
 		node->engine_ns = node->seated ? now : node->since_ns;
-		node->news = node->state;
+		node->news = node->state == HB_ROSTER_SUSPECT ? NO_NEWS :
+								node->state;
 		node->news_ns = now;
 		node->told = node->state;
 	}
@@ -145,7 +159,7 @@ static void node_update(struct hb_listed *node)
 		      (node->engine == HB_ROSTER_SUSPECT && node->seated &&
 		       !is_due(node->engine_ns + UNSEAT_NS));
 
-	if (state == HB_ROSTER_UP || state == HB_ROSTER_SUSPECT ||
+	if (state == HB_ROSTER_UP || state == NO_NEWS ||
 	    node->engine == HB_ROSTER_LEFT)
 		state = node->engine;
 	unapplied |= seated != node->seated;
@@ -165,7 +179,7 @@ static void nodes_update(void)
 
 	for (i = 0; i < roster.n; i++) {
 		if (is_contradicted(&roster.v[i], EXPIRE_NS))
-			roster.v[i].news = HB_ROSTER_SUSPECT;
+			roster.v[i].news = NO_NEWS;
 		node_update(&roster.v[i]);
 		if (roster.v[i].seated ||
 		    now < roster.v[i].engine_ns + FORGET_NS)
@@ -174,17 +188,14 @@ static void nodes_update(void)
 	roster.n = n;
 }
 
-/* As in "40 nodes down: r7-1 r7-2 ..." */
-static void event_log(enum hb_roster_state state)
+/* The nodes that have changed to a state since the last event */
+static size_t changes_take(enum hb_roster_state state, char **names)
 {
-	int priority = state < HB_ROSTER_LEFT ? LOG_WARNING : LOG_NOTICE;
-	const char *word = hb_roster_states[state];
-	char *names = NULL, head[64];
 	size_t i, size, n = 0;
-	FILE *fp = open_memstream(&names, &size);
+	FILE *fp = open_memstream(names, &size);
 
 	if (!fp)
-		return;
+		exit(hb_fail(HB_EXIT_KERNEL, "out of memory"));
 	for (i = 0; i < roster.n; i++) {
 		if (roster.v[i].state != state || roster.v[i].told == state)
 			continue;
@@ -192,15 +203,32 @@ static void event_log(enum hb_roster_state state)
 		fprintf(fp, n++ ? " %s" : "%s", roster.v[i].name);
 	}
 	fclose(fp);
-	snprintf(head, sizeof(head), "%zu node%s %s", n, n > 1 ? "s" : "",
+	return n;
+}
+
+/* As in "38 nodes down: r7-1 r7-2 ...; 2 suspect: r7-5 r7-9" */
+static void event_log(enum hb_roster_state state)
+{
+	int priority = state < HB_ROSTER_LEFT ? LOG_WARNING : LOG_NOTICE;
+	char *names, *suspects = NULL, head[64], middle[64] = "";
+	size_t more = 0, n = changes_take(state, &names);
+	const char *word = hb_roster_states[state];
+
+	snprintf(head, sizeof(head), "%zu node%s %s: ", n, n > 1 ? "s" : "",
 		 word);
+	if (n && state == HB_ROSTER_DOWN)
+		more = changes_take(HB_ROSTER_SUSPECT, &suspects);
+	if (more)
+		snprintf(middle, sizeof(middle), "; %zu suspect: ", more);
 	if (n && getenv("JOURNAL_STREAM"))
-		sd_journal_send("MESSAGE=%s: %s", head, names, "PRIORITY=%i",
-				priority, "HB_STATE=%s", word,
+		sd_journal_send("MESSAGE=%s%s%s%s", head, names, middle,
+				suspects ?: "", "PRIORITY=%i", priority,
 				"MESSAGE_ID=b83d5f0e9c2a4617ad41f6c7e0952b3c",
-				"HB_NODES=%s", names, NULL);
+				"HB_STATE=%s", word, "HB_NODES=%s", names,
+				"HB_SUSPECTS=%s", suspects ?: "", NULL);
 	else if (n)
-		printf("%s: %s\n", head, names);
+		printf("%s%s%s%s\n", head, names, middle, suspects ?: "");
+	free(suspects);
 	free(names);
 }
 
@@ -216,7 +244,7 @@ static void events_log(void)
 	first_change = 0;
 }
 
-/* What the kernel proves about a subject, or else suspect. Up and down never
+/* What the kernel proves about a subject, or else NO_NEWS. Up and down never
  * hold at the same time on different observers.
  */
 static enum hb_roster_state verdict(const struct hb_rec *group,
@@ -226,8 +254,9 @@ static enum hb_roster_state verdict(const struct hb_rec *group,
 {
 	__u64 state = hb_uint(member, HB_A_MEMBER_STATE);
 	__u64 reason = hb_uint(peer, HB_A_PEER_REASON);
-	__u64 rest = hb_uint(group, HB_A_GROUP_MEMBERS) -
-		     hb_uint(member, HB_A_MEMBER_HEARD_BY);
+	__u64 heard_by = hb_uint(member, HB_A_MEMBER_HEARD_BY);
+	__u64 rest = hb_uint(group, HB_A_GROUP_MEMBERS) - heard_by;
+	bool recent = hb_uint(peer, HB_A_PEER_SINCE_NS) < AGAIN_NS;
 
 	if (state == HB_MEMBER_STATE_CONFIRMED)
 		return HB_ROSTER_DOWN;
@@ -239,10 +268,13 @@ static enum hb_roster_state verdict(const struct hb_rec *group,
 	 */
 	if (hb_uint(peer, HB_A_PEER_STATE) == HB_STATE_LEFT &&
 	    reason != HB_REASON_GOODBYE && reason != HB_REASON_ADMIN &&
-	    (hb_uint(peer, HB_A_PEER_SINCE_NS) < AGAIN_NS ||
-	     news == HB_ROSTER_LEFT))
+	    (recent || news == HB_ROSTER_LEFT))
 		return HB_ROSTER_LEFT;
-	return HB_ROSTER_SUSPECT;
+	/* Too few observers are left. A single observer may be cut off. */
+	if (state == HB_MEMBER_STATE_SILENT && !heard_by && !is_gone(news) &&
+	    hb_uint(member, HB_A_MEMBER_VOTES) > 1 && recent)
+		return HB_ROSTER_SUSPECT;
+	return NO_NEWS;
 }
 
 /* The number of heard observers that are closer to the subject */
@@ -279,19 +311,23 @@ static bool observe(const struct hb_groups *groups, const struct hb_rec *group,
 	if (!node || !member)
 		return true;
 	state = verdict(group, member, peer, node->news);
-	/* Votes that end cause no event. */
-	if (node->news != HB_ROSTER_UP)
+	/* Single votes cause no event. */
+	if (node->news != HB_ROSTER_UP ||
+	    hb_uint(peer, HB_A_PEER_STATE) == HB_STATE_DOWN)
 		is_due(now + TURN_NS);
-	if (state == HB_ROSTER_SUSPECT ||
+	if (state == NO_NEWS ||
 	    (state == node->news && !is_contradicted(node, REPEAT_NS))) {
 		node->speak_ns = 0;
 		return true;
 	}
-	/* News of a death can be faster than the own detector. */
-	if (!node->speak_ns)
+	/* News of a death can be faster than the own detector, and more votes
+	 * can follow a suspicion.
+	 */
+	if (!node->speak_ns || node->speaks != state)
 		node->speak_ns = now + TURN_NS *
 				 (turn_of(&groups->members, name, subject) +
-				  (state == HB_ROSTER_UP));
+				  !is_gone(state));
+	node->speaks = state;
 	if (!is_due(node->speak_ns))
 		return true;
 	node->speak_ns = now + AGAIN_NS;
@@ -381,6 +417,7 @@ static int run(int fd)
 		code = round_run();
 		if (code)
 			return code;
+		usleep(REST_US);
 		poll(pfd, 2, hb_time_left(next));
 	}
 	return hb_report(hb_error(hb.conn), "events", NULL);

@@ -1,9 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0
 #
-# Documentation/rings.rst with Debian's serf, and the same with etcd: three nodes grow to NODES
-# nodes, a rack is lost, and a node reboots. With more than 50 nodes, the test compares hb with
-# serf's own detector instead.
+# Documentation/rings.rst with Debian's serf, and the same with etcd: three nodes grow to 12
+# nodes, a rack is lost, and a node reboots.
 
 import contextlib
 import os
@@ -21,7 +20,6 @@ from pages import blocks
 from rings import main
 
 nodes.WAIT = 300
-COUNT = int(os.environ.get("NODES", 12))
 
 
 class Cluster(contextlib.ExitStack):
@@ -53,7 +51,7 @@ class Cluster(contextlib.ExitStack):
     def log(self, node, program="hb-ring"):
         return read(f"{self.crowd.folder}/{node.name}.{program}")
 
-    def grow(self, count):
+    def join(self, count):
         for node in self.crowd.grow(count):
             self.nodes.append(node)
             self.callback(node.hbctl, "leave")
@@ -67,6 +65,9 @@ class Cluster(contextlib.ExitStack):
                                         f"-node={node.name}", f"-snapshot=/run/{node.name}")
                 wait_for("the agent", lambda: "running" in self.log(node, "serf"))
             node.daemon = self.start(node, "hb-ring", again=True)
+
+    def grow(self, count):
+        self.join(count)
         self.settle()
 
     def roster(self, node):
@@ -114,18 +115,24 @@ class Cluster(contextlib.ExitStack):
         os.killpg((node.agent if self.engine == "serf" else node.daemon).pid, number)
 
 
-def live(crowd, engine, more):
+def live(crowd, engine, *more):
     with Cluster(crowd, engine) as cluster:
         cluster.grow(3)
         check("members", cluster.nodes[2].hbctl("members"),
               (0, blocks("rings")[2].splitlines()[1] + "\n"))
         cluster.grow(1)
-        cluster.grow(COUNT - 4)
+        cluster.grow(8)
         check("deaths", [node.name for node in cluster.nodes if "down" in cluster.log(node)], [])
         rack, last = cluster.nodes[-3:], cluster.nodes[-1]
         with crowd.dead(rack), cluster.journal() as lines:
             cluster.all_know("down", rack)
         check("the rack", lines, ["3 nodes down: " + " ".join(node.name for node in rack)])
+        cluster.settle()
+        # Too few observers are left for some of these nodes.
+        with crowd.dead(cluster.nodes[-6:]), cluster.journal() as lines:
+            time.sleep(3)
+        check(f"half of all nodes: {lines}", [len(re.findall(r" n\d+", line)) for line in lines], [6])
+        assert "suspect" in lines[0], lines
         cluster.settle()
         # A goodbye to one observer is no news.
         last.hbctl("peer", "disable", last.peers()[0]["name"])
@@ -151,7 +158,8 @@ def live(crowd, engine, more):
         cluster.nodes[1].hbctl("peer", "enable", "all")
         cluster.pause(last, signal.SIGCONT)
         cluster.settle()
-        more(cluster, last)
+        for test in more:
+            test(cluster, last)
 
 
 def agent_leaves(cluster, node):
@@ -161,8 +169,23 @@ def agent_leaves(cluster, node):
     check("its state", cluster.roster(cluster.nodes[0])[node.name][0], "left")
 
 
+def false_news_end(cluster, node):
+    """Observers correct false news. News about a node without observers expire."""
+    def etcdctl(words):
+        return subprocess.getoutput(f"ip netns exec {node.space} etcdctl {words}")
+    assert '"lease":' in etcdctl(f"get -w json /hb/news/{node.name}")
+    etcdctl("put /hb/members/ghost 10.0.9.1")
+    etcdctl(f"put /hb/news/{node.name} suspect")
+    wait_for("the correction", lambda: etcdctl(f"get /hb/news/{node.name}").endswith("up"))
+    for state in "down", "suspect":
+        etcdctl(f"put /hb/news/ghost {state}")
+        time.sleep(2)
+        check(state, cluster.roster(node)["ghost"][0], "down")
+    wait_for("the end", lambda: cluster.roster(node)["ghost"][0] == "up")
+
+
 def address_changes(cluster, node):
-    observer = next(other for other in cluster.nodes if other.name == node.peers()[0]["name"])
+    observer = next(other for other in cluster.nodes if f"'{node.name}'" in str(other.peers()))
     os.environ["HB_ADDRESS"] = "10.0.9.9"
     cluster.restart(node)
     wait_for("the address", lambda: observer.path(node.name)["addr4"] == "10.0.9.9")
@@ -173,77 +196,12 @@ def test_serf(crowd):
 
 
 def test_etcd(crowd):
-    live(crowd, "etcd", address_changes)
+    live(crowd, "etcd", false_news_end, address_changes)
 
 
 def serf_says(cluster, node, event, name=r"\S+"):
     return re.findall(rf"EventMember{event}: ({name}) ", cluster.log(node, "serf"))
 
 
-def compare(crowd):
-    with Cluster(crowd, "serf") as cluster:
-        for size in 10, 30, COUNT:
-            cluster.grow(size - len(cluster.nodes))
-            time.sleep(20)
-            crowd.nft("add rule ip t loss udp dport 7694 counter return",
-                      "add rule ip t loss counter")
-            time.sleep(30)
-            said = subprocess.getoutput(f"ip netns exec {crowd.switch.space} nft list ruleset")
-            crowd.nft("flush chain ip t loss")
-            print(f"# {size} nodes: packets and bytes per node and second, of hb and of serf:",
-                  *(round(int(word) / 30 / size, 1)
-                    for word in re.findall(r"(?:packets|bytes) (\d+)", said)))
-            for victim in cluster.nodes[-5:]:
-                with crowd.dead([victim]):
-                    began = time.monotonic()
-                    before = {node: serf_says(cluster, node, "Failed", victim.name)
-                              for node in cluster.nodes if node is not victim}
-                    known = cluster.all_know("down", [victim])
-                    for node, old in before.items():
-                        wait_for("serf", lambda: serf_says(cluster, node, "Failed",
-                                                           victim.name) != old)
-                    first = min(cluster.roster(node)[victim.name][1] for node in before)
-                    print(f"# confirmed {first - began:.2f} s, all know {known - began:.2f} s, "
-                          f"serf {time.monotonic() - began:.2f} s", flush=True)
-                    victim.agent.kill()
-                    time.sleep(1)
-                victim.agent = cluster.start(victim, "serf", *victim.agent.args[3:])
-                cluster.settle()
-        starve(cluster)
-        with cluster.journal() as lines:
-            for turn in range(1, 10):
-                for words in ("leave", "reboot"), ("peer", "enable", "all"):
-                    for node in cluster.nodes[turn::10]:
-                        node.hbctl(*words)
-                    time.sleep(5)
-        print("# rolling restarts:", *(line.split(":")[0] + ";" for line in lines))
-        with cluster.journal() as lines:
-            cluster.grow(COUNT // 10)
-        print("# growth:", *lines, sep="\n# ")
-        for size in 4, 40:
-            with crowd.dead(cluster.nodes[-size:]), cluster.journal() as lines:
-                time.sleep(1.5 * size)
-            print(f"# a rack of {size}:", *lines, sep="\n# ", flush=True)
-            if size < 40:
-                cluster.settle()
-
-
-def starve(cluster):
-    """For 30 s, the processes of 5 nodes get no CPU time."""
-    before = len(serf_says(cluster, cluster.nodes[0], "Failed"))
-    with cluster.journal() as lines:
-        for node in cluster.nodes[10:15]:
-            for process in node.agent, node.daemon:
-                os.killpg(process.pid, signal.SIGSTOP)
-        time.sleep(30)
-        for node in cluster.nodes[10:15]:
-            for process in node.agent, node.daemon:
-                os.killpg(process.pid, signal.SIGCONT)
-        cluster.settle()
-    print("# false deaths of serf:", len(serf_says(cluster, cluster.nodes[0], "Failed")) - before,
-          *lines, sep="\n# ", flush=True)
-    assert "down" not in str(lines)
-
-
 if __name__ == "__main__":
-    sys.exit(main({"test_compare": compare} if COUNT > 50 else globals()))
+    sys.exit(main(globals()))
