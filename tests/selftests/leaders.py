@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # Documentation/patroni.rst and election.rst, with Debian's etcd, Patroni and PostgreSQL.
-# n1 and n2 can lead. n3 runs etcd. ROUNDS is the number of failovers of Patroni, and PLAIN=1
-# measures them without hb.
+# n1 and n2 can lead. n3 runs etcd. ROUNDS is the number of failovers of Patroni.
+# VARIANT=plain measures them without hb. VARIANT=three runs etcd on all three nodes.
 
 import contextlib
 import glob
@@ -15,6 +15,7 @@ import shutil
 import signal
 import subprocess
 import sys
+import tempfile
 import threading
 import time
 
@@ -27,7 +28,7 @@ from nodes import check, run, wait_for
 from pages import blocks
 
 nodes.WAIT = 300
-PLAIN = os.environ.get("PLAIN")
+PLAIN, THREE = (os.environ.get("VARIANT") == word for word in ("plain", "three"))
 ETCD = "http://10.0.0.3:2379"
 
 
@@ -66,8 +67,25 @@ def etcdctl(fleet, *words):
                            ETCD, *words), check=False, capture_output=True, text=True)
 
 
+def endpoint(node):
+    return f"http://10.0.0.{node.name[1:]}:2379" if THREE else ETCD
+
+
+def start_etcd(fleet, start, options):
+    members = {node: endpoint(node).replace("2379", "2380")
+               for node in fleet.nodes[0 if THREE else 2:]}
+    for node, url in members.items():
+        node.ip("link set lo up")
+        start(node, "env", "-i", "etcd", "--name", node.name,
+              "--data-dir", tempfile.mkdtemp(dir=fleet.folder), "--log-package-levels", "*=E",
+              "--listen-client-urls", endpoint(node), "--advertise-client-urls", endpoint(node),
+              "--listen-peer-urls", url, "--initial-advertise-peer-urls", url, "--initial-cluster",
+              ",".join(f"{each.name}={its}" for each, its in members.items()), *options)
+    wait_for("etcd", lambda: not etcdctl(fleet, "get", "x").returncode)
+
+
 @contextlib.contextmanager
-def cluster(fleet, conf, env):
+def cluster(fleet, conf, env, *options):
     """etcd, hb and hb-etcd as a page says. Yields a function that starts more units.
     The nodes share a kernel, so each has its own slice."""
     env = dict(line.split("=") for line in env.split())
@@ -75,13 +93,11 @@ def cluster(fleet, conf, env):
     with contextlib.ExitStack() as units:
         def start(node, *words, fenced=False):
             return units.enter_context(contextlib.closing(Unit(
-                fleet, node, words, env, f"{node.name}.slice" if fenced else "")))
+                fleet, node, words,
+                {key: value.replace(ETCD, endpoint(node)) for key, value in env.items()},
+                f"{node.name}.slice" if fenced else "")))
 
-        fleet.nodes[2].ip("link set lo up")
-        start(fleet.nodes[2], "env", "-i", "etcd", "--data-dir", f"{fleet.folder}/etcd-{name}",
-              "--listen-client-urls", ETCD, "--advertise-client-urls", ETCD,
-              "--log-package-levels", "*=E")
-        wait_for("etcd", lambda: not etcdctl(fleet, "get", "x").returncode)
+        start_etcd(fleet, start, options)
         for node in fleet.nodes:
             os.makedirs(f"/sys/fs/cgroup/{node.name}.slice", exist_ok=True)
             units.callback(kill, node)
@@ -170,10 +186,14 @@ def test_dry_run(fleet):
 
 
 def test_a_late_takeover_spares_a_new_leader(fleet):
-    """hb-etcd starts on n3 when the fenced node leads again. etcd wants a password."""
+    """hb-etcd starts on n3 when the fenced node leads again. etcd wants TLS and a password."""
     _, conf, env, _ = blocks("election")
     leader, _, late = fleet.nodes
-    with cluster(fleet, conf, env) as start:
+    cert, key = f"{fleet.folder}/cert", f"{fleet.folder}/key"
+    run("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
+        "-subj", "/O=hb", "-addext", "subjectAltName=IP:10.0.0.3", "-out", cert, "-keyout", key)
+    with cluster(fleet, conf, env, "--listen-client-urls", f"{ETCD},https://10.0.0.3:443",
+                 "--cert-file", cert, "--key-file", key, "--trusted-ca-file", cert) as start:
         etcdctl(fleet, "put", "/app/leader", "n1")
         time.sleep(3)
         check("a lease for an empty cgroup", holds(leader), False)
@@ -185,9 +205,11 @@ def test_a_late_takeover_spares_a_new_leader(fleet):
             for command in ("put /app/leader n1", "user add root:x", "user grant-role root root",
                             "auth enable"):
                 etcdctl(fleet, *command.split())
-            unit = start(late, "env", "ETCDCTL_USER=root:x",
-                         f"ETCDCTL_ENDPOINTS=10.0.0.3:1,{ETCD}/", "hb-etcd", "app", "/app/leader")
-            wait_for("etcd", lambda: "2379/ answers" in read(unit.log))
+            unit = start(late, "env", "ETCDCTL_USER=root:x", f"ETCDCTL_CACERT={cert}",
+                         f"ETCDCTL_CERT={cert}", f"ETCDCTL_KEY={key}",
+                         "ETCDCTL_ENDPOINTS=10.0.0.3:1,10.0.0.3:443/", "hb-etcd", "app",
+                         "/app/leader")
+            wait_for("etcd", lambda: "443/ answers" in read(unit.log))
             assert "n1" in etcdctl(fleet, "--user", "root:x", "get", "/app/leader").stdout
 
 
@@ -198,7 +220,7 @@ def patroni_file(fleet, number):
     user = {"username": "postgres", "password": "x"}
     with open(f"{home}.yml", "w", encoding="ascii") as file:
         json.dump({
-            "scope": "main", "name": f"n{number}", "etcd3": {"url": ETCD},
+            "scope": "main", "name": f"n{number}", "etcd3": {"url": endpoint(fleet.nodes[number - 1])},
             "restapi": dict.fromkeys(("listen", "connect_address"), f"{address}:8008"),
             "bootstrap": {"initdb": ["no-sync", {"wal-segsize": "1"}], "dcs": {
                 "synchronous_mode": True, "postgresql": {"use_pg_rewind": True, "parameters": {
@@ -269,6 +291,15 @@ def fail_over(fleet, old, unit, power):
             "lost": len(set(safe.written) - set(Client(fleet, 3 - old).ask("table t")))}
 
 
+def move_etcd_leader(fleet, number):
+    if not THREE:
+        return 3
+    member = re.search(rf"(\w+), started, n{number}", etcdctl(fleet, "member", "list").stdout)[1]
+    etcdctl(fleet, "--endpoints", ",".join(map(endpoint, fleet.nodes[:2])), "move-leader",
+            member).check_returncode()
+    return number
+
+
 def test_patroni(fleet):
     _, rules, conf, env = blocks("patroni")
     os.chmod(fleet.folder, 0o755)
@@ -294,7 +325,8 @@ def test_patroni(fleet):
                 etcdctl(fleet, "get", "/service/main/sync").stdout or time.sleep(2))
             # Patroni has a loop of 10 s. The failures meet all its phases.
             time.sleep(1 + turn * 3.7 % 10)
-            result = fail_over(fleet, old, units[old], turn % 4 in (1, 2))
+            both = move_etcd_leader(fleet, old if turn % 3 == 2 else 3) == old
+            result = {**fail_over(fleet, old, units[old], turn % 4 in (1, 2)), "etcd too": both}
             print("#", json.dumps(result), flush=True)
             if not PLAIN:
                 check("writes", (result["double"], result["lost"]), (0, 0))
