@@ -137,23 +137,39 @@ static bool log_in(void)
 	return token;
 }
 
-json_t *etcd_call(const char *path, json_t *request)
+static json_t *attempt(const char *path, const json_t *request)
 {
 	json_t *reply = log_in() ? post(path, request) : NULL;
+
+	if (!reply) {
+		curl_slist_free_all(token);
+		token = NULL;
+	}
+	return reply;
+}
+
+void etcd_rewind(void)
+{
+	endpoint = endpoints;
+}
+
+json_t *etcd_call(const char *path, json_t *request)
+{
+	json_t *reply = attempt(path, request);
 	size_t len = strcspn(endpoint, ",");
 	static bool failing;
 
+	/* A token expires after five minutes. */
+	if (!reply && strstr(error, "invalid auth token"))
+		reply = attempt(path, request);
 	json_decref(request);
 	if (reply && failing)
 		hb_warn("etcd at %.*s answers", (int)len, endpoint);
 	else if (!reply && !failing)
 		hb_warn("etcd at %.*s: %s", (int)len, endpoint, error);
 	failing = !reply;
-	if (failing) {
+	if (failing)
 		endpoint = endpoint[len] ? endpoint + len + 1 : endpoints;
-		curl_slist_free_all(token);
-		token = NULL;
-	}
 	return reply;
 }
 

@@ -12,6 +12,8 @@
 bool etcd_open(long timeout_ms);
 /* Frees @request. After an error, the next call tries the next endpoint. */
 json_t *etcd_call(const char *path, json_t *request);
+/* The next call goes to the first endpoint again. */
+void etcd_rewind(void);
 /* The same for endless replies. Returns a pipe with a reply a line, or -1. */
 int etcd_stream(const char *path, json_t *request);
 /* This end of the last connection */

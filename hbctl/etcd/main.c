@@ -23,6 +23,8 @@
 #define RETRY_MS	50
 /* For each endpoint. etcd needs this long to elect a new leader. */
 #define TIMEOUT_MS	1000
+/* The first endpoint is local. Another endpoint can die with the leader. */
+#define REWIND_NS	(60 * 1000000000ULL)
 
 static struct hb hb;
 static const char *name, *key;
@@ -184,9 +186,12 @@ static bool follow(const struct hb_rec *group, const struct hb_list *members,
 		return false;
 	if (!revision)
 		return !state || !hb_lease_release(&hb, group);
-	/* After a short outage, no other member takes over. */
+	/* After a short outage, no other member takes over. A killed process
+	 * can still finish a system call.
+	 */
 	if (state == HB_LEASE_STATE_EXPIRED && hb_group_fences(group))
-		return leader_remove(self, revision) &&
+		return !is_populated(hb_str(group, HB_A_GROUP_FENCE_TARGET)) &&
+		       leader_remove(self, revision) &&
 		       !hb_lease_release(&hb, group);
 	if (last)
 		return leader_renew(&revision) && !hb_lease_release(&hb, group);
@@ -239,7 +244,7 @@ static int run(void)
 {
 	struct pollfd pfd = { hb_fd(hb.conn), POLLIN };
 	struct hb_list node = { };
-	__u64 next_ns = 1;
+	__u64 next_ns = 1, rewind_ns = 1;
 	int code;
 
 	hb_request(hb.conn, HB_CMD_NODE_GET);
@@ -253,6 +258,10 @@ static int run(void)
 	while (!hb_events_skip(hb.conn)) {
 		if (stopping)
 			return finish();
+		if (!hb_time_left(rewind_ns)) {
+			etcd_rewind();
+			rewind_ns = hb_deadline(REWIND_NS);
+		}
 		code = look(&next_ns, false);
 		if (code)
 			return code;

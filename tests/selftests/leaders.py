@@ -211,6 +211,7 @@ def test_a_late_takeover_spares_a_new_leader(fleet):
                          "/app/leader")
             wait_for("etcd", lambda: "443/ answers" in read(unit.log))
             assert "n1" in etcdctl(fleet, "--user", "root:x", "get", "/app/leader").stdout
+            wait_for("the first endpoint again", lambda: read(unit.log).count("0.3:1:") > 1)
 
 
 def patroni_file(fleet, number):
