@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Members and news in etcd. PREFIX/members/NAME has the address of a node, as
- * long as its hb-ring runs. PREFIX/news/NAME has its state.
+ * long as its hb-ring runs. PREFIX/news/NAME has its state. A suspicion must
+ * not overwrite a death, so it goes to PREFIX/weak/NAME.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -59,7 +60,8 @@ static bool etcd_publish(const char *name, enum hb_roster_state state)
 		json_decref(id);
 		id = lease_grant(2 * DAY_S);
 	}
-	return id && put("/news/", name, hb_roster_states[state], id);
+	return id && put(state == HB_ROSTER_SUSPECT ? "/weak/" : "/news/", name,
+			 hb_roster_states[state], id);
 }
 
 /* A key that was deleted has no value. */
@@ -72,7 +74,7 @@ static void pair_take(const json_t *pair)
 	if (!strncmp(rest, "/members/", 9))
 		ring_member(rest + 9, *value ? value : NULL,
 			    *value ? HB_ROSTER_UP : HB_ROSTER_SUSPECT);
-	else if (!strncmp(rest, "/news/", 6))
+	else if (!strncmp(rest, "/news/", 6) || !strncmp(rest, "/weak/", 6))
 		ring_news(rest + 6, value, etcd_number(pair, "mod_revision"));
 }
 

@@ -44,6 +44,8 @@ static char *file = "/etc/hb/hb.conf";
 static bool unsaved, unapplied = true, started;
 /* The time of this round, of the next round, and of changes without an event */
 static __u64 now, next, first_change, last_change;
+/* Until then, the last news of a death is recent. */
+static __u64 outage_end;
 
 /* Is it time? If not, there will be a round then. */
 static bool is_due(__u64 at)
@@ -86,6 +88,7 @@ void ring_member(const char *name, const char *address,
 		node = hb_roster_add(&roster, name);
 		if (!node)
 			exit(hb_fail(HB_EXIT_KERNEL, "out of memory"));
+		node->state = state;
 		node->news = HB_ROSTER_UP;
 		node->told = started ? HB_ROSTER_STATES : state;
 	}
@@ -126,6 +129,8 @@ void ring_news(const char *name, const char *state, __u64 order)
 			node->order = order * HB_ROSTER_STATES + i;
 		node->news = i;
 		node->news_ns = now;
+		if (i == HB_ROSTER_DOWN)
+			outage_end = now + AGAIN_NS;
 	}
 }
 
@@ -149,43 +154,6 @@ static void roster_recall(void)
 		node->news_ns = now;
 		node->told = node->state;
 	}
-}
-
-static void node_update(struct hb_listed *node)
-{
-	enum hb_roster_state state = node->news;
-	bool seated = node->engine == HB_ROSTER_UP ||
-		      !strcmp(node->name, roster.self) ||
-		      (node->engine == HB_ROSTER_SUSPECT && node->seated &&
-		       !is_due(node->engine_ns + UNSEAT_NS));
-
-	if (state == HB_ROSTER_UP || state == NO_NEWS ||
-	    node->engine == HB_ROSTER_LEFT)
-		state = node->engine;
-	unapplied |= seated != node->seated;
-	node->seated = seated;
-	if (state == node->state && node->since_ns)
-		return;
-	node->state = state;
-	node->since_ns = now;
-	unsaved = true;
-	first_change = first_change ?: now;
-	last_change = now;
-}
-
-static void nodes_update(void)
-{
-	size_t i, n = 0;
-
-	for (i = 0; i < roster.n; i++) {
-		if (is_contradicted(&roster.v[i], EXPIRE_NS))
-			roster.v[i].news = NO_NEWS;
-		node_update(&roster.v[i]);
-		if (roster.v[i].seated ||
-		    now < roster.v[i].engine_ns + FORGET_NS)
-			roster.v[n++] = roster.v[i];
-	}
-	roster.n = n;
 }
 
 /* The nodes that have changed to a state since the last event */
@@ -244,6 +212,55 @@ static void events_log(void)
 	first_change = 0;
 }
 
+static void node_update(struct hb_listed *node)
+{
+	enum hb_roster_state state = node->news;
+	bool seated = node->engine == HB_ROSTER_UP ||
+		      !strcmp(node->name, roster.self) ||
+		      (node->engine == HB_ROSTER_SUSPECT && node->seated &&
+		       !is_due(node->engine_ns + UNSEAT_NS));
+
+	if (state == HB_ROSTER_UP || state == NO_NEWS ||
+	    node->engine == HB_ROSTER_LEFT)
+		state = node->engine;
+	unapplied |= seated != node->seated;
+	node->seated = seated;
+	if (state == node->state && node->since_ns)
+		return;
+	/* Even a short death gets its event. */
+	if (node->state == HB_ROSTER_DOWN && node->told != HB_ROSTER_DOWN)
+		event_log(HB_ROSTER_DOWN);
+	node->state = state;
+	node->since_ns = now;
+	unsaved = true;
+	first_change = first_change ?: now;
+	last_change = now;
+}
+
+static void nodes_update(void)
+{
+	size_t i, n = 0;
+
+	for (i = 0; i < roster.n; i++) {
+		if (is_contradicted(&roster.v[i], EXPIRE_NS))
+			roster.v[i].news = NO_NEWS;
+		node_update(&roster.v[i]);
+	}
+	for (i = 0; i < roster.n; i++) {
+		if (roster.v[i].seated ||
+		    now < roster.v[i].engine_ns + FORGET_NS)
+			roster.v[n++] = roster.v[i];
+	}
+	roster.n = n;
+}
+
+/* A node that is cut off gets no news of deaths, or news of its own death. */
+static bool survives_outage(void)
+{
+	return now < outage_end &&
+	       hb_roster_find(&roster, roster.self)->state == HB_ROSTER_UP;
+}
+
 /* What the kernel proves about a subject, or else NO_NEWS. Up and down never
  * hold at the same time on different observers.
  */
@@ -270,9 +287,9 @@ static enum hb_roster_state verdict(const struct hb_rec *group,
 	    reason != HB_REASON_GOODBYE && reason != HB_REASON_ADMIN &&
 	    (recent || news == HB_ROSTER_LEFT))
 		return HB_ROSTER_LEFT;
-	/* Too few observers are left. A single observer may be cut off. */
+	/* Too few observers are left. */
 	if (state == HB_MEMBER_STATE_SILENT && !heard_by && !is_gone(news) &&
-	    hb_uint(member, HB_A_MEMBER_VOTES) > 1 && recent)
+	    recent && survives_outage())
 		return HB_ROSTER_SUSPECT;
 	return NO_NEWS;
 }

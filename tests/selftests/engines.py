@@ -25,7 +25,7 @@ nodes.WAIT = 300
 class Cluster(contextlib.ExitStack):
     """An engine and hb-ring on each node"""
 
-    def __init__(self, crowd, engine):
+    def __init__(self, crowd, engine, password=False):
         super().__init__()
         self.crowd, self.engine, self.nodes = crowd, engine, []
         run("sh", "-ec", "rm -rf /etc/hb; mkdir -p /etc/hb /etc/serf\n" + blocks("rings")[0])
@@ -35,8 +35,16 @@ class Cluster(contextlib.ExitStack):
             url = f"http://{ROUTER}:2379"
             os.environ["ETCDCTL_ENDPOINTS"] = f"{ROUTER}:1,{url}"
             self.start(crowd.switch, "etcd", "--data-dir", f"{crowd.folder}/etcd",
-                       "--listen-client-urls", url, "--advertise-client-urls", url)
+                       "--listen-client-urls", url, "--advertise-client-urls", url,
+                       "--bcrypt-cost", "4", "--auth-token-ttl", "20")
             time.sleep(5)
+            if password:
+                for words in "user add root:x", "user grant-role root root", "auth enable":
+                    self.etcdctl(words)
+                os.environ["ETCDCTL_USER"] = "root:x"
+
+    def etcdctl(self, words):
+        return subprocess.getoutput(f"ip netns exec {self.crowd.switch.space} etcdctl {words}")
 
     def start(self, node, program, *words, again=False):
         self.crowd.use_roster_of(node)
@@ -116,7 +124,7 @@ class Cluster(contextlib.ExitStack):
 
 
 def live(crowd, engine, *more):
-    with Cluster(crowd, engine) as cluster:
+    with Cluster(crowd, engine, password=True) as cluster:
         cluster.grow(3)
         check("members", cluster.nodes[2].hbctl("members"),
               (0, blocks("rings")[2].splitlines()[1] + "\n"))
@@ -128,10 +136,19 @@ def live(crowd, engine, *more):
             cluster.all_know("down", rack)
         check("the rack", lines, ["3 nodes down: " + " ".join(node.name for node in rack)])
         cluster.settle()
-        # Too few observers are left for some of these nodes.
-        with crowd.dead(cluster.nodes[-6:]), cluster.journal() as lines:
+        assert "token" not in str(list(map(cluster.log, cluster.nodes)))
+        # Only the heartbeats of a node are lost.
+        with cluster.journal() as lines:
+            crowd.nft(*(f"add rule ip t loss ip {end} {last.address} udp dport 7694 drop"
+                        for end in ("saddr", "daddr")))
             time.sleep(3)
-        check(f"half of all nodes: {lines}", [len(re.findall(r" n\d+", line)) for line in lines], [6])
+            crowd.nft("flush chain ip t loss")
+            cluster.settle()
+        check("a firewall", lines, [f"1 node {state}: {last.name}" for state in ("down", "up")])
+        # Too few observers are left for some of these nodes.
+        with crowd.dead(cluster.nodes[-5:]), cluster.journal() as lines:
+            time.sleep(3)
+        check(f"a large rack: {lines}", [len(re.findall(r" n\d+", line)) for line in lines], [5])
         assert "suspect" in lines[0], lines
         cluster.settle()
         # A goodbye to one observer is no news.
@@ -171,12 +188,13 @@ def agent_leaves(cluster, node):
 
 def false_news_end(cluster, node):
     """Observers correct false news. News about a node without observers expire."""
-    def etcdctl(words):
-        return subprocess.getoutput(f"ip netns exec {node.space} etcdctl {words}")
+    etcdctl = cluster.etcdctl
     assert '"lease":' in etcdctl(f"get -w json /hb/news/{node.name}")
     etcdctl("put /hb/members/ghost 10.0.9.1")
-    etcdctl(f"put /hb/news/{node.name} suspect")
-    wait_for("the correction", lambda: etcdctl(f"get /hb/news/{node.name}").endswith("up"))
+    time.sleep(5)
+    with cluster.journal() as lines:
+        etcdctl(f"put /hb/news/{node.name} down")
+    check("events", lines, [f"1 node {state}: {node.name}" for state in ("down", "up")])
     for state in "down", "suspect":
         etcdctl(f"put /hb/news/ghost {state}")
         time.sleep(2)
