@@ -198,7 +198,6 @@ def reset(fleet):
     check("request", holder.hbctl("lease", "db", "request", 1), (0, ""))
     start_many(int(sys.argv[2]))
     # The kernel logs when it tells the hardware to reset.
-    subprocess.run(("mount", "-t", "tracefs", "none", "/sys/kernel/tracing"), check=False)
     run("sh", "-c", "cd /sys/kernel/tracing; echo p:reset acpi_reboot > kprobe_events; "
         "echo 1 > events/kprobes/enable; echo 8 > /proc/sys/kernel/printk")
     time.sleep(12)
