@@ -78,14 +78,13 @@ static bool is_heard_by_tcp(const struct act *act, const struct act_node *node,
 			   (ns + JIFFY + detect < silence && ns < 60 * SECOND));
 }
 
-/* This machine may have caused the silence, if the silence has just begun. */
+/* This machine may have caused the silence, if a late verdict is still new. */
 static bool is_late(const struct act_node *node, const struct hb_rec *dead)
 {
 	__u64 detect = 1000 * hb_uint(dead, HB_A_PEER_DETECT_US);
 
 	return node->late_ns > hb_peer_interval_ns(dead) &&
-	       hb_uint(dead, HB_A_PEER_SILENCE_NS) <
-	       2 * (detect + node->late_ns);
+	       hb_uint(dead, HB_A_PEER_SINCE_NS) < detect + node->late_ns;
 }
 
 /* A group with the node, in which this machine misses most members, or NULL */

@@ -293,6 +293,19 @@ def test_this_node_has_no_link(fleet):
         stack.callback(fleet.plug, "up", 1)
 
 
+def test_this_node_stalls(fleet):
+    """The kernel excuses ten stalls. Then its verdict is late, and the action must wait."""
+    run("insmod", os.path.dirname(os.environ["HB_KO"]) + "/hb_stall.ko")
+    with acting(fleet) as actor, fleet.nodes[1].silent():
+        with open("/sys/module/hb_stall/parameters/stall", "wb", buffering=0) as stall:
+            for _ in range(11):
+                stall.write(b"all 150")
+                time.sleep(0.001)
+        actor.wait("this machine itself was")
+        wait_for("the action", lambda: content(fleet.track) == "1")
+    run("rmmod", "hb_stall")
+
+
 def test_each_loss_of_the_link_is_reported(fleet):
     with acting(fleet) as actor:
         for number in 1, 2:
