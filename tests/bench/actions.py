@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # actions.py [DEATHS]: the time from the verdict that a node is dead until an action has its
-# effect, with hb-act and with a shell script.
+# effect, with hb-act and with a shell script. Runs in a virtual machine with virtual time.
 # Then the time until a database client notices that its server has died. HB_FILES names the
 # programs of this machine that both need. YNL is the same as for the selftests.
 
@@ -219,17 +219,12 @@ def seconds_to_notice(fleet):
             return (now() - began) / 1e9
 
 
-def database_client(fleet):
+def test_database(fleet):
     with database(fleet):
         print(f"# psql notices without hb-act: after {seconds_to_notice(fleet):.1f} s")
         wait_for("up", fleet.is_up)
         with acting(fleet):
             print(f"# psql notices with tcp-abort: after {seconds_to_notice(fleet):.1f} s")
-
-
-# Only virtual time makes 15 minutes short.
-if os.environ["HB_ICOUNT"]:
-    test_database = database_client
 
 
 def main():
