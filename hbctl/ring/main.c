@@ -315,6 +315,21 @@ static unsigned int turn_of(const struct hb_list *members, const char *group,
 	return turn;
 }
 
+/* How long a verdict must hold */
+static __u64 patience(const struct hb_rec *peer, enum hb_roster_state state)
+{
+	__u64 interval = hb_peer_interval_ns(peer);
+
+	/* After an outage, old votes can arrive before the subject answers. */
+	if (state == HB_ROSTER_DOWN &&
+	    hb_uint(peer, HB_A_PEER_SINCE_NS) > 2 * interval + TURN_NS)
+		return interval + SECOND;
+	/* News of a death can be faster than the own detector, and more votes
+	 * can follow a suspicion.
+	 */
+	return is_gone(state) ? 0 : TURN_NS;
+}
+
 static bool observe(const struct hb_groups *groups, const struct hb_rec *group,
 		    const struct hb_rec *peer)
 {
@@ -337,13 +352,9 @@ static bool observe(const struct hb_groups *groups, const struct hb_rec *group,
 		node->speak_ns = 0;
 		return true;
 	}
-	/* News of a death can be faster than the own detector, and more votes
-	 * can follow a suspicion.
-	 */
 	if (!node->speak_ns || node->speaks != state)
-		node->speak_ns = now + TURN_NS *
-				 (turn_of(&groups->members, name, subject) +
-				  !is_gone(state));
+		node->speak_ns = now + patience(peer, state) + TURN_NS *
+				 turn_of(&groups->members, name, subject);
 	node->speaks = state;
 	if (!is_due(node->speak_ns))
 		return true;

@@ -80,6 +80,7 @@ def lose_a_rack(cluster, crowd):
     with cluster.journal() as lines:
         cluster.settle()
     show("the rack returns", lines)
+    assert "down" not in str(lines)
 
 
 def restart_all(cluster):
@@ -100,7 +101,7 @@ def change_members(cluster):
             for _ in range(COUNT // 100):
                 node = cluster.nodes.pop(1)
                 cluster.pause(node, signal.SIGINT)
-                node.hbctl("leave", "poweroff")
+                assert not node.hbctl("leave", "shutdown")[0]
             cluster.join(COUNT // 100)
             time.sleep(12)
         # The nodes lose their places in the ring.

@@ -123,6 +123,27 @@ class Cluster(contextlib.ExitStack):
         os.killpg((node.agent if self.engine == "serf" else node.daemon).pid, number)
 
 
+def outages(cluster, node):
+    def firewall(seconds, *matches):
+        with cluster.journal() as lines:
+            crowd.nft(*(f"add rule ip t loss {match} udp dport 7694 drop" for match in matches))
+            time.sleep(seconds)
+            crowd.nft("flush chain ip t loss")
+            cluster.settle()
+        return lines
+    crowd = cluster.crowd
+    check("no heartbeats at all", firewall(12, ""), [])
+    check("none of a node", firewall(3, f"ip saddr {node.address}", f"ip daddr {node.address}"),
+          [f"1 node {state}: {node.name}" for state in ("down", "up")])
+    # Too few observers are left for some of these nodes.
+    with crowd.dead(cluster.nodes[-5:]), cluster.journal() as lines:
+        time.sleep(3)
+    check(f"a large rack: {lines}", [len(re.findall(r" n\d+", line)) for line in lines], [5])
+    assert "suspect" in lines[0], lines
+    cluster.settle()
+    assert "token" not in str(list(map(cluster.log, cluster.nodes)))
+
+
 def live(crowd, engine, *more):
     with Cluster(crowd, engine, password=True) as cluster:
         cluster.grow(3)
@@ -136,21 +157,7 @@ def live(crowd, engine, *more):
             cluster.all_know("down", rack)
         check("the rack", lines, ["3 nodes down: " + " ".join(node.name for node in rack)])
         cluster.settle()
-        assert "token" not in str(list(map(cluster.log, cluster.nodes)))
-        # Only the heartbeats of a node are lost.
-        with cluster.journal() as lines:
-            crowd.nft(*(f"add rule ip t loss ip {end} {last.address} udp dport 7694 drop"
-                        for end in ("saddr", "daddr")))
-            time.sleep(3)
-            crowd.nft("flush chain ip t loss")
-            cluster.settle()
-        check("a firewall", lines, [f"1 node {state}: {last.name}" for state in ("down", "up")])
-        # Too few observers are left for some of these nodes.
-        with crowd.dead(cluster.nodes[-5:]), cluster.journal() as lines:
-            time.sleep(3)
-        check(f"a large rack: {lines}", [len(re.findall(r" n\d+", line)) for line in lines], [5])
-        assert "suspect" in lines[0], lines
-        cluster.settle()
+        outages(cluster, last)
         # A goodbye to one observer is no news.
         last.hbctl("peer", "disable", last.peers()[0]["name"])
         time.sleep(5)
