@@ -13,6 +13,7 @@ import time
 
 sys.path[0] = os.path.dirname(__file__) + "/../selftests"
 from engines import Cluster, serf_says  # noqa: E402
+from nodes import wait_for  # noqa: E402
 from rings import COUNT, main  # noqa: E402
 
 
