@@ -19,7 +19,7 @@ import threading
 import time
 
 from fleet import Fleet
-from nodes import BEAT, GOODBYE, HBCTL, FakePeer, Node, check, enter, run, wait_for
+from nodes import BEAT, GOODBYE, HBCTL, FakePeer, Node, check, enter, run, stalls, wait_for
 
 PANIC = 4               # include/uapi/linux/hb.h
 ACT = os.path.join(os.path.dirname(HBCTL), "hb-act")
@@ -185,6 +185,8 @@ def test_an_action_fails(fleet):
         run(*nft, "add table ip late; add set ip late dead { type ipv4_addr; }")
         actor.wait("late dead: done because n4 is down")
         run(*nft, "flush set ip late dead")
+        time.sleep(2)
+        check("the set without a reload", dead_set(here, "ip", "late"), [])
         actor.process.send_signal(signal.SIGHUP)
         wait_for("the set after a reload", lambda: dead_set(here, "ip", "late"))
 
@@ -295,15 +297,12 @@ def test_this_node_has_no_link(fleet):
 
 def test_this_node_stalls(fleet):
     """The kernel excuses ten stalls. Then its verdict is late, and the action must wait."""
-    run("insmod", os.path.dirname(os.environ["HB_KO"]) + "/hb_stall.ko")
-    with acting(fleet) as actor, fleet.nodes[1].silent():
-        with open("/sys/module/hb_stall/parameters/stall", "wb", buffering=0) as stall:
-            for _ in range(11):
-                stall.write(b"all 150")
-                time.sleep(0.001)
+    with stalls() as stall, acting(fleet) as actor, fleet.nodes[1].silent():
+        for _ in range(11):
+            stall("all", 150)
+            time.sleep(0.001)
         actor.wait("this machine itself was")
         wait_for("the action", lambda: content(fleet.track) == "1")
-    run("rmmod", "hb_stall")
 
 
 def test_each_loss_of_the_link_is_reported(fleet):

@@ -164,12 +164,17 @@ def test_services(a, b, file):
         check("changed", load("[Service pg]", "Detect=1h", "[Service web]", "Unit=www.service"),
               ["~ service pg", "~ service web"])
         test_config_prints_the_same(a, b, file)
+        check("no unit", load("[Service pg]", "Detect=1h", "[Service web]"), ["~ service web"])
         check("removed", load("[Service pg]", "Detect=1h"), ["- service web"])
         load("[Service pg]", "Detect=1h", "User=7")
         load("[Service pg]")
         seen(pg="up")
-        load("[Service pg]", "Detect=10ms")
+        # The silence before a reload does not count.
+        time.sleep(1)
+        began = time.monotonic_ns()
+        load("[Service pg]", "Detect=1s")
         seen(pg="frozen")
+        assert a.events()[-1]["monotonic-ns"] > began + 10 ** 9
         load("[Service pg]")
         seen(pg="up")
         load()

@@ -209,6 +209,14 @@ def false_news_end(cluster, node):
     wait_for("the end", lambda: cluster.roster(node)["ghost"][0] == "up")
 
 
+def endless_changes_are_logged(cluster, _node):
+    cluster.etcdctl("put /hb/members/late 10.0.9.2")
+    for turn in range(30):
+        cluster.etcdctl(f"put /hb/news/ghost {('left', 'up')[turn % 2]}")
+        time.sleep(0.5)
+    assert re.search("up:.* late", cluster.log(cluster.nodes[0]))
+
+
 def address_changes(cluster, node):
     observer = next(other for other in cluster.nodes if f"'{node.name}'" in str(other.peers()))
     os.environ["HB_ADDRESS"] = "10.0.9.9"
@@ -221,7 +229,7 @@ def test_serf(crowd):
 
 
 def test_etcd(crowd):
-    live(crowd, "etcd", false_news_end, address_changes)
+    live(crowd, "etcd", false_news_end, endless_changes_are_logged, address_changes)
 
 
 def serf_says(cluster, node, event, name=r"\S+"):

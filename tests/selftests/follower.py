@@ -115,6 +115,7 @@ def systemd_restarts_the_unit(a, b):
             a.do("service-set", {"name": "app", "state": "maintenance"})
             job("Stop")
             time.sleep(1)
+            check("after the stop", state(b), "maintenance")
             a.do("service-set", {"name": "app", "state": "up"})
     a.do("service-del", {"name": "app"})
 

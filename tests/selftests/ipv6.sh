@@ -42,6 +42,19 @@ test_global()
 	both_up
 }
 
+# Switches prefer network control, and a receiver can demand a neighbour.
+test_headers()
+{
+	ip netns exec "$B" nft "table inet strict { chain c { type filter hook input priority 0;
+		ip dscp cs6 ip ttl 255 accept; ip6 dscp cs6 ip6 hoplimit 255 accept;
+		udp dport 7694 drop; }; }" || fail "no filter"
+	meet_at fd00:0::2 fd00:0::1 auth none
+	hb "$A" peer del all
+	hb "$B" peer del all
+	meet_at 10.0.0.2 10.0.0.1 auth none
+	ip netns exec "$B" nft delete table inet strict
+}
+
 test_link_local()
 {
 	meet_at fe80::b%eth0 "fe80::a dev eth0" auth none

@@ -214,6 +214,24 @@ def test_a_late_takeover_spares_a_new_leader(fleet):
             wait_for("the first endpoint again", lambda: read(unit.log).count("0.3:1:") > 1)
 
 
+def test_the_fence_stays_if_the_key_cannot_change(fleet):
+    _, conf, env, _ = blocks("election")
+    leader = fleet.nodes[0]
+    with cluster(fleet, conf, env) as start:
+        start(leader, "sleep", "1d", fenced=True)
+        etcdctl(fleet, "put", "/app/leader", "n1")
+        wait_for("the lease", lambda: holds(leader))
+        leader.daemon.close()
+        for command in ("user add root:x", "user add r:x", "role add r", "user grant-role r r",
+                        "role grant-permission r read /app/leader", "user grant-role root root",
+                        "auth enable"):
+            etcdctl(fleet, *command.split())
+        unit = start(leader, "env", "ETCDCTL_USER=r:x", "timeout", "5", "hb-etcd", "app",
+                     "/app/leader")
+        wait_for("its end", lambda: "stays armed" in read(unit.log) or not holds(leader))
+        check("the lease", holds(leader), True)
+
+
 def patroni_file(fleet, number):
     home, address = f"{fleet.folder}/pg{number}", fleet.address(number)
     os.mkdir(home)

@@ -78,6 +78,18 @@ def enter(space):
             raise OSError(ctypes.get_errno(), space)
 
 
+@contextlib.contextmanager
+def stalls():
+    """Yields a function that stops a CPU, or "all", for some milliseconds."""
+    folder = os.path.dirname(os.environ["HB_KO"])
+    run("insmod", folder.replace("/kmod", "/tests/selftests/modules") + "/hb_stall.ko")
+    try:
+        with open("/sys/module/hb_stall/parameters/stall", "wb", buffering=0) as file:
+            yield lambda cpu, ms: file.write(f"{cpu} {ms}".encode())
+    finally:
+        run("rmmod", "hb_stall")
+
+
 def index_of(node, dev):
     enter(f"/run/netns/{node.space}")
     index = socket.if_nametoindex(dev)

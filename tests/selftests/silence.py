@@ -7,7 +7,8 @@
 import sys
 import time
 
-from nodes import BEAT, GOODBYE, FakePeer, check, index_of, run, run_tests, wait_for
+from nodes import (BEAT, GOODBYE, FakePeer, add_both, check, index_of, run, run_tests, stalls,
+                   wait_for)
 
 REBOOT, DEVICE = 3, 13                          # include/uapi/linux/hb.h
 KEY = [{"slot": 1, "secret": bytes([byte] * 32)} for byte in (1, 2)]
@@ -104,6 +105,31 @@ def a_peer_that_reboots_is_expected_back(a, b):
         fake.sock.close()
 
 
+def a_short_stall_is_an_excuse(a, b):
+    """Half of an interval is enough. The timer of a fast peer notices the whole stall."""
+    for node in a, b:
+        node.do("peer-del", {"all": True})
+    add_both(a, b, interval_us=140000, multiplier=10)
+    with stalls() as stall, b.silent():
+        a.do("peer-new", {"name": "fast", "path": [{"addr4": "192.0.2.1"}], "auth": "none",
+                          "interval-us": 5000})
+        stall("all", 100)
+        wait_for("its death", lambda: a.peer("b")["state"] == "down")
+    death = [event for event in a.events() if event.get("reason") == "timeout"][-1]
+    check("blame", death.get("blame"), "local")
+
+
+def the_key_fits_a_new_name(a, b):
+    for node, other, number in (a, "b", 2), (b, "new", 1):
+        node.do("peer-del", {"all": True})
+        node.do("node-set", {"key": KEY[:1]})
+        node.do("peer-new", {"name": other, "path": [{"addr4": f"10.0.0.{number}"}]})
+    for words in "leave", "node set name new", "peer enable all":
+        check(words, a.hbctl(*words.split()), (0, ""))
+    wait_for("up", lambda: a.peer("b")["state"] == "up")
+
+
 sys.exit(run_tests((nobody_is_there, the_nodes_disagree, two_addresses_are_refused,
                     the_device_is_in_a_vrf, a_silent_peer_is_asked_less_often,
-                    a_peer_that_reboots_is_expected_back)))
+                    a_peer_that_reboots_is_expected_back, a_short_stall_is_an_excuse,
+                    the_key_fits_a_new_name)))

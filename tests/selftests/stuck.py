@@ -9,27 +9,25 @@ import time
 
 from crowd import write
 from groups import FENCE, main, news, set_group, take_lease
-from nodes import run
+from nodes import stalls
 
 
 def late_ms(fleet, standby):
     write("/sys/module/hb/parameters/standby", standby)
     holder = set_group(fleet, 3, FENCE, "LeaseTime=1s")[0]
     take_lease(holder)
-    with fleet.cut_off(1):
+    with stalls() as stall, fleet.cut_off(1):
         time.sleep(0.5)
         # A request moves the timer to this CPU.
         take_lease(holder)
-        write("/sys/module/hb_stall/parameters/stall", "1 900")
+        stall(1, 900)
         time.sleep(0.1)
     return next(event["late-ns"] for event in news(holder) if event["type"] == "fenced") / 1e6
 
 
 def test_another_cpu_fences(fleet):
-    run("insmod", os.path.dirname(os.environ["HB_KO"]) + "/hb_stall.ko")
     os.sched_setaffinity(0, {1})
     alone, helped = late_ms(fleet, "0"), late_ms(fleet, "1")
-    run("rmmod", "hb_stall")
     print(f"# fenced after {helped:.1f} ms, or {alone:.1f} ms without the other CPU")
     assert helped < 100 < alone
 
