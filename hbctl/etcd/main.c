@@ -141,8 +141,10 @@ static bool is_populated(const char *cgroup)
 }
 
 /* Why this leader gets no lease now, or NULL */
-static const char *obstacle(const struct hb_rec *group)
+static const char *obstacle(const struct hb_rec *group, __u64 revision)
 {
+	if (revision < hb_uint(group, HB_A_GROUP_LEASE))
+		return "etcd is older than the last lease; see 'man hb-etcd'";
 	if (hb_uint(group, HB_A_GROUP_STATE) != HB_GROUP_STATE_QUORUM)
 		return "the group has no quorum";
 	/* A fence that misses the leader would allow two leaders. */
@@ -155,7 +157,7 @@ static const char *obstacle(const struct hb_rec *group)
 /* The kernel forgets old numbers at a reboot, so each lease gets a new one. */
 static void lead(const struct hb_rec *group, __u64 revision)
 {
-	const char *why = obstacle(group);
+	const char *why = obstacle(group, revision);
 	static const char *said;
 	static __u64 unused;
 

@@ -118,6 +118,9 @@ def cluster(fleet, conf, env, *options):
             run("sh", "-c", f"tail -n 40 {fleet.folder}/*.log")
             raise
     time.sleep(1)
+    # The next etcd begins with low revisions.
+    for node in fleet.nodes:
+        node.do("change", {"groups": {}})
 
 
 def holds(node):
@@ -183,6 +186,8 @@ def test_dry_run(fleet):
         with fleet.cut_off(1):
             wait_for("its end", lambda: not holds(leader))
         wait_for("the next lease", lambda: holds(leader))
+        leader.do("lease-new", {"name": "app", "lease": 1000})
+        wait_for("a warning", lambda: "etcd is older" in read(leader.daemon.log))
 
 
 def test_a_late_takeover_spares_a_new_leader(fleet):
