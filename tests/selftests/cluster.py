@@ -170,7 +170,8 @@ def test_services(a, b, file):
         load("[Service pg]")
         seen(pg="up")
         # The silence before a reload does not count.
-        time.sleep(1)
+        device.write(b"\n")
+        time.sleep(0.5)
         began = time.monotonic_ns()
         load("[Service pg]", "Detect=1s")
         seen(pg="frozen")
