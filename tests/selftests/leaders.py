@@ -132,6 +132,8 @@ def test_election(fleet):
     script, conf, env, _ = blocks("election")
     work = f"{fleet.folder}/work"
     run("touch", work)
+    # hb-etcd looks at the key between any two requests of the script.
+    script = 'etcdctl() { sleep 0.6; command etcdctl "$@"; }\n' + script
 
     def next_leader(last):
         wait_for("a leader", lambda: int(("0 " + read(work)).split()[-1]) > last)
