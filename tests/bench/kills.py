@@ -8,6 +8,7 @@ import sys
 import time
 
 sys.path[0] = os.path.dirname(__file__) + "/../selftests"
+from crowd import write  # noqa: E402
 from fences import expire, read, start_many  # noqa: E402
 from groups import CGROUP, FENCE, main, set_group, take_lease  # noqa: E402
 
@@ -27,6 +28,7 @@ def test_cgroup(fleet):
         start_many(outside, cgroup=CGROUP + "2")
         print(f"# {inside} processes inside, {outside} outside, ms:",
               *(measure(fleet, inside) for _ in range(3)), flush=True)
+    write(f"{CGROUP}2/cgroup.kill", "1")
 
 
 sys.exit(main(3, globals()))
