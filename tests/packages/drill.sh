@@ -305,15 +305,18 @@ election()
 		hbctl -n web-$node apply > /dev/null
 	done
 	systemctl reload hb
-	systemctl start etcd app
+	systemctl start etcd
+	systemctl enable --now app
 	ok "the program leads" soon "wc -l /drill/led | grep ^1"
-	systemctl restart hb
+	systemctl stop hb
+	systemctl start hb
 	ok "a restart of hb kills nothing" soon "hbctl lease app && ! hbctl events | grep FENCED"
 	hbctl peer disable all
 	ok "the fence" soon "hbctl events | grep FENCED"
 	hbctl peer enable all
 	ok "the program leads again" soon "wc -l /drill/led | grep ^2"
-	systemctl stop app hb-etcd@app
+	systemctl disable --now app hb-etcd@app
+	ok "the key is free" sh -c "! etcdctl get /app/leader | grep web"
 	systemctl stop etcd
 }
 
