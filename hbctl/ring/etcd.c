@@ -64,7 +64,7 @@ static bool etcd_publish(const char *name, enum hb_roster_state state)
 			 hb_roster_states[state], id);
 }
 
-/* A key that was deleted has no value. */
+/* A key that was deleted has no value. Suspicions count only when new. */
 static void pair_take(const json_t *pair)
 {
 	char key[512] = "", value[64], *rest = key + strlen(prefix);
@@ -74,7 +74,8 @@ static void pair_take(const json_t *pair)
 	if (!strncmp(rest, "/members/", 9))
 		ring_member(rest + 9, *value ? value : NULL,
 			    *value ? HB_ROSTER_UP : HB_ROSTER_SUSPECT);
-	else if (!strncmp(rest, "/news/", 6) || !strncmp(rest, "/weak/", 6))
+	else if (!strncmp(rest, "/news/", 6) ||
+		 (watch && !strncmp(rest, "/weak/", 6)))
 		ring_news(rest + 6, value, etcd_number(pair, "mod_revision"));
 }
 
