@@ -124,6 +124,7 @@ class Cluster(contextlib.ExitStack):
 
 
 def outages(cluster, node):
+    """Gossip can lose news by chance, so only etcd gives these exact lines."""
     def firewall(seconds, *matches):
         with cluster.journal() as lines:
             crowd.nft(*(f"add rule ip t loss {match} udp dport 7694 drop" for match in matches))
@@ -135,6 +136,11 @@ def outages(cluster, node):
     check("no heartbeats at all", firewall(12, ""), [])
     check("none of a node", firewall(3, f"ip saddr {node.address}", f"ip daddr {node.address}"),
           [f"1 node {state}: {node.name}" for state in ("down", "up")])
+    rack = cluster.nodes[-3:]
+    with crowd.dead(rack), cluster.journal() as lines:
+        cluster.all_know("down", rack)
+    check("a rack", lines, ["3 nodes down: " + " ".join(each.name for each in rack)])
+    cluster.settle()
     # Too few observers are left for some of these nodes.
     with crowd.dead(cluster.nodes[-5:]), cluster.journal() as lines:
         time.sleep(3)
@@ -152,12 +158,10 @@ def live(crowd, engine, *more):
         cluster.grow(1)
         cluster.grow(8)
         check("deaths", [node.name for node in cluster.nodes if "down" in cluster.log(node)], [])
-        rack, last = cluster.nodes[-3:], cluster.nodes[-1]
-        with crowd.dead(rack), cluster.journal() as lines:
-            cluster.all_know("down", rack)
-        check("the rack", lines, ["3 nodes down: " + " ".join(node.name for node in rack)])
+        last = cluster.nodes[-1]
+        with crowd.dead(cluster.nodes[-3:]):
+            cluster.all_know("down", cluster.nodes[-3:])
         cluster.settle()
-        outages(cluster, last)
         # A goodbye to one observer is no news.
         last.hbctl("peer", "disable", last.peers()[0]["name"])
         time.sleep(5)
@@ -229,7 +233,7 @@ def test_serf(crowd):
 
 
 def test_etcd(crowd):
-    live(crowd, "etcd", false_news_end, endless_changes_are_logged, address_changes)
+    live(crowd, "etcd", outages, false_news_end, endless_changes_are_logged, address_changes)
 
 
 def serf_says(cluster, node, event, name=r"\S+"):
