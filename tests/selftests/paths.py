@@ -212,6 +212,21 @@ def only_one_node_knows_both_cables(a, b):
     check("events", (events(a, since[0]), events(b, since[1])), ([], []))
 
 
+def a_question_waits_for_its_own_path(a, b):
+    """b ends its session unnoticed, and asks again. The idle path must not answer."""
+    slow = {"key": [{"slot": 1, "secret": bytes(range(32))}], "interval-us": 5000000}
+    with a.silent("eth1"):
+        for node, name, paths in (a, "b", both(2)), (b, "a", both(1)[:1]):
+            node.do("peer-del", {"all": True})
+            node.do("peer-new", {"name": name, "path": paths, **slow})
+        wait_for("up", lambda: states(a, "b")[0] == "up")
+        with b.silent():
+            b.do("peer-set", {"name": "a", "enabled": 0})
+        before = a.do("stats-get")["rx-drop-address"]
+        b.do("peer-set", {"name": "a", "enabled": 1})
+        wait_for("a refusal", lambda: a.do("stats-get")["rx-drop-address"] > before)
+
+
 def one_address_is_enough_for_two_paths(a, b):
     """b has two addresses. a has one, so b knows one path, and keeps its session.
 
@@ -291,6 +306,7 @@ def a_thousand_peers_in_one_request(a, b):
 sys.exit(run_tests((second_cable, one_path_is_enough, all_paths_fail, one_direction_fails,
                     a_device_goes_down, the_carrier_is_lost, a_port_of_a_bond_goes_down,
                     addresses_change, paths_come_and_go, the_last_path_is_deleted,
-                    only_one_node_knows_both_cables, one_address_is_enough_for_two_paths,
+                    only_one_node_knows_both_cables, a_question_waits_for_its_own_path,
+                    one_address_is_enough_for_two_paths,
                     one_path_is_slow, a_second_path_holds_nobody,
                     a_thousand_peers_in_one_request)))
