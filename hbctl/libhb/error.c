@@ -139,13 +139,15 @@ static void read_ack(struct hb_error *error, const struct nlmsghdr *req,
 }
 
 /* The kernel refused the request @req. The module explains each error, so
- * ENOENT without a text means that the module is gone.
+ * ENOENT without a text means that the module is gone. Netlink answers a dump
+ * with EPROTONOSUPPORT while the module is being unloaded.
  */
 void hb_error_read(struct hb_error *error, const struct nlmsghdr *req,
 		   const struct nlmsgerr *e)
 {
 	read_ack(error, req, e);
-	if (error->code != ENOENT || *error->text)
+	if ((error->code != ENOENT && error->code != EPROTONOSUPPORT) ||
+	    *error->text)
 		return;
 	error->code = ENOPKG;
 	strcpy(error->text, "module hb was unloaded");
