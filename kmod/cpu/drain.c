@@ -36,6 +36,8 @@ MODULE_PARM_DESC(drain, "hear all that is queued before a peer is judged");
  * was not filled meanwhile. A flood that fills it does not put off verdicts.
  */
 #define HB_DRAIN_BUDGETS	64
+/* How often a beat can be steered to a CPU that has already answered */
+#define HB_DRAIN_HOPS		2
 /* A thread that ran for so long has read any ring of a card. */
 #define HB_DRAIN_THREAD_NS	(10 * NSEC_PER_MSEC)
 /* A CPU or a thread that is silent for so long will not answer soon. */
@@ -152,7 +154,8 @@ static bool hb_drain_is_steered(void)
 #endif
 }
 
-static bool hb_drain_others_done(const struct hb_drain_query *query, int *cpu)
+static bool hb_drain_others_done(const struct hb_drain_query *query, u64 since,
+				 int *cpu)
 {
 	int other, self = smp_processor_id();
 	u64 patience = clamp_t(u64, query->patience_ns, HB_DRAIN_PAUSE_NS,
@@ -163,7 +166,7 @@ static bool hb_drain_others_done(const struct hb_drain_query *query, int *cpu)
 		hears = other == query->rx_cpu;
 		if (other == self || (!hears && !hb_timer_is_welcome(other)))
 			continue;
-		if (hb_drain_cpu_done(other, query->deadline,
+		if (hb_drain_cpu_done(other, since,
 				      hears || hb_drain_is_steered() ?
 				      HB_DRAIN_PATIENCE_NS : patience))
 			continue;
@@ -255,11 +258,19 @@ bool hb_drain_done(struct hb_drain *drain, const struct hb_drain_query *query,
 	if (!READ_ONCE(drain_enabled))
 		return true;
 	if (drain->deadline != query->deadline)
-		*drain = (struct hb_drain) { .deadline = query->deadline };
-	/* This CPU comes last, because others may leave a beat to it. */
-	return hb_drain_others_done(query, cpu) &&
-	       hb_drain_threads_done(drain, query, cpu) &&
-	       hb_drain_self_done(query, cpu);
+		*drain = (struct hb_drain) {
+			.deadline = query->deadline,
+			.since = query->deadline,
+		};
+	while (hb_drain_others_done(query, drain->since, cpu) &&
+	       hb_drain_threads_done(drain, query, cpu)) {
+		/* This CPU is last, because others may leave a beat to it. */
+		if (!hb_drain_is_steered() || drain->hops == HB_DRAIN_HOPS)
+			return hb_drain_self_done(query, cpu);
+		drain->hops++;
+		drain->since = ktime_get_ns();
+	}
+	return false;
 }
 
 void hb_drain_init(void)

@@ -23,20 +23,24 @@ struct hb_drain_query {
 };
 
 /**
- * struct hb_drain - how far threads have received; all 0 at the beginning
+ * struct hb_drain - how far CPUs and threads have read; all 0 at first
  * @deadline: that of the query
+ * @since: the CPUs have to read what had arrived by then
  * @ran_ns: how long the next thread had run when it was looked at first, or 0
  * @threads: number of threads that are done
+ * @hops: how often the CPUs were asked again
  */
 struct hb_drain {
 	u64 deadline;
+	u64 since;
 	u64 ran_ns;
 	unsigned int threads;
+	unsigned int hops;
 };
 
 /**
  * hb_drain_done() - have all queues been read that a beat may wait in?
- * @drain: what was found out about threads so far
+ * @drain: what was found out so far
  * @query: what is asked for
  * @cpu: set to a CPU that has to be waited for
  *

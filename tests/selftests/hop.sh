@@ -20,17 +20,22 @@ DRAIN=/sys/module/hb/parameters/drain
 # An interval; D is three. CPU 1 stands still for eight, CPU 2 for six from the seventh on.
 T=$((50 * SLOW))
 
-# CPU 0 receives everything until steer.
-hand_on()
+stand_still_in_turn()
 {
-	AT_B=10.0.1.2 meet_on_cpu0 interval ${T}ms auth none
 	steer "$R" rb 2
-	steer "$A" eth0 4
 	pause_ms $((6 * T))
 	taskset 4 sh -c "echo 2 $((6 * T)) $((7 * T)) > $STALL/later
 		echo 1 $((8 * T)) > $STALL/stall"
 	pause_ms $((14 * T))
 	steer "$R" rb 0
+}
+
+# CPU 0 receives everything until steer.
+hand_on()
+{
+	AT_B=10.0.1.2 meet_on_cpu0 interval ${T}ms auth none
+	steer "$A" eth0 4
+	stand_still_in_turn
 	steer "$A" eth0 0
 }
 
@@ -44,6 +49,20 @@ test_handed_on_beats_are_heard()
 	# A shorter gap would mean that a heard b before the second CPU went on.
 	check_num "longest silence, ns" "$(hb "$A" -j stats peers b |
 		jq '.[0].gap_max_ns')" -gt $((11 * T * 1000000))
+}
+
+# CPU 2 only hands the beats on, too. CPU 0 hears them.
+test_beats_pass_two_cpus()
+{
+	AT_B=10.0.1.2 meet_on_cpu0 interval ${T}ms auth none
+	ip -n "$R" route add 10.0.0.1 via 10.0.2.4
+	steer "$S" sr 4
+	steer "$A" eth1 1
+	stand_still_in_turn
+	ip -n "$R" route del 10.0.0.1
+	steer "$S" sr 0
+	steer "$A" eth1 0
+	check_peer "$A" b downs 0
 }
 
 test_handed_on_beats_unheard_are_a_death()
@@ -67,19 +86,25 @@ two_cpus_stand_still()
 }
 
 # Which CPU watches depends on the timers before, so the test repeats.
-ALL_TESTS="handed_on_beats_are_heard handed_on_beats_unheard_are_a_death
+ALL_TESTS="handed_on_beats_are_heard beats_pass_two_cpus handed_on_beats_unheard_are_a_death
 	$(printf 'two_cpus_stand_still %.0s' {1..6})"
 
 need_module
 need taskset
 [[ $(nproc) -gt 2 ]] || skip_all "there are less than three CPUs"
 load_stall
-setup_ns A R B
+setup_ns A R S B
 link "$A" eth0 1 "$R" ra 3 0
 link "$B" eth0 2 "$R" rb 3 1
+# A detour from R to A, through a second router
+link "$R" rs 3 "$S" sr 4 2
+link "$S" sa 4 "$A" eth1 1 3
 [[ -e /sys/class/net/lo/queues/rx-0/rps_cpus ]] ||
 	skip_all "this kernel can't steer packets to a CPU"
-ip netns exec "$R" sysctl -qw net.ipv4.ip_forward=1
+for ns in "$R" "$S"; do
+	ip netns exec "$ns" sysctl -qw net.ipv4.ip_forward=1
+done
+ip -n "$S" route add default via 10.0.3.1
 ip -n "$A" route add default via 10.0.0.3
 ip -n "$B" route add default via 10.0.1.3
 hb "$A" node set name a
