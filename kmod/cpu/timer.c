@@ -184,6 +184,18 @@ static void hb_runner_call(struct hb_runner *runner, int cpu)
 		runner->calls++;
 }
 
+/* Nobody watches, or the watcher would come too late. */
+static void hb_timers_wake_watcher(struct hb_timers *timers, int cpu,
+				   u64 grace_ns)
+{
+	int next = hb_timer_other_cpu(cpu, timers->watcher_cpu);
+
+	if (next == cpu || !READ_ONCE(standby))
+		return;
+	timers->grace_ns = min(timers->grace_ns, grace_ns);
+	hb_runner_call(timers->spare, next);
+}
+
 static u64 hb_runner_late_ns(const struct hb_runner *runner, ktime_t now)
 {
 	return max(now - atomic64_read(&runner->at), 0);
@@ -226,10 +238,9 @@ static void hb_runner_run(struct hb_runner *runner)
 	/* The watcher may have called all timers of a CPU that stood still. */
 	if (due > now)
 		hb_stall_note(now, hb_runner_late_ns(runner, now));
-	/* The next timer that is armed asks another CPU to watch. */
 	if (runner == &timers->owner &&
 	    hb_runner_late_ns(timers->watcher, now) > timers->grace_ns)
-		timers->grace_ns = U64_MAX;
+		hb_timers_wake_watcher(timers, smp_processor_id(), U64_MAX);
 	runner->running = true;
 	while (due <= now) {
 		timer = hb_timers_pop(timers);
@@ -313,18 +324,6 @@ static void hb_timers_wake_owner(struct hb_timers *timers, int cpu)
 		hb_runner_call(&timers->owner, cpu);
 	else if (!timers->owner.running)
 		hb_runner_set_alarm(&timers->owner);
-}
-
-/* Nobody watches, or the watcher would come too late. */
-static void hb_timers_wake_watcher(struct hb_timers *timers, int cpu,
-				   u64 grace_ns)
-{
-	int next = hb_timer_other_cpu(cpu, timers->watcher_cpu);
-
-	if (next == cpu || !READ_ONCE(standby))
-		return;
-	timers->grace_ns = min(timers->grace_ns, grace_ns);
-	hb_runner_call(timers->spare, next);
 }
 
 /* While interrupts are off, no CPU goes offline. */
