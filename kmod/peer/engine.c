@@ -173,6 +173,7 @@ static void hb_engine_remove_path(struct hb_path *path, struct hb_effects *fx,
 	struct hb_peer *peer = path->peer;
 	bool watched = path->watched;
 
+	hb_step_pass_on(path);
 	hb_engine_leave(path, fx, reason, now);
 	list_del_rcu(&path->list);
 	peer->npaths--;
@@ -222,6 +223,7 @@ static void hb_engine_hush_path(struct hb_path *path, struct hb_effects *fx,
 		return;
 	hb_beat_goodbye(path, fx, HB_REASON_DEVICE, now);
 	hb_engine_fail_path(path, fx, HB_REASON_DEVICE, now);
+	hb_step_pass_on(path);
 	path->hushed = ifindex;
 	/* Only the last path still answers for the peer's silence. */
 	path->watched = false;

@@ -231,6 +231,7 @@ static void hb_hear_goodbye(struct hb_path *path, struct hb_effects *fx,
 
 	hb_stats_add(path->hn->counters, HB_A_STATS_RX_GOODBYES);
 	if (hb_hear_is_of_path(pdu)) {
+		hb_step_pass_on(path);
 		hb_path_end(path, now);
 		hb_step_lost(path->peer, fx, &fact);
 	} else {

@@ -205,3 +205,11 @@ void hb_step_lost(struct hb_peer *peer, struct hb_effects *fx,
 		hb_step(peer, fx, fact);
 	hb_step_path(peer, fx, fact, HB_STATE_DOWN);
 }
+
+void hb_step_pass_on(const struct hb_path *path)
+{
+	struct hb_path *other;
+
+	hb_for_each_path(other, path->peer)
+		other->observed_ns = max(other->observed_ns, path->rx_ns);
+}

@@ -72,4 +72,13 @@ void hb_step_apply(struct hb_peer *peer, struct hb_effects *fx);
  */
 void hb_step_tell_groups(struct hb_peer *peer, bool silent);
 
+/**
+ * hb_step_pass_on() - a path ends for another reason than its silence
+ * @path: the path; its peer's lock is held
+ *
+ * The other paths answer for the peer from now on. So their silence counts from
+ * the last heartbeat on @path at the earliest.
+ */
+void hb_step_pass_on(const struct hb_path *path);
+
 #endif /* _HB_STEP_H */

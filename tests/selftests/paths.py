@@ -202,6 +202,28 @@ def the_last_path_is_deleted(a, b):
             check("reason", a.peer("b")["reason"], "timeout")
 
 
+def the_working_path_ends_first(a, b):
+    """The other path is already silent. The last heartbeat counts, on whatever path."""
+    for end in (lambda: a.ip("link set eth1 down"), lambda: b.ip("link set eth1 down"),
+                lambda: a.do("path-del", {"name": "b", "path": [{"index": 1}]})):
+        meet(a, b)
+        a.do("peer-set", {"name": "b", "interval-us": 100000, "multiplier": 20})
+        b.do("peer-set", {"name": "a", "interval-us": 100000, "multiplier": 20})
+        time.sleep(0.3)
+        since = next_event(a)
+        with b.silent():
+            time.sleep(1)
+            heard = time.monotonic_ns() - a.peer("b")["silence-ns"]
+            end()
+            time.sleep(2)
+            wait_for("down", lambda: a.peer("b")["state"] == "down")
+        death = next(event for event in a.events(since) if event["type"] == "state")
+        assert death["monotonic-ns"] - heard >= 2 * 10 ** 9, (death, heard)
+        for node in a, b:
+            node.ip("link set eth1 up")
+    meet(a, b)
+
+
 def only_one_node_knows_both_cables(a, b):
     """The second path finds nobody, and disturbs nobody."""
     meet(a, b)
@@ -306,6 +328,7 @@ def a_thousand_peers_in_one_request(a, b):
 sys.exit(run_tests((second_cable, one_path_is_enough, all_paths_fail, one_direction_fails,
                     a_device_goes_down, the_carrier_is_lost, a_port_of_a_bond_goes_down,
                     addresses_change, paths_come_and_go, the_last_path_is_deleted,
+                    the_working_path_ends_first,
                     only_one_node_knows_both_cables, a_question_waits_for_its_own_path,
                     one_address_is_enough_for_two_paths,
                     one_path_is_slow, a_second_path_holds_nobody,
