@@ -24,18 +24,24 @@ struct hb_cgroup_memo {
 };
 
 #ifdef CONFIG_CGROUPS
+static bool hb_cgroup_is(const char *name, struct cgroup *cgroup)
+{
+	char path[HB_FENCE_TARGET_MAX + sizeof("/x")] = "";
+
+	return cgroup_path(cgroup, path, sizeof(path)) > 0 &&
+	       !strcmp(path + 1, name);
+}
+
 /* Users can nest cgroups very deeply, so only a short path is computed. */
 static bool hb_cgroup_is_below(const char *name, struct cgroup *cgroup)
 {
-	char path[HB_FENCE_TARGET_MAX + sizeof("/x")] = "";
 	const char *pos;
 	int level = 1;
 
 	for (pos = name; *pos; pos++)
 		level += *pos == '/';
 	cgroup = cgroup_ancestor(cgroup, level);
-	return cgroup && cgroup_path(cgroup, path, sizeof(path)) > 0 &&
-	       !strcmp(path + 1, name);
+	return cgroup && hb_cgroup_is(name, cgroup);
 }
 
 static bool hb_cgroup_has(const char *name, struct task_struct *task,
@@ -58,7 +64,7 @@ static bool hb_cgroup_exists(const char *name)
 
 	if (IS_ERR(cgroup))
 		return false;
-	same = hb_cgroup_is_below(name, cgroup);
+	same = hb_cgroup_is(name, cgroup);
 	cgroup_put(cgroup);
 	return same;
 }

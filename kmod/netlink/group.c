@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Requests that change the groups and the leases of this node. */
+#include <linux/pid_namespace.h>
 #include <linux/rculist.h>
 #include <linux/siphash.h>
 #include <linux/sort.h>
@@ -331,6 +332,10 @@ static int hb_nl_lease_locked(struct sk_buff *skb, struct genl_info *info,
 	if (group->q.terms.fence && !netlink_capable(skb, cap))
 		return hb_nl_refuse(info->extack, name, -EPERM,
 				    "a cgroup fence needs CAP_KILL, and other fences need CAP_SYS_BOOT");
+	/* There, both capabilities concern only the container. */
+	if (group->q.terms.fence && task_active_pid_ns(current) != &init_pid_ns)
+		return hb_nl_refuse(info->extack, name, -EPERM,
+				    "a fence acts on the host, so it is refused in a PID namespace");
 	if (info->genlhdr->cmd == HB_CMD_LEASE_DEL)
 		return hb_lease_release(group, info->extack);
 	return hb_nl_request_lease(info, group);

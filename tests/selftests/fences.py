@@ -11,7 +11,7 @@ import sys
 import time
 
 from groups import CGROUP, FENCE, group, main, news, numbers, set_group, take_lease
-from nodes import check, run, wait_for
+from nodes import HBCTL, check, run, wait_for
 
 
 def read(path):
@@ -98,6 +98,22 @@ def test_a_path_with_two_parts(fleet):
     expire(fleet)
     check("result", (inside.wait(20), outside.poll()), (-9, None))
     outside.kill()
+    set_group(fleet, 3, FENCE)
+
+
+def test_a_container_cannot_fence_its_host(fleet):
+    """The container sees its own db.slice. Its reboot(2) would only end the container."""
+    for fence, unshare, text in ((FENCE, "--cgroup", "does not exist"),
+                                 (FENCE, "--pid --fork", "PID namespace"),
+                                 ("Fence=reboot", "--pid --fork", "PID namespace")):
+        holder = set_group(fleet, 3, fence)[0]
+        os.makedirs(f"{CGROUP}/box/db.slice")
+        said = subprocess.getoutput(
+            f"echo 0 > {CGROUP}/box/cgroup.procs; /usr/bin/unshare {unshare} "
+            f"{HBCTL} -n {holder.space} lease db request {next(numbers)}")
+        for path in "box/db.slice", "box":
+            os.rmdir(f"{CGROUP}/{path}")
+        assert text in said and not users(), said
     set_group(fleet, 3, FENCE)
 
 

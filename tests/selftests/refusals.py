@@ -460,8 +460,9 @@ def leases(a, b):
         assert why in subprocess.run(
             ("setpriv", "--bounding-set", f"-{capability}", HBCTL, "-n", a.space, "lease", name,
              "release"), check=False, capture_output=True, text=True).stderr
-    # The second text needs a machine that resets, see fences.py. The third text needs a race.
-    tested.update((why, "the lease has expired, and the fence is at work",
+    # fences.py has the container, and a machine that resets. The last text needs a race.
+    tested.update((why, "a fence acts on the host, so it is refused in a PID namespace",
+                   "the lease has expired, and the fence is at work",
                    "this node is about to stop"))
     yes(a, "lease-new", name="g", lease=2 ** 64 - 1)
     refused("ESTALE", "a lease needs a higher number than the last lease", "g", 2 ** 64 - 1)
