@@ -54,6 +54,7 @@ enum act_wish { ACT_KEEP, ACT_START, ACT_STOP };
  * @left: it said goodbye, or -1 if this needs another look
  * @held_ns: when its death last needed no action (CLOCK_MONOTONIC)
  * @acted_ns: when hb-act handled its last death (CLOCK_MONOTONIC)
+ * @peer_ns: act.now_ns when it was last found among the peers
  * @late_ns: how late this machine was when it judged the node
  * @withheld: why hb-act does nothing about its death, or ""
  * @jobs: its actions
@@ -73,6 +74,7 @@ struct act_node {
 	int left;
 	__u64 held_ns;
 	__u64 acted_ns;
+	__u64 peer_ns;
 	__u64 late_ns;
 	char withheld[160];
 	struct act_job *jobs;

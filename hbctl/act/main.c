@@ -295,6 +295,32 @@ static int services_take(void)
 	return code;
 }
 
+/* In a ring, a dead node can return between other neighbours. Only the roster
+ * tells this node of the return.
+ */
+static void former_peers_take(void)
+{
+	struct hb_roster roster = { };
+	const struct hb_listed *listed;
+	struct act_node *node, *each;
+
+	for (node = act.nodes; node < act.nodes + act.n; node++) {
+		if (node->service || node->peer_ns == act.now_ns ||
+		    (!node->dead && !node->out))
+			continue;
+		look_again(1000);
+		if (!roster.n)
+			hb_roster_read(&roster);
+		listed = hb_roster_find(&roster, node->name);
+		if (!listed || listed->state != HB_ROSTER_UP)
+			continue;
+		for (each = act.nodes; each < act.nodes + act.n; each++)
+			if (each->member == node->member)
+				node_take(each, true, false, false);
+	}
+	free(roster.v);
+}
+
 /* Returns an exit code. */
 static int peers_take(void)
 {
@@ -316,6 +342,7 @@ static int peers_take(void)
 		node = act_node(&act, hb_str(peers.v[i], HB_A_PEER_NAME));
 		if (!node || node->service)
 			continue;
+		node->peer_ns = act.now_ns;
 		/* A peer that gets other neighbours in a ring lives on. */
 		if (act.cluster.cfg.val[HB_WORD_RING] &&
 		    hb_uint(peers.v[i], HB_A_PEER_REASON) == HB_REASON_GOODBYE)
@@ -333,6 +360,8 @@ static int peers_take(void)
 			look_again(1000);
 	}
 	hb_list_free(&peers);
+	if (!code)
+		former_peers_take();
 	return code || !act.cluster.n_services ? code : services_take();
 }
 
