@@ -180,8 +180,7 @@ static const char *group_problem(const struct hb_rec *group)
 	return NULL;
 }
 
-/* Observers judge only their subject. */
-static bool is_judged(const struct hb_rec *group, const struct hb_rec *member)
+bool hb_group_judges(const struct hb_rec *group, const struct hb_rec *member)
 {
 	return !group->tb[HB_A_GROUP_SUBJECT] ||
 	       !strcmp(hb_str(group, HB_A_GROUP_SUBJECT),
@@ -196,7 +195,8 @@ static bool is_problem(const struct hb_groups *groups,
 
 	group = hb_group_find(groups, hb_str(member, HB_A_MEMBER_GROUP));
 	if (group && group->tb[HB_A_GROUP_SUBJECT])
-		return is_judged(group, member) && state > HB_MEMBER_STATE_UP;
+		return hb_group_judges(group, member) &&
+		       state > HB_MEMBER_STATE_UP;
 	return state != HB_MEMBER_STATE_UP ||
 	       hb_uint(member, HB_A_MEMBER_DIFFERENCE);
 }
@@ -251,7 +251,7 @@ static void members_print(struct hb_out *out, const struct hb_list *members,
 		hb_fmt_attr(members->v[i], HB_A_MEMBER_NAME, name,
 			    sizeof(name));
 		printf("  %-*s  ", (int)width, name);
-		if (is_judged(group, members->v[i]))
+		if (hb_group_judges(group, members->v[i]))
 			verdict_print(members->v[i]);
 		else
 			printf("observer");

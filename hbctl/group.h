@@ -22,6 +22,8 @@ const struct hb_rec *hb_member_find(const struct hb_list *members,
 				    const char *group, const char *name);
 /* Whether the end of a lease stops the application */
 bool hb_group_fences(const struct hb_rec *group);
+/* Observers judge only their subject. */
+bool hb_group_judges(const struct hb_rec *group, const struct hb_rec *member);
 /* Print each problem between two texts. With NULL, only count the problems. */
 size_t hb_groups_complain(const struct hb_groups *groups, const char *before,
 			  const char *after);

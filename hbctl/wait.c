@@ -3,11 +3,13 @@
  * reason to look again, so lost events do no harm.
  */
 #include <poll.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "event.h"
 #include "fmt.h"
 #include "group.h"
+#include "roster.h"
 
 /* Are all in this state? If not, @late says who is in another one. Returns an
  * exit code.
@@ -57,41 +59,59 @@ static int look_at_service(struct hb *hb, __u64 state, int argc, char **argv,
 	return code;
 }
 
-/* The member is in this state in each of its groups that can get there. */
-static int look_at_member(const struct hb_groups *groups, __u64 state,
+/* The member is in this state in each of its groups that can get there. In a
+ * ring, the roster also knows the deaths that other nodes have confirmed.
+ */
+static int look_at_member(const struct hb_groups *groups,
+			  const struct hb_roster *roster, __u64 state,
 			  const char *name, char *late, size_t size)
 {
 	bool takeover = state == HB_MEMBER_STATE_TAKEOVER, found = false;
+	const struct hb_listed *listed = hb_roster_find(roster, name);
 	char text[HB_FMT_SIZE], is[HB_FMT_SIZE];
 	const struct hb_rec *group, *member;
 	size_t i;
 
 	hb_fmt_text(name, text, sizeof(text));
+	if (listed && listed->state == HB_ROSTER_DOWN)
+		return 0;
 	for (i = 0; i < groups->list.n; i++) {
 		group = groups->list.v[i];
 		member = hb_member_find(&groups->members,
 					hb_str(group, HB_A_GROUP_NAME), name);
-		if (!member || (takeover && !hb_group_fences(group)))
+		if (!member || !hb_group_judges(group, member) ||
+		    (takeover && !hb_group_fences(group)))
 			continue;
 		found = true;
 		hb_fmt_attr(member, HB_A_MEMBER_STATE, is, sizeof(is));
 		if (hb_uint(member, HB_A_MEMBER_STATE) < state)
 			snprintf(late, size, "%s is still %s", text, is);
 	}
-	return found ? 0 : hb_fail(HB_EXIT_NOSUCH,
-				   "this node shares no group%s with '%s'",
-				   takeover ? " that fences" : "", text);
+	if (found)
+		return 0;
+	if (!listed)
+		return hb_fail(HB_EXIT_NOSUCH,
+			       "this node shares no group%s with '%s'",
+			       takeover ? " that fences" : "", text);
+	snprintf(late, size, "%s is still %s", text,
+		 hb_roster_states[listed->state]);
+	return 0;
 }
 
 static int look_at_members(struct hb *hb, __u64 state, int argc, char **argv,
 			   char *late, size_t size)
 {
 	struct hb_groups groups = { };
+	struct hb_roster roster = { };
 	int code = hb_groups_read(hb, "wait", &groups);
 
+	if (state == HB_MEMBER_STATE_CONFIRMED)
+		hb_roster_read(&roster);
 	*late = 0;
 	while (!code && argc--)
-		code = look_at_member(&groups, state, *argv++, late, size);
+		code = look_at_member(&groups, &roster, state, *argv++, late,
+				      size);
+	free(roster.v);
 	hb_groups_free(&groups);
 	return code;
 }

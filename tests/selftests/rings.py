@@ -117,6 +117,27 @@ def test_half_of_the_observers_confirm_nothing(crowd):
     events(crowd)
 
 
+def test_wait_confirmed(crowd):
+    """Six observers confirm by themselves. Any other node needs the roster."""
+    dead = crowd.nodes[0]
+    names = {peer["name"] for peer in dead.peers()}
+
+    def wait(node):
+        crowd.use_roster_of(node)
+        return node.hbctl("wait", "confirmed", dead.name, "--timeout", "1ms")[0]
+    with crowd.dead([dead]):
+        time.sleep((K + 2) * T)
+        codes = [wait(node) for node in crowd.nodes if node.name in names]
+        far = next(node for node in crowd.nodes[1:] if node.name not in names)
+        before = wait(far)
+        write(crowd.use_roster_of(far), f"self {far.name} 1\n{dead.name} {dead.address} down 1 1\n")
+        after = wait(far)
+    time.sleep(4 * T)
+    apply(crowd, [far])
+    events(crowd)
+    assert codes.count(0) >= 6 and (before, after) == (124, 0), (codes, before, after)
+
+
 def test_loss_and_stalls(crowd):
     """Every 4 T, 5 % of the nodes neither send nor hear for up to 1.8 T."""
     crowd.nft("add rule ip t loss numgen random mod 100 0 drop")
