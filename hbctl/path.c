@@ -59,10 +59,14 @@ bool hb_path_advice(const struct hb_rec *path, char *buf, size_t size)
 
 	if (state != HB_STATE_INIT && state != HB_STATE_DOWN)
 		return false;
-	if (path->tb[HB_A_PATH_OBSTACLE] && obstacle < ARRAY_SIZE(advice))
+	if (hb_uint(path, HB_A_PATH_REASON) == HB_REASON_CARRIER)
+		text = "this machine has no link there; check its cable";
+	else if (path->tb[HB_A_PATH_OBSTACLE] && obstacle < ARRAY_SIZE(advice))
 		text = advice[obstacle];
 	else if (state == HB_STATE_INIT)
 		text = silence;
+	else if (hb_uint(path->parent, HB_A_PEER_STATE) == HB_STATE_UP)
+		text = "this path has failed, but the peer is up";
 	if (text)
 		snprintf(buf, size, text, hb_uint(path, HB_A_PATH_PORT));
 	return text;
