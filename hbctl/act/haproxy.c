@@ -124,7 +124,9 @@ static int servers_find(const char *path, const struct act_node *node,
 		       path);
 }
 
-/* HAProxy answers a command that worked with an empty line. */
+/* HAProxy answers a command that worked with an empty line. A server with
+ * "track" gets its health from another server, and its state does not say so.
+ */
 static int answers_check(FILE *in)
 {
 	char *line = NULL;
@@ -134,7 +136,7 @@ static int answers_check(FILE *in)
 	/* HAProxy drops the other commands if the connection ends early. */
 	while (getline(&line, &size, in) > 0) {
 		line[strcspn(line, "\n")] = 0;
-		if (*line && !code)
+		if (*line && !code && !strstr(line, "on a tracking server"))
 			code = hb_fail(HB_EXIT_KERNEL, "HAProxy: %s", line);
 	}
 	free(line);

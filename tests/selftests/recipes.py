@@ -18,6 +18,11 @@ from act import acting, connection, dead_set
 from fleet import Fleet
 from nodes import Node, check, enter, skip, wait_for
 
+TRACKING = """backend checked
+    server one 10.0.0.2:82 check inter 1h
+backend tracking
+    server one 10.0.0.2:83 track checked/one
+"""
 FRONTEND = """
 defaults
     mode tcp
@@ -83,13 +88,14 @@ def test_haproxy(fleet):
     os.makedirs("/run/haproxy", exist_ok=True)
     config = f"{fleet.folder}/haproxy.cfg"
     with open(config, "w", encoding="ascii") as file:
-        file.write(blocks(HAPROXY)[0] + FRONTEND)
+        file.write(blocks(HAPROXY)[0] + FRONTEND + TRACKING)
     here, dead, other, user = fleet.nodes
     with served(dead, 2) as first, served(other, 3) as second, \
             program(here, "haproxy", "-db", "-f", config), client(user) as one:
         wait_for("HAProxy", lambda: not one.connect_ex(("10.0.0.1", 80)))
-        with first.accept()[0], acting(fleet), dead.silent():
+        with first.accept()[0], acting(fleet) as actor, dead.silent():
             moves(one, user, second)
+            actor.wait("admin.sock: done because n2 is down")
 
 
 def test_service(fleet):
