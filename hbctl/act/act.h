@@ -142,8 +142,10 @@ void act_busy_update(const struct act_node *node);
 int act_tcp_abort(const struct act *act, const struct act_node *node);
 int act_haproxy(const char *socket, const struct act_node *node, bool down);
 int act_track_file(const char *pattern, const char *node, bool down);
-int act_nftables(const char *const set[], const struct hb_cfg *node,
-		 unsigned int port, bool down);
+int act_nftables(const char *const set[], const struct act_node *node,
+		 bool down);
+/* Warn if the action would fail at a death. */
+void act_nftables_check(const char *const set[], const struct act_node *node);
 
 /* tcp.c: milliseconds since this machine received anything from the node over
  * TCP, or a negative number without a connection

@@ -29,10 +29,13 @@ static int add(struct act_node *node, const struct hb_cfg *cfg)
 	if (!jobs && node->n_jobs + cfg->n_actions)
 		return hb_fail(HB_EXIT_KERNEL, "out of memory");
 	node->jobs = jobs;
-	for (i = 0; i < cfg->n_actions; i++)
+	for (i = 0; i < cfg->n_actions; i++) {
 		node->jobs[node->n_jobs++] = (struct act_job){
 			.action = &cfg->actions[i],
 		};
+		if (cfg->actions[i].kind == HB_ACTION_NFTABLES)
+			act_nftables_check(cfg->actions[i].arg, node);
+	}
 	return 0;
 }
 
@@ -54,8 +57,7 @@ static int job_do(const struct act *act, const struct hb_action *action,
 	case HB_ACTION_TRACK_FILE:
 		return act_track_file(action->arg[0], node->member->name, down);
 	case HB_ACTION_NFTABLES:
-		return act_nftables(action->arg, &node->member->cfg,
-				    act_port(node), down);
+		return act_nftables(action->arg, node, down);
 	}
 	return 0;
 }
@@ -82,8 +84,9 @@ static void job_end(const struct act_node *node, struct act_job *job,
 	else if (status)
 		act_log(ACT_FAILED, name, "%s for %s failed", text, name);
 	else
-		act_log(ACT_ACTION, name, "%s: done because %s is %s", text,
-			name, job_cause(node, job));
+		act_log(ACT_ACTION, name, "%s: %s because %s is %s", text,
+			job->down ? "done" : "undone", name,
+			job_cause(node, job));
 }
 
 static void job_fork(const struct act *act, const struct act_node *node,

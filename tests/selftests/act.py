@@ -198,6 +198,9 @@ def test_a_node_leaves(fleet):
 
 
 def test_an_action_fails(fleet):
+    with acting(fleet, "--dry-run") as actor:
+        actor.wait("the set ip late dead is missing")
+        check("other sets", actor.says("filter dead is missing"), False)
     with acting(fleet) as actor, fleet.nodes[3].silent():
         actor.wait("nftables: Error: No such file or directory")
         here, nft = fleet.nodes[0], ("ip", "netns", "exec", fleet.nodes[0].space, "nft")
@@ -269,11 +272,11 @@ def test_a_node_returns_during_an_action(fleet):
         with fleet.nodes[1].silent():
             wait_for("the death", lambda: content(fleet.track) == "1")
         wait_for("the return", lambda: content(fleet.track) == "0")
-        for state in "down", "up":
+        for text in "done because n2 is down", "undone because n2 is up":
             with haproxy.accept()[0] as asked:
                 asked.recv(99)
                 asked.send(b"# srv_check_state\n")
-            actor.wait(f"haproxy: done because n2 is {state}")
+            actor.wait(f"haproxy: {text}")
     fleet.of_node["n2"].pop(0)
     fleet.write(fleet.keys[:1])
 
