@@ -399,7 +399,7 @@ static void draw_events(const struct hb_top *top, int y)
 
 static void draw_help(const struct hb_top *top)
 {
-	const char *hint = getenv("HBCTL_TOP_HINT");
+	const char *hint = *top->filter ? NULL : getenv("HBCTL_TOP_HINT");
 	char filter[HB_FMT_SIZE];
 
 	line_start(LINES - 1);

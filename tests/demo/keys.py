@@ -2,18 +2,22 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # keys.py COMMAND...: run a command in a terminal of its own. The keys 1, 2 and 3 also
-# stop and start nodes.
+# stop and start nodes, unless the user types a filter.
 
 import os
 import pty
 import subprocess
 import sys
 
+filtering = False
+
 
 def read(fd):
+    global filtering
     keys = os.read(fd, 1024)
     for key in keys.decode(errors="ignore"):
-        if key in "123":
+        filtering = key == "/" or filtering and key not in "\r\n\033"
+        if key in "123" and not filtering:
             subprocess.run(("./top.sh", "toggle", key), check=False)
     return keys
 
