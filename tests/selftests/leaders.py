@@ -328,6 +328,7 @@ def move_etcd_leader(fleet, number):
 
 def test_patroni(fleet):
     _, rules, conf, env = blocks("patroni")
+    conf = conf.replace("DryRun=yes", "")       # step 6
     os.chmod(fleet.folder, 0o755)
     with cluster(fleet, conf, env) as start:
         units, clients = {}, {}
