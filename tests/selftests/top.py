@@ -4,10 +4,12 @@
 # `hbctl top` in a terminal: what is on the screen, and what the keys do.
 
 import contextlib
+import re
 import subprocess
 import sys
+import time
 
-from nodes import HBCTL, ROOT, Node, add_both, check, run_tests, wait_for
+from nodes import HBCTL, ROOT, Node, add_both, check, plug, run_tests, wait_for
 from terminal import Terminal
 
 OFF = {"name": "aa-off", "path": [{"addr4": "10.0.0.3"}], "auth": "none", "enabled": 0}
@@ -100,6 +102,16 @@ def it_needs_no_colours(a, _b):
             check("colours", terminal.colours() != {"default"}, colours)
 
 
+def loss_counts_on_all_paths(a, b):
+    plug(a, b, "eth1", 1)
+    for node, name, number in (a, "b", 2), (b, "a", 1):
+        node.do("path-new", {"name": name, "path": [{"addr4": f"10.1.0.{number}"}]})
+    with top(a) as terminal:
+        for loss, shown in (0, " 0% "), (40, r"[1-9][\d.]*% "):
+            with b.silent("eth0", f"loss {loss}%"):
+                terminal.wait_for(shown, lambda lines: re.search(shown, "".join(lines[2:6])))
+
+
 def broken_services_come_first(a, b):
     for number in range(20):
         b.do("service-new", {"name": f"web{number}", "state": "up"})
@@ -120,6 +132,10 @@ def the_demo_stops_nodes(_a, _b):
     for count, state in ("3 up", "up"), ("1 down, 2 up", "down, timeout"), ("3 up", "up"):
         shows(terminal, f"3 peers, {count}", f"n2             {state}")
         terminal.press("2")
+    terminal.press("/n1\n")
+    shows(terminal, "filter: n1")
+    time.sleep(5)
+    shows(terminal, "3 peers, 1 down, 2 up")
     terminal.press("q")
     check("exit code", terminal.status(), 0)
 
@@ -134,5 +150,6 @@ def the_module_can_go_and_return(a, _b):
 
 
 sys.exit(run_tests([problems_come_first, keys_sort_and_filter, it_fits_any_terminal,
-                    it_scrolls_to_the_last_peer, it_needs_no_colours, broken_services_come_first,
-                    the_demo_stops_nodes, the_module_can_go_and_return]))
+                    it_scrolls_to_the_last_peer, it_needs_no_colours, loss_counts_on_all_paths,
+                    broken_services_come_first, the_demo_stops_nodes,
+                    the_module_can_go_and_return]))

@@ -1,0 +1,34 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# hb's timers leave an isolated CPU alone, even if a process on this CPU starts them.
+# Needs two CPUs, and isolcpus=1.
+
+# shellcheck source-path=SCRIPTDIR
+. "$(dirname "$0")/lib.sh"
+
+TRACING=/sys/kernel/tracing
+
+timers_on()
+{
+	grep -c hb_timer: "$TRACING/per_cpu/cpu$1/trace"
+}
+
+test_no_timer_on_an_isolated_cpu()
+{
+	echo > $TRACING/trace
+	echo 1 > $TRACING/events/hb/hb_timer/enable
+	taskset -p 2 $$ > /dev/null
+	meet interval 10ms auth none
+	pause_ms 100
+	taskset -p 1 $$ > /dev/null
+	echo 0 > $TRACING/events/hb/hb_timer/enable
+	check_num "timers on CPU 0" "$(timers_on 0)" -gt 0
+	check_eq "timers on CPU 1" "$(timers_on 1)" 0
+}
+
+need_module
+need taskset
+[[ $(< /proc/cmdline) == *isolcpus=1* ]] || skip_all "CPU 1 is not isolated"
+setup_pair
+run_tests
