@@ -89,7 +89,8 @@ void ring_member(const char *name, const char *address,
 		if (!node)
 			exit(hb_fail(HB_EXIT_KERNEL, "out of memory"));
 		node->state = state;
-		node->news = HB_ROSTER_UP;
+		/* Handlers can remember a death that the roster forgot. */
+		node->news = started ? NO_NEWS : HB_ROSTER_UP;
 		node->told = started ? HB_ROSTER_STATES : state;
 	}
 	if (address && strcmp(node->address, address)) {

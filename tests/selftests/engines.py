@@ -20,6 +20,7 @@ from pages import blocks
 from rings import main
 
 nodes.WAIT = 300
+HANDLER = "-event-handler=user=read name; echo $SERF_USER_LTIME $SERF_USER_EVENT $name >> /run/news"
 
 
 class Cluster(contextlib.ExitStack):
@@ -31,6 +32,7 @@ class Cluster(contextlib.ExitStack):
         run("sh", "-ec", "rm -rf /etc/hb; mkdir -p /etc/hb /etc/serf\n" + blocks("rings")[0])
         write("/etc/hb/hb.conf", read("/etc/hb/hb.conf").replace("serf", engine) +
               "Interval=300ms\nMultiplier=3\n")
+        write("/run/news", "")
         if engine == "etcd":
             url = f"http://{ROUTER}:2379"
             os.environ["ETCDCTL_ENDPOINTS"] = f"{ROUTER}:1,{url}"
@@ -59,6 +61,13 @@ class Cluster(contextlib.ExitStack):
     def log(self, node, program="hb-ring"):
         return read(f"{self.crowd.folder}/{node.name}.{program}")
 
+    def news(self, node):
+        """What a handler has got about the node, in the order of the engine"""
+        if self.engine == "etcd":
+            return self.etcdctl(f"get --print-value-only /hb/news/{node.name}").split()
+        events = re.findall(rf"(\d+) hb-(\w+) {node.name}\n", read("/run/news"))
+        return [state for _, state in sorted(events, key=lambda event: int(event[0]))]
+
     def join(self, count):
         for node in self.crowd.grow(count):
             self.nodes.append(node)
@@ -69,7 +78,8 @@ class Cluster(contextlib.ExitStack):
                 {"name": "old", "path": [{"addr4": ROUTER}], "auth": "none", "enabled": 0}]})
             check("at boot", node.hbctl("apply")[0], 0)
             if self.engine == "serf":
-                node.agent = self.start(node, "serf", "agent", "-config-dir=/etc/serf",
+                handler = [HANDLER] if node is self.nodes[0] else []
+                node.agent = self.start(node, "serf", "agent", "-config-dir=/etc/serf", *handler,
                                         f"-node={node.name}", f"-snapshot=/run/{node.name}")
                 wait_for("the agent", lambda: "running" in self.log(node, "serf"))
             node.daemon = self.start(node, "hb-ring", again=True)
@@ -156,6 +166,8 @@ def live(crowd, engine, *more):
         check("members", cluster.nodes[2].hbctl("members"),
               (0, blocks("rings")[2].splitlines()[1] + "\n"))
         cluster.grow(1)
+        # An unknown node can be one that died long ago.
+        wait_for("news of a new node", lambda: "up" in cluster.news(cluster.nodes[3]))
         cluster.grow(8)
         check("deaths", [node.name for node in cluster.nodes if "down" in cluster.log(node)], [])
         last = cluster.nodes[-1]
