@@ -42,6 +42,8 @@ static struct hb_roster roster;
 static const struct engine *engine;
 static char *file = "/etc/hb/hb.conf";
 static bool unsaved, unapplied = true, started;
+/* The engine has sent something just before this round. */
+static bool awake;
 /* The time of this round, of the next round, and of changes without an event */
 static __u64 now, next, first_change, last_change;
 /* Until then, the last news of a death is recent. */
@@ -359,6 +361,9 @@ static bool observe(const struct hb_groups *groups, const struct hb_rec *group,
 	node->speaks = state;
 	if (!is_due(node->speak_ns))
 		return true;
+	/* A stalled engine would spread the news when they are outdated. */
+	if (!awake && engine->ping)
+		return engine->ping();
 	node->speak_ns = now + AGAIN_NS;
 	is_due(node->speak_ns);
 	return engine->publish(subject, state);
@@ -437,7 +442,8 @@ static int run(int fd)
 		return hb_report(hb_error(hb.conn), "events", NULL);
 	while (!hb_events_skip(hb.conn)) {
 		now = hb_clock_ns(CLOCK_MONOTONIC);
-		if ((pfd[0].revents && !engine->take()) ||
+		awake = pfd[0].revents;
+		if ((awake && !engine->take()) ||
 		    (now >= tend && !engine->tend()))
 			return HB_EXIT_KERNEL;
 		if (now >= tend)

@@ -14,12 +14,14 @@
  * @take: the descriptor is readable
  * @tend: called every ENGINE_TEND_S seconds
  * @publish: tell all nodes the state of a node
+ * @ping: make the descriptor readable; only if @publish does not wait
  */
 struct engine {
 	int (*open)(const char *place);
 	bool (*take)(void);
 	bool (*tend)(void);
 	bool (*publish)(const char *name, enum hb_roster_state state);
+	bool (*ping)(void);
 };
 
 #define ENGINE_TEND_S	10

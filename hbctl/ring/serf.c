@@ -21,6 +21,7 @@ static struct msgpack_unpacker input;
 static struct msgpack_sbuffer output;
 static struct msgpack_packer packer;
 static unsigned int lists;
+static bool pinged;
 
 static void put(const char *text)
 {
@@ -133,6 +134,7 @@ static bool serf_take(void)
 	if (len <= 0)
 		return !hb_fail(1, "serf: %s",
 				len ? strerror(errno) : "the agent has ended");
+	pinged = false;
 	msgpack_unpacker_buffer_consumed(&input, len);
 	while (ok && (ret = msgpack_unpacker_next(&input, &item)))
 		ok = ret > 0 ? item_take(&item.data) :
@@ -210,6 +212,15 @@ static bool serf_publish(const char *name, enum hb_roster_state state)
 	return flush();
 }
 
+static bool serf_ping(void)
+{
+	if (pinged)
+		return true;
+	pinged = true;
+	put_command("stats", 0);
+	return flush();
+}
+
 const struct engine serf_engine = {
-	serf_open, serf_take, serf_tend, serf_publish,
+	serf_open, serf_take, serf_tend, serf_publish, serf_ping,
 };

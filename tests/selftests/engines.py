@@ -202,6 +202,21 @@ def live(crowd, engine, *more):
             test(cluster, last)
 
 
+def agent_stalls(cluster, node):
+    """An observer has no agent while the node dies and returns."""
+    observer = next(other for other in cluster.nodes[1:] if f"'{node.name}'" in str(other.peers()))
+    cluster.pause(observer, signal.SIGSTOP)
+    with cluster.crowd.dead([node]):
+        wait_for("the death", lambda: cluster.news(node)[-1] == "down")
+        time.sleep(25)
+    wait_for("the return", lambda: cluster.news(node)[-1] == "up")
+    time.sleep(5)
+    old = len(cluster.news(node))
+    cluster.pause(observer, signal.SIGCONT)
+    cluster.settle()
+    assert "down" not in cluster.news(node)[old:], cluster.news(node)
+
+
 def agent_leaves(cluster, node):
     cluster.pause(node, signal.SIGINT)
     wait_for("serf", lambda: serf_says(cluster, cluster.nodes[0], "Leave"))
@@ -241,7 +256,7 @@ def address_changes(cluster, node):
 
 
 def test_serf(crowd):
-    live(crowd, "serf", agent_leaves)
+    live(crowd, "serf", agent_stalls, agent_leaves)
 
 
 def test_etcd(crowd):
