@@ -2,11 +2,13 @@
 /* etcd through its JSON gateway. libcurl brings HTTP and TLS. */
 #include <curl/curl.h>
 #include <errno.h>
+#include <netinet/tcp.h>
 #include <resolv.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "../cmd.h"
@@ -23,6 +25,11 @@ static void set_from_env(int option, const char *name)
 		curl_easy_setopt(curl, option, getenv(name));
 }
 
+void etcd_timeout(long ms)
+{
+	curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, ms);
+}
+
 bool etcd_open(long timeout_ms)
 {
 	endpoints = getenv("ETCDCTL_ENDPOINTS") ?: "127.0.0.1:2379";
@@ -30,7 +37,7 @@ bool etcd_open(long timeout_ms)
 	curl = curl_easy_init();
 	if (!curl)
 		return !hb_fail(1, "out of memory");
-	curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, timeout_ms);
+	etcd_timeout(timeout_ms);
 	curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, error);
 	curl_easy_setopt(curl, CURLOPT_PROXY, "");
 	if (getenv("ETCDCTL_CACERT") || getenv("ETCDCTL_CERT"))
@@ -84,24 +91,44 @@ static json_t *post(const char *path, const json_t *request)
 	return reply;
 }
 
+/* A dead host ends the connection after 4 s. */
+static int probe_often(void *unused, int fd, curlsocktype type)
+{
+	const int on = 1, probes = 3;
+
+	(void)unused;
+	(void)type;
+	setsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(on));
+	setsockopt(fd, IPPROTO_TCP, TCP_KEEPIDLE, &on, sizeof(on));
+	setsockopt(fd, IPPROTO_TCP, TCP_KEEPINTVL, &on, sizeof(on));
+	setsockopt(fd, IPPROTO_TCP, TCP_KEEPCNT, &probes, sizeof(probes));
+	return CURL_SOCKOPT_OK;
+}
+
 /* A child waits for the replies, on a connection of its own. */
 int etcd_stream(const char *path, json_t *request)
 {
-	int fd[2], pid = pipe(fd) ?: fork();
+	static int pid, stream;
+	int fd[2];
 	FILE *fp;
 
+	if (pid > 0 && !kill(pid, SIGKILL))
+		waitpid(pid, NULL, 0);
+	pid = pipe(fd) ?: fork();
 	if (pid < 0)
 		return hb_fail(-1, "etcd: %s", strerror(errno));
 	if (pid) {
 		json_decref(request);
 		close(fd[1]);
-		return fd[0];
+		stream = stream ? dup2(fd[0], stream) : dup(fd[0]);
+		close(fd[0]);
+		return stream;
 	}
 	prctl(PR_SET_PDEATHSIG, SIGKILL);
 	close(fd[0]);
 	curl = curl_easy_duphandle(curl);
-	curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, 0L);
-	curl_easy_setopt(curl, CURLOPT_TCP_KEEPALIVE, 1L);
+	etcd_timeout(0);
+	curl_easy_setopt(curl, CURLOPT_SOCKOPTFUNCTION, probe_often);
 	fp = fdopen(fd[1], "w");
 	_exit(!fp || setvbuf(fp, NULL, _IONBF, 0) ||
 	      !transfer(path, request, fp));
@@ -153,6 +180,13 @@ void etcd_rewind(void)
 	endpoint = endpoints;
 }
 
+void etcd_skip(void)
+{
+	const char *comma = strchr(endpoint, ',');
+
+	endpoint = comma ? comma + 1 : endpoints;
+}
+
 json_t *etcd_call(const char *path, json_t *request)
 {
 	json_t *reply = attempt(path, request);
@@ -169,7 +203,7 @@ json_t *etcd_call(const char *path, json_t *request)
 		hb_warn("etcd at %.*s: %s", (int)len, endpoint, error);
 	failing = !reply;
 	if (failing)
-		endpoint = endpoint[len] ? endpoint + len + 1 : endpoints;
+		etcd_skip();
 	return reply;
 }
 

@@ -10,11 +10,16 @@
 #include <linux/types.h>
 
 bool etcd_open(long timeout_ms);
+void etcd_timeout(long ms);
 /* Frees @request. After an error, the next call tries the next endpoint. */
 json_t *etcd_call(const char *path, json_t *request);
 /* The next call goes to the first endpoint again. */
 void etcd_rewind(void);
-/* The same for endless replies. Returns a pipe with a reply a line, or -1. */
+/* The next call goes to the next endpoint. */
+void etcd_skip(void);
+/* For endless replies. Returns a pipe with a reply a line, or -1. A new stream
+ * replaces the old one, and has the same descriptor.
+ */
 int etcd_stream(const char *path, json_t *request);
 /* This end of the last connection */
 const char *etcd_own_address(void);

@@ -11,11 +11,20 @@
 #include "../etcd/etcd.h"
 #include "ring.h"
 
-#define DAY_S	(24 * 3600)
+#define DAY_S		(24 * 3600)
+#define TIMEOUT_MS	5000
+/* After this time, a call goes to the next endpoint. */
+#define HURRY_MS	2000
 
 static const char *prefix;
 static json_t *lease;
+/* The watch, its request, and the bytes of its incomplete line */
 static int watch;
+static json_t *range;
+static size_t pending;
+/* The watch has delivered a line, and all changes up to this revision. */
+static bool worked;
+static __u64 revision;
 
 static json_t *key_of(const char *folder, const char *name)
 {
@@ -25,15 +34,63 @@ static json_t *key_of(const char *folder, const char *name)
 	return etcd_encode(key);
 }
 
+/* Each try goes to the next endpoint. */
+static json_t *member_get(const char *name, int tries)
+{
+	json_t *reply = NULL;
+
+	while (!reply && tries--)
+		reply = etcd_call("kv/range",
+				  json_pack("{s:o}", "key",
+					    key_of("/members/", name)));
+	return reply;
+}
+
+static bool watch_open(void)
+{
+	json_object_set_new(range, "start_revision",
+			    json_integer(revision + 1));
+	watch = etcd_stream("watch",
+			    json_pack("{s:O}", "create_request", range));
+	pending = 0;
+	worked = false;
+	return watch >= 0;
+}
+
+/* Go on at an endpoint that answers. The call also renews an old token. */
+static bool watch_move(void)
+{
+	json_t *reply = member_get("", 2);
+	bool ok = reply && watch_open();
+
+	json_decref(reply);
+	return ok;
+}
+
+/* The watch must not stay at an endpoint that fails. */
+static json_t *call(const char *path, json_t *request)
+{
+	json_t *reply;
+
+	if (!watch)
+		return etcd_call(path, request);
+	etcd_timeout(HURRY_MS);
+	reply = etcd_call(path, json_incref(request));
+	etcd_timeout(TIMEOUT_MS);
+	if (!reply && watch_move())
+		return etcd_call(path, request);
+	json_decref(request);
+	return reply;
+}
+
 static bool put(const char *folder, const char *name, const char *value,
 		json_t *id)
 {
 	json_t *reply, *key = key_of(folder, name);
 	bool ok;
 
-	reply = etcd_call("kv/put",
-			  json_pack("{s:o,s:o,s:O}", "key", key, "value",
-				    etcd_encode(value), "lease", id));
+	reply = call("kv/put", json_pack("{s:o,s:o,s:O}", "key", key, "value",
+					 etcd_encode(value), "lease", id));
 	ok = reply;
 	json_decref(reply);
 	return ok;
@@ -41,10 +98,9 @@ static bool put(const char *folder, const char *name, const char *value,
 
 static json_t *lease_grant(int seconds)
 {
-	json_t *id, *reply = etcd_call("lease/grant",
-				       json_pack("{s:i}", "TTL", seconds));
+	json_t *reply = call("lease/grant", json_pack("{s:i}", "TTL", seconds));
+	json_t *id = json_incref(json_object_get(reply, "ID"));
 
-	id = json_incref(json_object_get(reply, "ID"));
 	json_decref(reply);
 	return id;
 }
@@ -69,6 +125,7 @@ static void pair_take(const json_t *pair)
 {
 	char key[512] = "", value[64], *rest = key + strlen(prefix);
 
+	revision = etcd_number(pair, "mod_revision");
 	etcd_decode(json_object_get(pair, "key"), key, sizeof(key));
 	etcd_decode(json_object_get(pair, "value"), value, sizeof(value));
 	if (!strncmp(rest, "/members/", 9))
@@ -76,7 +133,7 @@ static void pair_take(const json_t *pair)
 			    *value ? HB_ROSTER_UP : HB_ROSTER_SUSPECT);
 	else if (!strncmp(rest, "/news/", 6) ||
 		 (watch && !strncmp(rest, "/weak/", 6)))
-		ring_news(rest + 6, value, etcd_number(pair, "mod_revision"));
+		ring_news(rest + 6, value, revision);
 }
 
 static bool line_take(const char *line, size_t len)
@@ -89,35 +146,38 @@ static bool line_take(const char *line, size_t len)
 	json_array_foreach(json_object_get(result, "events"), i, event)
 		pair_take(json_object_get(event, "kv"));
 	json_decref(reply);
+	worked = true;
 	return ok || !hb_fail(1, "etcd has canceled the watch");
 }
 
 static bool etcd_take(void)
 {
-	static size_t len;
 	static char *buf;
 	char *line, *end;
 	ssize_t got;
 
-	buf = realloc(buf, len + 65536);
-	got = buf ? read(watch, buf + len, 65536) : -1;
-	if (got <= 0)
-		return !hb_fail(1, "the connection to etcd has ended");
-	len += got;
-	for (line = buf; (end = memchr(line, '\n', len)); line = end + 1) {
+	buf = realloc(buf, pending + 65536);
+	got = buf ? read(watch, buf + pending, 65536) : -1;
+	if (got <= 0) {
+		hb_warn("the connection to etcd has ended");
+		etcd_skip();
+		return worked && watch_move();
+	}
+	pending += got;
+	for (line = buf; (end = memchr(line, '\n', pending)); line = end + 1) {
 		if (!line_take(line, end - line))
 			return false;
-		len -= end + 1 - line;
+		pending -= end + 1 - line;
 	}
-	memmove(buf, line, len);
+	memmove(buf, line, pending);
 	return true;
 }
 
-/* This also notices a dead endpoint, which the watch does not. */
+/* This also notices an etcd that hangs, which the watch does not. */
 static bool etcd_tend(void)
 {
-	json_t *reply = etcd_call("lease/keepalive",
-				  json_pack("{s:O}", "ID", lease));
+	json_t *reply = call("lease/keepalive",
+			     json_pack("{s:O}", "ID", lease));
 	bool ok = etcd_number(json_object_get(reply, "result"), "TTL");
 
 	if (reply && !ok)
@@ -143,17 +203,12 @@ static bool join(void)
 {
 	const char *name = getenv("HB_NAME"), *address = getenv("HB_ADDRESS");
 	char host[HB_NAME_MAX + 2] = "";
-	json_t *reply = NULL;
-	int tries;
+	json_t *reply;
 
 	gethostname(host, sizeof(host) - 1);
 	name = name ?: host;
 	ring_self(name);
-	/* Each try goes to the next endpoint. */
-	for (tries = 0; !reply && tries < 7; tries++)
-		reply = etcd_call("kv/range",
-				  json_pack("{s:o}", "key",
-					    key_of("/members/", name)));
+	reply = member_get(name, 7);
 	if (!reply)
 		return false;
 	address = strdupa(address ?: etcd_own_address());
@@ -168,12 +223,11 @@ static bool join(void)
 
 static int etcd_start(const char *place)
 {
-	json_t *range, *reply, *pair;
-	__u64 revision;
+	json_t *reply, *pair;
 	size_t i;
 
 	prefix = place;
-	if (!etcd_open(5000) || !join())
+	if (!etcd_open(TIMEOUT_MS) || !join())
 		return -1;
 	/* The character after the slash is 0. */
 	range = json_pack("{s:o,s:o}", "key", key_of("/", ""), "range_end",
@@ -185,11 +239,7 @@ static int etcd_start(const char *place)
 		pair_take(pair);
 	revision = etcd_number(json_object_get(reply, "header"), "revision");
 	json_decref(reply);
-	json_object_set_new(range, "start_revision",
-			    json_integer(revision + 1));
-	watch = etcd_stream("watch",
-			    json_pack("{s:o}", "create_request", range));
-	return watch;
+	return watch_open() ? watch : -1;
 }
 
 const struct engine etcd_engine = {

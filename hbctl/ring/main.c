@@ -448,6 +448,8 @@ static int run(int fd)
 			return HB_EXIT_KERNEL;
 		if (now >= tend)
 			tend = now + ENGINE_TEND_S * SECOND;
+		/* The engine can take seconds. */
+		now = hb_clock_ns(CLOCK_MONOTONIC);
 		next = tend;
 		code = round_run();
 		if (code)

@@ -11,6 +11,7 @@ import signal
 import subprocess
 import sys
 import time
+import types
 
 import nodes
 from crowd import ROUTER, write
@@ -20,6 +21,8 @@ from pages import blocks
 from rings import main
 
 nodes.WAIT = 300
+# A second address of etcd plays another host.
+HOST = types.SimpleNamespace(address="10.0.255.253")
 HANDLER = "-event-handler=user=read name; echo $SERF_USER_LTIME $SERF_USER_EVENT $name >> /run/news"
 
 
@@ -34,7 +37,8 @@ class Cluster(contextlib.ExitStack):
               "Interval=300ms\nMultiplier=3\n")
         write("/run/news", "")
         if engine == "etcd":
-            url = f"http://{ROUTER}:2379"
+            crowd.switch.ip(f"addr add {HOST.address} dev lo")
+            url = f"http://{HOST.address}:2379,http://{ROUTER}:2379"
             os.environ["ETCDCTL_ENDPOINTS"] = f"{ROUTER}:1,{url}"
             self.start(crowd.switch, "etcd", "--data-dir", f"{crowd.folder}/etcd",
                        "--listen-client-urls", url, "--advertise-client-urls", url,
@@ -50,7 +54,7 @@ class Cluster(contextlib.ExitStack):
 
     def start(self, node, program, *words, again=False):
         self.crowd.use_roster_of(node)
-        loop = ("sh", "-c", 'until "$@"; do sleep 5; done', "-") if again else ()
+        loop = ("sh", "-c", 'until "$@"; do echo RESTART; sleep 5; done', "-") if again else ()
         with open(f"{self.crowd.folder}/{node.name}.{program}", "w", encoding="ascii") as log:
             process = subprocess.Popen(
                 ("nsenter", f"--net=/run/netns/{node.space}", *loop, program, *words), stdout=log,
@@ -224,6 +228,17 @@ def agent_leaves(cluster, node):
     check("its state", cluster.roster(cluster.nodes[0])[node.name][0], "left")
 
 
+def endpoint_dies(cluster, node):
+    """A node dies together with the host of an endpoint. No other hb-ring starts again."""
+    def restarts():
+        return [cluster.log(other).count("RESTART") for other in cluster.nodes if other is not node]
+    before, began = restarts(), time.monotonic()
+    with cluster.crowd.dead([HOST, node]):
+        print(f"# all know after {cluster.all_know('down', [node]) - began:.1f} s")
+    cluster.settle()
+    check("restarts", restarts(), before)
+
+
 def false_news_end(cluster, node):
     """Observers correct false news. News about a node without observers expire."""
     etcdctl = cluster.etcdctl
@@ -260,7 +275,8 @@ def test_serf(crowd):
 
 
 def test_etcd(crowd):
-    live(crowd, "etcd", outages, false_news_end, endless_changes_are_logged, address_changes)
+    live(crowd, "etcd", endpoint_dies, outages, false_news_end, endless_changes_are_logged,
+         address_changes)
 
 
 def serf_says(cluster, node, event, name=r"\S+"):
