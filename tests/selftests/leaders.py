@@ -33,24 +33,29 @@ ETCD = "http://10.0.0.3:2379"
 
 
 class Unit:
-    """What systemd does: run a command in a cgroup, and restart it."""
+    """What systemd does: run a command in a cgroup, then ExecStopPost, and restart it."""
 
-    def __init__(self, fleet, node, words, env=None, cgroup=""):
+    def __init__(self, fleet, node, words, env=None, cgroup="", post=()):
         self.log = f"{fleet.folder}/{node.name}.log"
-        self.words = ("sh", "-c", f'echo 0 > /sys/fs/cgroup/{cgroup}/cgroup.procs; '
-                      f'exec nsenter --net=/run/netns/{node.space} "$@" >> {self.log} 2>&1',
-                      "-", *words)
+        self.enter = ("sh", "-c", f'echo 0 > /sys/fs/cgroup/{cgroup}/cgroup.procs; '
+                      f'exec nsenter --net=/run/netns/{node.space} "$@" >> {self.log} 2>&1', "-")
+        self.words, self.post = words, post
         self.env, self.ended = {**os.environ, **(env or {})}, False
         self.power, self.process = threading.Lock(), None
         threading.Thread(target=self.keep, daemon=True).start()
 
+    def start(self, words):
+        return subprocess.Popen((*self.enter, *words), env=self.env, cwd="/",
+                                start_new_session=True)
+
     def keep(self):
         while not self.ended:
             with self.power:
-                self.process = subprocess.Popen(self.words, env=self.env, cwd="/",
-                                                start_new_session=True)
+                self.process = self.start(self.words)
             self.process.wait()
             time.sleep(1)
+            if self.post and not self.ended:
+                self.start(self.post).wait()
 
     def close(self):
         self.ended = True
@@ -91,11 +96,11 @@ def cluster(fleet, conf, env, *options):
     env = dict(line.split("=") for line in env.split())
     head, name, section = re.split(r"\[Group (\w+)]", conf.replace("[Cluster]", ""))
     with contextlib.ExitStack() as units:
-        def start(node, *words, fenced=False):
+        def start(node, *words, fenced=False, post=()):
             return units.enter_context(contextlib.closing(Unit(
                 fleet, node, words,
                 {key: value.replace(ETCD, endpoint(node)) for key, value in env.items()},
-                f"{node.name}.slice" if fenced else "")))
+                f"{node.name}.slice" if fenced else "", post)))
 
         start_etcd(fleet, start, options)
         for node in fleet.nodes:
@@ -129,7 +134,7 @@ def holds(node):
 
 def test_election(fleet):
     """Each line of work has a number that is as high as all numbers before."""
-    script, conf, env, _ = blocks("election")
+    script, conf, env, service = blocks("election")
     work = f"{fleet.folder}/work"
     run("touch", work)
     # hb-etcd looks at the key between any two requests of the script.
@@ -140,10 +145,15 @@ def test_election(fleet):
         name, number = read(work).split()[-2:]
         return int(name[1:]), int(number)
 
+    def serve(node):
+        folder = tempfile.mkdtemp(dir=fleet.folder) if "RuntimeDirectory=" in service else ""
+        elect = ("env", f"RUNTIME_DIRECTORY={folder}", "bash", "-c", script, "elect")
+        return start(node, *elect, "app", "sh", "-c",
+                     f"while sleep 0.2; do echo {node.name} $HB_LEASE >> {work}; done", fenced=True,
+                     post=elect if "ExecStopPost=/usr/local/bin/elect\n" in service else ())
+
     with cluster(fleet, conf, env) as start:
-        units = [start(node, "bash", "-c", script, "elect", "app", "sh", "-c",
-                       f"while sleep 0.2; do echo {node.name} $HB_LEASE >> {work}; done",
-                       fenced=True) for node in fleet.nodes[:2]]
+        units = list(map(serve, fleet.nodes[:2]))
         leader, number = next_leader(0)
         for _ in range(2):
             time.sleep(2)
@@ -170,8 +180,9 @@ def test_election(fleet):
                      read(units[leader - 1].log))
         fleet.nodes[2].hbctl("peer", "enable", "all")
         leader, number = next_leader(number)
+        # The program outlasts TimeoutStopSec.
         with units[leader - 1].power:
-            os.killpg(units[leader - 1].process.pid, signal.SIGTERM)
+            os.killpg(units[leader - 1].process.pid, signal.SIGKILL)
             next_leader(number)
     numbers = [int(word) for word in read(work).split()[1::2]]
     check("the order", numbers, sorted(numbers))
