@@ -16,13 +16,17 @@ import types
 import nodes
 from crowd import ROUTER, write
 from fences import read
-from nodes import check, run, wait_for
+from nodes import ROOT, check, run, wait_for
 from pages import blocks
 from rings import main
 
 nodes.WAIT = 300
 # A second address of etcd plays another host.
 HOST = types.SimpleNamespace(address="10.0.255.253")
+# What systemd does for hb-ring
+CAPS = re.search("CapabilityBoundingSet=(.*)", read(f"{ROOT}/hbctl/hb-ring.service"))[1]
+UNIT = ("setpriv", "--bounding-set=-all" + re.sub(" ?cap_", ",+", CAPS.lower()),
+        "sh", "-c", 'until "$@"; do echo RESTART; sleep 5; done', "-")
 HANDLER = "-event-handler=user=read name; echo $SERF_USER_LTIME $SERF_USER_EVENT $name >> /run/news"
 
 
@@ -35,6 +39,8 @@ class Cluster(contextlib.ExitStack):
         run("sh", "-ec", "rm -rf /etc/hb; mkdir -p /etc/hb /etc/serf\n" + blocks("rings")[0])
         write("/etc/hb/hb.conf", read("/etc/hb/hb.conf").replace("serf", engine) +
               "Interval=300ms\nMultiplier=3\n")
+        # Like the TLS key of etcd, this key belongs to another user.
+        os.chown("/etc/hb/key", 1, 1)
         write("/run/news", "")
         if engine == "etcd":
             crowd.switch.ip(f"addr add {HOST.address} dev lo")
@@ -54,7 +60,7 @@ class Cluster(contextlib.ExitStack):
 
     def start(self, node, program, *words, again=False):
         self.crowd.use_roster_of(node)
-        loop = ("sh", "-c", 'until "$@"; do echo RESTART; sleep 5; done', "-") if again else ()
+        loop = UNIT if again else ()
         with open(f"{self.crowd.folder}/{node.name}.{program}", "w", encoding="ascii") as log:
             process = subprocess.Popen(
                 ("nsenter", f"--net=/run/netns/{node.space}", *loop, program, *words), stdout=log,
