@@ -85,12 +85,21 @@ def lose_a_rack(cluster, crowd):
 
 
 def restart_all(cluster):
+    """A tenth of the nodes reboots at a time. Only the first node stays, for its journal."""
     with cluster.journal() as lines:
         for turn in range(10):
-            for words in ("leave", "reboot"), ("peer", "enable", "all"):
-                for node in cluster.nodes[turn::10]:
-                    node.hbctl(*words)
-                time.sleep(5)
+            some = cluster.nodes[1 + turn::10]
+            for node in some:
+                os.killpg(node.daemon.pid, signal.SIGKILL)
+                assert not node.hbctl("leave", "reboot")[0]
+                if cluster.engine == "serf":
+                    node.agent.kill()
+            time.sleep(5)
+            cluster.crowd.reset(some)
+            for node in some:
+                node.do("change", {"node": {"name": node.name}})
+                cluster.boot(node)
+            cluster.settle()
     show("rolling restarts", lines)
     assert "down" not in str(lines)
 

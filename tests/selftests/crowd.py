@@ -44,6 +44,21 @@ class Crowd(Fleet):
     def grow(self, count):
         new = [Node(f"n{self.joined + i + 1}") for i in range(count)]
         self.joined += count
+        self.connect(new)
+        self.nodes += new
+        return new
+
+    def reset(self, nodes):
+        """Each node gets a new namespace, and loses its roster."""
+        batch(self.switch, "ip", (f"link del {node.name}" for node in nodes))
+        for node in nodes:
+            node.ynl.sock.close()
+            node.close()
+            Node.__init__(node, node.name)
+            os.remove(self.use_roster_of(node))
+        self.connect(nodes)
+
+    def connect(self, new):
         for node in new:
             node.address = self.address(int(node.name[1:]))
         batch(self.switch, "ip", (
@@ -53,8 +68,6 @@ class Crowd(Fleet):
             batch(node, "ip", ["link set eth0 addrgenmode none", "link set eth0 up",
                                "link set lo up", f"addr add {node.address} dev eth0",
                                f"route add default via {ROUTER} dev eth0 onlink"])
-        self.nodes += new
-        return new
 
     def drop(self, nodes, verb="add", how=""):
         self.nft(f"{verb} element ip t off {{" +

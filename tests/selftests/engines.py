@@ -82,17 +82,20 @@ class Cluster(contextlib.ExitStack):
         for node in self.crowd.grow(count):
             self.nodes.append(node)
             self.callback(node.hbctl, "leave")
-            self.crowd.use_roster_of(node)
             # The node has left a former cluster.
             node.do("change", {"node": {"name": node.name}, "peer-new": [
                 {"name": "old", "path": [{"addr4": ROUTER}], "auth": "none", "enabled": 0}]})
-            check("at boot", node.hbctl("apply")[0], 0)
-            if self.engine == "serf":
-                handler = [HANDLER] if node is self.nodes[0] else []
-                node.agent = self.start(node, "serf", "agent", "-config-dir=/etc/serf", *handler,
-                                        f"-node={node.name}", f"-snapshot=/run/{node.name}")
-                wait_for("the agent", lambda: "running" in self.log(node, "serf"))
-            node.daemon = self.start(node, "hb-ring", again=True)
+            self.boot(node)
+
+    def boot(self, node):
+        self.crowd.use_roster_of(node)
+        check("at boot", node.hbctl("apply")[0], 0)
+        if self.engine == "serf":
+            handler = [HANDLER] if node is self.nodes[0] else []
+            node.agent = self.start(node, "serf", "agent", "-config-dir=/etc/serf", *handler,
+                                    f"-node={node.name}", f"-snapshot=/run/{node.name}")
+            wait_for("the agent", lambda: "running" in self.log(node, "serf"))
+        node.daemon = self.start(node, "hb-ring", again=True)
 
     def grow(self, count):
         self.join(count)
