@@ -243,10 +243,10 @@ static bool hb_drain_threads_done(struct hb_drain *drain,
 	struct netdev_nested_priv priv = { .data = &look };
 
 	if (!query->dev ||
-	    ktime_get_ns() > query->deadline + HB_DRAIN_PATIENCE_NS ||
 	    (!hb_drain_see_threads(query->dev, &priv) &&
 	     !netdev_walk_all_lower_dev_rcu(query->dev, hb_drain_see_threads,
-					    &priv)))
+					    &priv)) ||
+	    ktime_get_ns() > query->deadline + HB_DRAIN_PATIENCE_NS)
 		return true;
 	*cpu = look.cpu;
 	return false;

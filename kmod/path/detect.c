@@ -17,12 +17,10 @@ void hb_detect_bounds(const struct hb_path *path, struct hb_est_cfg *cfg)
 	cfg->ceiling_ns = max(ceiling ?: 10 * fixed, cfg->floor_ns);
 }
 
-u64 hb_detect_ns(const struct hb_path *path)
+u64 hb_detect_adaptive_ns(const struct hb_path *path)
 {
 	struct hb_est_cfg cfg;
 
-	if (path->policy->detect == HB_DETECT_FIXED)
-		return hb_detect_fixed_ns(path);
 	hb_detect_bounds(path, &cfg);
 	return hb_est_detect_ns(&path->est, &cfg);
 }

@@ -50,13 +50,26 @@ static inline u64 hb_detect_fixed_ns(const struct hb_path *path)
 void hb_detect_bounds(const struct hb_path *path, struct hb_est_cfg *cfg);
 
 /**
+ * hb_detect_adaptive_ns() - detection time that the heartbeats suggest
+ * @path: the path
+ *
+ * Return: ns, within the bounds.
+ */
+u64 hb_detect_adaptive_ns(const struct hb_path *path);
+
+/**
  * hb_detect_ns() - detection time in force
  * @path: the path
  *
  * Return: ns from the last heartbeat on. With adaptive detection, every
  * heartbeat changes this time.
  */
-u64 hb_detect_ns(const struct hb_path *path);
+static inline u64 hb_detect_ns(const struct hb_path *path)
+{
+	if (path->policy->detect == HB_DETECT_FIXED)
+		return hb_detect_fixed_ns(path);
+	return hb_detect_adaptive_ns(path);
+}
 
 /**
  * hb_detect_allowed_ns() - silence after which the path has failed

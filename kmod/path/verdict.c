@@ -116,12 +116,12 @@ static enum hb_verdict hb_verdict_heard_all(struct hb_path *path, u64 now,
 {
 	u64 deadline = hb_verdict_deadline(path), waited = now - deadline;
 
+	ev->late_ns = waited;
 	if (hb_verdict_drained(path, deadline, &ev->cpu))
 		return HB_VERDICT_SILENT;
 	if (!path->draining)
 		hb_stats_add(path->hn->counters, HB_A_STATS_DRAINS);
 	path->draining = true;
-	ev->late_ns = waited;
 	hb_timer_arm(&path->detect_timer,
 		     now + clamp(waited / 2, HB_VERDICT_LOOK_MIN_NS,
 				 HB_VERDICT_LOOK_MAX_NS));
@@ -140,11 +140,10 @@ static void hb_verdict_find_blame(const struct hb_path *path, u64 now,
 
 	if (path->one_way)
 		ev->blame.most = HB_BLAME_NETWORK;
-	if (hb_verdict_stalled(path, path->rx_ns, &stall)) {
+	if (path->excuses && hb_verdict_stalled(path, path->rx_ns, &stall)) {
 		ev->blame.local_ns = min(stall.len_ns, now - path->rx_ns);
 		ev->blame.most = HB_BLAME_LOCAL;
 	}
-	ev->late_ns = now - hb_verdict_deadline(path);
 }
 
 enum hb_verdict hb_verdict_due(struct hb_path *path, u64 now,
