@@ -172,8 +172,8 @@ def prepare(args):
     """Nothing limits real-time tasks. The module that stops CPUs is loaded."""
     with open("/proc/sys/kernel/sched_rt_runtime_us", "w", encoding="utf-8") as out:
         out.write("-1\n")
-    ko = os.environ["HB_KO"]
-    nodes.run("insmod", os.path.dirname(ko) + "/hb_stall.ko")
+    folder = os.path.dirname(os.environ["HB_KO"])
+    nodes.run("insmod", folder.replace("/kmod", "/tests/selftests/modules") + "/hb_stall.ko")
     if args.advised:
         subprocess.run("for pid in $(pgrep 'ksoftirqd|ktimers'); do chrt -f -p 55 $pid; done",
                        shell=True, check=True)
