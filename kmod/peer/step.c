@@ -210,6 +210,9 @@ void hb_step_pass_on(const struct hb_path *path)
 {
 	struct hb_path *other;
 
-	hb_for_each_path(other, path->peer)
+	hb_for_each_path(other, path->peer) {
 		other->observed_ns = max(other->observed_ns, path->rx_ns);
+		/* Earlier stalls excuse nothing. */
+		other->excused_ns = max(other->excused_ns, path->rx_ns);
+	}
 }

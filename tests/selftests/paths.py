@@ -8,11 +8,12 @@
 #   |     10.1.0.1  eth1 +-----------+ eth1  10.1.0.2     |
 #   +--------------------+           +--------------------+
 
+import os
 import sys
 import time
 
 from attributes import key
-from nodes import Node, check, plug, run, run_tests, wait_for
+from nodes import Node, check, plug, run, run_tests, stalls, wait_for
 
 SHORT = {"auth": "none", "interval-us": 10000, "multiplier": 3}
 
@@ -213,6 +214,9 @@ def the_working_path_ends_first(a, b):
         time.sleep(0.3)
         since = next_event(a)
         with b.silent():
+            if os.environ.get("HB_ICOUNT"):
+                with stalls() as stall:
+                    stall("all", 200)
             time.sleep(1)
             heard = time.monotonic_ns() - a.peer("b")["silence-ns"]
             end()
@@ -220,6 +224,7 @@ def the_working_path_ends_first(a, b):
             wait_for("down", lambda: a.peer("b")["state"] == "down")
         death = next(event for event in a.events(since) if event["type"] == "state")
         assert death["monotonic-ns"] - heard >= 2 * 10 ** 9, (death, heard)
+        assert death["late-ns"] < 10 ** 8 or not os.environ.get("HB_ICOUNT"), death
         for node in a, b:
             node.ip("link set eth1 up")
     meet(a, b)
