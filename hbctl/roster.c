@@ -94,6 +94,18 @@ bool hb_roster_read(struct hb_roster *roster)
 	return ok;
 }
 
+static bool is_stale(const struct hb_roster *roster)
+{
+	return hb_clock_ns(CLOCK_MONOTONIC) >
+	       roster->written_ns + 2 * HB_ROSTER_FRESH_S * SECOND;
+}
+
+void hb_roster_read_fresh(struct hb_roster *roster)
+{
+	if (hb_roster_read(roster) && is_stale(roster))
+		roster->n = 0;
+}
+
 int hb_roster_write(struct hb_roster *roster)
 {
 	const struct hb_listed *v;
@@ -136,12 +148,6 @@ bool hb_roster_matches(const struct hb_listed *node, const char *text)
 {
 	return strcasestr(node->name, text) || !strcmp(node->address, text) ||
 	       !strcmp(hb_roster_states[node->state], text);
-}
-
-static bool is_stale(const struct hb_roster *roster)
-{
-	return hb_clock_ns(CLOCK_MONOTONIC) >
-	       roster->written_ns + 2 * HB_ROSTER_FRESH_S * SECOND;
 }
 
 void hb_roster_summary(const struct hb_roster *roster, char *buf, size_t size)

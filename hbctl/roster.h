@@ -69,6 +69,8 @@ struct hb_roster {
 
 /* False if there is no valid file. Then @roster is empty. */
 bool hb_roster_read(struct hb_roster *roster);
+/* The same, but an outdated file has no nodes. */
+void hb_roster_read_fresh(struct hb_roster *roster);
 /* Returns an exit code, and prints what is wrong. */
 int hb_roster_write(struct hb_roster *roster);
 void hb_roster_remove(void);

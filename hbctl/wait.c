@@ -68,13 +68,15 @@ static int look_at_member(const struct hb_groups *groups,
 {
 	bool takeover = state == HB_MEMBER_STATE_TAKEOVER, found = false;
 	const struct hb_listed *listed = hb_roster_find(roster, name);
+	bool down = listed && listed->state == HB_ROSTER_DOWN;
 	char text[HB_FMT_SIZE], is[HB_FMT_SIZE];
 	const struct hb_rec *group, *member;
 	size_t i;
 
 	hb_fmt_text(name, text, sizeof(text));
-	if (listed && listed->state == HB_ROSTER_DOWN)
-		return 0;
+	/* This node must not hear the member, but needs no votes. */
+	if (down)
+		state = HB_MEMBER_STATE_SILENT;
 	for (i = 0; i < groups->list.n; i++) {
 		group = groups->list.v[i];
 		member = hb_member_find(&groups->members,
@@ -87,7 +89,7 @@ static int look_at_member(const struct hb_groups *groups,
 		if (hb_uint(member, HB_A_MEMBER_STATE) < state)
 			snprintf(late, size, "%s is still %s", text, is);
 	}
-	if (found)
+	if (found || down)
 		return 0;
 	if (!listed)
 		return hb_fail(HB_EXIT_NOSUCH,
@@ -106,7 +108,7 @@ static int look_at_members(struct hb *hb, __u64 state, int argc, char **argv,
 	int code = hb_groups_read(hb, "wait", &groups);
 
 	if (state == HB_MEMBER_STATE_CONFIRMED)
-		hb_roster_read(&roster);
+		hb_roster_read_fresh(&roster);
 	*late = 0;
 	while (!code && argc--)
 		code = look_at_member(&groups, &roster, state, *argv++, late,

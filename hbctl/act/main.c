@@ -309,10 +309,11 @@ static void former_peers_take(void)
 		    (!node->dead && !node->out))
 			continue;
 		look_again(1000);
-		if (!roster.n)
-			hb_roster_read(&roster);
+		if (!roster.v)
+			hb_roster_read_fresh(&roster);
 		listed = hb_roster_find(&roster, node->name);
-		if (!listed || listed->state != HB_ROSTER_UP)
+		if (!listed || listed->state != HB_ROSTER_UP ||
+		    listed->since_ns < node->acted_ns)
 			continue;
 		for (each = act.nodes; each < act.nodes + act.n; each++)
 			if (each->member == node->member)

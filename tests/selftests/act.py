@@ -166,16 +166,18 @@ def test_deaths_while_hb_act_is_away(fleet):
 
 def test_a_node_returns_elsewhere_in_a_ring(fleet):
     """The dead node is no longer a peer. The roster of hb-ring says when it is back."""
-    def listed(state):
+    def listed(state, since=None):
+        now = time.monotonic_ns()
         with open("/run/hb/members", "w", encoding="ascii") as file:
-            file.write(f"self n1 1\nn2 10.0.0.2 {state} 1 1\n")
+            file.write(f"self n1 {now}\nn2 10.0.0.2 {state} {since or now} 1\n")
     with acting(fleet), fleet.nodes[1].silent():
         wait_for("the death", lambda: content(fleet.track) == "1")
-        listed("down")
         fleet.nodes[0].do("peer-del", {"name": "n2"})
         fleet.nodes[2].hbctl("leave")
-        time.sleep(2)
-        check("while it is down", content(fleet.track), "1")
+        for old in ("up", 1), ("down",):
+            listed(*old)
+            time.sleep(2)
+            check(old, content(fleet.track), "1")
         listed("up")
         wait_for("the return", lambda: content(fleet.track) == "0")
         os.remove("/run/hb/members")

@@ -125,17 +125,22 @@ def test_wait_confirmed(crowd):
     def wait(node):
         crowd.use_roster_of(node)
         return node.hbctl("wait", "confirmed", dead.name, "--timeout", "1ms")[0]
+
+    def wait_with_news(node, age=0):
+        write(crowd.use_roster_of(node), f"self {node.name} {time.monotonic_ns() - age}\n"
+              f"{dead.name} {dead.address} down 1 1\n")
+        return wait(node)
+    near = next(node for node in crowd.nodes if node.name in names)
+    far = next(node for node in crowd.nodes[1:] if node.name not in names)
     with crowd.dead([dead]):
         time.sleep((K + 2) * T)
         codes = [wait(node) for node in crowd.nodes if node.name in names]
-        far = next(node for node in crowd.nodes[1:] if node.name not in names)
-        before = wait(far)
-        write(crowd.use_roster_of(far), f"self {far.name} 1\n{dead.name} {dead.address} down 1 1\n")
-        after = wait(far)
+        others = [wait_with_news(far, 61 * 10 ** 9), wait_with_news(far)]
     time.sleep(4 * T)
-    apply(crowd, [far])
+    others.append(wait_with_news(near))
+    apply(crowd, [near, far])
     events(crowd)
-    assert codes.count(0) >= 6 and (before, after) == (124, 0), (codes, before, after)
+    assert codes.count(0) >= 6 and others == [6, 0, 124], (codes, others)
 
 
 def test_loss_and_stalls(crowd):
