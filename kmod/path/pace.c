@@ -104,7 +104,7 @@ void hb_pace_due(struct hb_path *path, struct hb_effects *fx, u64 now, u64 late)
 	if (next <= now)
 		next = now + gap;
 	hb_timer_arm(&path->tx_timer, next);
-	hb_verdict_defer(path, now, next);
+	hb_verdict_schedule(path, now);
 	if (!fx->path)
 		return;
 	path->stats.tx++;

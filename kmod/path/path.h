@@ -123,7 +123,7 @@ struct hb_told {
  * @state: HB_STATE_INIT, HB_STATE_UP or HB_STATE_DOWN
  * @reason: enum hb_reason of a path that is down
  * @removed: out of @list; nothing may be armed any more
- * @watched: the silence of this path counts, and @detect_timer is armed
+ * @watched: the silence of this path counts
  * @draining: the verdict waits for queues to be read; a heartbeat clears this
  * @drain_told: hb reported the CPU that does not answer; likewise
  * @one_way: the peer is heard, but says that it hears nothing
@@ -149,7 +149,7 @@ struct hb_told {
  * @announced_us: interval that the last packet announced
  * @announced_seq: number of the first packet that announced @announced_us
  * @tx_times: when the last packets were sent, by the low bits of their number
- * @detect_timer: judges the path
+ * @detect_timer: judges the path; armed if the deadline comes before @tx_timer
  * @observed_ns: when observation began: the last heartbeat, or end of a stall
  * @excused_ns: end of the last stall that was allowed for
  * @asked_ns: when the first of @asks came

@@ -21,6 +21,19 @@ static u64 hb_verdict_deadline(const struct hb_path *path)
 	return path->observed_ns + hb_detect_allowed_ns(path);
 }
 
+/* A deadline that is past because it was brought forward is no lateness. */
+void hb_verdict_schedule(struct hb_path *path, u64 now)
+{
+	u64 deadline = hb_verdict_deadline(path);
+
+	if (!path->watched || deadline > hb_timer_deadline(&path->tx_timer))
+		return;
+	deadline = max(deadline, now);
+	if (!hb_timer_is_armed(&path->detect_timer) ||
+	    deadline < hb_timer_deadline(&path->detect_timer))
+		hb_timer_arm(&path->detect_timer, deadline);
+}
+
 void hb_verdict_watch(struct hb_path *path, u64 now)
 {
 	path->watched = true;
@@ -28,27 +41,7 @@ void hb_verdict_watch(struct hb_path *path, u64 now)
 	/* Earlier stalls excuse nothing. */
 	path->excused_ns = now;
 	hb_path_trust(path);
-	hb_timer_arm(&path->detect_timer, hb_verdict_deadline(path));
-}
-
-/* A deadline that is past because it was brought forward is no lateness. */
-void hb_verdict_retime(struct hb_path *path, u64 now)
-{
-	u64 deadline = max(hb_verdict_deadline(path), now);
-
-	if (path->watched && deadline < hb_timer_deadline(&path->detect_timer))
-		hb_timer_arm(&path->detect_timer, deadline);
-}
-
-void hb_verdict_defer(struct hb_path *path, u64 now, u64 until)
-{
-	u64 set = hb_timer_deadline(&path->detect_timer);
-
-	if (!path->watched || set > until || set <= now ||
-	    hb_verdict_deadline(path) <= set ||
-	    !hb_timer_is_here(&path->detect_timer))
-		return;
-	hb_timer_arm(&path->detect_timer, hb_verdict_deadline(path));
+	hb_verdict_schedule(path, now);
 }
 
 /* The last stall of the CPU that hears the path, or of this CPU */
@@ -157,11 +150,11 @@ enum hb_verdict hb_verdict_due(struct hb_path *path, u64 now,
 	if (path->hushed)
 		path->observed_ns = now;
 	if (hb_verdict_deadline(path) > now) {
-		hb_timer_arm(&path->detect_timer, hb_verdict_deadline(path));
+		hb_verdict_schedule(path, now);
 		return HB_VERDICT_WAIT;
 	}
 	if (hb_verdict_excused(path, now, ev)) {
-		hb_timer_arm(&path->detect_timer, hb_verdict_deadline(path));
+		hb_verdict_schedule(path, now);
 		return HB_VERDICT_EXCUSED;
 	}
 	verdict = hb_verdict_heard_all(path, now, ev);

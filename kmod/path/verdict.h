@@ -7,7 +7,7 @@
 
 /**
  * enum hb_verdict - what the end of a detection time means
- * @HB_VERDICT_WAIT: nothing yet; the detection timer is armed again
+ * @HB_VERDICT_WAIT: nothing yet; the path will be judged again
  * @HB_VERDICT_EXCUSED: this node stood still, so it listens longer
  * @HB_VERDICT_STUCK: a CPU of this node does not answer; reported once
  * @HB_VERDICT_SILENT: the path is silent, and nothing here is the cause
@@ -55,28 +55,16 @@ enum hb_verdict hb_verdict_due(struct hb_path *path, u64 now,
 			       struct hb_evidence *ev);
 
 /**
- * hb_verdict_retime() - the detection time may have become shorter
+ * hb_verdict_schedule() - arm the detection timer if the deadline is near
  * @path: the path
  * @now: CLOCK_MONOTONIC in ns
  *
- * The detection timer moves itself to later, but must be told to come sooner.
+ * The deadline is near if it comes before the next heartbeat of this node. So a
+ * healthy path has one timer only. Call this function after the next heartbeat
+ * has moved to a later time, or the deadline to an earlier time.
  *
  * Context: BH disabled.
  */
-void hb_verdict_retime(struct hb_path *path, u64 now);
-
-/**
- * hb_verdict_defer() - move the detection timer if it would come for nothing
- * @path: the path
- * @now: CLOCK_MONOTONIC in ns
- * @until: when this CPU will be woken for the path again
- *
- * A timer that is set to come before @until can be obsolete by then, because
- * the peer was heard. It is moved now that the CPU is awake. A timer on another
- * CPU stays there, and a timer that is late tells so itself.
- *
- * Context: softirq.
- */
-void hb_verdict_defer(struct hb_path *path, u64 now, u64 until);
+void hb_verdict_schedule(struct hb_path *path, u64 now);
 
 #endif /* _HB_VERDICT_H */

@@ -111,7 +111,7 @@ static void hb_engine_retime(struct hb_path *path, struct hb_effects *fx,
 	/* On a route that may be another one now */
 	path->reached = false;
 	hb_pace_retime(path, now);
-	hb_verdict_retime(path, now);
+	hb_verdict_schedule(path, now);
 }
 
 void hb_engine_configure(struct hb_peer *peer, const struct hb_peer_cfg *cfg,

@@ -37,7 +37,7 @@ static void hb_hear_learn(struct hb_path *path, const struct hb_pdu *pdu,
 	hb_pace_retime(path, now);
 	if (path->remote.interval_us != was.interval_us ||
 	    path->remote.stalled_us != was.stalled_us)
-		hb_verdict_retime(path, now);
+		hb_verdict_schedule(path, now);
 }
 
 /* How late this CPU is with its timers, which come after the receive softirq,
@@ -163,7 +163,7 @@ static void hb_hear_take_life(struct hb_path *path, struct hb_effects *fx,
 	if (path->told.seq)
 		hb_news_continue(path, now);
 	if (path->policy->detect == HB_DETECT_ADAPTIVE)
-		hb_verdict_retime(path, now);
+		hb_verdict_schedule(path, now);
 }
 
 /* A peer that goes on asking, though we send to it in a session, does not hear
