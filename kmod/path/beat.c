@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* What this node says to a peer on a path. */
+#include <linux/hash.h>
 #include <linux/math64.h>
-#include <linux/random.h>
 #include <linux/slab.h>
 
 #include "node/services.h"
@@ -17,11 +17,15 @@
 u64 hb_beat_next_gap(const struct hb_path *path)
 {
 	u64 unit = div_u64(path->tx_interval_ns, 10000);
+	u64 seed = path->session.mine + path->tx_seq;
+	/* Without the square, paths that a stall has aligned stay aligned. */
+	u32 draw = hash_64(seed * seed, 32);
 
 	if (path->remote.multiplier == 1)
 		return path->tx_interval_ns -
-		       unit * (1000 + get_random_u32_below(1501));
-	return path->tx_interval_ns - unit * (400 + get_random_u32_below(401));
+		       unit * (1000 + reciprocal_scale(draw, 1501));
+	return path->tx_interval_ns -
+	       unit * (400 + reciprocal_scale(draw, 401));
 }
 
 u32 hb_beat_announced_us(const struct hb_path *path)
