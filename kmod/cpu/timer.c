@@ -354,8 +354,7 @@ void hb_timer_arm(struct hb_timer *timer, u64 at_ns)
 
 void hb_timer_fetch(struct hb_timer *timer)
 {
-	if (!hb_timer_is_here(timer) && timer->cpu != hb_timer_home() &&
-	    hb_timer_leave(timer))
+	if (timer->cpu != hb_timer_home() && hb_timer_leave(timer))
 		hb_timer_arm(timer, hb_timer_deadline(timer));
 }
 

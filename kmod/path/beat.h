@@ -24,19 +24,30 @@ struct hb_letter {
  * struct hb_effects - what is left to do without the peer's lock
  * @path: where to send @pdu, or NULL
  * @letter: goes with @pdu, or NULL; hb_step_apply() frees it
- * @pdu: a packet
  * @flush: there are events to multicast
  * @confirm: confirm the neighbour that @pdu goes to
  * @again: how often to repeat @pdu, byte for byte
+ * @pdu: a packet; defined only if there is a @path
  */
 struct hb_effects {
 	struct hb_path *path;
 	struct hb_letter *letter;
-	struct hb_pdu pdu;
 	bool flush;
 	bool confirm;
 	u8 again;
+	struct hb_pdu pdu;
 };
+
+/**
+ * hb_effects_init() - there is nothing to do yet
+ * @fx: the effects
+ *
+ * Context: any.
+ */
+static inline void hb_effects_init(struct hb_effects *fx)
+{
+	memset(fx, 0, offsetof(struct hb_effects, pdu));
+}
 
 /**
  * hb_beat_next_gap() - time from one heartbeat to the next

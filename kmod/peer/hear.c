@@ -52,9 +52,17 @@ static u64 hb_hear_local_ns(const struct hb_path *path, u64 now)
 	return max(stall.len_ns, hb_timer_late_ns(now));
 }
 
-/* Where was the time since the last heartbeat spent, if it was too long? */
-static bool hb_hear_blame(const struct hb_path *path, const struct hb_pdu *pdu,
-			  u64 now, struct hb_parts *blame)
+static bool hb_hear_is_late(const struct hb_path *path,
+			    const struct hb_pdu *pdu, u64 now)
+{
+	return path->rx_ns &&
+	       hb_blame_late(now - path->rx_ns,
+			     (u64)pdu->interval_us * NSEC_PER_USEC);
+}
+
+/* Where was the time since the last heartbeat spent? */
+static struct hb_parts hb_hear_blame(const struct hb_path *path,
+				     const struct hb_pdu *pdu, u64 now)
 {
 	struct hb_gap gap = {
 		.rx_ns = now - path->rx_ns,
@@ -63,13 +71,10 @@ static bool hb_hear_blame(const struct hb_path *path, const struct hb_pdu *pdu,
 		.lost = pdu->seq > path->rx_seq ?
 			pdu->seq - path->rx_seq - 1 : 0,
 		.interval_ns = (u64)pdu->interval_us * NSEC_PER_USEC,
+		.local_ns = hb_hear_local_ns(path, now),
 	};
 
-	if (!path->rx_ns || !hb_blame_late(&gap))
-		return false;
-	gap.local_ns = hb_hear_local_ns(path, now);
-	*blame = hb_blame_gap(&gap);
-	return true;
+	return hb_blame_gap(&gap);
 }
 
 static void hb_hear_note_late(struct hb_path *path, const struct hb_pdu *pdu,
@@ -77,8 +82,9 @@ static void hb_hear_note_late(struct hb_path *path, const struct hb_pdu *pdu,
 {
 	struct hb_parts blame;
 
-	if (!hb_hear_blame(path, pdu, now, &blame))
+	if (!hb_hear_is_late(path, pdu, now))
 		return;
+	blame = hb_hear_blame(path, pdu, now);
 	path->lateness.count[blame.most]++;
 	path->lateness.last = blame;
 	trace_hb_late(path->peer_id, &blame);
@@ -114,8 +120,10 @@ static void hb_hear_set_one_way(struct hb_path *path, struct hb_effects *fx,
 static void hb_hear_on_this_cpu(struct hb_path *path)
 {
 	path->rx_cpu = smp_processor_id();
-	hb_timer_fetch(&path->tx_timer);
-	hb_timer_fetch(&path->detect_timer);
+	if (!hb_timer_is_here(&path->tx_timer))
+		hb_timer_fetch(&path->tx_timer);
+	if (hb_timer_is_armed(&path->detect_timer))
+		hb_timer_fetch(&path->detect_timer);
 }
 
 static void hb_hear_set_up(struct hb_path *path, struct hb_effects *fx, u64 now)
@@ -254,8 +262,9 @@ static void hb_hear_lived(struct hb_path *path, struct hb_effects *fx,
 		return;
 	}
 	/* Either one proves a verdict wrong, whichever comes first. */
-	if (event == HB_FSM_RETURN || event == HB_FSM_SESSION)
-		hb_hear_blame(path, pdu, now, &fact.ev.blame);
+	if ((event == HB_FSM_RETURN || event == HB_FSM_SESSION) &&
+	    hb_hear_is_late(path, pdu, now))
+		fact.ev.blame = hb_hear_blame(path, pdu, now);
 	hb_maintenance_excuse(path->peer, &fact);
 	hb_step(path->peer, fx, &fact);
 }

@@ -114,10 +114,11 @@ static int hb_rx_peer(struct hb_peer *peer, const struct sk_buff *skb,
 		      const struct hb_pdu *pdu, const u8 *buf)
 {
 	const struct hb_keys *keys = rcu_dereference(peer->keys);
-	struct hb_effects fx = {};
 	struct hb_path *path = NULL, *first;
+	struct hb_effects fx;
 	int drop;
 
+	hb_effects_init(&fx);
 	drop = hb_rx_authenticate(keys, pdu, buf);
 	spin_lock(&peer->lock);
 	if (!drop) {
@@ -130,7 +131,8 @@ static int hb_rx_peer(struct hb_peer *peer, const struct sk_buff *skb,
 	if (drop && first)
 		(path ?: first)->stats.dropped++;
 	spin_unlock(&peer->lock);
-	hb_step_apply(peer, &fx);
+	if (fx.path || fx.flush)
+		hb_step_apply(peer, &fx);
 	return drop;
 }
 

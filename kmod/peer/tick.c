@@ -47,9 +47,10 @@ static void hb_tick(struct hb_path *path, struct hb_timer *timer,
 		    hb_tick_fn *fn)
 {
 	struct hb_peer *peer = path->peer;
-	struct hb_effects fx = {};
+	struct hb_effects fx;
 	u64 now, late;
 
+	hb_effects_init(&fx);
 	spin_lock(&peer->lock);
 	now = ktime_get_ns();
 	if (hb_tick_is_due(path, timer, now, &late)) {

@@ -53,14 +53,15 @@ static inline u64 hb_blame_sent_ns(u32 from_us, u32 to_us)
 
 /**
  * hb_blame_late() - is a beat late enough to ask why?
- * @gap: what is known
+ * @gap_ns: time since the last beat
+ * @interval_ns: interval of the sender
  *
  * Context: any.
  * Return: true if it came more than half an interval late.
  */
-static inline bool hb_blame_late(const struct hb_gap *gap)
+static inline bool hb_blame_late(u64 gap_ns, u64 interval_ns)
 {
-	return gap->rx_ns > gap->interval_ns + gap->interval_ns / 2;
+	return gap_ns > interval_ns + interval_ns / 2;
 }
 
 /**

@@ -76,11 +76,8 @@ static void hb_blame_splits(struct kunit *test)
 
 static void hb_blame_late_is_half_an_interval(struct kunit *test)
 {
-	struct hb_gap gap = { .rx_ns = 15 * MS, .interval_ns = 10 * MS };
-
-	KUNIT_EXPECT_FALSE(test, hb_blame_late(&gap));
-	gap.rx_ns++;
-	KUNIT_EXPECT_TRUE(test, hb_blame_late(&gap));
+	KUNIT_EXPECT_FALSE(test, hb_blame_late(15 * MS, 10 * MS));
+	KUNIT_EXPECT_TRUE(test, hb_blame_late(15 * MS + 1, 10 * MS));
 }
 
 static void hb_blame_knows_that_the_clock_wraps(struct kunit *test)
