@@ -11,6 +11,7 @@
 #include "peer/engine.h"
 #include "peer/gasp.h"
 #include "peer/maintenance.h"
+#include "peer/native.h"
 
 /* The longest that a fixed detection time can be */
 #define HB_CHANGE_DETECT_MAX_US	((u64)HB_INTERVAL_MAX_US * U8_MAX)
@@ -51,13 +52,15 @@ struct hb_peer_next {
 
 void hb_change_begin(struct hb_change *c, struct hb_net *hn)
 {
+	struct hb_listener *listener = &hn->listener[hb_native.id];
+
 	mutex_lock(&hn->lock);
 	*c = (struct hb_change) {
 		.hn = hn,
 		.name = hn->name,
 		.id = hn->id,
 		.port = hn->port,
-		.has_ip6 = rcu_access_pointer(hn->sock6),
+		.has_ip6 = rcu_access_pointer(listener->sock6),
 		.secrets = hn->secrets,
 	};
 	INIT_LIST_HEAD(&c->peers);
@@ -206,7 +209,8 @@ static int hb_change_port(struct hb_change *c, const struct hb_nl_attrs *attrs)
 		c->port = nla_get_u16(attr);
 	if (c->port == c->hn->port)
 		return 0;
-	err = hb_sock_open(c->hn, c->port, &c->socks, attrs->extack);
+	err = hb_sock_open(c->hn, &hb_native, c->port, &c->socks,
+			   attrs->extack);
 	if (err)
 		hb_nl_blame(attrs, attr, HB_A_NODE_PORT);
 	c->has_ip6 = c->socks.sk6;
@@ -440,7 +444,8 @@ static int hb_change_take_paths(struct hb_peer_next *next,
 	hb_change_number_paths(next->peer, want, n);
 	for (i = 0; i < n; i++) {
 		path = hb_change_find_path(next->peer, want[i].index) ?:
-		       hb_path_new(next->peer, &want[i].to, want[i].index);
+		       hb_path_new(next->peer, &hb_native, &want[i].to,
+				   want[i].index);
 		if (!path)
 			return -ENOMEM;
 		next->path[i] = (struct hb_path_next) { path, want[i].to };
@@ -849,7 +854,8 @@ static void hb_change_use_port(struct hb_change *c)
 	struct hb_path *path;
 	unsigned long i;
 
-	hb_sock_use(c->hn, c->port, &c->socks);
+	c->hn->port = c->port;
+	hb_sock_use(&c->hn->listener[hb_native.id], &c->socks);
 	xa_for_each(&c->hn->index, i, peer) {
 		hb_for_each_path(path, peer)
 			hb_engine_move_path(path, &path->route.to);

@@ -97,7 +97,7 @@ static int hb_nl_obstacle(struct hb_path *path, u64 since)
 	int obstacle = -1;
 
 	rcu_read_lock();
-	if (hb_route_find(&path->route, path->hn, &way))
+	if (hb_path_find_way(path, &way))
 		obstacle = HB_OBSTACLE_NO_ROUTE;
 	else
 		dst_release(way.dst);

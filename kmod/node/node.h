@@ -93,6 +93,21 @@ struct hb_refusals {
 	struct hb_refusal by[HB_REFUSALS];
 };
 
+enum hb_protocol_id {
+	HB_PROTOCOL_NATIVE,
+	HB_PROTOCOLS,
+};
+
+/**
+ * struct hb_listener - the sockets of a protocol
+ * @sock4: IPv4 socket; RCU, closed a grace period after the last use
+ * @sock6: the same for IPv6; NULL if the kernel has no IPv6
+ */
+struct hb_listener {
+	struct sock __rcu *sock4;
+	struct sock __rcu *sock6;
+};
+
 /**
  * struct hb_net - the node of a network namespace
  * @net: the namespace; outlives this
@@ -101,10 +116,9 @@ struct hb_refusals {
  * @id: identity on the wire; like @name, @port and @incarnation it does not
  *	change while a peer is enabled, so softirq reads it without a lock
  * @incarnation: random number of this life of the node
- * @port: UDP port
+ * @port: UDP port of hb's own protocol
  * @secrets: keys of the node
- * @sock4: IPv4 socket; RCU, closed a grace period after the last use
- * @sock6: the same for IPv6; NULL if the kernel has no IPv6
+ * @listener: the sockets, by enum hb_protocol_id
  * @peers: table of peers by id; written under @lock, read under RCU
  * @index: the same peers by number, in the order they were added, for dumps;
  *	written under @lock, read under RCU
@@ -133,8 +147,7 @@ struct hb_net {
 	u64 incarnation;
 	u16 port;
 	struct hb_secrets secrets;
-	struct sock __rcu *sock4;
-	struct sock __rcu *sock6;
+	struct hb_listener listener[HB_PROTOCOLS];
 	struct rhashtable peers;
 	struct xarray index;
 	u32 index_next;

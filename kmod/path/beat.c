@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
-/* What this node says to a peer on a path. */
-#include <linux/hash.h>
+/* What this node says to a peer in hb's own protocol. */
 #include <linux/math64.h>
 #include <linux/slab.h>
 
 #include "node/services.h"
 #include "path/beat.h"
+#include "path/detect.h"
 
 /* A peer may ask this often per interval, on average, and so often at once, and
  * be answered.
@@ -14,26 +14,7 @@
 /* Stalls come in bursts, so heartbeats tell a stall for so long. */
 #define HB_STALL_TOLD_NS	(2 * NSEC_PER_SEC)
 
-u64 hb_beat_next_gap(const struct hb_path *path)
-{
-	u64 unit = div_u64(path->tx_interval_ns, 10000);
-	u64 seed = path->session.mine + path->tx_seq;
-	/* Without the square, paths that a stall has aligned stay aligned. */
-	u32 draw = hash_64(seed * seed, 32);
-
-	if (path->remote.multiplier == 1)
-		return path->tx_interval_ns -
-		       unit * (1000 + reciprocal_scale(draw, 1501));
-	return path->tx_interval_ns -
-	       unit * (400 + reciprocal_scale(draw, 401));
-}
-
-u32 hb_beat_announced_us(const struct hb_path *path)
-{
-	return max(path->policy->interval_us, path->remote.min_rx_us);
-}
-
-void hb_beat_note_stall(struct hb_path *path, u64 late, u64 now)
+static void hb_beat_note_stall(struct hb_path *path, u64 late, u64 now)
 {
 	if (now < path->stall_told_until_ns)
 		late = max(late, path->stall_told_ns);
@@ -92,7 +73,7 @@ static void hb_beat_compose(struct hb_path *path, struct hb_pdu *pdu, u8 type,
 		.echo = path->session.theirs,
 		.seq = ++path->tx_seq,
 		.incarnation = path->hn->incarnation,
-		.interval_us = hb_beat_announced_us(path),
+		.interval_us = hb_path_announced_us(path),
 		.min_rx_us = path->policy->interval_us,
 		.stalled_us = hb_beat_stalled_us(path, now),
 		.multiplier = path->policy->multiplier,
@@ -149,6 +130,23 @@ void hb_beat_add_news(struct hb_path *path, struct hb_effects *fx, u64 now)
 		return;
 	told->last = last;
 	told->seq = fx->pdu.seq;
+}
+
+void hb_beat_due(struct hb_path *path, struct hb_effects *fx, u64 now, u64 late)
+{
+	/* First, so that the heartbeat after a stall tells of the stall */
+	if (late > hb_detect_guard_ns(path))
+		hb_beat_note_stall(path, late, now);
+	hb_beat_send(path, fx, HB_WIRE_BEAT, now);
+	if (READ_ONCE(path->hn->services) && hb_session_live(&path->session))
+		hb_beat_add_news(path, fx, now);
+	fx->pdu.late_us = min_t(u64, div_u64(late, NSEC_PER_USEC), U32_MAX);
+}
+
+bool hb_beat_is_agreed(const struct hb_path *path)
+{
+	return path->announced_us == hb_path_announced_us(path) &&
+	       path->remote.heard_seq >= path->announced_seq;
 }
 
 void hb_beat_goodbye(struct hb_path *path, struct hb_effects *fx, u8 reason,

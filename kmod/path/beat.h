@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* What this node says to a peer on a path. */
+/* What this node says to a peer in hb's own protocol. */
 #ifndef _HB_BEAT_H
 #define _HB_BEAT_H
 
-#include "path/path.h"
-#include "wire/packet.h"
+#include "path/protocol.h"
 #include "wire/services.h"
 
 /* How often a goodbye is sent */
@@ -21,68 +20,6 @@ struct hb_letter {
 };
 
 /**
- * struct hb_effects - what is left to do without the peer's lock
- * @path: where to send @pdu, or NULL
- * @letter: goes with @pdu, or NULL; hb_step_apply() frees it
- * @flush: there are events to multicast
- * @confirm: confirm the neighbour that @pdu goes to
- * @again: how often to repeat @pdu, byte for byte
- * @pdu: a packet; defined only if there is a @path
- */
-struct hb_effects {
-	struct hb_path *path;
-	struct hb_letter *letter;
-	bool flush;
-	bool confirm;
-	u8 again;
-	struct hb_pdu pdu;
-};
-
-/**
- * hb_effects_init() - there is nothing to do yet
- * @fx: the effects
- *
- * Context: any.
- */
-static inline void hb_effects_init(struct hb_effects *fx)
-{
-	memset(fx, 0, offsetof(struct hb_effects, pdu));
-}
-
-/**
- * hb_beat_next_gap() - time from one heartbeat to the next
- * @path: the path
- *
- * Heartbeats are never late, so a detection time contains all of them. They
- * leave 4 to 8 % early. If only the last heartbeat of a detection time arrives,
- * this is how late it may be: 18 % of an interval with a multiplier of 3. The
- * random part keeps nodes out of step. A peer that may miss no heartbeat gets
- * them 10 to 25 % early. RFC 5880, section 6.8.7, allows up to 25 % for all.
- *
- * Return: ns.
- */
-u64 hb_beat_next_gap(const struct hb_path *path);
-
-/**
- * hb_beat_announced_us() - interval that this node announces
- * @path: the path
- *
- * Return: the longer of the operator's interval and the shortest interval that
- * the peer accepts, in microseconds.
- */
-u32 hb_beat_announced_us(const struct hb_path *path);
-
-/**
- * hb_beat_note_stall() - a heartbeat is sent so late that the peer should know
- * @path: the path
- * @late: how late, in ns
- * @now: CLOCK_MONOTONIC in ns
- *
- * All heartbeats of the next two seconds tell this.
- */
-void hb_beat_note_stall(struct hb_path *path, u64 late, u64 now);
-
-/**
  * hb_beat_send() - note a packet to be sent
  * @path: the path; nothing is sent while it is hushed
  * @fx: noted here
@@ -91,6 +28,29 @@ void hb_beat_note_stall(struct hb_path *path, u64 late, u64 now);
  */
 void hb_beat_send(struct hb_path *path, struct hb_effects *fx, u8 type,
 		  u64 now);
+
+/**
+ * hb_beat_due() - note the next heartbeat
+ * @path: the path
+ * @fx: noted here
+ * @now: CLOCK_MONOTONIC in ns
+ * @late: how late the heartbeat is, in ns
+ *
+ * After a stall, all heartbeats of the next two seconds report the stall.
+ */
+void hb_beat_due(struct hb_path *path, struct hb_effects *fx, u64 now,
+		 u64 late);
+
+/**
+ * hb_beat_is_agreed() - does the peer judge by the announced interval?
+ * @path: the path, with a live session
+ *
+ * The peer may have judged by this interval earlier. This proves nothing,
+ * because this node may have announced a shorter interval in between.
+ *
+ * Return: true if the peer has heard a packet since the last change.
+ */
+bool hb_beat_is_agreed(const struct hb_path *path);
 
 /**
  * hb_beat_add_news() - tell the peer of changed services with the heartbeat

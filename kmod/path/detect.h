@@ -1,12 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* How long may a path be silent? The answer depends on the protocol of the
- * path: hb's own protocol takes the slower interval and this node's multiplier.
- */
+/* How long may a path be silent? */
 #ifndef _HB_DETECT_H
 #define _HB_DETECT_H
 
-#include "path/path.h"
-#include "wire/packet.h"
+#include "path/protocol.h"
 
 /**
  * hb_detect_interval_us() - the slower interval of the two sides
@@ -34,12 +31,12 @@ static inline u64 hb_detect_guard_ns(const struct hb_path *path)
  * hb_detect_fixed_ns() - detection time without adaption
  * @path: the path
  *
- * Return: multiplier times the interval, in ns.
+ * Return: the multiplier of the protocol times the interval, in ns.
  */
 static inline u64 hb_detect_fixed_ns(const struct hb_path *path)
 {
-	return (u64)hb_detect_interval_us(path) * path->policy->multiplier *
-	       NSEC_PER_USEC;
+	return (u64)hb_detect_interval_us(path) * NSEC_PER_USEC *
+	       path->protocol->multiplier(path);
 }
 
 /**

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /* When a peer gets its heartbeats on a path. */
+#include <linux/hash.h>
 #include <linux/math64.h>
 #include <linux/random.h>
 #include <linux/user_namespace.h>
 #include <net/net_namespace.h>
 
-#include "path/detect.h"
 #include "path/pace.h"
 #include "path/verdict.h"
 
@@ -35,23 +35,15 @@ void hb_pace_begin(struct hb_path *path, u64 now)
 	hb_timer_arm(&path->tx_timer, now);
 }
 
-/* A longer interval has to wait until the peer judges by it: until the peer has
- * heard a packet that announced it. That the peer once judged by such an
- * interval proves nothing: a shorter one may have been announced in between.
- */
-static bool hb_pace_is_agreed(const struct hb_path *path)
-{
-	return !hb_session_live(&path->session) ||
-	       (path->announced_us == hb_beat_announced_us(path) &&
-		path->remote.heard_seq >= path->announced_seq);
-}
-
+/* A longer interval has to wait until the peer judges by it. */
 void hb_pace_retime(struct hb_path *path, u64 now)
 {
-	u64 want = (u64)hb_beat_announced_us(path) * NSEC_PER_USEC;
+	u64 want = (u64)hb_path_announced_us(path) * NSEC_PER_USEC;
 
-	if (want == path->tx_interval_ns ||
-	    (want > path->tx_interval_ns && !hb_pace_is_agreed(path)))
+	if (want == path->tx_interval_ns)
+		return;
+	if (want > path->tx_interval_ns && hb_session_live(&path->session) &&
+	    !path->protocol->is_agreed(path))
 		return;
 	hb_pace_set_interval(path, want);
 	if (hb_timer_deadline(&path->tx_timer) > now + want)
@@ -70,10 +62,30 @@ void hb_pace_hasten(struct hb_path *path, u64 now)
 		hb_timer_arm(&path->tx_timer, at);
 }
 
+/* Heartbeats are never late, so a detection time contains all of them. They
+ * leave 4 to 8 % early. If only the last heartbeat of a detection time arrives,
+ * this is how late it may be: 18 % of an interval with a multiplier of 3. The
+ * random part keeps nodes out of step. A peer that may miss no heartbeat gets
+ * them 10 to 25 % early. RFC 5880, section 6.8.7, allows up to 25 % for all.
+ */
+static u64 hb_pace_jitter(const struct hb_path *path)
+{
+	u64 unit = div_u64(path->tx_interval_ns, 10000);
+	u64 seed = path->session.mine + path->tx_seq;
+	/* Without the square, paths that a stall has aligned stay aligned. */
+	u32 draw = hash_64(seed * seed, 32);
+
+	if (path->remote.multiplier == 1)
+		return path->tx_interval_ns -
+		       unit * (1000 + reciprocal_scale(draw, 1501));
+	return path->tx_interval_ns -
+	       unit * (400 + reciprocal_scale(draw, 401));
+}
+
 /* The second heartbeat has a random phase, so that nodes do not keep step. */
 static u64 hb_pace_gap(struct hb_path *path, u64 now)
 {
-	u64 gap = hb_beat_next_gap(path);
+	u64 gap = hb_pace_jitter(path);
 
 	if (path->begins) {
 		path->begins = false;
@@ -94,13 +106,7 @@ void hb_pace_due(struct hb_path *path, struct hb_effects *fx, u64 now, u64 late)
 	u64 gap = hb_pace_gap(path, now);
 	u64 next = now - late + gap;
 
-	/* First, so that the heartbeat after a stall tells of the stall */
-	if (late > hb_detect_guard_ns(path))
-		hb_beat_note_stall(path, late, now);
-	hb_beat_send(path, fx, HB_WIRE_BEAT, now);
-	if (READ_ONCE(path->hn->services) && hb_session_live(&path->session))
-		hb_beat_add_news(path, fx, now);
-	fx->pdu.late_us = min_t(u64, div_u64(late, NSEC_PER_USEC), U32_MAX);
+	path->protocol->beat(path, fx, now, late);
 	if (next <= now)
 		next = now + gap;
 	hb_timer_arm(&path->tx_timer, next);

@@ -3,7 +3,7 @@
 #ifndef _HB_PACE_H
 #define _HB_PACE_H
 
-#include "path/beat.h"
+#include "path/protocol.h"
 
 /**
  * hb_pace_begin() - begin to send heartbeats, the first one at once

@@ -21,6 +21,7 @@
 
 struct hb_gasp;
 struct hb_peer;
+struct hb_protocol;
 
 /* Number of sent packets whose time is remembered, for round-trip times */
 #define HB_TX_TIMES	8
@@ -114,6 +115,7 @@ struct hb_told {
  * @list: in &hb_peer.paths
  * @peer: the peer; outlives the path
  * @hn: the namespace; outlives the peer
+ * @protocol: what the path speaks
  * @policy: of the peer
  * @peer_id: identity of the peer on the wire
  * @gasp: frames that report a panic, or NULL; see peer/gasp.c
@@ -169,6 +171,7 @@ struct hb_path {
 	struct list_head list;
 	struct hb_peer *peer;
 	struct hb_net *hn;
+	const struct hb_protocol *protocol;
 	const struct hb_policy *policy;
 	u64 peer_id;
 	struct hb_gasp *gasp;
@@ -219,6 +222,18 @@ struct hb_path {
 	struct hb_est est;
 	u64 est_session;
 };
+
+/**
+ * hb_path_announced_us() - interval that this node announces
+ * @path: the path
+ *
+ * Return: the longer of the operator's interval and the shortest interval that
+ * the peer accepts, in microseconds.
+ */
+static inline u32 hb_path_announced_us(const struct hb_path *path)
+{
+	return max(path->policy->interval_us, path->remote.min_rx_us);
+}
 
 /**
  * hb_path_trust() - forget what has put the verdict off

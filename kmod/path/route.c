@@ -104,14 +104,15 @@ static int hb_route_look6(struct hb_route *route, struct hb_way *way)
 	return 0;
 }
 
-int hb_route_find(struct hb_route *route, const struct hb_net *hn,
+int hb_route_find(struct hb_route *route, const struct hb_listener *listener,
 		  struct hb_way *way)
 {
 	bool ip4;
 
 	hb_route_get(route, way);
 	ip4 = way->to.family == AF_INET;
-	way->sk = ip4 ? rcu_dereference(hn->sock4) : rcu_dereference(hn->sock6);
+	way->sk = ip4 ? rcu_dereference(listener->sock4) :
+			rcu_dereference(listener->sock6);
 	/* A cached route outlives the sockets of its namespace. */
 	if (!way->sk) {
 		dst_release(way->dst);

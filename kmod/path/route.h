@@ -81,14 +81,14 @@ void hb_route_drop(struct hb_route *route);
 /**
  * hb_route_find() - the way to the address
  * @route: the route
- * @hn: the namespace, whose sockets send
+ * @listener: the sockets that send
  * @way: filled; the caller releases @way->dst
  *
  * Context: under RCU with BH disabled; with or without the peer's lock.
  * Return: 0, or a negative error without a route: -ENETUNREACH, -EHOSTUNREACH,
  * -EAFNOSUPPORT without IPv6, -ENOTCONN without a socket.
  */
-int hb_route_find(struct hb_route *route, const struct hb_net *hn,
+int hb_route_find(struct hb_route *route, const struct hb_listener *listener,
 		  struct hb_way *way);
 
 #endif /* _HB_ROUTE_H */

@@ -103,7 +103,7 @@ int hb_tx_send(struct hb_path *path, struct sk_buff *skb, bool confirm)
 	struct hb_way way;
 	int err;
 
-	err = hb_route_find(&path->route, path->hn, &way);
+	err = hb_path_find_way(path, &way);
 	if (err) {
 		kfree_skb(skb);
 		return err;
@@ -124,7 +124,7 @@ struct net_device *hb_tx_device(struct hb_path *path)
 	struct hb_way way;
 
 	RCU_LOCKDEP_WARN(!rcu_read_lock_held(), "the device can go");
-	if (hb_route_find(&path->route, path->hn, &way))
+	if (hb_path_find_way(path, &way))
 		return NULL;
 	dev = way.dst->dev;
 	dst_release(way.dst);

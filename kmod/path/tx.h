@@ -3,7 +3,7 @@
 #ifndef _HB_TX_H
 #define _HB_TX_H
 
-#include "path/path.h"
+#include "path/protocol.h"
 
 struct net_device;
 struct sk_buff;

@@ -53,7 +53,7 @@ static void hb_engine_begin(struct hb_path *path, u64 now)
 static void hb_engine_leave(struct hb_path *path, struct hb_effects *fx,
 			    int reason, u64 now)
 {
-	hb_beat_goodbye(path, fx, reason, now);
+	path->protocol->goodbye(path, fx, reason, now);
 	hb_path_end(path, now);
 }
 
@@ -221,7 +221,7 @@ static void hb_engine_hush_path(struct hb_path *path, struct hb_effects *fx,
 
 	if (!hb_engine_is_used(path))
 		return;
-	hb_beat_goodbye(path, fx, HB_REASON_DEVICE, now);
+	path->protocol->goodbye(path, fx, HB_REASON_DEVICE, now);
 	hb_engine_fail_path(path, fx, HB_REASON_DEVICE, now);
 	hb_step_pass_on(path);
 	path->hushed = ifindex;

@@ -44,9 +44,9 @@
 #include <net/ip.h>
 #include <net/neighbour.h>
 
-#include "path/beat.h"
 #include "path/tx.h"
 #include "peer/gasp.h"
+#include "peer/native.h"
 #include "peer/peer.h"
 
 static bool hb_gasp_wanted = true;
@@ -208,7 +208,7 @@ static bool hb_gasp_compose(struct hb_path *path, struct hb_pdu *pdu)
 		.echo = path->session.theirs,
 		.seq = HB_GASP_SEQ,
 		.incarnation = path->hn->incarnation,
-		.interval_us = hb_beat_announced_us(path),
+		.interval_us = hb_path_announced_us(path),
 		.min_rx_us = path->policy->interval_us,
 		.multiplier = path->policy->multiplier,
 		.hold_us = HB_WIRE_HOLD_NONE,
@@ -241,16 +241,13 @@ static bool hb_gasp_resolve(struct dst_entry *dst, const void *daddr,
 }
 
 /* The complete frame. Nothing is left to the network layer or the device. */
-static struct sk_buff *hb_gasp_frame(struct hb_path *path,
-				     const struct hb_way *way,
-				     struct hb_pdu *pdu, const u8 *mac)
+static struct sk_buff *hb_gasp_frame(struct hb_effects *fx,
+				     const struct hb_way *way, const u8 *mac)
 {
-	struct sk_buff *skb = hb_tx_alloc(HB_WIRE_SENT_LEN);
+	struct sk_buff *skb = hb_native_write(fx);
 
 	if (!skb)
 		return NULL;
-	skb_put(skb, hb_peer_write(path->peer, pdu, NULL, false,
-				   skb_tail_pointer(skb)));
 	hb_tx_push(skb, way);
 	skb->dev = way->dst->dev;
 	skb->protocol = htons(ETH_P_IPV6);
@@ -285,18 +282,19 @@ static bool hb_gasp_is(const struct hb_gasp *gasp, const struct sk_buff *frame)
  */
 static void hb_gasp_refresh_way(struct hb_path *path, const struct hb_way *way)
 {
+	struct hb_effects fx = { .path = path };
 	struct hb_gasp *gasp = NULL;
 	struct sk_buff *frame;
 	u8 mac[MAX_ADDR_LEN];
-	struct hb_pdu pdu;
 
-	if (!hb_gasp_compose(path, &pdu) || !hb_gasp_possible(way->dst->dev) ||
+	if (!hb_gasp_compose(path, &fx.pdu) ||
+	    !hb_gasp_possible(way->dst->dev) ||
 	    !hb_gasp_resolve(way->dst, &way->to.v6, mac)) {
 		hb_gasp_drop(path);
 		return;
 	}
 	/* Without memory, the old frames stay. */
-	frame = hb_gasp_frame(path, way, &pdu, mac);
+	frame = hb_gasp_frame(&fx, way, mac);
 	if (frame && !hb_gasp_is(READ_ONCE(path->gasp), frame))
 		gasp = hb_gasp_new(path, frame);
 	if (gasp)
@@ -310,7 +308,7 @@ static void hb_gasp_refresh(struct hb_path *path)
 
 	local_bh_disable();
 	rcu_read_lock();
-	if (hb_route_find(&path->route, path->hn, &way)) {
+	if (hb_path_find_way(path, &way)) {
 		hb_gasp_drop(path);
 	} else {
 		hb_gasp_refresh_way(path, &way);

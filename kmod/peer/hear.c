@@ -5,6 +5,7 @@
 #include "cpu/stall.h"
 #include "group/group.h"
 #include "node/trace.h"
+#include "path/beat.h"
 #include "path/detect.h"
 #include "path/pace.h"
 #include "peer/gasp.h"

@@ -5,7 +5,6 @@
 #include <linux/slab.h>
 #include <linux/string.h>
 
-#include "group/group.h"
 #include "peer/peer.h"
 #include "peer/services.h"
 
@@ -63,8 +62,9 @@ void hb_peer_table_free(struct hb_net *hn)
 	xa_destroy(&hn->index);
 }
 
-struct hb_path *hb_path_new(struct hb_peer *peer, const struct hb_addr *to,
-			    u8 index)
+struct hb_path *hb_path_new(struct hb_peer *peer,
+			    const struct hb_protocol *protocol,
+			    const struct hb_addr *to, u8 index)
 {
 	struct hb_path *path = kmem_cache_zalloc(hb_path_cache, GFP_KERNEL);
 
@@ -72,6 +72,7 @@ struct hb_path *hb_path_new(struct hb_peer *peer, const struct hb_addr *to,
 		return NULL;
 	path->peer = peer;
 	path->hn = peer->hn;
+	path->protocol = protocol;
 	path->policy = &peer->cfg.policy;
 	path->known = &peer->known;
 	path->peer_id = peer->id;
@@ -178,24 +179,4 @@ void hb_peer_set_keys(struct hb_peer *peer, struct hb_keys *keys)
 				  lockdep_is_held(&peer->hn->lock));
 	if (old)
 		call_rcu(&old->rcu, hb_keys_free_rcu);
-}
-
-size_t hb_peer_write(const struct hb_peer *peer, struct hb_pdu *pdu,
-		     const struct hb_letter *letter, bool views, u8 *buf)
-{
-	const struct hb_keys *keys = rcu_dereference(peer->keys);
-
-	/* The second copy of a goodbye may come after the last key has gone. */
-	pdu->flags &= ~HB_WIRE_F_TAG;
-	if (keys)
-		pdu->flags |= HB_WIRE_F_TAG;
-	hb_wire_encode(pdu, buf);
-	if (letter)
-		hb_wire_extend(pdu, buf, HB_WIRE_TLV_SERVICES, letter->value,
-			       letter->len);
-	if (views)
-		hb_groups_tell(peer->hn, pdu, buf);
-	if (keys)
-		hb_auth_sign(&keys->auth, buf, pdu->length);
-	return pdu->length;
 }

@@ -9,8 +9,7 @@
 #include <linux/rhashtable-types.h>
 #include <linux/spinlock.h>
 
-#include "path/beat.h"
-#include "path/path.h"
+#include "path/protocol.h"
 #include "rules/damping.h"
 #include "rules/qos.h"
 #include "wire/auth.h"
@@ -252,30 +251,18 @@ struct hb_peer *hb_peer_find(struct hb_net *hn, u64 id);
 void hb_peer_set_keys(struct hb_peer *peer, struct hb_keys *keys);
 
 /**
- * hb_peer_write() - the bytes of a packet, signed
- * @peer: whose key signs
- * @pdu: what to say; the flag of the tag and the length are set here
- * @letter: news that go with it, or NULL
- * @views: add the views of the groups; BH must be disabled then
- * @buf: HB_WIRE_SENT_LEN bytes; with @letter or @views HB_WIRE_MAX_LEN
- *
- * Context: under RCU.
- * Return: their number.
- */
-size_t hb_peer_write(const struct hb_peer *peer, struct hb_pdu *pdu,
-		     const struct hb_letter *letter, bool views, u8 *buf);
-
-/**
  * hb_path_new() - allocate a path that does not belong to its peer yet
  * @peer: the peer
+ * @protocol: what the path speaks
  * @to: where the path leads
  * @index: number of the path
  *
  * Context: process.
  * Return: the path, to be freed by hb_path_free(), or NULL without memory.
  */
-struct hb_path *hb_path_new(struct hb_peer *peer, const struct hb_addr *to,
-			    u8 index);
+struct hb_path *hb_path_new(struct hb_peer *peer,
+			    const struct hb_protocol *protocol,
+			    const struct hb_addr *to, u8 index);
 
 /**
  * hb_path_free() - free a path after a grace period

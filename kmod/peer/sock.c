@@ -11,7 +11,7 @@
 #include <net/sock.h>
 #include <net/udp_tunnel.h>
 
-#include "peer/rx.h"
+#include "path/protocol.h"
 #include "peer/sock.h"
 
 static int hb_sock_bind4(struct socket *sock, u16 port)
@@ -72,17 +72,20 @@ static int hb_sock_error(struct sock *sk, struct sk_buff *skb)
 }
 
 /* What setup_udp_tunnel_sock() does, which is not in the kernel image. */
-static void hb_sock_divert(struct sock *sk, struct hb_net *hn)
+static void hb_sock_divert(struct sock *sk, struct hb_net *hn,
+			   const struct hb_protocol *protocol)
 {
 	sk->sk_allocation = GFP_ATOMIC;
 	rcu_assign_sk_user_data(sk, hn);
 	udp_sk(sk)->encap_type = 1;
-	udp_sk(sk)->encap_rcv = hb_rx;
+	udp_sk(sk)->encap_rcv = protocol->receive;
 	udp_sk(sk)->encap_err_lookup = hb_sock_error;
 	udp_tunnel_encap_enable(sk);
 }
 
-static struct sock *hb_sock_new(struct hb_net *hn, int family, u16 port)
+static struct sock *hb_sock_new(struct hb_net *hn,
+				const struct hb_protocol *protocol, int family,
+				u16 port)
 {
 	struct socket *sock;
 	int err;
@@ -96,7 +99,7 @@ static struct sock *hb_sock_new(struct hb_net *hn, int family, u16 port)
 		sock_release(sock);
 		return ERR_PTR(err);
 	}
-	hb_sock_divert(sock->sk, hn);
+	hb_sock_divert(sock->sk, hn, protocol);
 	return sock->sk;
 }
 
@@ -123,18 +126,19 @@ void hb_sock_free(struct hb_socks *socks)
 	*socks = (struct hb_socks) {};
 }
 
-int hb_sock_open(struct hb_net *hn, u16 port, struct hb_socks *socks,
+int hb_sock_open(struct hb_net *hn, const struct hb_protocol *protocol,
+		 u16 port, struct hb_socks *socks,
 		 struct netlink_ext_ack *extack)
 {
 	struct sock *sk4, *sk6;
 
-	sk4 = hb_sock_new(hn, AF_INET, port);
+	sk4 = hb_sock_new(hn, protocol, AF_INET, port);
 	if (IS_ERR(sk4)) {
 		NL_SET_ERR_MSG(extack,
 			       "can't open the UDP port, 7694 unless given, over IPv4");
 		return PTR_ERR(sk4);
 	}
-	sk6 = hb_sock_new(hn, AF_INET6, port);
+	sk6 = hb_sock_new(hn, protocol, AF_INET6, port);
 	/* A kernel without IPv6, or one that was told to go without. */
 	if (PTR_ERR_OR_ZERO(sk6) == -EAFNOSUPPORT)
 		sk6 = NULL;
@@ -151,24 +155,31 @@ int hb_sock_open(struct hb_net *hn, u16 port, struct hb_socks *socks,
 
 void hb_sock_mute(struct hb_net *hn)
 {
-	hb_sock_mute_one(rcu_dereference_protected(hn->sock4, true));
-	hb_sock_mute_one(rcu_dereference_protected(hn->sock6, true));
+	struct hb_listener *l;
+
+	for (l = hn->listener; l < hn->listener + HB_PROTOCOLS; l++) {
+		hb_sock_mute_one(rcu_dereference_protected(l->sock4, true));
+		hb_sock_mute_one(rcu_dereference_protected(l->sock6, true));
+	}
 }
 
 void hb_sock_close(struct hb_net *hn)
 {
-	hb_sock_free_one(rcu_replace_pointer(hn->sock4, NULL, true));
-	hb_sock_free_one(rcu_replace_pointer(hn->sock6, NULL, true));
+	struct hb_listener *l;
+
+	for (l = hn->listener; l < hn->listener + HB_PROTOCOLS; l++) {
+		hb_sock_free_one(rcu_replace_pointer(l->sock4, NULL, true));
+		hb_sock_free_one(rcu_replace_pointer(l->sock6, NULL, true));
+	}
 }
 
-void hb_sock_use(struct hb_net *hn, u16 port, const struct hb_socks *socks)
+void hb_sock_use(struct hb_listener *listener, const struct hb_socks *socks)
 {
 	struct hb_socks old = {
-		.sk4 = rcu_replace_pointer(hn->sock4, socks->sk4, true),
-		.sk6 = rcu_replace_pointer(hn->sock6, socks->sk6, true),
+		.sk4 = rcu_replace_pointer(listener->sock4, socks->sk4, true),
+		.sk6 = rcu_replace_pointer(listener->sock6, socks->sk6, true),
 	};
 
-	hn->port = port;
 	if (!old.sk4)
 		return;
 	hb_sock_mute_one(old.sk4);

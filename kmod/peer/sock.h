@@ -5,6 +5,7 @@
 
 #include "node/node.h"
 
+struct hb_protocol;
 struct netlink_ext_ack;
 
 /**
@@ -20,6 +21,7 @@ struct hb_socks {
 /**
  * hb_sock_open() - listen on a port over IPv4 and IPv6
  * @hn: the namespace, which receives packets from now on
+ * @protocol: gets these packets
  * @port: UDP port
  * @socks: filled
  * @extack: says what failed
@@ -29,7 +31,8 @@ struct hb_socks {
  * Context: process, under the namespace's lock.
  * Return: 0 or a negative error, when nothing is open.
  */
-int hb_sock_open(struct hb_net *hn, u16 port, struct hb_socks *socks,
+int hb_sock_open(struct hb_net *hn, const struct hb_protocol *protocol,
+		 u16 port, struct hb_socks *socks,
 		 struct netlink_ext_ack *extack);
 
 /**
@@ -42,13 +45,12 @@ void hb_sock_free(struct hb_socks *socks);
 
 /**
  * hb_sock_use() - send and receive with these sockets, and with no others
- * @hn: the namespace, without peers
- * @port: their port
+ * @listener: of a namespace without enabled peers
  * @socks: from hb_sock_open(); the namespace owns them from now on
  *
  * Context: process, under the namespace's lock.
  */
-void hb_sock_use(struct hb_net *hn, u16 port, const struct hb_socks *socks);
+void hb_sock_use(struct hb_listener *listener, const struct hb_socks *socks);
 
 /**
  * hb_sock_mute() - hear nothing any more

@@ -2,7 +2,6 @@
 /* One step of a peer: facts come in, effects are noted under the peer's lock
  * and carried out without the lock.
  */
-#include <linux/skbuff.h>
 #include <linux/slab.h>
 
 #include "group/group.h"
@@ -13,29 +12,21 @@
 #include "peer/step.h"
 #include "rules/fsm.h"
 
-static int hb_step_transmit(struct hb_peer *peer, struct hb_effects *fx)
+static void hb_step_transmit(struct hb_peer *peer, struct hb_effects *fx)
 {
-	bool views = READ_ONCE(peer->hn->views_len) &&
-		     fx->pdu.type == HB_WIRE_BEAT;
+	unsigned int times = 1 + fx->again;
 	struct sk_buff *skb;
-
-	skb = hb_tx_alloc(fx->letter || views ? HB_WIRE_MAX_LEN :
-						HB_WIRE_SENT_LEN);
-	if (!skb)
-		return -ENOMEM;
-	skb_put(skb, hb_peer_write(peer, &fx->pdu, fx->letter, views,
-				   skb_tail_pointer(skb)));
-	trace_hb_tx(peer->id, fx->pdu.seq, fx->pdu.session, fx->pdu.echo);
-	return hb_tx_send(fx->path, skb, fx->confirm);
-}
-
-static void hb_step_transmit_all(struct hb_peer *peer, struct hb_effects *fx)
-{
-	unsigned int times = 1 + fx->again, failed = 0;
+	bool failed = false;
 
 	rcu_read_lock();
-	while (times--)
-		failed += !!hb_step_transmit(peer, fx);
+	while (times--) {
+		skb = fx->path->protocol->write(fx);
+		if (skb)
+			trace_hb_tx(peer->id, fx->pdu.seq, fx->pdu.session,
+				    fx->pdu.echo);
+		if (!skb || hb_tx_send(fx->path, skb, fx->confirm))
+			failed = true;
+	}
 	if (failed) {
 		hb_stats_add(peer->hn->counters, HB_A_STATS_TX_ERRORS);
 		spin_lock(&peer->lock);
@@ -52,7 +43,7 @@ void hb_step_apply(struct hb_peer *peer, struct hb_effects *fx)
 	struct hb_net *hn = peer->hn;
 
 	if (fx->path)
-		hb_step_transmit_all(peer, fx);
+		hb_step_transmit(peer, fx);
 	if (fx->flush)
 		hb_event_flush(hn);
 }

@@ -3,7 +3,6 @@
 #ifndef _HB_STEP_H
 #define _HB_STEP_H
 
-#include "path/beat.h"
 #include "peer/report.h"
 
 /**

@@ -58,7 +58,8 @@ static void hb_tick(struct hb_path *path, struct hb_timer *timer,
 		 * heartbeats were queued meanwhile. Not more often than once a
 		 * second, or the ring would lose other events.
 		 */
-		if (late >= hb_detect_fixed_ns(path) &&
+		if (late > hb_detect_guard_ns(path) &&
+		    late >= hb_detect_fixed_ns(path) &&
 		    now > atomic64_read(&path->hn->stall_told_ns) +
 			  NSEC_PER_SEC)
 			hb_tick_tell_stall(path, &fx, now, late);

@@ -60,6 +60,10 @@ END {
 	exit bad
 }' kmod/README.md kmod/*.[ch] kmod/*/*.[ch]
 
+# Pacing, judging and events serve every protocol.
+grep -nE 'HB_WIRE_|hb_(beat|wire|native)|"(path/beat|peer/native)\.h"' \
+	kmod/path/{pace,verdict,detect}.[ch] kmod/peer/{tick,step,report,engine}.[ch] && exit 1
+
 # Only the files for netlink know generic netlink.
 ! grep -l '<net/genetlink.h>' kmod/*.[ch] kmod/*/*.[ch] |
 	grep -v '^kmod/\(netlink/\|node/event\|node/family\)'
