@@ -19,6 +19,7 @@ import cluster
 import detectors
 import many
 import nodes
+import tap
 
 NS_PER_INSTRUCTION = 2      # see tests/guest/qemu/boot.sh
 SETTLE_S = 60               # after its boot the kernel is busier than later
@@ -57,6 +58,8 @@ class Cost:
 
     def __init__(self, seconds):
         self.seconds = seconds
+        # With this socket, the kernel would read the clock for each packet.
+        tap.STAMPED.close()
         time.sleep(SETTLE_S)
         self.idle, _ = instructions(seconds)
 
