@@ -92,6 +92,11 @@ static inline int nla_put_uint(struct sk_buff *skb, int type, u64 value)
 #include <net/rps.h>
 #endif
 
+/* 6.10: __uninitialized */
+#ifndef __uninitialized
+#define __uninitialized
+#endif
+
 /* A kernel without MMU notifiers: registration fails. */
 #ifndef CONFIG_MMU_NOTIFIER
 #include <linux/errno.h>

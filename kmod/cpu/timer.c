@@ -134,7 +134,7 @@ static bool hb_timers_watched_here(const struct hb_timers *timers)
 }
 
 /* When has a runner something to do? */
-static ktime_t hb_runner_next(const struct hb_runner *runner)
+static inline ktime_t hb_runner_next(const struct hb_runner *runner)
 {
 	struct hb_timers *timers = runner->timers;
 	struct timerqueue_node *first = timerqueue_getnext(&timers->queue);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Counters of a namespace, and logarithmic histograms. */
 #include <linux/bitops.h>
-#include <linux/minmax.h>
 
 #include "node/stats.h"
 
@@ -13,18 +12,6 @@ u64 hb_stats_sum(const struct hb_counters __percpu *c, int attr)
 	for_each_possible_cpu(cpu)
 		sum += READ_ONCE(per_cpu_ptr(c, cpu)->v[attr]);
 	return sum;
-}
-
-static unsigned int hb_hist_bucket(u64 ns)
-{
-	return min_t(unsigned int, fls64(ns >> HB_HIST_FIRST_BITS),
-		     HB_HIST_BUCKETS - 1);
-}
-
-void hb_hist_add(struct hb_hist *hist, u64 ns)
-{
-	hist->bucket[hb_hist_bucket(ns)]++;
-	hist->max_ns = max(hist->max_ns, ns);
 }
 
 u64 hb_hist_below(unsigned int bucket)

@@ -3,6 +3,8 @@
 #ifndef _HB_STATS_H
 #define _HB_STATS_H
 
+#include <linux/bitops.h>
+#include <linux/minmax.h>
 #include <linux/percpu.h>
 #include <linux/types.h>
 #include <uapi/linux/hb.h>
@@ -60,7 +62,12 @@ u64 hb_stats_sum(const struct hb_counters __percpu *c, int attr);
  *
  * Context: any; callers serialise.
  */
-void hb_hist_add(struct hb_hist *hist, u64 ns);
+static inline void hb_hist_add(struct hb_hist *hist, u64 ns)
+{
+	hist->bucket[min_t(unsigned int, fls64(ns >> HB_HIST_FIRST_BITS),
+			   HB_HIST_BUCKETS - 1)]++;
+	hist->max_ns = max(hist->max_ns, ns);
+}
 
 /**
  * hb_hist_below() - limit of a bucket

@@ -59,11 +59,13 @@ static u32 hb_beat_maintenance_s(const struct hb_net *hn, u64 now)
 		     HB_WIRE_MAINTENANCE_ENDLESS);
 }
 
-static void hb_beat_compose(struct hb_path *path, struct hb_pdu *pdu, u8 type,
-			    u64 now)
+void hb_beat_send(struct hb_path *path, struct hb_effects *fx, u8 type, u64 now)
 {
 	u32 maintenance_s = hb_beat_maintenance_s(path->hn, now);
+	struct hb_pdu *pdu = &fx->pdu;
 
+	if (path->hushed)
+		return;
 	*pdu = (struct hb_pdu) {
 		.type = type,
 		.flags = hb_beat_flags(path, maintenance_s),
@@ -86,13 +88,6 @@ static void hb_beat_compose(struct hb_path *path, struct hb_pdu *pdu, u8 type,
 	if (path->announced_us != pdu->interval_us)
 		path->announced_seq = pdu->seq;
 	path->announced_us = pdu->interval_us;
-}
-
-void hb_beat_send(struct hb_path *path, struct hb_effects *fx, u8 type, u64 now)
-{
-	if (path->hushed)
-		return;
-	hb_beat_compose(path, &fx->pdu, type, now);
 	fx->confirm = path->reached;
 	path->reached = false;
 	fx->path = path;
@@ -173,19 +168,4 @@ bool hb_beat_may_answer(struct hb_path *path, u64 now)
 		return false;
 	path->answer_ns += price;
 	return true;
-}
-
-void hb_beat_measure_rtt(struct hb_path *path, const struct hb_pdu *pdu,
-			 u64 now)
-{
-	u64 hold = (u64)pdu->hold_us * NSEC_PER_USEC;
-	u64 sent;
-
-	if (pdu->hold_us == HB_WIRE_HOLD_NONE ||
-	    pdu->heard_seq > path->tx_seq ||
-	    pdu->heard_seq + HB_TX_TIMES <= path->tx_seq)
-		return;
-	sent = path->tx_times[pdu->heard_seq % HB_TX_TIMES];
-	if (sent + hold < now)
-		path->rtt_ns = now - sent - hold;
 }

@@ -88,16 +88,4 @@ void hb_beat_goodbye(struct hb_path *path, struct hb_effects *fx, u8 reason,
  */
 bool hb_beat_may_answer(struct hb_path *path, u64 now);
 
-/**
- * hb_beat_measure_rtt() - take the round-trip time out of a packet
- * @path: the path
- * @pdu: tells which of our packets the peer heard, and how long ago
- * @now: when @pdu came, CLOCK_MONOTONIC in ns
- *
- * Needs no common clock. The peer tells the time in microseconds, which is how
- * exact the result is.
- */
-void hb_beat_measure_rtt(struct hb_path *path, const struct hb_pdu *pdu,
-			 u64 now);
-
 #endif /* _HB_BEAT_H */

@@ -61,7 +61,7 @@ static void hb_route_keep(struct hb_route *route, const struct hb_way *way,
 	dst_release(old);
 }
 
-static int hb_route_look4(struct hb_route *route, struct hb_way *way)
+static noinline int hb_route_look4(struct hb_route *route, struct hb_way *way)
 {
 	struct flowi4 fl4 = {
 		.flowi4_oif = way->to.ifindex,
@@ -81,7 +81,7 @@ static int hb_route_look4(struct hb_route *route, struct hb_way *way)
 	return 0;
 }
 
-static int hb_route_look6(struct hb_route *route, struct hb_way *way)
+static noinline int hb_route_look6(struct hb_route *route, struct hb_way *way)
 {
 	struct flowi6 fl6 = {
 		.flowi6_oif = way->to.ifindex,

@@ -100,7 +100,7 @@ void hb_tx_push(struct sk_buff *skb, const struct hb_way *way)
 
 int hb_tx_send(struct hb_path *path, struct sk_buff *skb, bool confirm)
 {
-	struct hb_way way;
+	struct hb_way way __uninitialized;
 	int err;
 
 	err = hb_path_find_way(path, &way);

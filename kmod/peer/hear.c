@@ -105,6 +105,24 @@ static void hb_hear_measure_gap(struct hb_path *path, u64 lost, u64 now)
 	trace_hb_miss(path->peer_id, lost, gap);
 }
 
+/* The peer says which of our packets it heard, and how many microseconds ago.
+ * So the round-trip time needs no common clock.
+ */
+static void hb_hear_measure_rtt(struct hb_path *path, const struct hb_pdu *pdu,
+				u64 now)
+{
+	u64 hold = (u64)pdu->hold_us * NSEC_PER_USEC;
+	u64 sent;
+
+	if (pdu->hold_us == HB_WIRE_HOLD_NONE ||
+	    pdu->heard_seq > path->tx_seq ||
+	    pdu->heard_seq + HB_TX_TIMES <= path->tx_seq)
+		return;
+	sent = path->tx_times[pdu->heard_seq % HB_TX_TIMES];
+	if (sent + hold < now)
+		path->rtt_ns = now - sent - hold;
+}
+
 static void hb_hear_set_one_way(struct hb_path *path, struct hb_effects *fx,
 				bool one_way, u64 now)
 {
@@ -163,7 +181,7 @@ static void hb_hear_take_life(struct hb_path *path, struct hb_effects *fx,
 		hb_hear_set_up(path, fx, now);
 	if (path->one_way)
 		hb_hear_set_one_way(path, fx, false, now);
-	hb_beat_measure_rtt(path, pdu, now);
+	hb_hear_measure_rtt(path, pdu, now);
 	hb_hear_learn(path, pdu, now);
 	if (!list_empty(&path->hn->groups))
 		hb_groups_hear(path->hn, pdu);

@@ -110,12 +110,13 @@ static int hb_rx_authenticate(const struct hb_keys *keys,
 		HB_A_STATS_RX_DROP_TAG;
 }
 
-static int hb_rx_peer(struct hb_peer *peer, const struct sk_buff *skb,
-		      const struct hb_pdu *pdu, const u8 *buf)
+static __always_inline int hb_rx_peer(struct hb_peer *peer,
+				      const struct sk_buff *skb,
+				      const struct hb_pdu *pdu, const u8 *buf)
 {
 	const struct hb_keys *keys = rcu_dereference(peer->keys);
 	struct hb_path *path = NULL, *first;
-	struct hb_effects fx;
+	struct hb_effects fx __uninitialized;
 	int drop;
 
 	hb_effects_init(&fx);
@@ -136,11 +137,11 @@ static int hb_rx_peer(struct hb_peer *peer, const struct sk_buff *skb,
 	return drop;
 }
 
-static int hb_rx_packet(struct hb_net *hn, struct sk_buff *skb)
+static __always_inline int hb_rx_packet(struct hb_net *hn, struct sk_buff *skb)
 {
 	unsigned int len = skb->len - sizeof(struct udphdr);
+	struct hb_pdu pdu __uninitialized;
 	struct hb_peer *peer;
-	struct hb_pdu pdu;
 	const u8 *buf;
 	int drop;
 

@@ -18,8 +18,8 @@ typedef void hb_tick_fn(struct hb_path *path, struct hb_effects *fx, u64 now,
 /* A timer that was armed again while its callback waited for the lock will be
  * back.
  */
-static bool hb_tick_is_due(struct hb_path *path, struct hb_timer *timer,
-			   u64 now, u64 *late)
+static inline bool hb_tick_is_due(struct hb_path *path, struct hb_timer *timer,
+				  u64 now, u64 *late)
 {
 	const struct hb_peer *peer = path->peer;
 	u64 deadline = hb_timer_deadline(timer);
@@ -43,11 +43,11 @@ static void hb_tick_tell_stall(struct hb_path *path, struct hb_effects *fx,
 	fx->flush |= hb_report_stall(path->peer, &fact, now);
 }
 
-static void hb_tick(struct hb_path *path, struct hb_timer *timer,
-		    hb_tick_fn *fn)
+static __always_inline void hb_tick(struct hb_path *path,
+				    struct hb_timer *timer, hb_tick_fn *fn)
 {
+	struct hb_effects fx __uninitialized;
 	struct hb_peer *peer = path->peer;
-	struct hb_effects fx;
 	u64 now, late;
 
 	hb_effects_init(&fx);

@@ -82,6 +82,7 @@ static void hb_wire_read_hdr(const struct hb_wire_hdr *hdr, struct hb_pdu *pdu)
 	/* A reason that a later version adds is no reason to drop. */
 	pdu->reason = hdr->reason < HB_REASONS ? hdr->reason : HB_REASON_NONE;
 	pdu->news = NULL;
+	pdu->news_len = 0;
 	pdu->views = NULL;
 	pdu->views_len = 0;
 }
