@@ -446,4 +446,7 @@ const struct hb_operation hb_operations[] = {
 	[HB_CMD_MEMBER_GET] = { &member_set, true },
 	[HB_CMD_LEASE_NEW] = { &group_set },
 	[HB_CMD_LEASE_DEL] = { &group_set },
+	[HB_CMD_GROUP_NEW] = { &group_set },
+	[HB_CMD_GROUP_SET] = { &group_set },
+	[HB_CMD_GROUP_DEL] = { &group_set },
 };

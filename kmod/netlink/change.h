@@ -37,6 +37,7 @@ enum hb_change_op {
  * @maintenance: of the node, or NULL
  * @services: the new list of services, or NULL
  * @has_groups: @groups replaces the groups of the node
+ * @group: name of the only group that @groups replaces, or NULL
  * @groups: the new groups
  */
 struct hb_change {
@@ -53,6 +54,7 @@ struct hb_change {
 	const struct nlattr *maintenance;
 	struct hb_services_next *services;
 	bool has_groups;
+	const char *group;
 	struct list_head groups;
 };
 

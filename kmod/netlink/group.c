@@ -12,6 +12,12 @@
 #include "peer/step.h"
 #include "wire/view.h"
 
+/* What an error about the whole group points to */
+static const struct nlattr *hb_nl_whole(const struct hb_nl_attrs *attrs)
+{
+	return attrs->nest ?: attrs->tb[HB_A_GROUP_NAME];
+}
+
 /* A member begins with its name. */
 static int hb_nl_member_order(const void *a, const void *b)
 {
@@ -39,7 +45,7 @@ static int hb_nl_parse_members(const struct hb_nl_attrs *attrs, u64 self,
 	const struct nlattr *attr;
 	int i = 0, rem, err;
 
-	nla_for_each_nested(attr, attrs->nest, rem) {
+	nla_for_each_attr(attr, attrs->head, attrs->len, rem) {
 		if (nla_type(attr) != HB_A_GROUP_MEMBER)
 			continue;
 		err = hb_nl_parse_member(attr, attrs->extack,
@@ -51,14 +57,15 @@ static int hb_nl_parse_members(const struct hb_nl_attrs *attrs, u64 self,
 	     hb_nl_member_order, NULL);
 	for (i = 0; i < terms->n; i++) {
 		if (hb_group_member(group, group->member[i].id) != i)
-			return hb_nl_refuse(attrs->extack, attrs->nest, -EINVAL,
+			return hb_nl_refuse(attrs->extack, hb_nl_whole(attrs),
+					    -EINVAL,
 					    "a group names each member once");
 		terms->members = siphash_2u64(terms->members,
 					      group->member[i].id, &zero);
 	}
 	i = hb_group_member(group, self);
 	if (i < 0)
-		return hb_nl_refuse(attrs->extack, attrs->nest, -EINVAL,
+		return hb_nl_refuse(attrs->extack, hb_nl_whole(attrs), -EINVAL,
 				    "this node must be a member of each of its groups");
 	group->q.self = i;
 	return 0;
@@ -84,7 +91,7 @@ static int hb_nl_check_fence(const struct hb_nl_attrs *attrs,
 		      terms->fence == HB_FENCE_WATCHDOG;
 
 	if (target != !!*group->target || (terms->fence && !terms->fence_us))
-		return hb_nl_refuse(extack, attrs->nest, -EINVAL,
+		return hb_nl_refuse(extack, hb_nl_whole(attrs), -EINVAL,
 				    "a fence needs a fence time, and a target if it is a cgroup or a watchdog");
 	if (terms->fence == HB_FENCE_CGROUP && !hb_nl_is_cgroup(group->target))
 		return hb_nl_refuse(extack, attrs->tb[HB_A_GROUP_FENCE_TARGET],
@@ -104,7 +111,7 @@ static int hb_nl_parse_subject(const struct hb_nl_attrs *attrs,
 	int i;
 
 	if (name ? terms->lease_us || terms->fence_us : !terms->lease_us)
-		return hb_nl_refuse(attrs->extack, attrs->nest, -EINVAL,
+		return hb_nl_refuse(attrs->extack, hb_nl_whole(attrs), -EINVAL,
 				    "a group has either a lease time, or a subject and no fence");
 	if (!name)
 		return 0;
@@ -154,35 +161,69 @@ static int hb_nl_need_group_name(const struct hb_nl_attrs *attrs)
 	return -EINVAL;
 }
 
-static int hb_change_group(struct hb_change *c, const struct nlattr *nest,
-			   struct netlink_ext_ack *extack)
+/* A request about one group leaves the other groups alone. */
+static bool hb_change_concerns(const struct hb_change *c,
+			       const struct hb_group *old)
 {
-	struct nlattr *tb[HB_A_GROUP_SUBJECT + 1], *attr;
-	struct hb_nl_attrs attrs = { .tb = tb, .nest = nest, .extack = extack };
-	struct hb_group *group, *other;
-	int rem, err, n = 0;
+	return !c->group || !strcmp(c->group, old->name);
+}
 
-	err = nla_parse_nested(tb, HB_A_GROUP_SUBJECT, nest,
-			       hb_group_change_nl_policy, extack) ?:
-	      hb_nl_need_group_name(&attrs);
-	if (err)
-		return err;
-	nla_for_each_nested(attr, nest, rem)
+static unsigned int hb_change_views_len(const struct hb_change *c)
+{
+	struct hb_group *group;
+	unsigned int len = 0;
+
+	list_for_each_entry(group, &c->groups, list)
+		len += hb_view_len(&group->q.terms);
+	list_for_each_entry(group, &c->hn->groups, list) {
+		if (!hb_change_concerns(c, group))
+			len += hb_view_len(&group->q.terms);
+	}
+	return len;
+}
+
+/* Heartbeats name a group by its id. */
+static bool hb_change_has_id(const struct hb_change *c, u32 id)
+{
+	struct hb_group *group;
+
+	list_for_each_entry(group, &c->groups, list) {
+		if (group->id == id)
+			return true;
+	}
+	list_for_each_entry(group, &c->hn->groups, list) {
+		if (group->id == id && !hb_change_concerns(c, group))
+			return true;
+	}
+	return false;
+}
+
+static int hb_change_group(struct hb_change *c, const struct hb_nl_attrs *attrs)
+{
+	const struct nlattr *attr, *whole = hb_nl_whole(attrs);
+	struct hb_group *group;
+	int rem, err, n = 0;
+	bool twice;
+
+	nla_for_each_attr(attr, attrs->head, attrs->len, rem)
 		n += nla_type(attr) == HB_A_GROUP_MEMBER;
 	if (n < 2 || n > HB_MEMBERS_MAX)
-		return hb_nl_refuse(extack, nest, -EINVAL,
+		return hb_nl_refuse(attrs->extack, whole, -EINVAL,
 				    "a group has 2 to 64 members");
-	group = hb_group_new(c->hn, nla_data(tb[HB_A_GROUP_NAME]), n);
+	group = hb_group_new(c->hn, nla_data(attrs->tb[HB_A_GROUP_NAME]), n);
 	if (!group)
 		return -ENOMEM;
+	twice = hb_change_has_id(c, group->id);
 	list_add_tail(&group->list, &c->groups);
-	list_for_each_entry(other, &c->groups, list) {
-		if (other != group && other->id == group->id)
-			return hb_nl_refuse(extack, nest, -EINVAL,
-					    "a request names each group once");
-	}
-	return hb_nl_parse_members(&attrs, c->id, group) ?:
-	       hb_nl_parse_terms(&attrs, group);
+	if (twice)
+		return hb_nl_refuse(attrs->extack, whole, -EINVAL,
+				    "another group has this name, or a name with the same hash");
+	err = hb_nl_parse_members(attrs, c->id, group) ?:
+	      hb_nl_parse_terms(attrs, group);
+	if (!err && hb_change_views_len(c) > HB_VIEWS_MAX)
+		return hb_nl_refuse(attrs->extack, whole, -E2BIG,
+				    "a heartbeat has room for 6 groups of 8 members, or 4 groups of 64");
+	return err;
 }
 
 static bool hb_change_keeps(const struct hb_group *old,
@@ -192,43 +233,85 @@ static bool hb_change_keeps(const struct hb_group *old,
 	       old->q.self == new->q.self && !strcmp(old->target, new->target);
 }
 
-static unsigned int hb_change_views_len(struct list_head *groups)
+/* A member with other settings confirms no lease, so the holder would be
+ * fenced.
+ */
+static int hb_change_check_leases(struct hb_change *c,
+				  const struct nlattr *attr,
+				  struct netlink_ext_ack *extack)
 {
-	struct hb_group *group;
-	unsigned int len = 0;
+	struct hb_group *old;
 
-	list_for_each_entry(group, groups, list)
-		len += hb_view_len(&group->q.terms);
-	return len;
+	list_for_each_entry(old, &c->hn->groups, list) {
+		if (!hb_change_concerns(c, old) ||
+		    hb_change_keeps(old, hb_group_find(&c->groups, old->name)))
+			continue;
+		if (old->armed || hb_lease_is_held(old, true))
+			return hb_nl_refuse(extack, attr, -EBUSY,
+					    "a group can't change while a member holds a lease, or this node is fenced: release the lease first");
+	}
+	return 0;
 }
 
 int hb_change_groups(struct hb_change *c, const struct nlattr *list,
 		     struct netlink_ext_ack *extack)
 {
-	const struct nlattr *nest;
-	struct hb_group *old, *new;
+	struct nlattr *tb[HB_A_GROUP_SUBJECT + 1];
+	struct hb_nl_attrs attrs = { .tb = tb, .extack = extack };
 	int rem, err;
 
 	c->has_groups = true;
-	nla_for_each_nested(nest, list, rem) {
-		err = hb_change_group(c, nest, extack);
+	nla_for_each_nested(attrs.nest, list, rem) {
+		attrs.head = nla_data(attrs.nest);
+		attrs.len = nla_len(attrs.nest);
+		err = nla_parse_nested(tb, HB_A_GROUP_SUBJECT, attrs.nest,
+				       hb_group_change_nl_policy, extack) ?:
+		      hb_nl_need_group_name(&attrs) ?:
+		      hb_change_group(c, &attrs);
 		if (err)
 			return err;
-		if (hb_change_views_len(&c->groups) > HB_VIEWS_MAX)
-			return hb_nl_refuse(extack, nest, -E2BIG,
-					    "a heartbeat has room for 6 groups of 8 members, or 4 groups of 64");
 	}
-	/* A member with other settings confirms no lease, so the holder would
-	 * be fenced.
-	 */
-	list_for_each_entry(old, &c->hn->groups, list) {
-		new = hb_group_find(&c->groups, old->name);
-		if (!hb_change_keeps(old, new) &&
-		    (old->armed || hb_lease_is_held(old, true)))
-			return hb_nl_refuse(extack, list, -EBUSY,
-					    "a group can't change while a member holds a lease, or this node is fenced: release the lease first");
-	}
-	return 0;
+	return hb_change_check_leases(c, list, extack);
+}
+
+static int hb_change_one_group(struct hb_change *c,
+			       const struct hb_nl_attrs *attrs, u8 cmd)
+{
+	const struct nlattr *name = attrs->tb[HB_A_GROUP_NAME];
+	bool exists = hb_group_find(&c->hn->groups, nla_data(name));
+
+	if (exists && cmd == HB_CMD_GROUP_NEW)
+		return hb_nl_refuse(attrs->extack, name, -EEXIST,
+				    "this node has a group with this name");
+	if (!exists && cmd != HB_CMD_GROUP_NEW)
+		return hb_nl_refuse(attrs->extack, name, -ENOENT,
+				    "this node has no such group");
+	c->has_groups = true;
+	c->group = nla_data(name);
+	return (cmd == HB_CMD_GROUP_DEL ? 0 : hb_change_group(c, attrs)) ?:
+	       hb_change_check_leases(c, name, attrs->extack);
+}
+
+int hb_nl_group_new_doit(struct sk_buff *skb, struct genl_info *info)
+{
+	struct hb_nl_attrs attrs = hb_nl_attrs_of(info);
+	struct hb_change c;
+	int err;
+
+	hb_change_begin(&c, hb_net_of(genl_info_net(info)));
+	err = hb_nl_need_group_name(&attrs) ?:
+	      hb_change_one_group(&c, &attrs, info->genlhdr->cmd);
+	return hb_change_end(&c, err, info->extack);
+}
+
+int hb_nl_group_set_doit(struct sk_buff *skb, struct genl_info *info)
+{
+	return hb_nl_group_new_doit(skb, info);
+}
+
+int hb_nl_group_del_doit(struct sk_buff *skb, struct genl_info *info)
+{
+	return hb_nl_group_new_doit(skb, info);
 }
 
 static void hb_change_start_group(struct hb_group *group)
@@ -269,8 +352,10 @@ void hb_change_use_groups(struct hb_change *c)
 {
 	struct hb_group *old, *new, *safe;
 
-	hb_change_set_views_len(c->hn, hb_change_views_len(&c->groups));
+	hb_change_set_views_len(c->hn, hb_change_views_len(c));
 	list_for_each_entry_safe(old, safe, &c->hn->groups, list) {
+		if (!hb_change_concerns(c, old))
+			continue;
 		new = hb_group_find(&c->groups, old->name);
 		if (hb_change_keeps(old, new)) {
 			list_del(&new->list);

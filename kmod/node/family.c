@@ -279,6 +279,37 @@ static const struct nla_policy hb_lease_del_nl_policy[HB_A_GROUP_NAME + 1] = {
 	[HB_A_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
 };
 
+/* HB_CMD_GROUP_NEW - do */
+static const struct nla_policy hb_group_new_nl_policy[HB_A_GROUP_SUBJECT + 1] = {
+	[HB_A_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
+	[HB_A_GROUP_MEMBER] = NLA_POLICY_NESTED(hb_member_change_nl_policy),
+	[HB_A_GROUP_QUORUM] = NLA_POLICY_RANGE(NLA_U32, 2, HB_MEMBERS_MAX),
+	[HB_A_GROUP_LEASE_TIME_US] = NLA_POLICY_FULL_RANGE(NLA_U32, &hb_a_group_lease_time_us_range),
+	[HB_A_GROUP_FENCE] = NLA_POLICY_MAX(NLA_U32, 3),
+	[HB_A_GROUP_FENCE_TIME_US] = NLA_POLICY_FULL_RANGE(NLA_U32, &hb_a_group_fence_time_us_range),
+	[HB_A_GROUP_FENCE_TARGET] = { .type = NLA_NUL_STRING, .len = HB_FENCE_TARGET_MAX, },
+	[HB_A_GROUP_DRY_RUN] = NLA_POLICY_MAX(NLA_U32, 1),
+	[HB_A_GROUP_SUBJECT] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
+};
+
+/* HB_CMD_GROUP_SET - do */
+static const struct nla_policy hb_group_set_nl_policy[HB_A_GROUP_SUBJECT + 1] = {
+	[HB_A_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
+	[HB_A_GROUP_MEMBER] = NLA_POLICY_NESTED(hb_member_change_nl_policy),
+	[HB_A_GROUP_QUORUM] = NLA_POLICY_RANGE(NLA_U32, 2, HB_MEMBERS_MAX),
+	[HB_A_GROUP_LEASE_TIME_US] = NLA_POLICY_FULL_RANGE(NLA_U32, &hb_a_group_lease_time_us_range),
+	[HB_A_GROUP_FENCE] = NLA_POLICY_MAX(NLA_U32, 3),
+	[HB_A_GROUP_FENCE_TIME_US] = NLA_POLICY_FULL_RANGE(NLA_U32, &hb_a_group_fence_time_us_range),
+	[HB_A_GROUP_FENCE_TARGET] = { .type = NLA_NUL_STRING, .len = HB_FENCE_TARGET_MAX, },
+	[HB_A_GROUP_DRY_RUN] = NLA_POLICY_MAX(NLA_U32, 1),
+	[HB_A_GROUP_SUBJECT] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
+};
+
+/* HB_CMD_GROUP_DEL - do */
+static const struct nla_policy hb_group_del_nl_policy[HB_A_GROUP_NAME + 1] = {
+	[HB_A_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
+};
+
 /* Ops table for hb */
 static const struct genl_split_ops hb_nl_ops[] = {
 	{
@@ -424,6 +455,27 @@ static const struct genl_split_ops hb_nl_ops[] = {
 		.cmd		= HB_CMD_LEASE_DEL,
 		.doit		= hb_nl_lease_del_doit,
 		.policy		= hb_lease_del_nl_policy,
+		.maxattr	= HB_A_GROUP_NAME,
+		.flags		= GENL_UNS_ADMIN_PERM | GENL_CMD_CAP_DO,
+	},
+	{
+		.cmd		= HB_CMD_GROUP_NEW,
+		.doit		= hb_nl_group_new_doit,
+		.policy		= hb_group_new_nl_policy,
+		.maxattr	= HB_A_GROUP_SUBJECT,
+		.flags		= GENL_UNS_ADMIN_PERM | GENL_CMD_CAP_DO,
+	},
+	{
+		.cmd		= HB_CMD_GROUP_SET,
+		.doit		= hb_nl_group_set_doit,
+		.policy		= hb_group_set_nl_policy,
+		.maxattr	= HB_A_GROUP_SUBJECT,
+		.flags		= GENL_UNS_ADMIN_PERM | GENL_CMD_CAP_DO,
+	},
+	{
+		.cmd		= HB_CMD_GROUP_DEL,
+		.doit		= hb_nl_group_del_doit,
+		.policy		= hb_group_del_nl_policy,
 		.maxattr	= HB_A_GROUP_NAME,
 		.flags		= GENL_UNS_ADMIN_PERM | GENL_CMD_CAP_DO,
 	},

@@ -47,6 +47,9 @@ int hb_nl_group_get_dumpit(struct sk_buff *skb, struct netlink_callback *cb);
 int hb_nl_member_get_dumpit(struct sk_buff *skb, struct netlink_callback *cb);
 int hb_nl_lease_new_doit(struct sk_buff *skb, struct genl_info *info);
 int hb_nl_lease_del_doit(struct sk_buff *skb, struct genl_info *info);
+int hb_nl_group_new_doit(struct sk_buff *skb, struct genl_info *info);
+int hb_nl_group_set_doit(struct sk_buff *skb, struct genl_info *info);
+int hb_nl_group_del_doit(struct sk_buff *skb, struct genl_info *info);
 
 enum {
 	HB_NLGRP_EVENTS,

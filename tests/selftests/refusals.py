@@ -406,7 +406,6 @@ def groups(a, _b):
             ("", "a group has 2 to 64 members", group("a"), group(["a", *map(str, range(64))])),
             ("", "a group names each member once", group("aba")),
             ("", "this node must be a member of each of its groups", group("bc")),
-            ("", "a request names each group once", group(name="good")),
             ("", "a group has either a lease time, or a subject and no fence", bare,
              group(subject="b"), {**bare, "subject": "b", "fence-time-us": 1000}),
             (".subject", "the subject must be a member", {**bare, "subject": "c"}),
@@ -421,11 +420,23 @@ def groups(a, _b):
         for case in cases:
             no(a, "EINVAL", "groups.group" + blame, why, "change", peer_del=[{"name": "b"}],
                groups={"group": [group(name="good"), case]})
-    no(a, "E2BIG", "groups.group",
-       "a heartbeat has room for 6 groups of 8 members, or 4 groups of 64", "change",
+            no(a, "EINVAL", blame[1:] or "name", why, "group-new", **case)
+    no(a, "EINVAL", "groups.group", "another group has this name, or a name with the same hash",
+       "change", groups={"group": [group(), group()]})
+    full = "a heartbeat has room for 6 groups of 8 members, or 4 groups of 64"
+    no(a, "E2BIG", "groups.group", full, "change",
        groups={"group": [group(name=name) for name in "1234567"]})
     c = Node("c")
     yes(c, "change", node={"name": "a"}, groups={"group": [group(name=name) for name in "123456"]})
+    no(c, "E2BIG", "name", full, "group-new", **group(name="7"))
+    no(c, "EEXIST", "name", "this node has a group with this name", "group-new", **group(name="6"))
+    no(c, "ENOENT", "name", "this node has no such group", "group-set", **group(name="7"))
+    no(c, "ENOENT", "name", "this node has no such group", "group-del", name="7")
+    yes(c, "group-set", **group(name="2", quorum=3))
+    yes(c, "group-del", name="3")
+    yes(c, "group-new", **group(name="7"))
+    check("quorums", {each["name"]: each["quorum"] for each in c.ynl.dump("group-get", {})},
+          {**dict.fromkeys("14567", 2), "2": 3})
     no(c, "EBUSY", "name", "name can't change while the groups list the old name", "node-set",
        name="b")
     yes(c, "change", node={"name": "b"}, groups={"group": [group()]})
@@ -468,8 +479,15 @@ def leases(a, b):
     refused("ESTALE", "a lease needs a higher number than the last lease", "g", 2 ** 64 - 1)
     no(a, "EBUSY", "leave", "this node holds a lease, and would be fenced: release the lease first",
        "node-set", leave=True)
-    no(a, "EBUSY", "groups", "a group can't change while a member holds a lease, or this node "
-       "is fenced: release the lease first", "change", groups={})
+    why = "a group can't change while a member holds a lease, or this node is fenced: " \
+        "release the lease first"
+    no(a, "EBUSY", "groups", why, "change", groups={})
+    no(a, "EBUSY", "name", why, "group-set", **group(quorum=3))
+    no(a, "EBUSY", "name", why, "group-del", name="g")
+    yes(a, "group-set", **group())
+    yes(a, "group-del", name="two")
+    time.sleep(2)
+    check("lease", a.ynl.dump("group-get", {})[0]["lease-state"], "valid")
     yes(a, "lease-del", name="g")
     yes(a, "change", groups={})
 

@@ -2156,6 +2156,40 @@ operations:
         request:
           attributes:
             - name
+    -
+      name: group-new
+      doc: Add a group to this node.
+      attribute-set: group
+      flags: [uns-admin-perm]
+      do: &group-settings
+        request:
+          attributes:
+            - name
+            - member
+            - quorum
+            - lease-time-us
+            - fence
+            - fence-time-us
+            - fence-target
+            - dry-run
+            - subject
+    -
+      name: group-set
+      doc: |
+        Replace all settings of a group. A group cannot change while a member
+        holds a lease.
+      attribute-set: group
+      flags: [uns-admin-perm]
+      do: *group-settings
+    -
+      name: group-del
+      doc: Remove a group, unless a member holds a lease.
+      attribute-set: group
+      flags: [uns-admin-perm]
+      do:
+        request:
+          attributes:
+            - name
 
 mcast-groups:
   list:
