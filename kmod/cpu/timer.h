@@ -88,14 +88,12 @@ static inline u64 hb_timer_deadline(const struct hb_timer *timer)
  * hb_timer_is_armed() - does the timer wait for its deadline?
  * @timer: the timer
  *
- * Another CPU can take the timer out of its queue meanwhile. That CPU then
- * calls the callback.
- *
  * Context: serialised with hb_timer_arm().
  * Return: true if the callback is still to come.
  */
 static inline bool hb_timer_is_armed(const struct hb_timer *timer)
 {
+	/* A CPU that takes the timer out of its queue calls the callback. */
 	return !data_race(RB_EMPTY_NODE(&timer->node.node));
 }
 
