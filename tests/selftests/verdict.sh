@@ -93,9 +93,13 @@ test_standby_beats_for_a_stalled_cpu()
 	stall 0
 	check_eq "deaths" "$(downs)" 0
 	check_num "beats of the standby" "$(standbys)" -gt "$before"
-	# The judge is on the other CPU.
-	with drain=0 stall_guard=0 standby=0
+	# Node a hears and judges on the other CPU.
+	steer "$A" eth0 2
+	steer "$B" eth0 1
+	with drain=0 standby=0
 	dies stall 0
+	steer "$A" eth0 0
+	steer "$B" eth0 0
 }
 
 # News move the heartbeats to another CPU and back. Meanwhile, CPU 0 has only a far deadline.
