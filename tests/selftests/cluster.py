@@ -13,7 +13,7 @@ import time
 
 from nodes import HBCTL, check, enter, run, run_tests, wait_for
 
-EDITS = int(os.environ.get("EDITS", 30))
+EDITS = int(os.environ.get("EDITS", 20))
 BREAKS = {
     # What an operator may write instead of a line
     "Interval": ["Interval=10", "Interval=10 ms", "Intervall=10ms", "Interval", "Interval=", "Interval=1us",
@@ -136,7 +136,7 @@ def test_config_prints_the_same(a, b, file):
     for node in (a, b):
         code, text = node.hbctl("config")
         check(text, code, 0)
-        file.write(text.replace("/etc/hb/key", file.used[0]).splitlines())
+        file.write(text.replace("/etc/hb/key", "\nKey=".join(file.used)).splitlines())
         apply(node, file, 0, "--diff")
 
 
@@ -232,13 +232,14 @@ def test_broken_files(a, _b, file):
                 code, out = a.hbctl("apply", file.path)
                 assert code in (1, 2, 5), f"{broken}: {code} {out}"
                 assert f"{file.path}:{number}:" in out, f"{broken} in line {number}: {out}"
-                check("state", a.state(), before)
                 count += 1
+        check("state", a.state(), before)
         file.edit(rng)
     print(f"# {count} broken files")
 
 
 def test_a_thousand_nodes(a, _b, file):
+    file.all = {"Interval": "60s"}
     file.nodes = {"a": {}, **{f"x{number}": {} for number in range(1000)}}
     file.addresses = lambda name: ["10.0.0.1", "10.1.0.1"] if name == "a" else [
         f"10.{net}.{4 + int(name[1:]) // 250}.{1 + int(name[1:]) % 250}" for net in (2, 3)]

@@ -494,6 +494,14 @@ def leases(a, b):
 
 def attributes_of_replies(a, _b):
     """No request takes an attribute that only replies have."""
+    def blamed(request, attrs):
+        try:
+            a.do(request, attrs)
+        except NlError as error:
+            return error.nl_msg.extack.get("bad-attr")
+        return None
+
+    before = a.state()
     for request, op in a.family.ops.items():
         if not needs_privilege(op):
             continue
@@ -502,12 +510,12 @@ def attributes_of_replies(a, _b):
                 continue
             value = VALUES.get(attr["type"], 1)
             attrs = {"name": "a" if request == "node-set" else "b", name: value}
-            check(request, a.refuses(request, attrs)[1].get("bad-attr"), f".{name}")
+            check(request, blamed(request, attrs), f".{name}")
     for name, attr in a.family.attr_sets["path"].items():
         if name not in OF_A_PATH:
             path = {**AT[0], name: VALUES.get(attr["type"], 1)}
-            said = a.refuses("peer-set", {"name": "b", "path": [path]})[1]
-            check("path", said.get("bad-attr"), f".path.{name}")
+            check("path", blamed("peer-set", {"name": "b", "path": [path]}), f".path.{name}")
+    check("state", a.state(), before)
 
 
 def privileges(a, _b):

@@ -7,7 +7,7 @@
 # shellcheck source-path=SCRIPTDIR
 . "$(dirname "$0")/lib.sh"
 
-HALVES=$(often 5 5 2)
+HALVES=$(often 5 2)
 # Short, middle and long, in microseconds
 S=$((1000 * SLOW)) M=$((100000 * SLOW)) L=$((1000000 * SLOW))
 

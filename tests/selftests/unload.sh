@@ -7,7 +7,7 @@
 # shellcheck source-path=SCRIPTDIR
 . "$(dirname "$0")/lib.sh"
 
-COUNT=$(often 20 5)
+COUNT=$(often 20 3 5)
 # Beats are as frequent as the CPU allows. KASAN frees memory only while something else
 # than softirqs runs, and a beat to a neighbour that does not answer takes long.
 case ${HB_VEHICLE:-} in
