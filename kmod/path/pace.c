@@ -36,12 +36,8 @@ void hb_pace_begin(struct hb_path *path, u64 now)
 }
 
 /* A longer interval has to wait until the peer judges by it. */
-void hb_pace_retime(struct hb_path *path, u64 now)
+void __hb_pace_retime(struct hb_path *path, u64 want, u64 now)
 {
-	u64 want = (u64)hb_path_announced_us(path) * NSEC_PER_USEC;
-
-	if (want == path->tx_interval_ns)
-		return;
 	if (want > path->tx_interval_ns && hb_session_live(&path->session) &&
 	    !path->protocol->is_agreed(path))
 		return;

@@ -26,6 +26,8 @@ void hb_pace_begin(struct hb_path *path, u64 now);
 void hb_pace_due(struct hb_path *path, struct hb_effects *fx, u64 now,
 		 u64 late);
 
+void __hb_pace_retime(struct hb_path *path, u64 want, u64 now);
+
 /**
  * hb_pace_retime() - the announced interval may have changed
  * @path: the path
@@ -36,7 +38,13 @@ void hb_pace_due(struct hb_path *path, struct hb_effects *fx, u64 now,
  *
  * Context: BH disabled.
  */
-void hb_pace_retime(struct hb_path *path, u64 now);
+static inline void hb_pace_retime(struct hb_path *path, u64 now)
+{
+	u64 want = (u64)hb_path_announced_us(path) * NSEC_PER_USEC;
+
+	if (want != path->tx_interval_ns)
+		__hb_pace_retime(path, want, now);
+}
 
 /**
  * hb_pace_hasten() - send the next heartbeat as soon as possible
