@@ -31,12 +31,11 @@ static inline u64 hb_detect_guard_ns(const struct hb_path *path)
  * hb_detect_fixed_ns() - detection time without adaption
  * @path: the path
  *
- * Return: the multiplier of the protocol times the interval, in ns.
+ * Return: what the protocol says, in ns.
  */
 static inline u64 hb_detect_fixed_ns(const struct hb_path *path)
 {
-	return (u64)hb_detect_interval_us(path) * NSEC_PER_USEC *
-	       path->protocol->multiplier(path);
+	return path->protocol->detect_ns(path);
 }
 
 /**

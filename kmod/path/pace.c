@@ -9,10 +9,7 @@
 #include "path/pace.h"
 #include "path/verdict.h"
 
-/* A peer that does not answer for so long is asked once a second. RFC 5880,
- * section 6.8.3, asks for the same while a session is not up.
- */
-#define HB_PACE_EAGER_NS	(10 * NSEC_PER_SEC)
+/* How often to ask a peer that does not answer, as in RFC 5880, 6.8.3 */
 #define HB_PACE_SLOW_NS		NSEC_PER_SEC
 
 /* Another CPU sends a heartbeat that is late by a quarter of the interval. Then
@@ -61,8 +58,8 @@ void hb_pace_hasten(struct hb_path *path, u64 now)
 /* Heartbeats are never late, so a detection time contains all of them. They
  * leave 4 to 8 % early. If only the last heartbeat of a detection time arrives,
  * this is how late it may be: 18 % of an interval with a multiplier of 3. The
- * random part keeps nodes out of step. A peer that may miss no heartbeat gets
- * them 10 to 25 % early. RFC 5880, section 6.8.7, allows up to 25 % for all.
+ * random part keeps nodes out of step. If one side has a multiplier of 1, they
+ * leave 10 to 25 % early. RFC 5880, section 6.8.7, allows up to 25 % for all.
  */
 static u64 hb_pace_jitter(const struct hb_path *path)
 {
@@ -71,7 +68,7 @@ static u64 hb_pace_jitter(const struct hb_path *path)
 	/* Without the square, paths that a stall has aligned stay aligned. */
 	u32 draw = hash_64(seed * seed, 32);
 
-	if (path->remote.multiplier == 1)
+	if (path->remote.multiplier == 1 || path->policy->multiplier == 1)
 		return path->tx_interval_ns -
 		       unit * (1000 + reciprocal_scale(draw, 1501));
 	return path->tx_interval_ns -
@@ -88,7 +85,7 @@ static u64 hb_pace_gap(struct hb_path *path, u64 now)
 		return mul_u64_u32_shr(gap, get_random_u32(), 32);
 	}
 	if (hb_session_live(&path->session) ||
-	    now - path->asking_ns < HB_PACE_EAGER_NS)
+	    now - path->asking_ns < path->protocol->eager_ns)
 		return gap;
 	return max(gap, HB_PACE_SLOW_NS);
 }

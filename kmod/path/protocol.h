@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* What a path needs from its protocol. Pacing, judging and events know nothing
- * else about packets.
+/* What a path needs from its protocol. Pacing, judging and events know no
+ * packet format.
  */
 #ifndef _HB_PROTOCOL_H
 #define _HB_PROTOCOL_H
@@ -43,26 +43,29 @@ static inline void hb_effects_init(struct hb_effects *fx)
 /**
  * struct hb_protocol - packet format, sockets and detection time of a path
  * @id: selects the sockets in &hb_net.listener
+ * @eager_ns: a path without a session asks at full rate for so long, and then
+ *	once a second
  * @receive: consumes a packet from these sockets, and returns 0. It fills
  *	&hb_path.session and &hb_path.remote. Softirq, under RCU.
  * @beat: notes a heartbeat in @fx, whose timer is @late ns late
  * @goodbye: ends the session, and notes a goodbye with an enum hb_reason in @fx
  * @write: returns the packet that @fx notes, or NULL without memory. Under RCU
  *	with BH disabled, without the peer's lock.
- * @multiplier: returns how many intervals the peer may be silent, 1 to 255
+ * @detect_ns: returns the fixed detection time, at least one interval
  * @is_agreed: returns whether the peer judges by hb_path_announced_us()
  *
  * The other functions run under the peer's lock. @now is CLOCK_MONOTONIC in ns.
  */
 struct hb_protocol {
 	enum hb_protocol_id id;
+	u64 eager_ns;
 	int (*receive)(struct sock *sk, struct sk_buff *skb);
 	void (*beat)(struct hb_path *path, struct hb_effects *fx, u64 now,
 		     u64 late);
 	void (*goodbye)(struct hb_path *path, struct hb_effects *fx, u8 reason,
 			u64 now);
 	struct sk_buff *(*write)(struct hb_effects *fx);
-	u8 (*multiplier)(const struct hb_path *path);
+	u64 (*detect_ns)(const struct hb_path *path);
 	bool (*is_agreed)(const struct hb_path *path);
 };
 

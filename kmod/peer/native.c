@@ -6,6 +6,7 @@
 
 #include "group/group.h"
 #include "path/beat.h"
+#include "path/detect.h"
 #include "path/tx.h"
 #include "peer/native.h"
 #include "peer/rx.h"
@@ -40,17 +41,19 @@ struct sk_buff *hb_native_write(struct hb_effects *fx)
 }
 
 /* Each node decides how patient it is. RFC 5880 lets the peer decide. */
-static u8 hb_native_multiplier(const struct hb_path *path)
+static u64 hb_native_detect_ns(const struct hb_path *path)
 {
-	return path->policy->multiplier;
+	return (u64)hb_detect_interval_us(path) * path->policy->multiplier *
+	       NSEC_PER_USEC;
 }
 
 const struct hb_protocol hb_native = {
 	.id = HB_PROTOCOL_NATIVE,
+	.eager_ns = 10 * NSEC_PER_SEC,
 	.receive = hb_rx,
 	.beat = hb_beat_due,
 	.goodbye = hb_beat_goodbye,
 	.write = hb_native_write,
-	.multiplier = hb_native_multiplier,
+	.detect_ns = hb_native_detect_ns,
 	.is_agreed = hb_beat_is_agreed,
 };

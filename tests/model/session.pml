@@ -114,7 +114,7 @@ inline session_init(x)
 	node[x].latest = 0
 }
 
-/* hb_beat_compose() and hb_tx_send() */
+/* hb_beat_send() and hb_tx_send() */
 inline send(x, is_goodbye, my_session, my_echo)
 {
 	if
