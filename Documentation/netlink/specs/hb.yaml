@@ -2176,14 +2176,17 @@ operations:
     -
       name: group-set
       doc: |
-        Replace all settings of a group. A group cannot change while a member
-        holds a lease.
+        Replace all settings of a group. Omitted settings get their defaults. A
+        group cannot change while a member holds a lease, or while this node is
+        fenced.
       attribute-set: group
       flags: [uns-admin-perm]
       do: *group-settings
     -
       name: group-del
-      doc: Remove a group, unless a member holds a lease.
+      doc: |
+        Remove a group, and forget the number of its last lease. This has the
+        same limits as group-set.
       attribute-set: group
       flags: [uns-admin-perm]
       do:
