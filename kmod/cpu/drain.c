@@ -81,16 +81,21 @@ static bool hb_drain_rx_pending(void)
 static void hb_drain_tasklet(struct tasklet_struct *tasklet)
 {
 	struct hb_drain_cpu *dc = from_tasklet(dc, tasklet, tasklet);
-	u64 now = ktime_get_ns();
+	u64 asked = atomic64_read(&dc->asked_ns), now = ktime_get_ns();
+	u64 late = hb_timer_late_ns(now);
 
+	/* Who waits for this CPU learns first whether it stood still. A CPU
+	 * without timers knows this only from the age of the question.
+	 */
+	if (!dc->budgets && now > asked)
+		late = max(late, now - asked);
+	hb_stall_note(now, late);
 	if (hb_drain_rx_pending() && ++dc->budgets < HB_DRAIN_BUDGETS) {
 		tasklet_schedule(tasklet);
 		return;
 	}
 	dc->budgets = 0;
-	/* Who waits for this CPU learns first whether it stood still. */
-	hb_stall_note(now, hb_timer_late_ns(now));
-	atomic64_set(&dc->done_ns, atomic64_read(&dc->asked_ns));
+	atomic64_set(&dc->done_ns, asked);
 	/* Pairs with hb_drain_exit(), and with who asks next. */
 	atomic64_set_release(&dc->asked_ns, 0);
 }

@@ -60,8 +60,8 @@ enum hb_verdict hb_verdict_due(struct hb_path *path, u64 now,
  * @now: CLOCK_MONOTONIC in ns
  *
  * The deadline is near if it comes before the next heartbeat of this node. So a
- * healthy path has one timer only. Call this function after the next heartbeat
- * has moved to a later time, or the deadline to an earlier time.
+ * healthy path usually has one timer. Call this function after the next
+ * heartbeat has moved to a later time, or the deadline to an earlier time.
  *
  * Context: BH disabled.
  */

@@ -354,6 +354,27 @@ test_beats_lost_in_a_stall_are_excused()
 	dies lose_beats_in_a_stall
 }
 
+# A CPU without timers learns of its stall from the question of the judge.
+test_stall_of_a_cpu_without_timers()
+{
+	with standby=0
+	steer "$A" eth0 1
+	steer "$B" eth0 2
+	meet interval $((5 * T))ms multiplier 3 auth none
+	settle
+	silence "$B"
+	# News move the timer of node a to CPU 1.
+	taskset 2 "$HBCTL" -n "$A" service add moved
+	pause_ms $((5 * T))
+	echo "0 $((25 * T))" > $STALL
+	unsilence "$B"
+	settle
+	check_eq "deaths" "$(downs)" 0
+	hb "$A" service del moved
+	steer "$A" eth0 0
+	steer "$B" eth0 0
+}
+
 # The next beat, an interval later, would also tell of the stall, so this looks before.
 test_beat_that_ends_a_stall_tells_of_it()
 {
