@@ -98,6 +98,20 @@ def timing(change, a, b):
         configure(a, {**PEER, **new})
 
 
+def shorter_during_a_silence(a, b):
+    """The verdict does not wait for the next heartbeat of a."""
+    events = a.client()
+    events.ntf_subscribe("events")
+    configure(a, {**PEER, "interval-us": 2000000})
+    time.sleep(3)
+    with b.silent():
+        time.sleep(4.1)
+        a.do("peer-set", {"name": "b", "multiplier": 2})
+        done = time.monotonic_ns()
+        assert change_to(events, "down")["monotonic-ns"] < done + LATE
+    configure(a, PEER)
+
+
 def cut(change, a, _b):
     events = a.client()
     events.ntf_subscribe("events")
@@ -234,5 +248,5 @@ sys.exit(run_tests((
     pair_is_up,
     *((name, functools.partial(timing, change)) for name, change in TIMINGS.items()),
     *((name, functools.partial(cut, change)) for name, change in CUTS.items()),
-    port, enabled, adaptive_again, hold_up, maintenance, return_within,
+    shorter_during_a_silence, port, enabled, adaptive_again, hold_up, maintenance, return_within,
     every_setting_has_a_test)))
