@@ -44,8 +44,9 @@ def main():
     args = parser.parse_args()
     stall = os.environ["HB_KO"].replace("/kmod/hb.ko", "/tests/selftests/modules/hb_stall.ko")
     # the guest looks for leaks at its end; every 10 simulated minutes would be slow
-    with open("/sys/kernel/debug/kmemleak", "w", encoding="ascii") as out:
-        out.write("scan=off")
+    if os.path.exists("/sys/kernel/debug/kmemleak"):
+        with open("/sys/kernel/debug/kmemleak", "w", encoding="ascii") as out:
+            out.write("scan=off")
     world.run("insmod", os.environ["HB_KO"], *os.environ.get("HB_PARAMS", "").split())
     world.run("insmod", stall)
     names = [f"n{i}" for i in range(args.nodes)]
