@@ -12,6 +12,7 @@
 #include "../../hbctl/libhb/examples/follow.c"
 #undef main
 
+#include <arpa/inet.h>
 #include <ifaddrs.h>
 #include <poll.h>
 #include <time.h>
@@ -54,6 +55,7 @@ char *__wrap_if_indextoname(unsigned int ifindex, char *name);
 
 struct ctl_capture ctl_out, ctl_err;
 unsigned long long ctl_passed_ms;
+const char *ctl_keys;
 static bool running, unloaded;
 
 static void capture_begin(struct ctl_capture *c, FILE **stream)
@@ -103,26 +105,36 @@ FILE *__wrap_fopen(const char *path, const char *mode)
 {
 	if (!running || *mode == 'w')
 		return __real_fopen(path, mode);
-	return strncmp(path, "/sys/", 5) ? ctl_file() : NULL;
+	return strncmp(path, "/sys/", 5) ? ctl_file(path) : NULL;
 }
 
+/* A device without an address, 10.9.0.1, and fd09::1 */
 int __wrap_getifaddrs(struct ifaddrs **all)
 {
-	*all = NULL;
-	return -1;
+	static struct sockaddr_in6 v6 = { .sin6_family = AF_INET6 };
+	static struct sockaddr_in v4 = { .sin_family = AF_INET };
+	static struct ifaddrs more[] = {
+		{ .ifa_addr = (void *)&v4, .ifa_next = &more[1] },
+		{ .ifa_addr = (void *)&v6 },
+	};
+
+	inet_pton(AF_INET, "10.9.0.1", &v4.sin_addr);
+	inet_pton(AF_INET6, "fd09::1", &v6.sin6_addr);
+	*all = fuzz_copy(&(struct ifaddrs) { .ifa_next = more }, sizeof(**all));
+	return 0;
 }
 
 int __wrap_gethostname(char *name, size_t len)
 {
 	(void)len;
-	strcpy(name, "a");
+	strcpy(name, "a.example");
 	return 0;
 }
 
 int __wrap_isatty(int fd)
 {
 	(void)fd;
-	return 0;
+	return !!ctl_keys;
 }
 
 int __wrap_clock_gettime(clockid_t clock, struct timespec *ts)
@@ -156,10 +168,12 @@ int __wrap_posix_spawn(pid_t *pid, const char *path, const void *actions,
 	(void)actions;
 	(void)attrs;
 	(void)envp;
-	printf("starts %s for %s %s: %s -> %s%s (%s)\n", argv[2],
+	printf("starts %s for %s %s: %s -> %s%s (%s)", argv[2],
 	       getenv("HB_PEER"), getenv("HB_SERVICE"), getenv("HB_FROM"),
 	       getenv("HB_STATE"), getenv("HB_SERVICE_STATE"),
 	       getenv("HB_REASON"));
+	printf(" %s %s [%s,%s,%s]\n", getenv("HB_EVENT"), getenv("HB_SEQ"),
+	       getenv("HB_GROUP"), getenv("HB_LEASE"), getenv("HB_QUORUM"));
 	return 0;
 }
 

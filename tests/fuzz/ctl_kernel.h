@@ -22,6 +22,8 @@ struct ctl_capture {
 extern struct ctl_capture ctl_out, ctl_err;
 /* How long hbctl waited for events */
 extern unsigned long long ctl_passed_ms;
+/* What the user of a terminal will type; NULL without a terminal */
+extern const char *ctl_keys;
 
 /* Returns the exit code. getopt() sorts @argv. The word "example" runs libhb's. */
 int ctl_run(int argc, char **argv);
@@ -30,8 +32,8 @@ int ctl_run(int argc, char **argv);
 void ctl_ask(struct nlmsghdr *request);
 struct nl_msg *ctl_answer(void);
 
-/* The cluster file, NULL if there is none */
-FILE *ctl_file(void);
+/* The cluster file or the roster, NULL if there is none */
+FILE *ctl_file(const char *path);
 
 /* The next message on the socket for events, NULL if the socket dropped one */
 struct nl_msg *ctl_event(void);

@@ -137,11 +137,12 @@ static struct nl_msg *end(bool error)
 }
 
 /* A byte 0 ends the cluster file. */
-FILE *ctl_file(void)
+FILE *ctl_file(const char *path)
 {
 	size_t len = strnlen((const char *)replies.data, replies.size);
 	FILE *fp = len ? fmemopen((void *)replies.data, len, "r") : NULL;
 
+	(void)path;
 	fuzz_take(&replies, len + 1);
 	return fp;
 }

@@ -17,9 +17,9 @@ include ../fuzz/wrap.mk
 TOOL	:= $(patsubst $(ROOT)/hbctl/%.c,$(O)/tool/%.o,\
 	$(filter-out %/main.c,$(wildcard $(ROOT)/hbctl/*.c $(ROOT)/hbctl/libhb/*.c)))
 
-$(O)/golden: $(O)/golden.o $(O)/ctl_kernel.o $(TOOL)
+$(O)/golden: $(O)/golden.o $(O)/screen.o $(O)/ctl_kernel.o $(TOOL)
 $(O)/values: $(O)/values.o $(O)/ctl_parse.o $(TOOL)
-$(O)/golden: LIBS := $(WRAP)
+$(O)/golden: LIBS := $(WRAP) -Wl,--wrap=newterm,--wrap=wgetch,--wrap=time
 $(O)/golden $(O)/values:
 	@$(CC) $(SANITIZE) -o $@ $^ $(LIBS) $(shell pkg-config --libs $(LIBNL)) -lm
 

@@ -3,16 +3,22 @@
  * for what happens:
  *
  *	@ OBJECT NAME=VALUE...	the kernel has this object of hb.yaml; fill=N
- *				gives a value to each attribute that has none
+ *				gives a value to each attribute that has none;
+ *				N+M grows by M in each tenth of a second
+ *	@ undo			the kernel loses the last object
  *	@ told LAST SEQ...	a monitor that begins after the event LAST gets
  *				these from its socket, or "overrun"
  *	@ refuse OP ERRNO TEXT	the kernel refuses the next such request, and
  *				blames its last attribute; EINVAL without TEXT
  *				means that attribute 1 is missing
  *	@ disturb N		changes disturb the next N dumps
- *	@ file LINE		the next line of the cluster file
+ *	@ file LINE;...		the next lines of the cluster file
+ *	@ roster LINE;...	the file that hb-ring writes
  *	@ new			the kernel has nothing
  *	$ WORDS			a command line
+ *	$ WORDS < LINE;...	the same, with more lines in the cluster file
+ *	$ WORDS : KEYS		the same on a terminal, see screen.c; of the
+ *				requests of both, only CHANGE is shown
  *	# TEXT			a comment, after an empty line
  *
  * and for what came of it: requests with attributes (>), text, and messages
@@ -48,6 +54,7 @@ static struct {
 	const char *refusal;
 	unsigned int disturb;
 	char file[4096];
+	const char *roster;
 } has;
 
 /* The request, and the next object for its answer */
@@ -60,6 +67,9 @@ static struct {
 	__u64 since;
 	unsigned int at;
 } request;
+
+/* Lines of the cluster file for one command */
+static const char *more_lines;
 
 /* The rest of @has.told, and the number that the next event gets */
 static const char *telling;
@@ -123,6 +133,7 @@ static void put_value(struct hb_conn *c, unsigned int type, const char *text)
 {
 	const struct hb_attr *attr = &c->set->attrs[type];
 	struct hb_addr addr;
+	char *end;
 	__u64 val;
 
 	if (attr->kind == HB_KIND_STRING) {
@@ -131,7 +142,8 @@ static void put_value(struct hb_conn *c, unsigned int type, const char *text)
 		FUZZ_CHECK(!hb_parse_addr(text, &addr));
 		hb_put_data(c, type, addr.bytes, addr.len);
 	} else {
-		val = strtoull(text, NULL, 0);
+		val = strtoull(text, &end, 0);
+		val += atoi(end) * (ctl_passed_ms / 100);
 		if (attr->kind == HB_KIND_ENUM && !val)
 			FUZZ_CHECK(!hb_enum_word(attr->names, text, &val));
 		hb_put_uint(c, type, val);
@@ -274,10 +286,19 @@ struct nl_msg *ctl_answer(void)
 	return end();
 }
 
-FILE *ctl_file(void)
+FILE *ctl_file(const char *path)
 {
+	static char text[2 * sizeof(has.file)];
+	char *c;
+
+	if (strstr(path, "members"))
+		strcpy(text, has.roster ?: "");
+	else
+		strcpy(stpcpy(text, has.file), more_lines);
+	while ((c = strchr(text, ';')))
+		*c = '\n';
 	errno = ENOENT;
-	return *has.file ? fmemopen(has.file, strlen(has.file), "r") : NULL;
+	return *text ? fmemopen(text, strlen(text), "r") : NULL;
 }
 
 bool ctl_has_event(void)
@@ -353,7 +374,8 @@ void ctl_ask(struct nlmsghdr *nlh)
 						     HB_A_EVENTS_SINCE));
 	else
 		request.name = hb_nla_str(nla_find(attrs, len, HB_A_PEER_NAME));
-	if (!len || has.disturb > 1)
+	if (!len || has.disturb > 1 ||
+	    ((*more_lines || ctl_keys) && genl->cmd != HB_CMD_CHANGE))
 		return;
 	fprintf(golden, "> %s", operations[genl->cmd]);
 	print_attrs(set, attrs, len);
@@ -378,11 +400,23 @@ static void print_output(const char *prefix, const char *text)
 	}
 }
 
+/* Cut off what follows a mark of three letters. */
+static const char *cut(char *line, const char *mark)
+{
+	char *at = strstr(line, mark);
+
+	if (at)
+		*at = 0;
+	return at ? at + 3 : NULL;
+}
+
 static void run(char *line)
 {
 	char *argv[50] = { "hbctl" }, code[16];
 	int argc = 1;
 
+	more_lines = cut(line, " < ") ?: "";
+	ctl_keys = cut(line, " : ");
 	while (line && *line && argc < 49)
 		argv[argc++] = strsep(&line, " ");
 	next_event = (has.told ? strtoull(has.told, NULL, 10) : last_event()) +
@@ -404,6 +438,10 @@ static void happen(const char *line)
 
 	if (!strcmp(line, "new"))
 		memset(&has, 0, sizeof(has));
+	else if (!strcmp(line, "undo"))
+		has.n--;
+	else if (!strncmp(line, "roster ", 7))
+		has.roster = rest;
 	else if (!strncmp(line, "told ", 5))
 		has.told = rest;
 	else if (!strncmp(line, "refuse ", 7))
@@ -423,6 +461,11 @@ int main(void)
 	bool is_chapter = true;
 
 	setenv("TZ", "<+0530>-5:30", 1);
+	setenv("TERM", "xterm", 1);
+	setenv("LINES", "28", 1);
+	setenv("COLUMNS", "130", 1);
+	setenv("LC_ALL", "C", 1);
+	unsetenv("NO_COLOR");
 	golden = stdout;
 	FUZZ_CHECK(fread(file, 1, sizeof(file), stdin) < sizeof(file));
 	while ((line = strsep(&rest, "\n")) && rest) {
