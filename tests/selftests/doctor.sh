@@ -124,6 +124,24 @@ test_other_machines()
 	[[ ! -e $crash ]] || check "crash kernel" grep -qw panic <(pretend_line $crash 1)
 }
 
+# cpus ONLINE ISOLATED
+cpus()
+{
+	pretend "cd /sys/devices/system; mount -t tmpfs none cpu
+		echo $1 > cpu/online; echo $2 > cpu/isolated"
+}
+
+test_lists_of_cpus_and_kernels()
+{
+	check "one CPU is left" grep -qw cpus <(cpus 0-3,8 1-3,8-9)
+	check_not "two CPUs are left" grep -qw cpus <(cpus 0-3,8 1-3,9)
+	pretend "mkdir -p /boot /lib/modules; mount -t tmpfs none /boot
+		mount -t tmpfs none /lib/modules; mkdir /lib/modules/6.9
+		echo dkms/hb.ko: > /lib/modules/6.9/modules.dep
+		touch /boot/vmlinuz-6.9 /boot/vmlinuz-6.10 /boot/vmlinuz-6.8" > /dev/null
+	check "the newest kernel" grep -q "Kernel 6.10 has no module" "$TMP/json"
+}
+
 test_secure_boot()
 {
 	local folder

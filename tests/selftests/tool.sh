@@ -83,6 +83,7 @@ test_key_that_is_none()
 	try_key 2 "more than one line" "$key"$'\n'"$key"
 	try_key 2 "not base64 of 32 bytes" "${key:0:40}"
 	try_key 2 "a character that is not base64" "!${key:1}"
+	refuse 2 "this is a key; name a file" hb "$A" node set key-file "$key"
 	refuse 2 "key-slot needs a key-file" hb "$A" node set key-slot 2
 	check_eq "slots" "$(slots)" "[1]"
 }
