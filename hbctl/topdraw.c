@@ -104,7 +104,7 @@ static void put_duration(__u64 ns, char *buf, size_t size)
 {
 	__u64 unit = 1;
 
-	while (ns < 100 * NS_PER_SEC && ns / unit >= 100)
+	while (unit < NS_PER_SEC && ns / unit >= 100)
 		unit *= 10;
 	hb_fmt_duration(ns / unit * unit, buf, size);
 }
