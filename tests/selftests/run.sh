@@ -13,7 +13,7 @@ tests=("$@")
 [[ ${#tests[@]} -gt 0 ]] || tests=(basic.sh ipv6.sh neigh.sh netns.sh auth.sh replay.sh
 	restart.sh timing.sh damping.sh maintenance.sh verdict.sh hop.sh storm.sh flood.sh
 	lives.py cards.py paths.py silence.py settings.py refusals.py changes.py replies.py services.py
-	processes.py dumps.py tool.sh libhb.sh top.py goodbye.sh events.sh
+	processes.py packets.py dumps.py tool.sh libhb.sh top.py goodbye.sh events.sh
 	groups.py fences.py trace.sh memory.sh shortage.sh faults.py fuzz.py
 	unload.sh races.sh)
 

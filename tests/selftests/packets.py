@@ -1,0 +1,248 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: GPL-2.0
+#
+# The test plays node b, packet by packet. It checks what node a says and when, and what each
+# field of a packet does there. Two modules would agree on many mistakes.
+
+import collections
+import contextlib
+import functools
+import itertools
+import os
+import socket
+import sys
+import time
+
+from nodes import BEAT, GOODBYE, HEADER, FakePeer, check, run_tests, skip, stalls
+
+MS, S = 10 ** 6, 10 ** 9        # ns
+DEFECT, MAINTENANCE = 2, 4      # flags, as in kmod/wire/proto.h
+NO_HOLD = 2 ** 32 - 1
+Packet = collections.namedtuple("Packet", """version type flags length multiplier path src dst
+    session echo seq incarnation interval_us min_rx_us maintenance_s stalled_us heard_seq hold_us
+    sent_us late_us health reason reserved""", defaults=23 * [0])
+
+
+def near(what, got, want, within=2 * MS):
+    assert abs(got - want) <= within, f"{what}: {got}, not {want} +- {within}"
+
+
+def now_us():
+    return time.monotonic_ns() // 1000 % 2 ** 32
+
+
+class Script:
+    """Node b. Node a has a new peer for it with the default timing: 100 ms, 10 times."""
+
+    def __init__(self, a, b):
+        self.a, self.sock = a, FakePeer(b).sock
+        self.own = Packet(1, BEAT, 0, HEADER.size, 3, incarnation=42, interval_us=100000,
+                          min_rx_us=100, hold_us=NO_HOLD)
+        self.seen = a.do("stats-get")["events"]
+        a.do("change", {"node": {"name": "a"}, "peer-new": [
+            {"name": "b", "path": [{"addr4": "10.0.0.2"}], "auth": "none"}]})
+
+    def set(self, **attrs):
+        self.a.do("peer-set", {"name": "b", **{name.replace("_", "-"): value
+                                               for name, value in attrs.items()}})
+
+    def hear(self, flags=0):
+        return Packet(*HEADER.unpack_from(self.sock.recv(512, flags)))
+
+    def listen(self, seconds):
+        """The packets of the next seconds"""
+        for pause in 0, seconds:
+            time.sleep(pause)
+            packets = []
+            with contextlib.suppress(BlockingIOError):
+                while True:
+                    packets.append(self.hear(socket.MSG_DONTWAIT))
+        return packets
+
+    def say(self, **fields):
+        self.own = self.own._replace(seq=self.own.seq + 1, sent_us=now_us())
+        self.sock.sendto(HEADER.pack(*self.own._replace(**fields)), ("10.0.0.1", 7694))
+
+    def meet(self, **fields):
+        """Answer the next question, and return it. All later packets have these fields."""
+        self.listen(0)
+        asked = self.hear()
+        self.own = self.own._replace(src=asked.dst, dst=asked.src, echo=asked.session,
+                                     session=self.own.session + 1, **fields)
+        self.say()
+        return asked
+
+    def events(self, kind="state"):
+        """Since the last call"""
+        events = self.a.events(self.seen + 1)
+        self.seen += len(events)
+        return [event for event in events if event["type"] == kind]
+
+
+def test_header(a, b):
+    check("time to return", a.peer("b")["return-within-us"], 600 * 10 ** 6)
+    asked = b.meet(interval_us=200000, min_rx_us=150000)
+    check("question", (asked.flags, asked.echo, asked.heard_seq, asked.hold_us, asked.multiplier,
+                       asked.interval_us), (DEFECT, 0, 0, NO_HOLD, 10, 100000))
+    for most_us in 5000, 105000:        # The first heartbeat comes at once.
+        beat = b.hear()
+        check("heartbeat", (beat.flags, beat.heard_seq, beat.interval_us, beat.min_rx_us),
+              (0, b.own.seq, 150000, 100000))
+        near("hold", beat.hold_us, (beat.sent_us - b.own.sent_us) % 2 ** 32, 2000)
+        assert beat.hold_us < most_us, beat
+    b.say(flags=DEFECT)
+    check("defect", a.path("b")["remote-defect"], 1)
+
+
+def test_heartbeats_leave_early(_a, b):
+    """More so to a peer that may miss none. The random part keeps nodes out of step."""
+    b.set(multiplier=255)
+    b.meet()
+    for multiplier, low, high in (2, 92000, 96000), (1, 75000, 90000):
+        b.say(multiplier=multiplier)
+        gaps = [(two.sent_us - one.sent_us) % 2 ** 32
+                for one, two in itertools.pairwise(b.listen(4)[1:])]
+        assert low - 500 < min(gaps) < (low + high) / 2 < max(gaps) < high + 500, gaps
+
+
+def test_questions_are_eager(_a, b):
+    """For 10 s after the start, after any packet of the peer, and after its death"""
+    b.set(multiplier=120)
+    near("at first", len(b.listen(9.5)), 101, 4)
+    b.meet()
+    time.sleep(12.1)
+    near("after the death", len(b.listen(9.5)), 101, 4)
+    time.sleep(1)
+    near("later", len(b.listen(3)), 3, 1)
+    b.hear()
+    b.say(echo=1)
+    near("after a packet", len(b.listen(1)), 11, 1)
+
+
+def test_a_late_peer_gets_more_time(_a, b):
+    """As much as it was late, but at most another detection time"""
+    for stalled_us, allowed in (300000, 1300 * MS), (5000000, 2 * S), (0, S):
+        b.meet(stalled_us=stalled_us)
+        time.sleep(2.1)
+        death = b.events()[-1]
+        check("detection time", death["detect-ns"], allowed)
+        near("silence", death["silence-ns"], allowed)
+
+
+def test_the_longer_maintenance_counts(_a, b):
+    for here, told in (0, 3), (5, 3), (2, 4):
+        b.meet()
+        b.set(maintenance_us=here * 10 ** 6)
+        b.say(flags=MAINTENANCE, maintenance_s=told)
+        time.sleep(5.1)
+        death = b.events()[-1]
+        check("reason", death["reason"], "overdue")
+        near("silence", death["silence-ns"], max(here, told) * S, 20 * MS)
+
+
+def test_goodbyes(a, b):
+    """Who is expected back, and whom an observer misses. A maintenance excuses no panic."""
+    a.do("group-new", {"name": "ring", "member": [{"name": "a"}, {"name": "b"}], "subject": "b"})
+    for reason, *want in (("none", "left goodbye"), ("shutdown", "left shutdown"),
+                          ("leave", "left leave"), ("path-deleted", "left path-deleted"),
+                          ("reboot", "left reboot", "down overdue"), ("panic", "down panic")):
+        b.meet()
+        b.set(return_within_us=500000, maintenance_us=500000)
+        b.say(type=GOODBYE, reason=a.family.consts["reason"].entries[reason].value)
+        time.sleep(1.2)
+        check("events", [f"{event['to']} {event['reason']}" for event in b.events()[1:]], want)
+        check(f"{reason}: votes", a.ynl.dump("member-get", {})[1]["votes"], want[-1][:4] == "down")
+
+
+def test_drops(a, b):
+    """Each has its counter, and none is life. An obstacle ends with the next session."""
+    def dropped(counter, **fields):
+        before = a.do("stats-get")
+        b.say(**fields)
+        check(fields, {name: count - before[name] for name, count in a.do("stats-get").items()
+                       if name.startswith("rx-") and count != before[name]}, {counter: 1})
+    b.meet()
+    dropped("rx-drop-echo", echo=1)
+    dropped("rx-drop-echo", echo=0, type=GOODBYE)
+    dropped("rx-drop-session", session=99)
+    time.sleep(1.1)
+    dropped("rx-drop-ended")
+    dropped("rx-drop-version", version=2)
+    check("obstacle", a.path("b").get("obstacle"), "version")
+    b.meet()
+    time.sleep(1.1)
+    check("obstacle of the next death", a.path("b").get("obstacle"), None)
+
+
+def test_three_new_questions_are_one_way(a, b):
+    b.meet()
+    for echo in 0, 0, b.own.echo, 0, 0:
+        b.say(echo=echo)
+    b.say(echo=0, seq=b.own.seq)
+    b.say(echo=0, incarnation=41)
+    check("too early", b.events("one-way"), [])
+    b.say(echo=0)
+    check("events", len(b.events("one-way")), 1)
+    time.sleep(1.1)
+    check("death", [(event["reason"], event["blame"]) for event in b.events()],
+          [("remote-defect", "network")])
+    for enabled in 0, 1:
+        b.set(enabled=enabled)
+    check("after a new start", a.path("b")["one-way"], 0)
+
+
+def test_adaptive_detection_learns(a, b):
+    """From heartbeats in time, and from a mistake"""
+    b.set(detect="adaptive")
+    check("bounds", (a.peer("b")["floor-us"], a.peer("b")["ceiling-us"]), (10 ** 6, 10 ** 7))
+    b.set(floor_us=200000)
+    b.meet()
+    for _ in range(20):
+        time.sleep(0.1)
+        b.say()
+    time.sleep(0.5)
+    b.say()
+    near("silence", b.events()[-1]["silence-ns"], 200 * MS)
+    near("after the mistake", a.peer("b")["detect-us"], 600000, 20000)
+
+
+def test_own_stalls(a, b):
+    """Each one gives the peer a whole detection time. Heartbeats tell of it for 2 s."""
+    b.set(interval_us=20000, multiplier=25, return_within_us=100000)
+    with stalls() as stall:
+        b.meet(interval_us=20000)
+        for _ in range(2):
+            b.say()
+            time.sleep(0.3)
+            stall("all", 40)
+            end = time.monotonic_ns()
+            time.sleep(0.35)
+        told = [each.stalled_us for each in b.listen(2)]
+        near("stall", told[0], 30000, 12000)
+        near("heartbeats that tell it", sum(map(bool, told)), 88, 4)
+        death = b.events()[-1]
+        near("death", death["monotonic-ns"], end + 500 * MS, 5 * MS)
+        near("local part", death["late-local-ns"], 30 * MS, 12 * MS)
+        check("excuses", a.ynl.dump("path-stats-get", {})[0]["stalls"], 2)
+        # The time to return ends in a stall.
+        b.meet()
+        b.say(type=GOODBYE, reason=a.family.consts["reason"].entries["reboot"].value)
+        time.sleep(0.09)
+        stall("all", 40)
+        time.sleep(1)
+        near("overdue", b.events()[-1]["silence-ns"], 630 * MS, 10 * MS)
+
+
+def play(test, a, b):
+    script = Script(a, b)
+    try:
+        test(a, script)
+    finally:
+        a.do("change", {"groups": {}, "peer-del": [{"name": "b"}]})
+        script.sock.close()
+
+
+if not os.environ.get("HB_ICOUNT"):
+    skip("this needs virtual time (tests/guest/run --icount)")
+sys.exit(run_tests([(name[5:], functools.partial(play, test))
+                    for name, test in globals().items() if name.startswith("test_")]))
