@@ -56,6 +56,10 @@ def test_dry_run(fleet):
     event = expire(fleet)
     check("result", (event["dry-run"], event["processes"], process.poll(), users(), can_start()),
           (1, 1, None, 0, True))
+    take_lease(set_group(fleet, 3, "Fence=reboot", "DryRun=yes")[0])
+    event = expire(fleet)
+    check("no reboot", (event["fence"], event["processes"] > 1, process.poll(), users()),
+          ("reboot", True, None, 0))
     process.kill()
     process.wait()
 

@@ -88,6 +88,23 @@ def print_times(events):
             print(f"# {kind} after {min(times):.0f} to {max(times):.0f} ms")
 
 
+def check_evidence(terms, events, leases):
+    lease_ns, fence_ns = 1000 * terms["lease-time-us"], 1000 * terms.get("fence-time-us", 0)
+    for event in events:
+        kind = event["type"]
+        if kind in ("expired", "fenced"):
+            check(kind, (event["lease"], event["fence"], event["dry-run"]),
+                  (leases[event["peer"]], terms["fence"], terms.get("dry-run", 0)))
+        if "votes" in event:
+            check(f"votes of {event}", (event["members"], event["votes"] >= terms["quorum"]),
+                  (terms["members"], kind != "disputed"))
+            others = event["members"] - event["votes"]
+            assert (kind == "disputed") <= event["heard-by"] <= others, event
+            least = {"confirmed": 0, "disputed": lease_ns, "takeover": lease_ns + fence_ns}[kind]
+            more = event["silence-ns"] - least
+            assert more > 0 and (more < 3 * 10 ** 8 or not os.environ.get("HB_ICOUNT")), event
+
+
 def partition(fleet, cut, *want):
     """Returns what `hbctl group` has said on the first node."""
     nodes = settle(fleet.nodes[:len(want)])
@@ -97,12 +114,16 @@ def partition(fleet, cut, *want):
         time.sleep(1)
         during = [news(node) for node in nodes]
         said = nodes[0].hbctl("group", "db")[1]
+        states = [group(node)["state"] for node in nodes]
     wait_for("all are up", fleet.is_up)
     time.sleep(0.5)
     after = [news(node) for node in nodes]
     print_times(sum(during, []))
     print("# healed:", " | ".join(map(told, after)))
     check("events", tuple(map(told, during)), want)
+    check("states", states, ["isolated" if "isolated" in text else "no-quorum" if "lost" in text
+                             else "quorum" for text in want])
+    check_evidence(group(nodes[0]), sum(during, []), leases)
     events = sum(during + after, [])
     ends = {event["peer"]: event["monotonic-ns"] - event["late-ns"] for event in events
             if event["type"] == "expired"}
@@ -125,6 +146,8 @@ def test_one_is_cut_off(fleet):
     said = partition(fleet, fleet.cut_off(5), *4 * ["confirmed 5, takeover 5"], ALONE)
     assert "n5  down, confirmed by 4 of 5, safe to take over lease 5\n" in said, said
     assert "n2  up, holds lease 2\n" in said, said
+    check("ended leases", [each.get("ended-lease") for each in
+                           fleet.nodes[0].ynl.dump("member-get", {})], [*4 * [None], 5])
     last = fleet.nodes[4]
     check("lease", last.hbctl("lease", "db"), (3, "group db lease expired number 5\n"))
     assert "higher number" in last.hbctl("lease", "db", "request", 5)[1]
@@ -219,6 +242,21 @@ def test_a_node_leaves(fleet):
     check("its events", told(news(leaver)), "lost, released")
 
 
+def test_a_holder_reboots(fleet):
+    """Its lease cannot forbid that. A member that deletes its peers misses nobody."""
+    here, last, holder = set_group(fleet, 3, FENCE)
+    number = take_lease(holder)
+    time.sleep(0.2)
+    holder.do("node-set", {"leave-reason": "reboot"})
+    time.sleep(1)
+    check("takeover", [event.get("lease") for event in news(here) if event["type"] == "takeover"],
+          [number])
+    news(last)
+    last.do("peer-del", {"all": True})
+    time.sleep(1)
+    check("events", told(news(last)), "lost")
+
+
 def apply_on(fleet, node, *lines):
     fleet.sections = list(lines)
     fleet.write(fleet.keys[:1])
@@ -256,7 +294,7 @@ def test_changes(fleet):
     number = take_lease(holder)
     time.sleep(0.2)
     for node in here, holder:
-        for lines in [], same + ["LeaseTime=1s"]:
+        for lines in [], same + ["LeaseTime=1s"], [*same[:2], FENCE + "2"]:
             assert "release the lease first" in apply_on(fleet, node, *lines)[1]
         check("another group", apply_on(fleet, node, *same, "[Group all]"), (0, "+ group all\n"))
         config = node.hbctl("config")[1]
