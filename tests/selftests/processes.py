@@ -92,6 +92,8 @@ def becomes(node, want, name="pg"):
 
 def last(node):
     event = [event for event in node.events() if event["type"] == "service"][-1]
+    # The change has not waited for the next heartbeat.
+    assert event["age-ns"] < 10 ** 6 or not os.environ.get("HB_ICOUNT"), event
     return event["service-to"], event["service-reason"]
 
 
@@ -319,6 +321,8 @@ def too_often(a, _b):
     codes = [serve(a, lambda fd: os._exit(0)).wait() for _ in range(30)]
     assert errno.EAGAIN in codes, codes
     assert a.do("stats-get")["events"] - before < 50, a.do("stats-get")["events"] - before
+    time.sleep(1)
+    check("a second later", serve(a, lambda fd: os._exit(0)).wait(), 0)
 
 
 def all_at_once(a, b):

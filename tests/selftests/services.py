@@ -77,6 +77,35 @@ def peers_learn(a, b):
         event = [event for event in node.events() if event["type"] == "service"][-1]
         check("node", (event["peer"], event["peer-id"]), ("a", a.do("node-get")["id"]))
         assert event["age-ns"] < 10 ** 9, event
+    # No change waits for the next heartbeat.
+    ages = [event["age-ns"] for event in b.events(since) if event["type"] == "service"]
+    assert max(ages) < 10 ** 6 or not os.environ.get("HB_ICOUNT"), ages
+
+
+def units_and_ages(a, b):
+    """Peers learn a reason, and since when it holds. A maintenance hides the reason."""
+    def shows(*want):
+        def find(node):
+            return [item for item in node.ynl.dump("service-get", {}) if item["name"] == "u" and
+                    (item["state"], item["reason"]) == want]
+        wait_for(want, lambda: find(b))
+        return [find(node)[0]["since-ns"] for node in (a, b)]
+
+    a.do("service-new", {"name": "u", "unit": "u.service"})
+    shows("unknown", "no-follower")
+    with a.silent():
+        a.do("service-set", {"name": "u", "unit": "u.service", "state": "failed", "reason": "error"})
+        time.sleep(0.5)
+    ages = shows("failed", "error")
+    age = [event["age-ns"] for event in b.events() if event["type"] == "service"][-1]
+    assert 5 * 10 ** 8 <= age <= ages[1] and 5 * 10 ** 8 <= ages[0], (age, ages)
+    assert max(ages) < 10 ** 9 or not os.environ.get("HB_ICOUNT"), ages
+    put(a, "u", "maintenance")
+    shows("maintenance", "none")
+    put(a, "u", "up")
+    shows("failed", "error")
+    a.do("service-del", {"name": "u"})
+    learn(b, "a", {"pg": "up"})
 
 
 def libhb_reads_again(a, _b):
@@ -313,6 +342,6 @@ def same_bytes(a, b):
 
 
 sys.exit(run_tests((
-    same_bytes, peers_learn, libhb_reads_again, each_change_in_order, missed_changes,
-    whole_table, another_number, node_is_down, new_life, contradictions, answers_have_news,
-    a_new_life_need_not_ask)))
+    same_bytes, peers_learn, units_and_ages, libhb_reads_again, each_change_in_order,
+    missed_changes, whole_table, another_number, node_is_down, new_life, contradictions,
+    answers_have_news, a_new_life_need_not_ask)))
