@@ -69,7 +69,7 @@ def change_is_marked(a, _b):
     for change in (("peer-new", {"name": "x", "path": AT, "auth": "none"}),
                    ("peer-set", {"name": "x", "interval-us": 50000000}),
                    ("peer-del", {"name": "x"}), ("node-set", {"name": "a"}),
-                   ("stats-get", {})):
+                   ("peer-set", {"all": True, "enabled": 0}), ("stats-get", {})):
         names, intr = dump(a.client(), "peer-get", between=functools.partial(once, change, []))
         check_names(change[0], names, STAY)
         check(f"mark after {change[0]}", intr, change[0] != "stats-get")

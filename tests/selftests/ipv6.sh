@@ -42,12 +42,15 @@ test_global()
 	both_up
 }
 
-# Switches prefer network control, and a receiver can demand a neighbour.
+# Switches and queues prefer network control, and a receiver can demand a neighbour.
 test_headers()
 {
 	ip netns exec "$B" nft "table inet strict { chain c { type filter hook input priority 0;
-		ip dscp cs6 ip ttl 255 accept; ip6 dscp cs6 ip6 hoplimit 255 accept;
-		udp dport 7694 drop; }; }" || fail "no filter"
+		ip dscp cs6 ip ttl 255 ip frag-off 0x4000 accept;
+		ip6 dscp cs6 ip6 hoplimit 255 accept;
+		udp dport 7694 drop; };
+		chain out { type filter hook output priority 0;
+		udp dport 7694 meta priority != 0:7 drop; }; }" || fail "no filter"
 	meet_at fd00:0::2 fd00:0::1 auth none
 	hb "$A" peer del all
 	hb "$B" peer del all

@@ -13,7 +13,7 @@ import sys
 import time
 
 from attributes import key
-from nodes import Node, check, plug, run, run_tests, stalls, wait_for
+from nodes import Node, check, index_of, plug, run, run_tests, stalls, wait_for
 
 SHORT = {"auth": "none", "interval-us": 10000, "multiplier": 3}
 
@@ -56,6 +56,7 @@ def second_cable(a, b):
         node.do("node-set", {"name": node.name})
     meet(a, b)
     check("paths", [path["index"] for path in a.peer("b")["path"]], [0, 1])
+    check("counters", [path["index"] for path in a.ynl.dump("path-stats-get", {})], [0, 1])
 
 
 def one_path_is_enough(a, b):
@@ -121,13 +122,15 @@ def the_carrier_is_lost(a, b):
         node.ip("link set eth2 up")
     for node, name, number in ((a, "b", 2), (b, "a", 1)):
         node.do("peer-set", {"name": name, "path": [{"addr4": f"10.2.0.{number}"}],
-                             "interval-us": 1000000})
+                             "interval-us": 1000000, "multiplier": 6})
     up((a, "b"), (b, "a"))
     since = next_event(a)
     switch.ip("link set port1 down")
     wait_for("the path is down", lambda: states(a, "b") == ["down"])
     check("peer and reason", (a.peer("b")["state"], a.path("b")["reason"]), ("up", "carrier"))
-    switch.ip("link set port1 up")
+    with b.silent("eth2"):
+        switch.ip("link set port1 up")
+        wait_for("another reason", lambda: a.path("b")["reason"] == "timeout")
     up((a, "b"), (b, "a"))
     check("changes", [event for event in events(a, since) if event[0] == "state"], [])
     switch.close()
@@ -180,6 +183,7 @@ def paths_come_and_go(a, b):
     a.do("path-del", {"name": "b", "path": [{"index": 0}]})
     a.do("path-set", {"name": "b", "path": [{"index": 1, "addr4": "10.1.0.2"}]})
     check("number", [path["index"] for path in a.peer("b")["path"]], [1])
+    wait_for("the goodbye", lambda: b.path("a")["reason"] == "path-deleted")
     a.do("path-new", {"name": "b", "path": [{"addr6": "fd00::2"}]})
     b.do("peer-set", {"name": "a", "path": [{"addr6": "fd00::1"}, {"addr4": "10.1.0.1"}]})
     up((a, "b"), (b, "a"))
@@ -189,6 +193,29 @@ def paths_come_and_go(a, b):
     for node, number in ((a, since[0]), (b, since[1])):
         check("changes", [event for event in events(node, number) if event[0] == "state"], [])
     a.ip("addr add 10.1.0.1/24 dev eth1")
+
+
+def paths_follow_routes_and_devices(a, b):
+    """A path with a device ignores a better route. A maintenance excuses no single path."""
+    a.ip("route add 10.1.0.2 dev eth0")
+    for node, name, number in (a, "b", 2), (b, "a", 1):
+        node.do("peer-del", {"all": True})
+        node.do("peer-new", {"name": name, **SHORT, "maintenance-us": 10 ** 9, "path": [
+            {"addr6": f"fd00::{number}"},
+            {"addr4": f"10.1.0.{number}", "ifindex": index_of(node, "eth1")}]})
+    up((a, "b"), (b, "a"))
+    since = next_event(a)
+    with b.silent("eth1"):
+        wait_for("path 1 down", lambda: states(a, "b") == ["up", "down"])
+    up((a, "b"), (b, "a"))
+    a.ip("route add prohibit fd00::2")
+    wait_for("no route", lambda: a.path("b").get("obstacle") == "no-route")
+    for route in "prohibit fd00::2", "10.1.0.2":
+        a.ip(f"route del {route}")
+    down = [event for event in a.events(since) if (event["type"], event["to"]) == ("path", "down")]
+    check("events", [(event["from"], event.get("ifindex"), event.get("addr6")) for event in down],
+          [("up", index_of(a, "eth1"), None), ("up", None, "fd00::2")])
+    assert down[0]["reason"] in ("timeout", "remote-defect"), down
 
 
 def the_last_path_is_deleted(a, b):
@@ -334,7 +361,7 @@ def a_thousand_peers_in_one_request(a, b):
 sys.exit(run_tests((second_cable, one_path_is_enough, all_paths_fail, one_direction_fails,
                     a_device_goes_down, the_carrier_is_lost, a_port_of_a_bond_goes_down,
                     addresses_change, paths_come_and_go, the_last_path_is_deleted,
-                    the_working_path_ends_first,
+                    the_working_path_ends_first, paths_follow_routes_and_devices,
                     only_one_node_knows_both_cables, a_question_waits_for_its_own_path,
                     one_address_is_enough_for_two_paths,
                     one_path_is_slow, a_second_path_holds_nobody,

@@ -133,6 +133,8 @@ def another_name(_a, _b):
     yes(c, "node-set", name="c", key=[key(1)])
     yes(c, "peer-new", name="p", **off)
     yes(c, "peer-new", name="q", **off, key=[key(2)])
+    yes(c, "node-set", key=[key(2)])
+    check("keys of the node, and own keys", [c.peer(name)["keys-set"] for name in "pq"], [3, 2])
     no(c, "EEXIST", "name", "a peer has this name", "node-set", name="p")
     no(c, "EBUSY", "name", "name can't change while a peer has its own key", "node-set",
        name="d")
@@ -153,6 +155,9 @@ def keys_of_the_node(a, _b):
        "own, or say auth none", "peer-new", name="d", path=AT)
     yes(a, "node-set", key=[key(2)])
     yes(a, "peer-new", name="d", path=AT)
+    no(a, "ENOKEY", "no key", "auth peer-key needs a key", "peer-set", name="d", auth="peer-key")
+    check("slots", [a.do("node-get", {"key": [key(1, byte)]})["key-found"] for byte in (0, 1, 2)],
+          [0, 2, 0])
     no(a, "EINVAL", "key-send", empty, "node-set", key_send=1)
     no(a, "EBUSY", "key", "a peer still uses the last key of the node", "node-set",
        key=[{"slot": 2}])
