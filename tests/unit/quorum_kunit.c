@@ -5,7 +5,9 @@
  * nodes. Each node requests leases whenever it can.
  */
 #include <kunit/test.h>
+#include <linux/errno.h>
 #include <linux/prandom.h>
+#include <linux/string.h>
 
 #include "wire/view.h"
 
@@ -306,6 +308,146 @@ static void hb_quorum_survives_attacks(struct kunit *test)
 	KUNIT_EXPECT_GT(test, sim.takeovers, 10U * HB_SEEDS);
 }
 
+/* Node 0 of a group. L is 100 ms, Q is 102 ms and S is 153 ms. */
+static struct {
+	struct hb_quorum q;
+	struct hb_voter voter[NODES];
+	char said[128];
+} one;
+
+static void hb_one_report(struct hb_quorum *q, u8 type, u8 member, u64 now)
+{
+	static const char letters[] = {
+		[HB_EVENT_TYPE_CONFIRMED] = 'C', [HB_EVENT_TYPE_DISPUTED] = 'D',
+		[HB_EVENT_TYPE_TAKEOVER] = 'T', [HB_EVENT_TYPE_QUORUM] = 'Q',
+		[HB_EVENT_TYPE_ISOLATED] = 'I', [HB_EVENT_TYPE_DIFFERS] = 'd',
+		[HB_EVENT_TYPE_LEASE] = 'l', [HB_EVENT_TYPE_RELEASED] = 'r',
+		[HB_EVENT_TYPE_EXPIRED] = 'e',
+	};
+	size_t len = strlen(one.said);
+
+	one.said[len] = letters[type];
+	one.said[len + 1] = '0' + member;
+}
+
+/* The events until a step at this time: a letter and a member for each */
+#define HB_ONE_SAYS(_ms, _events) do {					\
+	hb_quorum_step(&one.q, (_ms) * MS);				\
+	KUNIT_EXPECT_EQ(test, strcmp(one.said, _events), 0);		\
+	memset(one.said, 0, sizeof(one.said));				\
+} while (0)
+
+/* These members have just heard node 0, and miss the members in @silent. */
+static void hb_one_hears(u64 ms, u8 members, u8 silent, u8 votes)
+{
+	struct hb_view view = {
+		.terms = one.q.terms, .stamp = ms * MS, .echo = ms * MS,
+		.says = { (u8)~silent, silent, votes }, .confirms = true,
+	};
+	u8 i;
+
+	for (i = 0; i < NODES; i++) {
+		if (members & BIT(i))
+			hb_quorum_hear(&one.q, i, &view, ms * MS);
+	}
+}
+
+static void hb_one_misses(u64 ms, u8 member)
+{
+	hb_quorum_contact(&one.q, member, HB_CONTACT_SILENT, ms * MS);
+}
+
+static void hb_one_start(struct kunit *test, u8 n, u8 fence)
+{
+	memset(&one, 0, sizeof(one));
+	one.q = (struct hb_quorum) {
+		.terms = { 1, 100000, 50000, n, n / 2 + 1, fence },
+		.voter = one.voter, .report = hb_one_report,
+		.state = HB_GROUP_STATE_NO_QUORUM,
+	};
+	hb_quorum_start(&one.q, 0, 0);
+	hb_one_hears(1000, BIT(n) - 2, 0, 0);
+	HB_ONE_SAYS(1000, "Q0");
+}
+
+static void hb_quorum_tells_each_verdict_once(struct kunit *test)
+{
+	u8 fence;
+
+	for (fence = HB_FENCE_EVENT; fence <= HB_FENCE_CGROUP; fence++) {
+		hb_one_start(test, 5, fence);
+		hb_one_misses(1030, 4);
+		hb_one_hears(1030, BIT(1), BIT(4), 0);
+		HB_ONE_SAYS(1030, "");
+		HB_ONE_SAYS(1129, "");
+		HB_ONE_SAYS(1130, "D4");
+		hb_one_hears(1140, BIT(2), BIT(4), BIT(4));
+		HB_ONE_SAYS(1140, "C4");
+		hb_one_hears(1150, BIT(1), BIT(4), BIT(4));
+		HB_ONE_SAYS(1152, "");
+		HB_ONE_SAYS(1153, fence ? "T4" : "");
+		HB_ONE_SAYS(1300, "");
+		hb_one_hears(1300, BIT(4), 0, 0);
+		hb_one_misses(1330, 4);
+		HB_ONE_SAYS(1330, "C4");
+	}
+}
+
+static void hb_quorum_needs_more_than_half(struct kunit *test)
+{
+	hb_one_start(test, 4, HB_FENCE_EVENT);
+	hb_one_misses(1030, 1);
+	HB_ONE_SAYS(1030, "");
+	hb_one_misses(1030, 2);
+	HB_ONE_SAYS(1030, "Q0");
+	hb_one_misses(1030, 3);
+	HB_ONE_SAYS(1030, "I0");
+	hb_one_hears(1040, BIT(1) | BIT(2), 0, 0);
+	HB_ONE_SAYS(1040, "Q0");
+	/* A member without the group counts for nothing. */
+	hb_quorum_hear(&one.q, 2, NULL, 1050 * MS);
+	HB_ONE_SAYS(1050, "Q0d2");
+	HB_ONE_SAYS(1051, "");
+}
+
+static void hb_quorum_ends_a_lease_in_time(struct kunit *test)
+{
+	struct hb_quorum *q = &one.q;
+
+	hb_one_start(test, 5, HB_FENCE_CGROUP);
+	KUNIT_EXPECT_EQ(test, hb_quorum_request(q, 7, 1100 * MS), -EAGAIN);
+	KUNIT_EXPECT_EQ(test, hb_quorum_request(q, 7, 1000 * MS), 0);
+	KUNIT_EXPECT_EQ(test, hb_quorum_release(q, 1000 * MS), 0);
+	KUNIT_EXPECT_EQ(test, hb_quorum_release(q, 1000 * MS), 0);
+	KUNIT_EXPECT_EQ(test, hb_quorum_request(q, 7, 1000 * MS), -ESTALE);
+	KUNIT_EXPECT_EQ(test, hb_quorum_request(q, 8, 1000 * MS), 0);
+	hb_one_hears(1010, BIT(1), 0, 0);
+	hb_one_hears(1020, BIT(2), 0, 0);
+	HB_ONE_SAYS(1109, "l0r0l0");
+	KUNIT_EXPECT_EQ(test, hb_quorum_release(q, 1110 * MS), -EBUSY);
+	KUNIT_EXPECT_EQ(test, hb_quorum_request(q, 9, 1110 * MS), -EBUSY);
+	HB_ONE_SAYS(1110, "e0");
+}
+
+static void hb_terms_name_the_difference(struct kunit *test)
+{
+	static const struct hb_terms none, one_of[] = {
+		[HB_DIFFERENCE_MEMBERS] = { .members = 1 },
+		[HB_DIFFERENCE_QUORUM] = { .quorum = 1 },
+		[HB_DIFFERENCE_FENCE] = { .fence = 1 },
+		[HB_DIFFERENCE_DRY_RUN] = { .dry_run = 1 },
+		[HB_DIFFERENCE_LEASE_TIME] = { .lease_us = 1 },
+		[HB_DIFFERENCE_FENCE_TIME] = { .fence_us = 1 },
+	};
+	u8 i;
+
+	for (i = 0; i < ARRAY_SIZE(one_of); i++) {
+		if (memcmp(&one_of[i], &none, sizeof(none)))
+			KUNIT_EXPECT_EQ(test, i,
+					hb_terms_compare(&one_of[i], &none));
+	}
+}
+
 /* Other versions of the module must understand these bytes. */
 static void hb_view_has_these_bytes(struct kunit *test)
 {
@@ -356,6 +498,10 @@ static void hb_view_has_every_member(struct kunit *test)
 
 static struct kunit_case hb_quorum_cases[] = {
 	KUNIT_CASE(hb_quorum_survives_attacks),
+	KUNIT_CASE(hb_quorum_tells_each_verdict_once),
+	KUNIT_CASE(hb_quorum_needs_more_than_half),
+	KUNIT_CASE(hb_quorum_ends_a_lease_in_time),
+	KUNIT_CASE(hb_terms_name_the_difference),
 	KUNIT_CASE(hb_view_has_these_bytes),
 	KUNIT_CASE(hb_view_has_every_member),
 	{}
