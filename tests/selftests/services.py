@@ -5,6 +5,7 @@
 # new sessions and new lives of a node change nothing in that.
 
 import ctypes
+import errno
 import os
 import socket
 import struct
@@ -108,16 +109,54 @@ def units_and_ages(a, b):
     learn(b, "a", {"pg": "up"})
 
 
-def libhb_reads_again(a, _b):
-    """A program does so after it has lost events. Node a has one service."""
+def libhb_agrees(a, b):
+    """Each function of libhb(3) says what the kernel says. Node a has one service."""
     lib = ctypes.CDLL(f"{ROOT}/build/selftests/libhb/usr/lib/libhb.so.0")
-    lib.hb_open.restype = lib.hb_next_service.restype = ctypes.POINTER(ctypes.c_char)
+    pointer = ctypes.POINTER(ctypes.c_char)
+    lib.hb_open.restype = lib.hb_next_service.restype = lib.hb_next_peer.restype = pointer
+
+    def get(name, item):
+        function, is_number = lib[f"hb_{name}"], name.endswith(("_ns", "_seq", "incarnation"))
+        function.restype = ctypes.c_uint64 if is_number else ctypes.c_char_p
+        return function(item) if is_number else function(item).decode()
+
+    def results(since):
+        check("subscribe", lib.hb_subscribe(conn, ctypes.c_uint64(since)), 0)
+        event = pointer()
+        while (result := lib.hb_next_event(conn, ctypes.byref(event))) > 0:
+            yield "read peers" if result == 2 else (get("next_seq", conn) - 1, *(
+                get(f"event_{name}", event) for name in
+                "type peer state service service_state silence_ns realtime_ns".split()))
+
+    a.do("service-new", {"name": "job"})
     enter(f"/run/netns/{a.space}")
-    conn = lib.hb_open()
-    got = [(lib.hb_read_services(conn), bool(lib.hb_next_service(conn))) for _ in range(2)]
-    lib.hb_close(conn)
+    conn, fd = lib.hb_open(), lib.hb_service_open(b"job")
+    errors = [-lib.hb_service_open(name) for name in (b"job", b"none")]
     enter("/proc/1/ns/net")
-    check("error, and a service", got, [(0, True)] * 2)
+    check("errors", errors, [errno.EBUSY, errno.ENOENT])
+    check("after exec", os.get_inheritable(fd), False)
+    check("stop", (lib.hb_service_stop(fd), -lib.hb_service_report(fd)), (0, errno.EBADF))
+    check("its state", services(a, "a")["job"], "stopped")
+    a.do("service-del", {"name": "job"})
+    check("incarnation", get("incarnation", conn), a.do("node-get")["incarnation"])
+    with b.silent():
+        wait_for("the death", lambda: a.peer("b")["state"] == "down")
+        # A program reads again after it has lost events.
+        for _ in range(2):
+            check("services", (lib.hb_read_services(conn), bool(lib.hb_next_service(conn))),
+                  (0, True))
+            before = a.peer("b")["since-ns"]
+            check("peers", lib.hb_read_peers(conn), 0)
+            peer = lib.hb_next_peer(conn)
+            assert peer and before <= get("peer_age_ns", peer) <= a.peer("b")["since-ns"]
+            check("reason", get("peer_reason", peer), "timeout")
+        want = [(it["seq"], it["type"], it.get("peer", ""), it["to"] if it["type"] == "state" else "",
+                 it.get("service", ""), it.get("service-to", ""), it.get("silence-ns", 0),
+                 it["realtime-ns"]) for it in a.events()]
+        end = len(want) + 1
+        for since, got in ((0, want), (end - 1, want[-1:]), (end, []), (end + 1, ["read peers"])):
+            check(f"since {since}", (list(results(since)), get("next_seq", conn)), (got, end))
+    lib.hb_close(conn)
 
 
 def each_change_in_order(a, b):
@@ -342,6 +381,6 @@ def same_bytes(a, b):
 
 
 sys.exit(run_tests((
-    same_bytes, peers_learn, units_and_ages, libhb_reads_again, each_change_in_order,
+    same_bytes, peers_learn, units_and_ages, libhb_agrees, each_change_in_order,
     missed_changes, whole_table, another_number, node_is_down, new_life, contradictions,
     answers_have_news, a_new_life_need_not_ask)))
