@@ -66,6 +66,10 @@ def state(node):
     return node.json("service")[0]["state"]
 
 
+def states(node):
+    return {item["name"]: item["state"] for item in node.json("service")}
+
+
 def job(verb, unit="app.service"):
     assert manager.call(f"{verb}Unit".encode(), unit, "replace") >= 0
 
@@ -135,6 +139,38 @@ def alias_and_unit_without_a_process(a, b):
                 job("Start", f"{name}.service")
 
 
+def other_failures(a, b):
+    """hb-units leaves a service without a unit alone, and survives a deleted service."""
+    manager.write("slow.service", "[Service]\nType=notify\nTimeoutStartSec=3\n"
+                  "ExecStart=/bin/sleep 1d\n")
+    manager.write("calm.service", "[Service]\nExecStart=-/bin/sh -c 'sleep 1; exit 1'\n")
+    manager.call(b"Reload")
+    for name in "bad", "alias", "all":
+        a.do("service-del", {"name": name})
+    a.do("service-new", {"name": "by-hand", "state": "up"})
+    for name in "calm", "slow":
+        a.do("service-new", {"name": name, "unit": f"{name}.service"})
+    with following(a):
+        wait_for("the states", lambda: states(b) ==
+                 {"by-hand": "up", "calm": "stopped", "slow": "stopped"})
+        with news(b, "up", "exited"):
+            job("Start", "calm.service")
+        a.do("service-del", {"name": "calm"})
+        wait_for("the removal", lambda: "calm" not in states(b))
+        with news(b, "failed"):
+            job("Start", "calm.service")
+            job("Start", "slow.service")
+        # The failure lasts while the unit starts, also after a reload.
+        with news(b, "stopped"):
+            job("Start", "slow.service")
+            manager.call(b"Reload")
+            time.sleep(1)
+            check("during the start", states(a)["slow"], "failed")
+            wait_for("a reset", lambda: manager.call(b"ResetFailed") >= 0 and
+                     states(a)["slow"] == "stopped")
+    check("without a follower", states(a), {"by-hand": "up", "slow": "unknown"})
+
+
 def a_fenced_slice_stays_dead(a, b):
     """systemd restarts the service, but the service fails until the next lease."""
     manager.write("db.service", blocks("patroni")[0].replace("pg.slice", "db.slice") +
@@ -157,4 +193,4 @@ def a_fenced_slice_stays_dead(a, b):
 
 
 sys.exit(run_tests((life_of_a_unit, systemd_restarts_the_unit, alias_and_unit_without_a_process,
-                    a_fenced_slice_stays_dead)))
+                    other_failures, a_fenced_slice_stays_dead)))
