@@ -203,6 +203,25 @@ def test_dry_run(fleet):
         wait_for("a warning", lambda: "etcd is older" in read(leader.daemon.log))
 
 
+def test_the_lease_follows_the_key(fleet):
+    """The lease has the revision of the key. The key keeps its TTL."""
+    def key():
+        return json.loads(etcdctl(fleet, "get", "-w", "json", "/app/leader").stdout)["kvs"][0]
+    _, conf, env, _ = blocks("election")
+    leader, number = fleet.nodes[0], 0
+    with cluster(fleet, conf, env) as start:
+        start(leader, "sleep", "1d", fenced=True)
+        ttl = etcdctl(fleet, "lease", "grant", "1000").stdout.split()[1]
+        for _ in range(2):
+            etcdctl(fleet, "put", "--lease", ttl, "/app/leader", "n1")
+            wait_for("a new lease", lambda: holds(leader) and groups.group(leader)["lease"] > number)
+            number = groups.group(leader)["lease"]
+            time.sleep(2)
+            check("the key", (key()["mod_revision"], key().get("lease")), (number, int(ttl, 16)))
+        etcdctl(fleet, "put", "/app/leader", "n3")
+        wait_for("the release", lambda: groups.group(leader)["lease-state"] == "none")
+
+
 def test_a_late_takeover_spares_a_new_leader(fleet):
     """hb-etcd starts on n3 when the fenced node leads again. etcd wants TLS and a password."""
     _, conf, env, _ = blocks("election")
