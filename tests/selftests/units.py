@@ -70,7 +70,15 @@ def test_targets_tell_the_truth(fleet):
     """Nobody can start a target for another state, or for a node that was never heard."""
     manager, node = fleet.manager, fleet.nodes[1]
     manager.write("hb-left@.target.d/used.conf", "")
-    with acting(fleet):
+    with acting(fleet) as actor:
+        # hb-act learns of this target while it runs. No unit refers to hb-up@n3.
+        manager.write("hb-up@n2.target.d/used.conf", "")
+        manager.call(b"Reload")
+        with node.silent(), fleet.nodes[2].silent():
+            wait_for("the deaths", lambda: len(os.listdir("/run/hb/dead")) == 2)
+        wait_for("up", lambda: manager.is_active("hb-up@n2.target") and
+                 not os.listdir("/run/hb/dead") and is_idle())
+        check("an unused target", manager.is_active("hb-up@n3.target"), False)
         for name in "down@n2", "left@n2", "down@new", "up@new":
             manager.call(b"StartUnit", f"hb-{name}.target", "replace")
             time.sleep(1)
@@ -78,8 +86,14 @@ def test_targets_tell_the_truth(fleet):
         node.hbctl("leave")
         wait_for("left", lambda: manager.is_active("hb-left@n2.target"))
         check("down", manager.is_active("hb-down@n2.target"), False)
+        check("up", manager.is_active("hb-up@n2.target"), True)
         node.hbctl("peer", "enable", "all")
         wait_for("back", lambda: not manager.is_active("hb-left@n2.target"))
+        check("refusals", actor.says("systemd refuses"), False)
+    with acting(fleet, "--dry-run") as actor, node.silent():
+        actor.wait("dry run: StopUnit hb-up@n2.target")
+        time.sleep(0.5)
+        check("up in a dry run", manager.is_active("hb-up@n2.target"), True)
 
 
 def test_deleted_while_dead(fleet):
@@ -88,6 +102,7 @@ def test_deleted_while_dead(fleet):
     with acting(fleet) as actor, fleet.nodes[1].silent(), fleet.nodes[2].silent():
         for target in targets:
             wait_for(target, lambda: fleet.manager.is_active(target))
+        wait_for("the end of hb-up", lambda: not fleet.manager.is_active("hb-up@n2.target"))
         deleted = fleet.nodes.pop(1)
         fleet.write(fleet.keys[:1])
         actor.process.send_signal(signal.SIGHUP)
