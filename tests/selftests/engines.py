@@ -42,6 +42,9 @@ class Cluster(contextlib.ExitStack):
         # Like the TLS key of etcd, this key belongs to another user.
         os.chown("/etc/hb/key", 1, 1)
         write("/run/news", "")
+        if engine == "serf" and password:
+            write("/etc/serf/password.json", '{"rpc_auth": "x"}')
+            os.environ["SERF_RPC_AUTH"] = "x"
         if engine == "etcd":
             crowd.switch.ip(f"addr add {HOST.address} dev lo")
             url = f"http://{HOST.address}:2379,http://{ROUTER}:2379"
@@ -182,7 +185,8 @@ def live(crowd, engine, *more):
         # An unknown node can be one that died long ago.
         wait_for("news of a new node", lambda: "up" in cluster.news(cluster.nodes[3]))
         cluster.grow(8)
-        check("deaths", [node.name for node in cluster.nodes if "down" in cluster.log(node)], [])
+        check("deaths and goodbyes", [node.name for node in cluster.nodes
+                                      if re.search("down| left:", cluster.log(node))], [])
         last = cluster.nodes[-1]
         with crowd.dead(cluster.nodes[-3:]):
             cluster.all_know("down", cluster.nodes[-3:])
@@ -203,7 +207,10 @@ def live(crowd, engine, *more):
             cluster.all_know("down", [last])
             cluster.nodes[1].hbctl("leave", "reboot")
             time.sleep(70)
+            before = cluster.roster(cluster.nodes[0])
             cluster.restart(cluster.nodes[0])
+            check("the roster after a restart", cluster.roster(cluster.nodes[0]), before)
+            check("old events", re.findall("nodes? down", cluster.log(cluster.nodes[0])), [])
             check("states", [cluster.roster(cluster.nodes[0])[node.name][0]
                              for node in (cluster.nodes[1], last)], ["left", "down"])
             check("its observers", [node.name for node in cluster.nodes[2:-1]
@@ -251,7 +258,10 @@ def endpoint_dies(cluster, node):
 def false_news_end(cluster, node):
     """Observers correct false news. News about a node without observers expire."""
     etcdctl = cluster.etcdctl
-    assert '"lease":' in etcdctl(f"get -w json /hb/news/{node.name}")
+    for folder, seconds in ("members", 30), ("news", 2 * 24 * 3600):
+        lease = int(re.search(r'"lease":(\d+)', etcdctl(f"get -w json /hb/{folder}/{node.name}"))[1])
+        assert f"TTL({seconds}s)" in etcdctl(f"lease timetolive {lease:x}"), folder
+    etcdctl("put /hb/members/unusable nowhere")
     etcdctl("put /hb/members/ghost 10.0.9.1")
     time.sleep(5)
     with cluster.journal() as lines:
@@ -261,6 +271,10 @@ def false_news_end(cluster, node):
         etcdctl(f"put /hb/news/ghost {state}")
         time.sleep(2)
         check(state, cluster.roster(node)["ghost"][0], "down")
+    # Nothing changes meanwhile, but the roster must not become outdated.
+    time.sleep(65)
+    check("members", node.hbctl("members")[0], 0)
+    check("a member without an address", "unusable" in cluster.roster(node), False)
     wait_for("the end", lambda: cluster.roster(node)["ghost"][0] == "up")
 
 
@@ -274,9 +288,20 @@ def endless_changes_are_logged(cluster, _node):
 
 def address_changes(cluster, node):
     observer = next(other for other in cluster.nodes if f"'{node.name}'" in str(other.peers()))
+    key = cluster.etcdctl(f"get -w json /hb/members/{node.name}").split('"kvs"')[1]
+    cluster.restart(node)
+    assert key in cluster.etcdctl(f"get -w json /hb/members/{node.name}"), "a new key"
+    os.environ["HB_ADDRESS"] = "127.0.0.1"
+    cluster.restart(node)
+    wait_for("a refusal", lambda: "set HB_ADDRESS" in cluster.log(node))
     os.environ["HB_ADDRESS"] = "10.0.9.9"
     cluster.restart(node)
     wait_for("the address", lambda: observer.path(node.name)["addr4"] == "10.0.9.9")
+    # Without an engine, hb-ring removes the roster and ends.
+    write("/run/plain.conf", "[Cluster]\nKey=/etc/hb/key\n[Node n1]\nAddress=10.0.0.1\n")
+    os.killpg(node.daemon.pid, signal.SIGKILL)
+    check("the end", (cluster.start(node, "hb-ring", "/run/plain.conf").wait(),
+                      cluster.roster(node)), (0, {}))
 
 
 def test_serf(crowd):
