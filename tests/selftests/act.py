@@ -23,6 +23,7 @@ from nodes import BEAT, GOODBYE, HBCTL, FakePeer, Node, check, enter, run, stall
 
 PANIC = 4               # include/uapi/linux/hb.h
 ACT = os.path.join(os.path.dirname(HBCTL), "hb-act")
+JOURNAL = "/run/systemd/journal/socket"
 
 
 class Actor:
@@ -75,6 +76,34 @@ def acting(fleet, *options):
     wait_for("all are up", fleet.is_up)
 
 
+@contextlib.contextmanager
+def journal(actor):
+    """Play the journal. Yields a function that checks the fields of a message."""
+    def read():
+        while data := sock.recv(4096).decode():
+            entries.append(dict(line.split("=", 1) for line in data.splitlines()))
+            actor.lines.append(entries[-1]["MESSAGE"])
+
+    def has(text, identity, priority, **fields):
+        actor.wait(text)
+        entry = next(entry for entry in entries if text in entry["MESSAGE"])
+        check(text, (entry["MESSAGE_ID"][:8], int(entry["PRIORITY"]),
+                     {key: entry.get(f"HB_{key.upper()}") for key in fields}),
+              (identity, priority, fields))
+    entries = []
+    os.makedirs(os.path.dirname(JOURNAL), exist_ok=True)
+    with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as sock:
+        sock.bind(JOURNAL)
+        reader = threading.Thread(target=read, daemon=True)
+        reader.start()
+        try:
+            yield has
+        finally:
+            os.remove(JOURNAL)
+            sock.shutdown(socket.SHUT_RD)
+            reader.join()
+
+
 def content(path):
     try:
         with open(path, encoding="ascii") as file:
@@ -108,7 +137,7 @@ def test_one_node_dies(fleet):
     here, dead, other = fleet.nodes[:3]
     with acting(fleet) as actor, connection(here, dead) as (near, _), \
             connection(here, dead, "::ffff:10.0.0.") as (near6, _), \
-            connection(here, other) as (spared, answer):
+            connection(here, other) as (spared, answer), journal(actor) as has:
         with dead.silent():
             for sock in near, near6:
                 try:
@@ -122,7 +151,11 @@ def test_one_node_dies(fleet):
         wait_for("an empty set", lambda: not dead_set(here, "ip", "filter"))
         answer.send(b"x")
         check("the other connection", spared.recv(1), b"x")
-        actor.wait("n2 is down (timeout), silent for")
+        death = next(event for event in here.events() if event.get("to") == "down")
+        has("n2 is down (timeout), silent for", "c6f0d3d1", 4, peer="n2", state="down",
+            reason="timeout", silence_ns=str(death["silence-ns"]), seq=str(death["seq"]))
+        has("tcp-abort: done because n2 is down", "3f1c1de2", 5, peer="n2")
+        check("failures", actor.says("failed"), False)
 
 
 def test_all_addresses_of_a_node(fleet):
@@ -130,15 +163,20 @@ def test_all_addresses_of_a_node(fleet):
     here, dead, other = fleet.nodes[:3]
     for node in here, dead, other:
         node.ip(f"addr add fd00::{node.name[1:]}/64 dev eth0 nodad")
-    fleet.of_node["n2"].append("Address=fd00::2")
+    run("ip", "netns", "exec", here.space, "nft",
+        "add table ip6 six; add set ip6 six dead { type ipv6_addr; }")
+    fleet.of_node["n2"] += ["Address=fd00::2", "Action=nftables ip6 six dead"]
     fleet.write(fleet.keys[:1])
-    with acting(fleet), connection(here, dead, "fd00::") as (near, _), \
+    with acting(fleet) as actor, connection(here, dead, "fd00::") as (near, _), \
             connection(here, other, "fd00::") as (spared, answer):
         with dead.silent():
             check("events", len(select.select([near], [], [], 20)[0]), 1)
+            for table in "ip filter", "ip6 six":
+                actor.wait(f"{table} dead: done because n2 is down")
+            check("set", dead_set(here, "ip6", "six"), ["fd00::2"])
         answer.send(b"x")
         check("the other connection", spared.recv(1), b"x")
-    fleet.of_node["n2"].pop()
+    del fleet.of_node["n2"][-2:]
     fleet.write(fleet.keys[:1])
 
 
@@ -199,18 +237,52 @@ def test_a_node_leaves(fleet):
         fleet.nodes[1].hbctl("peer", "enable", "all")
 
 
+def test_away_and_back(fleet):
+    """The setting of the node wins. An action of [Cluster] is for each node."""
+    here, away = fleet.nodes[:2]
+    fleet.settings["Action"] = f"track-file {fleet.track}-%n"
+    fleet.of_node["n2"].append("ActOnLeave=yes")
+    fleet.write(fleet.keys[:1])
+    with acting(fleet) as actor:
+        here.do("peer-set", {"name": "n2", "maintenance-us": 60 * 10 ** 6})
+        with away.silent():
+            actor.wait("-%n: done because n2 is away")
+            check("file", (content(f"{fleet.track}-n2"), os.listdir("/run/hb/dead")), ("1", []))
+        wait_for("the return", lambda: content(fleet.track) == "0" and
+                 not os.listdir("/run/hb/out"))
+        here.do("peer-set", {"name": "n2", "maintenance-us": 0})
+    del fleet.settings["Action"], fleet.of_node["n2"][-1]
+    fleet.write(fleet.keys[:1])
+
+
+def test_the_only_peer_dies(fleet):
+    """In a cluster of two nodes, nobody can confirm a death."""
+    here, dead = fleet.nodes[:2]
+    with acting(fleet):
+        for node in fleet.nodes[2:]:
+            here.do("peer-set", {"name": node.name, "enabled": 0})
+        with dead.silent():
+            wait_for("the file", lambda: content(fleet.track) == "1")
+        here.do("peer-set", {"all": True, "enabled": 1})
+        wait_for("the return", lambda: content(fleet.track) == "0")
+
+
 def test_an_action_fails(fleet):
     with acting(fleet, "--dry-run") as actor:
         actor.wait("the set ip late dead is missing")
         check("other sets", actor.says("filter dead is missing"), False)
-    with acting(fleet) as actor, fleet.nodes[3].silent():
+    with acting(fleet) as actor, journal(actor) as has, fleet.nodes[3].silent():
         actor.wait("nftables: Error: No such file or directory")
+        has("late dead for n4 failed", "71b0c4a8", 3, peer="n4")
+        wait_for("a note for the next hb-act", lambda: os.path.exists("/run/hb/retry/n4"))
         here, nft = fleet.nodes[0], ("ip", "netns", "exec", fleet.nodes[0].space, "nft")
         run(*nft, "add table ip late; add set ip late dead { type ipv4_addr; }")
         actor.wait("late dead: done because n4 is down")
+        check("failures", sum("for n4 failed" in line for line in actor.lines), 1)
         run(*nft, "flush set ip late dead")
         time.sleep(2)
         check("the set without a reload", dead_set(here, "ip", "late"), [])
+        check("the note", os.path.exists("/run/hb/retry/n4"), False)
         actor.process.send_signal(signal.SIGHUP)
         wait_for("the set after a reload", lambda: dead_set(here, "ip", "late"))
 
@@ -219,6 +291,7 @@ def test_dry_run(fleet):
     with acting(fleet, "--dry-run") as actor, fleet.nodes[1].silent():
         actor.wait("dry run: track-file")
         check("file", content(fleet.track), "0")
+        check("handled", os.path.exists("/run/hb/dead/n2"), False)
 
 
 def test_a_return_during_a_dry_run(fleet):
@@ -235,7 +308,13 @@ def test_a_return_during_a_dry_run(fleet):
 
 def test_reload(fleet):
     """hb-act takes a new file, but not a broken one."""
-    with acting(fleet) as actor:
+    with acting(fleet) as actor, connection(*fleet.nodes[:2]) as (near, far):
+        wait_for("no action", lambda: not os.listdir("/run/hb/busy"))
+        actor.lines.clear()
+        actor.process.send_signal(signal.SIGHUP)
+        actor.wait("tcp-abort: undone because n2 is up")
+        far.send(b"x")
+        check("the connection to a living node", near.recv(1), b"x")
         with open(fleet.file, "a", encoding="utf-8") as file:
             file.write("Actoin=tcp-abort\n")
         actor.process.send_signal(signal.SIGHUP)
@@ -263,7 +342,16 @@ def test_an_action_hangs(fleet):
 
 def test_a_node_returns_during_an_action(fleet):
     """HAProxy answers only after the return. Then it has to learn of the return, too."""
+    def asked(answer):
+        with haproxy.accept()[0] as sock:
+            question = sock.recv(999)
+            sock.send(answer)
+        return question.decode()
+
     path = f"{fleet.track}.haproxy"
+    servers = (b"1\n# be_name srv_name srv_addr srv_check_state srv_port\n"
+               b"db plain 10.0.0.2 0 80\ndb checked 10.0.0.2 6 81\ndb other 10.0.0.3 0 80\n")
+    down = "set server db/{0} health down;shutdown sessions server db/{0}".format
     fleet.of_node["n2"].insert(0, f"Action=haproxy {path}")
     fleet.write(fleet.keys[:1])
     with acting(fleet) as actor, socket.socket(socket.AF_UNIX) as haproxy:
@@ -274,11 +362,12 @@ def test_a_node_returns_during_an_action(fleet):
         with fleet.nodes[1].silent():
             wait_for("the death", lambda: content(fleet.track) == "1")
         wait_for("the return", lambda: content(fleet.track) == "0")
-        for text in "done because n2 is down", "undone because n2 is up":
-            with haproxy.accept()[0] as asked:
-                asked.recv(99)
-                asked.send(b"# srv_check_state\n")
-            actor.wait(f"haproxy: {text}")
+        for commands, answer, text in (
+                (f"{down('plain')};{down('checked')}", b"\nDenied\n", " for n2 failed"),
+                ("set server db/plain health up", b"\n", ": undone because n2 is up")):
+            asked(servers)
+            check("commands", asked(answer), commands + "\n")
+            actor.wait(path + text)
     fleet.of_node["n2"].pop(0)
     fleet.write(fleet.keys[:1])
 
@@ -306,11 +395,17 @@ def withheld(fleet, reason):
             check("file", content(fleet.track), "0")
         wait_for("all are up", fleet.is_up)
         check("actions", actor.says("because n2 is down"), False)
+        wait_for("nothing is held", lambda: not os.listdir("/run/hb/held"))
 
 
 def test_this_node_hears_nobody(fleet):
     for stack in withheld(fleet, "4 of 4 nodes fell silent together"):
         stack.enter_context(fleet.switch.silent("port1"))
+
+
+def test_this_node_hears_a_minority(fleet):
+    for stack in withheld(fleet, "3 of 4 nodes fell silent together"):
+        stack.enter_context(fleet.cut_off(1, 5))
 
 
 def test_this_node_has_no_link(fleet):
@@ -331,11 +426,11 @@ def test_this_node_stalls(fleet):
 
 def test_each_loss_of_the_link_is_reported(fleet):
     with acting(fleet) as actor:
-        for number in 1, 2:
-            fleet.plug("down", 1)
+        for number, node, dev in (1, fleet.switch, "port1"), (2, fleet.nodes[0], "eth0"):
+            node.ip(f"link set {dev} down")
             wait_for("a report", lambda number=number: number ==
-                     sum("no actions for n2" in line for line in actor.lines))
-            fleet.plug("up", 1)
+                     sum("for n2: this machine has no link" in line for line in actor.lines))
+            node.ip(f"link set {dev} up")
             wait_for("all are up", fleet.is_up)
 
 
@@ -438,14 +533,34 @@ def test_only_heartbeats_are_blocked(fleet):
         run(*rules, "delete table ip t")
 
 
+def test_a_death_counts_for_a_minute(fleet):
+    """A new hb-act takes the time of the death from the file of the node."""
+    fleet.settings["ActionLimit"] = 1
+    fleet.write(fleet.keys[:1])
+    with fleet.nodes[3].silent():
+        time.sleep(1.5)
+        with fleet.nodes[1].silent():
+            for age, text in (50, "n2: 2 nodes died within a minute"), (62, "because n2 is down"):
+                run("sh", "-c", "cd /run/hb; rm -f alive/n4 held/n2; : > dead/n4")
+                os.utime("/run/hb/dead/n4", 2 * (time.time() - age,))
+                actor = Actor(fleet, ready=False)
+                actor.wait(text)
+                actor.end()
+    check("withheld", actor.says("no actions"), False)
+    del fleet.settings["ActionLimit"]
+    fleet.write(fleet.keys[:1])
+    wait_for("all are up", fleet.is_up)
+
+
 def test_isolated_in_a_group(fleet):
     """Half of all peers still answer, but no other member does."""
     fleet.sections = ["[Group db]", "Nodes=n1 n2 n4"]
     fleet.roll_out(fleet.keys[:1])
-    with acting(fleet) as actor, fleet.nodes[3].silent():
-        actor.wait("CONFIRMED n4 group db votes 2 of 3")
+    with acting(fleet) as actor, journal(actor) as has, fleet.nodes[3].silent():
+        has("CONFIRMED n4 group db votes 2 of 3", "e4b96a1c", 5, event="confirmed", peer="n4",
+            group="db", lease="0")
         with fleet.nodes[1].silent():
-            actor.wait("no actions for n2: this machine is isolated in group db")
+            has("no actions for n2: this machine is isolated in group db", "9a5e7c33", 4, peer="n2")
     fleet.sections = []
     fleet.roll_out(fleet.keys[:1])
 
@@ -469,10 +584,11 @@ def test_services(fleet):
         fleet.sections = ["[Service pg]", "Nodes=n1 n2 n3", f"Port={port}",
                           "Action=nftables ip pg dead", "Action=tcp-abort",
                           f"Action=track-file {fleet.track}-%n.pg",
-                          "[Service web]", "Nodes=n2", f"Action=track-file {fleet.track}.web"]
+                          "[Service web]", "Nodes=n2", f"Action=track-file {fleet.track}.web",
+                          "ActOnLeave=yes"]
         fleet.roll_out(fleet.keys[:1])
         here.do("service-set", {"name": "pg", "state": "frozen"})
-        with acting(fleet) as actor:
+        with acting(fleet) as actor, journal(actor) as has:
             files("1---")
             for node in here, second, third:
                 put(node, "up")
@@ -493,6 +609,11 @@ def test_services(fleet):
             put(third, "failed")
             actor.wait("no actions for n3:pg: the service failed on 3 nodes")
             files("110-")
+            has("n3:pg is failed", "5d28e0b7", 5, peer="n3", service="pg", service_state="failed")
+            for state in "up", "maintenance", "up", "stopped", "up":
+                second.do("service-set", {"name": "web", "state": state})
+                wait_for(state, lambda: content(f"{fleet.track}.web") == "01"[state != "up"] and
+                         ("n2:web" in os.listdir("/run/hb/left")) == (state == "stopped"))
             second.do("service-set", {"name": "web", "state": "failed"})
             actor.wait("because n2:web is down")
 
