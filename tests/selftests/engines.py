@@ -158,7 +158,13 @@ def outages(cluster, node):
             crowd.nft("flush chain ip t loss")
             cluster.settle()
         return lines
+    def no_news():
+        before = cluster.etcdctl("get --prefix -w json /hb/news")
+        time.sleep(6)
+        return before.split('"kvs"')[1] in cluster.etcdctl("get --prefix -w json /hb/news")
     crowd = cluster.crowd
+    # Within 5 s after news of a death, a silence counts as the rest of a large outage.
+    wait_for("calm", no_news)
     check("no heartbeats at all", firewall(12, ""), [])
     check("none of a node", firewall(3, f"ip saddr {node.address}", f"ip daddr {node.address}"),
           [f"1 node {state}: {node.name}" for state in ("down", "up")])
