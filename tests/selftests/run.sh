@@ -45,10 +45,22 @@ translate()
 	done
 }
 
+# contain FILE: a process that a failed test leaves behind would keep the output open.
+contain()
+{
+	local group code
+	group=$(mktemp)
+	(echo $BASHPID > "$group" && exec timeout --kill-after 30 "${timeout:?}" "./$1")
+	code=$?
+	kill -KILL -- "-$(< "$group")" 2> /dev/null
+	rm "$group"
+	return $code
+}
+
 echo "TAP version 13"
 for file in "${tests[@]}"; do
 	start=$SECONDS planned='?' ran=0 failed=0 reason=
-	translate "$file" < <(exec timeout --kill-after 30 "${timeout:?}" "./$file" 2>&1 < /dev/null)
+	translate "$file" < <(contain "$file" 2>&1 < /dev/null)
 	wait $!
 	code=$?
 	[[ $ran == "$planned" ]] || reason="$ran of $planned tests ran"
