@@ -350,9 +350,9 @@ def test_a_node_returns_during_an_action(fleet):
 
     path = f"{fleet.track}.haproxy"
     servers = (b"1\n# be_name srv_name srv_addr srv_check_state srv_port\n"
-               b"db plain 10.0.0.2 0 80\ndb checked 10.0.0.2 6 81\ndb other 10.0.0.3 0 80\n")
+               b"db plain 10.0.0.2 0 80\ndb checked fd00::2 6 81\ndb other 10.0.0.3 0 80\n")
     down = "set server db/{0} health down;shutdown sessions server db/{0}".format
-    fleet.of_node["n2"].insert(0, f"Action=haproxy {path}")
+    fleet.of_node["n2"][:0] = ["Address=fd00::2", f"Action=haproxy {path}"]
     fleet.write(fleet.keys[:1])
     with acting(fleet) as actor, socket.socket(socket.AF_UNIX) as haproxy:
         wait_for("no action", lambda: not os.listdir("/run/hb/busy"))
@@ -368,7 +368,7 @@ def test_a_node_returns_during_an_action(fleet):
             asked(servers)
             check("commands", asked(answer), commands + "\n")
             actor.wait(path + text)
-    fleet.of_node["n2"].pop(0)
+    del fleet.of_node["n2"][:2]
     fleet.write(fleet.keys[:1])
 
 
