@@ -541,7 +541,7 @@ def test_a_death_counts_for_a_minute(fleet):
         time.sleep(1.5)
         with fleet.nodes[1].silent():
             for age, text in (50, "n2: 2 nodes died within a minute"), (62, "because n2 is down"):
-                run("sh", "-c", "cd /run/hb; rm -f alive/n4 held/n2; : > dead/n4")
+                run("sh", "-c", "cd /run/hb; rm -f alive/n4 held/n2 dead/n2; : > dead/n4")
                 os.utime("/run/hb/dead/n4", 2 * (time.time() - age,))
                 actor = Actor(fleet, ready=False)
                 actor.wait(text)
