@@ -20,8 +20,10 @@ INTERVAL_MS = 100
 
 def batch(space, lines):
     """Commands for ip(8) in that namespace."""
-    nodes.run("ip", *(("-n", space) if space else ()), "-batch", "-",
-              input="\n".join(lines).encode())
+    # ip keeps a descriptor open for each namespace that a line names.
+    for first in range(0, len(lines), 400):
+        nodes.run("ip", *(("-n", space) if space else ()), "-batch", "-",
+                  input="\n".join(lines[first:first + 400]).encode())
 
 
 def kernel_bytes():
