@@ -14,7 +14,7 @@ help:
 	@echo 'make demo        stop nodes in a virtual machine, and watch (INTERVAL=1ms)'
 	@echo 'make shell       open a shell in such a virtual machine'
 	@echo 'make check       run this after every edit: 20 seconds'
-	@echo 'make test        run this before every commit: 7 minutes'
+	@echo 'make test        run this before every commit: 5 minutes'
 	@echo 'make test-ci     the other tests that CI runs: 20 minutes'
 	@echo 'make test-full   everything, before a release: hours'
 	@echo 'make bench       measure hb next to other failure detectors'

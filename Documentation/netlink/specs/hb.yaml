@@ -2158,7 +2158,10 @@ operations:
             - name
     -
       name: group-new
-      doc: Add a group to this node.
+      doc: |
+        Add a group to this node. It needs a name, 2 to 64 members including
+        this node, and either lease-time-us or subject. The next hbctl apply
+        can remove the group.
       attribute-set: group
       flags: [uns-admin-perm]
       do: &group-settings
@@ -2176,17 +2179,17 @@ operations:
     -
       name: group-set
       doc: |
-        Replace all settings of a group. Omitted settings get their defaults. A
-        group cannot change while a member holds a lease, or while this node is
-        fenced.
+        Replace a group. This needs the same attributes as group-new. Omitted
+        settings get their defaults. This fails while a member holds a lease,
+        or while this node is fenced.
       attribute-set: group
       flags: [uns-admin-perm]
       do: *group-settings
     -
       name: group-del
       doc: |
-        Remove a group, and forget the number of its last lease. This has the
-        same limits as group-set.
+        Remove a group, and forget the number of its last lease. This fails
+        while a member holds a lease, or while this node is fenced.
       attribute-set: group
       flags: [uns-admin-perm]
       do:
