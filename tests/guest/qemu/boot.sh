@@ -31,7 +31,9 @@ append=(
 	# tests of cryptography and keys of modules: four tenths of the boot's time
 	"initcall_blacklist=jent_mod_init,load_system_certificate_list,init_encrypted"
 	cryptomgr.notests
-	console=ttyS0 quiet panic=-1 nokaslr random.trust_cpu=off tsc=reliable
+	# The kernel's loop for entropy can starve the other CPUs in virtual time.
+	random.trust_cpu=on
+	console=ttyS0 quiet panic=-1 nokaslr tsc=reliable
 	printk.devkmsg=on dummy.numdummies=0 ifb.numifbs=0 bonding.max_bonds=0
 	fb_tunnels=none hb_tty=ttyS1 hb_job=/job "hb_term=${TERM:-dumb}"
 	${HB_SHELL:+hb_shell=1} "${HB_APPEND:-}"
@@ -46,7 +48,7 @@ args=(
 if [[ ${HB_ICOUNT:-} ]]; then
 	args+=(
 		-smp "${HB_SMP:-1}" -accel "tcg,thread=single" -icount "shift=1,sleep=off"
-		-cpu "qemu64,-rdrand,-rdseed" -seed 42
+		-cpu "qemu64,+rdrand" -seed 42
 		-rtc "base=2026-01-01,clock=vm"
 	)
 elif use_kvm; then
