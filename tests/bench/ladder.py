@@ -175,8 +175,9 @@ def prepare(args):
     folder = os.path.dirname(os.environ["HB_KO"])
     nodes.run("insmod", folder.replace("/kmod", "/tests/selftests/modules") + "/hb_stall.ko")
     if args.advised:
-        subprocess.run("for pid in $(pgrep 'ksoftirqd|ktimers'); do chrt -f -p 55 $pid; done",
-                       shell=True, check=True)
+        # Above this program and its children, too. They would stall hb at each death.
+        for pid in nodes.run("pgrep", "ksoftirqd|ktimers").split():
+            os.sched_setscheduler(int(pid), os.SCHED_FIFO, os.sched_param(cluster.PRIORITY + 1))
     random.seed(1)
 
 
