@@ -436,16 +436,18 @@ def test_each_loss_of_the_link_is_reported(fleet):
 
 def test_a_node_dies_behind_a_lost_link(fleet):
     """hb-act acts when this node can judge again."""
-    with acting(fleet) as actor, fleet.nodes[1].silent():
+    with acting(fleet) as actor:
         fleet.plug("down", 1)
-        actor.wait("no actions for n2")
+        for node in fleet.nodes[1:]:
+            actor.wait(f"no actions for {node.name}")
         actor.process.send_signal(signal.SIGSTOP)
-        fleet.plug("up", 1)
-        fleet.nodes[0].hbctl("wait", "up", "n3", "n4", "n5")
-        for number in signal.SIGHUP, signal.SIGCONT:
-            actor.process.send_signal(number)
-        actor.wait("n2: the node may return soon")
-        wait_for("the file", lambda: content(fleet.track) == "1")
+        with fleet.nodes[1].silent():
+            fleet.plug("up", 1)
+            fleet.nodes[0].hbctl("wait", "up", "n3", "n4", "n5")
+            for number in signal.SIGHUP, signal.SIGCONT:
+                actor.process.send_signal(number)
+            actor.wait("n2: the node may return soon")
+            wait_for("the file", lambda: content(fleet.track) == "1")
 
 
 def test_other_intervals(fleet):
