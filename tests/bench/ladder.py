@@ -142,10 +142,14 @@ def measure(pairs, load_name, args):
     """One load: a figure for each detector."""
     every = [detector.pair for detector in pairs.detectors.values()]
     load = Load(load_name, every)
+    # A device drops all packets for some milliseconds when netem is added or removed.
+    netem = load_name.startswith("loss")
+    live(pairs, 3 * netem)
     false = live(pairs, args.seconds)
     load.end()
     for name, late in live(pairs, 1).items():    # some could not even print before
-        false[name] += late
+        if not netem:
+            false[name] += late
     pairs.settle()
     deaths = {name: [] for name in pairs.detectors}
     for _ in range(deaths_of(load_name, args)):
