@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Peers and their paths: memory, keys, and the table that holds the peers. */
+#include <linux/hash.h>
 #include <linux/rhashtable.h>
 #include <linux/slab.h>
 #include <linux/string.h>
@@ -7,7 +8,12 @@
 #include "peer/peer.h"
 #include "peer/services.h"
 
-/* Faster than the default, memcmp() */
+/* The id is a hash already, so jhash() and memcmp() would only cost time. */
+static u32 hb_peer_hash(const void *id, u32 len, u32 seed)
+{
+	return hash_64(*(const u64 *)id ^ seed, 32);
+}
+
 static int hb_peer_differs(struct rhashtable_compare_arg *arg, const void *obj)
 {
 	const struct hb_peer *peer = obj;
@@ -16,6 +22,7 @@ static int hb_peer_differs(struct rhashtable_compare_arg *arg, const void *obj)
 }
 
 static const struct rhashtable_params hb_peer_params = {
+	.hashfn = hb_peer_hash,
 	.obj_cmpfn = hb_peer_differs,
 	.key_len = sizeof_field(struct hb_peer, id),
 	.key_offset = offsetof(struct hb_peer, id),
