@@ -265,7 +265,7 @@ static int hb_nl_put_state(struct sk_buff *skb, const struct hb_peer *peer,
 			 div_u64(hb_nl_detect_ns(peer), NSEC_PER_USEC)) ||
 	    nla_put_uint(skb, HB_A_PEER_UPS, peer->ups) ||
 	    nla_put_uint(skb, HB_A_PEER_DOWNS, peer->downs) ||
-	    nla_put_uint(skb, HB_A_PEER_MISTAKES, peer->mistakes))
+	    nla_put_uint(skb, HB_A_PEER_MISTAKES, peer->qos.sum.mistakes))
 		return -EMSGSIZE;
 	/* Nothing was ever heard. */
 	if (!rx)

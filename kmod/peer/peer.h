@@ -71,7 +71,6 @@ struct hb_peer_cfg {
  * @known: what the peer knows about the services of this node
  * @ups: times the peer came up
  * @downs: times the peer was declared down
- * @mistakes: times the peer had been alive when it was declared down
  * @maintenance_ns: until when the operator excuses a silence, or 0
  * @remote_maintenance_ns: until when the peer itself does so, or 0
  * @absence_timer: ends an announced absence
@@ -103,7 +102,6 @@ struct hb_peer {
 	struct hb_known known;
 	u64 ups;
 	u64 downs;
-	u64 mistakes;
 	u64 maintenance_ns;
 	u64 remote_maintenance_ns;
 	struct hb_timer absence_timer;

@@ -93,7 +93,6 @@ bool hb_report_mistake(struct hb_peer *peer, const struct hb_fact *fact)
 	if (peer->reason == HB_REASON_TIMEOUT)
 		hb_detect_wronged(fact->path, fact->now);
 	peer->returned = true;
-	peer->mistakes++;
 	hb_qos_mistake(&peer->qos, ev.duration_ns);
 	hb_stats_add(peer->hn->counters, HB_A_STATS_MISTAKES);
 	hb_report(peer, fact->path, fact, &ev);
