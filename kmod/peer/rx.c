@@ -132,8 +132,7 @@ static __always_inline int hb_rx_peer(struct hb_peer *peer,
 	if (drop && first)
 		(path ?: first)->stats.dropped++;
 	spin_unlock(&peer->lock);
-	if (fx.path || fx.flush)
-		hb_step_apply(peer, &fx);
+	hb_step_apply(peer, &fx);
 	return drop;
 }
 

@@ -5,14 +5,13 @@
 #include <linux/slab.h>
 
 #include "group/group.h"
-#include "node/event.h"
 #include "node/trace.h"
 #include "path/tx.h"
 #include "peer/maintenance.h"
 #include "peer/step.h"
 #include "rules/fsm.h"
 
-static void hb_step_transmit(struct hb_peer *peer, struct hb_effects *fx)
+void hb_step_transmit(struct hb_peer *peer, struct hb_effects *fx)
 {
 	unsigned int times = 1 + fx->again;
 	struct sk_buff *skb;
@@ -36,16 +35,6 @@ static void hb_step_transmit(struct hb_peer *peer, struct hb_effects *fx)
 	rcu_read_unlock();
 	if (unlikely(fx->letter))
 		kfree(fx->letter);
-}
-
-void hb_step_apply(struct hb_peer *peer, struct hb_effects *fx)
-{
-	struct hb_net *hn = peer->hn;
-
-	if (fx->path)
-		hb_step_transmit(peer, fx);
-	if (fx->flush)
-		hb_event_flush(hn);
 }
 
 static u64 hb_step_hold_ns(const struct hb_peer *peer)

@@ -3,6 +3,7 @@
 #ifndef _HB_STEP_H
 #define _HB_STEP_H
 
+#include "node/event.h"
 #include "peer/report.h"
 
 /**
@@ -52,6 +53,9 @@ void hb_step_lost(struct hb_peer *peer, struct hb_effects *fx,
  */
 u64 hb_step_held_ns(const struct hb_peer *peer, u64 now);
 
+/* The part of hb_step_apply() that sends the packet */
+void hb_step_transmit(struct hb_peer *peer, struct hb_effects *fx);
+
 /**
  * hb_step_apply() - carry out what was noted
  * @peer: the peer
@@ -60,7 +64,13 @@ u64 hb_step_held_ns(const struct hb_peer *peer, u64 now);
  * Context: softirq, or process with BH disabled; under no lock of ours. The
  * path in @fx stays.
  */
-void hb_step_apply(struct hb_peer *peer, struct hb_effects *fx);
+static inline void hb_step_apply(struct hb_peer *peer, struct hb_effects *fx)
+{
+	if (fx->path)
+		hb_step_transmit(peer, fx);
+	if (fx->flush)
+		hb_event_flush(peer->hn);
+}
 
 /**
  * hb_step_tell_groups() - tell the groups whether this node hears a peer
