@@ -135,7 +135,6 @@ void hb_beat_due(struct hb_path *path, struct hb_effects *fx, u64 now, u64 late)
 	hb_beat_send(path, fx, HB_WIRE_BEAT, now);
 	if (READ_ONCE(path->hn->services) && hb_session_live(&path->session))
 		hb_beat_add_news(path, fx, now);
-	fx->pdu.late_us = min_t(u64, div_u64(late, NSEC_PER_USEC), U32_MAX);
 }
 
 bool hb_beat_is_agreed(const struct hb_path *path)

@@ -18,7 +18,7 @@ size_t hb_wire_encode(struct hb_pdu *pdu, u8 *buf)
 	hdr->flags = cpu_to_be16(pdu->flags);
 	hdr->length = cpu_to_be16(pdu->length);
 	hdr->multiplier = pdu->multiplier;
-	hdr->path = pdu->path;
+	hdr->reserved1 = 0;
 	hdr->src = cpu_to_be64(pdu->src);
 	hdr->dst = cpu_to_be64(pdu->dst);
 	hdr->session = cpu_to_be64(pdu->session);
@@ -32,10 +32,9 @@ size_t hb_wire_encode(struct hb_pdu *pdu, u8 *buf)
 	hdr->heard_seq = cpu_to_be64(pdu->heard_seq);
 	hdr->hold_us = cpu_to_be32(pdu->hold_us);
 	hdr->sent_us = cpu_to_be32(pdu->sent_us);
-	hdr->late_us = cpu_to_be32(pdu->late_us);
-	hdr->health = pdu->health;
+	memset(hdr->reserved2, 0, sizeof(hdr->reserved2));
 	hdr->reason = pdu->reason;
-	hdr->reserved = 0;
+	hdr->reserved3 = 0;
 	return pdu->length;
 }
 
@@ -71,14 +70,11 @@ static void hb_wire_read_hdr(const struct hb_wire_hdr *hdr, struct hb_pdu *pdu)
 	pdu->stalled_us = be32_to_cpu(hdr->stalled_us);
 	pdu->hold_us = be32_to_cpu(hdr->hold_us);
 	pdu->sent_us = be32_to_cpu(hdr->sent_us);
-	pdu->late_us = be32_to_cpu(hdr->late_us);
 	pdu->flags = be16_to_cpu(hdr->flags);
 	pdu->length = be16_to_cpu(hdr->length);
 	pdu->maintenance_s = be32_to_cpu(hdr->maintenance_s);
 	pdu->type = hdr->type;
 	pdu->multiplier = hdr->multiplier;
-	pdu->path = hdr->path;
-	pdu->health = hdr->health;
 	/* A reason that a later version adds is no reason to drop. */
 	pdu->reason = hdr->reason < HB_REASONS ? hdr->reason : HB_REASON_NONE;
 	pdu->news = NULL;

@@ -24,14 +24,11 @@ struct hb_pdu {
 	u32 stalled_us;
 	u32 hold_us;
 	u32 sent_us;
-	u32 late_us;
 	u16 flags;
 	u16 length;
 	u32 maintenance_s;
 	u8 type;
 	u8 multiplier;
-	u8 path;
-	u8 health;
 	u8 reason;
 	/* Only in a packet that was received: the values of extensions */
 	u16 news_len;

@@ -49,7 +49,7 @@ enum hb_wire_flags {
  * @flags: enum hb_wire_flags
  * @length: bytes of the whole packet, tag included
  * @multiplier: missed beats after which the sender declares us down
- * @path: sent as 0, ignored: the discriminators tell the path
+ * @reserved1: sent as 0, ignored
  * @src: id of the sender
  * @dst: id of the node this is meant for
  * @session: sender's discriminator
@@ -64,10 +64,10 @@ enum hb_wire_flags {
  * @heard_seq: seq of the last beat the sender heard; it goes by what that said
  * @hold_us: time between hearing it and sending this
  * @sent_us: sender's clock when it made this, wraps; only differences count
- * @late_us: how late the sender was with this beat, by its own schedule
- * @health: 0 is well, higher is worse
+ * @reserved2: sent as 0, ignored. Version 0.1.0 sends other values, so a new
+ *	use needs a flag.
  * @reason: enum hb_reason of a goodbye
- * @reserved: sent as 0, ignored
+ * @reserved3: sent as 0, ignored
  */
 struct hb_wire_hdr {
 	u8	version;
@@ -75,7 +75,7 @@ struct hb_wire_hdr {
 	__be16	flags;
 	__be16	length;
 	u8	multiplier;
-	u8	path;
+	u8	reserved1;
 	__be64	src;
 	__be64	dst;
 	__be64	session;
@@ -89,10 +89,9 @@ struct hb_wire_hdr {
 	__be64	heard_seq;
 	__be32	hold_us;
 	__be32	sent_us;
-	__be32	late_us;
-	u8	health;
+	u8	reserved2[5];
 	u8	reason;
-	__be16	reserved;
+	__be16	reserved3;
 } __packed;
 
 static_assert(sizeof(struct hb_wire_hdr) == 96);

@@ -68,7 +68,9 @@ static void forget(u8 *hdr, size_t len)
 {
 	hdr[AT(length)] = len >> 8;
 	hdr[AT(length) + 1] = len;
-	memset(hdr + AT(reserved), 0, 2);
+	hdr[AT(reserved1)] = 0;
+	memset(hdr + AT(reserved2), 0, 5);
+	memset(hdr + AT(reserved3), 0, 2);
 	if (hdr[AT(reason)] > HB_REASON_MAINTENANCE)
 		hdr[AT(reason)] = HB_REASON_NONE;
 }

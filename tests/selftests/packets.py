@@ -18,9 +18,9 @@ from nodes import BEAT, GOODBYE, HEADER, FakePeer, check, run_tests, skip, stall
 MS, S = 10 ** 6, 10 ** 9        # ns
 DEFECT, MAINTENANCE = 2, 4      # flags, as in kmod/wire/proto.h
 NO_HOLD = 2 ** 32 - 1
-Packet = collections.namedtuple("Packet", """version type flags length multiplier path src dst
+Packet = collections.namedtuple("Packet", """version type flags length multiplier reserved1 src dst
     session echo seq incarnation interval_us min_rx_us maintenance_s stalled_us heard_seq hold_us
-    sent_us late_us health reason reserved""", defaults=23 * [0])
+    sent_us reserved2 reserved3 reason reserved4""", defaults=23 * [0])
 
 
 def near(what, got, want, within=2 * MS):

@@ -38,8 +38,8 @@ static const u8 hb_goodbye_bytes[] = {
 	0x00, 0x00, 0x00, 0x00, 0x00, 0x09, 0x00, 0x00,
 };
 
-/* Asks, unsigned, on another path, in a maintenance without an end, at the
- * limits of what fields may hold.
+/* Asks, unsigned, in a maintenance without an end, at the limits of what fields
+ * may hold.
  */
 static const u8 hb_ask_bytes[] = {
 	0x01, 0x01, 0x00, 0x04, 0x00, 0x60, 0xff, 0x01,
@@ -87,7 +87,6 @@ static const struct hb_golden {
 			.type = HB_WIRE_BEAT,
 			.flags = HB_WIRE_F_TAG | HB_WIRE_F_DEFECT,
 			.multiplier = 0x07,
-			.path = 0x08,
 			.src = 0x1011121314151617,
 			.dst = 0x18191a1b1c1d1e1f,
 			.session = 0x2021222324252627,
@@ -100,8 +99,6 @@ static const struct hb_golden {
 			.heard_seq = 0x5051525354555657,
 			.hold_us = 0x58595a5b,
 			.sent_us = 0x60616263,
-			.late_us = 0x64656667,
-			.health = 0x5c,
 			.reason = HB_REASON_NONE,
 			.maintenance_s = 0x48494a4b,
 		},
@@ -130,7 +127,6 @@ static const struct hb_golden {
 			.type = HB_WIRE_BEAT,
 			.flags = HB_WIRE_F_MAINTENANCE,
 			.multiplier = U8_MAX,
-			.path = 1,
 			.src = 0x81d8ea2298fb249f,
 			.dst = 0x8abfa299727d368c,
 			.session = 0xfffefdfcfbfaf9f8,

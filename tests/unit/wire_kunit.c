@@ -41,6 +41,7 @@ static void hb_wire_golden_packets_are_written(struct kunit *test)
 {
 	const struct hb_golden *golden = test->param_value;
 	u8 buf[HB_WIRE_MAX_LEN], rest[HB_WIRE_MAX_LEN];
+	struct hb_wire_hdr want;
 	struct hb_pdu pdu = golden->pdu;
 	size_t len = HB_HDR_LEN;
 
@@ -48,9 +49,13 @@ static void hb_wire_golden_packets_are_written(struct kunit *test)
 		len += HB_WIRE_TAG_LEN;
 	memset(buf, 0xa5, sizeof(buf));
 	memset(rest, 0xa5, sizeof(rest));
+	/* Older versions wrote to these bytes. */
+	memcpy(&want, golden->bytes, sizeof(want));
+	want.reserved1 = 0;
+	memset(want.reserved2, 0, sizeof(want.reserved2));
 	KUNIT_EXPECT_EQ(test, hb_wire_encode(&pdu, buf), len);
 	KUNIT_EXPECT_EQ(test, pdu.length, len);
-	KUNIT_EXPECT_MEMEQ(test, buf, golden->bytes, HB_HDR_LEN);
+	KUNIT_EXPECT_MEMEQ(test, buf, &want, HB_HDR_LEN);
 	KUNIT_EXPECT_MEMEQ(test, buf + HB_HDR_LEN, rest,
 			   sizeof(buf) - HB_HDR_LEN);
 }
@@ -188,7 +193,7 @@ static const struct hb_wire_edge {
 	HB_EDGE(multiplier, 0, false),
 	HB_EDGE(multiplier, 1, true),
 	HB_EDGE(multiplier, U8_MAX, true),
-	HB_EDGE(path, U8_MAX, true),
+	HB_EDGE(reserved1, U8_MAX, true),
 	HB_EDGE(src, 0, true),
 	HB_EDGE(dst, U64_MAX, true),
 	HB_EDGE(session, 0, false),
@@ -212,12 +217,10 @@ static const struct hb_wire_edge {
 	HB_EDGE(min_rx_us, HB_INTERVAL_MAX_US, true),
 	HB_EDGE(min_rx_us, HB_INTERVAL_MAX_US + 1, false),
 	HB_EDGE(min_rx_us, U32_MAX, false),
-	HB_EDGE(reserved, U16_MAX, true),
+	HB_EDGE(reserved3, U16_MAX, true),
 	HB_EDGE(stalled_us, U32_MAX, true),
 	HB_EDGE(sent_us, U32_MAX, true),
-	HB_EDGE(late_us, U32_MAX, true),
 	HB_EDGE(heard_seq, U64_MAX, true),
-	HB_EDGE(health, U8_MAX, true),
 	HB_EDGE(reason, HB_REASONS - 1, true),
 	HB_EDGE(reason, HB_REASONS, true),
 	HB_EDGE(maintenance_s, U32_MAX, true),
