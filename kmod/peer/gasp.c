@@ -350,13 +350,14 @@ static bool hb_gasp_try(struct sk_buff *skb, struct net_device *dev,
 	struct netdev_queue *txq = netdev_get_tx_queue(dev, queue);
 	bool sent = false;
 
-	if (!HARD_TX_TRYLOCK(dev, txq))
+	/* On arm64 and s390x, sparse misreads __netif_tx_trylock(). */
+	if (!spin_trylock(&txq->_xmit_lock))
 		return false;
 	if (!netif_xmit_frozen_or_drv_stopped(txq)) {
 		skb_set_queue_mapping(skb, queue);
 		sent = netdev_start_xmit(skb, dev, txq, false) == NETDEV_TX_OK;
 	}
-	HARD_TX_UNLOCK(dev, txq);
+	spin_unlock(&txq->_xmit_lock);
 	return sent;
 }
 
