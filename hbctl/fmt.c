@@ -8,6 +8,8 @@
 
 #include "fmt.h"
 
+_Static_assert(sizeof(time_t) == 8, "32 bits end in 2038; see _TIME_BITS");
+
 #define NS_PER_US	1000ULL
 #define NS_PER_MS	1000000ULL
 #define NS_PER_SEC	1000000000ULL
