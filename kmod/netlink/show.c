@@ -82,7 +82,7 @@ static bool hb_nl_is_in_vrf(const struct hb_net *hn, int ifindex)
 	if (READ_ONCE(hn->net->ipv4.sysctl_udp_l3mdev_accept))
 		return false;
 	dev = dev_get_by_index_rcu(hn->net, ifindex);
-	return dev && netif_is_l3_slave(dev);
+	return dev && (netif_is_l3_slave(dev) || netif_is_l3_master(dev));
 #else
 	return false;
 #endif

@@ -61,12 +61,18 @@ def the_device_is_in_a_vrf(a, b):
     a.ip("link add red type vrf table 10")
     a.ip("link set red up")
     a.ip("link set eth0 master red")
-    a.do("peer-new", {"name": "b", "auth": "none",
-                      "path": [{"addr4": "10.0.0.2", "ifindex": index_of(a, "eth0")}]})
-    b.do("peer-new", {"name": "a", "path": [{"addr4": "10.0.0.1"}], "auth": "none"})
-    wait_for("the obstacle", lambda: obstacle(a, "b") == "vrf")
+    for node, name, number in (a, "b", 2), (b, "a", 1):
+        node.do("peer-new", {"name": name, "path": [{"addr4": f"10.0.0.{number}"}], "auth": "none"})
+    for dev in "eth0", "red":
+        a.do("peer-set", {"name": "b",
+                          "path": [{"addr4": "10.0.0.2", "ifindex": index_of(a, dev)}]})
+        wait_for(f"the obstacle on {dev}", lambda: obstacle(a, "b") == "vrf")
     run("ip", "netns", "exec", a.space, "sysctl", "-qw", "net.ipv4.udp_l3mdev_accept=1")
     wait_for("up", lambda: a.peer("b")["state"] == "up")
+    a.do("path-set", {"name": "b",
+                      "path": [{"index": 0, "addr4": "10.0.0.2", "ifindex": index_of(a, "eth0")}]})
+    heard = a.path("b")["rx-beats"]
+    wait_for("heartbeats on eth0", lambda: a.path("b")["rx-beats"] > heard)
     a.ip("link del red")
     for node in (a, b):
         node.do("peer-del", {"all": True})
