@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # cost.py [NAME or NAME=PEERS...]: the CPU time of a beat, in instructions. NAME is a
-# detector with one pair of nodes. NAME=PEERS is a node of hb or BIRD with many peers.
+# detector with one pair of nodes. NAME=PEERS is a node of hb or BIRD with many peers. With
+# hb-paths=PEERS, each peer has two paths.
 #
 # Runs in a virtual machine with virtual time (--icount): an instruction takes 2 ns, and an
 # idle CPU takes nothing. Both nodes are in this machine, so a beat is paid for by its sender

@@ -41,6 +41,8 @@ def mac(end, i):
 class Hb:
     """The watcher has a cable to each peer."""
 
+    nets = (10,)        # The first byte of the addresses of each path
+
     def __init__(self, peers):
         nodes.no_ipv6()
         cluster.load_hb()
@@ -51,28 +53,37 @@ class Hb:
         batch(None, [f"link add d{i} address {mac(1, i)} netns {self.watcher.name} type veth "
                      f"peer name eth0 address {mac(2, i)} netns {peer.name}"
                      for i, peer in enumerate(self.peers)])
-        batch(self.watcher.name, ["link set lo up", f"addr add {self.watcher.addr}/32 dev lo"])
-        batch(self.watcher.name, [
-            command for i, peer in enumerate(self.peers) for command in
-            (f"link set d{i} up", f"route add {peer.addr}/32 dev d{i} src {self.watcher.addr}",
-             f"neigh add {peer.addr} lladdr {mac(2, i)} dev d{i} nud permanent")])
+        hub = self.addresses(self.watcher)
+        near = ["link set lo up", *(f"addr add {addr}/32 dev lo" for addr in hub)]
         for i, peer in enumerate(self.peers):
-            batch(peer.name, ["link set eth0 up", f"addr add {peer.addr}/32 dev eth0",
-                              f"route add {self.watcher.addr}/32 dev eth0",
-                              f"neigh add {self.watcher.addr} lladdr {mac(1, i)} dev eth0 "
-                              "nud permanent"])
+            near.append(f"link set d{i} up")
+            far = ["link set eth0 up"]
+            for here, there in zip(hub, self.addresses(peer)):
+                near += [f"route add {there}/32 dev d{i} src {here}",
+                         f"neigh add {there} lladdr {mac(2, i)} dev d{i} nud permanent"]
+                far += [f"addr add {there}/32 dev eth0",
+                        f"route add {here}/32 dev eth0 src {there}",
+                        f"neigh add {here} lladdr {mac(1, i)} dev eth0 nud permanent"]
+            batch(peer.name, far)
+        batch(self.watcher.name, near)
         for node in (self.watcher, *self.peers):
             detectors.name_hb(node)
 
+    def addresses(self, node):
+        return [f"{net}{node.addr[2:]}" for net in self.nets]
+
     def watch(self, node, others):
-        lines = [f"peer-new name=s:{other.name} path=[ addr4=4:{other.addr} ] "
+        lines = [f"peer-new name=s:{other.name} " +
+                 "".join(f"path=[ addr4=4:{addr} ] " for addr in self.addresses(other)) +
                  f"interval-us=u32:{INTERVAL_MS * 1000} multiplier=u32:3" for other in others]
         with nodes.within(node.name):
             nodes.run("build/selftests/genl", "-", input="\n".join(lines).encode())
 
+    def show(self, what):
+        return json.loads(nodes.run("hbctl", "-n", self.watcher.name, "-j", what, "show"))
+
     def up(self):
-        said = nodes.run("hbctl", "-n", self.watcher.name, "-j", "peer", "show")
-        return all(peer["state"] == "up" for peer in json.loads(said))
+        return all(path["state"] == "up" for path in self.show("path"))
 
     def add_peers(self):
         """Returns the kernel memory of a peer. Both ends are in this kernel."""
@@ -111,6 +122,25 @@ class Hb:
         batch(None, [f"netns del {node.name}" for node in self.peers])
 
 
+class HbPaths(Hb):
+    """Each peer has two paths."""
+
+    nets = (10, 11)
+
+    def die(self):
+        """Before all peers die, each network fails for a while."""
+        nft = self.watcher.inside("nft")
+        for net in self.nets:
+            nodes.run(*nft, "table ip net { chain cut { type filter hook prerouting priority raw; "
+                      f"ip saddr {net}.0.0.0/8 drop; }}; }}")
+            nodes.until("failed paths", 60, lambda: len(self.peers) == sum(
+                path["state"] == "down" for path in self.show("path")))
+            nodes.run(*nft, "delete table ip net")
+            nodes.until("all paths up", 60, self.up)
+        false = sum(peer["downs"] for peer in self.show("peer"))
+        return {"false_deaths": false, **super().die()}
+
+
 class Bird:
     """Two nodes with many pairs of addresses."""
 
@@ -143,4 +173,4 @@ class Bird:
             node.close()
 
 
-KINDS = {"hb": Hb, "bird": Bird}
+KINDS = {"hb": Hb, "hb-paths": HbPaths, "bird": Bird}
