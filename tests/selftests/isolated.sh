@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# hb's timers leave an isolated CPU alone, even if a process on this CPU starts them.
+# hb leaves an isolated CPU alone, even if a process on this CPU starts the timers.
 # Needs two CPUs, and isolcpus=1.
 
 # shellcheck source-path=SCRIPTDIR
@@ -25,6 +25,19 @@ test_no_timer_on_an_isolated_cpu()
 	echo 0 > $TRACING/events/hb/hb_timer/enable
 	check_num "timers on CPU 0" "$(timers_on 0)" -gt 0
 	check_eq "timers on CPU 1" "$(timers_on 1)" 0
+}
+
+test_no_question_to_an_isolated_cpu()
+{
+	meet interval 10ms auth none
+	echo > $TRACING/trace
+	echo 1 > $TRACING/events/irq/tasklet_entry/enable
+	silence "$B"
+	wait_for "$A" b down
+	echo 0 > $TRACING/events/irq/tasklet_entry/enable
+	unsilence "$B"
+	check "tasklets on CPU 0" grep -q function=hb_ $TRACING/per_cpu/cpu0/trace
+	check_not "tasklets on CPU 1" grep -q function=hb_ $TRACING/per_cpu/cpu1/trace
 }
 
 need_module

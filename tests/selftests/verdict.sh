@@ -213,13 +213,19 @@ b_dies_twice()
 	b_dies
 }
 
+b_dies_and_goes()
+{
+	b_dies
+	hb "$A" peer del b
+}
+
 # CPU 0 hears b, and has the timers.
 test_peers_of_a_stuck_cpu_are_judged()
 {
 	with
 	fresh 3
 	lose 0
-	stand_still 0 $((15 * LONG)) b_dies
+	stand_still 0 $((15 * LONG)) b_dies_and_goes
 	unsilence "$B"
 }
 
