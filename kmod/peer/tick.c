@@ -69,10 +69,21 @@ static __always_inline void hb_tick(struct hb_path *path,
 	hb_step_apply(peer, &fx);
 }
 
+/* No path of a peer that is up slows down. The path must work as soon as its
+ * cable is back, because the other cable may be pulled next.
+ */
+static void hb_tick_send_due(struct hb_path *path, struct hb_effects *fx,
+			     u64 now, u64 late)
+{
+	if (path->peer->state == HB_STATE_UP)
+		path->asking_ns = now;
+	hb_pace_due(path, fx, now, late);
+}
+
 static void hb_tick_send(struct hb_timer *timer)
 {
 	hb_tick(container_of(timer, struct hb_path, tx_timer), timer,
-		hb_pace_due);
+		hb_tick_send_due);
 }
 
 static bool hb_tick_has_carrier(struct hb_path *path)
