@@ -101,21 +101,29 @@ static int hb_machine_pm(struct notifier_block *nb, unsigned long event,
 	return veto ? notifier_from_errno(-EBUSY) : NOTIFY_DONE;
 }
 
+/* The device below a VLAN or the like, or NULL. A bond, a bridge, HSR or the
+ * card of a virtual machine has ports instead, and outlives each of them.
+ */
+static struct net_device *hb_machine_below(struct net_device *dev)
+{
+	struct list_head *iter = &dev->adj_list.lower;
+	struct net_device *below = netdev_next_lower_dev_rcu(dev, &iter);
+
+	if (!below || netdev_master_upper_dev_get_rcu(below) == dev ||
+	    netdev_next_lower_dev_rcu(dev, &iter))
+		return NULL;
+	return below;
+}
+
 /* Do packets on this path leave over a device, perhaps over a VLAN on it? The
- * route tells, so that a path without a device of its own counts too. A bond or
- * a bridge on the way may have other ports.
+ * route tells, so that a path without a device of its own counts too.
  */
 static bool hb_machine_leads_over(struct hb_path *path, struct net_device *dev)
 {
 	struct net_device *below = hb_tx_device(path);
-	struct list_head *iter;
 
-	while (below && below != dev) {
-		if (netif_is_lag_master(below) || netif_is_bridge_master(below))
-			return false;
-		iter = &below->adj_list.lower;
-		below = netdev_next_lower_dev_rcu(below, &iter);
-	}
+	while (below && below != dev)
+		below = hb_machine_below(below);
 	return below;
 }
 
