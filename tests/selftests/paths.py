@@ -84,6 +84,9 @@ def all_paths_fail(a, b):
         up((a, "b"), (b, "a"))
         check("changes", [event[2:] for event in events(a, since) if event[0] == "state"],
               [("down", "timeout"), ("up", "none")])
+        death = next(event for event in a.events(since) if event["type"] == "state")
+        check("the path that was heard last", death["path"], order[1])
+        assert death["silence-ns"] < 31 * 10 ** 6 or not os.environ.get("HB_ICOUNT"), death
 
 
 def one_direction_fails(a, b):
@@ -136,28 +139,61 @@ def the_carrier_is_lost(a, b):
     switch.close()
 
 
-def a_port_of_a_bond_goes_down(a, b):
-    """The bond below a VLAN may have other ports, so nobody says goodbye."""
-    a.ip("link add bond0 type bond mode active-backup miimon 100")
-    a.ip("link set eth1 down")
-    a.ip("link set eth1 master bond0")
-    for node, dev, number in ((a, "bond0", 1), (b, "eth1", 2)):
-        node.ip(f"link set {dev} up")
-        node.ip(f"link add link {dev} name vlan5 type vlan id 5")
-        node.ip(f"addr add 10.5.0.{number}/24 dev vlan5")
-        node.ip("link set vlan5 up")
-    for node, name, number in ((a, "b", 2), (b, "a", 1)):
-        node.do("peer-set", {"name": name, "path": [{"addr4": f"10.5.0.{number}"}]})
-    up((a, "b"), (b, "a"))
-    since = next_event(b)
-    a.ip("link set eth1 down")
-    wait_for("down", lambda: b.peer("a")["state"] != "up")
-    check("events", [event[2:] for event in events(b, since) if event[0] == "state"],
-          [("down", "timeout")])
-    a.ip("link del bond0")
-    b.ip("link del vlan5")
+def a_port_goes_down(a, b):
+    """The device below a VLAN has another port, so nobody says goodbye."""
+    kinds = {"bond0": ["add bond0 up type bond mode active-backup miimon 100",
+                       "set port0 master bond0", "set port1 master bond0",
+                       "add link bond0 name top up type vlan id 5"]}
+    # User-Mode Linux has no HSR, which sends each packet over both ports.
+    if os.environ.get("HB_VEHICLE", "").startswith("qemu"):
+        kinds["top"] = ["add name top up type hsr slave1 port0 slave2 port1"]
+    for upper, commands in kinds.items():
+        for port in "port0", "port1":
+            a.ip(f"link add {port} type veth peer name {port} netns {b.space}")
+        for node, name, number in (a, "b", 1), (b, "a", 2):
+            for command in *commands, "set port0 up", "set port1 up":
+                node.ip(f"link {command}")
+            node.ip(f"addr add 10.5.0.{number}/24 dev top")
+            node.do("peer-del", {"all": True})
+            node.do("peer-new", {"name": name, "path": [{"addr4": f"10.5.0.{3 - number}"}],
+                                 "auth": "none", "multiplier": 100})
+        up((a, "b"), (b, "a"))
+        since = next_event(b)
+        a.ip("link set port0 down")
+        heard = b.path("a")["rx-beats"]
+        wait_for("heartbeats over port1", lambda: b.path("a")["rx-beats"] > heard + 3)
+        check("events", events(b, since), [])
+        for node in a, b:
+            node.ip(f"link del {upper}")
+        for port in "port0", "port1":
+            a.ip(f"link del {port}")
+
+
+def a_device_goes_down_slowly(a, b):
+    """hb hears nothing meanwhile, which is not the fault of the peer."""
+    meet(a, b)
+    a.do("path-del", {"name": "b", "path": [{"index": 0}]})
+    since = next_event(a)
+    with stalls(), open("/sys/module/hb_stall/parameters/going_down_ms", "wb", 0) as file:
+        file.write(b"1000")
+        began = time.monotonic_ns()
+        a.ip("link set eth1 down")
+    wait_for("down", lambda: a.peer("b")["state"] == "down")
     a.ip("link set eth1 up")
-    a.ip("addr replace 10.1.0.1/24 dev eth1")
+    death = next(event for event in a.events(since) if event["type"] == "state")
+    assert death["monotonic-ns"] > began + 10 ** 9, (death, began)
+
+
+def a_failed_path_stays_ready(a, b):
+    """While the peer is up, hb asks on all paths at full rate. The other cable may fail next."""
+    def sent():
+        return a.ynl.dump("path-stats-get", {})[1]["tx-beats"]
+
+    meet(a, b)
+    with a.silent("eth1"), b.silent("eth1"):
+        time.sleep(10.5)
+        before = sent()
+        wait_for("100 questions", lambda: sent() > before + 100)
 
 
 def addresses_change(a, b):
@@ -359,7 +395,8 @@ def a_thousand_peers_in_one_request(a, b):
 
 
 sys.exit(run_tests((second_cable, one_path_is_enough, all_paths_fail, one_direction_fails,
-                    a_device_goes_down, the_carrier_is_lost, a_port_of_a_bond_goes_down,
+                    a_device_goes_down, the_carrier_is_lost, a_port_goes_down,
+                    a_device_goes_down_slowly, a_failed_path_stays_ready,
                     addresses_change, paths_come_and_go, the_last_path_is_deleted,
                     the_working_path_ends_first, paths_follow_routes_and_devices,
                     only_one_node_knows_both_cables, a_question_waits_for_its_own_path,

@@ -3,13 +3,15 @@
  *
  * `echo CPU MS > /sys/module/hb_stall/parameters/stall`, or `all MS`, returns
  * when the stall is over. `echo CPU MS IN_MS > .../later` returns at once, and
- * the CPU stands still in so many milliseconds.
+ * the CPU stands still in so many milliseconds. With `going_down_ms`, each
+ * network device needs so long to go down.
  */
 #include <linux/delay.h>
 #include <linux/hrtimer.h>
 #include <linux/math64.h>
 #include <linux/minmax.h>
 #include <linux/module.h>
+#include <linux/netdevice.h>
 #include <linux/smp.h>
 #include <linux/timekeeping.h>
 
@@ -102,15 +104,34 @@ static const struct kernel_param_ops hb_later_ops = {
 module_param_cb(later, &hb_later_ops, NULL, 0200);
 MODULE_PARM_DESC(later, "CPU, milliseconds, and in how many of them");
 
+static unsigned int going_down_ms;
+module_param(going_down_ms, uint, 0600);
+MODULE_PARM_DESC(going_down_ms, "how long a network device needs to go down");
+
+static int hb_stall_netdev(struct notifier_block *nb, unsigned long event,
+			   void *info)
+{
+	if (event == NETDEV_GOING_DOWN && going_down_ms)
+		msleep(going_down_ms);
+	return NOTIFY_DONE;
+}
+
+static struct notifier_block hb_stall_nb = {
+	.notifier_call = hb_stall_netdev,
+};
+
 static int __init hb_stall_init(void)
 {
 	hrtimer_setup(&hb_later.timer, hb_later_stalls, CLOCK_MONOTONIC,
 		      HRTIMER_MODE_REL_PINNED_HARD);
-	return 0;
+	return register_netdevice_notifier(&hb_stall_nb);
 }
 
 static void __exit hb_stall_exit(void)
 {
+	/* The kernel now tells us that all devices go down. */
+	going_down_ms = 0;
+	unregister_netdevice_notifier(&hb_stall_nb);
 	hrtimer_cancel(&hb_later.timer);
 }
 
