@@ -392,6 +392,7 @@ def withheld(fleet, reason):
         with contextlib.ExitStack() as stack:
             yield stack
             actor.wait(reason)
+            actor.wait("no actions for n2")
             check("file", content(fleet.track), "0")
         wait_for("all are up", fleet.is_up)
         check("actions", actor.says("because n2 is down"), False)
@@ -520,6 +521,7 @@ def test_only_heartbeats_are_blocked(fleet):
     rules = ("ip", "netns", "exec", blocked.space, "nft")
     run(*rules, "add table ip t; add chain ip t out { type filter hook output priority 0; }")
     with acting(fleet) as actor, connection(here, blocked) as (_, far):
+        far.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         drop = subprocess.Popen((*rules, "add rule ip t out udp dport 7694 drop"))
         while not actor.says("still answers over TCP"):
             far.send(b"x")

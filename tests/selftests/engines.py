@@ -52,10 +52,11 @@ class Cluster(contextlib.ExitStack):
             self.start(crowd.switch, "etcd", "--data-dir", f"{crowd.folder}/etcd",
                        "--listen-client-urls", url, "--advertise-client-urls", url,
                        "--bcrypt-cost", "4", "--auth-token-ttl", "20")
-            time.sleep(5)
+            wait_for("etcd", lambda: self.etcdctl("put ready yes").endswith("OK"))
             if password:
-                for words in "user add root:x", "user grant-role root root", "auth enable":
+                for words in "user add root:x", "user grant-role root root":
                     self.etcdctl(words)
+                assert "Enabled" in self.etcdctl("auth enable")
                 os.environ["ETCDCTL_USER"] = "root:x"
 
     def etcdctl(self, words):

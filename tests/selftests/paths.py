@@ -199,11 +199,15 @@ def a_failed_path_stays_ready(a, b):
 def addresses_change(a, b):
     """A path keeps its session when it leads to another address."""
     meet(a, b)
+    # a drops what comes from the new address, until the path leads there.
+    for node, name in (a, "b"), (b, "a"):
+        node.do("peer-set", {"name": name, "multiplier": 250})
     session = a.path("b", 1)["session"]
     b.ip("addr add 10.1.0.3/25 dev eth1")
     a.do("path-set", {"name": "b", "path": [{"index": 1, "addr4": "10.1.0.3"}]})
     b.ip("addr del 10.1.0.2/24 dev eth1")
-    time.sleep(0.1)
+    heard = a.path("b", 1)["rx-beats"]
+    wait_for("heartbeats", lambda: a.path("b", 1)["rx-beats"] > heard + 3)
     check("path", (a.path("b", 1)["session"], a.path("b", 1)["addr4"], states(a, "b")),
           (session, "10.1.0.3", ["up", "up"]))
     a.do("peer-set", {"name": "b", "path": [{"addr4": "10.1.0.3"}, {"addr4": "10.0.0.2"}]})

@@ -315,12 +315,14 @@ def report_late(fd):
 def too_often(a, _b):
     """Processes that come and go cannot flood the listeners."""
     add(a, **{"detect-us": DETECT * 1000})
-    before = a.do("stats-get")["events"]
+    before, began = a.do("stats-get")["events"], time.monotonic()
     serve(a, report_late).wait()
     check("the next one", serve(a, lambda fd: os._exit(0)).wait(), 0)
     codes = [serve(a, lambda fd: os._exit(0)).wait() for _ in range(30)]
     assert errno.EAGAIN in codes, codes
-    assert a.do("stats-get")["events"] - before < 50, a.do("stats-get")["events"] - before
+    # Each second pays for two more events.
+    events = a.do("stats-get")["events"] - before
+    assert events < 45 + 2 * (time.monotonic() - began), events
     time.sleep(1)
     check("a second later", serve(a, lambda fd: os._exit(0)).wait(), 0)
 

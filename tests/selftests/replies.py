@@ -43,10 +43,19 @@ def agree(where, before, shown, after):
         check(where, shown, before)
 
 
+def shape(item):
+    """An item without its values"""
+    if isinstance(item, dict):
+        return {name: shape(value) for name, value in item.items()}
+    return list(map(shape, item)) if isinstance(item, list) else None
+
+
 def compare(where, ask, node, *words):
-    before = ask()
-    shown = node.json(*words)
-    agree(where, before, shown, ask())
+    """A timer can begin another bucket of a histogram meanwhile. Then all is read again."""
+    before, shown, after = ask(), node.json(*words), ask()
+    while shape(before) != shape(after):
+        before, shown, after = after, node.json(*words), ask()
+    agree(where, before, shown, after)
 
 
 def pair_lives(a, b):

@@ -7,6 +7,7 @@
 import ctypes
 import errno
 import os
+import select
 import socket
 import struct
 import sys
@@ -327,6 +328,8 @@ def contradictions(a, b):
 
     def asks():
         fake.hear()
+        while select.select([fake.socket], [], [], 0)[0]:
+            fake.hear()
         return fake.last[2] & NEWS_LOST
     wait_for("a question", asks)
     fake.beat(known + change(10, 5, UP, b"web"))

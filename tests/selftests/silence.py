@@ -100,7 +100,7 @@ def a_peer_that_reboots_is_expected_back(a, b):
         a.do("peer-del", {"name": "b"})
         fake = FakePeer(b)
         a.do("peer-new", {"name": "b", "path": [{"addr4": "10.0.0.2", "port": 7694}],
-                          "auth": "none", "return-within-us": 2000000})
+                          "auth": "none", "multiplier": 255, "return-within-us": 2000000})
         fake.say(BEAT)
         wait_for("up", lambda: a.peer("b")["state"] == "up")
         a.do("peer-set", {"name": "b", "maintenance-us": maintenance})
