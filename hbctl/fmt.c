@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Durations, times, addresses and everything else that a value can be. */
+#include <assert.h>
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
@@ -8,7 +9,7 @@
 
 #include "fmt.h"
 
-_Static_assert(sizeof(time_t) == 8, "32 bits end in 2038; see _TIME_BITS");
+static_assert(sizeof(time_t) == 8, "32 bits end in 2038; see _TIME_BITS");
 
 #define NS_PER_US	1000ULL
 #define NS_PER_MS	1000000ULL
