@@ -144,8 +144,8 @@ def a_port_goes_down(a, b):
     kinds = {"bond0": ["add bond0 up type bond mode active-backup miimon 100",
                        "set port0 master bond0", "set port1 master bond0",
                        "add link bond0 name top up type vlan id 5"]}
-    # User-Mode Linux has no HSR, which sends each packet over both ports.
-    if os.environ.get("HB_VEHICLE", "").startswith("qemu"):
+    # HSR sends each packet over both ports. Not all kernels have it.
+    if not os.system("modprobe -q hsr"):
         kinds["top"] = ["add name top up type hsr slave1 port0 slave2 port1"]
     for upper, commands in kinds.items():
         for port in "port0", "port1":

@@ -21,7 +21,7 @@ programs=(
 )
 modules=(
 	veth dummy bridge bonding ifb tun ipip macvlan vrf 8021q nlmon pktgen af_packet
-	overlay hsr tipc softdog i6300esb
+	overlay tipc softdog i6300esb
 	sch_netem sch_ingress sch_prio sch_tbf sch_fq
 	cls_u32 cls_flower cls_matchall act_gact act_mirred
 	nf_tables nft_limit nft_numgen
@@ -93,6 +93,8 @@ copy_modules()
 	local root=$1 release
 	release=$(< "$kernel/release")
 	mkdir -p "$root/usr/lib/modules/$release"
+	# Debian's 6.1 has no HSR.
+	! modinfo -b "$kernel" -k "$release" hsr &> /dev/null || modules+=(hsr)
 	[[ ${#modules[@]} -eq 0 ]] || modprobe -a -D -d "$kernel" -S "$release" "${modules[@]}" |
 		sed -n 's/^insmod \([^ ]*\).*/\1/p' | sort -u |
 		xargs cp -t "$root/usr/lib/modules/$release"
