@@ -497,7 +497,8 @@ def test_panics_count_for_the_limit(fleet):
     fleet.settings["ActionLimit"] = 1
     fleet.write(fleet.keys[:1])
     with acting(fleet) as actor:
-        for node, address in (fleet.nodes[3], "10.0.0.4"), (fleet.nodes[4], "10.0.0.5"):
+        for node, verdict in zip(fleet.nodes[3:], ("because n4 is down", "no actions for n5")):
+            address = f"10.0.0.{node.name[1:]}"
             fake = FakePeer(node, address, 7700)
             here.do("peer-del", {"name": node.name})
             here.do("peer-new", {"name": node.name, "auth": "none",
@@ -506,9 +507,9 @@ def test_panics_count_for_the_limit(fleet):
             wait_for("up", lambda: here.peer(node.name)["state"] == "up")
             fake.say(GOODBYE, PANIC)
             actor.wait(f"{node.name} is down (panic)")
+            # hb-act logs the event before it reads the peers. Two deaths would both be held.
+            actor.wait(verdict)
             fake.sock.close()
-        actor.wait("no actions for n5")
-        check("n4", os.path.exists("/run/hb/alive/n4"), False)
         for name in "n4", "n5":
             here.do("peer-del", {"name": name})
         del fleet.settings["ActionLimit"]
@@ -523,9 +524,12 @@ def test_only_heartbeats_are_blocked(fleet):
     with acting(fleet) as actor, connection(here, blocked) as (_, far):
         far.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         drop = subprocess.Popen((*rules, "add rule ip t out udp dport 7694 drop"))
-        while not actor.says("still answers over TCP"):
+        for _ in range(2000):
+            if actor.says("still answers over TCP"):
+                break
             far.send(b"x")
             time.sleep(0.01)
+        actor.wait("still answers over TCP")
         drop.wait()
         time.sleep(0.1)
         far.send(b"x")
