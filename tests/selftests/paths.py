@@ -86,7 +86,9 @@ def all_paths_fail(a, b):
               [("down", "timeout"), ("up", "none")])
         death = next(event for event in a.events(since) if event["type"] == "state")
         check("the path that was heard last", death["path"], order[1])
-        assert death["silence-ns"] < 31 * 10 ** 6 or not os.environ.get("HB_ICOUNT"), death
+        # If this machine was late itself, hb has waited longer.
+        if os.environ.get("HB_ICOUNT") and death["blame"] != "local":
+            check("silence", death["silence-ns"] - death["late-ns"], death["detect-ns"])
 
 
 def one_direction_fails(a, b):
