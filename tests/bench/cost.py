@@ -24,6 +24,7 @@ import tap
 
 NS_PER_INSTRUCTION = 2      # see tests/guest/qemu/boot.sh
 SETTLE_S = 60               # after its boot the kernel is busier than later
+MANY_S = 10                 # many peers send enough beats in this time
 PEERS = ("hb=100", "hb=1000", "bird=100")
 
 
@@ -64,8 +65,8 @@ class Cost:
         time.sleep(SETTLE_S)
         self.idle, _ = instructions(seconds)
 
-    def of(self, node):
-        busy, beats = instructions(self.seconds, node)
+    def of(self, node, seconds=None):
+        busy, beats = instructions(seconds or self.seconds, node)
         return {"per_beat": round((busy - self.idle) / beats), "beats_per_s": round(beats, 1)}
 
     def of_pair(self, name):
@@ -81,7 +82,7 @@ class Cost:
         try:
             memory = node.add_peers()
             return {"detector": name, "peers": peers, "bytes_per_peer": memory,
-                    **self.of(node.watcher), **node.die()}
+                    **self.of(node.watcher, MANY_S), **node.die()}
         finally:
             node.close()
 

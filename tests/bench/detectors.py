@@ -211,6 +211,7 @@ class Frr(Detector):
     name = "frr"
     up = r"state-change: .*-> up"
     down = r"state-change: .*up -> down"
+    launcher = ()
     is_beat = staticmethod(udp_port(3784))
 
     def start(self, node, other):
@@ -234,7 +235,14 @@ exit
         node.spawn(node.chroot("/usr/lib/frr/zebra"), log=False, priority=self.priority)
         nodes.until("zebra's socket", 60, os.path.exists,
                     node.root + "/run/frr/zserv.api")
-        node.spawn(node.chroot("/usr/lib/frr/bfdd"), priority=self.priority)
+        node.spawn(self.launcher + node.chroot("/usr/lib/frr/bfdd"), priority=self.priority)
+
+
+class FrrNice(Frr):
+    """With the priority that Debian's frr.service sets."""
+
+    name = "frr-nice"
+    launcher = ("nice", "-n", "-5")
 
 
 class KeepalivedBfd(Detector):
@@ -418,5 +426,5 @@ class Tipc(Detector):
 
 
 ALL = {kind.name: kind for kind in
-       (Hb, HbFast, HbOpen, Bird, Frr, KeepalivedBfd, Vrrp, Tipc, Corosync, Serf)}
+       (Hb, HbFast, HbOpen, Bird, Frr, FrrNice, KeepalivedBfd, Vrrp, Tipc, Corosync, Serf)}
 SERVICES = {kind.name: kind for kind in (Service, ServiceRealtime)}

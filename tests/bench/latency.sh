@@ -39,7 +39,7 @@ measure()
 	note "$n deaths, ns: least ${sorted[0]}, median ${sorted[n / 2]}," \
 		"99 % ${sorted[(n * 99 - 1) / 100]}," \
 		"99.9 % ${sorted[(n * 999 - 1) / 1000]}, greatest ${sorted[n - 1]}"
-	# 2 % more than the present 12.1 us. Version 0.1.0 needed 12.0 us.
+	# 2 % more than the present 12.1 us.
 	check_num median "${sorted[n / 2]}" -lt 12350
 	check_num "99 %" "${sorted[(n * 99 - 1) / 100]}" -lt 20000
 	# If softirqs run at the deadline, hb gets its next chance after 100 us.
