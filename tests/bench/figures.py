@@ -1,0 +1,76 @@
+# SPDX-License-Identifier: GPL-2.0
+#
+# Reads the files that `run` writes. Each has lines of "name: value" that say what produced it,
+# an empty line, and then the output of the measurement.
+
+import json
+import re
+import statistics
+
+NAMES = {"hb": "hb", "hb1": "hb at 1 ms", "hb-open": "hb, ``auth none``", "bird": "BIRD",
+         "frr": "FRR", "frr-nice": "FRR, nice -5", "kalived": "keepalived BFD",
+         "vrrp": "keepalived VRRP", "tipc": "TIPC", "corosync": "corosync", "serf": "serf"}
+LOADS = {"cfs": "busy", "fifo-one": "real-time, one", "fifo-all": "real-time, all",
+         "loss-1": "loss", "stall-100": "stall 100 ms", "stall-1000": "stall 1 s"}
+
+
+class Missing(Exception):
+    """The folder lacks a figure."""
+
+
+class Figures:
+    """A folder. `used` has the header of each part that was read."""
+
+    def __init__(self, folder):
+        self.folder, self.used = folder, {}
+
+    def text(self, part):
+        path = self.folder / f"{part}.txt"
+        if not path.exists():
+            raise Missing(f"{path} does not exist")
+        header, _, text = path.read_text(encoding="utf-8").partition("\n\n")
+        self.used[part] = dict(line.split(": ", 1) for line in header.splitlines())
+        return text
+
+    def records(self, *parts, **wanted):
+        """The JSON objects of these parts that have these values."""
+        every = (json.loads(line) for part in parts for line in self.text(part).splitlines()
+                 if line.startswith("{"))
+        return [each for each in every if wanted.items() <= each.items()]
+
+    def one(self, *parts, **wanted):
+        found = self.records(*parts, **wanted)
+        if len(found) != 1:
+            raise Missing(f"{' '.join(parts)}: {len(found)} figures for {wanted}")
+        return found[0]
+
+    def matches(self, part, pattern):
+        """The groups of each match. There is at least one."""
+        found = re.findall(pattern, self.text(part), re.M)
+        if not found:
+            raise Missing(f"{part}: nothing matches {pattern}")
+        return found
+
+    def false_alarms(self, detector, load, realtime):
+        """In a minute. FRR's package sets a nice value, which counts where it was measured."""
+        if realtime:
+            record = self.one("realtime", detector=detector, load=load)
+        elif detector == "frr" and self.records("nice", load=load):
+            record = self.one("nice", detector="frr-nice", load=load)
+        else:
+            record = self.one("idle", "loads", detector=detector, load=load)
+        return per_minute(record)
+
+    def median_ms(self, detector):
+        """The detection time without load."""
+        return statistics.median(
+            detection_ms(self.one("idle", "slow-idle", detector=detector, load="idle")))
+
+
+def per_minute(record):
+    return round(record["false"] * 60 / record["seconds"])
+
+
+def detection_ms(*records):
+    """From the last packet to the report, for each death that was reported."""
+    return [told / 1e6 for record in records for told, _ in record["deaths"] if told]

@@ -1,0 +1,302 @@
+# SPDX-License-Identifier: GPL-2.0
+#
+# The tables of Documentation/benchmarks. Each function takes a Figures, and yields paragraphs
+# and tables in reStructuredText. report.py puts them into the pages.
+
+import json
+import statistics
+import textwrap
+
+import chart
+from figures import LOADS, NAMES, detection_ms, per_minute
+
+INSTRUCTIONS_PER_S = 500e6      # in virtual time
+ALL = {}
+
+
+def in_page(function):
+    ALL[function.__name__] = function
+    return function
+
+
+def paragraph(text, indent=""):
+    return textwrap.fill(text, 98, subsequent_indent=indent, break_on_hyphens=False)
+
+
+def table(heads, rows):
+    """A head can have several lines. Columns of numbers are aligned to the right."""
+    heads = [head.split("\n") for head in heads]
+    depth = max(map(len, heads))
+    heads = list(zip(*(head + [""] * (depth - len(head)) for head in heads)))
+    rows = [[f"{cell:,}" if isinstance(cell, int) else cell for cell in row] for row in rows]
+    widths = [max(map(len, column)) for column in zip(*heads, *rows)]
+    pads = [str.rjust if all(cell[:1] in "0123456789" for cell in column) else str.ljust
+            for column in zip(*rows)]
+    rule = " ".join("=" * width for width in widths)
+    return "\n".join(line.rstrip() for line in (
+        rule, *(" ".join(map(str.ljust, head, widths)) for head in heads), rule,
+        *(" ".join(pad(cell, width) for pad, cell, width in zip(pads, row, widths))
+          for row in rows), rule))
+
+
+def values(records, key):
+    """Different values, in the order of their first appearance."""
+    return list(dict.fromkeys(record[key] for record in records))
+
+
+def ms(time):
+    return f"{time:,.0f}" if time >= 100 else f"{time:.1f}"
+
+
+def listed(words):
+    *first, last = words
+    return f"{', '.join(first)} and {last}" if first else last
+
+
+def by_load(records, cell):
+    """A row for each load, and a column for each detector."""
+    names = values(records, "detector")
+    cells = {(record["load"], record["detector"]): cell(record) for record in records}
+    return table(["load", *(NAMES[name].replace(" ", "\n", 1) for name in names)],
+                 [[LOADS.get(load, load), *(cells.get((load, name), "") for name in names)]
+                  for load in values(records, "load")])
+
+
+@in_page
+def summary(figures):
+    rows = []
+    for name in "hb", "bird", "frr", "kalived", "vrrp", "tipc", "corosync", "serf":
+        rows.append((NAMES[name], ms(figures.median_ms(name)),
+                     figures.one("cost", detector=name)["per_beat"]))
+    yield table(("detector", "detection time\nwithout load, ms", "instructions\nper heartbeat"),
+                rows)
+
+
+@in_page
+def detection(figures):
+    rows = []
+    for record in figures.records("idle", "slow-idle", load="idle"):
+        times = detection_ms(record)
+        rows.append((NAMES[record["detector"]], f"{record['period_ms']:,.0f}",
+                     *(ms(pick(times)) if times else "" for pick in (min, statistics.median, max)),
+                     len(record["deaths"]), len(record["deaths"]) - len(times)))
+    yield table(("detector", "configured", "least", "median", "maximum", "failures", "missed"),
+                rows)
+    yield paragraph("The rivals are these packages: " + ", ".join(
+        word.replace("=", " ") for word in figures.used["idle"]["rivals"].split()) + ".")
+
+
+def reported_after(record):
+    times = detection_ms(record)
+    return ms(max(times)) if times else "missed" if record["deaths"] else "down"
+
+
+@in_page
+def detection_under_load(figures):
+    records = [record for record in figures.records("loads") if record["load"] != "flood"]
+    yield by_load(records, reported_after)
+    decided = [verdict / 1e6 for record in records if record["detector"] == "hb"
+               for _, verdict in record["deaths"] if verdict]
+    prompt = detection_ms(*figures.records("realtime", detector="hb"))
+    yield paragraph(
+        f"hb's kernel had decided after {ms(min(decided))} to {ms(max(decided))} ms. The rest is "
+        "the time that ``hbctl monitor`` waited for a CPU. With a real-time priority, it "
+        f"reported all {len(prompt)} failures within {ms(max(prompt))} ms.")
+
+
+@in_page
+def false_ordinary(figures):
+    yield by_load(figures.records("idle", "loads"), per_minute)
+
+
+@in_page
+def false_nice(figures):
+    yield by_load(figures.records("nice"), per_minute)
+
+
+@in_page
+def false_realtime(figures):
+    yield by_load(figures.records("realtime"), per_minute)
+
+
+@in_page
+def false_slow(figures):
+    yield by_load(figures.records("slow-idle", "slow-loads"), per_minute)
+
+
+@in_page
+def ends(figures):
+    cases = figures.matches(
+        "ends", r"^# b reports (\w+), (\w+) after (\S+) s .*\n# c .* after (\S+) s .*\nok \d+ (.*)")
+    yield table(("what happens to the node", "report", "reason", "IPv4, s", "IPv6, s"),
+                [(name, *rest) for *rest, name in cases])
+
+
+@in_page
+def latency(figures):
+    rows = figures.matches(
+        "latency", r"(\d+) deaths, ns: least (\d+), median (\d+), 99 % (\d+), 99.9 % (\d+), "
+        r"greatest (\d+)\n(?:.*\n)*?.*ok \d+ at_(\d+)ms")
+    yield table(("T, ms", "failures", "least", "median", "99 %", "99.9 %", "maximum"),
+                [(interval, int(deaths), *(f"{int(ns) / 1000:.1f}" for ns in times))
+                 for deaths, *times, interval in rows])
+
+
+@in_page
+def safeguards(figures):
+    rows = [(", ".join(f"``{name}``" for name in off.split()) if off != "nothing" else off,
+             per_minute(json.loads(record)))
+            for off, record in figures.matches("safeguards", r"^# off: (.*)\n(.*)")]
+    yield table(("switched off", "false alarms per minute"), rows)
+
+
+@in_page
+def jitter(figures):
+    def row(record):
+        loss = record["loss_percent"] / 100
+        return (f"{record['loss_percent']} %", f"{record['jitter_ms']:.1f} ms",
+                record["received"], record["false"],
+                *(round(record["received"] * loss ** lost) for lost in (3, 2)))
+    yield table(("loss", "jitter", "heartbeats\nreceived", "false\nalarms",
+                 "three lost in a\nrow, calculated", "two lost in a\nrow, calculated"),
+                map(row, figures.records("jitter")))
+
+
+@in_page
+def profiles(figures):
+    rows = figures.matches("profiles", r"^(\S+)\.(\w+): (\d+) false alarms")
+    hours = figures.used["profiles"]["command"].split()[-1]
+    cellular = figures.one("outages")
+    yield table(("profile", "network", "hours", "false alarms"),
+                [*((f"``{name}``", network, hours, int(false)) for name, network, false in rows),
+                 ("``wan``", "cellular", cellular["seconds"] // 3600, cellular["false"])])
+
+
+@in_page
+def distances(figures):
+    results, predictions = [], []
+    for part in "wide", "cellular":
+        rows = figures.matches(part, r"^# (\w+) +(\d+) +(\d+) +\d+ +(\d+) +(\d+) +(\d+)")
+        before, after = map(float, figures.matches(
+            part, r"^# tune, after (\S+) h, for the next (\S+) h")[0])
+        results += [(part, name if name == "adaptive" else f"{name}, {int(detect):,} ms",
+                     f"{after + before * (name != 'tuned'):.1f}", *map(int, numbers))
+                    for name, *numbers, detect in rows]
+        predictions += [
+            (part, {"present": "fixed", "proposed": "tuned"}[name], f"{after:.1f}",
+             f"{float(expected):,.1f}", int(came))
+            for name, expected, came in figures.matches(
+                part, r"^# (\w+): .*: (\S+) mistakes expected, .*; (\d+) came")]
+    yield table(("network", "detection", "hours", "false alarms", "failures", "mean, ms",
+                 "maximum, ms"), results)
+    yield "``hbctl tune`` also predicted the false alarms for the rest of each run:"
+    yield table(("network", "detection", "hours", "predicted", "result"), predictions)
+
+
+def setup(record):
+    """The name of the detector, and how its nodes are set up."""
+    name, peers = record["detector"], record["peers"]
+    if name == "hb-paths":
+        return "hb", f"{peers:,} peers, two paths each"
+    return NAMES[name], "one pair" if peers == 1 else f"{peers:,} peers"
+
+
+@in_page
+def instructions(figures):
+    rows = [(*setup(record), record["per_beat"], f"{record['beats_per_s']:,.0f}",
+             f"{100 * record['per_beat'] * record['beats_per_s'] / INSTRUCTIONS_PER_S:.1f} %")
+            for record in figures.records("cost", "peers", "paths")]
+    rows += [("hb", f"routed, {kind} of {int(size):,}", int(count), "", "")
+             for kind, size, count in figures.matches(
+                 "scale", r"^# (?:a )?(mesh|group|list) of (\d+): .* (\d+) instructions each")]
+    yield table(("detector", "set-up", "instructions\nper heartbeat", "heartbeats\nper second",
+                 "load of\nthe CPU"), rows)
+
+
+@in_page
+def many_peers(figures):
+    records = [record for record in figures.records("peers", "paths") if "deaths" in record]
+    most = max(record["peers"] for record in records)
+    yield table(("set-up", "last report after\nits deadline, ms", "bytes\nper peer"),
+                [(setup(record)[1], f"{record['latest_report_us'] / 1000:.2f}",
+                  record["bytes_per_peer"] if record["peers"] == most else "")
+                 for record in records])
+    false = sum(record.get("false_deaths", 0) for record in records)
+    yield paragraph("With two paths, each of the two networks had failed in turn before. This "
+                    f"caused {false or 'no'} false alarms.")
+
+
+@in_page
+def packets(figures):
+    rows = figures.matches("scale", r"^# (mesh|group) of (\d+): .*, (\d+) bytes and")
+    size = {(kind, members): length for kind, members, length in rows}
+    yield table(("members", "without a group", "with a group"),
+                [(members, size["mesh", members], size["group", members])
+                 for kind, members in size if kind == "mesh"])
+
+
+@in_page
+def ring_cost(figures):
+    rows = figures.matches("scale", r"^# a list of (\d+): (\S+) packets per interval, (\d+) bytes "
+                           r".*; (\d+) bytes in the module; the ring takes (\d+) ms")
+    yield table(("nodes", "packets per interval", "bytes per packet", "bytes in hb.ko",
+                 "new ring, ms"),
+                [(int(nodes), count, *map(int, rest)) for nodes, count, *rest in rows])
+
+
+@in_page
+def kills(figures):
+    rows = figures.matches(
+        "kills", r"^# (\d+) processes inside, (\d+) outside: (\S+) ms, FenceTime (\S+) ms")
+    yield table(("processes in\nthe cgroup", "further\nprocesses", "until all have\nSIGKILL, ms",
+                 "default\n``FenceTime``, ms"),
+                [(int(inside), int(outside), f"{float(late):.2f}", limit)
+                 for inside, outside, late, limit in rows])
+
+
+@in_page
+def actions(figures):
+    times = {(how, name): f"{float(median):.1f}; {float(most):.1f}"
+             for how, name, median, most in figures.matches(
+                 "actions", r"^# (\S+), (.*): median (\S+) ms, maximum (\S+) ms")}
+    yield table(("action", "``hb-act``", "shell script", "systemd alone"),
+                [(name if " " in name else f"``{name}``",
+                  *(times.get((how, name), "") for how in ("hb-act", "script", "systemd")))
+                 for how, name in times if how == "hb-act"])
+
+
+@in_page
+def database(figures):
+    rows = figures.matches("actions", r"^# psql notices (with\w*) (\S+): after (\S+) s")
+    yield table(("client", "notices after, s"),
+                [(f"``psql`` {how} ``{name}``", seconds) for how, name, seconds in rows])
+
+
+def readme(figures):
+    """The chart and the headline figures, in Markdown."""
+    rivals = [name for name in chart.DETECTORS if name != "hb"]
+
+    def span(load, realtime):
+        counts = [figures.false_alarms(name, load, realtime) for name in rivals]
+        return f"{min(counts)} to {max(counts)}" if min(counts) < max(counts) else counts[0] or "none"
+
+    own = figures.records("idle", "loads", detector="hb")
+    false = sum(record["false"] for record in own)
+    times = [figures.median_ms(name) for name in rivals]
+    cost = {name: figures.one("cost", detector=name)["per_beat"] for name in ("hb", *rivals, "tipc")}
+    worst = max(figures.false_alarms(name, load, True) for name in rivals for load in chart.LOADS)
+    yield ("![False alarms per minute of hb, BIRD, FRR and keepalived, under four loads and with "
+           "two priorities](Documentation/false-alarms.svg)")
+    yield "\n".join(paragraph(f"- {line}", "  ") for line in (
+        f"**False alarms:** hb raised {false or 'none'} under {len(own)} loads of a minute each. "
+        f"BFD in BIRD, FRR and keepalived raised {span('idle', False)} when idle, and "
+        f"{span('fifo-all', False)} next to real-time loops. With a real-time priority above the "
+        f"load, they raised at most {worst} a minute.",
+        f"**Detection time** without load: {ms(figures.median_ms('hb'))} ms for hb, and "
+        f"{ms(min(times))} to {ms(max(times))} ms for the three rivals.",
+        f"**A heartbeat** costs {cost['hb']:,} instructions. The three rivals need at least "
+        f"{min(cost[name] for name in rivals):,}, but the kernel's TIPC only {cost['tipc']:,}."))
+    header = figures.used["loads"]
+    yield paragraph(f"`make bench` measured this in virtual machines ({header['host']}; "
+                    f"{header['guest']}). [Measurements](Documentation/benchmarks.rst) has the "
+                    "method and all figures.")
