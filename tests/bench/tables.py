@@ -20,7 +20,7 @@ def in_page(function):
 
 
 def paragraph(text, indent=""):
-    return textwrap.fill(text, 98, subsequent_indent=indent, break_on_hyphens=False)
+    return textwrap.fill(text, 100, subsequent_indent=indent, break_on_hyphens=False)
 
 
 def table(heads, rows):
@@ -57,7 +57,7 @@ def by_load(records, cell):
     """A row for each load, and a column for each detector."""
     names = values(records, "detector")
     cells = {(record["load"], record["detector"]): cell(record) for record in records}
-    return table(["load", *(NAMES[name].replace(" ", "\n", 1) for name in names)],
+    return table(["load", *(NAMES[name].replace("keepalived ", "keepalived\n") for name in names)],
                  [[LOADS.get(load, load), *(cells.get((load, name), "") for name in names)]
                   for load in values(records, "load")])
 
@@ -277,23 +277,24 @@ def readme(figures):
     rivals = [name for name in chart.DETECTORS if name != "hb"]
 
     def span(load, realtime):
-        counts = [figures.false_alarms(name, load, realtime) for name in rivals]
-        return f"{min(counts)} to {max(counts)}" if min(counts) < max(counts) else counts[0] or "none"
+        least, *_, most = sorted(figures.false_alarms(name, load, realtime) for name in rivals)
+        return f"{least} to {most}" if least < most else most or "none"
 
     own = figures.records("idle", "loads", detector="hb")
     false = sum(record["false"] for record in own)
     times = [figures.median_ms(name) for name in rivals]
-    cost = {name: figures.one("cost", detector=name)["per_beat"] for name in ("hb", *rivals, "tipc")}
-    worst = max(figures.false_alarms(name, load, True) for name in rivals for load in chart.LOADS)
+    cost = {record["detector"]: record["per_beat"] for record in figures.records("cost")}
+    slowest = max(detection_ms(*own))
     yield ("![False alarms per minute of hb, BIRD, FRR and keepalived, under four loads and with "
            "two priorities](Documentation/false-alarms.svg)")
     yield "\n".join(paragraph(f"- {line}", "  ") for line in (
         f"**False alarms:** hb raised {false or 'none'} under {len(own)} loads of a minute each. "
-        f"BFD in BIRD, FRR and keepalived raised {span('idle', False)} when idle, and "
-        f"{span('fifo-all', False)} next to real-time loops. With a real-time priority above the "
-        f"load, they raised at most {worst} a minute.",
-        f"**Detection time** without load: {ms(figures.median_ms('hb'))} ms for hb, and "
-        f"{ms(min(times))} to {ms(max(times))} ms for the three rivals.",
+        f"BFD in BIRD, FRR and keepalived raised {span('idle', False)} when idle. Next to busy "
+        f"processes, it raised {span('cfs', False)} a minute, or {span('cfs', True)} with a "
+        "real-time priority.",
+        f"**Detection time:** the median is {ms(figures.median_ms('hb'))} ms for hb, and "
+        f"{ms(min(times))} to {ms(max(times))} ms for the three rivals. hb waits longer after a "
+        f"pause of its own machine, and needed up to {ms(slowest)} ms.",
         f"**A heartbeat** costs {cost['hb']:,} instructions. The three rivals need at least "
         f"{min(cost[name] for name in rivals):,}, but the kernel's TIPC only {cost['tipc']:,}."))
     header = figures.used["loads"]
