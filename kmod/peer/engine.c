@@ -13,7 +13,9 @@
 #include "peer/tick.h"
 #include "rules/fsm.h"
 
-/* What to do with a path, under the peer's lock; @arg: a reason or a device */
+/* What to do with a path, under the peer's lock; @arg: a reason, a device or
+ * a flag
+ */
 typedef void hb_engine_fn(struct hb_path *path, struct hb_effects *fx, int arg,
 			  u64 now);
 
@@ -105,12 +107,18 @@ void hb_engine_start(struct hb_peer *peer, const struct hb_peer_cfg *cfg)
 	spin_unlock_bh(&peer->lock);
 }
 
+/* Both nodes keep the longer interval until they hear that the other one
+ * accepts a shorter one. So a heartbeat tells this at once. It is an ordinary
+ * heartbeat, and promises no shorter interval than this node keeps from now on.
+ */
 static void hb_engine_retime(struct hb_path *path, struct hb_effects *fx,
-			     int unused, u64 now)
+			     int shorter, u64 now)
 {
 	/* On a route that may be another one now */
 	path->reached = false;
 	hb_pace_retime(path, now);
+	if (shorter)
+		hb_pace_hasten(path, now);
 	hb_verdict_schedule(path, now);
 }
 
@@ -119,8 +127,10 @@ void hb_engine_configure(struct hb_peer *peer, const struct hb_peer_cfg *cfg,
 {
 	bool on = hb_engine_is_on(peer, cfg);
 	struct hb_path *path;
+	bool shorter;
 
 	spin_lock_bh(&peer->lock);
+	shorter = cfg->policy.interval_us < peer->cfg.policy.interval_us;
 	/* Heartbeats that nobody learned from are no gap. */
 	if (cfg->policy.detect != peer->cfg.policy.detect) {
 		hb_for_each_path(path, peer)
@@ -134,7 +144,7 @@ void hb_engine_configure(struct hb_peer *peer, const struct hb_peer_cfg *cfg,
 	if (!on)
 		return;
 	hb_for_each_path(path, peer)
-		hb_engine_do(path, hb_engine_retime, 0);
+		hb_engine_do(path, hb_engine_retime, shorter);
 }
 
 void hb_engine_add_path(struct hb_peer *peer, struct hb_path *path)
