@@ -1,0 +1,191 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: GPL-2.0
+#
+# hb-act on node a acts at once, and keeps the times of its man page. HAProxy is a socket here,
+# because the test decides when it answers. promptly.py explains the method.
+
+import contextlib
+import errno
+import os
+import select
+import signal
+import socket
+import subprocess
+import sys
+import tempfile
+
+from nodes import HBCTL, check, enter, run
+from promptly import (COMMAND, PROGRAM, US, Program, S, add, cable, change, check_time, main,
+                      meet, now, service, sleep, state)
+
+ACT = os.path.join(os.path.dirname(HBCTL), "hb-act")
+T = 5 * S
+D = 3 * T
+SERVERS = b"1\n# be_name srv_name srv_addr srv_check_state srv_port\ndb plain 10.0.0.2 0 80\n"
+
+
+class Actor(Program):
+    """hb-act, by default with a /run of its own. FOLDER in a line stands for a new folder."""
+
+    def __init__(self, node, *lines, own_run=True):
+        self.temporary = tempfile.TemporaryDirectory()
+        self.folder = self.temporary.name
+        run(HBCTL, "key", "generate", f"{self.folder}/key")
+        self.write(*lines)
+        mount = ("sh", "-c", 'mount -t tmpfs tmpfs /run && exec "$@"', "-") if own_run else ()
+        super().__init__("ip", "netns", "exec", node.space, *mount, ACT, f"{self.folder}/hb.conf")
+        while self.read(now()):
+            self.seen = len(self.said)
+
+    def __exit__(self, *_):
+        super().__exit__()
+        self.temporary.cleanup()
+
+    def write(self, *lines):
+        with open(f"{self.folder}/hb.conf", "w", encoding="ascii") as file:
+            file.write("\n".join(("[Cluster]", "Key=FOLDER/key", "[Node a]", "Address=10.0.0.1",
+                                  "[Node b]", "Address=10.0.0.2", *lines, "")
+                                 ).replace("FOLDER", self.folder))
+
+    def tracks(self, name="track"):
+        with open(f"{self.folder}/{name}", encoding="ascii") as file:
+            return file.read().strip()
+
+    def haproxy(self):
+        sock = socket.socket(socket.AF_UNIX)
+        sock.bind(f"{self.folder}/haproxy")
+        sock.listen()
+        sock.settimeout((D + S) / S)
+        return sock
+
+
+@contextlib.contextmanager
+def dead(a, b):
+    """Node b dies within D. Yields the event. Afterwards add(b, a) brings it back."""
+    down = state(a, "down")
+    with b.silent():
+        b.do("peer-del", {"all": True})
+        yield down
+    for node in a, b:
+        node.ip("neigh flush all")
+
+
+def test_death_and_return(a, b):
+    def dead_set():
+        return subprocess.check_output((*nft, "list set ip prompt dead"), text=True)
+
+    nft = ("ip", "netns", "exec", a.space, "nft")
+    run(*nft, "add table ip prompt; add set ip prompt dead { type ipv4_addr; }")
+    meet(a, b, interval_us=T // US)
+    with Actor(a, "Action=track-file FOLDER/track", "Action=nftables ip prompt dead") as actor:
+        with dead(a, b) as down:
+            done = actor.says("prompt dead: done", D + S)
+            check_time("the actions", done - down.time(), COMMAND)
+            check("file and set", (actor.tracks(), "10.0.0.2" in dead_set()), ("1", True))
+        up = state(a, "up")
+        add(b, a)
+        check_time("their end", actor.says("prompt dead: undone") - up.time(), COMMAND)
+        check("file and set", (actor.tracks(), "10.0.0.2" in dead_set()), ("0", False))
+
+
+def test_tcp_abort(a, b):
+    enter(f"/run/netns/{b.space}")
+    server = socket.create_server(("10.0.0.2", 0))
+    enter(f"/run/netns/{a.space}")
+    client = socket.socket()
+    enter("/proc/1/ns/net")
+    client.connect(server.getsockname())
+    meet(a, b, interval_us=T // US)
+    with server, client, Actor(a, "Action=tcp-abort"), dead(a, b) as down:
+        select.select([client], [], [], (D + S) / S)
+        check_time("the error", now() - down.time(), PROGRAM)
+        check("error", client.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR), errno.ECONNABORTED)
+
+
+def commanded(haproxy, command):
+    """Answer both questions of an action. Returns when the second one came."""
+    for answer in SERVERS, b"\n":
+        with haproxy.accept()[0] as sock:
+            question, asked = sock.recv(999).decode(), now()
+            sock.send(answer)
+    assert command in question, question
+    return asked
+
+
+def test_haproxy(a, b):
+    """A server without checks is up at once."""
+    meet(a, b, interval_us=T // US)
+    with Actor(a, "Action=haproxy FOLDER/haproxy") as actor, actor.haproxy() as haproxy:
+        with dead(a, b) as down:
+            check_time("down", commanded(haproxy, "health down") - down.time(), PROGRAM)
+        up = state(a, "up")
+        add(b, a)
+        check_time("up", commanded(haproxy, "health up") - up.time(), PROGRAM)
+
+
+def test_an_action_hangs(a, b):
+    """It delays no other action, ends after 10 s, and is repeated 15 s later. hb-act looks for
+    such actions once a second."""
+    meet(a, b, interval_us=T // US)
+    with Actor(a, "Action=haproxy FOLDER/haproxy", "Action=track-file FOLDER/track") as actor, \
+            actor.haproxy() as haproxy, dead(a, b) as down:
+        check_time("the file", actor.says("track: done", D + S) - down.time(), PROGRAM)
+        with haproxy.accept()[0]:
+            ended = actor.says("no end after 10 s", 11 * S)
+        check_time("the end", ended - down.time(), 10 * S + PROGRAM, 10 * S)
+        haproxy.settimeout(20)
+        check_time("the next try", commanded(haproxy, "health down") - ended,
+                   16 * S + PROGRAM, 15 * S - PROGRAM)
+
+
+def test_a_service(a, b):
+    meet(a, b)
+    b.do("service-new", {"name": "pg", "state": "up"})
+    with Actor(a, "[Service pg]", "Nodes=b", "Action=track-file FOLDER/track") as actor:
+        for to, word, content in ("failed", "done", "1"), ("up", "undone", "0"):
+            event = service(b, to)
+            b.do("service-set", {"name": "pg", "state": to})
+            check_time(word, actor.says(f"track: {word}") - event.time(), PROGRAM)
+            check("file", actor.tracks(), content)
+
+
+def test_a_node_leaves(a, b):
+    meet(a, b)
+    with Actor(a, "ActOnLeave=yes", "Action=track-file FOLDER/track") as actor:
+        left = state(a, "left")
+        b.do("node-set", {"leave-reason": "shutdown"})
+        check_time("the file", actor.says("track: done") - left.time(), PROGRAM)
+
+
+def test_reload(a, b):
+    """The new action runs for a node that is dead already, without another event."""
+    meet(a, b, interval_us=T // US)
+    with Actor(a, "Action=track-file FOLDER/track") as actor, dead(a, b):
+        actor.says("track: done", D + S)
+        for name in "second", "third":
+            actor.write(f"Action=track-file FOLDER/{name}")
+            began = now()
+            actor.process.send_signal(signal.SIGHUP)
+            check_time("the reload", actor.says(f"{name}: done") - began, COMMAND)
+            check("file", actor.tracks(name), "1")
+
+
+def test_a_reason_to_withhold_ends(a, b):
+    """No event tells that the link is back. The kernel needs up to a second to notice it, and
+    hb-act looks once a second."""
+    with cable(a, b):
+        add(a, b, "10.1.0.2", interval_us=T // US)
+        add(b, a, "10.1.0.1", interval_us=T // US)
+        with Actor(a, "Action=track-file FOLDER/track") as actor, b.silent("eth1"):
+            b.ip("link set eth1 down")
+            actor.says("no link to the node", D + S)
+            change(b, a, enabled=0)
+            sleep(3 * S)
+            began = now()
+            b.ip("link set eth1 up")
+            check_time("the action", actor.says("track: done", 8 * S) - began,
+                       7 * S + COMMAND, 4 * S)
+
+
+if __name__ == "__main__":
+    sys.exit(main(globals()))
