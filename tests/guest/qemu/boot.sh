@@ -4,7 +4,7 @@
 # boot.sh NAME JOB: run stock kernel NAME under QEMU with tests/guest/init as init.
 # The guest's terminal is stdin and stdout, its kernel log goes to fd 3.  With
 # HB_ICOUNT the time is virtual: each instruction takes 2 ns, an idle CPU jumps to
-# its next timer, and nothing differs from one run to the next.  Else KVM is used if
+# its next timer, and HB_SEED chooses the random numbers.  Else KVM is used if
 # it works here, or as HB_KVM=0|1 says.
 # There is no network card unless HB_DEVICES, further words for QEMU, bring one.
 # HB_APPEND are further words for the kernel.
@@ -48,7 +48,7 @@ args=(
 if [[ ${HB_ICOUNT:-} ]]; then
 	args+=(
 		-smp "${HB_SMP:-1}" -accel "tcg,thread=single" -icount "shift=1,sleep=off"
-		-cpu "qemu64,+rdrand" -seed 42
+		-cpu "qemu64,+rdrand" -seed $((42 + ${HB_SEED:-0}))
 		-rtc "base=2026-01-01,clock=vm"
 	)
 elif use_kvm; then
