@@ -34,9 +34,10 @@ unpack_patched()
 
 version=$(apt_version "$package" "$suite")
 if [[ ${1:-} == tools ]]; then
-	cached "source/tools-$version" unpack scripts/{checkpatch.pl,spelling.txt} \
-		scripts/const_structs.checkpatch Documentation/netlink \
-		tools/{docs,lib/python,net/ynl}
+	tools=(scripts/{checkpatch.pl,spelling.txt,const_structs.checkpatch,subarch.include}
+		Documentation/netlink tools/{docs,lib/python,net/ynl}
+		tools/testing/selftests/{Makefile,lib.mk,run_kselftest.sh,kselftest})
+	cached "source/tools-$version-$(key_of - <<< "${tools[*]}")" unpack "${tools[@]}"
 else
 	patches=("$PWD"/tests/guest/uml/*.patch)
 	cached "source/$package-$version-$(key_of "${patches[@]}")" unpack_patched
