@@ -10,13 +10,14 @@
 #   |     fd08::1       |           |      fd08::2      |
 #   +-------------------+           +-------------------+
 
+import contextlib
 import glob
 import os
 import subprocess
 import sys
 
 from attributes import key
-from nodes import check, run, run_tests, skip, wait_for
+from nodes import check, load_helper, run, run_tests, sets_up, skip, wait_for
 
 DRIVER = "/sys/bus/virtio/drivers/virtio_net"
 GASP = "/sys/module/hb/parameters/gasp"
@@ -35,15 +36,19 @@ def device_of(card):
 
 
 def prepare():
+    if not os.environ.get("HB_VEHICLE"):
+        skip("the test would take two network cards away from this machine")
     subprocess.run(("modprobe", "-a", "virtio_pci", "virtio_net"), check=False)
     cards.extend(sorted(map(os.path.basename, glob.glob(f"{DRIVER}/virtio*"))))
     if len(cards) < 2:
         skip("there are no two cards")
     # The tests call their cables eth0.
     for card in cards:
+        wait_for("the card", lambda: os.listdir(f"{DRIVER}/{card}/net"))
         run("ip", "link", "set", device_of(card), "name", card)
 
 
+@sets_up
 def plug_cards(a, b):
     for number, (node, card) in enumerate(zip((a, b), cards), 1):
         run("ip", "link", "set", card, "netns", node.space, "name", "card")
@@ -62,30 +67,47 @@ def ready(number, *nodes):
                  lambda: node.do("stats-get")["gasps-ready"] == number)
 
 
-def meet(a, b, name, net):
+def meet(a, b, name, net, **timing):
     for node, other, number in ((a, b, 2), (b, a, 1)):
         node.do("peer-del", {"all": True})
-        node.do("peer-new", {"name": other.name, "path": [{name: f"{net}{number}"}]})
+        node.do("peer-new", {"name": other.name, "path": [{name: f"{net}{number}"}], **timing})
     wait_for("a common session", lambda: a.path("b").get("session") and
              a.path("b")["session"] == b.path("a").get("remote-session"))
     ready(1, a, b)
 
 
+@contextlib.contextmanager
+def dead(*nodes):
+    """A machine that has panicked sends no more heartbeats. Here it lives on, and the peer would
+    count a heartbeat after the last message as one more copy. That message passes no firewall."""
+    def nft(command):
+        for node in nodes:
+            run("ip", "netns", "exec", node.space, "nft", command)
+    nft("table inet dead { chain out { type filter hook output priority 0; "
+        "udp dport 7694 drop; }; }")
+    yield
+    nft("delete table inet dead")
+
+
 def panic(a, b):
     """Each node hears of it from the other one, and drops the other copies."""
-    run("insmod", os.environ["HB_KO"].replace("hb.ko", "hb_panic.ko"))
+    def told(node):
+        return [(event["to"], event["reason"]) for event in node.events(since[node]["events"] + 1)]
+
+    def copies(node):
+        return node.do("stats-get")["rx-drop-replay"] - since[node]["rx-drop-replay"]
+
+    load_helper("hb_panic")
     for address in ("addr4", "10.8.0."), ("addr6", "fd08::"):
-        meet(a, b, *address)
-        since = [node.do("stats-get") for node in (a, b)]
-        write(TELL, "1")
-        for node, before in zip((a, b), since):
-            def told():
-                return [(event["to"], event["reason"])
-                        for event in node.events(before["events"] + 1)]
-            wait_for("two events", lambda: len(told()) >= 2)
-            check("events", told(), [("down", "panic"), ("up", "none")])
-            check("copies", node.do("stats-get")["rx-drop-replay"] - before["rx-drop-replay"],
-                  GASPS - 1)
+        meet(a, b, *address, multiplier=255)
+        since = {node: node.do("stats-get") for node in (a, b)}
+        with dead(a, b):
+            write(TELL, "1")
+            wait_for("all copies", lambda: min(copies(a), copies(b)) >= GASPS - 1)
+        for node in a, b:
+            wait_for("two events", lambda: len(told(node)) >= 2)
+            check("events", told(node), [("down", "panic"), ("up", "none")])
+            check("copies", copies(node), GASPS - 1)
     run("rmmod", "hb_panic")
 
 

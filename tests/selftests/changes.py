@@ -13,7 +13,7 @@ import sys
 import time
 
 from attributes import key, settings
-from nodes import HEADER, check, enter, run_tests, skip, wait_for
+from nodes import HEADER, check, enter, run_tests, sets_up, skip, wait_for
 
 US, MS, S = 10 ** 3, 10 ** 6, 10 ** 9       # ns
 LATE = 2 * MS           # at most, for a verdict
@@ -228,6 +228,7 @@ def return_within(a, b):
             a.do("peer-del", {"name": "r"})
 
 
+@sets_up
 def pair_is_up(a, b):
     a.do("node-set", {"name": "a"})
     b.do("node-set", {"name": "b"})

@@ -5,13 +5,14 @@
 # kernel has what the file says, and nobody who stays in the file notices anything. Broken
 # files name the broken line, and change nothing.
 
+import functools
 import os
 import random
 import sys
 import tempfile
 import time
 
-from nodes import HBCTL, check, enter, run, run_tests, wait_for
+from nodes import HBCTL, check, enter, run, run_tests, sets_up, wait_for
 
 EDITS = int(os.environ.get("EDITS", 20))
 BREAKS = {
@@ -109,14 +110,18 @@ def test_the_kernel_refuses_one(a, _b, file):
     file.nodes = {"a": {}, "b": {}}
 
 
-def test_random_edits(a, b, file):
-    """The rotation of a key needs the same step at both nodes before the next one."""
-    rng = random.Random(1)
+@sets_up
+def test_pair_is_up(a, b, file):
     file.all.update(Multiplier=100, Interval="20ms")
     file.write()
     for node in (a, b):
         apply(node, file)
     wait_for("a peer", lambda: life(a, "b")[0] == life(b, "a")[0] == "up")
+
+
+def test_random_edits(a, b, file):
+    """The rotation of a key needs the same step at both nodes before the next one."""
+    rng = random.Random(1)
     before = life(a, "b"), life(b, "a")
     for _ in range(EDITS):
         file.edit(rng)
@@ -257,7 +262,7 @@ def main():
         file = File(folder)
         for key in file.keys:
             run(HBCTL, "key", "generate", key)
-        tests = [(name[5:], lambda a, b, test=test: test(a, b, file))
+        tests = [(name[5:], functools.wraps(test)(lambda a, b, test=test: test(a, b, file)))
                  for name, test in globals().items() if name.startswith("test_")]
         return run_tests(tests)
 

@@ -62,8 +62,8 @@ test_a_dead_peer_is_no_firewall()
 test_the_file_and_the_key()
 {
 	# A file of the machine itself is not ours to replace.
-	[[ ! -e /etc/hb ]] || skip "this machine has a cluster file" || return
-	mkdir /etc/hb
+	[[ ! $(ls -A /etc/hb 2> /dev/null) ]] || skip "this machine has a cluster file" || return
+	mkdir -p /etc/hb
 	"$HBCTL" key generate /etc/hb/key
 	printf '[Cluster]\nKey=/etc/hb/key\n' > /etc/hb/hb.conf
 	check "a mistake" finds "$A" file 2> /dev/null
@@ -72,7 +72,8 @@ test_the_file_and_the_key()
 	hb "$A" apply > /dev/null
 	check_not "applied" finds "$A" file
 	check "another key" busywait finds "$A" peer
-	rm -r /etc/hb
+	rm /etc/hb/{key,hb.conf}
+	rmdir /etc/hb 2> /dev/null	# not if isolate.sh has mounted it
 	hb "$A" node set key-file "$TMP/key"
 }
 

@@ -9,7 +9,7 @@ import itertools
 import sys
 
 from attributes import key
-from nodes import NlError, Netlink, add_both, check, run_tests, wait_for
+from nodes import Netlink, NlError, add_both, check, run_tests, sets_up, wait_for
 from lib.ynl import NlAttr, NlMsgs      # nodes.py has found this folder
 
 INTERRUPTED = 0x10          # NLM_F_DUMP_INTR
@@ -47,10 +47,14 @@ def check_names(what, names, want):
     check(f"{what}: missing", want - set(found), set())
 
 
-def whole(a, _b):
+@sets_up
+def many_peers(a, _b):
     a.do("node-set", {"name": "a"})
     for name in STAY:
         add(a, name)
+
+
+def whole(a, _b):
     for request in DUMPS:
         names, intr = dump(a.client(), request)
         check_names(request, names, STAY)
@@ -119,12 +123,12 @@ def events(a, _b):
     assert len(pages) > 1
     numbers = [event["seq"] for page in pages for event in page["event"]]
     check("numbers", numbers, list(range(since, since + 3 * len(STAY))))
-    a.do("peer-del", {"all": True})
 
 
 def full_at_each_attribute(a, b):
     """Messages get 4 bytes longer each time, until each attribute of each peer was the
     first one without room. A peer is then in the next message, and whole."""
+    a.do("peer-del", {"all": True})
     for number in range(45):
         add(a, f"fill{number}")
     add(a, "all", path=[{"addr6": f"fd00::{number}"} for number in range(1, 9)],
@@ -146,5 +150,5 @@ def full_at_each_attribute(a, b):
             check(f"{request} in {room} bytes", dump(client, request, room), (want, False))
 
 
-sys.exit(run_tests((whole, change_is_marked, peers_come_and_go, one_peer, events,
+sys.exit(run_tests((many_peers, whole, change_is_marked, peers_come_and_go, one_peer, events,
                     full_at_each_attribute)))

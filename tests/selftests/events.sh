@@ -175,6 +175,7 @@ test_all_of_one_request()
 		fail "the last events are missing"
 }
 
+SETS_UP=storm
 need_module
 setup_ns A B
 link "$A" eth0 1 "$B" eth0 2

@@ -14,13 +14,14 @@ import os
 import sys
 
 from attributes import key
-from nodes import SPEC, NlError, YnlFamily, add_both, check, run, run_tests, skip
+from nodes import SPEC, NlError, YnlFamily, add_both, check, run, run_tests, sets_up, skip
 
 DEBUGFS = "/sys/kernel/debug"
 FAULTS = ("failslab", "fail_page_alloc")
 FAIL_NTH = "/proc/thread-self/fail-nth"
 CLONE_NEWNET = 0x40000000
 FINIT_MODULE = 313             # x86_64
+COMPRESSED = 4                 # MODULE_INIT_COMPRESSED_FILE
 MOST = 500
 OTHER = {"name": "c", "path": [{"addr4": "10.0.0.3"}], "interval-us": 1000000}
 
@@ -120,6 +121,7 @@ def sweep_request(node, request, attrs, undo):
                  redo)
 
 
+@sets_up
 def pair_is_up(a, b):
     add_both(a, b)
     limit_to(*text_of_module())
@@ -225,7 +227,8 @@ def load():
     """As insmod does, but in this thread."""
     libc = ctypes.CDLL(None, use_errno=True)
     with open(os.environ["HB_KO"], "rb") as module:
-        if libc.syscall(FINIT_MODULE, module.fileno(), b"", 0):
+        if libc.syscall(FINIT_MODULE, module.fileno(), b"",
+                        0 if module.name.endswith(".ko") else COMPRESSED):
             raise OSError(ctypes.get_errno(), "finit_module")
 
 

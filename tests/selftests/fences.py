@@ -11,7 +11,7 @@ import sys
 import time
 
 from groups import CGROUP, FENCE, group, main, news, numbers, set_group, take_lease
-from nodes import HBCTL, check, run, wait_for
+from nodes import HBCTL, Skip, check, run, wait_for
 
 
 def read(path):
@@ -84,16 +84,16 @@ def test_kills_only_its_cgroup(fleet):
 
 
 def test_stays_dead(fleet):
-    holder = fleet.nodes[0]
+    holder = set_group(fleet, 3, FENCE)[0]
     for free in lambda: take_lease(holder), lambda: holder.hbctl("lease", "db", "release"):
+        take_lease(holder)
+        expire(fleet)
         os.rmdir(CGROUP)
         os.mkdir(CGROUP)
         check("an old number", holder.hbctl("lease", "db", "request", 1)[0], 1)
         check("before", can_start(), False)
         free()
         check("after", can_start(), True)
-        take_lease(holder)
-        expire(fleet)
 
 
 def test_a_path_with_two_parts(fleet):
@@ -102,7 +102,6 @@ def test_a_path_with_two_parts(fleet):
     expire(fleet)
     check("result", (inside.wait(20), outside.poll()), (-9, None))
     outside.kill()
-    set_group(fleet, 3, FENCE)
 
 
 def test_a_container_cannot_fence_its_host(fleet):
@@ -118,11 +117,10 @@ def test_a_container_cannot_fence_its_host(fleet):
         for path in "box/db.slice", "box":
             os.rmdir(f"{CGROUP}/{path}")
         assert text in said and not users(), said
-    set_group(fleet, 3, FENCE)
 
 
 def test_release_disarms(fleet):
-    holder = fleet.nodes[0]
+    holder = set_group(fleet, 3, FENCE)[0]
     take_lease(holder)
     process = start("exec sleep 1d")
     holder.do("lease-del", {"name": "db"})
@@ -144,11 +142,11 @@ def test_needs_no_cpu_time(fleet):
         check("its end", hog.wait(20), -9)
     event = next(event for event in news(fleet.nodes[0]) if event["type"] == "fenced")
     print(f"# fenced after {event['late-ns'] // 1000} us")
-    assert event["late-ns"] < 10 ** 8 or not os.environ["HB_ICOUNT"], event
+    assert event["late-ns"] < 10 ** 8 or not os.environ.get("HB_ICOUNT"), event
 
 
 def test_processes_that_fork(fleet):
-    take_lease(fleet.nodes[0])
+    take_lease(set_group(fleet, 3, FENCE, "LeaseTime=500ms")[0])
     process = start_many(10, "while :; do sleep 0.01; done")
     expire(fleet)
     process.wait(20)
@@ -165,7 +163,7 @@ def test_a_slow_clock_does_not_delay_the_fence(fleet):
         event = expire(fleet)
     finally:
         set_tick(10000)
-    assert event["late-ns"] < 10 ** 7 or not os.environ["HB_ICOUNT"], event
+    assert event["late-ns"] < 10 ** 7 or not os.environ.get("HB_ICOUNT"), event
 
 
 def test_watchdog_is_fed_and_stopped(fleet):
@@ -180,8 +178,10 @@ def test_watchdog_is_fed_and_stopped(fleet):
     time.sleep(3)
 
 
-def suspend(fleet):
+def test_suspend(fleet):
     """A lease forbids a suspend. After a suspend, the group starts again."""
+    if not os.path.exists("/sys/power/pm_test"):
+        raise Skip("this kernel can't test suspend")
     sleep = ("echo 0 > /sys/module/suspend/parameters/pm_test_delay; cd /sys/power; "
              "echo freezer > pm_test; echo freeze > state")
     holder = set_group(fleet, 3, FENCE, "LeaseTime=5s")[1]
@@ -192,10 +192,6 @@ def suspend(fleet):
     run("bash", "-c", sleep)
     assert "too few members" in holder.hbctl("lease", "db", "request", next(numbers))[1]
     take_lease(holder)
-
-
-if os.path.exists("/sys/power/pm_test"):
-    test_suspend = suspend
 
 
 def test_namespace_ends(fleet):

@@ -8,13 +8,14 @@
 #   node 1 ... node N: eth0 10.0.0.N, all on one bridge
 
 import contextlib
+import functools
 import os
 import random
 import subprocess
 import sys
 import tempfile
 
-from nodes import HBCTL, Node, check, run, run_tests
+from nodes import HBCTL, Node, check, run, run_tests, sets_up
 
 COUNT = int(os.environ.get("NODES", 8))
 # One CPU sends and receives for all nodes.
@@ -107,8 +108,8 @@ class Fleet:
 
     def run_tests(self, prepare, functions):
         """Run all functions whose names begin with test_."""
-        tests = [("prepare", prepare)]
-        tests += [(name[5:], lambda a, b, test=test: test(self))
+        tests = [("prepare", sets_up(prepare))]
+        tests += [(name[5:], functools.wraps(test)(lambda a, b, test=test: test(self)))
                   for name, test in functions.items() if name.startswith("test_")]
         try:
             return run_tests(tests)

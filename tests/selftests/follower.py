@@ -13,7 +13,7 @@ import time
 
 from groups import take_lease
 from manager import UNITS, Manager
-from nodes import HBCTL, add_both, check, run, run_tests, wait_for
+from nodes import HBCTL, add_both, check, run, run_tests, sets_up, wait_for
 from pages import blocks
 
 FOLLOWER = os.path.join(os.path.dirname(HBCTL), "hb-units")
@@ -79,9 +79,22 @@ def kill(number):
         os.kill(min(map(int, file)), number)
 
 
-def life_of_a_unit(a, b):
+def only(a, b, *services):
+    """Node a has these services, each with the unit of its name, and b knows it."""
+    for name in states(a):
+        a.do("service-del", {"name": name})
+    for name in services:
+        a.do("service-new", {"name": name, "unit": f"{name}.service"})
+    wait_for("the services", lambda: set(states(b)) == set(services))
+
+
+@sets_up
+def pair_is_up(a, b):
     add_both(a, b)
     manager.write("program", PROGRAM)
+
+
+def life_of_a_unit(a, b):
     with following(a):
         with news(b, "unknown no-follower", "unknown no-unit"):
             check("add", a.hbctl("service", "add", "app", "unit", "app.service"), (0, ""))
@@ -108,6 +121,8 @@ def systemd_restarts_the_unit(a, b):
     """A new follower finds the service. A maintenance hides the changes."""
     manager.write("app.service", SERVICE + "Restart=always\n")
     manager.call(b"Reload")
+    job("Start")
+    only(a, b, "app")
     check("without a follower", state(b), "unknown")
     with following(a):
         wait_for("up", lambda: state(b) == "up")
@@ -121,10 +136,11 @@ def systemd_restarts_the_unit(a, b):
             time.sleep(1)
             check("after the stop", state(b), "maintenance")
             a.do("service-set", {"name": "app", "state": "up"})
-    a.do("service-del", {"name": "app"})
 
 
 def alias_and_unit_without_a_process(a, b):
+    only(a, b)
+    manager.write("app.service", SERVICE)
     os.symlink("app.service", f"{UNITS}/alias.service")
     manager.write("all.service", "[Service]\nType=oneshot\nRemainAfterExit=yes\n"
                   "ExecStart=/bin/true\n")
@@ -145,11 +161,8 @@ def other_failures(a, b):
                   "ExecStart=/bin/sleep 1d\n")
     manager.write("calm.service", "[Service]\nExecStart=-/bin/sh -c 'sleep 1; exit 1'\n")
     manager.call(b"Reload")
-    for name in "bad", "alias", "all":
-        a.do("service-del", {"name": name})
+    only(a, b, "calm", "slow")
     a.do("service-new", {"name": "by-hand", "state": "up"})
-    for name in "calm", "slow":
-        a.do("service-new", {"name": name, "unit": f"{name}.service"})
     with following(a):
         wait_for("the states", lambda: states(b) ==
                  {"by-hand": "up", "calm": "stopped", "slow": "stopped"})
@@ -192,5 +205,5 @@ def a_fenced_slice_stays_dead(a, b):
     wait_for("the next start", lambda: os.path.getsize("/run/starts") == 2)
 
 
-sys.exit(run_tests((life_of_a_unit, systemd_restarts_the_unit, alias_and_unit_without_a_process,
-                    other_failures, a_fenced_slice_stays_dead)))
+sys.exit(run_tests((pair_is_up, life_of_a_unit, systemd_restarts_the_unit,
+                    alias_and_unit_without_a_process, other_failures, a_fenced_slice_stays_dead)))

@@ -23,7 +23,8 @@ import sys
 import time
 
 from attributes import ADDRESS, key, settings
-from nodes import HEADER, Netlink, Node, add_both, check, enter, run, run_tests, skip, wait_for
+from nodes import (HEADER, Netlink, Node, add_both, check, enter, run, run_tests, sets_up, skip,
+                   wait_for)
 
 COUNT = int(os.environ.get("COUNT", 20000))
 SEED = os.environ.get("SEED", str(random.randrange(2 ** 32)))
@@ -179,8 +180,12 @@ def checksum(data):
     return ~(total + (total >> 16)) & 0xffff
 
 
-def packets(a, b):
+@sets_up
+def pair_is_up(a, b):
     add_both(a, b)
+
+
+def packets(a, b):
     tun = open_tun(a)
     a.do("peer-new", {"name": "f", "path": [{"addr4": "10.0.9.2"}], "interval-us": 100000,
                       "auth": "none"})
@@ -248,4 +253,4 @@ def still_works(a, b):
 subprocess.run(("modprobe", "-q", "tun"), check=False)
 if not os.path.exists("/dev/net/tun"):
     skip("there is no TUN device here")
-sys.exit(run_tests((requests, packets, still_works)))
+sys.exit(run_tests((requests, pair_is_up, packets, still_works)))

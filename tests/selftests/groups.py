@@ -3,7 +3,7 @@
 #
 # A group of five or six nodes in each shape of partition. Every node holds a lease before.
 # The test checks who is told what, and that no lease returns. Its comments are the table in
-# Documentation/failover.rst.
+# Documentation/benchmarks/failover.rst.
 
 import itertools
 import os
@@ -107,6 +107,8 @@ def check_evidence(terms, events, leases):
 
 def partition(fleet, cut, *want):
     """Returns what `hbctl group` has said on the first node."""
+    if not fleet.sections:
+        set_group(fleet, len(want), FENCE)
     nodes = settle(fleet.nodes[:len(want)])
     leases = {node.name: take_lease(node) for node in nodes}
     time.sleep(0.2)

@@ -134,7 +134,8 @@ def holds(node):
 
 def test_election(fleet):
     """Each line of work has a number that is as high as all numbers before."""
-    script, conf, env, service = blocks("election")
+    _, conf, env, service = blocks("election")
+    script = read(f"{nodes.ROOT}/hbctl/examples/elect")
     work = f"{fleet.folder}/work"
     run("touch", work)
     # hb-etcd looks at the key between any two requests of the script.

@@ -4,7 +4,9 @@
 # named test_..., and ends with run_tests, which runs these functions in their order.
 # A function reports failures through check_eq and its kin, and goes on. `skip REASON
 # || return` skips a function. TESTS="NAME..." runs only these functions. Commands
-# that were passed to defer run when the file ends. Most tests use this pair of nodes:
+# that were passed to defer run when the file ends. After a failure, isolate.sh starts the
+# file again with the next function, so no function may need an earlier one, unless SETS_UP
+# names that one. Most tests use this pair of nodes:
 #
 #   +-------------------+           +-------------------+
 #   | A   node a        |           | B   node b        |
@@ -12,8 +14,12 @@
 #   +-------------------+           +-------------------+
 
 HERE=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+[[ ${HB_PROGRESS:-} || ! $0 -ef $HERE/${0##*/} ]] || exec "$HERE/isolate.sh" "$HERE/${0##*/}" "$@"
 TMP=$(mktemp -d)
-: "${O:=$HERE/../../build/selftests}"
+# An installed copy has the files of the project that the tests read.
+ROOT=$HERE/source
+[[ -d $ROOT ]] || ROOT=$HERE/../..
+: "${O:=$ROOT/build/selftests}"
 [[ -d $O ]] || O=$HERE
 PATH=$O:$PATH
 KSFT_SKIP=4
@@ -88,7 +94,7 @@ need_module()
 	[[ $EUID -eq 0 ]] || skip_all "only root may do this"
 	need ip tc jq fakepeer genl replay
 	HBCTL=${HBCTL:-$(command -v hbctl)}
-	[[ $HBCTL ]] || HBCTL=$HERE/../../build/hbctl/hbctl
+	[[ $HBCTL ]] || HBCTL=$ROOT/build/hbctl/hbctl
 	[[ -x $HBCTL ]] || skip_all "there is no hbctl here"
 	[[ ! -d /sys/module/hb ]] || return 0
 	[[ ! ${HB_KO:-} ]] || ! insmod "$HB_KO" || return 0
@@ -101,6 +107,7 @@ helper_module()
 {
 	local ko=${HB_KO%/kmod/hb.ko}/tests/selftests/modules/$1.ko
 	[[ -e $ko ]] || ko=${HB_KO%/hb.ko}/$1.ko
+	[[ -e $ko ]] || ko=$HERE/modules/$1.ko
 	[[ -e $ko ]] && echo "$ko"
 }
 
@@ -211,16 +218,28 @@ explain()
 	done
 }
 
+# progress NUMBER [NAME]: for isolate.sh
+progress()
+{
+	[[ ! ${HB_PROGRESS:-} ]] || echo "$1 ${#tests[@]} ${2:-}" > "$HB_PROGRESS"
+}
+
 run_tests()
 {
 	local n=0 name bad=0 all_skipped=1 tests
 	: "${TESTS:=${ALL_TESTS:-$(sed -n 's/^test_\([a-z0-9_]*\)()$/\1/p' "$0")}}"
 	read -rd '' -a tests <<< "$TESTS"
-	echo "KTAP version 1"
-	echo "1..${#tests[@]}"
+	((${HB_FIRST:-1} > 1)) || printf 'KTAP version 1\n1..%d\n' ${#tests[@]}
 	for name in "${tests[@]}"; do
 		! declare -F "test_$name" > /dev/null || name=test_$name
-		run_one "$name" $((++n))
+		if ((++n < ${HB_FIRST:-1})); then
+			[[ " ${SETS_UP:-} " != *" ${name#test_} "* ]] || "$name" > /dev/null 2>&1
+			continue
+		fi
+		progress $n "${name#test_}"
+		run_one "$name" $n
+		progress $((n + 1))
+		[[ ! ${HB_PROGRESS:-} || $bad${ALONE:-} == 0 ]] || break
 	done
 	((!bad)) || return 1
 	((!all_skipped)) || return $KSFT_SKIP

@@ -30,7 +30,7 @@ test_a_peer_dies_and_returns()
 	background "$TMP/follow" nsenter --net="/run/netns/$A" follow
 	background "$TMP/follow++" nsenter --net="/run/netns/$A" follow++
 	background "$TMP/follow.py" nsenter --net="/run/netns/$A" \
-		/usr/bin/python3 "$HERE/../../hbctl/libhb/examples/follow.py"
+		/usr/bin/python3 "$ROOT/hbctl/libhb/examples/follow.py"
 	expect
 	silence "$B"
 	expect "b is now down, reason: timeout"

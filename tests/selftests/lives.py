@@ -12,7 +12,7 @@ import sys
 import time
 
 from attributes import key
-from nodes import WAIT, check, index_of, run_tests, skip, wait_for
+from nodes import WAIT, check, index_of, run_tests, sets_up, skip, wait_for
 
 MS = 10 ** 6            # ns
 T, K = 500 * MS, 5      # interval and multiplier
@@ -376,6 +376,7 @@ def requests_leave_nothing(a, b):
     wait_for("all memory free", lambda: objects() < before + times / 2)
 
 
+@sets_up
 def link_local_addresses(a, b):
     for number, node in enumerate((a, b), 1):
         node.ip(f"addr add fe80::{number}/64 dev eth0 nodad")

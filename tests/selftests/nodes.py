@@ -2,7 +2,8 @@
 #
 # What the tests in Python share: two nodes with hbctl and the netlink client of the
 # kernel (YNL). That client knows hb only from Documentation/netlink/specs/hb.yaml. The
-# variable YNL names its folder, tools/net/ynl/pyynl of a kernel tree.
+# variable YNL names its folder, tools/net/ynl/pyynl of a kernel tree. An installed copy of
+# the tests has its own.
 #
 #   +-------------------+           +-------------------+
 #   | A   node a        |           | B   node b        |
@@ -12,6 +13,7 @@
 
 import contextlib
 import ctypes
+import importlib.util
 import json
 import os
 import queue
@@ -24,7 +26,15 @@ import time
 import traceback
 
 HERE = os.path.dirname(os.path.abspath(__file__))
-ROOT = os.path.dirname(os.path.dirname(HERE))
+if "HB_PROGRESS" not in os.environ and os.path.dirname(os.path.abspath(sys.argv[0])) == HERE:
+    os.execv(f"{HERE}/isolate.sh", (f"{HERE}/isolate.sh", os.path.abspath(sys.argv[0]),
+                                    *sys.argv[1:]))
+FIRST = int(os.environ.get("HB_FIRST", 1))      # the number of the first test, see isolate.sh
+# An installed copy has the files of the project that the tests read, and the helpers in C.
+INSTALLED = os.path.isdir(f"{HERE}/source")
+ROOT = f"{HERE}/source" if INSTALLED else os.path.dirname(os.path.dirname(HERE))
+HELPERS = HERE if INSTALLED else f"{ROOT}/build/selftests"
+YNL = os.environ.get("YNL") or f"{HERE}/pyynl"
 SPEC = os.path.join(ROOT, "Documentation/netlink/specs/hb.yaml")
 HBCTL = os.environ.get("HBCTL") or shutil.which("hbctl") or \
     os.path.join(ROOT, "build/hbctl/hbctl")
@@ -44,9 +54,17 @@ def skip(reason):
     sys.exit(4)
 
 
-if "YNL" not in os.environ:
+class Skip(Exception):
+    """One test cannot run here, for this reason."""
+
+
+if not os.path.isdir(YNL):
     skip("YNL does not name tools/net/ynl/pyynl of a kernel tree")
-sys.path.append(os.environ["YNL"])
+if not os.path.exists(HBCTL):
+    skip("there is no hbctl here")
+if not importlib.util.find_spec("yaml"):
+    skip("there is no python3-yaml here")
+sys.path.append(YNL)
 from lib.ynl import NlError, Netlink, SpaceAttrs, YnlFamily  # noqa: E402, see above
 
 # To name the attribute of an error, this client looks for the values around it. It does
@@ -78,11 +96,19 @@ def enter(space):
             raise OSError(ctypes.get_errno(), space)
 
 
+def load_helper(name):
+    """Load a module of the folder `modules`."""
+    beside = os.path.dirname(os.environ.get("HB_KO", ""))
+    for folder in beside.replace("/kmod", "/tests/selftests/modules"), f"{HERE}/modules":
+        if os.path.exists(f"{folder}/{name}.ko"):
+            return run("insmod", f"{folder}/{name}.ko")
+    raise Skip(f"there is no {name}.ko here")
+
+
 @contextlib.contextmanager
 def stalls():
     """Yields a function that stops a CPU, or "all", for some milliseconds."""
-    folder = os.path.dirname(os.environ["HB_KO"])
-    run("insmod", folder.replace("/kmod", "/tests/selftests/modules") + "/hb_stall.ko")
+    load_helper("hb_stall")
     try:
         with open("/sys/module/hb_stall/parameters/stall", "wb", buffering=0) as file:
             yield lambda cpu, ms: file.write(f"{cpu} {ms}".encode())
@@ -114,6 +140,8 @@ class Node:
     @staticmethod
     def load():
         if not os.path.isdir("/sys/module/hb"):
+            if not os.environ.get("HB_KO"):
+                skip("module hb is not loaded, HB_KO does not name it")
             run("insmod", os.environ["HB_KO"])
         Node.family = Node.family or YnlFamily(SPEC, schema="")
 
@@ -249,32 +277,64 @@ def add_both(a, b, **attrs):
              a.peer("b")["state"] == b.peer("a")["state"] == "up")
 
 
+def sets_up(test):
+    """Marks a test whose result later tests need. It runs again when the file starts again."""
+    test.sets_up = True
+    return test
+
+
+def progress(*words):
+    """For isolate.sh"""
+    if "HB_PROGRESS" in os.environ:
+        with open(os.environ["HB_PROGRESS"], "w", encoding="utf-8") as file:
+            print(*words, file=file)
+
+
+def passes(number, name, test, nodes):
+    """Run one test, and print its result."""
+    try:
+        test(*nodes)
+    except Skip as reason:
+        name += f" # SKIP {reason}"
+    except Exception:
+        said = traceback.format_exc().splitlines()
+        for node in nodes:
+            said += [f"{node.name}:"] + node.hbctl("events")[1].splitlines()[-12:]
+        print("#", "\n# ".join(said))
+        print(f"not ok {number} {name}", flush=True)
+        return False
+    print(f"ok {number} {name}", flush=True)
+    return True
+
+
 def run_tests(tests, prepare=None):
-    """Run functions, or pairs of a name and a function, with two nodes; the exit code."""
+    """Run functions, or pairs of a name and a function, with two nodes; the exit code. After a
+    failure, isolate.sh starts the file again with the next test. TESTS="NAME..." runs only these
+    tests, and those that set something up."""
     if os.geteuid():
         skip("only root may do this")
     if prepare:
         prepare()
     Node.load()
+    tests = [test if isinstance(test, tuple) else (test.__name__, test) for test in tests]
+    if wanted := os.environ.get("TESTS", "").split():
+        tests = [(name, test) for name, test in tests if name in wanted or hasattr(test, "sets_up")]
     nodes, bad = [], 0
     try:
         for name in "ab":
             nodes.append(Node(name))
         plug(*nodes)
-        tests = [test if isinstance(test, tuple) else (test.__name__, test)
-                 for test in tests]
-        print(f"KTAP version 1\n1..{len(tests)}")
-        for number, (name, test) in enumerate(tests, 1):
-            try:
+        if FIRST == 1:
+            print(f"KTAP version 1\n1..{len(tests)}", flush=True)
+        for _, test in tests[:FIRST - 1]:
+            if hasattr(test, "sets_up"):
                 test(*nodes)
-            except Exception:
-                bad = 1
-                said = traceback.format_exc().splitlines()
-                for node in nodes:
-                    said += [f"{node.name}:"] + node.hbctl("events")[1].splitlines()[-12:]
-                print("#", "\n# ".join(said))
-                print("not ", end="")
-            print(f"ok {number} {name}", flush=True)
+        for number, (name, test) in enumerate(tests[FIRST - 1:], FIRST):
+            progress(number, len(tests), name)
+            bad |= not passes(number, name, test, nodes)
+            progress(number + 1, len(tests))
+            if "HB_PROGRESS" in os.environ and (bad or os.environ.get("ALONE")):
+                break
     finally:
         for node in nodes:
             node.close()

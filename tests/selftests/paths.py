@@ -13,7 +13,7 @@ import sys
 import time
 
 from attributes import key
-from nodes import Node, check, index_of, plug, run, run_tests, stalls, wait_for
+from nodes import Node, check, index_of, plug, run, run_tests, sets_up, stalls, wait_for
 
 SHORT = {"auth": "none", "interval-us": 10000, "multiplier": 3}
 
@@ -50,6 +50,7 @@ def meet(a, b):
     up((a, "b"), (b, "a"))
 
 
+@sets_up
 def second_cable(a, b):
     plug(a, b, "eth1", 1)
     for node in (a, b):

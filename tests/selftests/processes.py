@@ -13,10 +13,10 @@ import subprocess
 import sys
 import time
 
-from nodes import add_both, check, enter, run_tests, wait_for
+from nodes import HELPERS, add_both, check, enter, run_tests, sets_up, wait_for
 
 DEVICE = "/dev/hb/service"
-MORTAL = os.path.join(os.path.dirname(__file__), "../../build/selftests/mortal")
+MORTAL = f"{HELPERS}/mortal"
 NOBODY = 65534
 DETECT = 50             # ms
 KEEP = "exec sleep 1000"
@@ -50,6 +50,10 @@ class Process:
         with contextlib.suppress(ProcessLookupError):
             os.kill(self.pid, signo)
         return self.wait()
+
+    def wait_for_child(self):
+        wait_for("a child", lambda: not subprocess.call(("pgrep", "-P", str(self.pid)),
+                                                        stdout=subprocess.DEVNULL))
 
     def end_children(self):
         os.killpg(self.pid, signal.SIGKILL)
@@ -125,9 +129,13 @@ def exited_before_its_children(a, b, process):
 ## Tests
 
 
-def service_ends_with_its_process(a, b):
+@sets_up
+def pair_is_up(a, b):
     check("a node without services", error_of(serve(a)), "ENOENT")
     add_both(a, b)
+
+
+def service_ends_with_its_process(a, b):
     add(a)
     becomes(b, "stopped")
     for how, reason in ((lambda fd: os._exit(0), "none"), (lambda fd: os._exit(7), "error"),
@@ -174,6 +182,7 @@ def a_child_shares_the_memory(a, b):
     os.mkfifo("/run/hang")
     process = serve(a, lambda fd: os.posix_spawn("/bin/true", ["true"], {}, file_actions=[
         (os.POSIX_SPAWN_OPEN, 0, "/run/hang", os.O_RDONLY, 0)]))
+    process.wait_for_child()
     time.sleep(2)
     process.end()
     becomes(b, "exited")
@@ -192,8 +201,8 @@ def signals(a, b):
         signal.setitimer(signal.ITIMER_REAL, 50e-6, 50e-6)
         os.write(fd, b"pg")
         signal.setitimer(signal.ITIMER_REAL, 0)
-        ready()
         os.fork()
+        ready()
         signal.pause()
     for _ in range(10):
         process = Process(a, work)
@@ -240,6 +249,7 @@ def new_program(a, b):
         os.set_inheritable(fd, True)
         os.execlp("sh", "sh", "-c", f"sleep 1000 & echo >&{fd} && {KEEP}")
     process = serve(a, keep)
+    process.wait_for_child()
     time.sleep(1)
     check("state", (state(b), state(a)), ("up", "up"))
     process.end()
@@ -392,6 +402,6 @@ def no_module_no_file(_a, _b):
 
 
 sys.exit(run_tests((
-    service_ends_with_its_process, children_live_on, signals, frozen, new_program,
+    pair_is_up, service_ends_with_its_process, children_live_on, signals, frozen, new_program,
     any_program, who_may_report, too_often, all_at_once, maintenance, removed_service,
     a_child_shares_the_memory, module_stays, no_module_no_file)))

@@ -8,11 +8,11 @@ import os
 import sys
 import tempfile
 
-from nodes import HBCTL, ROOT, check, run
+from nodes import HBCTL, HELPERS, check, run
 from promptly import (COMMAND, MS, PROGRAM, Program, S, change, check_time, hbctl, main, meet,
                       now, service, sleep, state)
 
-FOLLOW = f"{ROOT}/build/selftests/follow"
+FOLLOW = f"{HELPERS}/follow"
 PAUSES = (30 * MS, 170 * MS, 610 * MS)
 
 

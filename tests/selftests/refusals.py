@@ -20,8 +20,7 @@ import tempfile
 import time
 
 from attributes import OF_A_PATH, key
-from nodes import HBCTL, ROOT, NlError, Node, add_both, check, enter, run_tests, \
-    wait_for
+from nodes import FIRST, HBCTL, ROOT, NlError, Node, Skip, add_both, check, enter, run_tests, sets_up, wait_for
 
 AT = [{"addr4": "10.0.0.9"}]
 NOBODY = 65534
@@ -82,6 +81,7 @@ def needs_privilege(op):
     return "uns-admin-perm" in op.yaml.get("flags", ())
 
 
+@sets_up
 def pair_is_up(a, b):
     add_both(a, b)
     for name in ("c", "gone"):
@@ -563,6 +563,8 @@ def privileges_of_hbctl(a, _b):
 
 
 def every_text_has_a_test(_a, _b):
+    if FIRST > 1 or "TESTS" in os.environ:
+        raise Skip("not all tests before this one have run and passed")
     texts = set()
     for path in glob.glob(os.path.join(ROOT, "kmod/**/*.c"), recursive=True):
         with open(path, encoding="utf-8") as source:

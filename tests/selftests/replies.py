@@ -7,7 +7,7 @@
 import sys
 import time
 
-from nodes import add_both, check, run_tests, wait_for
+from nodes import add_both, check, run_tests, sets_up, wait_for
 
 # hbctl names these in another way.
 NAMES = {"path": "paths", "addr4": "addr", "addr6": "addr", "type": "event"}
@@ -58,6 +58,7 @@ def compare(where, ask, node, *words):
     agree(where, before, shown, after)
 
 
+@sets_up
 def pair_lives(a, b):
     """With a death, a return and lost beats in its past."""
     add_both(a, b, multiplier=5)

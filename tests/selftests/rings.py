@@ -14,7 +14,7 @@ import time
 
 from crowd import Crowd, write
 from groups import news
-from nodes import HBCTL, Node, check
+from nodes import HBCTL, Node, check, sets_up
 from terminal import Terminal
 
 COUNT = int(os.environ.get("NODES", 24))
@@ -51,6 +51,7 @@ def count(seen):
     return kinds
 
 
+@sets_up
 def test_eight_peers(crowd):
     write(crowd.file, f"[Cluster]\nKey={crowd.keys[0]}\nWatch=ring 8\nMembers=serf\n"
           f"Interval={T}s\nMultiplier={K}\n")

@@ -13,7 +13,7 @@ import struct
 import sys
 import time
 
-from nodes import HEADER, ROOT, add_both, check, enter, run_tests, wait_for
+from nodes import HEADER, HELPERS, add_both, check, enter, run_tests, wait_for
 
 KEPT = 64               # services, and changes, that a node keeps
 STATES = ("up", "frozen", "exited", "failed", "stopped", "maintenance")
@@ -64,6 +64,7 @@ def meet(a, b):
 
 
 def peers_learn(a, b):
+    meet(a, b)
     since, at_home = next_event(b), next_event(a)
     a.do("service-new", {"name": "pg"})
     a.do("service-new", {"name": "web", "state": "up"})
@@ -93,6 +94,8 @@ def units_and_ages(a, b):
         wait_for(want, lambda: find(b))
         return [find(node)[0]["since-ns"] for node in (a, b)]
 
+    meet(a, b)
+    a.do("service-new", {"name": "pg", "state": "up"})
     a.do("service-new", {"name": "u", "unit": "u.service"})
     shows("unknown", "no-follower")
     with a.silent():
@@ -112,7 +115,7 @@ def units_and_ages(a, b):
 
 def libhb_agrees(a, b):
     """Each function of libhb(3) says what the kernel says. Node a has one service."""
-    lib = ctypes.CDLL(f"{ROOT}/build/selftests/libhb/usr/lib/libhb.so.0")
+    lib = ctypes.CDLL(f"{HELPERS}/libhb/usr/lib/libhb.so.0")
     pointer = ctypes.POINTER(ctypes.c_char)
     lib.hb_open.restype = lib.hb_next_service.restype = lib.hb_next_peer.restype = pointer
 
@@ -129,7 +132,9 @@ def libhb_agrees(a, b):
                 get(f"event_{name}", event) for name in
                 "type peer state service service_state silence_ns realtime_ns".split()))
 
-    a.do("service-new", {"name": "job"})
+    meet(a, b)
+    for name in "pg", "job":
+        a.do("service-new", {"name": name})
     enter(f"/run/netns/{a.space}")
     conn, fd = lib.hb_open(), lib.hb_service_open(b"job")
     errors = [-lib.hb_service_open(name) for name in (b"job", b"none")]
@@ -293,8 +298,8 @@ def change(number, slot, state, name=b"", reason=0, age_us=0):
     return struct.pack(">QQBBBB", number, age_us, slot, state, reason, len(name)) + name
 
 
-def contradictions(a, b):
-    """A peer whose news make no sense is alive, but its news are ignored."""
+def meet_fake(a, b):
+    """The fake is the only peer of b, and nobody has services."""
     forget(a, b)
     for node in a, b:
         node.do("peer-del", {"all": True})
@@ -305,6 +310,12 @@ def contradictions(a, b):
     fake.beat()
     wait_for("up", lambda: b.peer("fake")["state"] == "up")
     fake.hear()
+    return fake
+
+
+def contradictions(a, b):
+    """A peer whose news make no sense is alive, but its news are ignored."""
+    fake = meet_fake(a, b)
     known = struct.pack(">Q", 0)
     fake.beat(known + change(1, 5, UP, b"pg") + change(2, 6, 200, b"new", 100, 2 ** 64 - 1))
     # A later version may have more states.
@@ -340,9 +351,7 @@ def contradictions(a, b):
 
 def answers_have_news(a, b):
     """An answer makes b up, so it has the news. It acknowledges nothing of another session."""
-    fake = Fake(a)
-    fake.seq = 1000
-    fake.hear()
+    fake = meet_fake(a, b)
     fake.beat()
     b.do("service-new", {"name": "postgres"})
     fake.beat(ask=78)
@@ -352,10 +361,11 @@ def answers_have_news(a, b):
     fake.socket.close()
 
 
-def a_new_life_need_not_ask(a, _b):
+def a_new_life_need_not_ask(a, b):
     """A peer knew the services of b, and has restarted."""
-    fake = Fake(a)
-    fake.seq = 2000
+    fake = meet_fake(a, b)
+    b.do("service-new", {"name": "postgres"})
+    wait_for("the news", fake.hear)
     while fake.hear():
         fake.beat()
     fake.beat(ask=79)
@@ -380,7 +390,6 @@ def same_bytes(a, b):
         wait_for("news", lambda: length() > HEADER.size)
         learn(b, "a", {"pg": "up"})
         wait_for("no news", lambda: length() == length() == length() == HEADER.size)
-    meet(a, b)
 
 
 sys.exit(run_tests((

@@ -9,7 +9,7 @@ import time
 
 from crowd import write
 from groups import FENCE, main, news, set_group, take_lease
-from nodes import stalls
+from nodes import skip, stalls
 
 
 def late_ms(fleet, standby):
@@ -32,4 +32,6 @@ def test_another_cpu_fences(fleet):
     assert helped < 100 < alone
 
 
+if os.cpu_count() < 2 or not os.environ.get("HB_ICOUNT"):
+    skip("this needs two CPUs in virtual time (tests/guest/run --smp 2 --icount)")
 sys.exit(main(3, globals()))

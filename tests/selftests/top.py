@@ -9,7 +9,7 @@ import subprocess
 import sys
 import time
 
-from nodes import HBCTL, ROOT, Node, add_both, check, plug, run_tests, wait_for
+from nodes import HBCTL, ROOT, Node, add_both, check, plug, run_tests, sets_up, wait_for
 from terminal import Terminal
 
 OFF = {"name": "aa-off", "path": [{"addr4": "10.0.0.3"}], "auth": "none", "enabled": 0}
@@ -41,10 +41,14 @@ def shows(terminal, *texts):
                       all(text in "\n".join(lines) for text in texts))
 
 
-def problems_come_first(a, b):
+@sets_up
+def three_peers(a, b):
     add_both(a, b)
     a.do("peer-new", OFF)
     a.do("peer-new", {**OFF, "name": "zz-new", "enabled": 1})
+
+
+def problems_come_first(a, b):
     with top(a) as terminal:
         order(terminal, "zz-new", "aa-off", "b")
         with b.silent():
@@ -149,7 +153,7 @@ def the_module_can_go_and_return(a, _b):
         shows(terminal, "no peers")
 
 
-sys.exit(run_tests([problems_come_first, keys_sort_and_filter, it_fits_any_terminal,
+sys.exit(run_tests([three_peers, problems_come_first, keys_sort_and_filter, it_fits_any_terminal,
                     it_scrolls_to_the_last_peer, it_needs_no_colours, loss_counts_on_all_paths,
                     broken_services_come_first, the_demo_stops_nodes,
                     the_module_can_go_and_return]))

@@ -95,6 +95,7 @@ test_events_are_all_sent()
 		sort | comm -23 - "$TMP/sent")" ""
 }
 
+SETS_UP=life_is_traced
 need_module
 need_netem
 [[ -d $TRACING/events/hb ]] || skip_all "this kernel has no tracepoints"

@@ -3,7 +3,7 @@
 # What the nodes of a cluster reported, against what was done to them.
 #
 # - A node reports every silence that is long enough, within the bound of "Ruling out local
-#   stalls" in Documentation/networking/hb.rst.
+#   stalls" in Documentation/networking/hb-detection.rst.
 # - A node reports a peer as gone only if one of the two could not hear K beats of the other
 #   one, or if the peer has gone. With two networks this has to be so in both of them.
 # - A path fails if and only if its network does.

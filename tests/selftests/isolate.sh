@@ -1,0 +1,91 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# isolate.sh FILE [ARG...]: run a test file so that it spoils neither the machine nor other
+# tests. Each file of this folder starts itself this way.
+#
+# The file gets an empty /run and /etc/hb, and all its processes end with it. When a test fails,
+# crashes or takes longer than the timeout in `settings` (or TIMEOUT), the file starts again with
+# the next test, and with a freshly loaded module. ALONE=1 does so after every test, which shows
+# whether a test needs the tests before it.
+#
+# HB_FIRST tells the file the number of its first test. The file keeps one line in the file
+# HB_PROGRESS: the number of the next result, the number of tests, and the test that runs.
+
+HERE=$(dirname "$0")
+KSFT_SKIP=4
+
+skip()
+{
+	printf 'KTAP version 1\n1..0 # SKIP %s\n' "$1"
+	exit $KSFT_SKIP
+}
+
+# shellcheck disable=SC2016 # the inner shell expands
+attempt()
+{
+	HB_FIRST=$first HB_PROGRESS=$progress timeout --kill-after 30 "$timeout" unshare --mount sh -c '
+		mount -t tmpfs -o mode=755 tmpfs /run || exit
+		[ ! -d /etc/hb ] || mount -t tmpfs -o mode=755 tmpfs /etc/hb || exit
+		exec "$@"' sh "$@" &
+	wait $! 2> /dev/null
+}
+
+# A daemon leaves its process group, but keeps its environment.
+end_processes()
+{
+	local left
+	while left=$(grep -lsxzF "HB_PROGRESS=$progress" /proc/[0-9]*/environ); [[ $left ]]; do
+		# shellcheck disable=SC2086 # numbers
+		kill -KILL ${left//[^0-9$'\n']/} 2> /dev/null
+	done
+}
+
+# The next attempt loads them again, with their default parameters. A fence holds hb until the
+# kernel has removed the namespace of the fence, and the kernel does this in the background.
+unload_modules()
+{
+	local module tries
+	for module in hb_stall hb_panic hb_delay ${HB_KO:+hb}; do
+		for ((tries = 0; tries < 100; tries++)); do
+			[[ -d /sys/module/$module ]] || break
+			rmmod "$module" 2> /dev/null || sleep 0.1
+		done
+	done
+}
+
+[[ $EUID -eq 0 ]] || skip "only root may do this"
+if [[ -d /sys/module/hb && $("${HBCTL:-hbctl}" -j peer show 2> /dev/null) == *'"name"'* ]]; then
+	skip "this machine has peers, and the tests would unload its module"
+fi
+[[ ${HB_KO:-} ]] || HB_KO=$(modinfo -n hb 2> /dev/null)
+[[ ! -e $HB_KO ]] || export HB_KO
+# shellcheck source-path=SCRIPTDIR
+. "$HERE/settings"
+timeout=${TIMEOUT:-$timeout}
+progress=$(mktemp)
+trap 'end_processes; rm "$progress"' EXIT
+trap 'exit 1' TERM INT HUP
+
+first=1 status=$KSFT_SKIP
+while :; do
+	: > "$progress"
+	attempt "$@"
+	code=$?
+	end_processes
+	[[ $code -ne 124 ]] || echo "# timeout after $timeout s"
+	read -r first total running < "$progress"
+	if [[ $running ]]; then
+		echo "# the test has ended the file, with exit code $code"
+		echo "not ok $((first++)) $running"
+		code=1
+	fi
+	case $status,$code in
+	*,"$KSFT_SKIP") ;;
+	"$KSFT_SKIP",* | 0,*) status=$code ;;
+	esac
+	[[ $first && $first -le $total ]] || break
+	unload_modules
+done
+[[ $status -eq 0 || $status -eq $KSFT_SKIP ]] || unload_modules
+exit "$status"
