@@ -4,12 +4,11 @@
 # A peer that is not up explains itself: hb says what keeps it from answering, asks it less
 # and less often, and reports a peer that does not return from a reboot.
 
-import os
 import sys
 import time
 
-from nodes import (BEAT, GOODBYE, FakePeer, add_both, check, index_of, run, run_tests, stalls,
-                   wait_for)
+from nodes import (BEAT, GOODBYE, FakePeer, add_both, check, index_of, run, run_tests, sets_up,
+                   stalls, wait_for)
 
 REBOOT, DEVICE = 3, 13                          # include/uapi/linux/hb.h
 KEY = [{"slot": 1, "secret": bytes([byte] * 32)} for byte in (1, 2)]
@@ -29,9 +28,13 @@ def nobody_is_there(a, _b):
         a.do("peer-del", {"all": True})
 
 
-def the_nodes_disagree(a, b):
+@sets_up
+def names(a, b):
     for node in (a, b):
         node.do("node-set", {"name": node.name})
+
+
+def the_nodes_disagree(a, b):
     for for_a, for_b, at_a, at_b in (
             ({"name": "b", "key": KEY[:1]}, {"name": "a", "key": KEY[1:]}, "key", "key"),
             ({"name": "b", "key": KEY[:1]}, {"name": "a", "auth": "none"}, "unsigned", "signed"),
@@ -47,8 +50,8 @@ def the_nodes_disagree(a, b):
 
 def two_addresses_are_refused(a, b):
     """hb remembers a reason for each."""
-    for node, names, number in (a, "xy", 2), (b, "az", 1):
-        for name, path in zip(names, ({"addr4": f"10.0.0.{number}"},
+    for node, peers, number in (a, "xy", 2), (b, "az", 1):
+        for name, path in zip(peers, ({"addr4": f"10.0.0.{number}"},
                                       {"addr6": f"fd00::{number}"})):
             node.do("peer-new", {"name": name, "path": [path], "auth": "none"})
     wait_for("both reasons", lambda: [peer["path"][0].get("obstacle") for peer in a.peers()] ==
@@ -76,11 +79,17 @@ def the_device_is_in_a_vrf(a, b):
     a.ip("link del red")
     for node in (a, b):
         node.do("peer-del", {"all": True})
+
+
+def make_room_for_a_fake(*nodes):
+    for node in nodes:
+        node.do("peer-del", {"all": True})
         node.do("node-set", {"port": 7000})
 
 
 def a_silent_peer_is_asked_less_often(a, b):
     """After 10 s once a second, and soon when it answers."""
+    make_room_for_a_fake(a, b)
     a.do("peer-new", {"name": "b", "path": [{"addr4": "10.0.0.2", "port": 7694}],
                       "auth": "none", "interval-us": 10000, "multiplier": 255})
     time.sleep(10.5)
@@ -97,7 +106,7 @@ def a_silent_peer_is_asked_less_often(a, b):
 def a_peer_that_reboots_is_expected_back(a, b):
     """Also if its shutdown stops the network first. A longer maintenance gives it more time."""
     for reason, maintenance in (REBOOT, 0), (DEVICE, 0), (REBOOT, 9000000):
-        a.do("peer-del", {"name": "b"})
+        make_room_for_a_fake(a, b)
         fake = FakePeer(b)
         a.do("peer-new", {"name": "b", "path": [{"addr4": "10.0.0.2", "port": 7694}],
                           "auth": "none", "multiplier": 255, "return-within-us": 2000000})
@@ -136,9 +145,7 @@ def the_key_fits_a_new_name(a, b):
     wait_for("up", lambda: a.peer("b")["state"] == "up")
 
 
-# A stall hangs the debug kernel, so that test needs virtual time.
-sys.exit(run_tests((nobody_is_there, the_nodes_disagree, two_addresses_are_refused,
+sys.exit(run_tests((nobody_is_there, names, the_nodes_disagree, two_addresses_are_refused,
                     the_device_is_in_a_vrf, a_silent_peer_is_asked_less_often,
-                    a_peer_that_reboots_is_expected_back,
-                    *([a_short_stall_is_an_excuse] if os.environ.get("HB_ICOUNT") else []),
+                    a_peer_that_reboots_is_expected_back, a_short_stall_is_an_excuse,
                     the_key_fits_a_new_name)))

@@ -14,13 +14,16 @@
 #include <linux/netdevice.h>
 #include <linux/smp.h>
 #include <linux/timekeeping.h>
+#ifdef CONFIG_UML
+#include <linux/time-internal.h>
+#endif
 
 #define HB_STALL_MAX_MS	10000
 
 /* By the clock: a delay alone counts loops, and was calibrated at boot, where a
  * busy host makes it too short, by half and more. An emulator runs an empty
- * loop 20 times faster than udelay(). In simulated time, only delays move the
- * clock.
+ * loop 20 times faster than udelay(). In simulated time the clock stands still
+ * while interrupts are off, unless it is told to move.
  */
 static void hb_stall_us(unsigned int us)
 {
@@ -28,8 +31,10 @@ static void hb_stall_us(unsigned int us)
 	unsigned int i;
 
 	while (ktime_get_ns() < end) {
-		if (IS_ENABLED(CONFIG_UML))
-			ndelay(10000);
+#ifdef CONFIG_UML_TIME_TRAVEL_SUPPORT
+		if (time_travel_mode != TT_MODE_OFF)
+			time_travel_ndelay(10000);
+#endif
 		for (i = 0; i < 1000; i++)
 			barrier();
 		/* The emulator runs the other CPUs now. */
