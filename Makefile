@@ -13,10 +13,12 @@ help:
 	@echo 'make deb         build Debian packages'
 	@echo 'make demo        stop nodes in a virtual machine, and watch (INTERVAL=1ms)'
 	@echo 'make shell       open a shell in such a virtual machine'
-	@echo 'make check       run this after every edit: 20 seconds'
-	@echo 'make test        run this before every commit: 5 minutes'
-	@echo 'make test-ci     the other tests that CI runs: 20 minutes'
-	@echo 'make test-full   everything, before a release: hours'
+	@echo 'make check       run this after every edit'
+	@echo 'make test        run this before every commit'
+	@echo 'make test-ci     the other tests that CI runs'
+	@echo 'make test-full   everything, before a release'
+	@echo 'make selftests-install INSTALL_PATH=FOLDER'
+	@echo '                 install the selftests for run_kselftest.sh, to test a spare machine'
 	@echo 'make bench       measure hb next to other failure detectors'
 	@echo 'make regen       generate the netlink files from the YAML specification'
 	@echo 'make clean       remove what was built here, but not ~/.cache/hb'
@@ -49,6 +51,10 @@ shell:
 check test test-ci test-full:
 	@tests/run $@
 
+selftests-install:
+	@tests/kselftest/install $(or $(INSTALL_PATH),$(error name a folder with INSTALL_PATH=)) \
+		KDIR=$(KDIR)
+
 bench:
 	@tests/bench/run
 
@@ -61,4 +67,4 @@ clean:
 	cd kmod && $(RM) *.o *.ko *.mod *.mod.c .*.cmd */*.o */.*.cmd
 
 .PHONY: all help modules modules_install hbctl install deb demo shell \
-	check test test-ci test-full bench regen clean
+	check test test-ci test-full selftests-install bench regen clean

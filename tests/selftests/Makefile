@@ -1,11 +1,69 @@
 # SPDX-License-Identifier: GPL-2.0
-# Builds the C helpers into O, ../../build/selftests by default; run_tests runs
-# all tests, or those of TESTS="a.sh b.sh", on this machine.
+# The kselftest collection of hb. KSRC names the source of a kernel, for kselftest's own rules;
+# tests/kselftest/install uses them. Without KSRC, this only builds the C helpers into O,
+# ../../build/selftests by default, and run_tests runs all tests, or those of TESTS="a.sh b.sh".
 
-O	?= $(CURDIR)/../../build/selftests
+# The other tests of this folder start servers such as systemd and etcd, and need a guest.
+TEST_PROGS += act.py
+TEST_PROGS += auth.sh
+TEST_PROGS += basic.sh
+TEST_PROGS += cards.py
+TEST_PROGS += changes.py
+TEST_PROGS += cluster.py
+TEST_PROGS += damping.sh
+TEST_PROGS += doctor.sh
+TEST_PROGS += dumps.py
+TEST_PROGS += events.sh
+TEST_PROGS += faults.py
+TEST_PROGS += fences.py
+TEST_PROGS += fleet.py
+TEST_PROGS += flood.sh
+TEST_PROGS += fuzz.py
+TEST_PROGS += goodbye.sh
+TEST_PROGS += groups.py
+TEST_PROGS += hop.sh
+TEST_PROGS += ipv6.sh
+TEST_PROGS += isolated.sh
+TEST_PROGS += libhb.sh
+TEST_PROGS += lives.py
+TEST_PROGS += maintenance.sh
+TEST_PROGS += memory.sh
+TEST_PROGS += neigh.sh
+TEST_PROGS += netns.sh
+TEST_PROGS += packets.py
+TEST_PROGS += paths.py
+TEST_PROGS += processes.py
+TEST_PROGS += prompt_act.py
+TEST_PROGS += prompt_cards.py
+TEST_PROGS += prompt_groups.py
+TEST_PROGS += prompt_peers.py
+TEST_PROGS += prompt_services.py
+TEST_PROGS += prompt_timing.py
+TEST_PROGS += prompt_tools.py
+TEST_PROGS += races.sh
+TEST_PROGS += refusals.py
+TEST_PROGS += replay.sh
+TEST_PROGS += replies.py
+TEST_PROGS += restart.sh
+TEST_PROGS += services.py
+TEST_PROGS += settings.py
+TEST_PROGS += shortage.sh
+TEST_PROGS += silence.py
+TEST_PROGS += storm.sh
+TEST_PROGS += stuck.py
+TEST_PROGS += timing.sh
+TEST_PROGS += tool.sh
+TEST_PROGS += top.py
+TEST_PROGS += trace.sh
+TEST_PROGS += unload.sh
+TEST_PROGS += verdict.sh
 
+TEST_FILES := attributes.py crowd.py isolate.sh lib.sh nodes.py pages.py promptly.py terminal.py
 TEST_GEN_FILES := fakepeer flood genl mortal replay follow follow++ serve
-TARGETS	:= $(TEST_GEN_FILES:%=$(O)/%)
+TEST_GEN_MODS_DIR := modules
+
+O	?= $(or $(OUTPUT),$(CURDIR)/../../build/selftests)
+HELPERS	:= $(TEST_GEN_FILES:%=$(O)/%)
 
 HEADERS	:= $(CURDIR)/include/linux/build_bug.h \
 	$(CURDIR)/../../kmod/wire/proto.h $(CURDIR)/../../include/uapi/linux/hb.h
@@ -22,7 +80,19 @@ else
 Q := @
 endif
 
-all: $(TARGETS)
+ifdef KSRC
+TEST_GEN_FILES += libhb pyynl source
+OVERRIDE_TARGETS := 1
+include $(KSRC)/tools/testing/selftests/lib.mk
+else
+all: $(HELPERS)
+
+run_tests: all
+	$(Q)O=$(O) TESTS= $(CURDIR)/run.sh $(TESTS)
+
+clean:
+	$(Q)rm -f $(HELPERS)
+endif
 
 $(O)/genl: HB_CPPFLAGS += $(shell pkg-config --cflags libnl-genl-3.0)
 $(O)/genl: LIBS := $(shell pkg-config --libs libnl-genl-3.0)
@@ -49,13 +119,15 @@ $(O)/follow $(O)/follow++ $(O)/serve: $(O)/libhb
 		$$(PKG_CONFIG_SYSROOT_DIR=$(O)/libhb PKG_CONFIG_LIBDIR=$(O)/libhb/usr/lib/pkgconfig \
 			pkg-config --cflags --libs libhb)
 
+# The kernel's netlink client, and the files of the project that the tests read
+$(O)/pyynl: | $(O)
+	$(Q)cp -r $(KSRC)/tools/net/ynl/pyynl $@
+
+$(O)/source: | $(O)
+	$(Q)cd $(CURDIR)/../.. && rsync -aR Documentation/netlink/specs Documentation/*.rst \
+		kmod/*.c kmod/*/*.c hbctl/libhb/examples tests/demo $@
+
 $(O):
 	$(Q)mkdir -p $@
 
-run_tests: all
-	$(Q)O=$(O) TESTS= $(CURDIR)/run.sh $(TESTS)
-
-clean:
-	$(Q)rm -f $(TARGETS)
-
-.PHONY: all run_tests clean
+.PHONY: all run_tests clean $(O)/source
