@@ -40,11 +40,13 @@ data=(/etc/iproute2 /usr/share/iproute2 /usr/lib/tc /lib/terminfo /usr/share/ter
 # copy_libraries ROOT FILE...: that these need
 copy_libraries()
 {
-	local root=$1 library
+	local root=$1 library needs
 	shift
-	# it fails if one of them is static
-	{ ldd "$@" 2> /dev/null || :; } | sed -n 's|^[^/]*\(/[^ ]*\) (0x.*|\1|p' |
-		sort -u | while read -r library; do
+	# ldd fails for a static program or a data file, and names such a file.
+	needs=$(LC_ALL=C ldd "$@" 2>&1) || :
+	! grep -vE '\(0x[0-9a-f]+\)$|:$|not a dynamic exec|statically linked|execution permission|not regular' \
+		<<< "$needs" >&2 || die "ldd does not find all libraries for the guest"
+	sed -n 's|^[^/]*\(/[^ ]*\) (0x.*|\1|p' <<< "$needs" | sort -u | while read -r library; do
 		library=${library#/usr}
 		mkdir -p "$root/usr${library%/*}"
 		cp -L "$library" "$root/usr$library"
@@ -161,7 +163,7 @@ project_part()
 	cp "$job" "$root/job"
 	[[ ! -f $built/kmod/hb.ko ]] ||
 		cp "$built"/{kmod/hb.ko,tests/selftests/modules/hb_{delay,panic,stall}.ko} "$root/hb"
-	for part in tests/selftests tests/demo tests/bench kmod hbctl/libhb/examples \
+	for part in tests/selftests tests/compat tests/demo tests/bench kmod hbctl/libhb/examples \
 		    build/selftests Documentation/{netlink,*.rst} hbctl/hb-*@.target; do
 		[[ ! -e $part ]] || cp -r --parents "$part" "$root/hb"
 	done
@@ -174,6 +176,8 @@ project_part()
 		mv "$root"/usr/bin/{hbctl,hb-act,hb-units} "$root/hb/build/hbctl"
 	fi
 	[[ ! ${HB_FILES:-} ]] || copy_files "$root"
+	# The last file of the archive, see tests/guest/init
+	touch "$root/whole"
 	archive "$root"
 	rm -r "$root"
 }
