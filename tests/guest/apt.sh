@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # Packages of other Debian suites, by an apt configuration of our own inside the
-# cache: the machine's lists, state and archives are neither used nor changed.
+# cache: the machine's lists, state and archives are neither used nor changed, and so
+# its locks do not matter.
 # The archive's address and apt's network settings are the machine's.  To source
 # after cache.sh.
 
@@ -43,7 +44,7 @@ apt_fresh()
 apt_update() (
 	mkdir -p "$APT_HOME"/{state/lists/partial,cache/archives/partial}
 	exec 9> "$APT_HOME/lock"
-	flock 9
+	flock --nonblock 9 || { say "waiting for another program that reads apt's lists" && flock 9; }
 	! apt_fresh || exit 0
 	: > "$APT_HOME/status"
 	mirror=$(apt_mirror) || exit
@@ -64,7 +65,9 @@ apt_version()
 	local memo=$APT_HOME/versions/$1@$2
 	apt_fresh || apt_update || [[ -s $memo ]] ||
 		die "Set DEBIAN_MIRROR to a Debian mirror that this machine can reach."
-	[[ -s $memo ]] || apt_ask_version "$1" "$2" > "$memo"
+	# Another stage may read the file at this moment.
+	[[ -s $memo ]] ||
+		{ apt_ask_version "$1" "$2" > "$memo.$BASHPID" && mv "$memo.$BASHPID" "$memo"; }
 	[[ -s $memo ]] || die "no package $1 in $2"
 	cat "$memo"
 }

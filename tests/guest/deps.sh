@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # deps.sh GROUP...: install the missing packages of these groups. Without root or sudo,
-# print the command that installs them.
+# print the command that installs them. While another program holds a lock of apt, wait
+# for up to APT_WAIT seconds (default 1800).
 
 set -eu
 
@@ -19,7 +20,11 @@ declare -A groups=(
 		python3 python3-yaml python3-pyte debian-archive-keyring"
 	[alerts]="gojq debian-archive-keyring"
 	[lint]="sparse shellcheck mandoc codespell perl pyflakes3 xz-utils
-		python3 python3-yaml python3-jsonschema"
+		python3 python3-yaml python3-jsonschema python3-docutils python3-markdown-it
+		clang-tidy mypy patch systemd"
+	[locks]="python3 fakeroot systemd"
+	[compat]="abigail-tools binutils git etcd-server etcd-client python3 python3-yaml
+		python3-jsonschema xz-utils"
 	[coverage]="gcovr"
 	[unit]="gcc make libc6-dev pkg-config libb2-dev libsodium-dev"
 	[fuzz]="clang libclang-rt-dev make libc6-dev pkg-config libnl-3-dev
@@ -32,10 +37,16 @@ declare -A groups=(
 	[services]="systemd dbus-daemon haproxy default-jre-headless libzookeeper-java
 		libzookeeper-mt2"
 	[model]="spin gcc libc6-dev"
-	[packages]="debhelper dh-dkms dpkg-dev fakeroot lintian debootstrap e2fsprogs"
+	[packages]="debhelper dh-dkms dpkg-dev fakeroot lintian mmdebstrap uidmap e2fsprogs"
 	[bench]="gnuplot-nox debian-archive-keyring"
 	[test]="g++ iproute2 gojq nftables ethtool stress-ng procps python3
 		python3-nftables python3-pyroute2"
+)
+
+# The unit that a package enables. The tests start their own servers, in guests.
+declare -A servers=(
+	[etcd-server]=etcd [haproxy]=haproxy [keepalived]=keepalived [patroni]=patroni
+	[postgresql]=postgresql [serf]=serf
 )
 
 # dpkg also lists packages that are "not-installed", so grep compares whole lines.
@@ -59,6 +70,52 @@ usage()
 	exit 2
 }
 
+# apt_get WORD...: apt-get, as soon as it gets its locks. Automatic updates often hold them
+# on a fresh machine. DPkg::Lock::Timeout would cover only the locks of dpkg, but not those
+# of the lists and of the downloads.
+apt_get()
+{
+	local errors lock told=
+	until errors=$(LC_ALL=C apt-get -qy "$@" 2>&1 > /dev/null); do
+		lock=$(sed -n 's/^E: Could not get lock //p' <<< "$errors")
+		if [[ ! $lock || $SECONDS -ge $patience ]]; then
+			echo "$errors" >&2
+			return 1
+		fi
+		[[ $lock == "$told" ]] || echo "Waiting for apt's lock $lock" >&2
+		told=$lock
+		sleep 2
+	done
+}
+
+# One deps.sh at a time, whichever checkout it is in. apt does not see this lock.
+take_turn()
+{
+	exec 9< "${DPKG_ADMINDIR:-/var/lib/dpkg}"
+	! flock --nonblock 9 || return 0
+	echo "Waiting for another deps.sh" >&2
+	flock 9
+}
+
+install_missing()
+{
+	local package
+	take_turn
+	mapfile -t wanted < <(missing "${wanted[@]}")
+	[[ ${#wanted[@]} -gt 0 ]] || return 0
+	echo "Installing packages: ${wanted[*]}" >&2
+	# With SYSTEMD_OFFLINE, systemctl starts nothing.
+	export DEBIAN_FRONTEND=noninteractive SYSTEMD_OFFLINE=1
+	apt_get update 9<&-
+	apt_get --no-install-recommends install "${wanted[@]}" 9<&-
+	command -v systemctl > /dev/null || return 0
+	for package in "${wanted[@]}"; do
+		[[ ! ${servers[$package]:-} ]] ||
+			systemctl --quiet --root "${DPKG_ROOT:-/}" disable "${servers[$package]}"
+	done
+}
+
+patience=${APT_WAIT:-1800}
 wanted=()
 for group; do
 	[[ ${groups[$group]:-} ]] || usage
@@ -69,17 +126,14 @@ done
 mapfile -t wanted < <(printf '%s\n' "${wanted[@]}" | sort -u)
 ! installed "${wanted[@]}" || exit 0
 
-mapfile -t wanted < <(missing "${wanted[@]}")
-install="apt-get -q update && apt-get -qy --no-install-recommends install ${wanted[*]}"
-as_root=(env DEBIAN_FRONTEND=noninteractive)
-if [[ $EUID -ne 0 ]]; then
-	if ! sudo -n true 2> /dev/null; then
-		su="sudo sh -c"
-		command -v sudo > /dev/null || su="su - -c"
-		echo "Packages are missing. Run: $su '$install'" >&2
-		exit 1
-	fi
-	as_root=(sudo -n "${as_root[@]}")
+if [[ $EUID -eq 0 ]]; then
+	install_missing
+elif sudo -n true 2> /dev/null; then
+	exec sudo -n env "APT_WAIT=$patience" "$0" "$@"
+else
+	su="sudo sh -c"
+	command -v sudo > /dev/null || su="su - -c"
+	echo "Packages are missing: $(missing "${wanted[@]}" | xargs)" >&2
+	echo "Run: $su '$(realpath "$0") $*'" >&2
+	exit 1
 fi
-echo "Installing packages: ${wanted[*]}" >&2
-"${as_root[@]}" sh -c "$install" > /dev/null
