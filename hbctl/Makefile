@@ -45,6 +45,8 @@ endif
 
 all: $(PROGRAMS:%=$(O)/%) $(O)/$(LIB)
 
+daemons: $(filter-out %/hbctl,$(PROGRAMS:%=$(O)/%))
+
 $(O)/hbctl: $(OBJS)
 	$(call say,LD,$(@F))
 	$(Q)$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(HB_LIBS)
@@ -84,14 +86,19 @@ install: all install-lib
 	install -D -m 0755 -t $(DESTDIR)$(SBINDIR) $(PROGRAMS:%=$(O)/%)
 	install -D -m 0644 -t $(DESTDIR)$(MANDIR)/man8 $(PROGRAMS:=.8)
 	install -D -m 0644 hb.conf.5 $(DESTDIR)$(MANDIR)/man5/hb.conf.5
+	install -D -m 0644 -t $(DESTDIR)$(MANDIR)/man7 $(wildcard *.7)
 	install -D -m 0644 -t $(DESTDIR)$(UNITDIR) $(UNITS)
 	cd $(DESTDIR)$(UNITDIR) && sed -i 's|/usr/sbin|$(SBINDIR)|' $(UNITS)
 	install -D -m 0644 hb.tmpfiles $(DESTDIR)$(TMPFILESDIR)/hb.conf
 	install -D -m 0644 hbctl.bash $(DESTDIR)$(COMPDIR)/hbctl
+
+# For tests/lint
+flags:
+	$(info $(filter-out -M%,$(HB_CFLAGS)) $(subst ',,$(HB_CPPFLAGS)))
 
 clean:
 	$(Q)rm -f $(OBJS:.o=.[od]) $(DAEMON_OBJS:.o=.[od]) $(PROGRAMS:%=$(O)/%) $(O)/$(LIB)
 
 -include $(OBJS:.o=.d) $(DAEMON_OBJS:.o=.d)
 
-.PHONY: all install install-lib clean
+.PHONY: all daemons flags install install-lib clean
