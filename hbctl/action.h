@@ -7,7 +7,7 @@
 
 #define HB_ACTIONS_MAX	8
 #define HB_ACTION_ARGS	3
-/* Nodes for which actions run at the same time, unless the file has a limit */
+/* Deaths within a minute for which actions run, unless the file has a limit */
 #define HB_ACTION_LIMIT	3
 
 enum hb_action_kind {

@@ -10,7 +10,7 @@
 #include "fmt.h"
 #include "group.h"
 
-/* Documentation/failover.rst has the measured times. */
+/* Documentation/benchmarks/failover.rst has the measured times. */
 static const __u64 fence_us[] = {
 	[HB_FENCE_CGROUP] = 100000,
 	[HB_FENCE_WATCHDOG] = 10000000,
