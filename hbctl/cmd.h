@@ -15,7 +15,7 @@ enum hb_exit {
 	HB_EXIT_KERNEL = 1,	/* the kernel, netlink or a file refused */
 	HB_EXIT_USAGE = 2,
 	HB_EXIT_FOUND = 3,	/* a difference, a problem, or no lease */
-	HB_EXIT_ABSENT = 4,	/* no module, or another version */
+	HB_EXIT_ABSENT = 4,	/* no module, or one before 0.2.0 */
 	HB_EXIT_PERM = 5,
 	HB_EXIT_NOSUCH = 6,	/* peer, device or network namespace */
 	HB_EXIT_TIMEOUT = 124,	/* as of timeout(1) */
@@ -32,11 +32,13 @@ enum hb_opt {
 	HB_OPT_DIFF = 0x40,
 	HB_OPT_REPORT = 0x80,
 	HB_OPT_TIMEOUT = 0x100,
+	HB_OPT_SINCE = 0x200,
 };
 
 struct hb_opts {
 	unsigned int given;	/* enum hb_opt */
 	bool no_timestamp;
+	__u64 since;		/* with HB_OPT_SINCE */
 	__u64 count;		/* 0 is no limit */
 	__u64 duration_ns;	/* 0 is no limit */
 	__u64 rcvbuf;

@@ -54,8 +54,8 @@ _hbctl_value()
 		_hbctl_reply "default lan-fast wan"
 		;;
 	detect)
-		# of a service it is a duration
-		[[ ${COMP_WORDS[*]} != *\ service\ * ]] || return 0
+		# of a service, and for tune, it is a duration
+		[[ ${COMP_WORDS[*]} != *\ service\ * && ${COMP_WORDS[*]} != *\ tune\ * ]] || return 0
 		_hbctl_reply "fixed adaptive"
 		;;
 	state)
@@ -72,7 +72,7 @@ _hbctl_value()
 		mapfile -t COMPREPLY < <(compgen -u -- "$cur")
 		;;
 	name | addr | port | interval | multiplier | floor | ceiling | hold-up | return-within | for | within | unit | mistakes | since | \
-		--count | --duration | --rcvbuf | --exec | --timeout) ;;
+		--since | --count | --duration | --rcvbuf | --exec | --timeout) ;;
 	*)
 		return 1
 		;;
@@ -144,7 +144,7 @@ _hbctl()
 	fi
 	for ((i = 1; i < COMP_CWORD; i++)); do
 		case ${COMP_WORDS[i]} in
-		-n | --netns | --count | --duration | --rcvbuf | --exec | --timeout)
+		-n | --netns | --since | --count | --duration | --rcvbuf | --exec | --timeout)
 			((i++))
 			;;
 		-*) ;;

@@ -235,18 +235,23 @@ static void set_rcvbuf(int fd, __u64 size)
 /* Begin with the events since a number, or with a snapshot. */
 int hb_monitor(struct hb *hb, int argc, char **argv)
 {
+	bool option = hb->opts.given & HB_OPT_SINCE;
 	struct monitor m = { .hb = hb };
 	__u64 since, next;
 	int code = hb_since_parse(argc, argv, &since);
 
 	if (code)
 		return code;
+	if (argc && option)
+		return hb_fail(HB_EXIT_USAGE, "say either since or --since");
+	if (!argc)
+		since = option ? hb->opts.since : HB_NOW;
 	set_rcvbuf(hb_fd(hb->conn), hb->opts.rcvbuf);
 	hb_on_gap(hb->conn, gap_print, &m);
-	if (hb_subscribe(hb->conn, argc ? since : HB_NOW))
+	if (hb_subscribe(hb->conn, since))
 		return hb_report(hb_error(hb->conn), "monitor", NULL);
 	next = hb_next_seq(hb->conn);
-	if (argc && since > next)
+	if ((argc || option) && since > next)
 		hb_warn("event %llu is yet to come, the next is %llu; starting over",
 			since, next);
 	monitor_loop(&m);

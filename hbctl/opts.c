@@ -22,6 +22,7 @@ enum {
 	OPT_DIFF,
 	OPT_REPORT,
 	OPT_TIMEOUT,
+	OPT_SINCE,
 };
 
 static const struct option long_opts[] = {
@@ -43,6 +44,10 @@ static const struct option long_opts[] = {
 	{ "diff", no_argument, NULL, OPT_DIFF },
 	{ "report", no_argument, NULL, OPT_REPORT },
 	{ "timeout", required_argument, NULL, OPT_TIMEOUT },
+	/* As version 0.1.0 wrote "monitor since" */
+	{ "since", required_argument, NULL, OPT_SINCE },
+	/* Abbreviations keep their meaning if a later option begins alike. */
+	{ "s", no_argument, NULL, 's' },
 	{ }
 };
 
@@ -121,6 +126,10 @@ static int opt_some(struct hb_opts *opts, int opt, const char *val)
 	case OPT_TIMEOUT:
 		opts->given |= HB_OPT_TIMEOUT;
 		return opt_duration(opts, "--timeout", val);
+	case OPT_SINCE:
+		opts->given |= HB_OPT_SINCE;
+		return value_check("--since", val,
+				   hb_parse_uint(val, &opts->since));
 	}
 	return opt_monitor(opts, opt, val);
 }
@@ -159,7 +168,8 @@ static int opt_unknown(const char *word)
 	hb_fmt_text(name, text, sizeof(text));
 	hb_guess_start(&guess, name + strlen("--"));
 	for (opt = long_opts; opt->name; opt++)
-		hb_guess_try(&guess, opt->name);
+		if (opt->name[1])
+			hb_guess_try(&guess, opt->name);
 	if (guess.best)
 		return hb_fail(HB_EXIT_USAGE,
 			       "unknown option '%s'; did you mean '--%s'?",
@@ -241,6 +251,7 @@ int hb_opts_check(const struct hb *hb, unsigned int known)
 		{ HB_OPT_DIFF, "--diff" },
 		{ HB_OPT_REPORT, "--report" },
 		{ HB_OPT_TIMEOUT, "--timeout" },
+		{ HB_OPT_SINCE, "--since" },
 		{ HB_OPT_MONITOR, "--count, --duration, --rcvbuf or --exec" },
 	};
 	unsigned int unknown = hb->opts.given & ~known;

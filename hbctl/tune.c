@@ -367,7 +367,7 @@ static int parse_rate(const char *word, double *rate)
 			     "is no number per minute, hour, day, week, month or year, as in 1/year");
 }
 
-static int parse_detect(const char *word, double *detect)
+static int parse_detect(const char *name, const char *word, double *detect)
 {
 	__u64 ns = 0;
 	const char *why = hb_parse_duration(word, &ns);
@@ -377,7 +377,7 @@ static int parse_detect(const char *word, double *detect)
 	if (!why && ns > DETECT_MAX_US * 1000)
 		why = "is longer than 255 times the longest interval, 60s";
 	*detect = ns / NS;
-	return why ? hb_value_fail("within", word, why) : 0;
+	return why ? hb_value_fail(name, word, why) : 0;
 }
 
 /* [PEER] [within DUR | mistakes PER-TIME] */
@@ -397,8 +397,9 @@ static int parse_args(int argc, char **argv, const char **name,
 		return 0;
 	if (argc > 2)
 		return hb_extra_word(argv[2]);
-	if (!strcmp(argv[0], "within"))
-		return parse_detect(argv[1], &wish->detect);
+	/* Version 0.1.0 said "detect". */
+	if (!strcmp(argv[0], "within") || !strcmp(argv[0], "detect"))
+		return parse_detect(argv[0], argv[1], &wish->detect);
 	if (!strcmp(argv[0], "mistakes"))
 		return parse_rate(argv[1], &wish->rate);
 	hb_guess_start(&guess, argv[0]);

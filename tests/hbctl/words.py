@@ -90,8 +90,8 @@ def check_manual():
 
 bad = 0
 for what, want, has in itertools.chain(check_completion(), check_manual()):
-    # `dev` is another way to write ADDR%DEV.
-    if want - {"dev"} != has - {"dev"}:
+    # `dev` is another way to write ADDR%DEV, and `--since` to write `since`.
+    if want - {"dev", "--since"} != has - {"dev", "--since"}:
         print(f"{what}: too much {sorted(has - want)}, too little {sorted(want - has)}")
         bad = 1
 sys.exit(bad)
