@@ -468,6 +468,17 @@ static int examine(struct hb *hb)
 	return code ? code : n ? HB_EXIT_FOUND : 0;
 }
 
+static void report_module(struct hb *hb)
+{
+	struct hb_module module;
+	char features[512];
+
+	if (hb_module_read(hb->conn, &module))
+		return;
+	hb_features_text(module.features, features, sizeof(features));
+	printf("module %s, features: %s\n", module.version, features);
+}
+
 /* Everything that helps to explain a problem, but no key */
 static int report(struct hb *hb)
 {
@@ -487,6 +498,7 @@ static int report(struct hb *hb)
 	close(fd);
 	printf("hbctl %s\n%s\n", HB_VERSION,
 	       line_of("/proc/version", line, sizeof(line)));
+	report_module(hb);
 	printf("%s\n\n", line_of("/proc/cmdline", line, sizeof(line)));
 	examine(hb);
 	hb->opts.given |= HB_OPT_DETAILS | HB_OPT_STATS;

@@ -104,28 +104,6 @@ static int set_option(struct hb_conn *conn, int option)
 			  &one, sizeof(one));
 }
 
-/* Before 1.0, the numbers of attributes change with each minor version. */
-static int check_version(struct hb_conn *conn)
-{
-	size_t len = strchr(strchr(HB_VERSION, '.') + 1, '.') - HB_VERSION + 1;
-	FILE *fp = fopen("/sys/module/hb/version", "re");
-	char text[200], loaded[32] = "";
-	bool fits;
-
-	/* A container may hide this file. */
-	if (!fp)
-		return 0;
-	fits = fscanf(fp, "%31s", loaded) != 1 ||
-	       !strncmp(loaded, HB_VERSION, len);
-	fclose(fp);
-	if (fits)
-		return 0;
-	snprintf(text, sizeof(text),
-		 "module hb %s is loaded, but this program is version %s; load the matching module with 'modprobe -r hb && systemctl reload-or-restart hb'",
-		 loaded, HB_VERSION);
-	return hb_fault(conn, ENOPKG, text);
-}
-
 int hb_connect(struct hb_conn *conn)
 {
 	int size = 2 * REQUEST_MAX, family;
@@ -146,7 +124,7 @@ int hb_connect(struct hb_conn *conn)
 		return hb_fault(conn, ENOPKG, "");
 	if (family < 0)
 		return hb_fault(conn, EIO, nl_geterror(family));
-	if (check_version(conn))
+	if (hb_check_version(conn))
 		return -conn->error.code;
 	conn->family = family;
 	return 0;
@@ -159,6 +137,7 @@ void hb_request(struct hb_conn *conn, unsigned int cmd)
 	msg_free(conn);
 	conn->error = (struct hb_error){ };
 	conn->set = hb_operations[cmd].set;
+	conn->needs = hb_operations[cmd].needs;
 	conn->depth = 0;
 	if (hb_connect(conn))
 		return;
@@ -175,6 +154,7 @@ void hb_request(struct hb_conn *conn, unsigned int cmd)
 void hb_put_data(struct hb_conn *conn, unsigned int attr, const void *data,
 		 size_t len)
 {
+	conn->needs |= conn->set->attrs[attr].needs;
 	if (!conn->error.code && nla_put(conn->msg, attr, len, data))
 		hb_fault(conn, EMSGSIZE, "the request is too long");
 }
@@ -186,6 +166,8 @@ void hb_put_uint(struct hb_conn *conn, unsigned int attr, __u64 val)
 	__u32 v32 = val;
 	__u16 v16 = val;
 
+	if (is->names && is->names->needs && val < is->names->n)
+		conn->needs |= is->names->needs[val];
 	if (!size)
 		size = val > UINT32_MAX ? sizeof(val) : sizeof(v32);
 	if (size == sizeof(val))
@@ -214,6 +196,7 @@ void hb_nest_begin(struct hb_conn *conn, unsigned int attr)
 {
 	struct nlattr *nla = NULL;
 
+	conn->needs |= conn->set->attrs[attr].needs;
 	if (!conn->error.code)
 		nla = nla_nest_start(conn->msg, attr);
 	if (!conn->error.code && !nla)
@@ -305,7 +288,7 @@ static int receive(struct exchange *x)
 int hb_send(struct hb_conn *conn, struct hb_list *reply)
 {
 	struct exchange x = { .conn = conn, .set = conn->set, .reply = reply };
-	int err = -conn->error.code, tries;
+	int err = -conn->error.code ?: hb_check_needs(conn), tries;
 	bool dump = !err && nlmsg_hdr(conn->msg)->nlmsg_flags & NLM_F_DUMP;
 
 	for (tries = 0; !err && tries < DUMP_TRIES; tries++) {

@@ -19,6 +19,7 @@
  * @family: number of the netlink family, or 0 before the first request
  * @unloaded: the controller says that the family is gone
  * @msg: the request, or NULL
+ * @needs: features that the request needs
  * @set: attributes of the innermost nest
  * @depth: number of open nests
  * @nests: open nests, and the sets around them
@@ -45,6 +46,7 @@ struct hb_conn {
 	int family;
 	bool unloaded;
 	struct nl_msg *msg;
+	__u64 needs;
 	const struct hb_set *set;
 	unsigned int depth;
 	struct {
@@ -70,6 +72,9 @@ struct hb_conn {
 int hb_connect(struct hb_conn *conn);
 int hb_dump(struct hb_conn *conn, unsigned int cmd, struct hb_list *list);
 int hb_fault(struct hb_conn *conn, int code, const char *text);
+
+int hb_check_version(struct hb_conn *conn);
+int hb_check_needs(struct hb_conn *conn);
 
 int hb_list_push(struct hb_list *list, const struct hb_set *set,
 		 struct nlmsghdr *nlh);

@@ -41,10 +41,12 @@ enum hb_kind {
 	HB_KIND_LIST,	/* the same, any number of times */
 };
 
+/* @needs: by value, the feature that a request with it needs; or NULL */
 struct hb_names {
 	const char *name;
 	unsigned int n;
 	const char *const *v;
+	const __u64 *needs;
 };
 
 /**
@@ -56,6 +58,7 @@ struct hb_names {
  * @max: largest one, or 0 if the specification has no limit
  * @names: names of the values of an enum
  * @nest: attributes in this attribute
+ * @needs: HB_FEATURE_... that a request with this attribute needs, or 0
  */
 struct hb_attr {
 	const char *name;
@@ -65,6 +68,7 @@ struct hb_attr {
 	__u64 max;
 	const struct hb_names *names;
 	const struct hb_set *nest;
+	__u64 needs;
 };
 
 /**
@@ -79,10 +83,13 @@ struct hb_set {
 	const struct hb_attr *attrs;
 };
 
-/* Attributes of a request and its reply, and whether the reply is a list */
+/* Attributes of a request and its reply, whether the reply is a list, and the
+ * feature that the request needs
+ */
 struct hb_operation {
 	const struct hb_set *set;
 	bool dump;
+	__u64 needs;
 };
 
 /* By enum HB_CMD_... */
@@ -168,7 +175,8 @@ void hb_list_free(struct hb_list *list);
 
 /**
  * struct hb_error - why the last request failed
- * @code: errno. ENOPKG: the module is not loaded, or has another version.
+ * @code: errno. ENOPKG: the module is not loaded, or is older than 0.2.0.
+ *	EOPNOTSUPP: it lacks a feature, and has changed nothing.
  * @text: explanation, by the kernel or this library; may be empty
  * @path: attribute that is wrong or missing, like peer.path.port; may be empty
  * @attr: the same attribute, or NULL
@@ -228,6 +236,22 @@ void hb_nest_end(struct hb_conn *conn);
  * be incomplete, or a negative errno; see struct hb_error.
  */
 int hb_send(struct hb_conn *conn, struct hb_list *reply);
+
+/**
+ * struct hb_module - the loaded module
+ * @version: its version
+ * @features: its features, HB_FEATURE_...
+ */
+struct hb_module {
+	char version[32];
+	__u64 features;
+};
+
+/* This is a request. hb_send() tests the features that other requests need. */
+int hb_module_read(struct hb_conn *conn, struct hb_module *module);
+
+/* The names of the features that this program knows, with commas between */
+void hb_features_text(__u64 features, char *buf, size_t size);
 
 /* The attributes of an event; they are valid as long as the event */
 struct hb_rec *hb_event_rec(const struct hb_event *event);

@@ -85,6 +85,11 @@ static const struct hb_names lease_state_names = {
 	"none", "valid", "fencing", "expired"
 } };
 
+static const struct hb_names feature_names = {
+	"feature", 1, (const char *const[]){
+	"base"
+} };
+
 static const struct hb_set key_set = {
 	"key", 2, (const struct hb_attr[]){
 	{ },
@@ -422,6 +427,13 @@ static const struct hb_set path_stats_set = {
 	{ "burst", HB_KIND_LIST, .nest = &burst_set },
 } };
 
+static const struct hb_set module_set = {
+	"module", 2, (const struct hb_attr[]){
+	{ },
+	{ "version", HB_KIND_STRING },
+	{ "features", HB_KIND_UINT, .names = &feature_names },
+} };
+
 const struct hb_operation hb_operations[] = {
 	[HB_CMD_NODE_GET] = { &node_set },
 	[HB_CMD_NODE_SET] = { &node_set },
@@ -449,4 +461,5 @@ const struct hb_operation hb_operations[] = {
 	[HB_CMD_GROUP_NEW] = { &group_set },
 	[HB_CMD_GROUP_SET] = { &group_set },
 	[HB_CMD_GROUP_DEL] = { &group_set },
+	[HB_CMD_MODULE_GET] = { &module_set },
 };

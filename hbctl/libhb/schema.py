@@ -27,6 +27,7 @@ SIZES = {"u16": 2, "u32": 4}
 with open(sys.argv[1], encoding="utf-8") as file:
     spec = yaml.safe_load(file)
 sets = {each["name"]: each for each in spec["attribute-sets"]}
+enums = {each["name"] for each in spec["definitions"] if each["type"] == "enum"}
 printed = set()
 
 
@@ -41,7 +42,7 @@ def kind(attr):
         return "LIST" if attr.get("multi-attr") else "NEST"
     if attr.get("display-hint") in ("ipv4", "ipv6"):
         return "ADDR"
-    if "enum" in attr:
+    if attr.get("enum") in enums:
         return "ENUM"
     if attr["type"] in ("binary", "flag"):
         return "NONE"
@@ -53,6 +54,12 @@ def limit(value):
     """The number, or the constant of the header"""
     value = {"s32-max": 2 ** 31 - 1}.get(value, value)
     return value if isinstance(value, int) else f'HB_{value.replace("-", "_").upper()}'
+
+
+def needs(item):
+    """The feature that the description of an operation, attribute or value names, or None"""
+    found = re.search(r"Needs\s+the\s+feature\s+([\w-]+)\.", item.get("doc", ""))
+    return found and f"HB_FEATURE_{c_name(found[1]).upper()}"
 
 
 def print_set(name):
@@ -68,6 +75,8 @@ def print_set(name):
             line += f', {SIZES[attr["type"]]}'
         if "enum" in attr:
             line += f', .names = &{c_name(attr["enum"])}_names'
+        if needs(attr):
+            line += f",\n\t  .needs = {needs(attr)}"
         checks = attr.get("checks", {})
         if attr["type"] in SIZES and "max" in checks:
             line += f',\n\t  .min = {limit(checks.get("min", 0))}, .max = {limit(checks["max"])}'
@@ -146,7 +155,8 @@ def json_object(each, **more):
 
 
 def print_json():
-    objects = {name: each for name, each in sets.items() if "subset-of" not in each}
+    objects = {name: each for name, each in sets.items()
+               if "subset-of" not in each and name != "module"}
     stats = {"stats": {"$ref": "#/$defs/stats"}}
     defs = {name: json_object(each) for name, each in objects.items()
             if name not in ("change", "services", "groups", "events")}
@@ -185,17 +195,22 @@ print("// SPDX-License-Identifier: GPL-2.0",
       f"/* `make regen` generates this file from {sys.argv[1].rsplit('/', 1)[-1]}. */",
       '#include "request.h"\n', sep="\n")
 for each in spec["definitions"]:
-    if each["type"] == "enum":
+    if each["type"] in ("enum", "flags"):
         words = ", ".join(f'"{entry["name"]}"' for entry in each["entries"])
+        end = "} };\n"
+        if any(map(needs, each["entries"])):
+            masks = "".join(f"\t{needs(entry) or 0},\n" for entry in each["entries"])
+            end = "}, (const __u64[]){\n" + masks + end
         print(f'static const struct hb_names {c_name(each["name"])}_names = {{',
               f'\t"{each["name"]}", {len(each["entries"])}, (const char *const[]){{',
               textwrap.fill(words, 72, initial_indent="\t", subsequent_indent="\t",
-                            break_on_hyphens=False), "} };\n", sep="\n")
+                            break_on_hyphens=False), end, sep="\n")
 operations = {each["name"]: each for each in spec["operations"]["list"]}
 rows = []
 for name, each in operations.items():
     like = operations[each.get("notify", name)]
     rows.append(f'\t[HB_CMD_{c_name(name).upper()}] = {{ '
                 f'&{c_name(print_set(like["attribute-set"]))}_set'
-                f'{", true" if "dump" in each else ""} }},')
+                f'{", true" if "dump" in each else ""}'
+                f'{f", .needs = {needs(each)}" if needs(each) else ""} }},')
 print("const struct hb_operation hb_operations[] = {", *rows, "};", sep="\n")

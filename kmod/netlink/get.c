@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Requests that read the node: its settings, and its counters. */
+/* Requests that read the settings and counters of the node, and the module. */
 #include <net/genetlink.h>
 
 #include "netlink/netlink.h"
@@ -78,6 +78,13 @@ static int hb_nl_put_stats(struct sk_buff *skb, struct hb_net *hn,
 	return 0;
 }
 
+static int hb_nl_put_module(struct sk_buff *skb, struct hb_net *hn,
+			    const struct hb_nl_attrs *attrs)
+{
+	return nla_put_string(skb, HB_A_MODULE_VERSION, HB_VERSION) ?:
+	       nla_put_uint(skb, HB_A_MODULE_FEATURES, HB_FEATURE_MASK);
+}
+
 static int hb_nl_reply(struct genl_info *info,
 		       int (*put)(struct sk_buff *skb, struct hb_net *hn,
 				  const struct hb_nl_attrs *attrs))
@@ -122,4 +129,9 @@ int hb_nl_node_get_doit(struct sk_buff *skb, struct genl_info *info)
 int hb_nl_stats_get_doit(struct sk_buff *skb, struct genl_info *info)
 {
 	return hb_nl_reply(info, hb_nl_put_stats);
+}
+
+int hb_nl_module_get_doit(struct sk_buff *skb, struct genl_info *info)
+{
+	return hb_nl_reply(info, hb_nl_put_module);
 }

@@ -479,6 +479,11 @@ static const struct genl_split_ops hb_nl_ops[] = {
 		.maxattr	= HB_A_GROUP_NAME,
 		.flags		= GENL_UNS_ADMIN_PERM | GENL_CMD_CAP_DO,
 	},
+	{
+		.cmd	= HB_CMD_MODULE_GET,
+		.doit	= hb_nl_module_get_doit,
+		.flags	= GENL_CMD_CAP_DO,
+	},
 };
 
 static const struct genl_multicast_group hb_nl_mcgrps[] = {

@@ -50,6 +50,7 @@ int hb_nl_lease_del_doit(struct sk_buff *skb, struct genl_info *info);
 int hb_nl_group_new_doit(struct sk_buff *skb, struct genl_info *info);
 int hb_nl_group_set_doit(struct sk_buff *skb, struct genl_info *info);
 int hb_nl_group_del_doit(struct sk_buff *skb, struct genl_info *info);
+int hb_nl_module_get_doit(struct sk_buff *skb, struct genl_info *info);
 
 enum {
 	HB_NLGRP_EVENTS,

@@ -8,7 +8,8 @@ doc: |
   socket. Reading and listening need no privilege, but for the discriminators
   of sessions; every command that changes something needs CAP_NET_ADMIN in the
   user namespace that owns the network namespace. Every rejection carries
-  extack text that names the limit.
+  extack text that names the limit. Numbers never change: new operations,
+  attributes and values are appended.
 
 definitions:
   -
@@ -512,6 +513,19 @@ definitions:
       -
         name: expired
         doc: The lease has ended. A new lease needs a higher number.
+  -
+    type: flags
+    name: feature
+    render-max: true
+    doc: |
+      What a module can do. If an operation, an attribute or a value of a
+      request needs a feature other than base, its description names it.
+    entries:
+      -
+        name: base
+        doc: |
+          All that version 0.2.0 can do. That version refuses module-get with
+          EOPNOTSUPP, and has no other feature.
 
 attribute-sets:
   -
@@ -1757,6 +1771,18 @@ attribute-sets:
         nested-attributes: burst
         multi-attr: true
         doc: How many beats in a row were lost; empty buckets are left out.
+  -
+    name: module
+    attributes:
+      -
+        name: version
+        type: string
+        doc: Version of the loaded module, for people. Programs test features.
+      -
+        name: features
+        type: uint
+        enum: feature
+        doc: Features of the loaded module.
 
 operations:
   enum-model: unified
@@ -2196,6 +2222,15 @@ operations:
         request:
           attributes:
             - name
+    -
+      name: module-get
+      doc: Read the version and the features of the loaded module.
+      attribute-set: module
+      do:
+        reply:
+          attributes:
+            - version
+            - features
 
 mcast-groups:
   list:

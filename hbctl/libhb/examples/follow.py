@@ -9,7 +9,7 @@ STATES = ("init", "up", "down", "left", "admin-down")
 TYPE_STATE = 0
 
 
-# The numbers are those of linux/hb.h. They can change with each minor version before 1.0.
+# The numbers are those of linux/hb.h. They never change.
 class Events(genlmsg):
     nla_map = ((4, "event", "event"),)
 

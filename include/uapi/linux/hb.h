@@ -367,6 +367,20 @@ enum hb_lease_state {
 	HB_LEASE_STATE_EXPIRED,
 };
 
+/**
+ * enum hb_feature - What a module can do. If an operation, an attribute or a
+ *   value of a request needs a feature other than base, its description names
+ *   it.
+ * @HB_FEATURE_BASE: All that version 0.2.0 can do. That version refuses
+ *   module-get with EOPNOTSUPP, and has no other feature.
+ */
+enum hb_feature {
+	HB_FEATURE_BASE = 1,
+
+	/* private: */
+	HB_FEATURE_MASK = 1,
+};
+
 enum {
 	HB_A_KEY_SLOT = 1,
 	HB_A_KEY_SECRET,
@@ -710,6 +724,14 @@ enum {
 };
 
 enum {
+	HB_A_MODULE_VERSION = 1,
+	HB_A_MODULE_FEATURES,
+
+	__HB_A_MODULE_MAX,
+	HB_A_MODULE_MAX = (__HB_A_MODULE_MAX - 1)
+};
+
+enum {
 	HB_CMD_NODE_GET = 1,
 	HB_CMD_NODE_SET,
 	HB_CMD_PEER_NEW,
@@ -736,6 +758,7 @@ enum {
 	HB_CMD_GROUP_NEW,
 	HB_CMD_GROUP_SET,
 	HB_CMD_GROUP_DEL,
+	HB_CMD_MODULE_GET,
 
 	__HB_CMD_MAX,
 	HB_CMD_MAX = (__HB_CMD_MAX - 1)
