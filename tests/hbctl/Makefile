@@ -4,8 +4,8 @@
 ROOT	:= $(CURDIR)/../..
 O	:= $(ROOT)/build/ctl
 LIBNL	:= libnl-3.0 libnl-genl-3.0 ncursesw
-SANITIZE := -fsanitize=address,undefined -fno-sanitize-recover=all
-FLAGS	:= -g -O1 -std=gnu11 -fno-builtin -Wall -MMD -MP $(SANITIZE) \
+CHECKS	:= -fsanitize=address,undefined -fno-sanitize-recover=all
+FLAGS	:= -g -O1 -std=gnu11 -fno-builtin -Wall -MMD -MP $(CHECKS) \
 	-I$(ROOT)/hbctl -I$(ROOT)/hbctl/libhb -I$(ROOT)/include/uapi \
 	-D_GNU_SOURCE -D__SANE_USERSPACE_TYPES__ -DHB_VERSION='"0.0.0"' \
 	$(shell pkg-config --cflags $(LIBNL))
@@ -19,9 +19,15 @@ TOOL	:= $(patsubst $(ROOT)/hbctl/%.c,$(O)/tool/%.o,\
 
 $(O)/golden: $(O)/golden.o $(O)/screen.o $(O)/ctl_kernel.o $(TOOL)
 $(O)/values: $(O)/values.o $(O)/ctl_parse.o $(TOOL)
-$(O)/golden: LIBS := $(WRAP) -Wl,--wrap=newterm,--wrap=wgetch,--wrap=time
-$(O)/golden $(O)/values:
-	@$(CC) $(SANITIZE) -o $@ $^ $(LIBS) $(shell pkg-config --libs $(LIBNL)) -lm
+$(O)/golden $(O)/released: LIBS := $(WRAP) -Wl,--wrap=newterm,--wrap=wgetch,--wrap=time
+$(O)/golden $(O)/values $(O)/released:
+	@$(CC) $(CHECKS) -o $@ $^ $(LIBS) $(shell pkg-config --libs $(LIBNL)) -lm
+
+# For tests/compat: the kernel has the tables of the release, and hbctl has its own.
+$(O)/released: $(O)/released.o $(O)/screen.o $(O)/ctl_kernel.o $(TOOL)
+$(O)/released.o: golden.c $(O)/tables.c
+	@mkdir -p $(@D)
+	@$(CC) $(FLAGS) -Dhb_operations=released_operations -r -o $@ $(filter %.c,$^)
 
 vpath %.c . ../fuzz
 $(O)/%.o: %.c Makefile

@@ -1,0 +1,173 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: GPL-2.0
+#
+# Old and new nodes in one cluster. n1 is the release, and n2 is this tree. n3 and n4 are in the
+# middle of an upgrade or a downgrade: n3 has the new programs with the old module, and n4 the old
+# programs with the new module. Each test runs in both directions.
+
+import contextlib
+import json
+import os
+import signal
+import subprocess
+from pathlib import Path
+
+from machines import (
+    CONF, KEY, RUN, SWITCH, Machine, Program, configure, content, load, network, run, wait_for,
+)
+from results import BUILDS, check, report
+
+CGROUP = Path("/sys/fs/cgroup/db.slice")
+GROUP = "[Group db]\nFence=cgroup db.slice"
+LEADER = "/service/db/leader"
+
+
+@contextlib.contextmanager
+def four():
+    with network() as stack:
+        yield [Machine(stack, 1, "old", twin=True), Machine(stack, 2, "new"),
+               Machine(stack, 3, "new", twin=True), Machine(stack, 4, "old")]
+
+
+def both_ways(first, second):
+    return (first, second), (second, first)
+
+
+def settle(machines):
+    for machine in machines:
+        wait_for(f"the group at {machine.name}", lambda one=machine:
+                 one.json("group")[0]["present"] == len(machines))
+
+
+def heartbeats():
+    with four() as machines:
+        configure(machines)
+        for one, other in both_ways(*machines[:2]):
+            def seen(one=one, other=other):
+                return other.json(f"peer show {one.name}")[0]
+            one.hbctl("service add pg state frozen")
+            other.hbctl(f"service wait {one.name}:pg state frozen --timeout 30s")
+            one.hbctl(f"peer set {other.name} interval 150ms multiplier 7")
+            wait_for("the timing", lambda: seen()["paths"][0]["remote_multiplier"] == 7)
+            check("interval", seen()["paths"][0]["remote_interval_us"], 150000)
+            one.hbctl("node maintenance for 1h")
+            wait_for("the maintenance", lambda: seen().get("remote_maintenance"))
+            one.hbctl("node maintenance end")
+            wait_for("its end", lambda: not seen().get("remote_maintenance"))
+            with one.cut_off():
+                other.wait(f"down {one.name}")
+            other.wait("up all")
+            for words, reason in ("leave", "leave"), ("leave reboot", "reboot"):
+                one.wait("up all")
+                one.hbctl(words)
+                other.wait(f"left {one.name}")
+                check("reason", seen()["reason"], reason)
+                one.hbctl("peer enable all")
+                other.wait("up all")
+
+
+def application(stack):
+    """A process for the fence"""
+    process = subprocess.Popen(("sleep", "1000"))
+    stack.callback(process.wait)
+    stack.callback(process.kill)
+    (CGROUP / "cgroup.procs").write_text(str(process.pid))
+    return process
+
+
+def leases():
+    """The quorum is 3 of 4, so each lease and each takeover needs the votes of both modules."""
+    with four() as machines:
+        configure(machines, sections=GROUP)
+        for number, (holder, other) in enumerate(both_ways(*machines[:2]), 41):
+            settle(machines)
+            process = application(holder.stack)
+            wait_for("the lease", lambda one=holder, lease=number:
+                     not one.call("hbctl", "lease", "db", "request", lease)[0])
+            wait_for("the news of the lease", lambda one=other, lease=number: lease in [
+                member.get("lease") for member in one.json("group")[0]["member"]])
+            since = other.json("events")[-1]["seq"] + 1
+            with holder.cut_off():
+                other.wait(f"takeover {holder.name}")
+                check("the application at the takeover", process.poll(), -signal.SIGKILL)
+            takeover, = (event for event in other.json(f"events since {since}")
+                         if event["event"] == "takeover")
+            check("the takeover", (takeover["lease"], takeover["votes"]), (number, 3))
+            holder.hbctl("lease db release")
+
+
+def etcdctl(*words):
+    done = subprocess.run(("etcdctl", f"--endpoints={SWITCH}:2379", *words), check=False,
+                          capture_output=True, text=True)
+    return done.stdout
+
+
+def start_etcd(stack):
+    url = f"http://{SWITCH}:2379"
+    etcd = Program(("etcd", "--data-dir", RUN / "etcd", "--listen-client-urls", url,
+                    "--advertise-client-urls", url, "--listen-peer-urls", "http://127.0.0.1:2380"),
+                   os.environ)
+    stack.callback(etcd.end)
+    etcd.wait("serving insecure client requests")
+
+
+def leader_key():
+    """hb-etcd of one version removes the key of a leader that runs the other version."""
+    with four() as machines:
+        start_etcd(machines[0].stack)
+        configure(machines, sections=GROUP)
+        for leader, other in both_ways(*machines[2:]):
+            settle(machines)
+            application(leader.stack)
+            etcdctl("put", LEADER, leader.name)
+            leading, following = (one.start("hb-etcd", "db", LEADER) for one in (leader, other))
+            leading.wait("this node leads, with lease")
+            revision = json.loads(etcdctl("get", "-w", "json", LEADER))["kvs"][0]["mod_revision"]
+            wait_for("the news of the lease", lambda one=other, lease=revision: lease in [
+                member.get("lease") for member in one.json("group")[0]["member"]])
+            with leader.cut_off():
+                following.wait(f"{leader.name} is fenced, and lease {revision} has ended")
+                check("the key", etcdctl("get", LEADER), "")
+                leading.end()
+                following.end()
+            leader.hbctl("lease db release")
+
+
+def ring():
+    """Each hb-ring finds the members and the news of the others in etcd, and each hbctl reads
+    the roster of both versions."""
+    def all_know(state, some):
+        want = {one.name: state if one in some else "up" for one in machines}
+        for one in set(machines) - set(some):
+            wait_for(f"{want} at {one.name}", lambda one=one: want == {
+                line.split()[0]: line.split()[2]
+                for line in content(Path(one.env["HB_MEMBERS"])).splitlines()[1:]})
+            for version in "old", "new":
+                check(f"{version} hbctl at {one.name}",
+                      {node["name"]: node["state"] for node in one.json("members", version)}, want)
+
+    with four() as machines:
+        start_etcd(machines[0].stack)
+        CONF.write_text(f"[Cluster]\nKey={KEY}\nWatch=ring 4\nMembers=etcd\n"
+                        "Interval=300ms\nMultiplier=3\n")
+        for machine in machines:
+            machine.start("hb-ring", CONF)
+        all_know("up", [])
+        for machine in machines:
+            wait_for("the ring", lambda one=machine:
+                     [peer["state"] for peer in one.json("peer show")] == ["up"] * 3)
+        for dead in machines[:2]:
+            with dead.cut_off():
+                all_know("down", [dead])
+            all_know("up", [])
+        check("folders", {key.rpartition("/")[0] for key in
+                          etcdctl("get", "--prefix", "--keys-only", "/").split()} - {"/hb/weak"},
+              {"/hb/members", "/hb/news"})
+
+
+load("new")
+run("insmod", BUILDS / "old/ho.ko")
+run("mount", "-t", "cgroup2", "none", CGROUP.parent)
+CGROUP.mkdir()
+for test in heartbeats, leases, leader_key, ring:
+    report(test.__name__, test)

@@ -1,0 +1,191 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: GPL-2.0
+#
+# The programs of one version with the module and the files of another: `old` is the release,
+# `new` is this tree, and `later` is what later.py makes of it.
+
+import contextlib
+import errno
+import os
+import time
+from pathlib import Path
+
+from machines import CONF, KEY, RUN, Machine, configure, content, load, network, run, wait_for
+from results import BUILDS, check, lost, report
+
+VERSION = Path("/sys/module/hb/version")
+TRACK = RUN / "n2.track"
+ACTION = f"Action=track-file {RUN}/%n.track"
+SECTIONS = "[Service worker]\nNodes=n1\n[Service web]\nNodes=n1\nUnit=web.service\n[Group db]"
+# These show what the module knows. Durations and counters of packets change between two looks.
+SHOWN = ("node show", "peer show", "path show", "service show", "group", "events", "stats")
+LIVE = ("_ns", "_ppb", "_beats", "_stalled_us", "tx_standby")
+
+
+@contextlib.contextmanager
+def three(programs, module):
+    load(module)
+    with network() as stack:
+        machines = [Machine(stack, number, programs) for number in (1, 2, 3)]
+        configure(machines, ACTION, SECTIONS)
+        yield machines
+
+
+def steady(item):
+    """Without what changes by itself. An earlier hbctl cannot name a later value."""
+    if isinstance(item, list):
+        return [steady(part) for part in item]
+    if isinstance(item, dict):
+        return {key: None if key.endswith(LIVE) else steady(value) for key, value in item.items()}
+    return "later" if str(item).startswith("unknown-") else item
+
+
+def works(programs, module):
+    """hbctl, hb-act, hb-units, and the release's examples with the libhb of `programs`"""
+    with three(programs, module) as (n1, n2, _):
+        follow, serve = (n1.start(BUILDS / "old" / name,
+                                  LD_LIBRARY_PATH=f"{BUILDS}/{programs}/usr/lib")
+                         for name in ("follow", "serve"))
+        act = n1.start("hb-act", CONF)
+        follow.wait("n2 is up")
+        serve.wait("worker on n1 is up")
+        n2.hbctl("service wait n1:worker state up --timeout 30s")
+        check("hb-units", n1.call("hb-units", "--stopped"), (0, ""))
+        wait_for("hb-act", lambda: content(TRACK) == "0\n")
+        with n2.cut_off():
+            follow.wait("n2 is now down, reason: timeout")
+            wait_for("the action", lambda: content(TRACK) == "1\n")
+            n1.wait("confirmed n2")
+            check("check", n1.call("hbctl", "check")[0], 2)
+        follow.wait("n2 is now up")
+        wait_for("the end of the action", lambda: content(TRACK) == "0\n")
+        wait_for("the group", lambda: n1.json("group")[0]["present"] == 3)
+        assert 'hb_peer_downs_total{peer="n2"} 1\n' in n1.hbctl("metrics")
+        for words in "config", "tune", f"apply --diff {CONF}":
+            n1.hbctl(words)
+        time.sleep(3)       # the path returns to its interval
+        # The module's own hbctl says what is true.
+        earlier, other = sorted((programs, module), key=("old", "new", "later").index)
+        for words in SHOWN:
+            yield from lost(steady(n1.json(words, earlier)), steady(n1.json(words, other)), words)
+        if module == "later":
+            assert "UNKNOWN-" in n1.hbctl("events")
+            n1.hbctl("peer set n2 detect later", "later")
+            assert n1.json("peer show n2")[0]["detect"].startswith("unknown-")
+        for program in follow, serve, act:
+            check(content(program.log), program.process.poll(), None)
+
+
+def upgrade():
+    """The steps of the manual. The new hb-act continues with the files of the old one."""
+    with three("old", "old") as machines:
+        n1, n2, n3 = machines
+        act = n1.start("hb-act", CONF)
+        wait_for("hb-act", lambda: content(TRACK) == "0\n")
+        with n2.cut_off():
+            wait_for("the action", lambda: content(TRACK) == "1\n" and
+                     not os.listdir("/run/hb/busy"))
+            act.end()
+            n3.hbctl("leave")
+            TRACK.write_text("not written again")
+            n1.version = "new"
+            check("changes", n1.hbctl(f"apply --diff {CONF}"), "")
+            act = n1.start("hb-act", CONF)
+            act.wait("n3")
+            wait_for("the event between the two", lambda: os.path.exists("/run/hb/left/n3"))
+            check("the action", content(TRACK), "not written again")
+        wait_for("the end of the action", lambda: content(TRACK) == "0\n")
+        printed = n1.hbctl("config", "old").replace("/etc/hb/key", str(KEY))
+        (RUN / "printed.conf").write_text(printed)
+        n1.hbctl(f"apply --check {RUN}/printed.conf")
+        load("new")
+        check("hb-act asks systemd for a restart", act.process.wait(30), 4)
+        # A node that is not upgraded yet reads the keys of a new one.
+        KEY.unlink()
+        n1.hbctl(f"key generate {KEY}")
+        configure(machines, ACTION, SECTIONS)
+
+
+def lacking_feature(module):
+    """The error names the feature, and the rest of the request has no effect."""
+    with three("later", module) as (n1, _, _):
+        version = n1.hbctl("-V", module).split()[1]
+        lacks = f"the loaded module hb {version} lacks the feature later; load the new module"
+        CONF.write_text(content(CONF).replace("Multiplier=5", "Multiplier=9\nDetect=later") +
+                        "[Node n4]\nAddress=10.0.0.4\n")
+        before = n1.hbctl("config")
+        for words in ("peer set n2 multiplier 9 detect later", f"apply {CONF}"):
+            code, out = n1.call("hbctl", *words.split())
+            check(out, (code, lacks in out), (1, True))
+        check("the configuration", n1.hbctl("config"), before)
+        n4 = Machine(n1.stack, 4, "later")
+        for what, refusal in ("operation", errno.EOPNOTSUPP), ("attribute", errno.EINVAL):
+            out = n4.call(BUILDS / "later/ask", what)[1]
+            assert out.startswith(f"{errno.EOPNOTSUPP} {lacks}"), out
+            # Programs without libhb get the refusal of netlink itself.
+            out = n4.call(BUILDS / "later/ask", what, "unchecked")[1]
+            check(out, int(out.split()[0]), refusal)
+        check("the name", n4.json("node show")[0].get("name"), None)
+
+
+def present_feature():
+    with three("later", "later") as (n1, _, _):
+        n1.hbctl("peer set n2 detect later")
+        check("detect", n1.json("peer show n2")[0]["detect"], "later")
+        n4 = Machine(n1.stack, 4, "later")
+        for what in "operation", "attribute":
+            check(what, n4.call(BUILDS / "later/ask", what)[1], "0 Success\n")
+        check("the name", n4.json("node show")[0]["name"], "asked")
+
+
+def announced(module):
+    """Released programs read the file. The report of this hbctl asks netlink."""
+    load(module)
+    assert content(VERSION).startswith("0.2."), content(VERSION)
+    with network() as stack, contextlib.chdir(RUN):
+        n1 = Machine(stack, 1, "new")
+        version = n1.hbctl("-V", module).split()[1]
+        assert content(VERSION).endswith(version + "\n"), content(VERSION)
+        n1.hbctl("doctor --report")
+        text = content(next(RUN.glob("hb-report-*")))
+        assert f"\nmodule {version}, features: base" in text, text[:300]
+
+
+def other_numbers():
+    """Only the version in sysfs changes here, because 0.1.0 is refused before any request."""
+    with three("new", "new") as (n1, _, _):
+        shown = RUN / "version"
+        shown.touch()
+        run("mount", "--bind", shown, VERSION)
+        n1.stack.callback(run, "umount", VERSION)
+        for version in "", "0.2.7", "0.3.0", "0.10.0", "1.0.0":
+            shown.write_text(version + "\n")
+            n1.hbctl("peer show")
+        shown.write_text("0.1.0\n")
+        for words in (("hbctl",), ("hb-act", CONF), ("hb-units", "--stopped"),
+                      ("hb-etcd", "db", "/leader")):
+            code, out = n1.call(*words)
+            check(out, (code, "module hb 0.1.0 is loaded" in out), (4, True))
+        n1.start(BUILDS / "old/follow", LD_LIBRARY_PATH=f"{BUILDS}/new/usr/lib").wait(
+            "module hb 0.1.0 is loaded")
+
+
+def old_program_with_new_libhb():
+    with three("old", "new") as (n1, n2, _):
+        follow = n1.start(BUILDS / "old/follow", LD_LIBRARY_PATH=f"{BUILDS}/new/usr/lib")
+        follow.wait("n2 is up")
+        assert f"{BUILDS}/new/usr/lib/libhb" in content(Path(f"/proc/{follow.process.pid}/maps"))
+        n2.hbctl("leave reboot")
+        follow.wait("n2 is now left, reason: reboot")
+
+
+for pair in ("old", "new"), ("new", "old"), ("old", "later"), ("new", "later"):
+    report("{} programs, {} module".format(*pair), works, *pair)
+report("old program, new libhb, new module", old_program_with_new_libhb)
+report("upgrade with the old files", upgrade)
+for each in "old", "new":
+    report(f"the {each} module lacks a feature", lacking_feature, each)
+report("the later module has the feature", present_feature)
+for each in "old", "new", "later":
+    report(f"version and features of the {each} module", announced, each)
+report("only modules before 0.2.0 are refused", other_numbers)
