@@ -3,12 +3,12 @@
 #
 # The machine is web-1. Its network namespaces web-2 and web-3 are the other nodes.
 # `drill.sh others` makes these nodes before hb.service starts, and reports what web-2 sees
-# until hb.service has stopped. Without a word, the script runs every block of the README and
-# of the page for operators, reloads, upgrades and reboots. After the reboot it removes the
-# packages. Prints TAP.
+# until hb.service has stopped. Without a word, the script follows the README, and then starts a
+# cluster as the page for operators says. The short drill ends there. The long one runs the
+# other blocks of the pages and reboots. After the reboot it removes the packages. Prints TAP.
 
 exec 2>&1
-export PATH=$PATH:/usr/sbin
+export PATH=$PATH:/usr/sbin HOME=/root
 shopt -s nullglob
 METRICS=/var/lib/prometheus/node-exporter
 
@@ -27,9 +27,10 @@ others()
 		[[ ! -e /etc/hb/hb.conf ]] || hbctl -n web-$node apply
 	done
 	systemd-notify --ready
-	# The monitor ends when the module is unloaded.
+	# The monitor ends when the module is unloaded. It would load the module, which the
+	# README does by hand.
 	while :; do
-		hbctl -n web-2 monitor >> /drill/seen
+		[[ ! -e /etc/hb/hb.conf ]] || hbctl -n web-2 monitor >> /drill/seen
 		sleep 1
 	done
 }
@@ -67,19 +68,22 @@ run()
 leave_out()
 {
 	if block "$1" "$2" > /dev/null; then
-		ok "$1: $2 # SKIP $3" true
+		echo "# not run, because $3: $1: $2"
 	else
 		run "$1" "$2"
 	fi
 }
 
-unused_blocks()
+# all_used DOCUMENT...: each block was run or left out
+all_used()
 {
-	local file bad=0
-	for file in /drill/blocks/{README,operations}*[0-9]; do
-		[[ ! -e $file.used ]] || continue
-		echo "${file##*/}: $(head -n 1 "$file")"
-		bad=1
+	local document file bad=0
+	for document; do
+		for file in /drill/blocks/"$document".*[0-9]; do
+			[[ ! -e $file.used ]] || continue
+			echo "${file##*/}: $(head -n 1 "$file")"
+			bad=1
+		done
 	done
 	return $bad
 }
@@ -87,7 +91,8 @@ unused_blocks()
 # The other nodes have the files of this one.
 scp()
 {
-	[[ $* == "-rp /etc/hb root@web-"[23]":/etc/" ]]
+	[[ $* == "-rp /etc/hb root@web-"[23]":/etc/" ||
+		$* == "-p $HOME/hb.key root@10.0.0.2:" ]]
 }
 
 ssh()
@@ -111,19 +116,62 @@ wait_up()
 	done
 }
 
+# prints COMMAND PATTERN: the command prints a line that matches, after the cable of web-2 was
+# pulled
+prints()
+{
+	local command
+	: > /drill/printed
+	timeout 300 bash -c "$1" > /drill/printed &
+	command=$!
+	# A monitor begins with a snapshot, after its subscription. A filter can hide that line.
+	[[ $1 == *"|"* ]] || timeout 60 sh -c "until [ -s /drill/printed ]; do sleep 0.1; done"
+	ip link set web-2 nomaster
+	timeout 60 sh -c "until grep -qE '$2' /drill/printed; do sleep 0.1; done"
+	set -- $?
+	kill $command
+	ip link set web-2 master br0
+	cat /drill/printed
+	return "$1"
+}
+
+# The three steps. The files of the packages stand in for those of a built checkout.
 readme()
 {
-	leave_out README.md "$ hbctl -n watch monitor" "make demo prints it"
+	local sample
 	leave_out README.md "make demo" "these are stages of tests/run"
-	run README.md "apt install"
-	SECONDS=0
-	ok "a key" hbctl key generate /etc/hb/key
-	block README.md "[Cluster]" > /etc/hb/hb.conf
-	run README.md "systemctl restart hb"
-	ok "the other node" hbctl -n web-2 apply
+	leave_out README.md "apt build-dep" "DKMS has built the module"
+	mkdir /drill/build
+	ln -s /usr/sbin /drill/build/hbctl
+	ln -s "/lib/modules/$(uname -r)/updates/dkms" /drill/kmod
+	run README.md "insmod"
+	run README.md "hbctl key generate"
+	ok "README.md: on web-2" ip netns exec web-2 \
+		bash -ec "$(block README.md "hbctl node set name web-2")"
 	ok "up" wait_up web-2
-	echo "# from the installed packages to up: $SECONDS s"
+	# The sample is shortened, and its numbers vary.
+	sample=$(block README.md DOWN | sed -E 's/ [0-9][^ ]*//g; s/ +/ (.* )?/g')
+	ok "README.md: hbctl monitor" prints "exec $(block README.md "hbctl monitor")" "$sample"
+	ok "every block of the README was used" all_used README.md
+	ok "rmmod" rmmod hb
+}
+
+# The first start of the packages' units. tests/packages/disk has run the block's `apt`.
+cluster()
+{
+	ok "operations.rst: modprobe" \
+		bash -ec "$(block operations.rst "apt install linux-headers" | grep -v ^apt)"
+	block operations.rst "[Cluster]" > /etc/hb/hb.conf
+	run operations.rst "hbctl key generate"
+	run operations.rst "for node in"
+	ok "up under systemd" wait_up web-2 web-3
+	ok "hb-act runs" wait_active hb-act
+	ok "hb-units runs" wait_active hb-units
 	ok "a reload changes nothing" sh -c 'systemctl reload hb && hbctl apply --diff'
+}
+
+upgrade()
+{
 	systemctl stop hb-act
 	ok "an upgrade" dpkg -i /drill/hbctl_*.deb
 	ok "stopped actions stay stopped" sh -c '! systemctl is-active hb-act'
@@ -131,24 +179,10 @@ readme()
 	ok "still up, in the same life" is_up
 }
 
-# Pull the cable of web-2 until the filter for failures prints something.
-failure()
-{
-	local filter
-	timeout 300 bash -c "$(block operations.rst "hbctl -j monitor")" > /drill/failures &
-	filter=$!
-	ip link set web-2 nomaster
-	timeout 60 sh -c "until grep -q '\"peer\": \"web-2\"' /drill/failures; do sleep 0.1; done"
-	set -- $?
-	kill $filter
-	ip link set web-2 master br0
-	return "$1"
-}
-
 wait_active()
 {
 	timeout 60 sh -c "until systemctl is-active $1; do sleep 0.1; done" ||
-		{ journalctl -u hb-act; return 1; }
+		{ journalctl -u hb-act -u "$1"; return 1; }
 }
 
 # Documentation/actions.rst: one unit starts when web-2 dies, and another one needs web-2.
@@ -233,25 +267,21 @@ operations()
 {
 	leave_out operations.rst "apt build-dep" "tests/packages/run built the packages"
 	leave_out operations.rst "apt install mokutil" "this machine has no Secure Boot"
-	leave_out operations.rst "apt install prometheus" "this machine has no network"
-	leave_out operations.rst "rule_files:" "the Prometheus server reads it"
-	leave_out operations.rst "echo 'command[check_hb]" "this machine has no NRPE"
-	leave_out operations.rst "object CheckCommand" "Icinga reads it"
-	run operations.rst "apt install linux-headers"
-	rm /etc/hb/key
-	block operations.rst "[Cluster]" > /etc/hb/hb.conf
-	run operations.rst "hbctl key generate"
-	run operations.rst "for node in"
-	run operations.rst "hbctl wait up all"
+	leave_out monitoring.rst "apt install prometheus" "this machine has no network"
+	leave_out monitoring.rst "rule_files:" "the Prometheus server reads it"
+	leave_out monitoring.rst "echo 'command[check_hb]" "this machine has no NRPE"
+	leave_out monitoring.rst "object CheckCommand" "Icinga reads it"
+	run monitoring.rst "hbctl wait up all"
 	ok "doctor finds no problem" hbctl doctor
-	ok "operations.rst: hbctl -j monitor" failure
+	ok "monitoring.rst: hbctl -j monitor" \
+		prints "$(block monitoring.rst "hbctl -j monitor")" '"peer": "web-2"'
 	actions
 	services
-	run operations.rst "hbctl wait up all"
+	run monitoring.rst "hbctl wait up all"
 	install -d -o nobody "$METRICS"
 	systemctl enable --now hb-metrics.timer
 	ok "metrics" new_metrics
-	run operations.rst "modprobe -r hb"
+	run compatibility.rst "modprobe -r hb"
 	run operations.rst "for node in"
 	ok "up with the new module" wait_up web-2 web-3
 }
@@ -264,11 +294,21 @@ new_metrics()
 		{ journalctl -u 'hb-metrics*'; return 1; }
 }
 
+finish()
+{
+	ok "no unit of hb has failed" sh -c '! systemctl --failed --plain --no-legend | grep ^hb'
+	echo "1..$(< /drill/n)"
+	exec systemctl poweroff --force
+}
+
 first_boot()
 {
 	readme
+	cluster
+	[[ $(< /drill/length) == long ]] || finish
+	upgrade
 	operations
-	ok "every block was used" unused_blocks
+	ok "every block was used" all_used operations.rst monitoring.rst
 	touch /drill/rebooted
 	systemctl reboot
 }
@@ -295,7 +335,7 @@ soon()
 election()
 {
 	local node
-	block election.rst "#!/bin/bash" | install /dev/stdin /usr/local/bin/elect
+	run election.rst "install /usr/share/doc"
 	printf '#!/bin/sh\necho >> /drill/led\nexec sleep 1d\n' |
 		install /dev/stdin /usr/local/bin/my-program
 	block election.rst "LEADER_KEY" | sed s/10.0.0.3/127.0.0.1/ > /etc/hb/etcd-app.env
@@ -345,8 +385,7 @@ second_boot()
 	ok "purge" apt-get purge -qy hbctl hb-dkms
 	ok "nothing is left" leftovers
 	ok "nothing runs" sh -c '! systemctl is-active hb hb-act hb-units hb-ring'
-	echo "1..$(< /drill/n)"
-	systemctl poweroff
+	finish
 }
 
 if [[ ${1:-} == others ]]; then
@@ -355,6 +394,5 @@ if [[ ${1:-} == others ]]; then
 elif [[ -e /drill/rebooted ]]; then
 	second_boot
 else
-	echo "TAP version 13"
 	first_boot
 fi
