@@ -4,7 +4,7 @@
 O	:= $(CURDIR)/../../build/unit
 all: $(O)/kunit
 
-include kernel.mk
+include $(CURDIR)/kernel.mk
 
 OBJS	:= $(patsubst %.c,$(O)/%.o,core.c kunit.c world.c $(wildcard *_kunit.c))
 SANITIZE := -fsanitize=address,undefined -fno-sanitize-recover=all
@@ -17,5 +17,9 @@ $(O)/kunit: $(OBJS)
 
 $(O)/%.o: %.c Makefile kernel.mk | $(KERNEL_HEADERS)
 	@$(CC) $(FLAGS) $(KERNEL_FLAGS) -include kunit.h -c -o $@ $<
+
+# For tests/lint
+flags: | $(KERNEL_HEADERS)
+	@echo $(KERNEL_FLAGS) -include $(CURDIR)/kunit.h
 
 -include $(wildcard $(O)/*.d)
