@@ -81,8 +81,17 @@ roll()
 	both_hear
 }
 
+# share_key N: both nodes have only this key
+share_key()
+{
+	hb "$A" node set key-file "$TMP/key$1"
+	hb "$B" node set key-file "$TMP/key$1"
+}
+
 test_roll_node_key()
 {
+	share_key 1
+	meet "${timing[@]}"
 	start_watch
 	roll "node set" "node set"
 	check_undisturbed
@@ -96,6 +105,7 @@ test_roll_node_key()
 
 test_roll_peer_key()
 {
+	share_key 3
 	meet "${timing[@]}" key-file "$TMP/key1"
 	check_peer "$A" b auth peer-key
 	start_watch
@@ -110,6 +120,7 @@ test_roll_peer_key()
 test_key_on_one_side_only()
 {
 	local unsigned signed
+	share_key 1
 	unsigned=$(stat "$A" rx_drop_unsigned)
 	signed=$(stat "$B" rx_drop_signed)
 	AT_A="10.0.0.1 auth none" watch_each_other "${timing[@]}"
@@ -138,6 +149,7 @@ test_wrong_address_without_key()
 test_stranger_is_not_answered()
 {
 	local unsigned peers
+	share_key 1
 	AT_B="10.0.0.2 disabled" AT_A="10.0.0.1 auth none" watch_each_other "${timing[@]}"
 	capture "$B" "$TMP/stranger"
 	busywait has_line "$TMP/stranger" '^out' || fail "B is silent"

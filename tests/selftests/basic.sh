@@ -43,56 +43,73 @@ check_death()
 	check_num "lateness" "$late_ns" -le "$silence_ns"
 }
 
-test_silence_kills()
+# anew: a and b are up, and have no past with each other
+anew()
 {
+	meet "${timing[@]}"
+}
+
+both_die()
+{
+	anew
 	silence "$A"
 	silence "$B"
 	wait_for "$A" b down
 	wait_for "$B" a down
+}
+
+test_silence_kills()
+{
+	both_die
 	check_death "$A"
 	check_death "$B"
 	check_peer "$A" b reason timeout downs 1 session null
 	check_eq "path" "$(peer "$A" b paths[0].state)" down
 	check_num "silence" "$(peer "$A" b silence_ns)" -ge $((K * 100000000))
+	unsilence "$A"
+	unsilence "$B"
 }
 
 test_return_revives()
 {
+	both_die
 	unsilence "$A"
 	unsilence "$B"
 	both_up
 	check_peer "$A" b ups 2 mistakes 1 reason none
-	check_changes "$A" 0 "b>up none, b>down timeout, b>up none"
+	check_changes "$A" "$since" "b>down timeout, b>up none"
 }
 
 # a hears b again in a session that b never left, so b was alive. Until a has understood
 # this, b must not hear a, or b would agree to a new session first.
 test_one_way_silence_is_a_mistake()
 {
-	local since
+	local since before
+	anew
+	before=$(stat "$A" mistakes)
 	hb "$B" peer set a multiplier 250
 	since=$(next_event "$A")
 	silence "$B"
 	wait_for "$A" b down
 	silence "$A"
 	unsilence "$B"
-	wait_stat "$A" mistakes -eq 2
+	wait_stat "$A" mistakes -eq $((before + 1))
 	check_peer "$A" b state down
 	unsilence "$A"
 	both_up
-	check_peer "$A" b mistakes 2
+	check_peer "$A" b mistakes 1
 	check_eq "what happened" "$(hb "$A" -j events since "$since" |
 		jq -r '[.[] | if .event == "state" then .to else .event end] |
 			map(select(. != "stall")) | join(" ")')" \
 		"down mistake up"
 	check_num "length of the mistake" "$(events "$A" \
-		'map(select(.event == "mistake"))[0].duration_ns')" -gt 0
-	hb "$B" peer set a multiplier $K
+		'map(select(.event == "mistake"))[-1].duration_ns')" -gt 0
 }
 
 test_disable_and_enable()
 {
 	local since since_b before
+	anew
 	since=$(next_event "$A") since_b=$(next_event "$B")
 	hb "$A" peer disable b || fail "disable"
 	wait_for "$B" a left
@@ -109,15 +126,18 @@ test_disable_and_enable()
 
 test_delete_and_add()
 {
+	local before
+	anew
+	before=$(stat "$B" rx_goodbyes)
 	hb "$A" peer del b || fail "delete"
 	wait_peer "$B" a state left reason goodbye
-	check_eq "goodbyes" "$(stat "$B" rx_goodbyes)" 2
+	check_eq "goodbyes" "$(stat "$B" rx_goodbyes)" $((before + 1))
 	refuse 6 "there is no such peer" hb "$A" peer show b
 	wait_stat "$A" rx_drop_peer -gt 0
 	hb "$A" peer add b addr 10.0.0.2 "${timing[@]}"
 	both_up
 	check_peer "$A" b ups 1
-	check_peer "$B" a downs 1
+	check_peer "$B" a downs 0
 	hb "$A" peer del all || fail "delete all"
 	wait_for "$B" a left
 	check_eq "peers" "$(of_node "$A" peers)" 0
@@ -125,6 +145,8 @@ test_delete_and_add()
 
 test_node_is_fixed_while_it_has_peers()
 {
+	anew
+	hb "$A" peer del all
 	refuse 1 "name can't change" hb "$B" node set name c
 	hb "$B" node set name b || fail "the same name"
 	hb "$A" node set name c || fail "a name without peers"

@@ -152,6 +152,7 @@ test_ring_is_consecutive()
 
 test_since()
 {
+	last=$(($(next_event "$A") - 1))
 	check_eq "the last 10" "$(hb "$A" -j events since $((last - 9)) |
 		jq -c 'map(.seq)')" "$(seq -s, $((last - 9)) "$last" |
 		sed 's/.*/[&]/')"

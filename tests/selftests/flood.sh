@@ -135,6 +135,7 @@ test_one_death_is_told()
 	done
 }
 
+SETS_UP=all_are_up
 need_module
 need_netem
 need flood

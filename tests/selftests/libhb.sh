@@ -60,6 +60,8 @@ test_a_process_reports_and_sees_services()
 test_the_module_is_unloaded()
 {
 	! modprobe -n hb 2> /dev/null || skip "the kernel can load the module again" || return
+	background "$TMP/follow" nsenter --net="/run/netns/$A" follow
+	printed follow "b is up"
 	unload_module || fail "the module is in use"
 	busywait content_is "$TMP/follow.err" "module hb was unloaded" ||
 		fail "$(< "$TMP/follow.err")"

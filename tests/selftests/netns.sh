@@ -112,6 +112,7 @@ few_namespaces()
 	(($(net_count) <= at_start + COUNT / 2))
 }
 
+SETS_UP=twins_are_strangers
 need_module
 need_netem
 setup_pair

@@ -203,6 +203,8 @@ test_answers_are_limited()
 test_answers_after_a_slower_interval()
 {
 	local answers i
+	hb "$A" peer disable b
+	head -n 1 "$TMP/to_b" > "$TMP/question"
 	hb "$B" peer set a interval 1m
 	wait_peer "$B" a tx_interval_us 60000000
 	answers=$(stat "$B" tx_answers)
@@ -282,6 +284,7 @@ fields()
 
 test_every_field()
 {
+	fresh_beat
 	fields <<- EOF2
 		rx_drop_size --truncate 95
 		rx_drop_version --set 0=00
@@ -334,6 +337,7 @@ test_extensions()
 	check_peer "$B" a state up
 }
 
+SETS_UP="record_a_session replay_into_the_next_session replay_into_the_same_session"
 need_module
 need_netem
 make_key

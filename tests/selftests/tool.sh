@@ -418,9 +418,12 @@ longest_burst_is()
 	[[ $(advice .longest_burst) == "$1" ]]
 }
 
-# b keeps the settings of the test before. The kernel counts longer bursts as 16.
+# The kernel counts longer bursts as 16.
 test_advice_heeds_bursts()
 {
+	hb "$A" peer set b interval 20ms multiplier 200
+	hb "$B" peer set a interval 20ms multiplier 200
+	wait_peer "$A" b detect_us 4000000
 	silence "$B"
 	pause_ms 1000
 	unsilence "$B"
