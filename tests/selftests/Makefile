@@ -62,14 +62,19 @@ TEST_FILES := attributes.py crowd.py isolate.sh lib.sh nodes.py pages.py promptl
 TEST_GEN_FILES := fakepeer flood genl mortal replay follow follow++ serve
 TEST_GEN_MODS_DIR := modules
 
-O	?= $(or $(OUTPUT),$(CURDIR)/../../build/selftests)
+BUILD	:= $(CURDIR)/../../build
+# kselftest passes an O of its own.
+ifdef KSRC
+override O = $(or $(OUTPUT),$(CURDIR))
+endif
+O	?= $(BUILD)/selftests
 HELPERS	:= $(TEST_GEN_FILES:%=$(O)/%)
 
 HEADERS	:= $(CURDIR)/include/linux/build_bug.h \
 	$(CURDIR)/../../kmod/wire/proto.h $(CURDIR)/../../include/uapi/linux/hb.h
 
 CFLAGS	?= -O2 -g
-HB_CPPFLAGS := -D_GNU_SOURCE -I$(CURDIR)/include \
+HB_CPPFLAGS := -D_GNU_SOURCE= -I$(CURDIR)/include \
 	-I$(CURDIR)/../../include/uapi
 HB_CFLAGS := -std=gnu11 -fno-strict-aliasing -Wall -Wextra \
 	-Wno-missing-field-initializers
@@ -105,7 +110,8 @@ $(O)/%: $(CURDIR)/%.c $(HEADERS) $(CURDIR)/Makefile | $(O)
 # The example of libhb as users build it, from the installed files
 LIBHB	:= $(CURDIR)/../../hbctl/libhb
 $(O)/libhb: $(wildcard $(LIBHB)/*) | $(O)
-	$(Q)$(MAKE) -s --no-print-directory -C $(LIBHB)/.. install-lib DESTDIR=$@ PREFIX=/usr
+	$(Q)$(MAKE) -s --no-print-directory -C $(LIBHB)/.. install-lib O=$(BUILD)/hbctl \
+		DESTDIR=$@ PREFIX=/usr
 	$(Q)touch $@
 
 $(O)/follow $(O)/serve: COMPILE := $(CC)
