@@ -2,15 +2,15 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # networks.py jitter|outages SECONDS: false alarms of hb on a bad network. No node dies. Runs
-# in a virtual machine with virtual or simulated time, and prints a JSON object for each pair
-# of nodes. The network spoils the packets of node b, and node a counts.
+# in a virtual machine with virtual time, and prints a JSON object for each pair of
+# nodes. The network spoils the packets of node b, and node a counts.
 #
 # jitter:  10 ms x 3 with 10 % loss. So much loss gives enough false alarms to compare.
 # outages: the profile wan on the cellular path of tests/simulation/wan.sh.
 
 import json
-import os
 import random
+import subprocess
 import sys
 import time
 
@@ -18,13 +18,8 @@ import cluster
 import detectors
 import nodes
 
-KMEMLEAK = "/sys/kernel/debug/kmemleak"
+NETEM = "qdisc replace dev eth0 root netem"
 CELLULAR = "delay 250ms 200ms"
-
-
-def spoil(pair, netem):
-    nodes.run("tc", "-n", pair[1].name, "qdisc", "replace", "dev", "eth0", "root", "netem",
-              *netem.split())
 
 
 def peer(pair):
@@ -33,7 +28,7 @@ def peer(pair):
 
 def connect(number, netem, timing):
     pair = nodes.pair(f"net{number}", number)
-    spoil(pair, netem)
+    nodes.run("tc", "-n", pair[1].name, *NETEM.split(), *netem.split())
     for node, other in zip(pair, reversed(pair)):
         detectors.name_hb(node)
         nodes.run("hbctl", "-n", node.name, "peer", "add", other.name, "addr", other.addr,
@@ -62,20 +57,19 @@ def jitter(seconds):
 def outages(seconds):
     pair = connect(0, CELLULAR, "profile wan")
     end, count = time.monotonic() + seconds, 0
-    while time.monotonic() < end:
-        time.sleep(random.uniform(5, 115))
-        spoil(pair, CELLULAR + " loss 100%")
-        time.sleep(random.uniform(0.1, 2))
-        spoil(pair, CELLULAR)
-        count += 1
+    # A new tc for each change would cost more than all heartbeats.
+    with subprocess.Popen(("tc", "-n", pair[1].name, "-batch", "-"), stdin=subprocess.PIPE,
+                          text=True) as tc:
+        while time.monotonic() < end:
+            for loss, least, most in (100, 5, 115), (0, 0.1, 2):
+                time.sleep(random.uniform(least, most))
+                print(f"{NETEM} {CELLULAR} loss {loss}%", file=tc.stdin, flush=True)
+            count += 1
     tell(pair, figure="outages", seconds=seconds, outages=count)
 
 
 def main(case, seconds):
     random.seed(1)
-    if os.path.exists(KMEMLEAK):    # Its scans would take longer than all heartbeats.
-        with open(KMEMLEAK, "w", encoding="ascii") as file:
-            file.write("scan=off")
     cluster.load_hb()
     {"jitter": jitter, "outages": outages}[case](int(seconds))
 

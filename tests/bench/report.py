@@ -32,7 +32,8 @@ def origin(figures):
     """The command and the hardware of the parts that a table has read."""
     machines = {}
     for part, header in figures.used.items():
-        machines.setdefault(f"{header['host']}; {header['guest']}", []).append(part)
+        machine = "; ".join(header[key] for key in ("host", "guest", "note") if key in header)
+        machines.setdefault(machine, []).append(part)
     return tables.paragraph(" ".join(
         f"Measured with ``tests/bench/run {' '.join(parts)}`` ({machine})."
         for machine, parts in machines.items()))

@@ -3,7 +3,7 @@
 # The tables of Documentation/benchmarks. Each function takes a Figures, and yields paragraphs
 # and tables in reStructuredText. report.py puts them into the pages.
 
-import json
+import re
 import statistics
 import textwrap
 
@@ -11,6 +11,7 @@ import chart
 from figures import LOADS, NAMES, detection_ms, per_minute
 
 INSTRUCTIONS_PER_S = 500e6      # in virtual time
+NUMBER = re.compile(r"[\d.,;% ]*(ms)?")
 ALL = {}
 
 
@@ -30,7 +31,7 @@ def table(heads, rows):
     heads = list(zip(*(head + [""] * (depth - len(head)) for head in heads)))
     rows = [[f"{cell:,}" if isinstance(cell, int) else cell for cell in row] for row in rows]
     widths = [max(map(len, column)) for column in zip(*heads, *rows)]
-    pads = [str.rjust if all(cell[:1] in "0123456789" for cell in column) else str.ljust
+    pads = [str.rjust if all(map(NUMBER.fullmatch, column)) else str.ljust
             for column in zip(*rows)]
     rule = " ".join("=" * width for width in widths)
     return "\n".join(line.rstrip() for line in (
@@ -143,14 +144,6 @@ def latency(figures):
 
 
 @in_page
-def safeguards(figures):
-    rows = [(", ".join(f"``{name}``" for name in off.split()) if off != "nothing" else off,
-             per_minute(json.loads(record)))
-            for off, record in figures.matches("safeguards", r"^# off: (.*)\n(.*)")]
-    yield table(("switched off", "false alarms per minute"), rows)
-
-
-@in_page
 def jitter(figures):
     def row(record):
         loss = record["loss_percent"] / 100
@@ -163,34 +156,11 @@ def jitter(figures):
 
 
 @in_page
-def profiles(figures):
-    rows = figures.matches("profiles", r"^(\S+)\.(\w+): (\d+) false alarms")
-    hours = figures.used["profiles"]["command"].split()[-1]
-    cellular = figures.one("outages")
-    yield table(("profile", "network", "hours", "false alarms"),
-                [*((f"``{name}``", network, hours, int(false)) for name, network, false in rows),
-                 ("``wan``", "cellular", cellular["seconds"] // 3600, cellular["false"])])
-
-
-@in_page
-def distances(figures):
-    results, predictions = [], []
-    for part in "wide", "cellular":
-        rows = figures.matches(part, r"^# (\w+) +(\d+) +(\d+) +\d+ +(\d+) +(\d+) +(\d+)")
-        before, after = map(float, figures.matches(
-            part, r"^# tune, after (\S+) h, for the next (\S+) h")[0])
-        results += [(part, name if name == "adaptive" else f"{name}, {int(detect):,} ms",
-                     f"{after + before * (name != 'tuned'):.1f}", *map(int, numbers))
-                    for name, *numbers, detect in rows]
-        predictions += [
-            (part, {"present": "fixed", "proposed": "tuned"}[name], f"{after:.1f}",
-             f"{float(expected):,.1f}", int(came))
-            for name, expected, came in figures.matches(
-                part, r"^# (\w+): .*: (\S+) mistakes expected, .*; (\d+) came")]
-    yield table(("network", "detection", "hours", "false alarms", "failures", "mean, ms",
-                 "maximum, ms"), results)
-    yield "``hbctl tune`` also predicted the false alarms for the rest of each run:"
-    yield table(("network", "detection", "hours", "predicted", "result"), predictions)
+def outages(figures):
+    record = figures.one("outages")
+    yield table(("profile", "detection time, s", "hours", "outages", "false alarms"),
+                [("``wan``", f"{record['detect_us'] / 1e6:g}", f"{record['seconds'] / 3600:g}",
+                  record["outages"], record["false"])])
 
 
 def setup(record):
@@ -205,43 +175,16 @@ def setup(record):
 def instructions(figures):
     rows = [(*setup(record), record["per_beat"], f"{record['beats_per_s']:,.0f}",
              f"{100 * record['per_beat'] * record['beats_per_s'] / INSTRUCTIONS_PER_S:.1f} %")
-            for record in figures.records("cost", "peers", "paths")]
-    rows += [("hb", f"routed, {kind} of {int(size):,}", int(count), "", "")
-             for kind, size, count in figures.matches(
-                 "scale", r"^# (?:a )?(mesh|group|list) of (\d+): .* (\d+) instructions each")]
+            for record in figures.records("cost", "peers")]
     yield table(("detector", "set-up", "instructions\nper heartbeat", "heartbeats\nper second",
                  "load of\nthe CPU"), rows)
 
 
 @in_page
 def many_peers(figures):
-    records = [record for record in figures.records("peers", "paths") if "deaths" in record]
-    most = max(record["peers"] for record in records)
-    yield table(("set-up", "last report after\nits deadline, ms", "bytes\nper peer"),
-                [(setup(record)[1], f"{record['latest_report_us'] / 1000:.2f}",
-                  record["bytes_per_peer"] if record["peers"] == most else "")
-                 for record in records])
-    false = sum(record.get("false_deaths", 0) for record in records)
-    yield paragraph("With two paths, each of the two networks had failed in turn before. This "
-                    f"caused {false or 'no'} false alarms.")
-
-
-@in_page
-def packets(figures):
-    rows = figures.matches("scale", r"^# (mesh|group) of (\d+): .*, (\d+) bytes and")
-    size = {(kind, members): length for kind, members, length in rows}
-    yield table(("members", "without a group", "with a group"),
-                [(members, size["mesh", members], size["group", members])
-                 for kind, members in size if kind == "mesh"])
-
-
-@in_page
-def ring_cost(figures):
-    rows = figures.matches("scale", r"^# a list of (\d+): (\S+) packets per interval, (\d+) bytes "
-                           r".*; (\d+) bytes in the module; the ring takes (\d+) ms")
-    yield table(("nodes", "packets per interval", "bytes per packet", "bytes in hb.ko",
-                 "new ring, ms"),
-                [(int(nodes), count, *map(int, rest)) for nodes, count, *rest in rows])
+    yield table(("set-up", "last report after\nits deadline, ms"),
+                [(setup(record)[1], f"{record['latest_report_us'] / 1000:.2f}")
+                 for record in figures.records("peers") if "deaths" in record])
 
 
 @in_page
@@ -289,10 +232,11 @@ def readme(figures):
            "two priorities](Documentation/false-alarms.svg)")
     yield "\n".join(paragraph(f"- {line}", "  ") for line in (
         f"**False alarms:** hb raised {false or 'none'} under {len(own)} loads of a minute each. "
-        f"BFD in BIRD, FRR and keepalived raised {span('idle', False)} when idle. Next to busy "
-        f"processes, it raised {span('cfs', False)} a minute, or {span('cfs', True)} with a "
+        f"BIRD, FRR and keepalived (BFD) raised {span('idle', False)} when idle. Next to busy "
+        f"processes, they raised {span('cfs', False)} a minute, or {span('cfs', True)} with a "
         "real-time priority.",
-        f"**Detection time:** the median is {ms(figures.median_ms('hb'))} ms for hb, and "
+        "**Detection time** with a heartbeat every 10 ms, and three missing: the median is "
+        f"{ms(figures.median_ms('hb'))} ms for hb, and "
         f"{ms(min(times))} to {ms(max(times))} ms for the three rivals. hb waits longer after a "
         f"pause of its own machine, and needed up to {ms(slowest)} ms.",
         f"**A heartbeat** costs {cost['hb']:,} instructions. The three rivals need at least "
