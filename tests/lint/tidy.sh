@@ -1,0 +1,28 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# tidy.sh FILE: check a file of C for user space with gcc -Werror and with clang-tidy.
+
+set -eu
+cd "$(dirname "$0")/../.."
+file=$1
+
+# hbctl's flags, whose folders are relative to hbctl/
+read -ra flags <<< "$(make -s --no-print-directory -C hbctl flags | sed -E 's| -I([^/])| -Ihbctl/\1|g')"
+flags+=(-Ihbctl -O2 -Werror)
+case $file in
+tests/unit/* | tests/fuzz/core_*)
+	mapfile -t headers < <(make -s --no-print-directory -C tests/unit flags | xargs -n 1)
+	# The module's files follow the rules of the kernel.
+	flags+=("${headers[@]}" -Itests/unit -Wno-pointer-sign -Wno-unused-parameter
+		-Wno-sign-compare)
+	;;
+tests/selftests/*) flags+=(-Itests/selftests/include) ;;
+esac
+[[ $file != *.h ]] || flags+=(-Wno-unused-function)
+
+status=0
+gcc "${flags[@]}" -x c -S -o /dev/null "$file" || status=1
+clang-tidy --quiet --config-file=tests/lint/clang-tidy.yaml "$file" -- -x c "${flags[@]}" \
+	2> /dev/null || status=1
+exit $status
