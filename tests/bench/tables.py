@@ -219,8 +219,9 @@ def readme(figures):
     """The chart and the headline figures, in Markdown."""
     rivals = [name for name in chart.DETECTORS if name != "hb"]
 
-    def span(load, realtime):
-        least, *_, most = sorted(figures.false_alarms(name, load, realtime) for name in rivals)
+    def span(load, *priorities):
+        least, *_, most = sorted(figures.false_alarms(name, load, realtime)
+                                 for name in rivals for realtime in priorities)
         return f"{least} to {most}" if least < most else most or "none"
 
     own = figures.records("idle", "loads", detector="hb")
@@ -232,9 +233,9 @@ def readme(figures):
            "two priorities](Documentation/false-alarms.svg)")
     yield "\n".join(paragraph(f"- {line}", "  ") for line in (
         f"**False alarms:** hb raised {false or 'none'} under {len(own)} loads of a minute each. "
-        f"BIRD, FRR and keepalived (BFD) raised {span('idle', False)} when idle. Next to busy "
-        f"processes, they raised {span('cfs', False)} a minute, or {span('cfs', True)} with a "
-        "real-time priority.",
+        f"BIRD, FRR and keepalived (BFD) raised {span('cfs', False)} a minute next to busy "
+        f"processes, or {span('cfs', True)} with a real-time priority. When idle, they raised "
+        f"{span('idle', False, True)}.",
         "**Detection time** with a heartbeat every 10 ms, and three missing: the median is "
         f"{ms(figures.median_ms('hb'))} ms for hb, and "
         f"{ms(min(times))} to {ms(max(times))} ms for the three rivals. hb waits longer after a "
