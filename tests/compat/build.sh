@@ -12,7 +12,7 @@ commit=$(grep -v '^#' tests/compat/release)
 # programs SOURCE OBJECTS INTO: abidiff needs -g, and nothing needs speed.
 programs()
 {
-	rm -rf "$3/usr"
+	rm -rf "${3:?}/usr"
 	make -s -j "$(nproc)" -C "$1/hbctl" install O="$2" CFLAGS=-g DESTDIR="$3" PREFIX=/usr
 }
 
