@@ -30,6 +30,19 @@ void etcd_timeout(long ms)
 	curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, ms);
 }
 
+/* The kernel would go on sending a request after its timeout. If the host of
+ * the endpoint returned, etcd would then store outdated news as the latest.
+ */
+static int discard_at_close(void *unused, int fd, curlsocktype type)
+{
+	const struct linger now = { .l_onoff = 1 };
+
+	(void)unused;
+	(void)type;
+	setsockopt(fd, SOL_SOCKET, SO_LINGER, &now, sizeof(now));
+	return CURL_SOCKOPT_OK;
+}
+
 bool etcd_open(long timeout_ms)
 {
 	endpoints = getenv("ETCDCTL_ENDPOINTS") ?: "127.0.0.1:2379";
@@ -40,6 +53,7 @@ bool etcd_open(long timeout_ms)
 	etcd_timeout(timeout_ms);
 	curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, error);
 	curl_easy_setopt(curl, CURLOPT_PROXY, "");
+	curl_easy_setopt(curl, CURLOPT_SOCKOPTFUNCTION, discard_at_close);
 	if (getenv("ETCDCTL_CACERT") || getenv("ETCDCTL_CERT"))
 		curl_easy_setopt(curl, CURLOPT_DEFAULT_PROTOCOL, "https");
 	set_from_env(CURLOPT_CAINFO, "ETCDCTL_CACERT");
@@ -125,7 +139,9 @@ int etcd_stream(const char *path, json_t *request)
 		return stream;
 	}
 	prctl(PR_SET_PDEATHSIG, SIGKILL);
-	close(fd[0]);
+	/* A copy of the parent's connection would keep its requests alive. */
+	fd[1] = dup2(fd[1], 3);
+	closefrom(4);
 	curl = curl_easy_duphandle(curl);
 	etcd_timeout(0);
 	curl_easy_setopt(curl, CURLOPT_SOCKOPTFUNCTION, probe_often);
