@@ -36,6 +36,7 @@ extern const char *const hb_roster_states[HB_ROSTER_STATES];
  * @told: only in hb-ring: @state in the last event
  * @speak_ns: only in hb-ring: when this node corrects @news, or 0
  * @speaks: ... and with which state
+ * @echo_ns: ... and when it tells this state once more, or 0
  */
 struct hb_listed {
 	char name[HB_NAME_MAX + 1];
@@ -51,6 +52,7 @@ struct hb_listed {
 	enum hb_roster_state told;
 	__u64 speak_ns;
 	enum hb_roster_state speaks;
+	__u64 echo_ns;
 };
 
 /**

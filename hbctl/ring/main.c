@@ -26,6 +26,11 @@
 /* One observer speaks after the other, until the news has arrived. */
 #define TURN_NS		(500 * MS)
 #define AGAIN_NS	(5 * SECOND)
+/* Gossip misses a node by chance, above all while it still chooses dead nodes.
+ * That node would wait half a minute for the next exchange of all state. So
+ * the observer who has told a death tells it once more, before PAUSE_NS ends.
+ */
+#define ECHO_NS		SECOND
 /* While the engine contradicts news, observers repeat them, or they expire. */
 #define REPEAT_NS	(30 * SECOND)
 #define EXPIRE_NS	(3 * REPEAT_NS)
@@ -350,8 +355,10 @@ static bool observe(const struct hb_groups *groups, const struct hb_rec *group,
 	if (node->news != HB_ROSTER_UP ||
 	    hb_uint(peer, HB_A_PEER_STATE) == HB_STATE_DOWN)
 		is_due(now + TURN_NS);
-	if (state == NO_NEWS ||
-	    (state == node->news && !is_contradicted(node, REPEAT_NS))) {
+	if (state != node->speaks)
+		node->echo_ns = 0;
+	if (state == NO_NEWS || (state == node->news && !node->echo_ns &&
+				 !is_contradicted(node, REPEAT_NS))) {
 		node->speak_ns = 0;
 		return true;
 	}
@@ -359,13 +366,16 @@ static bool observe(const struct hb_groups *groups, const struct hb_rec *group,
 		node->speak_ns = now + patience(peer, state) + TURN_NS *
 				 turn_of(&groups->members, name, subject);
 	node->speaks = state;
-	if (!is_due(node->speak_ns))
+	if (!is_due(node->echo_ns ?: node->speak_ns))
 		return true;
 	/* A stalled engine would spread the news when they are outdated. */
 	if (!awake && engine->ping)
 		return engine->ping();
+	node->echo_ns = engine->lossy && !node->echo_ns &&
+			state != node->news && state < HB_ROSTER_LEFT ?
+			now + ECHO_NS : 0;
 	node->speak_ns = now + AGAIN_NS;
-	is_due(node->speak_ns);
+	is_due(node->echo_ns ?: node->speak_ns);
 	return engine->publish(subject, state);
 }
 

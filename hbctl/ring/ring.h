@@ -15,6 +15,7 @@
  * @tend: called every ENGINE_TEND_S seconds
  * @publish: tell all nodes the state of a node
  * @ping: make the descriptor readable; only if @publish does not wait
+ * @lossy: a node can miss news by chance
  */
 struct engine {
 	int (*open)(const char *place);
@@ -22,6 +23,7 @@ struct engine {
 	bool (*tend)(void);
 	bool (*publish)(const char *name, enum hb_roster_state state);
 	bool (*ping)(void);
+	bool lossy;
 };
 
 #define ENGINE_TEND_S	10

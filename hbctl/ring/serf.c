@@ -222,5 +222,5 @@ static bool serf_ping(void)
 }
 
 const struct engine serf_engine = {
-	serf_open, serf_take, serf_tend, serf_publish, serf_ping,
+	serf_open, serf_take, serf_tend, serf_publish, serf_ping, true,
 };

@@ -36,7 +36,7 @@ class Cluster(contextlib.ExitStack):
     def __init__(self, crowd, engine, password=False):
         super().__init__()
         self.crowd, self.engine, self.nodes = crowd, engine, []
-        run("sh", "-ec", "rm -rf /etc/hb; mkdir -p /etc/hb /etc/serf\n" + blocks("rings")[0])
+        run("sh", "-ec", "rm -rf /etc/hb/*; mkdir -p /etc/hb /etc/serf\n" + blocks("rings")[0])
         write("/etc/hb/hb.conf", read("/etc/hb/hb.conf").replace("serf", engine) +
               "Interval=300ms\nMultiplier=3\n")
         # Like the TLS key of etcd, this key belongs to another user.
@@ -151,7 +151,6 @@ class Cluster(contextlib.ExitStack):
 
 
 def outages(cluster, node):
-    """Gossip can lose news by chance, so only etcd gives these exact lines."""
     def firewall(seconds, *matches):
         with cluster.journal() as lines:
             crowd.nft(*(f"add rule ip t loss {match} udp dport 7694 drop" for match in matches))
@@ -159,13 +158,7 @@ def outages(cluster, node):
             crowd.nft("flush chain ip t loss")
             cluster.settle()
         return lines
-    def no_news():
-        before = cluster.etcdctl("get --prefix -w json /hb/news")
-        time.sleep(6)
-        return before.split('"kvs"')[1] in cluster.etcdctl("get --prefix -w json /hb/news")
     crowd = cluster.crowd
-    # Within 5 s after news of a death, a silence counts as the rest of a large outage.
-    wait_for("calm", no_news)
     check("no heartbeats at all", firewall(12, ""), [])
     check("none of a node", firewall(3, f"ip saddr {node.address}", f"ip daddr {node.address}"),
           [f"1 node {state}: {node.name}" for state in ("down", "up")])
@@ -229,6 +222,15 @@ def live(crowd, engine, *more):
             test(cluster, last)
 
 
+def a_death_is_told_twice(cluster, node):
+    """Gossip can miss a node by chance, but hardly twice."""
+    old = len(cluster.news(node))
+    with cluster.crowd.dead([node]):
+        time.sleep(4)
+    cluster.settle()
+    wait_for("two events", lambda: cluster.news(node)[old:].count("down") >= 2)
+
+
 def agent_stalls(cluster, node):
     """An observer has no agent while the node dies and returns."""
     observer = next(other for other in cluster.nodes[1:] if f"'{node.name}'" in str(other.peers()))
@@ -258,6 +260,11 @@ def endpoint_dies(cluster, node):
     before, began = restarts(), time.monotonic()
     with cluster.crowd.dead([HOST, node]):
         print(f"# all know after {cluster.all_know('down', [node]) - began:.1f} s")
+        # A request that has timed out must not arrive when the host returns.
+        check("closed connections with unsent requests", [
+            line for other in cluster.nodes for line in subprocess.getoutput(
+                f"ip netns exec {other.space} ss -Htn state fin-wait-1 dst {HOST.address}"
+            ).splitlines() if int(line.split()[1]) > 1], [])
     cluster.settle()
     check("restarts", restarts(), before)
 
@@ -312,7 +319,7 @@ def address_changes(cluster, node):
 
 
 def test_serf(crowd):
-    live(crowd, "serf", agent_stalls, agent_leaves)
+    live(crowd, "serf", outages, a_death_is_told_twice, agent_stalls, agent_leaves)
 
 
 def test_etcd(crowd):
