@@ -49,7 +49,7 @@ for file in "${tests[@]}"; do
 	0 | 4) ;;
 	*) [[ $failed == 1 && ! $reason ]] || reason="exit code $code, $ran of $planned tests ran" ;;
 	esac
-	[[ ! $reason ]] || result "not ok" "$file: $reason"
+	[[ ! $reason ]] || result "not ok" "- $file: $reason"
 	echo "# $file took $((SECONDS - start)) s"
 done
 echo "1..$n"
