@@ -268,6 +268,9 @@ def test_the_only_peer_dies(fleet):
 
 
 def test_an_action_fails(fleet):
+    with acting(fleet):
+        wait_for("no action for n4", lambda: "n4" not in os.listdir("/run/hb/busy"))
+    run("ip", "netns", "exec", fleet.nodes[0].space, "nft", "delete table ip late")
     with acting(fleet, "--dry-run") as actor:
         actor.wait("the set ip late dead is missing")
         check("other sets", actor.says("filter dead is missing"), False)
@@ -638,8 +641,9 @@ def main():
         def prepare(_a, _b):
             for _ in range(5):
                 fleet.join()
-            run("ip", "netns", "exec", fleet.nodes[0].space, "nft",
-                "add table ip filter; add set ip filter dead { type ipv4_addr; }")
+            for table in "ip filter", "ip late":
+                run("ip", "netns", "exec", fleet.nodes[0].space, "nft",
+                    f"add table {table}; add set {table} dead {{ type ipv4_addr; }}")
             fleet.settings.update(Interval="20ms", Multiplier=3)
             fleet.of_node = {
                 "n2": ["Action=tcp-abort", f"Action=track-file {fleet.track}",

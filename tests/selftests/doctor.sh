@@ -8,11 +8,14 @@
 
 test_problems_of_this_machine()
 {
-	local option expected=config
+	local option problems expected=config
 	for option in highres=off:timers isolcpus=1:cpus threadirqs:threads; do
 		[[ $(< /proc/cmdline) != *"${option%:*}"* ]] || expected+=" ${option#*:}"
 	done
-	check_eq problems "$("$HBCTL" -j doctor | jq -r 'map(.check) | join(" ")')" "$expected"
+	problems=$("$HBCTL" -j doctor | jq -r 'map(.check) | join(" ")')
+	# A real machine can have more problems, such as a slow clock.
+	[[ ${HB_VEHICLE:-} ]] || problems=$(grep -owE "${expected// /|}" <<< "$problems" | xargs)
+	check_eq problems "$problems" "$expected"
 	"$HBCTL" doctor > "$TMP/doctor"
 	check_eq "exit code" $? 3
 	note "$(< "$TMP/doctor")"

@@ -5,6 +5,7 @@
 # Its fence kills a cgroup. With arguments, the fence resets the machine, see tests/resets/run.
 
 import ctypes
+import glob
 import os
 import subprocess
 import sys
@@ -167,6 +168,8 @@ def test_a_slow_clock_does_not_delay_the_fence(fleet):
 
 
 def test_watchdog_is_fed_and_stopped(fleet):
+    if len(glob.glob("/dev/watchdog[0-9]*")) > os.path.isdir("/sys/module/softdog"):
+        raise Skip("this machine has a watchdog of its own, which might not stop again")
     if not os.path.exists("/dev/watchdog"):
         run("modprobe", "softdog")
     holder, other, _ = set_group(fleet, 3, "Fence=watchdog", "FenceTime=5s")
@@ -183,7 +186,7 @@ def test_suspend(fleet):
     if not os.path.exists("/sys/power/pm_test"):
         raise Skip("this kernel can't test suspend")
     sleep = ("echo 0 > /sys/module/suspend/parameters/pm_test_delay; cd /sys/power; "
-             "echo freezer > pm_test; echo freeze > state")
+             "trap \"echo none > pm_test\" EXIT; echo freezer > pm_test; echo freeze > state")
     holder = set_group(fleet, 3, FENCE, "LeaseTime=5s")[1]
     take_lease(holder)
     assert "busy" in subprocess.getoutput(f"bash -c '{sleep}'")

@@ -13,7 +13,7 @@ import tempfile
 import time
 
 from fleet import Fleet
-from nodes import NlError, Node, check, run, wait_for
+from nodes import NlError, Node, check, run, skip, wait_for
 from pages import blocks
 
 CGROUP = "/sys/fs/cgroup/db.slice"
@@ -381,6 +381,9 @@ def main(count, functions):
     if not os.path.exists("/sys/fs/cgroup/cgroup.procs"):
         run("mount", "-t", "cgroup2", "none", "/sys/fs/cgroup")
     os.makedirs(CGROUP, exist_ok=True)
+    with open(f"{CGROUP}/cgroup.events", encoding="ascii") as file:
+        if "populated 1" in file.read() and not os.environ.get("HB_VEHICLE"):
+            skip(f"the tests would kill the processes in {CGROUP}")
     with tempfile.TemporaryDirectory() as folder:
         fleet = Fleet(folder)
         fleet.folder = folder

@@ -5,15 +5,17 @@
 # tests. Each file of this folder starts itself this way.
 #
 # The file gets an empty /run and /etc/hb, and all its processes end with it. When a test fails,
-# crashes or takes longer than the timeout in `settings` (or TIMEOUT), the file starts again with
-# the next test, and with a freshly loaded module. ALONE=1 does so after every test, which shows
+# crashes or takes longer than 900 s (TIMEOUT), the file starts again with the next
+# test, and with a freshly loaded module. ALONE=1 does so after every test, which shows
 # whether a test needs the tests before it.
 #
 # HB_FIRST tells the file the number of its first test. The file keeps one line in the file
 # HB_PROGRESS: the number of the next result, the number of tests, and the test that runs.
 
-HERE=$(dirname "$0")
+PATH=$PATH:/usr/sbin:/sbin
 KSFT_SKIP=4
+NO_AUTOLOAD=/run/modprobe.d/hb-selftests.conf
+timeout=${TIMEOUT:-900}
 
 skip()
 {
@@ -34,11 +36,17 @@ attempt()
 # A daemon leaves its process group, but keeps its environment.
 end_processes()
 {
-	local left
-	while left=$(grep -lsxzF "HB_PROGRESS=$progress" /proc/[0-9]*/environ); [[ $left ]]; do
+	local left tries
+	for ((tries = 0; tries < 300; tries++)); do
+		left=$(grep -lsxzF "HB_PROGRESS=$progress" /proc/[0-9]*/environ)
+		[[ $left ]] || return 0
+		left=${left//[^0-9$'\n']/}
 		# shellcheck disable=SC2086 # numbers
-		kill -KILL ${left//[^0-9$'\n']/} 2> /dev/null
+		kill -KILL $left 2> /dev/null
+		sleep 0.1
 	done
+	echo "# these processes hang in the kernel: ${left//$'\n'/ }"
+	return 1
 }
 
 # The next attempt loads them again, with their default parameters. A fence holds hb until the
@@ -55,16 +63,16 @@ unload_modules()
 }
 
 [[ $EUID -eq 0 ]] || skip "only root may do this"
-if [[ -d /sys/module/hb && $("${HBCTL:-hbctl}" -j peer show 2> /dev/null) == *'"name"'* ]]; then
-	skip "this machine has peers, and the tests would unload its module"
+if [[ -d /sys/module/hb && ! ${HB_VEHICLE:-} ]]; then
+	peers=$("${HBCTL:-hbctl}" -j peer show) || skip "hbctl cannot tell whether hb is in use"
+	[[ $peers == "[]" ]] || skip "this machine has peers, and the tests would unload its module"
 fi
 [[ ${HB_KO:-} ]] || HB_KO=$(modinfo -n hb 2> /dev/null)
 [[ ! -e $HB_KO ]] || export HB_KO
-# shellcheck source-path=SCRIPTDIR
-. "$HERE/settings"
-timeout=${TIMEOUT:-$timeout}
+# Where hb is installed, each request would load it again after a test has unloaded it.
+mkdir -p "${NO_AUTOLOAD%/*}" && echo "blacklist hb" > $NO_AUTOLOAD || exit
 progress=$(mktemp)
-trap 'end_processes; rm "$progress"' EXIT
+trap 'end_processes; rm -f "$progress" $NO_AUTOLOAD' EXIT
 trap 'exit 1' TERM INT HUP
 
 first=1 status=$KSFT_SKIP
@@ -72,8 +80,8 @@ while :; do
 	: > "$progress"
 	attempt "$@"
 	code=$?
-	end_processes
 	[[ $code -ne 124 ]] || echo "# timeout after $timeout s"
+	end_processes || code=1
 	read -r first total running < "$progress"
 	if [[ $running ]]; then
 		echo "# the test has ended the file, with exit code $code"

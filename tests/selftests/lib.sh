@@ -114,7 +114,7 @@ helper_module()
 # The module hb_stall stops CPUs.
 load_stall()
 {
-	insmod "$(helper_module hb_stall)" || skip_all "there is no hb_stall.ko here"
+	insmod "$(helper_module hb_stall)" || skip_all "hb_stall.ko is missing, or is refused"
 	defer rmmod hb_stall
 }
 
@@ -123,7 +123,7 @@ meet_on_cpu0()
 {
 	taskset -p 1 $$ > /dev/null
 	meet "$@"
-	taskset -p $(((1 << $(nproc --all)) - 1)) $$ > /dev/null
+	taskset -pc "$(< /sys/devices/system/cpu/online)" $$ > /dev/null
 }
 
 # steer NS DEV MASK: which CPUs process the packets that arrive there; 0 for no change

@@ -59,7 +59,6 @@ test_a_process_reports_and_sees_services()
 # The last test, as it unloads the module
 test_the_module_is_unloaded()
 {
-	! modprobe -n hb 2> /dev/null || skip "the kernel can load the module again" || return
 	background "$TMP/follow" nsenter --net="/run/netns/$A" follow
 	printed follow "b is up"
 	unload_module || fail "the module is in use"

@@ -101,8 +101,9 @@ def load_helper(name):
     beside = os.path.dirname(os.environ.get("HB_KO", ""))
     for folder in beside.replace("/kmod", "/tests/selftests/modules"), f"{HERE}/modules":
         if os.path.exists(f"{folder}/{name}.ko"):
-            return run("insmod", f"{folder}/{name}.ko")
-    raise Skip(f"there is no {name}.ko here")
+            if not subprocess.call(("insmod", f"{folder}/{name}.ko")):
+                return
+    raise Skip(f"{name}.ko is missing, or is refused, for example by Secure Boot")
 
 
 @contextlib.contextmanager

@@ -50,7 +50,7 @@ storm()
 	local before
 	ip -n "$A" link set left up
 	# shellcheck disable=SC2016 # for the inner shell
-	in_ns "$A" taskset $((1 << $1)) bash -c \
+	in_ns "$A" taskset -c "$1" bash -c \
 		'for i in {2..17}; do echo > /dev/udp/10.0.9.$i/9; done'
 	before=$(circulated)
 	sleep 0.2

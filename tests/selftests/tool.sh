@@ -521,7 +521,6 @@ test_other_version_of_the_module()
 # The last test, as it unloads the module
 test_without_the_module()
 {
-	! modprobe -n hb 2> /dev/null || skip "the kernel can load the module again" || return
 	hb "$A" wait down b 2> "$TMP/err" &
 	unload_module || fail "the module is in use"
 	wait $!
