@@ -291,6 +291,7 @@ def test_an_action_fails(fleet):
 
 
 def test_dry_run(fleet):
+    Actor(fleet).end()
     with acting(fleet, "--dry-run") as actor, fleet.nodes[1].silent():
         actor.wait("dry run: track-file")
         check("file", content(fleet.track), "0")
