@@ -547,6 +547,7 @@ def test_only_heartbeats_are_blocked(fleet):
 
 def test_a_death_counts_for_a_minute(fleet):
     """A new hb-act takes the time of the death from the file of the node."""
+    Actor(fleet).end()
     fleet.settings["ActionLimit"] = 1
     fleet.write(fleet.keys[:1])
     with fleet.nodes[3].silent():
