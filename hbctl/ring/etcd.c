@@ -195,7 +195,7 @@ static bool key_reuse(const json_t *reply, const char *address)
 	char old[64];
 
 	etcd_decode(json_object_get(pair, "value"), old, sizeof(old));
-	lease = json_object_get(pair, "lease");
+	lease = json_incref(json_object_get(pair, "lease"));
 	return lease && !strcmp(old, address) && etcd_tend();
 }
 
@@ -203,6 +203,7 @@ static bool join(void)
 {
 	const char *name = getenv("HB_NAME"), *address = getenv("HB_ADDRESS");
 	char host[HB_NAME_MAX + 2] = "";
+	bool loopback, reused;
 	json_t *reply;
 
 	gethostname(host, sizeof(host) - 1);
@@ -212,11 +213,15 @@ static bool join(void)
 	if (!reply)
 		return false;
 	address = strdupa(address ?: etcd_own_address());
-	if (!strncmp(address, "127.", 4) || !strcmp(address, "::1"))
+	loopback = !strncmp(address, "127.", 4) || !strcmp(address, "::1");
+	reused = !loopback && key_reuse(reply, address);
+	json_decref(reply);
+	if (loopback)
 		return !hb_fail(1, "no other node reaches %s; set HB_ADDRESS",
 				address);
-	if (key_reuse(reply, address))
+	if (reused)
 		return true;
+	json_decref(lease);
 	lease = lease_grant(3 * ENGINE_TEND_S);
 	return lease && put("/members/", name, address, lease);
 }
