@@ -15,13 +15,15 @@ METRICS=/var/lib/prometheus/node-exporter
 others()
 {
 	local node
-	ip link add br0 type bridge
+	# A port that leaves the bridge must be deaf. It would still accept packets if the bridge had
+	# taken its address, or if it answered ARP.
+	ip link add br0 address 02:00:00:00:00:01 type bridge
 	ip addr add 10.0.0.1/24 dev br0
 	ip link set br0 up
 	for node in 2 3; do
 		ip netns add web-$node
 		ip link add web-$node master br0 type veth peer name eth0 netns web-$node
-		ip link set web-$node up
+		ip link set web-$node arp off up
 		ip -n web-$node addr add 10.0.0.$node/24 dev eth0
 		ip -n web-$node link set eth0 up
 		[[ ! -e /etc/hb/hb.conf ]] || hbctl -n web-$node apply
