@@ -168,7 +168,8 @@ def test_a_slow_clock_does_not_delay_the_fence(fleet):
 
 
 def test_watchdog_is_fed_and_stopped(fleet):
-    if len(glob.glob("/dev/watchdog[0-9]*")) > os.path.isdir("/sys/module/softdog"):
+    if not os.environ.get("HB_VEHICLE") and \
+            len(glob.glob("/dev/watchdog[0-9]*")) > os.path.isdir("/sys/module/softdog"):
         raise Skip("this machine has a watchdog of its own, which might not stop again")
     if not os.path.exists("/dev/watchdog"):
         run("modprobe", "softdog")
