@@ -70,7 +70,7 @@ class Machine:
                     "ETCDCTL_ENDPOINTS": f"{SWITCH}:2379",
                     "LD_PRELOAD": f"{BUILDS}/old/twin.so" if twin else ""}
         ip(f"netns add {self.name}",
-           f"link add {self.name} up master br0 type veth peer name eth0 netns {self.name}")
+           f"link add {self.name} up arp off master br0 type veth peer name eth0 netns {self.name}")
         stack.callback(ip, f"link del {self.name}", f"netns del {self.name}")
         ip(f"addr add 10.0.0.{number}/24 dev eth0", "link set eth0 up", space=self.name)
 
@@ -123,7 +123,9 @@ def network():
         for folder in RUN, Path("/run/hb"):
             folder.mkdir()
             stack.callback(shutil.rmtree, folder)
-        ip("link add br0 up type bridge", f"addr add {SWITCH}/24 dev br0")
+        # Otherwise the bridge takes the address of a port, and changes it with that port.
+        ip("link add br0 up address 02:00:00:00:00:01 type bridge",
+           f"addr add {SWITCH}/24 dev br0")
         stack.callback(ip, "link del br0")
         run(BUILDS / "old/usr/sbin/hbctl", "key", "generate", KEY)
         yield stack
