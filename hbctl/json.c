@@ -8,6 +8,8 @@
 #include "fmt.h"
 #include "out.h"
 
+#define KEY_SIZE	64
+
 /* A string that is valid JSON whatever is in it. */
 void hb_json_str(struct hb_out *out, const char *s)
 {
@@ -60,13 +62,15 @@ static void json_slots(struct hb_out *out, const char *key, __u64 mask)
 /* The index, which scripts can rely on, and the name, if it has one. */
 static void json_dev(struct hb_out *out, const char *key, __u64 ifindex)
 {
-	char name[IF_NAMESIZE];
+	char name[IF_NAMESIZE], name_key[KEY_SIZE];
 
 	hb_json_key(out, key);
 	fprintf(out->fp, "%llu", ifindex);
 	if (!if_indextoname(ifindex, name))
 		return;
-	hb_json_key(out, "dev");
+	snprintf(name_key, sizeof(name_key), "%.*sdev",
+		 (int)(strlen(key) - strlen("ifindex")), key);
+	hb_json_key(out, name_key);
 	hb_json_str(out, name);
 }
 
@@ -91,11 +95,14 @@ static void json_text(struct hb_out *out, const char *key,
 	hb_json_str(out, buf);
 }
 
-/* Most keys are the names of attributes. */
-static const char *json_name(const struct hb_attr *attr)
+/* Most keys are the names of attributes. addr4 and addr6 share the key addr. */
+static const char *json_name(const struct hb_attr *attr, char buf[KEY_SIZE])
 {
-	if (attr->kind == HB_KIND_ADDR)
-		return "addr";
+	if (attr->kind == HB_KIND_ADDR) {
+		snprintf(buf, KEY_SIZE, "%.*s", (int)strlen(attr->name) - 1,
+			 attr->name);
+		return buf;
+	}
 	if (attr->names && !strcmp(attr->names->name, "event-type"))
 		return "event";
 	if (attr->nest && !strcmp(attr->name, "path"))
@@ -107,11 +114,13 @@ void hb_json_attr(struct hb_out *out, const struct hb_rec *rec,
 		  unsigned int type)
 {
 	const struct hb_attr *attr = &rec->set->attrs[type];
-	const char *key = json_name(attr);
 	__u64 val = hb_uint(rec, type);
+	char buf[KEY_SIZE];
+	const char *key;
 
 	if (!rec->tb[type])
 		return;
+	key = json_name(attr, buf);
 	switch (attr->kind) {
 	case HB_KIND_NONE:
 		break;

@@ -18,9 +18,9 @@ KINDS = {
     r"-ns$": "NS",
     r"-us$": "US",
     r"-ppb$": "PPB",
-    r"^(dry-run|enabled|listed|one-way|remote-defect|remote-maintenance)$": "BOOL",
+    r"^(dry-run|enabled|gasp|listed|one-way|remote-defect|remote-maintenance)$": "BOOL",
     r"^(keys-set|key-found)$": "SLOTS",
-    r"^ifindex$": "DEV",
+    r"^(in-|out-)?ifindex$": "DEV",
 }
 SIZES = {"u16": 2, "u32": 4}
 
@@ -108,7 +108,7 @@ COMPUTED = {
 def json_key(attr):
     """As json_name() in hbctl"""
     if attr.get("display-hint") in ("ipv4", "ipv6"):
-        return "addr"
+        return attr["name"][:-1]
     if attr.get("enum") == "event-type":
         return "event"
     name = {"path": "paths"}.get(attr["name"], attr["name"]) if "nested-attributes" in attr \
@@ -148,8 +148,9 @@ def json_object(each, **more):
                 {"type": "string", "pattern": "^unknown-[0-9]+$"}]}
         if "doc" in attr:
             properties[json_key(attr)]["description"] = " ".join(attr["doc"].split())
-        if attr["name"] == "ifindex":
-            properties["dev"] = {"type": "string", "description": "Name of this device."}
+        if kind(attr) == "DEV":
+            properties[json_key(attr).replace("ifindex", "dev")] = {
+                "type": "string", "description": "Name of this device."}
     return {"type": "object", "additionalProperties": False,
             "properties": {**properties, **more}}
 
