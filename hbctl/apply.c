@@ -196,7 +196,7 @@ static int peer_compare(struct plan *plan, const struct hb_member *v,
 	code = peer_cfg(plan, v, &cfg);
 	if (code)
 		return code;
-	if (cfg.n_paths < v->cfg.n_paths)
+	if (cfg.n_paths < hb_site_contact(&plan->cluster, plan->self, v).n)
 		hb_warn("node %s: a device is missing here, so not all addresses are in use",
 			v->name);
 	*change = (struct change){

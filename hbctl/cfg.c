@@ -118,6 +118,28 @@ static int parse_addr(struct hb_cfg *cfg, const struct word *word,
 			   hb_parse_addr(val, &cfg->paths[cfg->n_paths++]));
 }
 
+static int parse_external(struct hb_cfg *cfg, const struct word *word,
+			  char *val, __u64 *num)
+{
+	(void)num;
+	if (cfg->n_external == HB_PATHS_MAX)
+		return hb_fail(HB_EXIT_USAGE,
+			       "a node can have at most %u external addresses",
+			       HB_PATHS_MAX);
+	return parse_check(word, val,
+			   hb_parse_addr(val,
+					 &cfg->external[cfg->n_external++]));
+}
+
+static int parse_site(struct hb_cfg *cfg, const struct word *word, char *val,
+		      __u64 *num)
+{
+	(void)num;
+	cfg->site = val;
+	return parse_check(word, val,
+			   strpbrk(val, " \t,") ? "is not one name" : NULL);
+}
+
 static int parse_dev(struct hb_cfg *cfg, const struct word *word,
 		     char *val, __u64 *num)
 {
@@ -313,6 +335,11 @@ static const struct word words[] = {
 	[HB_WORD_FENCE_TIME] = { NULL, "FenceTime", HB_CFG_GROUP, parse_time },
 	[HB_WORD_RING] = { NULL, "Watch", HB_CFG_CLUSTER, parse_ring },
 	[HB_WORD_MEMBERS] = { NULL, "Members", HB_CFG_CLUSTER, parse_members },
+	[HB_WORD_SITE] = { NULL, "Site", HB_CFG_NODE, parse_site },
+	[HB_WORD_EXTERNAL] = { NULL, "ExternalAddress", HB_CFG_NODE,
+			       parse_external },
+	[HB_WORD_EXTERNAL_PORT] = { NULL, "ExternalPort", HB_CFG_NODE,
+				    parse_number },
 };
 
 unsigned int hb_cfg_attr(enum hb_word word)
@@ -368,7 +395,7 @@ static unsigned int word_find(enum hb_cfg_cmd cmd, const char *name)
 
 static bool word_repeats(enum hb_cfg_cmd cmd, enum hb_word word)
 {
-	return word == HB_WORD_ACTION ||
+	return word == HB_WORD_ACTION || word == HB_WORD_EXTERNAL ||
 	       (word == HB_WORD_ADDR && cmd & (PEER_CMDS | HB_CFG_NODE)) ||
 	       (word == HB_WORD_KEY_FILE && cmd == HB_CFG_CLUSTER);
 }
@@ -479,7 +506,7 @@ static int limits_check(const struct hb_cfg *cfg, enum hb_word word,
 	const struct hb_attr *attr = &peer->attrs[words[word].attr];
 	char why[HB_FMT_SIZE];
 
-	if (word == HB_WORD_PORT)
+	if (word == HB_WORD_PORT || word == HB_WORD_EXTERNAL_PORT)
 		attr = &port;
 	if (word == HB_WORD_SERVICE_DETECT)
 		attr = &service->attrs[HB_A_SERVICE_DETECT_US];

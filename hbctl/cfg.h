@@ -54,6 +54,7 @@ enum hb_word {
 	HB_WORD_FENCE_TIME,
 	HB_WORD_RING,
 	HB_WORD_MEMBERS,
+	HB_WORD_EXTERNAL_PORT,
 	HB_WORD_INTEGERS,
 	/* Other words */
 	HB_WORD_NAME = HB_WORD_INTEGERS,
@@ -65,6 +66,8 @@ enum hb_word {
 	HB_WORD_NODES,
 	HB_WORD_UNIT,
 	HB_WORD_USER,
+	HB_WORD_SITE,
+	HB_WORD_EXTERNAL,
 };
 
 /**
@@ -78,6 +81,9 @@ enum hb_word {
  * @target: cgroup or watchdog of a fence, or the word after an engine
  * @paths: addresses with their devices
  * @n_paths: number of @paths
+ * @site: where the node is
+ * @external: its addresses for the nodes outside of this site
+ * @n_external: number of @external
  * @dev: device of the only path
  * @secret: keys
  * @n_secrets: number of @secret
@@ -94,6 +100,9 @@ struct hb_cfg {
 	const char *target;
 	struct hb_addr paths[HB_PATHS_MAX];
 	unsigned int n_paths;
+	const char *site;
+	struct hb_addr external[HB_PATHS_MAX];
+	unsigned int n_external;
 	char dev[IF_NAMESIZE];
 	unsigned char secret[HB_KEY_SLOTS][HB_KEY_LEN];
 	unsigned int n_secrets;

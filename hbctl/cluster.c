@@ -2,11 +2,9 @@
 /* Read the cluster file, and decide what it means for one node. */
 #include <ctype.h>
 #include <errno.h>
-#include <ifaddrs.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 #include <netinet/in.h>
 
 #include "cluster.h"
@@ -74,6 +72,12 @@ static struct hb_member *member_find(const struct hb_cluster *cluster,
 				     const char *name, size_t len)
 {
 	return list_find(cluster->v, cluster->n, name, len);
+}
+
+const struct hb_member *hb_cluster_find(const struct hb_cluster *cluster,
+					const char *name)
+{
+	return member_find(cluster, name, strlen(name));
 }
 
 static int list_add(struct hb_member **list, size_t *n, const char *kind,
@@ -154,30 +158,14 @@ const char *hb_address_refuse(const struct hb_addr *addr)
 	       "is link-local, and needs a device, as in fe80::1%eth0" : NULL;
 }
 
-/* An address leads to one node. */
-static int address_check(const struct hb_cluster *cluster,
-			 const struct hb_cfg *cfg)
+/* Whether it is unique depends on the ports, which can follow in later lines. */
+static int address_take(struct hb_addr *addr, const struct hb_conf *conf)
 {
-	const struct hb_addr *addr = &cfg->paths[cfg->n_paths - 1], *other;
 	const char *why = hb_address_refuse(addr);
-	const struct hb_member *v;
-	const struct hb_addr *end;
 
-	if (why)
-		return hb_fail(HB_EXIT_USAGE, "this address %s", why);
-	for (v = cluster->v; v < &cluster->v[cluster->n]; v++) {
-		end = &v->cfg.paths[v->cfg.n_paths];
-		for (other = v->cfg.paths; other < end; other++) {
-			if (other != addr && other->len == addr->len &&
-			    !memcmp(other->bytes, addr->bytes, addr->len) &&
-			    (!strcmp(other->dev, addr->dev) ||
-			     (&v->cfg == cfg && (!*other->dev || !*addr->dev))))
-				return hb_fail(HB_EXIT_USAGE,
-					       "this is an address of node %s too",
-					       v->name);
-		}
-	}
-	return 0;
+	addr->line = conf->line;
+	addr->col = conf->val_col;
+	return why ? hb_fail(HB_EXIT_USAGE, "this address %s", why) : 0;
 }
 
 static int setting_take(struct hb_cluster *cluster, const struct hb_conf *conf)
@@ -213,7 +201,9 @@ static int setting_take(struct hb_cluster *cluster, const struct hb_conf *conf)
 		last->watch_col = conf->val_col;
 	}
 	if (!code && word == HB_WORD_ADDR)
-		code = address_check(cluster, cfg);
+		code = address_take(&cfg->paths[cfg->n_paths - 1], conf);
+	if (!code && word == HB_WORD_EXTERNAL)
+		code = address_take(&cfg->external[cfg->n_external - 1], conf);
 	return code;
 }
 
@@ -356,7 +346,7 @@ static int node_check(const struct hb_cluster *cluster,
 		return hb_fail(HB_EXIT_USAGE,
 			       "node %s has %zu services, but the limit is %u",
 			       v->name, n, HB_SERVICES_MAX);
-	return watch_check(cluster, v);
+	return hb_site_check(cluster, v) ?: watch_check(cluster, v);
 }
 
 static int whole_check(struct hb_cluster *cluster)
@@ -412,67 +402,6 @@ void hb_cluster_free(struct hb_cluster *cluster)
 	free(cluster->roster.v);
 	free(cluster->text);
 	explicit_bzero(cluster, sizeof(*cluster));
-}
-
-static bool is_address(const struct sockaddr *sa, const struct hb_addr *addr)
-{
-	const struct sockaddr_in6 *sin6 = (const void *)sa;
-	const struct sockaddr_in *sin = (const void *)sa;
-
-	if (!sa)
-		return false;
-	if (sa->sa_family == AF_INET)
-		return addr->len == 4 &&
-		       !memcmp(&sin->sin_addr, addr->bytes, addr->len);
-	return sa->sa_family == AF_INET6 && addr->len == 16 &&
-	       !memcmp(&sin6->sin6_addr, addr->bytes, addr->len);
-}
-
-static bool has_address(const struct ifaddrs *all, const struct hb_member *v)
-{
-	const struct ifaddrs *ifa;
-	unsigned int i;
-
-	for (ifa = all; ifa; ifa = ifa->ifa_next)
-		for (i = 0; i < v->cfg.n_paths; i++)
-			if (is_address(ifa->ifa_addr, &v->cfg.paths[i]))
-				return true;
-	return false;
-}
-
-/* An address proves more than a name, which copies of a machine share. */
-const struct hb_member *hb_cluster_self(const struct hb_cluster *cluster)
-{
-	const struct hb_member *self, *other = NULL;
-	char host[HB_NAME_MAX + 1] = "";
-	struct ifaddrs *all = NULL;
-	size_t i;
-
-	self = member_find(cluster, cluster->roster.self,
-			   strlen(cluster->roster.self));
-	if (self)
-		return self;
-	getifaddrs(&all);
-	for (i = 0; i < cluster->n; i++) {
-		if (!has_address(all, &cluster->v[i]))
-			continue;
-		other = self;
-		self = &cluster->v[i];
-	}
-	freeifaddrs(all);
-	if (self && !other)
-		return self;
-	gethostname(host, sizeof(host) - 1);
-	self = member_find(cluster, host, strlen(host));
-	if (!self)
-		self = member_find(cluster, host, strcspn(host, "."));
-	if (self)
-		return self;
-	hb_place(cluster->file, 0, 0);
-	hb_fail(HB_EXIT_NOSUCH,
-		"no node has %s of this machine, and none is called '%s'",
-		other ? "all addresses" : "an address", host);
-	return NULL;
 }
 
 bool hb_cluster_names(const struct hb_member *a, const struct hb_member *b)
@@ -598,13 +527,17 @@ void hb_cluster_peer(const struct hb_cluster *cluster,
 		     const struct hb_member *other, struct hb_cfg *cfg)
 {
 	static const enum hb_word own[] = {
-		HB_WORD_PORT, HB_WORD_HOLD_UP, HB_WORD_RETURN_WITHIN,
+		HB_WORD_HOLD_UP, HB_WORD_RETURN_WITHIN,
 	};
 	const struct hb_member *pair = timing_of(cluster, self, other);
+	struct hb_contact at = hb_site_contact(cluster, self, other);
 	unsigned int i;
 
 	*cfg = other->cfg;
 	cfg->given = 0;
+	memcpy(cfg->paths, at.v, at.n * sizeof(*at.v));
+	cfg->n_paths = at.n;
+	set_word(cfg, HB_WORD_PORT, at.port);
 	for (i = 0; i < ARRAY_SIZE(own); i++)
 		set_word(cfg, own[i], hb_cluster_value(cluster, other, own[i]));
 	for (i = 0; i < ARRAY_SIZE(timing); i++)

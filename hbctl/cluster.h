@@ -72,10 +72,46 @@ __u64 hb_ring_hash(const char *name);
 size_t hb_ring_around(const struct hb_cluster *cluster,
 		      const struct hb_member *v, const struct hb_member **near);
 
-/* The node that this machine is. Prints an error and returns NULL if the file
- * does not tell.
+/* The node with exactly this name, or NULL */
+const struct hb_member *hb_cluster_find(const struct hb_cluster *cluster,
+					const char *name);
+
+/* self.c: the node that this machine is. Prints an error and returns NULL if
+ * the file does not tell.
  */
 const struct hb_member *hb_cluster_self(const struct hb_cluster *cluster);
+/* The only node that a host name stands for, or NULL. If the name is not exactly
+ * the node's, the node must have the address @addr.
+ */
+const struct hb_member *hb_cluster_host(const struct hb_cluster *cluster,
+					const char *host,
+					const struct hb_addr *addr);
+/* Whether this machine has no address of its node, and no peer is up. @buf then
+ * says so.
+ */
+bool hb_self_is_astray(const struct hb_member *self,
+		       const struct hb_list *peers, char *buf, size_t size);
+
+/**
+ * struct hb_contact - where one node reaches another node
+ * @v: the addresses
+ * @n: number of addresses
+ * @port: UDP port at these addresses
+ */
+struct hb_contact {
+	const struct hb_addr *v;
+	unsigned int n;
+	__u64 port;
+};
+
+/* site.c */
+struct hb_contact hb_site_contact(const struct hb_cluster *cluster,
+				  const struct hb_member *from,
+				  const struct hb_member *to);
+/* An address and a port must lead to one node. Compares @v with the nodes before
+ * it. Returns an exit code, and prints what is wrong.
+ */
+int hb_site_check(const struct hb_cluster *cluster, const struct hb_member *v);
 
 /* Whether two nodes exchange heartbeats: one of them watches the other, or they
  * share a group.

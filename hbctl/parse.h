@@ -23,12 +23,16 @@
  * @bytes: address in network byte order
  * @dev: name of the device behind a percent sign, or empty
  * @ifindex: number of @dev, for the caller
+ * @line: its place in the cluster file, for the caller
+ * @col: ... and the column there
  */
 struct hb_addr {
 	unsigned int len;
 	unsigned char bytes[16];
 	char dev[IF_NAMESIZE];
 	unsigned int ifindex;
+	unsigned int line;
+	unsigned int col;
 };
 
 /* Each returns NULL, or says what is wrong in a few words. */

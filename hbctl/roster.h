@@ -28,6 +28,7 @@ extern const char *const hb_roster_states[HB_ROSTER_STATES];
  * @state: what operators see
  * @since_ns: last change of @state, CLOCK_MONOTONIC
  * @seated: it has a place in the ring
+ * @host: only in hb-ring: what the engine calls it
  * @engine: only in hb-ring: what the engine says; up, left or suspect
  * @engine_ns: ... and since when
  * @news: only in hb-ring: what its observers said last, or NO_NEWS
@@ -44,6 +45,7 @@ struct hb_listed {
 	enum hb_roster_state state;
 	__u64 since_ns;
 	bool seated;
+	char host[HB_NAME_MAX + 1];
 	enum hb_roster_state engine;
 	__u64 engine_ns;
 	enum hb_roster_state news;

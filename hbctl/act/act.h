@@ -85,6 +85,7 @@ struct act_node {
 
 /**
  * struct act - everything
+ * @self: section of this node, or NULL; only known if the file has sites
  * @nodes: by name
  * @groups: as they were when the peers were read
  * @now_ns: CLOCK_MONOTONIC, when the peers were read
@@ -95,6 +96,7 @@ struct act_node {
 struct act {
 	struct hb hb;
 	struct hb_cluster cluster;
+	const struct hb_member *self;
 	struct act_node *nodes;
 	size_t n;
 	struct hb_groups groups;
@@ -138,19 +140,48 @@ bool act_jobs_retry(const struct act *act);
 /* Save whether something is left to do for the node. */
 void act_busy_update(const struct act_node *node);
 
+/* Which addresses of a node an action may hit */
+enum act_scope {
+	ACT_ALL,
+	ACT_NOW,	/* those that no living node shares */
+	ACT_LASTING,	/* those that no node shares, because it can return */
+};
+
+/**
+ * struct act_targets - the addresses for an action
+ * @paths: the addresses
+ * @n_paths: number of @paths
+ * @spared: a shared address that is left out, or NULL
+ */
+struct act_targets {
+	struct hb_addr paths[HB_PATHS_MAX];
+	unsigned int n_paths;
+	const struct hb_addr *spared;
+};
+
+/* target.c */
+void act_targets_find(const struct act *act, const struct act_node *node,
+		      enum act_scope scope, struct act_targets *targets);
+/* Set @act->self. Returns an exit code. */
+int act_self_find(struct act *act);
+
 /* The actions; they return exit codes. */
-int act_tcp_abort(const struct act *act, const struct act_node *node);
-int act_haproxy(const char *socket, const struct act_node *node, bool down);
+int act_tcp_abort(const struct act *act, const struct act_node *node,
+		  const struct act_targets *at);
+int act_haproxy(const char *socket, const struct act_node *node,
+		const struct act_targets *at, bool down);
 int act_track_file(const char *pattern, const char *node, bool down);
 int act_nftables(const char *const set[], const struct act_node *node,
-		 bool down);
+		 const struct act_targets *at, bool down);
 /* Warn if the action would fail at a death. */
-void act_nftables_check(const char *const set[], const struct act_node *node);
+void act_nftables_check(const struct act *act, const char *const set[],
+			const struct act_node *node);
 
 /* tcp.c: milliseconds since this machine received anything from the node over
  * TCP, or a negative number without a connection
  */
-long long act_tcp_silence(const struct act *act, const struct hb_cfg *node);
+long long act_tcp_silence(const struct act *act, const struct act_node *node);
+void act_tcp_prepare(const struct act *act);
 
 /* unit.c: systemd units. Every function does nothing without systemd. */
 int act_units_open(const struct act *act);

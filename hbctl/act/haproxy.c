@@ -72,7 +72,7 @@ static bool split(char *line, int at[COLUMNS], char *cell[COLUMNS])
 	return true;
 }
 
-static bool is_of(const struct hb_cfg *node, const char *text)
+static bool is_of(const struct act_targets *node, const char *text)
 {
 	unsigned char bytes[16];
 	unsigned int i;
@@ -101,7 +101,7 @@ static void command_add(FILE *out, char *cell[COLUMNS], bool down)
 }
 
 static int servers_find(const char *path, const struct act_node *node,
-			bool down, FILE *out)
+			const struct act_targets *targets, bool down, FILE *out)
 {
 	int port = act_port(node);
 	int at[COLUMNS] = { -1, -1, -1, -1, -1 };
@@ -113,7 +113,7 @@ static int servers_find(const char *path, const struct act_node *node,
 		return HB_EXIT_KERNEL;
 	while (getline(&line, &size, in) > 0)
 		if (split(line, at, cell) &&
-		    is_of(&node->member->cfg, cell[ADDRESS]) &&
+		    is_of(targets, cell[ADDRESS]) &&
 		    (!port || port == atoi(cell[PORT])))
 			command_add(out, cell, down);
 	free(line);
@@ -144,7 +144,8 @@ static int answers_check(FILE *in)
 	return code;
 }
 
-int act_haproxy(const char *socket, const struct act_node *node, bool down)
+int act_haproxy(const char *socket, const struct act_node *node,
+		const struct act_targets *at, bool down)
 {
 	char *commands = NULL;
 	size_t size = 0;
@@ -152,7 +153,7 @@ int act_haproxy(const char *socket, const struct act_node *node, bool down)
 	int code = HB_EXIT_KERNEL;
 
 	if (out) {
-		code = servers_find(socket, node, down, out);
+		code = servers_find(socket, node, at, down, out);
 		fputc('\n', out);
 		fclose(out);
 	}

@@ -11,6 +11,7 @@
 #include <unistd.h>
 #include <sys/wait.h>
 
+#include "../address.h"
 #include "../event.h"
 #include "../fmt.h"
 #include "act.h"
@@ -19,7 +20,8 @@
 #define PATIENCE	10
 #define RETRY_NS	15000000000ULL
 
-static int add(struct act_node *node, const struct hb_cfg *cfg)
+static int add(const struct act *act, struct act_node *node,
+	       const struct hb_cfg *cfg)
 {
 	unsigned int i;
 	void *jobs;
@@ -34,7 +36,7 @@ static int add(struct act_node *node, const struct hb_cfg *cfg)
 			.action = &cfg->actions[i],
 		};
 		if (cfg->actions[i].kind == HB_ACTION_NFTABLES)
-			act_nftables_check(cfg->actions[i].arg, node);
+			act_nftables_check(act, cfg->actions[i].arg, node);
 	}
 	return 0;
 }
@@ -42,22 +44,24 @@ static int add(struct act_node *node, const struct hb_cfg *cfg)
 int act_jobs_init(struct act *act, struct act_node *node)
 {
 	if (node->service)
-		return add(node, &node->service->cfg);
-	return add(node, &act->cluster.cfg) ?: add(node, &node->member->cfg);
+		return add(act, node, &node->service->cfg);
+	return add(act, node, &act->cluster.cfg) ?:
+	       add(act, node, &node->member->cfg);
 }
 
 static int job_do(const struct act *act, const struct hb_action *action,
-		  const struct act_node *node, bool down)
+		  const struct act_node *node, const struct act_targets *at,
+		  bool down)
 {
 	switch (action->kind) {
 	case HB_ACTION_TCP_ABORT:
-		return down ? act_tcp_abort(act, node) : 0;
+		return down ? act_tcp_abort(act, node, at) : 0;
 	case HB_ACTION_HAPROXY:
-		return act_haproxy(action->arg[0], node, down);
+		return act_haproxy(action->arg[0], node, at, down);
 	case HB_ACTION_TRACK_FILE:
 		return act_track_file(action->arg[0], node->member->name, down);
 	case HB_ACTION_NFTABLES:
-		return act_nftables(action->arg, node, down);
+		return act_nftables(action->arg, node, at, down);
 	}
 	return 0;
 }
@@ -90,7 +94,7 @@ static void job_end(const struct act_node *node, struct act_job *job,
 }
 
 static void job_fork(const struct act *act, const struct act_node *node,
-		     struct act_job *job)
+		     const struct act_targets *at, struct act_job *job)
 {
 	sigset_t none;
 
@@ -104,14 +108,32 @@ static void job_fork(const struct act *act, const struct act_node *node,
 	sigemptyset(&none);
 	sigprocmask(SIG_SETMASK, &none, NULL);
 	alarm(PATIENCE);
-	_exit(job_do(act, job->action, node, job->down));
+	_exit(job_do(act, job->action, node, at, job->down));
+}
+
+/* An aborted connection does not hinder a node that returns. An address can have
+ * come into a set before the file gave it to a second node.
+ */
+static enum act_scope job_scope(const struct act_job *job)
+{
+	switch (job->action->kind) {
+	case HB_ACTION_TCP_ABORT:
+		return job->down ? ACT_NOW : ACT_ALL;
+	case HB_ACTION_NFTABLES:
+		return job->down ? ACT_LASTING : ACT_ALL;
+	case HB_ACTION_HAPROXY:
+		return ACT_LASTING;
+	default:
+		return ACT_ALL;
+	}
 }
 
 static void job_start(const struct act *act, const struct act_node *node,
 		      struct act_job *job)
 {
 	const char *name = node->name;
-	char text[HB_FMT_SIZE];
+	char text[HB_FMT_SIZE], addr[HB_ADDR_SIZE];
+	struct act_targets at;
 
 	job->want = false;
 	job->retry_ns = 0;
@@ -125,15 +147,22 @@ static void job_start(const struct act *act, const struct act_node *node,
 		return;
 	}
 	hb_action_text(job->action, text, sizeof(text));
+	act_targets_find(act, node, job_scope(job), &at);
+	if (at.spared && job->down)
+		act_log(ACT_WITHHELD, name,
+			"%s for %s spares %s, because another node has this address too",
+			text, name, hb_addr_text(at.spared, addr));
+	if (!at.n_paths)
+		return;
 	if (act->dry_run)
 		act_log(ACT_ACTION, name, "dry run: %s because %s is %s", text,
 			name, job_cause(node, job));
 	else if (job->action->kind == HB_ACTION_HAPROXY)
-		job_fork(act, node, job);
+		job_fork(act, node, &at, job);
 	else
 		job_end(node, job,
-			W_EXITCODE(job_do(act, job->action, node, job->down),
-				   0));
+			W_EXITCODE(job_do(act, job->action, node, &at,
+					  job->down), 0));
 }
 
 void act_busy_update(const struct act_node *node)

@@ -71,7 +71,7 @@ static bool is_heard_by_tcp(const struct act *act, const struct act_node *node,
 	__u64 detect = 1000 * hb_uint(dead, HB_A_PEER_DETECT_US);
 	__u64 due = 3 * hb_peer_interval_ns(dead) / 2;
 	__u64 silence = hb_uint(dead, HB_A_PEER_SILENCE_NS);
-	long long ms = act_tcp_silence(act, &node->member->cfg);
+	long long ms = act_tcp_silence(act, node);
 	__u64 ns = 1000000 * ms;
 
 	return ms >= 0 && (ns + due < detect ||

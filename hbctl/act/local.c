@@ -38,9 +38,9 @@ int act_track_file(const char *pattern, const char *node, bool down)
  * the set takes one address, or else the error.
  */
 static const char *set_change(const char *verb, const char *const set[],
-			      const struct act_node *who, bool dry_run)
+			      const struct act_node *who,
+			      const struct act_targets *node, bool dry_run)
 {
-	const struct hb_cfg *node = &who->member->cfg;
 	unsigned int i, done = 0, port = act_port(who);
 	static struct nft_ctx *nft;
 	char command[HB_FMT_SIZE], addr[INET6_ADDRSTRLEN + sizeof(" . 65535")];
@@ -66,9 +66,9 @@ static const char *set_change(const char *verb, const char *const set[],
 }
 
 int act_nftables(const char *const set[], const struct act_node *node,
-		 bool down)
+		 const struct act_targets *at, bool down)
 {
-	const char *error = set_change(down ? "add" : "delete", set, node,
+	const char *error = set_change(down ? "add" : "delete", set, node, at,
 				       false);
 
 	/* An address that is not in the set needs no removal. */
@@ -86,15 +86,18 @@ static int set_compare(const void *va, const void *vb)
 }
 
 /* A check takes milliseconds, and thousands of nodes can share a set. */
-void act_nftables_check(const char *const set[], const struct act_node *node)
+void act_nftables_check(const struct act *act, const char *const set[],
+			const struct act_node *node)
 {
+	struct act_targets at;
 	static void *checked;
 	const char *error;
 
 	if (tfind(set, &checked, set_compare))
 		return;
 	tsearch(set, &checked, set_compare);
-	error = set_change("add", set, node, true);
+	act_targets_find(act, node, ACT_ALL, &at);
+	error = set_change("add", set, node, &at, true);
 	if (error)
 		act_log(ACT_FAILED, node->name,
 			"nftables: the set %s %s %s is missing, or cannot hold %s (%.*s)",

@@ -333,7 +333,8 @@ static int peers_take(void)
 	int code;
 
 	act.wait_ms = -1;
-	code = hb_list_read(&act.hb, HB_CMD_PEER_GET, "peers", NULL, &peers);
+	code = hb_list_read(&act.hb, HB_CMD_PEER_GET, "peers", NULL, &peers) ?:
+	       act_self_find(&act);
 	hb_groups_free(&act.groups);
 	if (!code &&
 	    (act.cluster.n_groups || act.cluster.cfg.val[HB_WORD_RING]))
@@ -510,14 +511,13 @@ static int run(const char *file)
 		return code;
 	act.dry_run = act.dry_run || act.cluster.cfg.val[HB_WORD_DRY_RUN];
 	act.limit = hb_cluster_value(&act.cluster, &any, HB_WORD_ACTION_LIMIT);
-	code = nodes_init();
+	code = act_self_find(&act) ?: nodes_init();
 	if (!code)
 		code = act_units_open(&act);
 	if (code)
 		return code;
 	/* The kernel loads its module for this now, not when a node dies. */
-	if (act.cluster.n)
-		act_tcp_silence(&act, &act.cluster.v->cfg);
+	act_tcp_prepare(&act);
 	hb_on_gap(act.hb.conn, events_lost, NULL);
 	if (hb_subscribe(act.hb.conn, event_next()))
 		return hb_report(hb_error(act.hb.conn), "events", NULL);

@@ -23,14 +23,14 @@
 
 /**
  * struct seen - connections with the node that hb-act asked for last
- * @node: its settings
+ * @node: its addresses
  * @at_ns: act.now_ns then
  * @silence_ms: since the last packet came in on any of them, or -1
  * @v: requests that abort them
  * @n: number of @v
  */
 static struct seen {
-	const struct hb_cfg *node;
+	struct act_targets node;
 	__u64 at_ns;
 	long long silence_ms;
 	struct inet_diag_req_v2 *v;
@@ -79,7 +79,7 @@ struct step {
 /* The old request TCPDIAG_GETSOCK is the only one for IPv4 and IPv6 at once.
  * Sockets for IPv6 can have connections over IPv4.
  */
-static int ask(struct nl_sock *sk, const struct hb_cfg *node)
+static int ask(struct nl_sock *sk, const struct act_targets *node)
 {
 	struct inet_diag_req req = {
 		.idiag_ext = 1 << (INET_DIAG_INFO - 1),
@@ -117,14 +117,21 @@ static int ask(struct nl_sock *sk, const struct hb_cfg *node)
 	return err;
 }
 
-static int look(const struct act *act, const struct hb_cfg *node)
+static bool is_seen(const struct act *act, const struct act_targets *node)
+{
+	return seen.at_ns == act->now_ns &&
+	       seen.node.n_paths == node->n_paths &&
+	       !memcmp(seen.node.paths, node->paths, sizeof(node->paths));
+}
+
+static int look(const struct act *act, const struct act_targets *node)
 {
 	struct nl_sock *sk;
 	int err;
 
-	if (seen.node == node && seen.at_ns == act->now_ns)
+	if (is_seen(act, node))
 		return 0;
-	seen.node = NULL;
+	seen.node.n_paths = 0;
 	seen.n = 0;
 	seen.silence_ms = -1;
 	sk = nl_socket_alloc();
@@ -138,14 +145,28 @@ static int look(const struct act *act, const struct hb_cfg *node)
 	nl_socket_free(sk);
 	if (err < 0)
 		return err;
-	seen.node = node;
+	seen.node = *node;
 	seen.at_ns = act->now_ns;
 	return 0;
 }
 
-long long act_tcp_silence(const struct act *act, const struct hb_cfg *node)
+/* What comes from a shared address can be from the other node. */
+long long act_tcp_silence(const struct act *act, const struct act_node *node)
 {
-	return look(act, node) ? -1 : seen.silence_ms;
+	struct act_targets at;
+
+	act_targets_find(act, node, ACT_LASTING, &at);
+	return !at.n_paths || look(act, &at) ? -1 : seen.silence_ms;
+}
+
+void act_tcp_prepare(const struct act *act)
+{
+	struct act_targets at;
+
+	if (!act->n)
+		return;
+	act_targets_find(act, act->nodes, ACT_ALL, &at);
+	look(act, &at);
 }
 
 static int abort_one(struct nl_sock *sk, struct inet_diag_req_v2 *req)
@@ -159,7 +180,8 @@ static int abort_one(struct nl_sock *sk, struct inet_diag_req_v2 *req)
 	return err == -NLE_OBJ_NOTFOUND ? 0 : err;
 }
 
-int act_tcp_abort(const struct act *act, const struct act_node *node)
+int act_tcp_abort(const struct act *act, const struct act_node *node,
+		  const struct act_targets *at)
 {
 	unsigned int port = act_port(node);
 	struct nl_sock *sk = nl_socket_alloc();
@@ -168,7 +190,7 @@ int act_tcp_abort(const struct act *act, const struct act_node *node)
 	size_t i;
 
 	if (!err)
-		err = look(act, &node->member->cfg);
+		err = look(act, at);
 	for (i = 0; !err && i < seen.n; i++)
 		if (!port || port == ntohs(seen.v[i].id.idiag_dport))
 			failed = abort_one(sk, &seen.v[i]) ?: failed;

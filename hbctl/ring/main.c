@@ -43,7 +43,10 @@
 #define NO_NEWS		HB_ROSTER_STATES
 
 static struct hb hb;
+static struct hb_cluster cluster;
 static struct hb_roster roster;
+/* What the engine calls this node */
+static char host[HB_NAME_MAX + 1];
 static const struct engine *engine;
 static char *file = "/etc/hb/hb.conf";
 static bool unsaved, unapplied = true, started;
@@ -64,7 +67,36 @@ static bool is_due(__u64 at)
 
 void ring_self(const char *name)
 {
+	if (*host)
+		return;
+	snprintf(host, sizeof(host), "%s", name);
 	snprintf(roster.self, sizeof(roster.self), "%s", name);
+}
+
+/* An engine calls a member by its host name, and a section of the file can have
+ * another form of that name. The address proves that both are one machine.
+ */
+static const char *node_name(const char *name, const char *address)
+{
+	const struct hb_member *v = NULL;
+	struct hb_addr addr;
+
+	if (address && !hb_parse_addr(address, &addr))
+		v = hb_cluster_host(&cluster, name, &addr);
+	if (v && !strcmp(name, host))
+		snprintf(roster.self, sizeof(roster.self), "%s", v->name);
+	return v ? v->name : name;
+}
+
+/* The node that the engine has reported under this name, or NULL */
+static struct hb_listed *reported_as(const char *name)
+{
+	size_t i;
+
+	for (i = 0; i < roster.n; i++)
+		if (!strcmp(roster.v[i].host, name))
+			return &roster.v[i];
+	return hb_roster_find(&roster, name);
 }
 
 static bool is_usable(const char *name, const char *address)
@@ -84,12 +116,14 @@ static bool is_usable(const char *name, const char *address)
 	return false;
 }
 
-void ring_member(const char *name, const char *address,
+void ring_member(const char *reported, const char *address,
 		 enum hb_roster_state state)
 {
-	struct hb_listed *node = hb_roster_find(&roster, name);
+	const char *name = node_name(reported, address);
+	struct hb_listed *node = address ? hb_roster_find(&roster, name) :
+					   reported_as(name);
 
-	if (address ? !is_usable(name, address) : !node)
+	if (address ? !is_usable(reported, address) : !node)
 		return;
 	if (!node) {
 		node = hb_roster_add(&roster, name);
@@ -100,6 +134,7 @@ void ring_member(const char *name, const char *address,
 		node->news = started ? NO_NEWS : HB_ROSTER_UP;
 		node->told = started ? HB_ROSTER_STATES : state;
 	}
+	snprintf(node->host, sizeof(node->host), "%s", reported);
 	if (address && strcmp(node->address, address)) {
 		snprintf(node->address, sizeof(node->address), "%s", address);
 		unapplied = true;
@@ -289,10 +324,12 @@ static enum hb_roster_state verdict(const struct hb_rec *group,
 	    hb_uint(peer, HB_A_PEER_STATE) == HB_STATE_UP &&
 	    rest < hb_uint(group, HB_A_GROUP_QUORUM))
 		return HB_ROSTER_UP;
-	/* Other goodbyes concern only this node. An old goodbye proves nothing.
+	/* Other goodbyes concern only this node, and a device that goes down
+	 * excuses nothing. An old goodbye proves nothing.
 	 */
 	if (hb_uint(peer, HB_A_PEER_STATE) == HB_STATE_LEFT &&
 	    reason != HB_REASON_GOODBYE && reason != HB_REASON_ADMIN &&
+	    reason != HB_REASON_DEVICE &&
 	    (recent || news == HB_ROSTER_LEFT))
 		return HB_ROSTER_LEFT;
 	/* Too few observers are left. */
@@ -472,7 +509,6 @@ static int run(int fd)
 
 int main(int argc, char **argv)
 {
-	static struct hb_cluster cluster;
 	int code, fd;
 
 	if (argc > 2 || (argc > 1 && *argv[1] == '-'))
