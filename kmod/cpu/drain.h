@@ -3,9 +3,8 @@
 #ifndef _HB_DRAIN_H
 #define _HB_DRAIN_H
 
+#include <linux/skbuff.h>
 #include <linux/types.h>
-
-struct net_device;
 
 /**
  * struct hb_drain_query - what may still be unread
@@ -23,12 +22,23 @@ struct hb_drain_query {
 };
 
 /**
+ * struct hb_trail - how the last packet of a path went through this machine
+ * @hash: its flow hash, by which the kernel steers packets to CPUs, or 0
+ * @first_cpu: CPU that took it from the card
+ */
+struct hb_trail {
+	u32 hash;
+	u16 first_cpu;
+};
+
+/**
  * struct hb_drain - how far CPUs and threads have read; all 0 at first
  * @deadline: that of the query
  * @since: the CPUs have to read what had arrived by then
  * @ran_ns: how long the next thread had run when it was looked at first, or 0
  * @threads: number of threads that are done
  * @hops: how often the CPUs were asked again
+ * @trail: where to look
  */
 struct hb_drain {
 	u64 deadline;
@@ -36,7 +46,22 @@ struct hb_drain {
 	u64 ran_ns;
 	unsigned int threads;
 	unsigned int hops;
+	struct hb_trail trail;
 };
+
+/**
+ * hb_drain_note() - a packet of the path was accepted
+ * @drain: of the path
+ * @skb: the packet
+ *
+ * Context: serialised with hb_drain_done().
+ */
+static inline void hb_drain_note(struct hb_drain *drain,
+				 const struct sk_buff *skb)
+{
+	drain->trail.hash = skb->hash;
+	drain->trail.first_cpu = skb->alloc_cpu;
+}
 
 /**
  * hb_drain_done() - have all queues been read that a beat may wait in?
