@@ -22,15 +22,15 @@
  *   lock without such a choice. Nor is the limit on queued bytes (BQL) asked,
  *   at which a card under load mostly is: no interrupt would lift it now.
  *
- * What the driver's ndo_start_xmit() does is the driver's, as it is when
- * netconsole prints a panic: many take no lock of their own, some do, and
- * virtio may allocate from a slab. Who does not want to risk it sets gasp=0.
+ * Some drivers take locks of their own in ndo_start_xmit(). So frames are made
+ * only for the devices that gasp-safe.c knows, unless gasp_all is set.
  * Devices made of software (tunnels, VLANs, bonds, veth) would queue, or take
  * locks of their own, and kernels with PREEMPT_RT have locks there that sleep:
  * no frames are made for these, so their peers find out by timeout.
  */
 #include <linux/delay.h>
 #include <linux/etherdevice.h>
+#include <linux/hardirq.h>
 #include <linux/if_arp.h>
 #include <linux/moduleparam.h>
 #include <linux/netdevice.h>
@@ -45,6 +45,7 @@
 #include <net/neighbour.h>
 
 #include "path/tx.h"
+#include "peer/gasp-safe.h"
 #include "peer/gasp.h"
 #include "peer/native.h"
 #include "peer/peer.h"
@@ -52,6 +53,11 @@
 static bool hb_gasp_wanted = true;
 module_param_named(gasp, hb_gasp_wanted, bool, 0644);
 MODULE_PARM_DESC(gasp, "tell peers of a panic");
+
+static bool hb_gasp_all;
+module_param_named(gasp_all, hb_gasp_all, bool, 0644);
+MODULE_PARM_DESC(gasp_all,
+		 "tell of a panic also through drivers that may hang in it");
 
 /* How often it is sent: nobody acknowledges it. */
 #define HB_GASPS		3
@@ -73,6 +79,7 @@ MODULE_PARM_DESC(gasp, "tell peers of a panic");
  * @path: whose &hb_path.gasp this is
  * @dev: device that they leave by
  * @tracker: of the reference to @dev
+ * @safe: what hb_gasp_is_safe() said of @dev
  * @frame: the copies; who sends one takes it out
  * @rcu: frees it
  */
@@ -81,6 +88,7 @@ struct hb_gasp {
 	struct hb_path *path;
 	struct net_device *dev;
 	netdevice_tracker tracker;
+	bool safe;
 	struct sk_buff *frame[HB_GASPS];
 	struct rcu_head rcu;
 };
@@ -100,8 +108,19 @@ static DECLARE_DELAYED_WORK(hb_gasp_look, hb_gasp_work);
 static bool hb_gasp_possible(const struct net_device *dev)
 {
 	return READ_ONCE(hb_gasp_wanted) && !IS_ENABLED(CONFIG_PREEMPT_RT) &&
-	       dev->dev.parent &&
+	       netif_running(dev) && dev->dev.parent &&
 	       !(dev->priv_flags & IFF_NO_QUEUE);
+}
+
+static bool hb_gasp_stays_safe(const struct hb_gasp *old,
+			       const struct net_device *dev)
+{
+	return (old && old->dev == dev && old->safe) || hb_gasp_is_safe(dev);
+}
+
+bool hb_gasp_is_ready(const struct hb_path *path)
+{
+	return READ_ONCE(path->gasp);
 }
 
 static void hb_gasp_free(struct hb_gasp *gasp)
@@ -123,7 +142,7 @@ static void hb_gasp_drop_locked(struct hb_gasp *gasp)
 {
 	lockdep_assert_held(&hb_gasp_lock);
 	list_del_rcu(&gasp->list);
-	gasp->path->gasp = NULL;
+	WRITE_ONCE(gasp->path->gasp, NULL);
 	this_cpu_dec(gasp->path->hn->counters->v[HB_A_STATS_GASPS_READY]);
 	call_rcu(&gasp->rcu, hb_gasp_free_rcu);
 }
@@ -149,7 +168,7 @@ void hb_gasp_drop_device(const struct net_device *dev)
 }
 
 static struct hb_gasp *hb_gasp_new(struct hb_path *path,
-				   const struct sk_buff *frame)
+				   const struct sk_buff *frame, bool safe)
 {
 	const gfp_t gfp = GFP_ATOMIC | __GFP_NOWARN;
 	struct hb_gasp *gasp = kzalloc(sizeof(*gasp), gfp);
@@ -159,6 +178,7 @@ static struct hb_gasp *hb_gasp_new(struct hb_path *path,
 		return NULL;
 	gasp->path = path;
 	gasp->dev = frame->dev;
+	gasp->safe = safe;
 	netdev_hold(gasp->dev, &gasp->tracker, GFP_ATOMIC);
 	for (i = 0; i < HB_GASPS; i++) {
 		gasp->frame[i] = skb_copy_expand(frame,
@@ -182,7 +202,7 @@ static void hb_gasp_publish(struct hb_path *path, struct hb_gasp *gasp)
 	if (path->gasp)
 		hb_gasp_drop_locked(path->gasp);
 	if (netif_running(gasp->dev)) {
-		path->gasp = gasp;
+		WRITE_ONCE(path->gasp, gasp);
 		list_add_tail_rcu(&gasp->list, &hb_gasps);
 		hb_stats_add(path->hn->counters, HB_A_STATS_GASPS_READY);
 		gasp = NULL;
@@ -282,24 +302,31 @@ static bool hb_gasp_is(const struct hb_gasp *gasp, const struct sk_buff *frame)
  */
 static void hb_gasp_refresh_way(struct hb_path *path, const struct hb_way *way)
 {
+	const struct hb_gasp *old = READ_ONCE(path->gasp);
 	struct hb_effects fx = { .path = path };
+	struct net_device *dev = way->dst->dev;
 	struct hb_gasp *gasp = NULL;
 	struct sk_buff *frame;
 	u8 mac[MAX_ADDR_LEN];
+	bool safe;
 
-	if (!hb_gasp_compose(path, &fx.pdu) ||
-	    !hb_gasp_possible(way->dst->dev) ||
-	    !hb_gasp_resolve(way->dst, &way->to.v6, mac)) {
-		hb_gasp_drop(path);
-		return;
-	}
+	if (!hb_gasp_compose(path, &fx.pdu) || !hb_gasp_possible(dev) ||
+	    !hb_gasp_resolve(way->dst, &way->to.v6, mac))
+		goto drop;
+	safe = hb_gasp_stays_safe(old, dev);
+	if (!safe && !READ_ONCE(hb_gasp_all))
+		goto drop;
 	/* Without memory, the old frames stay. */
 	frame = hb_gasp_frame(&fx, way, mac);
-	if (frame && !hb_gasp_is(READ_ONCE(path->gasp), frame))
-		gasp = hb_gasp_new(path, frame);
+	if (frame && !hb_gasp_is(old, frame))
+		gasp = hb_gasp_new(path, frame, safe);
 	if (gasp)
 		hb_gasp_publish(path, gasp);
 	kfree_skb(frame);
+	return;
+
+drop:
+	hb_gasp_drop(path);
 }
 
 static void hb_gasp_refresh(struct hb_path *path)
@@ -376,15 +403,24 @@ static void hb_gasp_send(struct hb_gasp *gasp, unsigned int copy)
 	}
 }
 
-/* Any context, interrupts off; takes no lock and no memory. */
+/* Any context, interrupts off; takes no lock and no memory.
+ *
+ * The driver may be what has crashed, and may crash again here. Outside of an
+ * interrupt, an oops would only kill the task, and nobody would finish the
+ * panic. So this counts as an interrupt, where an oops is a second panic. That
+ * one calls the notifiers again, and hb then leaves the drivers alone.
+ */
 static int hb_gasp_panic(struct notifier_block *nb, unsigned long event,
 			 void *message)
 {
+	static bool sending;
 	struct hb_gasp *gasp;
 	unsigned int copy;
 
-	if (list_empty(&hb_gasps))
+	if (list_empty(&hb_gasps) || READ_ONCE(sending))
 		return NOTIFY_DONE;
+	WRITE_ONCE(sending, true);
+	__irq_enter_raw();
 	rcu_read_lock();
 	for (copy = 0; copy < HB_GASPS; copy++) {
 		list_for_each_entry_rcu(gasp, &hb_gasps, list)
@@ -392,6 +428,8 @@ static int hb_gasp_panic(struct notifier_block *nb, unsigned long event,
 		udelay(HB_GASP_GAP_US);
 	}
 	rcu_read_unlock();
+	__irq_exit_raw();
+	WRITE_ONCE(sending, false);
 	return NOTIFY_DONE;
 }
 

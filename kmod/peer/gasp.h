@@ -3,6 +3,8 @@
 #ifndef _HB_GASP_H
 #define _HB_GASP_H
 
+#include <linux/types.h>
+
 struct hb_path;
 struct net_device;
 
@@ -32,6 +34,17 @@ void hb_gasp_exit(void);
  * Context: any.
  */
 void hb_gasp_stale(void);
+
+/**
+ * hb_gasp_is_ready() - would a panic be told on a path now?
+ * @path: the path
+ *
+ * The frames of a new session are ready some milliseconds after it began.
+ *
+ * Context: any.
+ * Return: true if frames stand ready.
+ */
+bool hb_gasp_is_ready(const struct hb_path *path);
 
 /**
  * hb_gasp_drop() - forget the frames of a path

@@ -12,6 +12,7 @@ TEST_PROGS += changes.py
 TEST_PROGS += cluster.py
 TEST_PROGS += damping.sh
 TEST_PROGS += doctor.sh
+TEST_PROGS += drivers.py
 TEST_PROGS += dumps.py
 TEST_PROGS += events.sh
 TEST_PROGS += faults.py

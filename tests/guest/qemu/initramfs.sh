@@ -26,7 +26,7 @@ modules=(
 	cls_u32 cls_flower cls_matchall act_gact act_mirred
 	nf_tables nft_limit nft_numgen
 	inet_diag tcp_diag udp_diag netlink_diag unix_diag af_packet_diag
-	virtio_pci virtio_net virtio_blk e1000
+	virtio_pci virtio_net virtio_blk e1000 e1000e vmxnet3
 )
 # What the tests in Python and the kernel's YNL import
 python="argparse, base64, collections, contextlib, ctypes, encodings.ascii, enum, fcntl,

@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0
 /* For tests: `echo 1 > /sys/module/hb_panic/parameters/tell` calls what hb does
- * in a panic.
+ * in a panic. After `echo DEVICE > .../spoil`, the driver of this device
+ * crashes if it has to send in a panic. After `echo 1 > .../wedge`, the list of
+ * network namespaces is locked for ever. Only a reboot undoes these two.
  */
 #include <linux/irqflags.h>
 #include <linux/limits.h>
 #include <linux/module.h>
+#include <linux/netdevice.h>
 #include <linux/panic_notifier.h>
+#include <linux/rtnetlink.h>
 
 static int hb_panic_stop(struct notifier_block *nb, unsigned long event,
 			 void *message)
@@ -33,6 +37,58 @@ static const struct kernel_param_ops hb_panic_ops = {
 
 module_param_cb(tell, &hb_panic_ops, NULL, 0200);
 MODULE_PARM_DESC(tell, "anything");
+
+static const struct net_device_ops *hb_panic_driver;
+static struct net_device_ops hb_panic_spoiled;
+
+static netdev_tx_t hb_panic_xmit(struct sk_buff *skb, struct net_device *dev)
+{
+	/* A page fault */
+	if (irqs_disabled())
+		WRITE_ONCE(*(int *)ZERO_SIZE_PTR, 0);
+	return hb_panic_driver->ndo_start_xmit(skb, dev);
+}
+
+static int hb_panic_spoil(const char *val, const struct kernel_param *kp)
+{
+	struct net_device *dev;
+	char name[IFNAMSIZ];
+
+	if (hb_panic_driver || sscanf(val, "%15s", name) != 1)
+		return -EINVAL;
+	dev = dev_get_by_name(&init_net, name);
+	if (!dev)
+		return -ENODEV;
+	__module_get(THIS_MODULE);
+	hb_panic_driver = dev->netdev_ops;
+	hb_panic_spoiled = *hb_panic_driver;
+	hb_panic_spoiled.ndo_start_xmit = hb_panic_xmit;
+	/* Senders see the filled table. */
+	smp_store_release(&dev->netdev_ops, &hb_panic_spoiled);
+	dev_put(dev);
+	return 0;
+}
+
+static const struct kernel_param_ops hb_panic_spoil_ops = {
+	.set = hb_panic_spoil,
+};
+
+module_param_cb(spoil, &hb_panic_spoil_ops, NULL, 0200);
+MODULE_PARM_DESC(spoil, "a network device");
+
+/* As a task does that has an oops while it holds the lock */
+static int hb_panic_wedge(const char *val, const struct kernel_param *kp)
+{
+	down_write(&net_rwsem);
+	return 0;
+}
+
+static const struct kernel_param_ops hb_panic_wedge_ops = {
+	.set = hb_panic_wedge,
+};
+
+module_param_cb(wedge, &hb_panic_wedge_ops, NULL, 0200);
+MODULE_PARM_DESC(wedge, "anything");
 
 static int __init hb_panic_init(void)
 {
