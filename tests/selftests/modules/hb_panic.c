@@ -39,7 +39,6 @@ module_param_cb(tell, &hb_panic_ops, NULL, 0200);
 MODULE_PARM_DESC(tell, "anything");
 
 static const struct net_device_ops *hb_panic_driver;
-static struct net_device_ops hb_panic_spoiled;
 
 static netdev_tx_t hb_panic_xmit(struct sk_buff *skb, struct net_device *dev)
 {
@@ -48,6 +47,10 @@ static netdev_tx_t hb_panic_xmit(struct sk_buff *skb, struct net_device *dev)
 		WRITE_ONCE(*(int *)ZERO_SIZE_PTR, 0);
 	return hb_panic_driver->ndo_start_xmit(skb, dev);
 }
+
+static const struct net_device_ops hb_panic_spoiled = {
+	.ndo_start_xmit = hb_panic_xmit,
+};
 
 static int hb_panic_spoil(const char *val, const struct kernel_param *kp)
 {
@@ -61,9 +64,7 @@ static int hb_panic_spoil(const char *val, const struct kernel_param *kp)
 		return -ENODEV;
 	__module_get(THIS_MODULE);
 	hb_panic_driver = dev->netdev_ops;
-	hb_panic_spoiled = *hb_panic_driver;
-	hb_panic_spoiled.ndo_start_xmit = hb_panic_xmit;
-	/* Senders see the filled table. */
+	/* Senders see hb_panic_driver. */
 	smp_store_release(&dev->netdev_ops, &hb_panic_spoiled);
 	dev_put(dev);
 	return 0;
