@@ -18,38 +18,6 @@
 /* Root in a user namespace is limited by no cgroup here: heartbeats a second */
 #define HB_CHANGE_RATE_MAX	10000
 
-/**
- * struct hb_path_next - what a path will be
- * @path: the path; one that is in no list is new
- * @to: where it will lead
- */
-struct hb_path_next {
-	struct hb_path *path;
-	struct hb_addr to;
-};
-
-/**
- * struct hb_peer_next - what a peer will be
- * @list: in &hb_change.peers
- * @peer: the peer; a new one is in the table already, admin-down
- * @op: what happens to it
- * @keys: its keys, or NULL for auth none
- * @cfg: what the operator decides
- * @maintenance: from now on, or NULL
- * @npaths: number of paths that it will have, or 0 if they stay as they are
- * @path: these paths
- */
-struct hb_peer_next {
-	struct list_head list;
-	struct hb_peer *peer;
-	enum hb_change_op op;
-	struct hb_keys *keys;
-	struct hb_peer_cfg cfg;
-	const struct nlattr *maintenance;
-	unsigned int npaths;
-	struct hb_path_next path[HB_PATHS_MAX];
-};
-
 void hb_change_begin(struct hb_change *c, struct hb_net *hn)
 {
 	struct hb_listener *listener = &hn->listener[hb_native.id];
@@ -388,227 +356,6 @@ static int hb_change_keys(const struct hb_change *c, struct hb_peer_next *next,
 	return err;
 }
 
-/* Paths of a peer */
-
-/* Gives a number to each path that the request does not number: that of the
- * path that leads there already, or else that of a path that is left, which
- * gets another address, or else a free one.
- */
-static void hb_change_number_paths(const struct hb_peer *peer,
-				   struct hb_nl_path *want, unsigned int n)
-{
-	struct hb_path *path;
-	u8 old = 0, used = 0;
-	unsigned int i;
-
-	for (i = 0; i < n; i++) {
-		if (want[i].has_index)
-			used |= BIT(want[i].index);
-	}
-	hb_for_each_path(path, peer) {
-		old |= BIT(path->index);
-		for (i = 0; i < n && !(used & BIT(path->index)); i++) {
-			if (want[i].has_index ||
-			    !hb_addr_equal(&path->route.to, &want[i].to))
-				continue;
-			want[i].has_index = true;
-			want[i].index = path->index;
-			used |= BIT(path->index);
-		}
-	}
-	for (i = 0; i < n; i++) {
-		if (want[i].has_index)
-			continue;
-		want[i].index = ffs((old & ~used) ?: ~used) - 1;
-		used |= BIT(want[i].index);
-	}
-}
-
-static struct hb_path *hb_change_find_path(const struct hb_peer *peer, u8 index)
-{
-	struct hb_path *path;
-
-	hb_for_each_path(path, peer) {
-		if (path->index == index)
-			return path;
-	}
-	return NULL;
-}
-
-static int hb_change_take_paths(struct hb_peer_next *next,
-				struct hb_nl_path *want, unsigned int n)
-{
-	struct hb_path *path;
-	unsigned int i;
-
-	hb_change_number_paths(next->peer, want, n);
-	for (i = 0; i < n; i++) {
-		path = hb_change_find_path(next->peer, want[i].index) ?:
-		       hb_path_new(next->peer, &hb_native, &want[i].to,
-				   want[i].index);
-		if (!path)
-			return -ENOMEM;
-		next->path[i] = (struct hb_path_next) { path, want[i].to };
-		next->npaths++;
-	}
-	return 0;
-}
-
-/* A path without a device also takes what comes in over the device of the other
- * path.
- */
-static bool hb_change_is_same(const struct hb_nl_path *a,
-			      const struct hb_nl_path *b)
-{
-	struct hb_addr to = a->to;
-
-	if (a->has_index && b->has_index && a->index == b->index)
-		return true;
-	if (!a->to.ifindex || !b->to.ifindex)
-		to.ifindex = b->to.ifindex;
-	return hb_addr_equal(&to, &b->to);
-}
-
-static int hb_change_check_paths(const struct hb_nl_attrs *attrs,
-				 const struct hb_nl_path *want, unsigned int n)
-{
-	unsigned int i, j;
-
-	for (i = 0; i < n; i++) {
-		if (!want[i].has_addr)
-			return hb_nl_refuse(attrs->extack, want[i].attr,
-					    -EINVAL,
-					    "a path has one address, addr4 or addr6");
-		for (j = 0; j < i; j++) {
-			if (!hb_change_is_same(&want[i], &want[j]))
-				continue;
-			return hb_nl_refuse(attrs->extack,
-					    want[i].attr ?: want[j].attr,
-					    -EINVAL,
-					    "two paths can't be the same");
-		}
-	}
-	return 0;
-}
-
-/* Reads all paths of a request into @want. */
-static int hb_change_parse_paths(const struct hb_change *c,
-				 const struct hb_nl_attrs *attrs,
-				 struct hb_nl_path *want, unsigned int *n)
-{
-	const struct nlattr *attr;
-	int rem, err;
-
-	nla_for_each_attr(attr, attrs->head, attrs->len, rem) {
-		if (nla_type(attr) != HB_A_PEER_PATH)
-			continue;
-		if (*n == HB_PATHS_MAX)
-			return hb_nl_refuse(attrs->extack, attr, -E2BIG,
-					    "a peer has at most 8 paths");
-		err = hb_nl_parse_path(attr, c->hn->net, c->port, c->has_ip6,
-				       attrs->extack, &want[*n]);
-		if (err)
-			return err;
-		++*n;
-	}
-	return 0;
-}
-
-/* The paths that there are, as if the request had named them */
-static unsigned int hb_change_keep_paths(const struct hb_peer *peer,
-					 struct hb_nl_path *want)
-{
-	struct hb_path *path;
-	unsigned int n = 0;
-
-	hb_for_each_path(path, peer)
-		want[n++] = (struct hb_nl_path) {
-			.has_index = true,
-			.has_addr = true,
-			.index = path->index,
-			.to = path->route.to,
-		};
-	return n;
-}
-
-/* Which of the paths does a request mean? By number, or else by address */
-static int hb_change_which_path(const struct hb_nl_attrs *attrs,
-				const struct hb_nl_path *want, unsigned int n,
-				const struct hb_nl_path *one)
-{
-	unsigned int i;
-
-	for (i = 0; i < n; i++) {
-		if (one->has_index ? one->index == want[i].index :
-				     hb_addr_equal(&one->to, &want[i].to))
-			return i;
-	}
-	return hb_nl_refuse(attrs->extack, one->attr, -ENOENT,
-			    "there is no such path");
-}
-
-/* A request about one path: makes it a list of all paths. */
-static int hb_change_one_path(const struct hb_change *c,
-			      const struct hb_peer_next *next,
-			      const struct hb_nl_attrs *attrs,
-			      struct hb_nl_path *want, unsigned int *n)
-{
-	struct hb_nl_path one[HB_PATHS_MAX + 1];
-	unsigned int given = 0;
-	int i, err;
-
-	err = hb_change_parse_paths(c, attrs, one, &given);
-	if (err)
-		return err;
-	if (given != 1) {
-		NL_SET_ERR_MSG(attrs->extack, "name one path");
-		hb_nl_blame(attrs, attrs->tb[HB_A_PEER_PATH], HB_A_PEER_PATH);
-		return -EINVAL;
-	}
-	*n = hb_change_keep_paths(next->peer, want);
-	if (next->op == HB_CHANGE_PATH_NEW) {
-		if (*n == HB_PATHS_MAX)
-			return hb_nl_refuse(attrs->extack, one->attr, -E2BIG,
-					    "a peer has at most 8 paths");
-		want[(*n)++] = *one;
-		return 0;
-	}
-	i = hb_change_which_path(attrs, want, *n, one);
-	if (i < 0)
-		return i;
-	if (next->op == HB_CHANGE_PATH_SET) {
-		one->has_index = true;
-		one->index = want[i].index;
-		want[i] = *one;
-		return 0;
-	}
-	if (*n == 1)
-		return hb_nl_refuse(attrs->extack, one->attr, -EINVAL,
-				    "a peer needs 1 path: delete the peer instead");
-	want[i] = want[--*n];
-	return 0;
-}
-
-static int hb_change_paths(const struct hb_change *c, struct hb_peer_next *next,
-			   const struct hb_nl_attrs *attrs)
-{
-	struct hb_nl_path want[HB_PATHS_MAX];
-	unsigned int n = 0;
-	int err;
-
-	if (next->op == HB_CHANGE_NEW && !attrs->tb[HB_A_PEER_PATH]) {
-		NL_SET_ERR_MSG(attrs->extack, "a new peer needs 1 path");
-		hb_nl_blame(attrs, NULL, HB_A_PEER_PATH);
-		return -EINVAL;
-	}
-	if (next->op >= HB_CHANGE_PATH_NEW)
-		err = hb_change_one_path(c, next, attrs, want, &n);
-	else
-		err = hb_change_parse_paths(c, attrs, want, &n);
-	return err ?: hb_change_check_paths(attrs, want, n) ?:
-		      hb_change_take_paths(next, want, n);
-}
-
 /* Peers */
 
 static int hb_change_check_new(const struct hb_change *c,
@@ -789,33 +536,6 @@ static int hb_change_check_rate(const struct hb_change *c,
 	return -EPERM;
 }
 
-static bool hb_change_is_new(const struct hb_path *path)
-{
-	return !path->list.next;
-}
-
-static void hb_change_use_paths(struct hb_peer_next *next)
-{
-	struct hb_path *path, *safe;
-	unsigned int i;
-	u8 used = 0;
-
-	if (!next->npaths)
-		return;
-	for (i = 0; i < next->npaths; i++) {
-		path = next->path[i].path;
-		used |= BIT(path->index);
-		if (hb_change_is_new(path))
-			hb_engine_add_path(next->peer, path);
-		else if (!hb_addr_equal(&path->route.to, &next->path[i].to))
-			hb_engine_move_path(path, &next->path[i].to);
-	}
-	list_for_each_entry_safe(path, safe, &next->peer->paths, list) {
-		if (!(used & BIT(path->index)))
-			hb_engine_del_path(path);
-	}
-}
-
 static void hb_change_use_peer(struct hb_peer_next *next)
 {
 	struct hb_peer *peer = next->peer;
@@ -905,15 +625,11 @@ static void hb_change_use(struct hb_change *c)
 static void hb_change_forget(struct hb_change *c)
 {
 	struct hb_peer_next *next, *safe;
-	unsigned int i;
 
 	hb_sock_free(&c->socks);
 	hb_change_forget_groups(c);
 	list_for_each_entry_safe(next, safe, &c->peers, list) {
-		for (i = 0; i < next->npaths; i++) {
-			if (hb_change_is_new(next->path[i].path))
-				hb_path_free(next->path[i].path);
-		}
+		hb_change_forget_paths(next);
 		kfree_sensitive(next->keys);
 		next->peer->next = NULL;
 		if (next->op == HB_CHANGE_NEW) {

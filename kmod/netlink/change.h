@@ -23,6 +23,38 @@ enum hb_change_op {
 };
 
 /**
+ * struct hb_path_next - what a path will be
+ * @path: the path; one that is in no list is new
+ * @to: where it will lead
+ */
+struct hb_path_next {
+	struct hb_path *path;
+	struct hb_addr to;
+};
+
+/**
+ * struct hb_peer_next - what a peer will be
+ * @list: in &hb_change.peers
+ * @peer: the peer; a new one is in the table already, admin-down
+ * @op: what happens to it
+ * @keys: its keys, or NULL for auth none
+ * @cfg: what the operator decides
+ * @maintenance: from now on, or NULL
+ * @npaths: number of paths that it will have, or 0 if they stay as they are
+ * @path: these paths
+ */
+struct hb_peer_next {
+	struct list_head list;
+	struct hb_peer *peer;
+	enum hb_change_op op;
+	struct hb_keys *keys;
+	struct hb_peer_cfg cfg;
+	const struct nlattr *maintenance;
+	unsigned int npaths;
+	struct hb_path_next path[HB_PATHS_MAX];
+};
+
+/**
  * struct hb_change - what a request will change
  * @hn: the namespace
  * @peers: struct hb_peer_next for each peer
@@ -88,6 +120,22 @@ int hb_change_node(struct hb_change *c, const struct hb_nl_attrs *attrs);
  */
 int hb_change_peer(struct hb_change *c, const struct hb_nl_attrs *attrs,
 		   enum hb_change_op op);
+
+/**
+ * hb_change_paths() - the part of hb_change_peer() for paths
+ * @c: the change
+ * @next: the peer
+ * @attrs: lists all its paths, or names one
+ *
+ * Context: process.
+ * Return: 0 or a negative error, with extack; then nothing may change.
+ */
+int hb_change_paths(const struct hb_change *c, struct hb_peer_next *next,
+		    const struct hb_nl_attrs *attrs);
+
+/* The parts of hb_change_end() for paths, after success and after an error */
+void hb_change_use_paths(struct hb_peer_next *next);
+void hb_change_forget_paths(struct hb_peer_next *next);
 
 /**
  * hb_change_services() - prepare a new list of services

@@ -188,6 +188,17 @@ int hb_nl_put_qos(struct sk_buff *skb, int attr, const struct hb_qos_sum *sum);
 int hb_nl_put_maintenance(struct sk_buff *skb, int attr, u64 until);
 
 /**
+ * hb_nl_put_path() - put a nest with a path
+ * @skb: the reply
+ * @path: the path
+ * @admin: who asks may see the discriminators
+ *
+ * Context: under the namespace's lock and the peer's lock.
+ * Return: 0 or -EMSGSIZE.
+ */
+int hb_nl_put_path(struct sk_buff *skb, struct hb_path *path, bool admin);
+
+/**
  * hb_nl_put_path_stats() - put the counters and histograms of a path
  * @skb: the reply
  * @path: the path
