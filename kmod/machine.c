@@ -147,6 +147,9 @@ static void hb_machine_tell_path(struct hb_path *path, struct net_device *dev,
 		if (hb_machine_leads_over(path, dev))
 			hb_engine_set_carrier(path, netif_carrier_ok(dev));
 		break;
+	default:
+		hb_engine_follow(path);
+		break;
 	}
 }
 
@@ -181,6 +184,10 @@ static int hb_machine_netdev(struct notifier_block *nb, unsigned long event,
 		fallthrough;
 	case NETDEV_GOING_DOWN:
 	case NETDEV_CHANGE:
+	case NETDEV_REGISTER:
+	case NETDEV_UNREGISTER:
+	case NETDEV_CHANGENAME:
+	case NETDEV_CHANGEUPPER:
 		hb_machine_tell_paths(dev, event);
 		break;
 	case NETDEV_CHANGEADDR:

@@ -14,6 +14,7 @@
 #include "peer/peer.h"
 #include "node/services.h"
 #include "peer/sock.h"
+#include "peer/vrf.h"
 #include "service/device.h"
 #include "cpu/timer.h"
 
@@ -32,6 +33,7 @@ static int __net_init hb_net_init(struct net *net)
 	mutex_init(&hn->lock);
 	INIT_LIST_HEAD(&hn->groups);
 	spin_lock_init(&hn->refusals.lock);
+	hb_vrf_init(hn);
 	hn->counters = alloc_percpu(struct hb_counters);
 	if (!hn->counters)
 		return -ENOMEM;
@@ -66,6 +68,7 @@ static void __net_exit hb_net_exit(struct net *net)
 {
 	struct hb_net *hn = hb_net_of(net);
 
+	hb_vrf_exit(hn);
 	hb_sock_close(hn);
 	hb_event_ring_free(hn);
 	hb_services_free(hn);

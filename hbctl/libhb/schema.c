@@ -15,9 +15,10 @@ static const struct hb_names reason_names = {
 } };
 
 static const struct hb_names obstacle_names = {
-	"obstacle", 10, (const char *const[]){
+	"obstacle", 13, (const char *const[]){
 	"no-route", "unreachable", "port-closed", "vrf", "key", "unsigned",
-	"signed", "unknown-name", "other-name", "version"
+	"signed", "unknown-name", "other-name", "version", "firewall",
+	"other-address", "twin"
 } };
 
 static const struct hb_names auth_names = {
@@ -86,8 +87,8 @@ static const struct hb_names lease_state_names = {
 } };
 
 static const struct hb_names feature_names = {
-	"feature", 1, (const char *const[]){
-	"base"
+	"feature", 2, (const char *const[]){
+	"base", "networks"
 } };
 
 static const struct hb_set key_set = {
@@ -146,7 +147,7 @@ static const struct hb_set lateness_set = {
 } };
 
 static const struct hb_set path_set = {
-	"path", 22, (const struct hb_attr[]){
+	"path", 35, (const struct hb_attr[]){
 	{ },
 	{ "index", HB_KIND_UINT, 4,
 	  .min = 0, .max = HB_PATH_INDEX_MAX },
@@ -172,10 +173,26 @@ static const struct hb_set path_set = {
 	{ "rx-beats", HB_KIND_UINT },
 	{ "rx-lost", HB_KIND_UINT },
 	{ "lateness", HB_KIND_NEST, .nest = &lateness_set },
+	{ "ifname", HB_KIND_STRING,
+	  .needs = HB_FEATURE_NETWORKS },
+	{ "local4", HB_KIND_ADDR, 4,
+	  .needs = HB_FEATURE_NETWORKS },
+	{ "local6", HB_KIND_ADDR,
+	  .needs = HB_FEATURE_NETWORKS },
+	{ "source4", HB_KIND_ADDR, 4 },
+	{ "source6", HB_KIND_ADDR },
+	{ "out-ifindex", HB_KIND_DEV, 4 },
+	{ "in-ifindex", HB_KIND_DEV, 4 },
+	{ "from4", HB_KIND_ADDR, 4 },
+	{ "from6", HB_KIND_ADDR },
+	{ "from-port", HB_KIND_UINT, 2 },
+	{ "from-ns", HB_KIND_NS },
+	{ "tx-refused-ns", HB_KIND_NS },
+	{ "gasp", HB_KIND_BOOL },
 } };
 
 static const struct hb_set peer_set = {
-	"peer", 29, (const struct hb_attr[]){
+	"peer", 31, (const struct hb_attr[]){
 	{ },
 	{ "name", HB_KIND_STRING },
 	{ "all", HB_KIND_NONE },
@@ -211,6 +228,9 @@ static const struct hb_set peer_set = {
 	{ "downs", HB_KIND_UINT },
 	{ "mistakes", HB_KIND_UINT },
 	{ "qos", HB_KIND_NEST, .nest = &qos_set },
+	{ "device-return-us", HB_KIND_US,
+	  .needs = HB_FEATURE_NETWORKS },
+	{ "twin-ns", HB_KIND_NS },
 } };
 
 static const struct hb_set service_set = {
@@ -299,7 +319,7 @@ static const struct hb_set change_set = {
 } };
 
 static const struct hb_set event_set = {
-	"event", 40, (const struct hb_attr[]){
+	"event", 41, (const struct hb_attr[]){
 	{ },
 	{ "seq", HB_KIND_UINT },
 	{ "type", HB_KIND_ENUM, 4, .names = &event_type_names },
@@ -341,6 +361,7 @@ static const struct hb_set event_set = {
 	{ "fence", HB_KIND_ENUM, 4, .names = &fence_names },
 	{ "dry-run", HB_KIND_BOOL, 4 },
 	{ "processes", HB_KIND_UINT },
+	{ "ifname", HB_KIND_STRING },
 } };
 
 static const struct hb_set events_set = {
@@ -353,7 +374,7 @@ static const struct hb_set events_set = {
 } };
 
 static const struct hb_set stats_set = {
-	"stats", 37, (const struct hb_attr[]){
+	"stats", 39, (const struct hb_attr[]){
 	{ },
 	{ "tx-beats", HB_KIND_UINT },
 	{ "tx-answers", HB_KIND_UINT },
@@ -392,6 +413,8 @@ static const struct hb_set stats_set = {
 	{ "drain-timeouts", HB_KIND_UINT },
 	{ "one-ways", HB_KIND_UINT },
 	{ "rx-bad-services", HB_KIND_UINT },
+	{ "tx-refused", HB_KIND_UINT },
+	{ "tx-dropped", HB_KIND_UINT },
 } };
 
 static const struct hb_set bucket_set = {
@@ -409,7 +432,7 @@ static const struct hb_set burst_set = {
 } };
 
 static const struct hb_set path_stats_set = {
-	"path-stats", 14, (const struct hb_attr[]){
+	"path-stats", 16, (const struct hb_attr[]){
 	{ },
 	{ "peer", HB_KIND_STRING },
 	{ "index", HB_KIND_UINT },
@@ -425,6 +448,8 @@ static const struct hb_set path_stats_set = {
 	{ "gap", HB_KIND_LIST, .nest = &bucket_set },
 	{ "tx-standby", HB_KIND_UINT },
 	{ "burst", HB_KIND_LIST, .nest = &burst_set },
+	{ "tx-refused", HB_KIND_UINT },
+	{ "tx-dropped", HB_KIND_UINT },
 } };
 
 static const struct hb_set module_set = {

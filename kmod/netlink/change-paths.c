@@ -1,8 +1,85 @@
 // SPDX-License-Identifier: GPL-2.0
 /* What a request does to the paths of a peer. */
+#include <net/ipv6.h>
+
 #include "netlink/change.h"
 #include "peer/engine.h"
 #include "peer/native.h"
+
+/* A path that there is, as if the request had named it */
+static struct hb_nl_path hb_change_describe(const struct hb_path *path)
+{
+	struct hb_nl_path is = {
+		.has_index = true,
+		.has_addr = true,
+		.index = path->index,
+		.local = path->route.local,
+	};
+
+	/* The path follows its device without the namespace's lock. */
+	spin_lock_bh(&path->peer->lock);
+	is.to = path->route.to;
+	spin_unlock_bh(&path->peer->lock);
+	return is;
+}
+
+static unsigned int hb_change_keep_paths(const struct hb_peer *peer,
+					 struct hb_nl_path *want)
+{
+	struct hb_path *path;
+	unsigned int n = 0;
+
+	hb_for_each_path(path, peer)
+		want[n++] = hb_change_describe(path);
+	return n;
+}
+
+static bool hb_change_same_address(const struct hb_addr *a,
+				   const struct hb_addr *b)
+{
+	return a->family == b->family && a->port == b->port &&
+	       ipv6_addr_equal(&a->v6, &b->v6);
+}
+
+/* A device can have several names. */
+static bool hb_change_same_device(const struct hb_nl_path *a,
+				  const struct hb_nl_path *b)
+{
+	return !strcmp(a->local.dev, b->local.dev) ||
+	       (a->to.ifindex > 0 && a->to.ifindex == b->to.ifindex);
+}
+
+/* Do both lead to one address over one device, and if @exactly, from one? */
+static bool hb_change_is_alike(const struct hb_nl_path *a,
+			       const struct hb_nl_path *b, bool exactly)
+{
+	return hb_change_same_address(&a->to, &b->to) &&
+	       hb_change_same_device(a, b) &&
+	       (!exactly || ipv6_addr_equal(&a->local.v6, &b->local.v6));
+}
+
+/* Returns the numbers that are used afterwards, one bit each. */
+static u8 hb_change_number_alike(const struct hb_peer *peer,
+				 struct hb_nl_path *want, unsigned int n,
+				 u8 used, bool exactly)
+{
+	struct hb_nl_path is;
+	struct hb_path *path;
+	unsigned int i;
+
+	hb_for_each_path(path, peer) {
+		is = hb_change_describe(path);
+		for (i = 0; i < n && !(used & BIT(is.index)); i++) {
+			if (want[i].has_index ||
+			    !hb_change_is_alike(&is, &want[i], exactly))
+				continue;
+			want[i].has_index = true;
+			want[i].index = is.index;
+			used |= BIT(is.index);
+		}
+	}
+	return used;
+}
 
 /* Gives a number to each path that the request does not number: that of the
  * path that leads there already, or else that of a path that is left, which
@@ -19,17 +96,10 @@ static void hb_change_number_paths(const struct hb_peer *peer,
 		if (want[i].has_index)
 			used |= BIT(want[i].index);
 	}
-	hb_for_each_path(path, peer) {
+	used = hb_change_number_alike(peer, want, n, used, true);
+	used = hb_change_number_alike(peer, want, n, used, false);
+	hb_for_each_path(path, peer)
 		old |= BIT(path->index);
-		for (i = 0; i < n && !(used & BIT(path->index)); i++) {
-			if (want[i].has_index ||
-			    !hb_addr_equal(&path->route.to, &want[i].to))
-				continue;
-			want[i].has_index = true;
-			want[i].index = path->index;
-			used |= BIT(path->index);
-		}
-	}
 	for (i = 0; i < n; i++) {
 		if (want[i].has_index)
 			continue;
@@ -59,28 +129,30 @@ static int hb_change_take_paths(struct hb_peer_next *next,
 	for (i = 0; i < n; i++) {
 		path = hb_change_find_path(next->peer, want[i].index) ?:
 		       hb_path_new(next->peer, &hb_native, &want[i].to,
-				   want[i].index);
+				   &want[i].local, want[i].index);
 		if (!path)
 			return -ENOMEM;
-		next->path[i] = (struct hb_path_next) { path, want[i].to };
+		next->path[i] = (struct hb_path_next) {
+			path, want[i].to, want[i].local
+		};
 		next->npaths++;
 	}
 	return 0;
 }
 
 /* A path without a device also takes what comes in over the device of the other
- * path.
+ * path. A path without a local address may use that of the other one.
  */
 static bool hb_change_is_same(const struct hb_nl_path *a,
 			      const struct hb_nl_path *b)
 {
-	struct hb_addr to = a->to;
-
 	if (a->has_index && b->has_index && a->index == b->index)
 		return true;
-	if (!a->to.ifindex || !b->to.ifindex)
-		to.ifindex = b->to.ifindex;
-	return hb_addr_equal(&to, &b->to);
+	return hb_change_same_address(&a->to, &b->to) &&
+	       (!a->to.ifindex || !b->to.ifindex ||
+		hb_change_same_device(a, b)) &&
+	       (ipv6_addr_any(&a->local.v6) || ipv6_addr_any(&b->local.v6) ||
+		ipv6_addr_equal(&a->local.v6, &b->local.v6));
 }
 
 static int hb_change_check_paths(const struct hb_nl_attrs *attrs,
@@ -128,23 +200,6 @@ static int hb_change_parse_paths(const struct hb_change *c,
 	return 0;
 }
 
-/* The paths that there are, as if the request had named them */
-static unsigned int hb_change_keep_paths(const struct hb_peer *peer,
-					 struct hb_nl_path *want)
-{
-	struct hb_path *path;
-	unsigned int n = 0;
-
-	hb_for_each_path(path, peer)
-		want[n++] = (struct hb_nl_path) {
-			.has_index = true,
-			.has_addr = true,
-			.index = path->index,
-			.to = path->route.to,
-		};
-	return n;
-}
-
 /* Which of the paths does a request mean? By number, or else by address */
 static int hb_change_which_path(const struct hb_nl_attrs *attrs,
 				const struct hb_nl_path *want, unsigned int n,
@@ -154,7 +209,11 @@ static int hb_change_which_path(const struct hb_nl_attrs *attrs,
 
 	for (i = 0; i < n; i++) {
 		if (one->has_index ? one->index == want[i].index :
-				     hb_addr_equal(&one->to, &want[i].to))
+				     hb_change_is_alike(one, &want[i], true))
+			return i;
+	}
+	for (i = 0; i < n && !one->has_index; i++) {
+		if (hb_change_is_alike(one, &want[i], false))
 			return i;
 	}
 	return hb_nl_refuse(attrs->extack, one->attr, -ENOENT,
@@ -228,6 +287,14 @@ static bool hb_change_is_new(const struct hb_path *path)
 	return !path->list.next;
 }
 
+static bool hb_change_moves(const struct hb_path_next *next)
+{
+	const struct hb_route *route = &next->path->route;
+
+	return !hb_change_same_address(&route->to, &next->to) ||
+	       memcmp(&route->local, &next->local, sizeof(next->local));
+}
+
 void hb_change_use_paths(struct hb_peer_next *next)
 {
 	struct hb_path *path, *safe;
@@ -241,8 +308,9 @@ void hb_change_use_paths(struct hb_peer_next *next)
 		used |= BIT(path->index);
 		if (hb_change_is_new(path))
 			hb_engine_add_path(next->peer, path);
-		else if (!hb_addr_equal(&path->route.to, &next->path[i].to))
-			hb_engine_move_path(path, &next->path[i].to);
+		else if (hb_change_moves(&next->path[i]))
+			hb_engine_move_path(path, &next->path[i].to,
+					    &next->path[i].local);
 	}
 	list_for_each_entry_safe(path, safe, &next->peer->paths, list) {
 		if (!(used & BIT(path->index)))

@@ -210,6 +210,24 @@ int hb_change_node(struct hb_change *c, const struct hb_nl_attrs *attrs)
 
 /* Settings of a peer */
 
+/* Programs that know only one time to return mean both with it. But they also
+ * send its default when the operator has said nothing.
+ */
+static void hb_change_parse_return(struct nlattr **tb, struct hb_peer_cfg *cfg)
+{
+	const struct nlattr *reboot = tb[HB_A_PEER_RETURN_WITHIN_US];
+	const struct nlattr *device = tb[HB_A_PEER_DEVICE_RETURN_US];
+
+	if (reboot) {
+		cfg->return_within_us = nla_get_uint(reboot);
+		cfg->device_return_us = cfg->return_within_us;
+		if (cfg->return_within_us == HB_DEFAULT_RETURN_WITHIN_US)
+			cfg->device_return_us = HB_DEFAULT_DEVICE_RETURN_US;
+	}
+	if (device)
+		cfg->device_return_us = nla_get_uint(device);
+}
+
 static void hb_change_parse_cfg(struct nlattr **tb, struct hb_peer_cfg *cfg)
 {
 	struct hb_policy *policy = &cfg->policy;
@@ -228,9 +246,7 @@ static void hb_change_parse_cfg(struct nlattr **tb, struct hb_peer_cfg *cfg)
 		cfg->enabled = nla_get_u32(tb[HB_A_PEER_ENABLED]);
 	if (tb[HB_A_PEER_HOLD_UP_US])
 		cfg->hold_up_us = nla_get_u32(tb[HB_A_PEER_HOLD_UP_US]);
-	if (tb[HB_A_PEER_RETURN_WITHIN_US])
-		cfg->return_within_us =
-			nla_get_uint(tb[HB_A_PEER_RETURN_WITHIN_US]);
+	hb_change_parse_return(tb, cfg);
 	if (tb[HB_A_PEER_AUTH])
 		cfg->auth = nla_get_u32(tb[HB_A_PEER_AUTH]);
 	else if (tb[HB_A_PEER_KEY])
@@ -406,6 +422,7 @@ static int hb_change_add_peer(struct hb_change *c,
 		.enabled = true,
 		.auth = HB_AUTH_NODE_KEY,
 		.return_within_us = HB_DEFAULT_RETURN_WITHIN_US,
+		.device_return_us = HB_DEFAULT_DEVICE_RETURN_US,
 	};
 	return 0;
 }
@@ -578,7 +595,8 @@ static void hb_change_use_port(struct hb_change *c)
 	hb_sock_use(&c->hn->listener[hb_native.id], &c->socks);
 	xa_for_each(&c->hn->index, i, peer) {
 		hb_for_each_path(path, peer)
-			hb_engine_move_path(path, &path->route.to);
+			hb_engine_move_path(path, &path->route.to,
+					    &path->route.local);
 	}
 }
 

@@ -26,10 +26,12 @@ enum hb_change_op {
  * struct hb_path_next - what a path will be
  * @path: the path; one that is in no list is new
  * @to: where it will lead
+ * @local: where it will begin
  */
 struct hb_path_next {
 	struct hb_path *path;
 	struct hb_addr to;
+	struct hb_local local;
 };
 
 /**

@@ -140,6 +140,7 @@ int hb_nl_check_slots(u8 set, u8 *send, const struct hb_key_change *change,
  * @has_addr: the request gives an address
  * @index: number of the path
  * @to: the address
+ * @local: the local address and the device
  */
 struct hb_nl_path {
 	const struct nlattr *attr;
@@ -147,6 +148,7 @@ struct hb_nl_path {
 	bool has_addr;
 	u8 index;
 	struct hb_addr to;
+	struct hb_local local;
 };
 
 /**

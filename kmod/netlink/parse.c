@@ -151,7 +151,7 @@ static int hb_nl_check_addr6(const struct nlattr *attr, struct nlattr **tb,
 		return hb_nl_refuse(extack, attr, -EINVAL,
 				    "address is not an IPv6 unicast address");
 	if ((ipv6_addr_type(&addr) & IPV6_ADDR_LINKLOCAL) &&
-	    !tb[HB_A_PATH_IFINDEX])
+	    !tb[HB_A_PATH_IFINDEX] && !tb[HB_A_PATH_IFNAME])
 		return hb_nl_refuse(extack, attr, -EINVAL,
 				    "a link-local address needs a device");
 	return 0;
@@ -180,20 +180,79 @@ static int hb_nl_parse_addr(const struct nlattr *nest, struct nlattr **tb,
 	return hb_nl_check_addr6(addr6, tb, extack);
 }
 
-static int hb_nl_parse_ifindex(const struct nlattr *attr, struct net *net,
-			       struct netlink_ext_ack *extack, int *ifindex)
+static bool hb_nl_is_loopback(u16 family, const struct in6_addr *addr)
 {
-	struct net_device *dev;
+	return family == AF_INET ? ipv4_is_loopback(addr->s6_addr32[0]) :
+				   ipv6_addr_loopback(addr);
+}
+
+static int hb_nl_parse_local(struct nlattr **tb, struct netlink_ext_ack *extack,
+			     struct hb_nl_path *path)
+{
+	const struct nlattr *local4 = tb[HB_A_PATH_LOCAL4];
+	const struct nlattr *local6 = tb[HB_A_PATH_LOCAL6];
+	const struct nlattr *attr = local4 ?: local6;
+	u16 family = path->to.family;
 
 	if (!attr)
 		return 0;
-	*ifindex = nla_get_u32(attr);
+	if ((local4 && family != AF_INET) || (local6 && family != AF_INET6))
+		return hb_nl_refuse(extack, attr, -EINVAL,
+				    "local4 goes with addr4, and local6 with addr6");
+	nla_memcpy(&path->local.v6, attr, sizeof(path->local.v6));
+	if (hb_nl_is_loopback(family, &path->local.v6) &&
+	    !hb_nl_is_loopback(family, &path->to.v6))
+		return hb_nl_refuse(extack, attr, -EINVAL,
+				    "a loopback address reaches no other machine");
+	return local4 ? hb_nl_check_addr4(attr, extack) :
+			hb_nl_check_addr6(attr, tb, extack);
+}
+
+static int hb_nl_parse_device(struct nlattr **tb, struct net *net,
+			      struct netlink_ext_ack *extack,
+			      struct hb_nl_path *path)
+{
+	const struct nlattr *ifindex = tb[HB_A_PATH_IFINDEX];
+	const struct nlattr *ifname = tb[HB_A_PATH_IFNAME];
+	struct net_device *dev;
+
+	if (ifindex && ifname)
+		return hb_nl_refuse(extack, ifname, -EINVAL,
+				    "a path has one device, ifindex or ifname");
+	if (ifname && !dev_valid_name(nla_data(ifname)))
+		return hb_nl_refuse(extack, ifname, -EINVAL,
+				    "the name of a device has 1 to 15 bytes, and no blank, slash or colon");
+	if (ifname) {
+		strscpy_pad(path->local.dev, nla_data(ifname), IFNAMSIZ);
+		rcu_read_lock();
+		dev = dev_get_by_name_rcu(net, path->local.dev);
+		path->to.ifindex = dev ? dev->ifindex : HB_DEVICE_MISSING;
+		rcu_read_unlock();
+	}
+	if (!ifindex)
+		return 0;
+	path->to.ifindex = nla_get_u32(ifindex);
 	rcu_read_lock();
-	dev = dev_get_by_index_rcu(net, *ifindex);
+	dev = dev_get_by_index_rcu(net, path->to.ifindex);
+	if (dev)
+		strscpy_pad(path->local.dev, dev->name, IFNAMSIZ);
 	rcu_read_unlock();
 	if (!dev)
-		return hb_nl_refuse(extack, attr, -ENODEV,
+		return hb_nl_refuse(extack, ifindex, -ENODEV,
 				    "there is no such device");
+	return 0;
+}
+
+static int hb_nl_check_settable(struct nlattr **tb,
+				struct netlink_ext_ack *extack)
+{
+	int type;
+
+	for (type = HB_A_PATH_IFINDEX + 1; type < HB_A_PATH_IFNAME; type++) {
+		if (tb[type])
+			return hb_nl_refuse(extack, tb[type], -EINVAL,
+					    "this attribute of a path is only in replies");
+	}
 	return 0;
 }
 
@@ -206,9 +265,10 @@ int hb_nl_parse_path(const struct nlattr *attr, struct net *net, u16 port,
 
 	memset(path, 0, sizeof(*path));
 	path->attr = attr;
-	/* The attributes after the device are only in replies. */
-	err = nla_parse_nested(tb, HB_A_PATH_IFINDEX, attr, hb_path_nl_policy,
-			       extack);
+	/* The attributes after the local address are only in replies. */
+	err = nla_parse_nested(tb, HB_A_PATH_LOCAL6, attr, hb_path_nl_policy,
+			       extack) ?:
+	      hb_nl_check_settable(tb, extack);
 	if (err)
 		return err;
 	if (tb[HB_A_PATH_INDEX]) {
@@ -220,6 +280,6 @@ int hb_nl_parse_path(const struct nlattr *attr, struct net *net, u16 port,
 	path->has_addr = tb[HB_A_PATH_ADDR4] || tb[HB_A_PATH_ADDR6];
 	if (path->has_addr)
 		err = hb_nl_parse_addr(attr, tb, has_ip6, extack, &path->to);
-	return err ?: hb_nl_parse_ifindex(tb[HB_A_PATH_IFINDEX], net, extack,
-					  &path->to.ifindex);
+	return err ?: hb_nl_parse_local(tb, extack, path) ?:
+		      hb_nl_parse_device(tb, net, extack, path);
 }

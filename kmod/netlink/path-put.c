@@ -6,6 +6,9 @@
 #include <net/ipv6.h>
 
 #include "netlink/netlink.h"
+#include "path/clues.h"
+#include "peer/gasp.h"
+#include "peer/vrf.h"
 
 static int hb_nl_put_lateness(struct sk_buff *skb,
 			      const struct hb_lateness *late)
@@ -29,61 +32,105 @@ static int hb_nl_put_lateness(struct sk_buff *skb,
 	return 0;
 }
 
-static int hb_nl_put_addr(struct sk_buff *skb, const struct hb_addr *to)
+/* The attribute for IPv6 follows the one for IPv4. */
+static int hb_nl_put_ip(struct sk_buff *skb, int attr4, u16 family,
+			const struct in6_addr *addr)
 {
-	int err;
+	if (family == AF_INET)
+		return nla_put_in_addr(skb, attr4, addr->s6_addr32[0]);
+	return nla_put_in6_addr(skb, attr4 + 1, addr);
+}
 
-	if (to->family == AF_INET)
-		err = nla_put_in_addr(skb, HB_A_PATH_ADDR4, to->v4);
-	else
-		err = nla_put_in6_addr(skb, HB_A_PATH_ADDR6, &to->v6);
-	if (err || nla_put_u16(skb, HB_A_PATH_PORT, ntohs(to->port)) ||
-	    (to->ifindex && nla_put_u32(skb, HB_A_PATH_IFINDEX, to->ifindex)))
+static int hb_nl_put_ends(struct sk_buff *skb, const struct hb_route *route)
+{
+	const struct hb_local *local = &route->local;
+	const struct hb_addr *to = &route->to;
+
+	if (hb_nl_put_ip(skb, HB_A_PATH_ADDR4, to->family, &to->v6) ||
+	    nla_put_u16(skb, HB_A_PATH_PORT, ntohs(to->port)) ||
+	    (to->ifindex > 0 &&
+	     nla_put_u32(skb, HB_A_PATH_IFINDEX, to->ifindex)) ||
+	    (*local->dev && nla_put_string(skb, HB_A_PATH_IFNAME, local->dev)) ||
+	    (!ipv6_addr_any(&local->v6) &&
+	     hb_nl_put_ip(skb, HB_A_PATH_LOCAL4, to->family, &local->v6)))
 		return -EMSGSIZE;
 	return 0;
 }
 
-/* The kernel keeps packets that come over a VRF from sockets outside of it. */
-static bool hb_nl_is_in_vrf(const struct hb_net *hn, int ifindex)
+static int hb_nl_put_way(struct sk_buff *skb, struct hb_path *path,
+			 bool *routed)
 {
-#ifdef CONFIG_NET_L3_MASTER_DEV
-	const struct net_device *dev;
-
-	if (READ_ONCE(hn->net->ipv4.sysctl_udp_l3mdev_accept))
-		return false;
-	dev = dev_get_by_index_rcu(hn->net, ifindex);
-	return dev && (netif_is_l3_slave(dev) || netif_is_l3_master(dev));
-#else
-	return false;
-#endif
-}
-
-/* What keeps a path from working? Returns -1 if nothing tells. */
-static int hb_nl_obstacle(struct hb_path *path, u64 since)
-{
-	const struct hb_addr *to = &path->route.to;
-	struct in6_addr addr = to->v6;
 	struct hb_way way;
-	int obstacle = -1;
+	int err = 0;
 
 	rcu_read_lock();
-	if (hb_path_find_way(path, &way))
-		obstacle = HB_OBSTACLE_NO_ROUTE;
-	else
+	*routed = !hb_path_find_way(path, &way);
+	if (*routed) {
+		err = hb_nl_put_ip(skb, HB_A_PATH_SOURCE4, way.to.family,
+				   &way.saddr6) ?:
+		      nla_put_u32(skb, HB_A_PATH_OUT_IFINDEX,
+				  way.dst->dev->ifindex);
 		dst_release(way.dst);
-	if (to->ifindex && hb_nl_is_in_vrf(path->hn, to->ifindex))
-		obstacle = HB_OBSTACLE_VRF;
+	}
 	rcu_read_unlock();
+	return err;
+}
+
+static int hb_nl_put_sender(struct sk_buff *skb, const struct hb_clues *clues,
+			    u64 now)
+{
+	const struct in6_addr *from = &clues->from;
+
+	if (!clues->from_ns)
+		return 0;
+	if ((ipv6_addr_v4mapped(from) ?
+	     nla_put_in_addr(skb, HB_A_PATH_FROM4, from->s6_addr32[3]) :
+	     nla_put_in6_addr(skb, HB_A_PATH_FROM6, from)) ||
+	    nla_put_u16(skb, HB_A_PATH_FROM_PORT, ntohs(clues->from_port)) ||
+	    nla_put_uint(skb, HB_A_PATH_FROM_NS, now - clues->from_ns))
+		return -EMSGSIZE;
+	return 0;
+}
+
+static int hb_nl_put_clues(struct sk_buff *skb, const struct hb_path *path,
+			   u64 now)
+{
+	const struct hb_clues *clues = hb_clues_of(path);
+
+	if ((path->rx_ifindex &&
+	     nla_put_u32(skb, HB_A_PATH_IN_IFINDEX, path->rx_ifindex)) ||
+	    (clues->refused_ns && nla_put_uint(skb, HB_A_PATH_TX_REFUSED_NS,
+					       now - clues->refused_ns)))
+		return -EMSGSIZE;
+	return hb_nl_put_sender(skb, clues, now);
+}
+
+/* What keeps a path from working? Returns -1 if nothing tells. What this node
+ * knows comes before what others claim.
+ */
+static int hb_nl_obstacle(struct hb_path *path, bool routed, u64 since, u64 now)
+{
+	const struct hb_addr *to = &path->route.to;
+	struct in6_addr addr = hb_addr_mapped(to);
+	int obstacle;
+	bool deaf;
+
+	rcu_read_lock();
+	deaf = hb_vrf_is_deaf(path->hn, to->ifindex);
+	rcu_read_unlock();
+	if (deaf)
+		return HB_OBSTACLE_VRF;
+	if (!routed)
+		return HB_OBSTACLE_NO_ROUTE;
+	obstacle = hb_clues_obstacle(path, now);
 	if (obstacle >= 0)
 		return obstacle;
-	if (to->family == AF_INET)
-		ipv6_addr_set_v4mapped(to->v4, &addr);
 	return hb_refused_why(path->hn, &addr, to->port, since);
 }
 
 /* A path of a peer that is off, or has left, has no state of its own. */
 static int hb_nl_put_path_state(struct sk_buff *skb, struct hb_path *path,
-				u64 now)
+				bool routed, u64 now)
 {
 	const struct hb_peer *peer = path->peer;
 	bool own = peer->state != HB_STATE_ADMIN_DOWN &&
@@ -93,7 +140,7 @@ static int hb_nl_put_path_state(struct sk_buff *skb, struct hb_path *path,
 	int obstacle = -1;
 
 	if (state == HB_STATE_INIT || state == HB_STATE_DOWN)
-		obstacle = hb_nl_obstacle(path, since);
+		obstacle = hb_nl_obstacle(path, routed, since, now);
 	if (nla_put_u32(skb, HB_A_PATH_STATE, state) ||
 	    nla_put_u32(skb, HB_A_PATH_REASON,
 			own ? path->reason : peer->reason) ||
@@ -143,14 +190,18 @@ int hb_nl_put_path(struct sk_buff *skb, struct hb_path *path, bool admin)
 {
 	struct nlattr *nest = nla_nest_start(skb, HB_A_PEER_PATH);
 	u64 now = ktime_get_ns();
+	bool routed;
 
 	if (!nest || nla_put_u32(skb, HB_A_PATH_INDEX, path->index) ||
-	    hb_nl_put_addr(skb, &path->route.to) ||
-	    hb_nl_put_path_state(skb, path, now) ||
+	    hb_nl_put_ends(skb, &path->route) ||
+	    hb_nl_put_way(skb, path, &routed) ||
+	    hb_nl_put_path_state(skb, path, routed, now) ||
 	    nla_put_uint(skb, HB_A_PATH_TX_INTERVAL_US,
 			 div_u64(path->tx_interval_ns, NSEC_PER_USEC)) ||
 	    (admin && hb_nl_put_session(skb, &path->session)) ||
-	    hb_nl_put_path_remote(skb, path, now))
+	    hb_nl_put_path_remote(skb, path, now) ||
+	    hb_nl_put_clues(skb, path, now) ||
+	    nla_put_uint(skb, HB_A_PATH_GASP, hb_gasp_is_ready(path)))
 		return -EMSGSIZE;
 	nla_nest_end(skb, nest);
 	return 0;

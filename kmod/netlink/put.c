@@ -4,6 +4,7 @@
 #include <net/genetlink.h>
 
 #include "netlink/netlink.h"
+#include "path/clues.h"
 
 static int hb_nl_put_detections(struct sk_buff *skb,
 				const struct hb_qos_sum *sum)
@@ -114,6 +115,7 @@ static int hb_nl_put_hist(struct sk_buff *skb, int attr,
 int hb_nl_put_path_stats(struct sk_buff *skb, const struct hb_path *path,
 			 const char *peer)
 {
+	const struct hb_clues *clues = hb_clues_of(path);
 	const struct hb_path_stats *s = &path->stats;
 
 	if (nla_put_string(skb, HB_A_PATH_STATS_PEER, peer) ||
@@ -127,6 +129,8 @@ int hb_nl_put_path_stats(struct sk_buff *skb, const struct hb_path *path,
 	    nla_put_uint(skb, HB_A_PATH_STATS_LATE_MAX_NS, s->late.max_ns) ||
 	    nla_put_uint(skb, HB_A_PATH_STATS_GAP_MAX_NS, s->gap.max_ns) ||
 	    nla_put_uint(skb, HB_A_PATH_STATS_TX_STANDBY, s->tx_standby) ||
+	    nla_put_uint(skb, HB_A_PATH_STATS_TX_REFUSED, clues->refused) ||
+	    nla_put_uint(skb, HB_A_PATH_STATS_TX_DROPPED, clues->dropped) ||
 	    hb_nl_put_hist(skb, HB_A_PATH_STATS_LATE, &s->late) ||
 	    hb_nl_put_hist(skb, HB_A_PATH_STATS_GAP, &s->gap) ||
 	    hb_nl_put_bursts(skb, HB_A_PATH_STATS_BURST, s->burst))

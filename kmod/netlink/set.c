@@ -209,7 +209,7 @@ static int hb_nl_change_nest(struct hb_change *c, const struct nlattr *nest,
 
 	BUILD_BUG_ON((int)HB_A_NODE_MAX > (int)HB_A_PEER_MAX);
 	err = nla_parse_nested(tb, node ? HB_A_NODE_MAINTENANCE_US :
-					  HB_A_PEER_MAINTENANCE_US, nest,
+					  HB_A_PEER_DEVICE_RETURN_US, nest,
 			       node ? hb_node_change_nl_policy :
 				      hb_peer_change_nl_policy, extack);
 	if (err)

@@ -7,6 +7,7 @@
 
 #include "netlink/netlink.h"
 #include "node/family.h"
+#include "path/clues.h"
 #include "path/detect.h"
 #include "peer/step.h"
 
@@ -50,16 +51,6 @@ static int hb_nl_put_paths(struct sk_buff *skb, struct hb_peer *peer,
 	return 0;
 }
 
-static u64 hb_nl_detect_ns(const struct hb_peer *peer)
-{
-	const struct hb_path *path;
-	u64 detect = 0;
-
-	hb_for_each_path(path, peer)
-		detect = max(detect, hb_detect_ns(path));
-	return detect;
-}
-
 static int hb_nl_put_auth(struct sk_buff *skb, const struct hb_peer *peer)
 {
 	const struct hb_keys *keys;
@@ -90,6 +81,8 @@ static int hb_nl_put_cfg(struct sk_buff *skb, const struct hb_peer *peer)
 	    nla_put_u32(skb, HB_A_PEER_HOLD_UP_US, cfg->hold_up_us) ||
 	    nla_put_uint(skb, HB_A_PEER_RETURN_WITHIN_US,
 			 cfg->return_within_us) ||
+	    nla_put_uint(skb, HB_A_PEER_DEVICE_RETURN_US,
+			 cfg->device_return_us) ||
 	    hb_nl_put_maintenance(skb, HB_A_PEER_MAINTENANCE_US,
 				  peer->maintenance_ns))
 		return -EMSGSIZE;
@@ -112,7 +105,7 @@ static int hb_nl_put_state(struct sk_buff *skb, const struct hb_peer *peer,
 	    nla_put_u32(skb, HB_A_PEER_REASON, peer->reason) ||
 	    nla_put_uint(skb, HB_A_PEER_SINCE_NS, now - peer->since_ns) ||
 	    nla_put_uint(skb, HB_A_PEER_DETECT_US,
-			 div_u64(hb_nl_detect_ns(peer), NSEC_PER_USEC)) ||
+			 div_u64(hb_peer_detect_ns(peer), NSEC_PER_USEC)) ||
 	    nla_put_uint(skb, HB_A_PEER_UPS, peer->ups) ||
 	    nla_put_uint(skb, HB_A_PEER_DOWNS, peer->downs) ||
 	    nla_put_uint(skb, HB_A_PEER_MISTAKES, peer->qos.sum.mistakes))
@@ -131,6 +124,17 @@ static int hb_nl_put_state(struct sk_buff *skb, const struct hb_peer *peer,
 	return 0;
 }
 
+static int hb_nl_put_twin(struct sk_buff *skb, const struct hb_peer *peer,
+			  u64 now)
+{
+	const struct hb_path *path;
+	u64 seen = 0;
+
+	hb_for_each_path(path, peer)
+		seen = max(seen, hb_clues_of(path)->twin_ns);
+	return seen ? nla_put_uint(skb, HB_A_PEER_TWIN_NS, now - seen) : 0;
+}
+
 static int hb_nl_put_peer(struct sk_buff *skb, struct hb_peer *peer, bool admin)
 {
 	struct hb_qos_sum qos = {};
@@ -139,7 +143,7 @@ static int hb_nl_put_peer(struct sk_buff *skb, struct hb_peer *peer, bool admin)
 	lockdep_assert_held(&peer->lock);
 	hb_qos_add(&qos, &peer->qos, now);
 	if (hb_nl_put_paths(skb, peer, admin) || hb_nl_put_cfg(skb, peer) ||
-	    hb_nl_put_state(skb, peer, now) ||
+	    hb_nl_put_state(skb, peer, now) || hb_nl_put_twin(skb, peer, now) ||
 	    hb_nl_put_qos(skb, HB_A_PEER_QOS, &qos))
 		return -EMSGSIZE;
 	return 0;

@@ -92,8 +92,11 @@ static void hb_event_put_path(u8 **pos, const struct hb_event *ev)
 	else if (to->family == AF_INET6)
 		memcpy(hb_event_put_head(pos, HB_A_EVENT_ADDR6, sizeof(to->v6)),
 		       &to->v6, sizeof(to->v6));
-	if (to->ifindex)
+	if (!to->ifindex)
+		return;
+	if (to->ifindex != HB_DEVICE_MISSING)
 		hb_event_put_u32(pos, HB_A_EVENT_IFINDEX, to->ifindex);
+	hb_event_put_name(pos, HB_A_EVENT_IFNAME, ev->dev, strlen(ev->dev));
 }
 
 static void hb_event_put_service(u8 **pos, const struct hb_event *ev)

@@ -12,7 +12,7 @@ struct hb_service;
 struct sk_buff;
 
 /* Bound of what one event takes in a message, name included */
-#define HB_EVENT_MAX_SIZE	328
+#define HB_EVENT_MAX_SIZE	348
 
 /* The part of an event about a group. The name may have no 0 at its end. */
 struct hb_group_event {
@@ -42,6 +42,7 @@ struct hb_event {
 		struct {
 			struct hb_parts blame;
 			struct hb_addr addr;	/* of a path that changed */
+			char dev[IFNAMSIZ];	/* likewise */
 		};
 		char service[HB_NAME_MAX + 1];	/* of HB_EVENT_TYPE_SERVICE */
 		struct hb_group_event group;

@@ -85,7 +85,7 @@ const struct nla_policy hb_node_change_nl_policy[HB_A_NODE_MAINTENANCE_US + 1] =
 	[HB_A_NODE_MAINTENANCE_US] = { .type = NLA_UINT, },
 };
 
-const struct nla_policy hb_path_nl_policy[HB_A_PATH_LATENESS + 1] = {
+const struct nla_policy hb_path_nl_policy[HB_A_PATH_GASP + 1] = {
 	[HB_A_PATH_INDEX] = NLA_POLICY_MAX(NLA_U32, HB_PATH_INDEX_MAX),
 	[HB_A_PATH_ADDR4] = { .type = NLA_BE32, },
 	[HB_A_PATH_ADDR6] = NLA_POLICY_EXACT_LEN(16),
@@ -94,7 +94,7 @@ const struct nla_policy hb_path_nl_policy[HB_A_PATH_LATENESS + 1] = {
 	[HB_A_PATH_STATE] = NLA_POLICY_MAX(NLA_U32, 4),
 	[HB_A_PATH_REASON] = NLA_POLICY_MAX(NLA_U32, 17),
 	[HB_A_PATH_SINCE_NS] = { .type = NLA_UINT, },
-	[HB_A_PATH_OBSTACLE] = NLA_POLICY_MAX(NLA_U32, 9),
+	[HB_A_PATH_OBSTACLE] = NLA_POLICY_MAX(NLA_U32, 12),
 	[HB_A_PATH_TX_INTERVAL_US] = { .type = NLA_UINT, },
 	[HB_A_PATH_REMOTE_INTERVAL_US] = { .type = NLA_UINT, },
 	[HB_A_PATH_REMOTE_MULTIPLIER] = { .type = NLA_UINT, },
@@ -108,9 +108,22 @@ const struct nla_policy hb_path_nl_policy[HB_A_PATH_LATENESS + 1] = {
 	[HB_A_PATH_RX_BEATS] = { .type = NLA_UINT, },
 	[HB_A_PATH_RX_LOST] = { .type = NLA_UINT, },
 	[HB_A_PATH_LATENESS] = NLA_POLICY_NESTED(hb_lateness_nl_policy),
+	[HB_A_PATH_IFNAME] = { .type = NLA_NUL_STRING, .len = HB_IFNAME_MAX, },
+	[HB_A_PATH_LOCAL4] = { .type = NLA_BE32, },
+	[HB_A_PATH_LOCAL6] = NLA_POLICY_EXACT_LEN(16),
+	[HB_A_PATH_SOURCE4] = { .type = NLA_BE32, },
+	[HB_A_PATH_SOURCE6] = NLA_POLICY_EXACT_LEN(16),
+	[HB_A_PATH_OUT_IFINDEX] = { .type = NLA_U32, },
+	[HB_A_PATH_IN_IFINDEX] = { .type = NLA_U32, },
+	[HB_A_PATH_FROM4] = { .type = NLA_BE32, },
+	[HB_A_PATH_FROM6] = NLA_POLICY_EXACT_LEN(16),
+	[HB_A_PATH_FROM_PORT] = { .type = NLA_U16, },
+	[HB_A_PATH_FROM_NS] = { .type = NLA_UINT, },
+	[HB_A_PATH_TX_REFUSED_NS] = { .type = NLA_UINT, },
+	[HB_A_PATH_GASP] = { .type = NLA_UINT, },
 };
 
-const struct nla_policy hb_peer_change_nl_policy[HB_A_PEER_MAINTENANCE_US + 1] = {
+const struct nla_policy hb_peer_change_nl_policy[HB_A_PEER_DEVICE_RETURN_US + 1] = {
 	[HB_A_PEER_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
 	[HB_A_PEER_PATH] = NLA_POLICY_NESTED(hb_path_nl_policy),
 	[HB_A_PEER_INTERVAL_US] = NLA_POLICY_FULL_RANGE(NLA_U32, &hb_a_peer_interval_us_range),
@@ -125,6 +138,7 @@ const struct nla_policy hb_peer_change_nl_policy[HB_A_PEER_MAINTENANCE_US + 1] =
 	[HB_A_PEER_HOLD_UP_US] = NLA_POLICY_FULL_RANGE(NLA_U32, &hb_a_peer_hold_up_us_range),
 	[HB_A_PEER_RETURN_WITHIN_US] = { .type = NLA_UINT, },
 	[HB_A_PEER_MAINTENANCE_US] = { .type = NLA_UINT, },
+	[HB_A_PEER_DEVICE_RETURN_US] = { .type = NLA_UINT, },
 };
 
 const struct nla_policy hb_service_change_nl_policy[HB_A_SERVICE_UNIT + 1] = {
@@ -155,7 +169,7 @@ static const struct nla_policy hb_node_set_nl_policy[HB_A_NODE_LEAVE_REASON + 1]
 };
 
 /* HB_CMD_PEER_NEW - do */
-static const struct nla_policy hb_peer_new_nl_policy[HB_A_PEER_MAINTENANCE_US + 1] = {
+static const struct nla_policy hb_peer_new_nl_policy[HB_A_PEER_DEVICE_RETURN_US + 1] = {
 	[HB_A_PEER_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
 	[HB_A_PEER_PATH] = NLA_POLICY_NESTED(hb_path_nl_policy),
 	[HB_A_PEER_INTERVAL_US] = NLA_POLICY_FULL_RANGE(NLA_U32, &hb_a_peer_interval_us_range),
@@ -170,10 +184,11 @@ static const struct nla_policy hb_peer_new_nl_policy[HB_A_PEER_MAINTENANCE_US + 
 	[HB_A_PEER_HOLD_UP_US] = NLA_POLICY_FULL_RANGE(NLA_U32, &hb_a_peer_hold_up_us_range),
 	[HB_A_PEER_RETURN_WITHIN_US] = { .type = NLA_UINT, },
 	[HB_A_PEER_MAINTENANCE_US] = { .type = NLA_UINT, },
+	[HB_A_PEER_DEVICE_RETURN_US] = { .type = NLA_UINT, },
 };
 
 /* HB_CMD_PEER_SET - do */
-static const struct nla_policy hb_peer_set_nl_policy[HB_A_PEER_MAINTENANCE_US + 1] = {
+static const struct nla_policy hb_peer_set_nl_policy[HB_A_PEER_DEVICE_RETURN_US + 1] = {
 	[HB_A_PEER_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
 	[HB_A_PEER_ALL] = { .type = NLA_FLAG, },
 	[HB_A_PEER_PATH] = NLA_POLICY_NESTED(hb_path_nl_policy),
@@ -189,6 +204,7 @@ static const struct nla_policy hb_peer_set_nl_policy[HB_A_PEER_MAINTENANCE_US + 
 	[HB_A_PEER_HOLD_UP_US] = NLA_POLICY_FULL_RANGE(NLA_U32, &hb_a_peer_hold_up_us_range),
 	[HB_A_PEER_RETURN_WITHIN_US] = { .type = NLA_UINT, },
 	[HB_A_PEER_MAINTENANCE_US] = { .type = NLA_UINT, },
+	[HB_A_PEER_DEVICE_RETURN_US] = { .type = NLA_UINT, },
 };
 
 /* HB_CMD_PEER_DEL - do */
@@ -330,14 +346,14 @@ static const struct genl_split_ops hb_nl_ops[] = {
 		.cmd		= HB_CMD_PEER_NEW,
 		.doit		= hb_nl_peer_new_doit,
 		.policy		= hb_peer_new_nl_policy,
-		.maxattr	= HB_A_PEER_MAINTENANCE_US,
+		.maxattr	= HB_A_PEER_DEVICE_RETURN_US,
 		.flags		= GENL_UNS_ADMIN_PERM | GENL_CMD_CAP_DO,
 	},
 	{
 		.cmd		= HB_CMD_PEER_SET,
 		.doit		= hb_nl_peer_set_doit,
 		.policy		= hb_peer_set_nl_policy,
-		.maxattr	= HB_A_PEER_MAINTENANCE_US,
+		.maxattr	= HB_A_PEER_DEVICE_RETURN_US,
 		.flags		= GENL_UNS_ADMIN_PERM | GENL_CMD_CAP_DO,
 	},
 	{

@@ -10,6 +10,7 @@
 #include <linux/socket.h>
 #include <linux/spinlock.h>
 #include <linux/string.h>
+#include <linux/workqueue.h>
 #include <linux/xarray.h>
 #include <net/net_namespace.h>
 #include <net/netns/generic.h>
@@ -20,11 +21,14 @@
 struct hb_event_ring;
 struct hb_services;
 
+/* As an ifindex: no device has the name that the path waits for. */
+#define HB_DEVICE_MISSING	(-1)
+
 /**
  * struct hb_addr - where a path leads; zeroed before it is filled
  * @family: AF_INET or AF_INET6
  * @port: UDP port
- * @ifindex: device to send from and accept from, or 0
+ * @ifindex: device to send from and accept from, 0, or HB_DEVICE_MISSING
  * @v4: IPv4 address
  * @v6: IPv6 address
  */
@@ -50,6 +54,22 @@ static inline bool hb_addr_equal(const struct hb_addr *a,
 				 const struct hb_addr *b)
 {
 	return !memcmp(a, b, sizeof(*a));
+}
+
+/**
+ * hb_addr_mapped() - the host of an address in one form for both families
+ * @addr: the address
+ *
+ * Context: any.
+ * Return: the IPv6 address, or the IPv4 address mapped to IPv6.
+ */
+static inline struct in6_addr hb_addr_mapped(const struct hb_addr *addr)
+{
+	struct in6_addr mapped = {
+		.s6_addr32 = { 0, 0, htonl(0xffff), addr->v4 },
+	};
+
+	return addr->family == AF_INET ? mapped : addr->v6;
 }
 
 /**
@@ -119,6 +139,8 @@ struct hb_listener {
  * @port: UDP port of hb's own protocol
  * @secrets: keys of the node
  * @listener: the sockets, by enum hb_protocol_id
+ * @vrfs: sockets for devices in a VRF; written under @lock, read under RCU
+ * @vrf_work: opens and closes these sockets
  * @peers: table of peers by id; written under @lock, read under RCU
  * @index: the same peers by number, in the order they were added, for dumps;
  *	written under @lock, read under RCU
@@ -148,6 +170,8 @@ struct hb_net {
 	u16 port;
 	struct hb_secrets secrets;
 	struct hb_listener listener[HB_PROTOCOLS];
+	struct list_head vrfs;
+	struct work_struct vrf_work;
 	struct rhashtable peers;
 	struct xarray index;
 	u32 index_next;

@@ -19,6 +19,7 @@
 #include "rules/estimator.h"
 #include "wire/session.h"
 
+struct hb_clues;
 struct hb_gasp;
 struct hb_peer;
 struct hb_protocol;
@@ -119,6 +120,7 @@ struct hb_told {
  * @policy: of the peer
  * @peer_id: identity of the peer on the wire
  * @gasp: frames that report a panic, or NULL; see peer/gasp.c
+ * @clues: what can explain trouble, or NULL; freed with the path
  * @route: where the path leads; has its own lock
  * @rcu: frees the path
  * @index: number of the path within the peer
@@ -132,7 +134,9 @@ struct hb_told {
  * @begins: no heartbeat was sent since the path was enabled
  * @reached: the peer heard another heartbeat since the last packet to it
  * @news_lost: the peer has to tell all its services again
+ * @rx_elsewhere: the last packet did not come from the address of @route
  * @excuses: how often a stall has put the verdict off since the last heartbeat
+ * @repeats: how often a shorter interval was announced; 0 if that is over
  * @hushed: number of a device that goes down and leads to the peer, else 0.
  *	Until it is down, hb sends nothing, hears nothing and judges nothing.
  * @asks: questions of the peer since the last heartbeat
@@ -149,6 +153,7 @@ struct hb_told {
  * @known: what the peer knows about them, from all paths
  * @tx_interval_ns: time between heartbeats in force
  * @announced_us: interval that the last packet announced
+ * @rx_ifindex: device on which the last packet came in, or 0
  * @announced_seq: number of the first packet that announced @announced_us
  * @tx_times: when the last packets were sent, by the low bits of their number
  * @detect_timer: judges the path; armed if the deadline comes before @tx_timer
@@ -175,6 +180,7 @@ struct hb_path {
 	const struct hb_policy *policy;
 	u64 peer_id;
 	struct hb_gasp *gasp;
+	struct hb_clues *clues;
 	struct hb_route route;
 	struct rcu_head rcu;
 	u8 index;
@@ -188,7 +194,9 @@ struct hb_path {
 	bool begins;
 	bool reached;
 	bool news_lost;
+	bool rx_elsewhere;
 	u8 excuses;
+	u8 repeats;
 	int hushed;
 	u32 asks;
 	u64 since_ns;
@@ -204,6 +212,7 @@ struct hb_path {
 	struct hb_known *known;
 	u64 tx_interval_ns;
 	u32 announced_us;
+	int rx_ifindex;
 	u64 announced_seq;
 	u64 tx_times[HB_TX_TIMES];
 	struct hb_timer detect_timer;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Where a path leads, and the route there, kept from one packet to the next. */
+#include <net/addrconf.h>
 #include <net/dst.h>
 #include <net/inet_sock.h>
 #include <net/ip6_fib.h>
@@ -8,10 +9,12 @@
 
 #include "path/route.h"
 
-void hb_route_init(struct hb_route *route, const struct hb_addr *to)
+void hb_route_init(struct hb_route *route, const struct hb_addr *to,
+		   const struct hb_local *local)
 {
 	spin_lock_init(&route->lock);
 	route->to = *to;
+	route->local = *local;
 }
 
 void hb_route_drop(struct hb_route *route)
@@ -20,38 +23,85 @@ void hb_route_drop(struct hb_route *route)
 	route->dst = NULL;
 }
 
-void hb_route_lead(struct hb_route *route, const struct hb_addr *to)
+void hb_route_lead(struct hb_route *route, const struct hb_addr *to,
+		   const struct hb_local *local)
 {
 	spin_lock(&route->lock);
 	hb_route_drop(route);
 	route->to = *to;
+	route->local = *local;
 	spin_unlock(&route->lock);
 }
 
-/* Whoever made a route marks it as obsolete when it changes. */
+struct net_device *hb_route_follow(struct hb_route *route, struct net *net)
+{
+	struct net_device *dev = dev_get_by_name_rcu(net, route->local.dev);
+	int ifindex;
+
+	if (!dev && route->to.ifindex != HB_DEVICE_MISSING)
+		dev = dev_get_by_index_rcu(net, route->to.ifindex);
+	ifindex = dev ? dev->ifindex : HB_DEVICE_MISSING;
+	if (ifindex == route->to.ifindex)
+		return dev;
+	spin_lock(&route->lock);
+	hb_route_drop(route);
+	route->to.ifindex = ifindex;
+	spin_unlock(&route->lock);
+	return dev;
+}
+
+/* May a packet leave from this address? Unlike IPv4, the lookup of a route does
+ * not check that. The device selects the VRF, and the link of a link-local
+ * address.
+ */
+static bool hb_route_has6(struct net *net, const struct in6_addr *addr,
+			  int ifindex)
+{
+	bool on_link = ipv6_addr_type(addr) & IPV6_ADDR_LINKLOCAL;
+
+	return IS_ENABLED(CONFIG_IPV6) &&
+	       ipv6_chk_addr_and_flags(net, addr,
+				       dev_get_by_index_rcu(net, ifindex),
+				       !on_link, 0, IFA_F_TENTATIVE);
+}
+
+/* Whoever made a route marks it as obsolete when it changes. So does an address
+ * that goes, and an IPv4 address that comes, but not every IPv6 address.
+ */
+static bool hb_route_is_stale(const struct hb_route *route)
+{
+	struct dst_entry *dst = route->dst;
+
+	if (READ_ONCE(dst->obsolete) && !dst->ops->check(dst, route->cookie))
+		return true;
+	return route->to.family == AF_INET6 &&
+	       !ipv6_addr_equal(&route->saddr6, &route->local.v6) &&
+	       !ipv6_addr_any(&route->local.v6) &&
+	       hb_route_has6(dev_net(dst->dev), &route->local.v6,
+			     route->to.ifindex);
+}
+
+/* Without a cached route, the source of @way is the local address. */
 static void hb_route_get(struct hb_route *route, struct hb_way *way)
 {
-	struct dst_entry *dst;
-
 	spin_lock(&route->lock);
-	dst = route->dst;
-	if (dst && READ_ONCE(dst->obsolete) &&
-	    !dst->ops->check(dst, route->cookie))
+	if (route->dst && hb_route_is_stale(route))
 		hb_route_drop(route);
 	way->to = route->to;
 	way->dst = dst_clone(route->dst);
-	way->saddr6 = route->saddr6;
+	way->saddr6 = route->dst ? route->saddr6 : route->local.v6;
 	spin_unlock(&route->lock);
 }
 
-/* If the address has changed since, the route is only good for one packet. */
+/* If an address has changed since, the route is only good for one packet. */
 static void hb_route_keep(struct hb_route *route, const struct hb_way *way,
-			  u32 cookie)
+			  const struct in6_addr *local, u32 cookie)
 {
 	struct dst_entry *old = NULL;
 
 	spin_lock(&route->lock);
-	if (hb_addr_equal(&route->to, &way->to)) {
+	if (hb_addr_equal(&route->to, &way->to) &&
+	    ipv6_addr_equal(&route->local.v6, local)) {
 		old = route->dst;
 		route->dst = dst_clone(way->dst);
 		route->saddr6 = way->saddr6;
@@ -61,11 +111,12 @@ static void hb_route_keep(struct hb_route *route, const struct hb_way *way,
 	dst_release(old);
 }
 
-static noinline int hb_route_look4(struct hb_route *route, struct hb_way *way)
+static int hb_route_ask4(struct hb_way *way, __be32 saddr)
 {
 	struct flowi4 fl4 = {
 		.flowi4_oif = way->to.ifindex,
 		.flowi4_proto = IPPROTO_UDP,
+		.saddr = saddr,
 		.daddr = way->to.v4,
 		.fl4_dport = way->to.port,
 		.fl4_sport = inet_sk(way->sk)->inet_sport,
@@ -77,8 +128,21 @@ static noinline int hb_route_look4(struct hb_route *route, struct hb_way *way)
 		return PTR_ERR(rt);
 	way->dst = &rt->dst;
 	way->saddr4 = fl4.saddr;
-	hb_route_keep(route, way, 0);
 	return 0;
+}
+
+/* IPv4 has no route from an address that this machine lacks. */
+static noinline int hb_route_look4(struct hb_route *route, struct hb_way *way)
+{
+	struct in6_addr local = way->saddr6;
+	int err;
+
+	err = hb_route_ask4(way, way->saddr4);
+	if (err && way->saddr4)
+		err = hb_route_ask4(way, 0);
+	if (!err)
+		hb_route_keep(route, way, &local, 0);
+	return err;
 }
 
 static noinline int hb_route_look6(struct hb_route *route, struct hb_way *way)
@@ -90,16 +154,20 @@ static noinline int hb_route_look6(struct hb_route *route, struct hb_way *way)
 		.fl6_dport = way->to.port,
 		.fl6_sport = inet_sk(way->sk)->inet_sport,
 	};
+	struct in6_addr local = way->saddr6;
+	struct net *net = sock_net(way->sk);
 	struct dst_entry *dst;
 
 	if (!IS_ENABLED(CONFIG_IPV6))
 		return -EAFNOSUPPORT;
-	dst = ip6_dst_lookup_flow(sock_net(way->sk), way->sk, &fl6, NULL);
+	if (hb_route_has6(net, &local, way->to.ifindex))
+		fl6.saddr = local;
+	dst = ip6_dst_lookup_flow(net, way->sk, &fl6, NULL);
 	if (IS_ERR(dst))
 		return PTR_ERR(dst);
 	way->dst = dst;
 	way->saddr6 = fl6.saddr;
-	hb_route_keep(route, way,
+	hb_route_keep(route, way, &local,
 		      rt6_get_cookie(container_of(dst, struct rt6_info, dst)));
 	return 0;
 }
@@ -120,5 +188,7 @@ int hb_route_find(struct hb_route *route, const struct hb_listener *listener,
 	}
 	if (way->dst)
 		return 0;
+	if (way->to.ifindex == HB_DEVICE_MISSING)
+		return -ENODEV;
 	return ip4 ? hb_route_look4(route, way) : hb_route_look6(route, way);
 }

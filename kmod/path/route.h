@@ -3,11 +3,30 @@
 #ifndef _HB_ROUTE_H
 #define _HB_ROUTE_H
 
+#include <linux/if.h>
 #include <linux/spinlock.h>
 
 #include "node/node.h"
 
 struct dst_entry;
+struct net_device;
+
+/**
+ * struct hb_local - where a path begins; zeroed before it is filled
+ * @v4: IPv4 address to send from, or 0
+ * @v6: the same for IPv6
+ * @dev: name of the device, or empty
+ *
+ * Behind NAT, or early in a boot, this machine does not have the address.
+ * Routing chooses one then.
+ */
+struct hb_local {
+	union {
+		__be32 v4;
+		struct in6_addr v6;
+	};
+	char dev[IFNAMSIZ];
+};
 
 /**
  * struct hb_way - how a packet leaves this machine; to be used under RCU only
@@ -31,6 +50,7 @@ struct hb_way {
 /**
  * struct hb_route - an address, and the route to it
  * @to: the address; written under @lock and the peer's lock, read under either
+ * @local: where the path begins; like @to
  * @lock: protects all that follows; taken in softirq, under a peer's lock
  * @cookie: tells whether an IPv6 route is still valid
  * @dst: cached route with a reference, or NULL
@@ -43,6 +63,7 @@ struct hb_way {
  */
 struct hb_route {
 	struct hb_addr to;
+	struct hb_local local;
 	spinlock_t lock;	/* protects all that follows */
 	u32 cookie;
 	struct dst_entry *dst;
@@ -56,19 +77,36 @@ struct hb_route {
  * hb_route_init() - prepare a route
  * @route: zeroed
  * @to: where it leads
+ * @local: where it begins
  *
  * Context: any.
  */
-void hb_route_init(struct hb_route *route, const struct hb_addr *to);
+void hb_route_init(struct hb_route *route, const struct hb_addr *to,
+		   const struct hb_local *local);
 
 /**
  * hb_route_lead() - lead to another address from now on
  * @route: the route
  * @to: where it leads
+ * @local: where it begins
  *
  * Context: BH disabled, under the peer's lock.
  */
-void hb_route_lead(struct hb_route *route, const struct hb_addr *to);
+void hb_route_lead(struct hb_route *route, const struct hb_addr *to,
+		   const struct hb_local *local);
+
+/**
+ * hb_route_follow() - use the device that has the name now
+ * @route: a route with the name of a device
+ * @net: its namespace
+ *
+ * If no device has the name, a device that was renamed stays in use, because
+ * the peer can still be reached over it.
+ *
+ * Context: under RCU with BH disabled, under the peer's lock.
+ * Return: the device, or NULL if it is missing.
+ */
+struct net_device *hb_route_follow(struct hb_route *route, struct net *net);
 
 /**
  * hb_route_drop() - release the cached route
@@ -86,7 +124,7 @@ void hb_route_drop(struct hb_route *route);
  *
  * Context: under RCU with BH disabled; with or without the peer's lock.
  * Return: 0, or a negative error without a route: -ENETUNREACH, -EHOSTUNREACH,
- * -EAFNOSUPPORT without IPv6, -ENOTCONN without a socket.
+ * -EAFNOSUPPORT without IPv6, -ENOTCONN without a socket, -ENODEV.
  */
 int hb_route_find(struct hb_route *route, const struct hb_listener *listener,
 		  struct hb_way *way);

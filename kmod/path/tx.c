@@ -98,7 +98,8 @@ void hb_tx_push(struct sk_buff *skb, const struct hb_way *way)
 	skb_reset_network_header(skb);
 }
 
-int hb_tx_send(struct hb_path *path, struct sk_buff *skb, bool confirm)
+enum hb_tx_result hb_tx_send(struct hb_path *path, struct sk_buff *skb,
+			     bool confirm)
 {
 	struct hb_way way __uninitialized;
 	int err;
@@ -106,16 +107,18 @@ int hb_tx_send(struct hb_path *path, struct sk_buff *skb, bool confirm)
 	err = hb_path_find_way(path, &way);
 	if (err) {
 		kfree_skb(skb);
-		return err;
+		return HB_TX_FAILED;
 	}
 	skb_dst_set(skb, way.dst);
 	skb_set_dst_pending_confirm(skb, confirm);
 	hb_tx_push(skb, &way);
 	if (way.to.family == AF_INET)
-		ip_local_out(path->hn->net, way.sk, skb);
+		err = ip_local_out(path->hn->net, way.sk, skb);
 	else if (IS_ENABLED(CONFIG_IPV6))
-		ip6_local_out(path->hn->net, way.sk, skb);
-	return 0;
+		err = ip6_local_out(path->hn->net, way.sk, skb);
+	if (likely(!net_xmit_eval(err)))
+		return HB_TX_SENT;
+	return err == -EPERM ? HB_TX_REFUSED : HB_TX_DROPPED;
 }
 
 struct net_device *hb_tx_device(struct hb_path *path)

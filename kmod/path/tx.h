@@ -9,6 +9,20 @@ struct net_device;
 struct sk_buff;
 
 /**
+ * enum hb_tx_result - what this machine did with a packet
+ * @HB_TX_SENT: it has left, or waits in a queue
+ * @HB_TX_FAILED: there is no route, or no memory
+ * @HB_TX_REFUSED: a firewall has dropped it
+ * @HB_TX_DROPPED: a device or its queue has dropped it
+ */
+enum hb_tx_result {
+	HB_TX_SENT,
+	HB_TX_FAILED,
+	HB_TX_REFUSED,
+	HB_TX_DROPPED,
+};
+
+/**
  * hb_tx_alloc() - a buffer for one packet
  * @len: length of the packet in bytes
  *
@@ -35,10 +49,10 @@ void hb_tx_push(struct sk_buff *skb, const struct hb_way *way);
  * @confirm: the next hop is known to pass our packets on: it needs no probe
  *
  * Context: under RCU with BH disabled, without the peer's lock.
- * Return: 0, or a negative error without a route. What the network layer drops
- * later is not known here.
+ * Return: what happened. What a queue drops later is not known here.
  */
-int hb_tx_send(struct hb_path *path, struct sk_buff *skb, bool confirm);
+enum hb_tx_result hb_tx_send(struct hb_path *path, struct sk_buff *skb,
+			     bool confirm);
 
 /**
  * hb_tx_device() - which device do packets leave by?

@@ -5,12 +5,14 @@
 #include <linux/sched.h>
 #include <linux/timekeeping.h>
 
+#include "path/clues.h"
 #include "path/detect.h"
 #include "path/pace.h"
 #include "peer/engine.h"
 #include "peer/gasp.h"
 #include "peer/maintenance.h"
 #include "peer/tick.h"
+#include "peer/vrf.h"
 #include "rules/fsm.h"
 
 /* What to do with a path, under the peer's lock; @arg: a reason, a device or
@@ -161,17 +163,36 @@ void hb_engine_add_path(struct hb_peer *peer, struct hb_path *path)
 	}
 	list_add_tail_rcu(&path->list, &next->list);
 	peer->npaths++;
+	/* From here on, the notifier of devices finds the path. */
+	hb_vrf_follow(path);
 	if (peer->state != HB_STATE_ADMIN_DOWN)
 		hb_engine_begin(path, ktime_get_ns());
 	spin_unlock_bh(&peer->lock);
 }
 
-void hb_engine_move_path(struct hb_path *path, const struct hb_addr *to)
+void hb_engine_move_path(struct hb_path *path, const struct hb_addr *to,
+			 const struct hb_local *local)
 {
+	struct hb_addr addr;
+
 	spin_lock_bh(&path->peer->lock);
-	hb_route_lead(&path->route, to);
+	addr = *to;
+	/* The device may have been renamed, see hb_route_follow(). */
+	if (!strcmp(local->dev, path->route.local.dev))
+		addr.ifindex = path->route.to.ifindex;
+	hb_route_lead(&path->route, &addr, local);
+	hb_vrf_follow(path);
+	hb_clues_moved(path);
 	path->reached = false;
 	spin_unlock_bh(&path->peer->lock);
+	hb_vrf_tidy(path->hn);
+}
+
+void hb_engine_follow(struct hb_path *path)
+{
+	spin_lock(&path->peer->lock);
+	hb_vrf_follow(path);
+	spin_unlock(&path->peer->lock);
 }
 
 /* If no other path is heard, the next one answers for the silence of the peer
@@ -195,6 +216,7 @@ static void hb_engine_remove_path(struct hb_path *path, struct hb_effects *fx,
 static void hb_engine_stop_path(struct hb_path *path)
 {
 	hb_gasp_drop(path);
+	hb_vrf_tidy(path->hn);
 	hb_timer_stop(&path->tx_timer);
 	hb_timer_stop(&path->detect_timer);
 }

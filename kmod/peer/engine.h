@@ -43,10 +43,20 @@ void hb_engine_add_path(struct hb_peer *peer, struct hb_path *path);
  * hb_engine_move_path() - a path leads to another address from now on
  * @path: the path, which keeps its session
  * @to: the address
+ * @local: where the path begins
  *
  * Context: process, under the namespace's lock.
  */
-void hb_engine_move_path(struct hb_path *path, const struct hb_addr *to);
+void hb_engine_move_path(struct hb_path *path, const struct hb_addr *to,
+			 const struct hb_local *local);
+
+/**
+ * hb_engine_follow() - a device came, went, or has another name or master
+ * @path: the path; nothing is done unless it names a device
+ *
+ * Context: BH disabled, under RCU.
+ */
+void hb_engine_follow(struct hb_path *path);
 
 /**
  * hb_engine_del_path() - say goodbye on a path, and free the path

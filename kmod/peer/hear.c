@@ -6,6 +6,7 @@
 #include "group/group.h"
 #include "node/trace.h"
 #include "path/beat.h"
+#include "path/clues.h"
 #include "path/detect.h"
 #include "path/pace.h"
 #include "peer/gasp.h"
@@ -222,6 +223,9 @@ static int hb_hear_asked(struct hb_path *path, struct hb_effects *fx,
 		return HB_A_STATS_RX_DROP_ECHO;
 	hb_stats_add(hn->counters, HB_A_STATS_RX_ASKS);
 	hb_hear_note_ask(path, fx, pdu, now);
+	if (pdu->incarnation != path->peer->incarnation &&
+	    hb_peer_is_heard(path->peer))
+		hb_clues_rival(path, hb_peer_last(path->peer)->rx_ns, now);
 	if (!hb_beat_may_answer(path, now))
 		return HB_A_STATS_RX_DROP_ANSWER_LIMIT;
 	hb_beat_send(path, fx, HB_WIRE_BEAT, now);
@@ -284,6 +288,8 @@ static void hb_hear_lived(struct hb_path *path, struct hb_effects *fx,
 	if ((event == HB_FSM_RETURN || event == HB_FSM_SESSION) &&
 	    hb_hear_is_late(path, pdu, now))
 		fact.ev.blame = hb_hear_blame(path, pdu, now);
+	if (event == HB_FSM_RETURN || event == HB_FSM_SESSION)
+		hb_clues_blame(path, &fact.ev.blame);
 	hb_maintenance_excuse(path->peer, &fact);
 	hb_step(path->peer, fx, &fact);
 }
@@ -297,6 +303,7 @@ static void hb_hear_forget_life(struct hb_path *but, u64 now)
 
 	hb_for_each_path(path, but->peer) {
 		path->watched = false;
+		hb_clues_new_life(path);
 		if (path == but)
 			continue;
 		hb_path_fail(path, HB_REASON_RESTART, now);
@@ -311,10 +318,15 @@ static void hb_hear_new_session(struct hb_path *path, struct hb_effects *fx,
 
 	if (path->peer->incarnation != pdu->incarnation) {
 		event = HB_FSM_RESTART;
+		/* A life that has ended does not come back. */
+		if (path->peer->former && path->peer->former == pdu->incarnation)
+			hb_clues_twin(path, now);
+		path->peer->former = path->peer->incarnation;
 		hb_hear_forget_life(path, now);
 		hb_news_end(path->peer, fx, now);
 	}
 	path->peer->incarnation = pdu->incarnation;
+	hb_clues_session(path);
 	path->ask_seq = 0;
 	path->told = (struct hb_told) {};
 	path->news_lost = false;

@@ -34,15 +34,36 @@ static u64 hb_maintenance_end(const struct hb_peer *peer)
 	return max(peer->maintenance_ns, peer->remote_maintenance_ns);
 }
 
-/* Is the peer absent, and expected back? A shutdown may stop the network before
- * the kernel says that it reboots.
+/* The peer gave up only one path, but no other one works. It did not mean to
+ * leave, and it serves nobody.
  */
+static bool hb_maintenance_is_cut_off(const struct hb_peer *peer)
+{
+	return peer->reason == HB_REASON_DEVICE ||
+	       peer->reason == HB_REASON_PATH_DELETED;
+}
+
+/* Is the peer absent, and expected back? */
 static bool hb_maintenance_awaits(const struct hb_peer *peer)
 {
 	return !peer->dead && peer->state == HB_STATE_LEFT &&
 	       (peer->reason == HB_REASON_MAINTENANCE ||
 		peer->reason == HB_REASON_REBOOT ||
-		peer->reason == HB_REASON_DEVICE);
+		hb_maintenance_is_cut_off(peer));
+}
+
+/* A goodbye must not make a short outage worse than a pulled cable would be. An
+ * operator who has set one time for all absences gets exactly this time.
+ */
+static u64 hb_maintenance_patience_us(const struct hb_peer *peer)
+{
+	u64 us = peer->cfg.device_return_us;
+
+	if (!hb_maintenance_is_cut_off(peer))
+		return peer->cfg.return_within_us;
+	if (!us || us == peer->cfg.return_within_us)
+		return us;
+	return max(us, div_u64(hb_peer_detect_ns(peer), NSEC_PER_USEC));
 }
 
 /* When has the peer to be back at the latest? */
@@ -52,7 +73,8 @@ static u64 hb_maintenance_return(const struct hb_peer *peer)
 
 	if (peer->reason == HB_REASON_MAINTENANCE)
 		return hb_maintenance_end(peer);
-	back = hb_maintenance_until(peer->cfg.return_within_us, peer->since_ns);
+	back = hb_maintenance_until(hb_maintenance_patience_us(peer),
+				    peer->since_ns);
 	return back ? max(back, hb_maintenance_end(peer)) : U64_MAX;
 }
 

@@ -64,7 +64,8 @@ void hb_peer_table_free(struct hb_net *hn)
 
 struct hb_path *hb_path_new(struct hb_peer *peer,
 			    const struct hb_protocol *protocol,
-			    const struct hb_addr *to, u8 index)
+			    const struct hb_addr *to,
+			    const struct hb_local *local, u8 index)
 {
 	struct hb_path *path = kmem_cache_zalloc(hb_path_cache, GFP_KERNEL);
 
@@ -77,7 +78,7 @@ struct hb_path *hb_path_new(struct hb_peer *peer,
 	path->known = &peer->known;
 	path->peer_id = peer->id;
 	path->index = index;
-	hb_route_init(&path->route, to);
+	hb_route_init(&path->route, to, local);
 	return path;
 }
 
@@ -86,6 +87,7 @@ static void hb_path_free_rcu(struct rcu_head *rcu)
 	struct hb_path *path = container_of(rcu, struct hb_path, rcu);
 
 	hb_route_drop(&path->route);
+	kfree(path->clues);
 	memzero_explicit(&path->session, sizeof(path->session));
 	kmem_cache_free(hb_path_cache, path);
 }

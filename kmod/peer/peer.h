@@ -9,7 +9,7 @@
 #include <linux/rhashtable-types.h>
 #include <linux/spinlock.h>
 
-#include "path/protocol.h"
+#include "path/detect.h"
 #include "rules/damping.h"
 #include "rules/qos.h"
 #include "wire/auth.h"
@@ -33,6 +33,7 @@ struct hb_keys {
  * @auth: enum hb_auth
  * @hold_up_us: time to be heard after a death, at most HB_HOLD_UP_MAX_US
  * @return_within_us: time to return from a reboot; 0 allows any time
+ * @device_return_us: the same after its last path has said goodbye
  */
 struct hb_peer_cfg {
 	struct hb_policy policy;
@@ -40,6 +41,7 @@ struct hb_peer_cfg {
 	u8 auth;
 	u32 hold_up_us;
 	u64 return_within_us;
+	u64 device_return_us;
 };
 
 /**
@@ -67,6 +69,7 @@ struct hb_peer_cfg {
  * @cfg: what the operator decides
  * @since_ns: when @state changed last
  * @incarnation: of the peer, as heard last
+ * @former: incarnation before that one, or 0
  * @services: services of the peer, or NULL if it told none
  * @known: what the peer knows about the services of this node
  * @ups: times the peer came up
@@ -98,6 +101,7 @@ struct hb_peer {
 	struct hb_peer_cfg cfg;
 	u64 since_ns;
 	u64 incarnation;
+	u64 former;
 	struct hb_peer_services *services;
 	struct hb_known known;
 	u64 ups;
@@ -146,6 +150,22 @@ static inline struct hb_path *hb_peer_last(const struct hb_peer *peer)
 			last = path;
 	}
 	return last;
+}
+
+/**
+ * hb_peer_detect_ns() - the silence on all paths after which the peer is dead
+ * @peer: its lock is held
+ *
+ * Return: the longest detection time of its paths, in ns.
+ */
+static inline u64 hb_peer_detect_ns(const struct hb_peer *peer)
+{
+	const struct hb_path *path;
+	u64 detect = 0;
+
+	hb_for_each_path(path, peer)
+		detect = max(detect, hb_detect_ns(path));
+	return detect;
 }
 
 /**
@@ -253,6 +273,7 @@ void hb_peer_set_keys(struct hb_peer *peer, struct hb_keys *keys);
  * @peer: the peer
  * @protocol: what the path speaks
  * @to: where the path leads
+ * @local: where it begins
  * @index: number of the path
  *
  * Context: process.
@@ -260,7 +281,8 @@ void hb_peer_set_keys(struct hb_peer *peer, struct hb_keys *keys);
  */
 struct hb_path *hb_path_new(struct hb_peer *peer,
 			    const struct hb_protocol *protocol,
-			    const struct hb_addr *to, u8 index);
+			    const struct hb_addr *to,
+			    const struct hb_local *local, u8 index);
 
 /**
  * hb_path_free() - free a path after a grace period

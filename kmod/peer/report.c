@@ -75,6 +75,7 @@ void hb_report_path(struct hb_peer *peer, const struct hb_fact *fact, u8 from)
 		.addr = path->route.to,
 	};
 
+	memcpy(ev.dev, path->route.local.dev, sizeof(ev.dev));
 	hb_report(peer, path, fact, &ev);
 }
 

@@ -10,8 +10,33 @@
 #include <net/ipv6.h>
 #include <net/sock.h>
 
+#include "path/clues.h"
 #include "path/detect.h"
+#include "path/tx.h"
 #include "peer/rx.h"
+
+/* An IPv4 address is mapped to IPv6. */
+static struct in6_addr hb_rx_sender(const struct sk_buff *skb)
+{
+	struct in6_addr from;
+
+	if (ip_hdr(skb)->version != 4)
+		return ipv6_hdr(skb)->saddr;
+	ipv6_addr_set_v4mapped(ip_hdr(skb)->saddr, &from);
+	return from;
+}
+
+static __be16 hb_rx_port(const struct sk_buff *skb)
+{
+	return ((const struct udphdr *)skb->data)->source;
+}
+
+static bool hb_rx_is_to(const struct sk_buff *skb, const struct hb_local *local)
+{
+	if (ip_hdr(skb)->version == 4)
+		return ip_hdr(skb)->daddr == local->v4;
+	return ipv6_addr_equal(&ipv6_hdr(skb)->daddr, &local->v6);
+}
 
 static bool hb_rx_is_from(const struct sk_buff *skb, const struct hb_addr *addr)
 {
@@ -22,12 +47,19 @@ static bool hb_rx_is_from(const struct sk_buff *skb, const struct hb_addr *addr)
 	       ipv6_addr_equal(&ipv6_hdr(skb)->saddr, &addr->v6);
 }
 
+/* The device on which a packet came in, even if that is part of a VRF */
+static int hb_rx_device(const struct sk_buff *skb)
+{
+	int port = ip_hdr(skb)->version == 4 ? inet_sdif(skb) : inet6_sdif(skb);
+
+	return port ?: skb->dev->ifindex;
+}
+
 /* Did a packet come in over a device, perhaps in a VRF? */
 static bool hb_rx_came_over(const struct sk_buff *skb, int ifindex)
 {
 	return ifindex == skb->dev->ifindex || ifindex == skb->skb_iif ||
-	       ifindex == (ip_hdr(skb)->version == 4 ? inet_sdif(skb) :
-						       inet6_sdif(skb));
+	       ifindex == hb_rx_device(skb);
 }
 
 /* May a packet have come on this path? A key proves who has sent it, whatever
@@ -55,9 +87,26 @@ static bool hb_rx_is_busy(const struct hb_peer *peer,
 	       ktime_get_ns() - path->rx_ns < 3 * hb_detect_guard_ns(path);
 }
 
+/* How likely is it that an answer on this path takes the network on which the
+ * packet came? The earlier a sign is tested, the more it weighs.
+ */
+static unsigned int hb_rx_rank(const struct sk_buff *skb, struct hb_path *path)
+{
+	const struct net_device *dev = hb_tx_device(path);
+	struct in6_addr to = hb_addr_mapped(&path->route.to);
+	struct in6_addr from = hb_rx_sender(skb);
+	unsigned int rank = !!dev;
+
+	rank = rank << 1 | (dev && hb_rx_came_over(skb, dev->ifindex));
+	rank = rank << 1 | hb_rx_is_to(skb, &path->route.local);
+	rank = rank << 1 | (hb_rx_port(skb) == path->route.to.port);
+	/* The number of leading bits that both addresses share, 0 to 128 */
+	return rank << 8 | ipv6_addr_diff(&from, &to);
+}
+
 /* A question belongs to a path that leads to its sender. If there is none, the
- * sender may have another address. Then any path will do. A busy path has to
- * wait until the peer has left its old session.
+ * sender may have another address. Then any path will do, and the best rank
+ * wins. A busy path has to wait until the peer has left its old session.
  */
 static struct hb_path *hb_rx_guess_path(struct hb_peer *peer,
 					const struct sk_buff *skb,
@@ -65,6 +114,7 @@ static struct hb_path *hb_rx_guess_path(struct hb_peer *peer,
 					bool authenticated)
 {
 	struct hb_path *path, *found = NULL;
+	unsigned int rank, best = 0;
 	bool from, leads = false;
 
 	hb_for_each_path(path, peer) {
@@ -76,8 +126,13 @@ static struct hb_path *hb_rx_guess_path(struct hb_peer *peer,
 		if (from && !leads)
 			found = NULL;
 		leads |= from;
-		if (!found && from == leads && !hb_rx_is_busy(peer, path, pdu))
+		if (from != leads || hb_rx_is_busy(peer, path, pdu))
+			continue;
+		rank = hb_rx_rank(skb, path);
+		if (!found || rank > best) {
 			found = path;
+			best = rank;
+		}
 	}
 	return found;
 }
@@ -95,6 +150,47 @@ static struct hb_path *hb_rx_path(struct hb_peer *peer,
 			return path;
 	}
 	return hb_rx_guess_path(peer, skb, pdu, authenticated);
+}
+
+static noinline void hb_rx_note_sender(const struct sk_buff *skb,
+				       struct hb_path *path)
+{
+	struct in6_addr from = hb_rx_sender(skb);
+
+	hb_clues_sender(path, &from, hb_rx_port(skb));
+}
+
+/* For the operator: from where, and over which device, does the peer send? */
+static void hb_rx_note(const struct sk_buff *skb, struct hb_path *path)
+{
+	path->rx_ifindex = hb_rx_device(skb);
+	path->rx_elsewhere = !hb_rx_is_from(skb, &path->route.to) ||
+			     hb_rx_port(skb) != path->route.to.port;
+	if (unlikely(path->rx_elsewhere))
+		hb_rx_note_sender(skb, path);
+}
+
+/* A packet that fits no path explains why a peer is not heard. While the peer
+ * is heard, such a packet only comes from a network that this node lacks.
+ */
+static noinline void hb_rx_note_stray(const struct sk_buff *skb,
+				      struct hb_peer *peer)
+{
+	struct hb_path *path, *found = NULL;
+	unsigned int rank, best = 0;
+
+	if (hb_peer_is_heard(peer))
+		return;
+	hb_for_each_path(path, peer) {
+		rank = hb_rx_is_from(skb, &path->route.to) ?
+		       UINT_MAX : hb_rx_rank(skb, path);
+		if (!found || rank > best) {
+			found = path;
+			best = rank;
+		}
+	}
+	if (found)
+		hb_rx_note(skb, found);
 }
 
 static int hb_rx_authenticate(const struct hb_keys *keys,
@@ -124,8 +220,13 @@ static __always_inline int hb_rx_peer(struct hb_peer *peer,
 	spin_lock(&peer->lock);
 	if (!drop) {
 		path = hb_rx_path(peer, skb, pdu, keys);
-		drop = path ? hb_hear(path, &fx, pdu) :
-			      HB_A_STATS_RX_DROP_ADDRESS;
+		if (path) {
+			hb_rx_note(skb, path);
+			drop = hb_hear(path, &fx, pdu);
+		} else {
+			hb_rx_note_stray(skb, peer);
+			drop = HB_A_STATS_RX_DROP_ADDRESS;
+		}
 	}
 	/* A peer that a request is adding has no path yet. */
 	first = list_first_entry_or_null(&peer->paths, struct hb_path, list);
@@ -191,12 +292,8 @@ static void hb_rx_explain(struct hb_net *hn, const struct sk_buff *skb,
 	default:
 		return;
 	}
-	if (ip_hdr(skb)->version == 4)
-		ipv6_addr_set_v4mapped(ip_hdr(skb)->saddr, &from);
-	else
-		from = ipv6_hdr(skb)->saddr;
-	hb_refused(hn, &from, ((const struct udphdr *)skb->data)->source,
-		   obstacle);
+	from = hb_rx_sender(skb);
+	hb_refused(hn, &from, hb_rx_port(skb), obstacle);
 }
 
 int hb_rx(struct sock *sk, struct sk_buff *skb)

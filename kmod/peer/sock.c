@@ -83,6 +83,12 @@ static void hb_sock_divert(struct sock *sk, struct hb_net *hn,
 	udp_tunnel_encap_enable(sk);
 }
 
+static int hb_sock_bind(struct socket *sock, u16 port)
+{
+	return sock->sk->sk_family == AF_INET ? hb_sock_bind4(sock, port) :
+						hb_sock_bind6(sock, port);
+}
+
 static struct sock *hb_sock_new(struct hb_net *hn,
 				const struct hb_protocol *protocol, int family,
 				u16 port)
@@ -93,8 +99,46 @@ static struct sock *hb_sock_new(struct hb_net *hn,
 	err = sock_create_kern(hn->net, family, SOCK_DGRAM, IPPROTO_UDP, &sock);
 	if (err)
 		return ERR_PTR(err);
-	err = family == AF_INET ? hb_sock_bind4(sock, port) :
-				  hb_sock_bind6(sock, port);
+	err = hb_sock_bind(sock, port);
+	if (err) {
+		sock_release(sock);
+		return ERR_PTR(err);
+	}
+	hb_sock_divert(sock->sk, hn, protocol);
+	return sock->sk;
+}
+
+static void hb_sock_share_port(struct sock *sk, bool share)
+{
+	lock_sock(sk);
+	sk->sk_reuseport = share;
+	release_sock(sk);
+}
+
+/* The kernel lets two sockets of one owner have the same port if both allow it.
+ * They do so only during the bind, so that no program can join them later.
+ */
+static struct sock *hb_sock_beside(struct hb_net *hn,
+				   const struct hb_protocol *protocol,
+				   struct sock *first, int ifindex)
+{
+	struct socket *sock;
+	int err;
+
+	if (!first)
+		return NULL;
+	err = sock_create_kern(hn->net, first->sk_family, SOCK_DGRAM,
+			       IPPROTO_UDP, &sock);
+	if (err)
+		return ERR_PTR(err);
+	SOCK_INODE(sock)->i_uid = first->sk_uid;
+	sock->sk->sk_uid = first->sk_uid;
+	sock->sk->sk_bound_dev_if = ifindex;
+	hb_sock_share_port(first, true);
+	hb_sock_share_port(sock->sk, true);
+	err = hb_sock_bind(sock, inet_sk(first)->inet_num);
+	hb_sock_share_port(sock->sk, false);
+	hb_sock_share_port(first, false);
 	if (err) {
 		sock_release(sock);
 		return ERR_PTR(err);
@@ -145,6 +189,27 @@ int hb_sock_open(struct hb_net *hn, const struct hb_protocol *protocol,
 	if (IS_ERR(sk6)) {
 		NL_SET_ERR_MSG(extack,
 			       "can't open the UDP port, 7694 unless given, over IPv6");
+		hb_sock_free_one(sk4);
+		return PTR_ERR(sk6);
+	}
+	socks->sk4 = sk4;
+	socks->sk6 = sk6;
+	return 0;
+}
+
+int hb_sock_open_device(struct hb_net *hn, const struct hb_protocol *protocol,
+			int ifindex, struct hb_socks *socks)
+{
+	struct hb_listener *l = &hn->listener[protocol->id];
+	struct sock *sk4, *sk6;
+
+	sk4 = rcu_dereference_protected(l->sock4, lockdep_is_held(&hn->lock));
+	sk6 = rcu_dereference_protected(l->sock6, lockdep_is_held(&hn->lock));
+	sk4 = hb_sock_beside(hn, protocol, sk4, ifindex);
+	if (IS_ERR(sk4))
+		return PTR_ERR(sk4);
+	sk6 = hb_sock_beside(hn, protocol, sk6, ifindex);
+	if (IS_ERR(sk6)) {
 		hb_sock_free_one(sk4);
 		return PTR_ERR(sk6);
 	}

@@ -36,8 +36,21 @@ int hb_sock_open(struct hb_net *hn, const struct hb_protocol *protocol,
 		 struct netlink_ext_ack *extack);
 
 /**
- * hb_sock_free() - close sockets that were not used
- * @socks: from hb_sock_open()
+ * hb_sock_open_device() - listen on the port of the node for one device, too
+ * @hn: the namespace, which has a port
+ * @protocol: gets the packets
+ * @ifindex: the device
+ * @socks: filled; these sockets only receive
+ *
+ * Context: process, under the namespace's lock.
+ * Return: 0 or a negative error, when nothing is open.
+ */
+int hb_sock_open_device(struct hb_net *hn, const struct hb_protocol *protocol,
+			int ifindex, struct hb_socks *socks);
+
+/**
+ * hb_sock_free() - close sockets that do not send
+ * @socks: from hb_sock_open() or hb_sock_open_device()
  *
  * Context: process.
  */

@@ -6,16 +6,40 @@
 
 #include "group/group.h"
 #include "node/trace.h"
+#include "path/clues.h"
 #include "path/tx.h"
 #include "peer/maintenance.h"
 #include "peer/step.h"
 #include "rules/fsm.h"
 
+static noinline void hb_step_unsent(struct hb_peer *peer, struct hb_path *path,
+				    enum hb_tx_result result)
+{
+	static const u8 counters[] = {
+		[HB_TX_FAILED] = HB_A_STATS_TX_ERRORS,
+		[HB_TX_REFUSED] = HB_A_STATS_TX_REFUSED,
+		[HB_TX_DROPPED] = HB_A_STATS_TX_DROPPED,
+	};
+	u64 now;
+
+	hb_stats_add(peer->hn->counters, counters[result]);
+	spin_lock(&peer->lock);
+	now = ktime_get_ns();
+	if (result == HB_TX_FAILED) {
+		path->stats.tx_errors++;
+		/* Nobody was asked, so the path has no reason to slow down. */
+		path->asking_ns = now;
+	} else {
+		hb_clues_unsent(path, result == HB_TX_REFUSED, now);
+	}
+	spin_unlock(&peer->lock);
+}
+
 void hb_step_transmit(struct hb_peer *peer, struct hb_effects *fx)
 {
+	enum hb_tx_result result, worst = HB_TX_SENT;
 	unsigned int times = 1 + fx->again;
 	struct sk_buff *skb;
-	bool failed = false;
 
 	rcu_read_lock();
 	while (times--) {
@@ -23,15 +47,12 @@ void hb_step_transmit(struct hb_peer *peer, struct hb_effects *fx)
 		if (skb)
 			trace_hb_tx(peer->id, fx->pdu.seq, fx->pdu.session,
 				    fx->pdu.echo);
-		if (!skb || hb_tx_send(fx->path, skb, fx->confirm))
-			failed = true;
+		result = skb ? hb_tx_send(fx->path, skb, fx->confirm) :
+			       HB_TX_FAILED;
+		worst = worst ?: result;
 	}
-	if (failed) {
-		hb_stats_add(peer->hn->counters, HB_A_STATS_TX_ERRORS);
-		spin_lock(&peer->lock);
-		fx->path->stats.tx_errors++;
-		spin_unlock(&peer->lock);
-	}
+	if (worst)
+		hb_step_unsent(peer, fx->path, worst);
 	rcu_read_unlock();
 	if (unlikely(fx->letter))
 		kfree(fx->letter);

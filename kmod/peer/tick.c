@@ -3,12 +3,14 @@
 #include <linux/netdevice.h>
 
 #include "node/trace.h"
+#include "path/clues.h"
 #include "path/detect.h"
 #include "path/pace.h"
 #include "path/tx.h"
 #include "peer/maintenance.h"
 #include "peer/step.h"
 #include "peer/tick.h"
+#include "peer/vrf.h"
 #include "rules/fsm.h"
 
 /* What to do when a timer of a path has expired, under the peer's lock */
@@ -77,6 +79,9 @@ static void hb_tick_send_due(struct hb_path *path, struct hb_effects *fx,
 {
 	if (path->peer->state == HB_STATE_UP)
 		path->asking_ns = now;
+	/* No notifier tells that a device got an alternative name. */
+	if (!hb_session_live(&path->session))
+		hb_vrf_follow(path);
 	hb_pace_due(path, fx, now, late);
 }
 
@@ -113,6 +118,7 @@ static void hb_tick_silent(struct hb_path *path, struct hb_effects *fx,
 			      silence);
 	}
 	hb_path_end(path, fact->now);
+	hb_clues_blame(path, &fact->ev.blame);
 	if (path->one_way)
 		fact->reason = HB_REASON_REMOTE_DEFECT;
 	if (!hb_peer_is_heard(peer))

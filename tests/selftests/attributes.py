@@ -24,6 +24,7 @@ VALUES = {
     "floor-us": ((100000, 7654321, DETECT_MAX), (99999, DETECT_MAX + 1, 2 ** 64 - 1)),
     "ceiling-us": ((1000000, 7654321, DETECT_MAX), (999999, DETECT_MAX + 1, 2 ** 64 - 1)),
     "return-within-us": ((0, 7654321, 2 ** 64 - 1), ()),
+    "device-return-us": ((0, 7654321, 2 ** 64 - 1), ()),
     # Nobody waits for longer than 146 years: that is without an end.
     "maintenance-us": ((0, 3600000001, 2 ** 64 - 1), ()),
 }

@@ -210,10 +210,24 @@ def keys_of_a_peer(a, _b):
 
 def addresses(a, _b):
     one = "a path has one address, addr4 or addr6"
+    family = "local4 goes with addr4, and local6 with addr6"
+    loopback = "a loopback address reaches no other machine"
+    four, six = {"addr4": "10.0.0.3"}, {"addr6": "fd00::3"}
     for blame, why, path in (
             (".addr4", "address is not a unicast address", {"addr4": "224.0.0.1"}),
             (".addr6", "address is not an IPv6 unicast address", {"addr6": "::"}),
             (".addr6", "a link-local address needs a device", {"addr6": "fe80::1"}),
+            (".local6", "a link-local address needs a device", {**six, "local6": "fe80::1"}),
+            (".local4", "address is not a unicast address", {**four, "local4": "224.0.0.1"}),
+            (".local6", family, {**four, "local6": "fd00::1"}),
+            (".local4", family, {**six, "local4": "10.0.0.1"}),
+            (".local4", loopback, {**four, "local4": "127.0.0.1"}),
+            (".local6", loopback, {**six, "local6": "::1"}),
+            (".ifname", "the name of a device has 1 to 15 bytes, and no blank, slash or colon",
+             {**four, "ifname": "a/b"}),
+            (".ifname", "a path has one device, ifindex or ifname",
+             {**four, "ifname": "lo", "ifindex": 1}),
+            (".rtt-ns", "this attribute of a path is only in replies", {**four, "rtt-ns": 1}),
             ("", one, {"addr4": "10.0.0.3", "addr6": "fd00::2"}), ("", one, {"port": 1})):
         for request in ("peer-set", "path-new", "path-set"):
             # Without an address, path-set looks for the path.
@@ -517,7 +531,7 @@ def attributes_of_replies(a, _b):
             attrs = {"name": "a" if request == "node-set" else "b", name: value}
             check(request, blamed(request, attrs), f".{name}")
     for name, attr in a.family.attr_sets["path"].items():
-        if name not in OF_A_PATH:
+        if name not in (*OF_A_PATH, "ifname", "local4", "local6"):
             path = {**AT[0], name: VALUES.get(attr["type"], 1)}
             check("path", blamed("peer-set", {"name": "b", "path": [path]}), f".path.{name}")
     check("state", a.state(), before)

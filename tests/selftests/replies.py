@@ -10,7 +10,8 @@ import time
 from nodes import add_both, check, run_tests, sets_up, wait_for
 
 # hbctl names these in another way.
-NAMES = {"path": "paths", "addr4": "addr", "addr6": "addr", "type": "event"}
+NAMES = {"path": "paths", "addr4": "addr", "addr6": "addr", "type": "event",
+         "source4": "source"}
 
 
 def number(shown):
@@ -29,7 +30,7 @@ def agree(where, before, shown, after):
             names["path"] = names.pop("paths")      # the number of a path, in an event
         if before.get("type") == "state":
             check(where, shown.pop("state"), before["to"])
-        check(f"{where}: attributes", set(shown) - {"dev"}, set(names))
+        check(f"{where}: attributes", set(shown) - {"dev", "in_dev", "out_dev"}, set(names))
         for key, name in names.items():
             agree(f"{where} {name}", before[name], shown[key], after[name])
     elif isinstance(before, list):

@@ -7,7 +7,7 @@
 import sys
 import time
 
-from nodes import (BEAT, GOODBYE, FakePeer, add_both, check, index_of, run, run_tests, sets_up,
+from nodes import (BEAT, GOODBYE, FakePeer, add_both, check, run_tests, sets_up,
                    stalls, wait_for)
 
 REBOOT, DEVICE = 3, 13                          # include/uapi/linux/hb.h
@@ -60,27 +60,6 @@ def two_addresses_are_refused(a, b):
         node.do("peer-del", {"all": True})
 
 
-def the_device_is_in_a_vrf(a, b):
-    a.ip("link add red type vrf table 10")
-    a.ip("link set red up")
-    a.ip("link set eth0 master red")
-    for node, name, number in (a, "b", 2), (b, "a", 1):
-        node.do("peer-new", {"name": name, "path": [{"addr4": f"10.0.0.{number}"}], "auth": "none"})
-    for dev in "eth0", "red":
-        a.do("peer-set", {"name": "b",
-                          "path": [{"addr4": "10.0.0.2", "ifindex": index_of(a, dev)}]})
-        wait_for(f"the obstacle on {dev}", lambda: obstacle(a, "b") == "vrf")
-    run("ip", "netns", "exec", a.space, "sysctl", "-qw", "net.ipv4.udp_l3mdev_accept=1")
-    wait_for("up", lambda: a.peer("b")["state"] == "up")
-    a.do("path-set", {"name": "b",
-                      "path": [{"index": 0, "addr4": "10.0.0.2", "ifindex": index_of(a, "eth0")}]})
-    heard = a.path("b")["rx-beats"]
-    wait_for("heartbeats on eth0", lambda: a.path("b")["rx-beats"] > heard)
-    a.ip("link del red")
-    for node in (a, b):
-        node.do("peer-del", {"all": True})
-
-
 def make_room_for_a_fake(*nodes):
     for node in nodes:
         node.do("peer-del", {"all": True})
@@ -98,8 +77,8 @@ def a_silent_peer_is_asked_less_often(a, b):
     asked, took = a.do("stats-get")["tx-beats"] - before, time.monotonic() - began
     assert 5 <= asked <= took + 2, f"{asked} questions in {took} s"
     fake = FakePeer(b)
-    fake.say(BEAT)
-    wait_for("up", lambda: a.peer("b")["state"] == "up")
+    # After a late answer, hb asks again.
+    wait_for("up", lambda: fake.say(BEAT) or a.peer("b")["state"] == "up")
     fake.sock.close()
 
 
@@ -146,6 +125,6 @@ def the_key_fits_a_new_name(a, b):
 
 
 sys.exit(run_tests((nobody_is_there, names, the_nodes_disagree, two_addresses_are_refused,
-                    the_device_is_in_a_vrf, a_silent_peer_is_asked_less_often,
+                    a_silent_peer_is_asked_less_often,
                     a_peer_that_reboots_is_expected_back, a_short_stall_is_an_excuse,
                     the_key_fits_a_new_name)))

@@ -124,6 +124,16 @@ definitions:
     value: 127
     doc: Longest path of a cgroup or a watchdog, in bytes.
   -
+    type: const
+    name: default-device-return-us
+    value: 3000000
+    doc: Time in which a peer has to return after its device went down, 3 s.
+  -
+    type: const
+    name: ifname-max
+    value: 15
+    doc: Longest name of a device, in bytes.
+  -
     type: enum
     name: state
     doc: State of a peer or a path, as this node sees it.
@@ -198,7 +208,9 @@ definitions:
         doc: Fell silent during an announced maintenance.
       -
         name: overdue
-        doc: Did not return in time from a reboot or a maintenance.
+        doc: |
+          Did not return in time from a reboot or a maintenance, or after its
+          device went down.
   -
     type: enum
     name: obstacle
@@ -208,7 +220,9 @@ definitions:
     entries:
       -
         name: no-route
-        doc: This node has no route to the address.
+        doc: |
+          This node has no route to the address. If the path has an ifname but
+          no ifindex, the reason is that its device is missing.
       -
         name: unreachable
         doc: A router or the host reports that the address is unreachable.
@@ -218,8 +232,8 @@ definitions:
       -
         name: vrf
         doc: |
-          The device belongs to a VRF. The kernel keeps its packets from hb
-          unless net.ipv4.udp_l3mdev_accept is 1.
+          The device belongs to a VRF, and hb could not open a socket there.
+          It needs none if net.ipv4.udp_l3mdev_accept is 1.
       -
         name: key
         doc: Packets from the address are signed with another key.
@@ -238,6 +252,15 @@ definitions:
       -
         name: version
         doc: The node at the address speaks another version of the protocol.
+      -
+        name: firewall
+        doc: The firewall of this node refuses the packets to the address.
+      -
+        name: other-address
+        doc: The peer sends from another address or port, see from4.
+      -
+        name: twin
+        doc: Two machines use the name of the peer.
   -
     type: enum
     name: auth
@@ -343,7 +366,7 @@ definitions:
         doc: Beats were lost or held up between the nodes.
       -
         name: local
-        doc: This node ran late itself.
+        doc: This node ran late itself, or its firewall refused its packets.
   -
     type: enum
     name: service-state
@@ -526,6 +549,11 @@ definitions:
         doc: |
           All that version 0.2.0 can do. That version refuses module-get with
           EOPNOTSUPP, and has no other feature.
+      -
+        name: networks
+        doc: |
+          A path follows its device by name and has a local address, and a peer
+          has a time of its own to return after its device went down.
 
 attribute-sets:
   -
@@ -738,8 +766,9 @@ attribute-sets:
         name: ifindex
         type: u32
         doc: |
-          Device to send from and to accept from; required for a link-local
-          address.
+          Device to send from and to accept from. A link-local address needs
+          this or ifname. The path follows the name that this device has now.
+          A reply lacks this attribute while the device is missing.
         checks:
           min: 1
           max: s32-max
@@ -820,6 +849,87 @@ attribute-sets:
         type: nest
         nested-attributes: lateness
         doc: Who was to blame for late heartbeats.
+      -
+        name: ifname
+        type: string
+        doc: |
+          Name of the device, instead of ifindex. The path waits while no
+          device has this name. It keeps a device that was renamed until
+          another one takes the name. Needs the feature networks.
+        checks:
+          min-len: 1
+          max-len: ifname-max
+      -
+        name: local4
+        type: u32
+        byte-order: big-endian
+        display-hint: ipv4
+        doc: |
+          IPv4 address to send from. While this node does not have it, routing
+          chooses the address. Needs the feature networks.
+      -
+        name: local6
+        type: binary
+        display-hint: ipv6
+        doc: |
+          As local4, for IPv6. A tentative address is not used. Needs the
+          feature networks.
+        checks:
+          exact-len: 16
+      -
+        name: source4
+        type: u32
+        byte-order: big-endian
+        display-hint: ipv4
+        doc: IPv4 address that the path sends from now, if it has a route.
+      -
+        name: source6
+        type: binary
+        display-hint: ipv6
+        doc: As source4, for IPv6.
+        checks:
+          exact-len: 16
+      -
+        name: out-ifindex
+        type: u32
+        doc: Device that packets leave by now, if the path has a route.
+      -
+        name: in-ifindex
+        type: u32
+        doc: Device on which the last packet of the peer came in.
+      -
+        name: from4
+        type: u32
+        byte-order: big-endian
+        display-hint: ipv4
+        doc: |
+          Sender of the last packet of the peer that did not come from the
+          address and port of this path. That is normal behind NAT.
+      -
+        name: from6
+        type: binary
+        display-hint: ipv6
+        doc: As from4, for IPv6.
+        checks:
+          exact-len: 16
+      -
+        name: from-port
+        type: u16
+        doc: UDP port of this sender.
+      -
+        name: from-ns
+        type: uint
+        doc: Time since this packet, in nanoseconds.
+      -
+        name: tx-refused-ns
+        type: uint
+        doc: |
+          Time since the firewall of this node last refused a packet of this
+          path, in nanoseconds.
+      -
+        name: gasp
+        type: uint
+        doc: 1 if the peer would be told of a panic on this path.
   -
     name: peer
     attributes:
@@ -945,9 +1055,10 @@ attribute-sets:
         name: return-within-us
         type: uint
         doc: |
-          Time in which a peer has to return that announced a reboot, or that
-          its device goes down, in microseconds. After this time the peer is
-          down, reason overdue. 0 allows any time.
+          Time in which a peer has to return that announced a reboot, in
+          microseconds. After this time the peer is down, reason overdue. 0
+          allows any time. A request without device-return-us also sets that
+          time: to this value, or to its default if this is the default.
       -
         name: maintenance-us
         type: uint
@@ -984,6 +1095,19 @@ attribute-sets:
         type: nest
         nested-attributes: qos
         doc: How well the detector did on this peer.
+      -
+        name: device-return-us
+        type: uint
+        doc: |
+          As return-within-us, for a peer that left with reason device or
+          path-deleted. The peer has at least the detection time, unless both
+          times are the same. Needs the feature networks.
+      -
+        name: twin-ns
+        type: uint
+        doc: |
+          Time since hb last saw that two machines use the name of this peer,
+          in nanoseconds.
   -
     name: node-change
     subset-of: node
@@ -1030,6 +1154,8 @@ attribute-sets:
         name: return-within-us
       -
         name: maintenance-us
+      -
+        name: device-return-us
   -
     name: change
     doc: |
@@ -1248,6 +1374,10 @@ attribute-sets:
         name: processes
         type: uint
         doc: Processes that the fence has found.
+      -
+        name: ifname
+        type: string
+        doc: Name of the device of the path that changed.
   -
     name: service
     doc: A service of a node.
@@ -1684,6 +1814,14 @@ attribute-sets:
         name: rx-bad-services
         type: uint
         doc: Heartbeats whose news about services were contradictory.
+      -
+        name: tx-refused
+        type: uint
+        doc: Packets that the firewall of this node refused.
+      -
+        name: tx-dropped
+        type: uint
+        doc: Packets that a device of this node, or its queue, dropped.
   -
     name: bucket
     doc: One bucket of a base-2 logarithmic histogram.
@@ -1771,6 +1909,14 @@ attribute-sets:
         nested-attributes: burst
         multi-attr: true
         doc: How many beats in a row were lost; empty buckets are left out.
+      -
+        name: tx-refused
+        type: uint
+        doc: Packets that the firewall of this node refused.
+      -
+        name: tx-dropped
+        type: uint
+        doc: Packets that a device of this node, or its queue, dropped.
   -
     name: module
     attributes:
@@ -1848,6 +1994,7 @@ operations:
             - hold-up-us
             - return-within-us
             - maintenance-us
+            - device-return-us
     -
       name: peer-set
       doc: |
@@ -1874,6 +2021,7 @@ operations:
             - hold-up-us
             - return-within-us
             - maintenance-us
+            - device-return-us
     -
       name: peer-del
       doc: Say goodbye to a peer, or to all, and forget it.
@@ -1923,6 +2071,8 @@ operations:
             - downs
             - mistakes
             - qos
+            - device-return-us
+            - twin-ns
     -
       name: path-new
       doc: Add a path to a peer.
@@ -1936,7 +2086,8 @@ operations:
     -
       name: path-set
       doc: |
-        Give a path another address, port or device. The path keeps its session.
+        Give a path another address, port, device or local address. The path
+        keeps its session.
       attribute-set: peer
       flags: [uns-admin-perm]
       do:
@@ -2039,6 +2190,8 @@ operations:
             - drain-timeouts
             - one-ways
             - rx-bad-services
+            - tx-refused
+            - tx-dropped
     -
       name: path-stats-get
       doc: |
@@ -2065,6 +2218,8 @@ operations:
             - gap
             - tx-standby
             - burst
+            - tx-refused
+            - tx-dropped
     -
       name: service-new
       doc: Add a service to this node. Its state is stopped unless given.

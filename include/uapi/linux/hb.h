@@ -33,6 +33,8 @@
 #define HB_GROUP_TIME_MIN_US		1000
 #define HB_GROUP_TIME_MAX_US		600000000
 #define HB_FENCE_TARGET_MAX		127
+#define HB_DEFAULT_DEVICE_RETURN_US	3000000
+#define HB_IFNAME_MAX			15
 
 /**
  * enum hb_state - State of a peer or a path, as this node sees it.
@@ -68,7 +70,8 @@ enum hb_state {
  * @HB_REASON_SHUTDOWN: The peer's machine was halted or powered off.
  * @HB_REASON_SUSPEND: The peer's machine was put to sleep.
  * @HB_REASON_MAINTENANCE: Fell silent during an announced maintenance.
- * @HB_REASON_OVERDUE: Did not return in time from a reboot or a maintenance.
+ * @HB_REASON_OVERDUE: Did not return in time from a reboot or a maintenance,
+ *   or after its device went down.
  */
 enum hb_reason {
 	HB_REASON_NONE,
@@ -95,12 +98,13 @@ enum hb_reason {
  * enum hb_obstacle - What keeps a path from working. Anybody can forge the
  *   packets that tell this, so it is a hint for the operator and changes
  *   nothing else.
- * @HB_OBSTACLE_NO_ROUTE: This node has no route to the address.
+ * @HB_OBSTACLE_NO_ROUTE: This node has no route to the address. If the path
+ *   has an ifname but no ifindex, the reason is that its device is missing.
  * @HB_OBSTACLE_UNREACHABLE: A router or the host reports that the address is
  *   unreachable.
  * @HB_OBSTACLE_PORT_CLOSED: The host reports that nothing listens on the port.
- * @HB_OBSTACLE_VRF: The device belongs to a VRF. The kernel keeps its packets
- *   from hb unless net.ipv4.udp_l3mdev_accept is 1.
+ * @HB_OBSTACLE_VRF: The device belongs to a VRF, and hb could not open a
+ *   socket there. It needs none if net.ipv4.udp_l3mdev_accept is 1.
  * @HB_OBSTACLE_KEY: Packets from the address are signed with another key.
  * @HB_OBSTACLE_UNSIGNED: Packets from the address are not signed, but this
  *   peer has a key.
@@ -112,6 +116,11 @@ enum hb_reason {
  *   name.
  * @HB_OBSTACLE_VERSION: The node at the address speaks another version of the
  *   protocol.
+ * @HB_OBSTACLE_FIREWALL: The firewall of this node refuses the packets to the
+ *   address.
+ * @HB_OBSTACLE_OTHER_ADDRESS: The peer sends from another address or port, see
+ *   from4.
+ * @HB_OBSTACLE_TWIN: Two machines use the name of the peer.
  */
 enum hb_obstacle {
 	HB_OBSTACLE_NO_ROUTE,
@@ -124,6 +133,9 @@ enum hb_obstacle {
 	HB_OBSTACLE_UNKNOWN_NAME,
 	HB_OBSTACLE_OTHER_NAME,
 	HB_OBSTACLE_VERSION,
+	HB_OBSTACLE_FIREWALL,
+	HB_OBSTACLE_OTHER_ADDRESS,
+	HB_OBSTACLE_TWIN,
 };
 
 /**
@@ -204,7 +216,8 @@ enum hb_detect {
  * @HB_BLAME_UNKNOWN: Nothing tells.
  * @HB_BLAME_PEER: The peer sent late, by its own stamps.
  * @HB_BLAME_NETWORK: Beats were lost or held up between the nodes.
- * @HB_BLAME_LOCAL: This node ran late itself.
+ * @HB_BLAME_LOCAL: This node ran late itself, or its firewall refused its
+ *   packets.
  */
 enum hb_blame {
 	HB_BLAME_UNKNOWN,
@@ -373,12 +386,16 @@ enum hb_lease_state {
  *   it.
  * @HB_FEATURE_BASE: All that version 0.2.0 can do. That version refuses
  *   module-get with EOPNOTSUPP, and has no other feature.
+ * @HB_FEATURE_NETWORKS: A path follows its device by name and has a local
+ *   address, and a peer has a time of its own to return after its device went
+ *   down.
  */
 enum hb_feature {
 	HB_FEATURE_BASE = 1,
+	HB_FEATURE_NETWORKS = 2,
 
 	/* private: */
-	HB_FEATURE_MASK = 1,
+	HB_FEATURE_MASK = 3,
 };
 
 enum {
@@ -461,6 +478,19 @@ enum {
 	HB_A_PATH_RX_BEATS,
 	HB_A_PATH_RX_LOST,
 	HB_A_PATH_LATENESS,
+	HB_A_PATH_IFNAME,
+	HB_A_PATH_LOCAL4,
+	HB_A_PATH_LOCAL6,
+	HB_A_PATH_SOURCE4,
+	HB_A_PATH_SOURCE6,
+	HB_A_PATH_OUT_IFINDEX,
+	HB_A_PATH_IN_IFINDEX,
+	HB_A_PATH_FROM4,
+	HB_A_PATH_FROM6,
+	HB_A_PATH_FROM_PORT,
+	HB_A_PATH_FROM_NS,
+	HB_A_PATH_TX_REFUSED_NS,
+	HB_A_PATH_GASP,
 
 	__HB_A_PATH_MAX,
 	HB_A_PATH_MAX = (__HB_A_PATH_MAX - 1)
@@ -496,6 +526,8 @@ enum {
 	HB_A_PEER_DOWNS,
 	HB_A_PEER_MISTAKES,
 	HB_A_PEER_QOS,
+	HB_A_PEER_DEVICE_RETURN_US,
+	HB_A_PEER_TWIN_NS,
 
 	__HB_A_PEER_MAX,
 	HB_A_PEER_MAX = (__HB_A_PEER_MAX - 1)
@@ -554,6 +586,7 @@ enum {
 	HB_A_EVENT_FENCE,
 	HB_A_EVENT_DRY_RUN,
 	HB_A_EVENT_PROCESSES,
+	HB_A_EVENT_IFNAME,
 
 	__HB_A_EVENT_MAX,
 	HB_A_EVENT_MAX = (__HB_A_EVENT_MAX - 1)
@@ -682,6 +715,8 @@ enum {
 	HB_A_STATS_DRAIN_TIMEOUTS,
 	HB_A_STATS_ONE_WAYS,
 	HB_A_STATS_RX_BAD_SERVICES,
+	HB_A_STATS_TX_REFUSED,
+	HB_A_STATS_TX_DROPPED,
 
 	__HB_A_STATS_MAX,
 	HB_A_STATS_MAX = (__HB_A_STATS_MAX - 1)
@@ -718,6 +753,8 @@ enum {
 	HB_A_PATH_STATS_GAP,
 	HB_A_PATH_STATS_TX_STANDBY,
 	HB_A_PATH_STATS_BURST,
+	HB_A_PATH_STATS_TX_REFUSED,
+	HB_A_PATH_STATS_TX_DROPPED,
 
 	__HB_A_PATH_STATS_MAX,
 	HB_A_PATH_STATS_MAX = (__HB_A_PATH_STATS_MAX - 1)

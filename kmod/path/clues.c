@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: GPL-2.0
+/* What a path has seen that can explain its trouble to the operator. */
+#include <linux/slab.h>
+#include <linux/timekeeping.h>
+#include <net/ipv6.h>
+
+#include "path/clues.h"
+#include "path/detect.h"
+
+const struct hb_clues *hb_clues_of(const struct hb_path *path)
+{
+	static const struct hb_clues none;
+
+	return path->clues ?: &none;
+}
+
+static struct hb_clues *hb_clues_get(struct hb_path *path)
+{
+	if (!path->clues)
+		path->clues = kzalloc(sizeof(*path->clues),
+				      GFP_ATOMIC | __GFP_NOWARN);
+	return path->clues;
+}
+
+void hb_clues_sender(struct hb_path *path, const struct in6_addr *from,
+		     __be16 port)
+{
+	struct hb_clues *clues = hb_clues_get(path);
+
+	if (!clues)
+		return;
+	/* NAT can choose another port for each session. */
+	if (!ipv6_addr_equal(&clues->from, from))
+		clues->from_works = false;
+	clues->from = *from;
+	clues->from_port = port;
+	clues->from_ns = ktime_get_ns();
+}
+
+void hb_clues_session(struct hb_path *path)
+{
+	if (path->clues && path->rx_elsewhere)
+		path->clues->from_works = true;
+}
+
+void hb_clues_moved(struct hb_path *path)
+{
+	if (path->clues)
+		path->clues->from_ns = 0;
+}
+
+void hb_clues_unsent(struct hb_path *path, bool refused, u64 now)
+{
+	struct hb_clues *clues = hb_clues_get(path);
+
+	if (clues && refused) {
+		clues->refused++;
+		clues->refused_ns = now;
+	} else if (clues) {
+		clues->dropped++;
+	}
+}
+
+void hb_clues_rival(struct hb_path *path, u64 heard_ns, u64 now)
+{
+	struct hb_clues *clues = hb_clues_get(path);
+
+	if (!clues)
+		return;
+	if (!clues->rival_ns)
+		clues->rival_ns = now;
+	else if (heard_ns > clues->rival_ns + hb_detect_ns(path))
+		clues->twin_ns = now;
+}
+
+void hb_clues_twin(struct hb_path *path, u64 now)
+{
+	struct hb_clues *clues = hb_clues_get(path);
+
+	if (clues)
+		clues->twin_ns = now;
+}
+
+void hb_clues_new_life(struct hb_path *path)
+{
+	if (path->clues)
+		path->clues->rival_ns = 0;
+}
+
+void hb_clues_blame(const struct hb_path *path, struct hb_parts *blame)
+{
+	if (hb_clues_of(path)->refused_ns > path->rx_ns)
+		*blame = (struct hb_parts) { .most = HB_BLAME_LOCAL };
+}
+
+/* A path without a session may send only once a second, see path/pace.c. */
+static bool hb_clues_is_recent(const struct hb_path *path, u64 when, u64 now)
+{
+	u64 gap = (u64)hb_detect_interval_us(path) * NSEC_PER_USEC;
+
+	return when && now - when < 3 * max_t(u64, gap, NSEC_PER_SEC);
+}
+
+int hb_clues_obstacle(const struct hb_path *path, u64 now)
+{
+	const struct hb_clues *clues = hb_clues_of(path);
+
+	if (hb_clues_is_recent(path, clues->refused_ns, now))
+		return HB_OBSTACLE_FIREWALL;
+	if (hb_clues_is_recent(path, clues->twin_ns, now))
+		return HB_OBSTACLE_TWIN;
+	if (hb_clues_is_recent(path, clues->from_ns, now) &&
+	    path->rx_elsewhere && !clues->from_works)
+		return HB_OBSTACLE_OTHER_ADDRESS;
+	return -1;
+}

@@ -1,0 +1,114 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* What a path has seen that can explain its trouble to the operator. No verdict
+ * depends on it.
+ */
+#ifndef _HB_CLUES_H
+#define _HB_CLUES_H
+
+#include "path/path.h"
+
+/**
+ * struct hb_clues - unusual things; a time is CLOCK_MONOTONIC, or 0 for never
+ * @from: last sender other than the path's address; IPv4 is mapped to IPv6
+ * @from_port: its UDP port
+ * @from_works: a session has begun with this sender, so NAT explains it
+ * @from_ns: when its last packet came
+ * @refused: packets that the firewall of this node refused
+ * @refused_ns: when it last did so
+ * @dropped: packets that a device of this node, or its queue, dropped
+ * @rival_ns: when another life of the peer first asked beside the present one
+ * @twin_ns: when two lives of the peer were last seen side by side
+ *
+ * Most paths never see any of this, so a path allocates it with its first clue.
+ * Without memory, a clue is lost.
+ */
+struct hb_clues {
+	struct in6_addr from;
+	__be16 from_port;
+	bool from_works;
+	u64 from_ns;
+	u64 refused;
+	u64 refused_ns;
+	u64 dropped;
+	u64 rival_ns;
+	u64 twin_ns;
+};
+
+/**
+ * hb_clues_of() - the clues of a path, for reading
+ * @path: the path
+ *
+ * Return: the clues, which are all 0 if the path has none.
+ */
+const struct hb_clues *hb_clues_of(const struct hb_path *path);
+
+/**
+ * hb_clues_sender() - the peer has sent from another address or port
+ * @path: the path
+ * @from: the address; IPv4 is mapped to IPv6
+ * @port: the port
+ */
+void hb_clues_sender(struct hb_path *path, const struct in6_addr *from,
+		     __be16 port);
+
+/**
+ * hb_clues_session() - a session begins with the packet that has just come
+ * @path: the path
+ */
+void hb_clues_session(struct hb_path *path);
+
+/**
+ * hb_clues_moved() - the path leads to another address from now on
+ * @path: the path
+ */
+void hb_clues_moved(struct hb_path *path);
+
+/**
+ * hb_clues_unsent() - this machine has kept a packet from leaving
+ * @path: the path
+ * @refused: its firewall did that, and no device or queue
+ * @now: CLOCK_MONOTONIC in ns
+ */
+void hb_clues_unsent(struct hb_path *path, bool refused, u64 now);
+
+/**
+ * hb_clues_rival() - another life of the peer asks for a session
+ * @path: the path
+ * @heard_ns: when the present life was last heard, on any path
+ * @now: CLOCK_MONOTONIC in ns
+ *
+ * After a restart, the old life falls silent. If it is still heard a detection
+ * time after the first such question, two machines have the name.
+ */
+void hb_clues_rival(struct hb_path *path, u64 heard_ns, u64 now);
+
+/**
+ * hb_clues_twin() - two machines have the name of the peer
+ * @path: the path
+ * @now: CLOCK_MONOTONIC in ns
+ */
+void hb_clues_twin(struct hb_path *path, u64 now);
+
+/**
+ * hb_clues_new_life() - another life of the peer has replaced the present one
+ * @path: the path
+ */
+void hb_clues_new_life(struct hb_path *path);
+
+/**
+ * hb_clues_blame() - blame this node if its firewall has caused a silence
+ * @path: the path, before the heartbeat that ends the silence is noted
+ * @blame: changed if the firewall has refused a packet during the silence
+ */
+void hb_clues_blame(const struct hb_path *path, struct hb_parts *blame);
+
+/**
+ * hb_clues_obstacle() - what keeps a path from working, by its recent clues?
+ * @path: a path that is not up
+ * @now: CLOCK_MONOTONIC in ns
+ *
+ * Return: enum hb_obstacle, or -1 if no clue tells.
+ */
+int hb_clues_obstacle(const struct hb_path *path, u64 now);
+
+#endif /* _HB_CLUES_H */

@@ -1,0 +1,262 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: GPL-2.0
+#
+# A path sends from its local address, answers on the network on which it was asked, and tells
+# what it knows about a peer that it cannot reach.
+
+import sys
+import time
+
+from cables import (becomes, both_up, check_no_death, firewall, inside, is_up, main, new_node,
+                    watch)
+from nodes import check, index_of, plug, run, wait_for
+
+
+def sends_from(node, address):
+    family = "source6" if ":" in address else "source4"
+    wait_for(f"the source {address}", lambda: node.path("b").get(family) == address)
+
+
+def admit(node, address):
+    firewall(node, "input", f"udp dport 7694 ip{'6' * (':' in address)} saddr != {address} drop")
+
+
+def test_floating_address(a, b):
+    """Routing prefers the newest IPv6 address, and looks again after any change."""
+    admit(b, "fd00::1")
+    watch(a, b, {"addr6": "fd00::2", "local6": "fd00::1"})
+    watch(b, a, {"addr6": "fd00::1"})
+    both_up(a, b)
+    a.ip("addr add fd00::3/64 dev eth0 nodad")
+    a.ip("route add fd00::2 dev eth0")
+    check_no_death(a, b)
+
+
+def test_secondary_address(a, b):
+    a.ip("addr add 10.0.0.11/24 dev eth0")
+    admit(b, "10.0.0.11")
+    watch(a, b, {"addr4": "10.0.0.2", "local4": "10.0.0.11"})
+    watch(b, a, {"addr4": "10.0.0.11"})
+    both_up(a, b)
+
+
+def test_loopback_address_with_its_own_routes(a, b):
+    """Only the table for this source has a route to the peer."""
+    for family, local, remote, gateway in ((4, "10.9.0.1", "10.9.0.2", "10.0.0.{}"),
+                                           (6, "fd09::1", "fd09::2", "fd00::{}")):
+        a.ip(f"addr add {local} dev lo")
+        b.ip(f"addr add {remote} dev lo")
+        a.ip(f"-{family} rule add from {local} lookup 9")
+        a.ip(f"route add {remote} via {gateway.format(2)} table 9")
+        b.ip(f"route add {local} via {gateway.format(1)}")
+    watch(a, b, {"addr4": "10.9.0.2", "local4": "10.9.0.1"},
+          {"addr6": "fd09::2", "local6": "fd09::1"})
+    watch(b, a, {"addr4": "10.9.0.1"}, {"addr6": "fd09::1"})
+    both_up(a, b)
+
+
+def comes_and_goes(a, b, family, local, prefix, usual):
+    """As behind NAT, routing chooses while the machine does not have the address."""
+    watch(a, b, {f"addr{family}": usual[:-1] + "2", f"local{family}": local})
+    watch(b, a, {f"addr{family}": usual})
+    both_up(a, b)
+    sends_from(a, usual)
+    a.ip(f"addr add {local}/{prefix} dev lo")
+    sends_from(a, local)
+    a.ip(f"addr del {local}/{prefix} dev lo")
+    sends_from(a, usual)
+    check_no_death(a, b)
+
+
+def test_ipv4_address_comes_and_goes(a, b):
+    comes_and_goes(a, b, 4, "10.0.0.11", 32, "10.0.0.1")
+
+
+def test_ipv6_address_comes_and_goes(a, b):
+    comes_and_goes(a, b, 6, "fd00::11", 128, "fd00::1")
+
+
+def test_ipv6_address_that_needs_no_new_route(a, b):
+    watch(a, b, {"addr6": "fd00::2", "local6": "fd77::11"})
+    time.sleep(3)
+    sends_from(a, "fd00::1")
+    a.ip("addr add fd77::11/128 dev eth0 nodad noprefixroute")
+    sends_from(a, "fd77::11")
+
+
+def test_address_that_another_machine_has(a, b):
+    """It stays tentative, because the check for duplicates fails."""
+    b.ip("addr add fd00::11/64 dev eth0 nodad")
+    a.ip("addr add fd00::11/64 dev eth0")
+    watch(a, b, {"addr6": "fd00::2", "local6": "fd00::11"})
+    watch(b, a, {"addr6": "fd00::1"})
+    check_no_death(a, b)
+    sends_from(a, "fd00::1")
+
+
+def test_new_local_address_keeps_the_sessions(a, b):
+    """This happens at the first apply after an upgrade."""
+    paths = [{"addr4": "10.0.0.2"}, {"addr6": "fd00::2"}]
+    watch(a, b, *paths)
+    watch(b, a, {"addr4": "10.0.0.1"}, {"addr6": "fd00::1"})
+    both_up(a, b)
+    time.sleep(1)
+    before = [(path["index"], path["session"], "addr4" in path) for path in a.peer("b")["path"]]
+    a.do("peer-set", {"name": "b", "path": [{**paths[1], "local6": "fd00::1"},
+                                            {**paths[0], "local4": "10.0.0.1"}]})
+    check("paths", [(path["index"], path["session"], "local4" in path)
+                    for path in a.peer("b")["path"]], before)
+
+
+def test_two_local_addresses_are_two_paths(a, b):
+    a.ip("addr add 10.0.0.11/24 dev eth0")
+    watch(a, b, *({"addr4": "10.0.0.2", "local4": local} for local in ("10.0.0.1", "10.0.0.11")))
+    watch(b, a, {"addr4": "10.0.0.11"}, {"addr4": "10.0.0.1"})
+    both_up(a, b)
+    check("sessions", [path["session"] for path in a.peer("b")["path"]],
+          [path["remote-session"] for path in reversed(b.peer("a")["path"])])
+    a.do("path-del", {"name": "b", "path": [{"addr4": "10.0.0.2", "local4": "10.0.0.11"}]})
+    check("what is left", [path["local4"] for path in a.peer("b")["path"]], ["10.0.0.1"])
+
+
+def only_second_path_works(a, b, first, second):
+    """The peers know each other by addresses that they do not send from."""
+    watch(a, b, {"addr4": first.format(12)}, {"addr4": second.format(12)})
+    watch(b, a, {"addr4": first.format(11)}, {"addr4": second.format(11)})
+    wait_for("up", lambda: a.path("b", 1)["state"] == b.path("a", 1)["state"] == "up")
+
+
+def test_answer_leaves_over_the_device_of_the_question(a, b):
+    """The address of the dead path is more like that of the sender."""
+    plug(a, b, "eth1", 1)
+    for node, number in (a, 11), (b, 12):
+        node.ip(f"addr add 172.16.0.{number}/32 dev lo")
+        node.ip(f"route add 172.16.0.{23 - number} dev eth1")
+        node.ip(f"route add 10.1.1.{23 - number} dev eth0")
+    only_second_path_works(a, b, "10.1.1.{}", "172.16.0.{}")
+    check("devices", (a.path("b", 1)["in-ifindex"], a.path("b", 1)["out-ifindex"]),
+          (index_of(a, "eth1"),) * 2)
+
+
+def test_answer_stays_in_the_subnet_of_the_question(a, b):
+    """Both networks are on one device."""
+    for node, number in (a, 11), (b, 12):
+        node.ip(f"addr add 10.0.0.{number}/24 dev eth0")
+        node.ip("route add 10.7.0.0/24 dev eth0")
+    only_second_path_works(a, b, "10.7.0.{}", "10.0.0.{}")
+
+
+def obstacle(node, want):
+    wait_for(want, lambda: node.path("b").get("obstacle") == want)
+
+
+def test_peer_has_another_address(a, b):
+    for auth in "node-key", "none":
+        watch(a, b, {"addr4": "10.0.0.77"}, auth=auth)
+        watch(b, a, {"addr4": "10.0.0.1"}, auth=auth)
+        obstacle(a, "other-address")
+        path = a.path("b")
+        check("sender", (path["from4"], path["from-port"]), ("10.0.0.2", 7694))
+        a.do("path-set", {"name": "b", "path": [{"index": 0, "addr4": "10.0.0.2"}]})
+        both_up(a, b)
+        assert "from4" not in a.path("b"), "the hint outlives the wrong address"
+        for node in a, b:
+            node.do("peer-del", {"all": True})
+
+
+def test_nat_is_no_obstacle(a, b):
+    """The other address has worked, so it does not explain a failure of one direction."""
+    b.ip("addr add 10.0.0.12/24 dev eth0")
+    watch(a, b, {"addr4": "10.0.0.12"})
+    watch(b, a, {"addr4": "10.0.0.1"})
+    both_up(a, b)
+    firewall(b, "input", "udp dport 7694 drop")
+    becomes(a, b, "down", "remote-defect")
+    path = a.path("b")
+    check("hints", (path["from4"], path.get("obstacle")), ("10.0.0.2", None))
+
+
+def test_own_firewall(a, b):
+    watch(a, b, {"addr4": "10.0.0.2"}, {"addr6": "fd00::2"})
+    watch(b, a, {"addr4": "10.0.0.1"}, {"addr6": "fd00::1"})
+    both_up(a, b)
+    firewall(a, "output", "udp dport 7694 drop")
+    obstacle(a, "firewall")
+    wait_for("down", lambda: a.peer("b")["state"] == "down")
+    inside(a, "nft", "flush ruleset")
+    both_up(a, b)
+    check("blame", [event.get("blame") for event in a.events() if event["type"] == "mistake" or
+                    (event["type"], event["to"]) == ("state", "down")], ["local"] * 2)
+    refused = [stats["tx-refused"] for stats in a.ynl.dump("path-stats-get", {})]
+    assert all(refused) and "tx-refused-ns" in a.path("b"), f"refused: {refused}"
+    stats = a.do("stats-get")
+    check("counters", (stats["tx-refused"], stats["tx-errors"]), (sum(refused), 0))
+
+
+def test_full_queue(a, b):
+    watch(a, b, {"addr4": "10.0.0.2"})
+    watch(b, a, {"addr4": "10.0.0.1"})
+    both_up(a, b)
+    with a.silent(netem="limit 1 delay 10s"):
+        wait_for("drops", lambda: a.ynl.dump("path-stats-get", {})[0]["tx-dropped"])
+    stats = a.do("stats-get")
+    assert stats["tx-dropped"] and not stats["tx-refused"], stats
+
+
+def restart(node, other, address):
+    """A new name begins a new life."""
+    node.do("peer-del", {"all": True})
+    for name in "x", node.name:
+        node.do("node-set", {"name": name})
+    watch(node, other, {"addr4": address})
+
+
+def test_twin_at_another_address(a, b):
+    watch(a, b, {"addr4": "10.0.0.2"})
+    watch(b, a, {"addr4": "10.0.0.1"})
+    both_up(a, b)
+    twin = new_node("twin", "b")
+    try:
+        plug(a, twin, "eth1", 1)
+        watch(twin, a, {"addr4": "10.1.0.1"})
+        wait_for("a twin", lambda: "twin-ns" in a.peer("b"))
+        check("its address", a.path("b")["from4"], "10.1.0.2")
+        check_no_death(a, b)
+    finally:
+        twin.close()
+
+
+def test_twin_at_the_same_address(a, b):
+    """The route stands in for a switch that sends the address now here, now there."""
+    twin = new_node("twin", "b")
+    try:
+        run("ip", "link", "add", "eth1", "netns", a.space, "up", "type", "veth",
+            "peer", "name", "eth1", "netns", twin.space)
+        twin.ip("addr add 10.0.0.2/24 dev eth1")
+        twin.ip("link set eth1 up")
+        watch(a, b, {"addr4": "10.0.0.2"}, multiplier=255)
+        for node in b, twin:
+            watch(node, a, {"addr4": "10.0.0.1"})
+        for device, node in ("eth0", b), ("eth1", twin), ("eth0", b):
+            a.ip(f"route replace 10.0.0.2 dev {device} src 10.0.0.1")
+            wait_for(f"the life on {device}", lambda node=node: a.peer("b").get(
+                "remote-incarnation") == node.do("node-get")["incarnation"])
+        assert "twin-ns" in a.peer("b"), "a life has come back, but there is no twin"
+    finally:
+        twin.close()
+
+
+def test_restarts_are_no_twins(a, b):
+    watch(a, b, {"addr4": "10.0.0.2"})
+    watch(b, a, {"addr4": "10.0.0.1"})
+    for _ in range(3):
+        both_up(a, b)
+        time.sleep(2)
+        with b.silent():
+            restart(b, a, "10.0.0.1")
+        wait_for("the new life", lambda: is_up(b, a))
+    assert "twin-ns" not in a.peer("b"), "a twin"
+
+
+if __name__ == "__main__":
+    sys.exit(main(globals()))
