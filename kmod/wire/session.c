@@ -29,14 +29,15 @@ void hb_session_init(struct hb_session *s, u64 (*random)(void))
 	hb_session_draw_answer_key(s);
 }
 
-u64 hb_session_answer(const struct hb_session *s, u64 theirs)
+u64 hb_session_answer(struct hb_session *s, u64 theirs)
 {
 	/* Asked from within the live session, by one who has not taken it yet:
 	 * another one would make him deaf to all that is under way in it.
 	 */
 	if (!hb_session_live(s) || theirs == s->theirs)
 		return s->mine;
-	return hb_session_candidate(s, theirs);
+	s->offered = hb_session_candidate(s, theirs);
+	return s->offered;
 }
 
 void hb_session_end(struct hb_session *s)
@@ -46,7 +47,8 @@ void hb_session_end(struct hb_session *s)
 	s->ended_mine = s->mine;
 	s->ended_theirs = s->theirs;
 	s->ended_seq = s->rx_seq;
-	s->mine = hb_session_draw(s);
+	s->mine = s->offered ?: hb_session_draw(s);
+	s->offered = 0;
 	s->theirs = 0;
 	s->rx_seq = 0;
 }
@@ -59,10 +61,15 @@ bool hb_session_knows(const struct hb_session *s, const struct hb_pdu *pdu)
 			echo == hb_session_candidate(s, pdu->session));
 }
 
+void hb_session_renew(struct hb_session *s)
+{
+	s->mine = hb_session_draw(s);
+}
+
 void hb_session_forget(struct hb_session *s)
 {
 	hb_session_end(s);
-	s->mine = hb_session_draw(s);
+	hb_session_renew(s);
 	hb_session_draw_answer_key(s);
 }
 

@@ -18,6 +18,7 @@
  * @ended_mine: our discriminator of the session that ended last, or 0
  * @ended_theirs: the peer's in that session
  * @ended_seq: highest sequence number heard in that session
+ * @offered: last candidate that was sent during the live session, or 0
  * @answer_key: makes the candidates, drawn anew when one was taken
  * @random: source of random numbers
  *
@@ -31,6 +32,7 @@ struct hb_session {
 	u64 ended_mine;
 	u64 ended_theirs;
 	u64 ended_seq;
+	u64 offered;
 	siphash_key_t answer_key;
 	u64 (*random)(void);
 };
@@ -110,17 +112,28 @@ enum hb_heard hb_session_hear(struct hb_session *s, const struct hb_pdu *pdu);
  * Context: caller serialises.
  * Return: what to send as session, never 0.
  */
-u64 hb_session_answer(const struct hb_session *s, u64 theirs);
+u64 hb_session_answer(struct hb_session *s, u64 theirs);
 
 /**
  * hb_session_end() - end the live session, if any
  * @s: the session
  *
- * What is still heard of it gives HB_HEARD_ENDED.
+ * What is still heard of it gives HB_HEARD_ENDED. If a candidate was offered,
+ * it becomes our discriminator, so that the asker gets the same answer as
+ * before. The asker accepts the first answer. On a slow network, many more are
+ * under way by then, and they are its only signs of life for a round trip.
  *
  * Context: caller serialises.
  */
 void hb_session_end(struct hb_session *s);
+
+/**
+ * hb_session_renew() - accept no answer to the questions so far
+ * @s: no session is live
+ *
+ * Context: caller serialises.
+ */
+void hb_session_renew(struct hb_session *s);
 
 /**
  * hb_session_forget() - the peer has begun a new life

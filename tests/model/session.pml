@@ -56,6 +56,7 @@ typedef side {
 	short ended_mine;
 	short ended_theirs;
 	byte ended_seq;
+	short offered;
 	byte key;	/* answer_key */
 
 	byte incarnation;
@@ -105,6 +106,7 @@ inline session_init(x)
 	node[x].ended_mine = 0;
 	node[x].ended_theirs = 0;
 	node[x].ended_seq = 0;
+	node[x].offered = 0;
 	draw(x, node[x].mine);
 	draw(x, node[x].key);
 	node[x].tx_seq = 0;
@@ -140,8 +142,12 @@ inline session_end(x)
 		node[x].ended_theirs = node[x].theirs;
 		node[x].ended_seq = node[x].rx_seq;
 #ifndef MUTANT_MINE_KEPT
-		draw(x, node[x].mine);
+		if
+		:: node[x].offered != 0 -> node[x].mine = node[x].offered
+		:: else -> draw(x, node[x].mine)
+		fi;
 #endif
+		node[x].offered = 0;
 		node[x].theirs = 0;
 		node[x].rx_seq = 0
 	:: else
@@ -157,7 +163,9 @@ inline session_answer(x, asker)
 	if
 	:: !live(x) || asker == node[x].theirs ->
 		send(x, 0, node[x].mine, asker)
-	:: else -> send(x, 0, candidate(x, asker), asker)
+	:: else ->
+		node[x].offered = candidate(x, asker);
+		send(x, 0, node[x].offered, asker)
 	fi
 #endif
 }

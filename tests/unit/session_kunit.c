@@ -194,12 +194,24 @@ static void hb_session_replayed_question_moves_nothing(struct kunit *test)
 
 static void hb_session_answer_to_one_asker_serves_no_other(struct kunit *test)
 {
-	const struct hb_session *s = &hb_session_play(HB_UP)->node[1].session;
+	struct hb_session *s = &hb_session_play(HB_UP)->node[1].session;
 
 	KUNIT_EXPECT_EQ(test, hb_session_answer(s, 5), hb_session_answer(s, 5));
 	KUNIT_EXPECT_NE(test, hb_session_answer(s, 5), hb_session_answer(s, 6));
 	KUNIT_EXPECT_NE(test, hb_session_answer(s, 5), s->mine);
 	KUNIT_EXPECT_EQ(test, hb_session_answer(s, s->theirs), s->mine);
+}
+
+/* The asker has accepted the first answer, and lives on those that follow. */
+static void hb_session_answer_outlives_the_session(struct kunit *test)
+{
+	struct hb_session *s = &hb_session_play(HB_UP)->node[1].session;
+	u64 answer = hb_session_answer(s, 5);
+
+	hb_session_end(s);
+	KUNIT_EXPECT_EQ(test, hb_session_answer(s, 5), answer);
+	hb_session_forget(s);
+	KUNIT_EXPECT_NE(test, hb_session_answer(s, 5), answer);
 }
 
 /* An attacker who knows the key can take over a session. */
@@ -253,6 +265,7 @@ static struct kunit_case hb_session_cases[] = {
 	KUNIT_CASE(hb_session_replayed_completion_moves_nothing),
 	KUNIT_CASE(hb_session_replayed_question_moves_nothing),
 	KUNIT_CASE(hb_session_answer_to_one_asker_serves_no_other),
+	KUNIT_CASE(hb_session_answer_outlives_the_session),
 	KUNIT_CASE(hb_session_draws_the_whole_answer_key_anew),
 	KUNIT_CASE(hb_session_discriminator_is_never_zero),
 	KUNIT_CASE(hb_session_ended_twice_ends_once),
