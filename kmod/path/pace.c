@@ -43,16 +43,59 @@ void __hb_pace_retime(struct hb_path *path, u64 want, u64 now)
 		hb_timer_arm(&path->tx_timer, now + want);
 }
 
+static u64 hb_pace_last(const struct hb_path *path)
+{
+	return path->tx_times[path->tx_seq % HB_TX_TIMES];
+}
+
+/* A user namespace has a limit for its heartbeats, which counts them by the
+ * operator's interval.
+ */
+static bool hb_pace_is_limited(const struct hb_path *path)
+{
+	return path->hn->net->user_ns != &init_user_ns;
+}
+
+void hb_pace_soon(struct hb_path *path, u64 now)
+{
+	u64 gap_us = hb_pace_is_limited(path) ? path->policy->interval_us :
+						HB_INTERVAL_MIN_US;
+	u64 at = max(now, hb_pace_last(path) + gap_us * NSEC_PER_USEC);
+
+	if (hb_timer_deadline(&path->tx_timer) > at)
+		hb_timer_arm(&path->tx_timer, at);
+}
+
 void hb_pace_hasten(struct hb_path *path, u64 now)
 {
-	u64 last = path->tx_times[path->tx_seq % HB_TX_TIMES];
-	u64 at = max(now, last + HB_INTERVAL_MIN_US * NSEC_PER_USEC);
+	if (!hb_pace_is_limited(path) && hb_session_live(&path->session))
+		hb_pace_soon(path, now);
+}
 
-	/* A user namespace has a limit for its heartbeats. */
-	if (path->hn->net->user_ns == &init_user_ns &&
-	    hb_session_live(&path->session) &&
-	    hb_timer_deadline(&path->tx_timer) > at)
-		hb_timer_arm(&path->tx_timer, at);
+void hb_pace_announce(struct hb_path *path, u64 now)
+{
+	path->repeats = 1;
+	hb_pace_soon(path, now);
+}
+
+static bool hb_pace_is_slow(const struct hb_path *path, u64 now)
+{
+	return now - path->asking_ns >= path->protocol->eager_ns &&
+	       path->tx_interval_ns < HB_PACE_SLOW_NS;
+}
+
+/* After the answer to a lone question, nothing more comes for a round trip. If
+ * that can be long, the session would end before its first heartbeat. So the
+ * path asks anew, and accepts only the answers to questions at full rate.
+ */
+void hb_pace_wake(struct hb_path *path, u64 now)
+{
+	if (hb_pace_is_slow(path, now) &&
+	    now - hb_pace_last(path) > path->tx_interval_ns / 2)
+		hb_session_renew(&path->session);
+	path->asking_ns = now;
+	if (hb_timer_deadline(&path->tx_timer) > now + path->tx_interval_ns)
+		hb_timer_arm(&path->tx_timer, now);
 }
 
 /* Heartbeats are never late, so a detection time contains all of them. They
@@ -75,6 +118,17 @@ static u64 hb_pace_jitter(const struct hb_path *path)
 	       unit * (400 + reciprocal_scale(draw, 401));
 }
 
+/* Each gap is twice the one before, until the interval in force is reached. */
+static u64 hb_pace_repeat(struct hb_path *path, u64 gap)
+{
+	u64 soon = (u64)path->policy->interval_us * NSEC_PER_USEC;
+
+	soon <<= path->repeats++ - 1;
+	if (soon >= gap)
+		path->repeats = 0;
+	return min(soon, gap);
+}
+
 /* The second heartbeat has a random phase, so that nodes do not keep step. */
 static u64 hb_pace_gap(struct hb_path *path, u64 now)
 {
@@ -84,10 +138,10 @@ static u64 hb_pace_gap(struct hb_path *path, u64 now)
 		path->begins = false;
 		return mul_u64_u32_shr(gap, get_random_u32(), 32);
 	}
-	if (hb_session_live(&path->session) ||
-	    now - path->asking_ns < path->protocol->eager_ns)
-		return gap;
-	return max(gap, HB_PACE_SLOW_NS);
+	if (!hb_session_live(&path->session) &&
+	    now - path->asking_ns >= path->protocol->eager_ns)
+		gap = max(gap, HB_PACE_SLOW_NS);
+	return unlikely(path->repeats) ? hb_pace_repeat(path, gap) : gap;
 }
 
 /* The next heartbeat counts from when this one was due, so lateness does not

@@ -47,11 +47,42 @@ static inline void hb_pace_retime(struct hb_path *path, u64 now)
 }
 
 /**
- * hb_pace_hasten() - send the next heartbeat as soon as possible
- * @path: the path; without a session, nothing changes
+ * hb_pace_soon() - send the next heartbeat as soon as possible
+ * @path: the path
  * @now: CLOCK_MONOTONIC in ns
  *
- * Two heartbeats are never closer than the shortest interval that hb allows.
+ * Two heartbeats are never closer than the shortest interval that hb allows. In
+ * a user namespace, they are never closer than the operator's interval.
+ *
+ * Context: BH disabled.
+ */
+void hb_pace_soon(struct hb_path *path, u64 now);
+
+/**
+ * hb_pace_announce() - the operator has chosen a shorter interval
+ * @path: the path
+ * @now: CLOCK_MONOTONIC in ns
+ *
+ * The next heartbeat leaves as with hb_pace_soon(). A few more follow, because
+ * it can get lost.
+ *
+ * Context: BH disabled.
+ */
+void hb_pace_announce(struct hb_path *path, u64 now);
+
+/**
+ * hb_pace_wake() - the peer may be back, so ask at full rate
+ * @path: a path without a session
+ * @now: CLOCK_MONOTONIC in ns
+ *
+ * Context: BH disabled.
+ */
+void hb_pace_wake(struct hb_path *path, u64 now);
+
+/**
+ * hb_pace_hasten() - the peer is to hear news with hb_pace_soon()
+ * @path: the path; without a session, or in a user namespace, nothing changes
+ * @now: CLOCK_MONOTONIC in ns
  *
  * Context: BH disabled.
  */

@@ -120,7 +120,7 @@ static void hb_engine_retime(struct hb_path *path, struct hb_effects *fx,
 	path->reached = false;
 	hb_pace_retime(path, now);
 	if (shorter)
-		hb_pace_hasten(path, now);
+		hb_pace_announce(path, now);
 	hb_verdict_schedule(path, now);
 }
 
@@ -287,6 +287,11 @@ static void hb_engine_regain_carrier(struct hb_path *path,
 {
 	if (path->reason == HB_REASON_CARRIER)
 		path->reason = HB_REASON_TIMEOUT;
+	/* After a goodbye, the peer waits only a few seconds for this node. */
+	if (hb_engine_is_used(path) && !hb_session_live(&path->session)) {
+		hb_pace_wake(path, now);
+		hb_pace_soon(path, now);
+	}
 }
 
 void hb_engine_set_carrier(struct hb_path *path, bool carrier)

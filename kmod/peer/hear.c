@@ -382,16 +382,6 @@ static int hb_hear_judge(struct hb_path *path, struct hb_effects *fx,
 	return HB_A_STATS_RX_DROP_REPLAY;
 }
 
-/* A peer that answers again gets questions at full rate, see path/pace.c. */
-static void hb_hear_wake(struct hb_path *path, u64 now)
-{
-	if (hb_session_live(&path->session))
-		return;
-	path->asking_ns = now;
-	if (hb_timer_deadline(&path->tx_timer) > now + path->tx_interval_ns)
-		hb_timer_arm(&path->tx_timer, now);
-}
-
 int hb_hear(struct hb_path *path, struct hb_effects *fx,
 	    const struct hb_pdu *pdu)
 {
@@ -407,6 +397,7 @@ int hb_hear(struct hb_path *path, struct hb_effects *fx,
 	if (path->hushed)
 		return HB_A_STATS_RX_DROP_ENDED;
 	now = ktime_get_ns();
-	hb_hear_wake(path, now);
+	if (!hb_session_live(&path->session))
+		hb_pace_wake(path, now);
 	return hb_hear_judge(path, fx, pdu, now);
 }

@@ -8,7 +8,7 @@ import sys
 
 from nodes import check
 from promptly import (COMMAND, KERNEL, MS, PERIOD, PROGRAM, US, S, add, at_once, await_beat,
-                      cable, change, check_time, main, meet, sleep, state)
+                      cable, change, check_time, main, meet, now, sleep, state)
 
 FAST = 20 * MS          # the new interval
 SLOW = 2 * S            # an interval, for tests that need several heartbeats
@@ -76,6 +76,28 @@ def test_shorter_interval_that_only_one_node_tells(a, b):
         change(a, b, interval_us=FAST // US)
     change(b, a, interval_us=FAST // US)
     check_fast(a, b, before)
+
+
+def test_shorter_interval_whose_announcements_get_lost(a, b):
+    """Each gap between the repetitions is twice the one before."""
+    meet(a, b)
+    before = sessions(a, b)
+    with a.silent(), b.silent():
+        began = now()
+        change(a, b, interval_us=FAST // US)
+        change(b, a, interval_us=FAST // US)
+    sleep(now() - began + FAST)
+    check_fast(a, b, before)
+
+
+def test_shorter_interval_without_a_session(a, b):
+    """Node b does not answer, so the next question would come in a minute."""
+    add(a, b)
+    sleep(COMMAND)
+    asked = a.do("stats-get")["tx-beats"]
+    change(a, b, interval_us=FAST // US)
+    sleep(10 * FAST)
+    assert a.do("stats-get")["tx-beats"] - asked >= 10, "the questions keep the old interval"
 
 
 def test_longer_interval(a, b):

@@ -1,0 +1,61 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: GPL-2.0
+#
+# A queue that fills holds back all heartbeats for a while, which can cause one false alarm.
+# Afterwards they arrive at their usual pace, however late. So the next session has to last.
+
+import contextlib
+import sys
+import time
+
+from cables import both_up, firewall, inside, main, watch
+from nodes import check
+
+
+def meet(a, b):
+    """The detection time is 300 ms."""
+    watch(a, b, {"addr4": "10.0.0.2"}, multiplier=3)
+    watch(b, a, {"addr4": "10.0.0.1"}, multiplier=3)
+    both_up(a, b)
+
+
+@contextlib.contextmanager
+def delays(*pairs):
+    with contextlib.ExitStack() as stack:
+        for node, ms in pairs:
+            stack.enter_context(node.silent(netem=f"delay {ms}ms"))
+        yield
+
+
+def check_one_death(a, b):
+    time.sleep(15)
+    check("states and deaths", [(peer["state"], peer["downs"])
+                                for peer in (a.peer("b"), b.peer("a"))], [("up", 1)] * 2)
+
+
+def test_one_direction(a, b):
+    meet(a, b)
+    with delays((b, 1000)):
+        check_one_death(a, b)
+
+
+def test_both_directions(a, b):
+    meet(a, b)
+    with delays((a, 700), (b, 1500)):
+        check_one_death(a, b)
+
+
+def test_long_round_trip_after_a_long_outage(a, b):
+    """By then both nodes ask only once a second."""
+    meet(a, b)
+    for node in a, b:
+        firewall(node, "input", "udp dport 7694 drop")
+    with delays((a, 400), (b, 400)):
+        time.sleep(15)
+        for node in a, b:
+            inside(node, "nft", "flush ruleset")
+        check_one_death(a, b)
+
+
+if __name__ == "__main__":
+    sys.exit(main(globals()))
