@@ -24,7 +24,7 @@ import time
 import worker
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../selftests"))
 from manager import Manager             # noqa: E402
-from nodes import add_both, check, enter, run, run_tests, wait_for      # noqa: E402
+from nodes import add_both, check, enter, run, run_tests, sets_up, wait_for     # noqa: E402
 
 TIMES = int((sys.argv + [11])[1])
 PATIENCE_S = 10
@@ -209,14 +209,21 @@ def measure(name, a, b):
                   f"{ms[times // 2]:.3f} ms, maximum {ms[-1]:.3f} ms", flush=True)
 
 
+@sets_up
+def start_systemd(_a, _b):
+    """systemd has its own mounts, so it sees only the nodes that exist when it starts."""
+    global manager
+    manager = Manager()
+    manager.write("pg.service", UNIT + "/bin/sh /run/worker")
+
+
 random.seed(1)
-manager = Manager()
-manager.write("pg.service", UNIT + "/bin/sh /run/worker")
 listener = socket.create_server("/run/orders", family=socket.AF_UNIX)
 listener.settimeout(60)
 write(f"{TRACING}/trace_clock", "mono")
 write(f"{TRACING}/events/oom/mark_victim/enable", 1)
 # Nothing delays the look at the clock, and other programs run as usual.
 os.sched_setscheduler(0, os.SCHED_FIFO | os.SCHED_RESET_ON_FORK, os.sched_param(1))
-sys.exit(run_tests([(name, lambda a, b, name=name: measure(name, a, b)) for name in
-                    sys.argv[2:] or ("hb", "haproxy", "systemd", "keepalive", "zookeeper")]))
+names = sys.argv[2:] or ("hb", "haproxy", "systemd", "keepalive", "zookeeper")
+sys.exit(run_tests([start_systemd, *((name, lambda a, b, name=name: measure(name, a, b))
+                                     for name in names)]))
