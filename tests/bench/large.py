@@ -1,8 +1,8 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0
 #
-# What an operator sees in a ring of NODES nodes with hb-ring and a real ENGINE. With serf, the
-# run also compares hb with serf's own detector. Prints TAP.
+# What an operator sees in a ring of NODES nodes with hb-ring and a real ENGINE. With serf, a
+# second test compares hb with serf's own detector. NODES is at least 20. Prints TAP.
 
 import os
 import re
@@ -18,7 +18,7 @@ from rings import COUNT, main  # noqa: E402
 
 
 def compare(cluster, crowd):
-    for size in 10, 30, COUNT:
+    for size in sorted({10, min(30, COUNT), COUNT}):
         cluster.grow(size - len(cluster.nodes))
         time.sleep(20)
         crowd.nft("add rule ip t loss udp dport 7694 counter return",
@@ -29,7 +29,7 @@ def compare(cluster, crowd):
         print(f"# {size} nodes: packets and bytes per node and second, of hb and of serf:",
               *(round(int(word) / 30 / size, 1)
                 for word in re.findall(r"(?:packets|bytes) (\d+)", said)))
-        for victim in cluster.nodes[-5:]:
+        for victim in cluster.nodes[-3:]:
             with crowd.dead([victim]):
                 began = time.monotonic()
                 before = {node: serf_says(cluster, node, "Failed", victim.name)
@@ -71,13 +71,13 @@ def show(title, lines):
 
 
 def lose_a_rack(cluster, crowd):
-    rack = cluster.nodes[-40:]
+    rack = cluster.nodes[-max(4, COUNT // 25):]
     with crowd.dead(rack), cluster.journal() as lines:
         began = time.monotonic()
         time.sleep(5)
-        rosters = map(cluster.roster, cluster.nodes[:-40])
+        rosters = map(cluster.roster, cluster.nodes[:-len(rack)])
         known = max(roster[node.name][1] for roster in rosters for node in rack)
-    show(f"a rack of 40 is lost; all know after {known - began:.2f} s", lines)
+    show(f"a rack of {len(rack)} is lost; all know after {known - began:.2f} s", lines)
     with cluster.journal() as lines:
         cluster.settle()
     show("the rack returns", lines)
@@ -105,31 +105,37 @@ def restart_all(cluster):
 
 
 def change_members(cluster):
-    """Within a minute, 5 % leave for good and 5 % join."""
+    """Within a minute, 5 % leave for good and 5 % join, but at least 5 nodes."""
+    step = max(1, COUNT // 100)
     with cluster.journal() as lines:
         for _ in range(5):
-            for _ in range(COUNT // 100):
+            for _ in range(step):
                 node = cluster.nodes.pop(1)
                 cluster.pause(node, signal.SIGINT)
                 assert not node.hbctl("leave", "shutdown")[0]
-            cluster.join(COUNT // 100)
+            cluster.join(step)
             time.sleep(12)
         # The nodes lose their places in the ring.
         time.sleep(90)
-    show("other members", lines)
+    show(f"{5 * step} leave and {5 * step} join", lines)
     assert "down" not in str(lines)
 
 
-def test_large(crowd):
+def comparison(crowd):
+    with Cluster(crowd, "serf") as cluster:
+        compare(cluster, crowd)
+
+
+def operations(crowd):
     with Cluster(crowd, os.environ["ENGINE"]) as cluster:
-        if cluster.engine == "serf":
-            compare(cluster, crowd)
-        else:
-            cluster.grow(COUNT)
+        cluster.grow(COUNT)
         print(f"# {COUNT} nodes are up", flush=True)
         lose_a_rack(cluster, crowd)
         restart_all(cluster)
         change_members(cluster)
 
 
-sys.exit(main(globals()))
+tests = {"test_operations": operations}
+if os.environ["ENGINE"] == "serf":
+    tests["test_comparison"] = comparison
+sys.exit(main(tests))

@@ -36,7 +36,8 @@ class Cluster(contextlib.ExitStack):
     def __init__(self, crowd, engine, password=False):
         super().__init__()
         self.crowd, self.engine, self.nodes = crowd, engine, []
-        run("sh", "-ec", "rm -rf /etc/hb/*; mkdir -p /etc/hb /etc/serf\n" + blocks("rings")[0])
+        run("sh", "-ec", "rm -rf /etc/hb/*; mkdir -p /etc/hb /etc/serf\n" +
+            blocks("rings")[0].replace("10.0.0.1", crowd.address(crowd.joined + 1)))
         write("/etc/hb/hb.conf", read("/etc/hb/hb.conf").replace("serf", engine) +
               "Interval=300ms\nMultiplier=3\n")
         # Like the TLS key of etcd, this key belongs to another user.

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # A group of five or six nodes in each shape of partition. Every node holds a lease before.
-# The test checks who is told what, and that no lease returns. Its comments are the table in
-# Documentation/benchmarks/failover.rst.
+# The test checks who is told what, and that no lease returns. tests/bench turns its comments
+# into the table of partitions.
 
 import itertools
 import os
@@ -121,6 +121,7 @@ def partition(fleet, cut, *want):
     time.sleep(0.5)
     after = [news(node) for node in nodes]
     print_times(sum(during, []))
+    print("# during:", " | ".join(map(told, during)))
     print("# healed:", " | ".join(map(told, after)))
     check("events", tuple(map(told, during)), want)
     check("states", states, ["isolated" if "isolated" in text else "no-quorum" if "lost" in text
