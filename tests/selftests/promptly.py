@@ -188,10 +188,14 @@ def afresh(test, a, b):
     test(a, b)
 
 
-def main(functions, prepare=None):
-    """Run all functions whose names begin with test_."""
+def need_virtual_time():
     if not os.environ.get("HB_ICOUNT"):
         skip("this needs virtual time (tests/guest/run --icount)")
+
+
+def main(functions, prepare=None):
+    """Run all functions whose names begin with test_."""
+    need_virtual_time()
     gc.disable()        # A collection would count as the time of a request.
     return run_tests([(name[5:], functools.partial(afresh, test))
                       for name, test in functions.items() if name.startswith("test_")], prepare)

@@ -1,0 +1,45 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: GPL-2.0
+#
+# How soon hb-etcd acts, with a real etcd and the files of Documentation/election.rst. It reads
+# the key twice a second, but a takeover must not wait for that. Needs virtual time.
+
+import sys
+
+import groups
+from leaders import ETCD, cluster, etcdctl, holds
+from nodes import wait_for
+from pages import blocks
+from promptly import MS, PROGRAM, Event, Program, S, check_time, need_virtual_time, sleep
+
+KEY = "/app/leader"
+POLL = 500 * MS
+
+
+def test_a_lease_and_its_takeover(fleet):
+    """The cuts meet three phases of the polls, so no poll can pass for a prompt answer."""
+    _, conf, env, _ = blocks("election")
+    with cluster(fleet, conf, env) as start, Program(
+            "nsenter", f"--net=/run/netns/{fleet.nodes[2].space}",
+            "etcdctl", "--endpoints", ETCD, "watch", KEY) as watch:
+        for turn in range(3):
+            leader, other = fleet.nodes[turn % 2], fleet.nodes[1 - turn % 2]
+            unit = start(leader, "sleep", "1d", fenced=True)
+            groups.settle(fleet.nodes)
+            sleep(2 * S)
+            lease = Event(leader, "lease")
+            etcdctl(fleet, "put", KEY, leader.name)
+            lease.check(watch.says("PUT"), POLL + PROGRAM)
+            unit.ended = True
+            sleep(S + turn * POLL // 3)
+            takeover = Event(other, "takeover")
+            with fleet.cut_off(1 + turn % 2):
+                check_time("the key is gone", watch.says("DELETE", 10 * S) - takeover.time(),
+                           PROGRAM)
+            wait_for("the release", lambda node=leader: groups.group(node)["lease-state"] == "none")
+        assert not any(map(holds, fleet.nodes))
+
+
+if __name__ == "__main__":
+    need_virtual_time()
+    sys.exit(groups.main(3, globals()))
