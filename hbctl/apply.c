@@ -6,12 +6,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <arpa/inet.h>
 
 #include "cluster.h"
 #include "cmd.h"
 #include "fmt.h"
 #include "group.h"
+#include "source.h"
+#include "way.h"
 
 #define DEFAULT_FILE	"/etc/hb/hb.conf"
 
@@ -19,6 +20,8 @@
  * struct plan - the way from the present configuration to the file's
  * @cluster: the file
  * @self: this node in the file
+ * @networks: the module has the feature networks
+ * @net: the network of this machine, if it has
  * @node: this node as it is
  * @peers: its peers as they are
  * @node_set: whether the node changes
@@ -36,6 +39,8 @@
 struct plan {
 	struct hb_cluster cluster;
 	const struct hb_member *self;
+	bool networks;
+	struct hb_net net;
 	struct hb_list node;
 	struct hb_list peers;
 	bool node_set;
@@ -120,17 +125,19 @@ static int node_compare(struct hb *hb, struct plan *plan)
 	return code;
 }
 
-static bool is_path(const struct hb_rec *path, const struct hb_addr *addr,
-		    __u64 port)
+static bool is_path(const struct hb_rec *path, const struct hb_cfg *cfg,
+		    unsigned int i)
 {
-	unsigned int attr = addr->len == 4 ? HB_A_PATH_ADDR4 : HB_A_PATH_ADDR6;
-	const void *bytes;
-	size_t len;
+	struct hb_addr local = hb_addr_of(path, HB_A_PATH_LOCAL4,
+					  HB_A_PATH_LOCAL6);
+	const struct hb_addr *addr = &cfg->paths[i];
+	struct hb_addr to = hb_path_to(path);
 
-	bytes = hb_data(path, attr, &len);
-	return len == addr->len && !memcmp(bytes, addr->bytes, len) &&
-	       hb_uint(path, HB_A_PATH_IFINDEX) == addr->ifindex &&
-	       hb_uint(path, HB_A_PATH_PORT) == port;
+	return hb_addr_same(&to, addr) &&
+	       hb_addr_same(&local, &cfg->local[i]) &&
+	       (cfg->by_name ? !strcmp(to.dev, addr->dev) :
+			       to.ifindex == addr->ifindex) &&
+	       hb_uint(path, HB_A_PATH_PORT) == cfg->val[HB_WORD_PORT];
 }
 
 static bool has_paths(const struct hb_rec *peer, const struct hb_cfg *cfg)
@@ -140,8 +147,7 @@ static bool has_paths(const struct hb_rec *peer, const struct hb_cfg *cfg)
 
 	while ((path = hb_nested(peer, HB_A_PEER_PATH, path))) {
 		for (i = 0; i < cfg->n_paths; i++)
-			if (is_path(path, &cfg->paths[i],
-				    cfg->val[HB_WORD_PORT]))
+			if (is_path(path, cfg, i))
 				break;
 		if (i == cfg->n_paths)
 			return false;
@@ -153,12 +159,15 @@ static bool has_paths(const struct hb_rec *peer, const struct hb_cfg *cfg)
 static bool is_set(const struct hb_rec *peer, const struct hb_cfg *cfg,
 		   enum hb_word word)
 {
+	/* The kernel has to refuse this setting if it does not know it. */
+	if (word == HB_WORD_DEVICE_RETURN && !peer->tb[hb_cfg_attr(word)])
+		return !hb_cfg_has(cfg, word);
 	return !hb_cfg_attr(word) || !hb_cfg_has(cfg, word) ||
 	       hb_uint(peer, hb_cfg_attr(word)) == cfg->val[word];
 }
 
-/* A missing network card costs its own paths, but not the others. Without any
- * card, hb_cfg_devices() fails.
+/* The module 0.2.0 cannot wait for a device. A missing card then costs its own
+ * paths, but not the others. Without any card, hb_cfg_devices() fails.
  */
 static void use_present(struct hb_cfg *cfg)
 {
@@ -178,10 +187,18 @@ static int peer_cfg(const struct plan *plan, const struct hb_member *v,
 	int code;
 
 	hb_cluster_peer(&plan->cluster, plan->self, v, cfg);
-	use_present(cfg);
+	cfg->by_name = plan->networks;
+	if (plan->networks)
+		cfg->given |= 1ULL << HB_WORD_WAIT_DEV |
+			      1ULL << HB_WORD_DEVICE_RETURN;
+	else
+		use_present(cfg);
 	hb_place(plan->cluster.file, v->line, 0);
 	code = hb_cfg_devices(cfg);
 	hb_place(NULL, 0, 0);
+	if (plan->networks)
+		hb_source_choose(&plan->cluster, &plan->net, plan->self, v,
+				 cfg);
 	return code;
 }
 
@@ -325,6 +342,9 @@ static int plan_make(struct hb *hb, struct plan *plan)
 	size_t i, n = 0;
 	int code;
 
+	plan->networks = hb_has_networks(hb->conn);
+	if (plan->networks)
+		hb_net_read(&plan->net);
 	code = node_read(hb, &plan->node, NULL);
 	if (!code)
 		code = node_compare(hb, plan);
@@ -370,16 +390,18 @@ static void print_words(const struct change *change, const struct hb_cfg *cfg)
 	}
 }
 
-static void print_paths(const struct hb_cfg *cfg)
+/* The own address shows only in a change, where it can be the whole difference.
+ */
+static void print_paths(const struct hb_cfg *cfg, bool with_local)
 {
-	char text[INET6_ADDRSTRLEN];
-	const struct hb_addr *addr;
+	char text[HB_ADDR_SIZE];
+	unsigned int i;
 
-	for (addr = cfg->paths; addr < &cfg->paths[cfg->n_paths]; addr++)
-		printf(" addr %s%s%s",
-		       inet_ntop(addr->len == 4 ? AF_INET : AF_INET6,
-				 addr->bytes, text, sizeof(text)),
-		       *addr->dev ? "%" : "", addr->dev);
+	for (i = 0; i < cfg->n_paths; i++) {
+		printf(" addr %s", hb_addr_text(&cfg->paths[i], text));
+		if (with_local && cfg->local[i].len)
+			printf(" local %s", hb_addr_text(&cfg->local[i], text));
+	}
 }
 
 static void print_services(const struct plan *plan)
@@ -454,7 +476,7 @@ static void plan_print(const struct plan *plan)
 		if (change->from)
 			print_words(change, &cfg);
 		if (change->paths)
-			print_paths(&cfg);
+			print_paths(&cfg, change->from);
 		putchar('\n');
 	}
 	print_services(plan);
@@ -570,6 +592,7 @@ static int plan_send(struct hb *hb, const struct plan *plan)
 static void plan_free(struct plan *plan)
 {
 	free(plan->v);
+	hb_net_free(&plan->net);
 	hb_cluster_free(&plan->cluster);
 	hb_groups_free(&plan->groups);
 	hb_list_free(&plan->listed);
@@ -622,12 +645,61 @@ static int plan_read(struct hb *hb, struct plan *plan, const char *file)
 	return 0;
 }
 
-/* The exit code of apply --diff */
-int hb_apply_compare(struct hb *hb, const char *file)
+/* A node without peers needs no address. */
+static bool is_astray(const struct plan *plan, char *buf, size_t size)
+{
+	return plan->self && plan->n + plan->peers.n &&
+	       hb_self_is_astray(plan->self, &plan->peers, buf, size);
+}
+
+/* Name each missing device once. It may be a mistake in the file. */
+static void devices_warn(const struct plan *plan)
+{
+	const struct hb_cluster *cluster = &plan->cluster;
+	const char *seen[4 * HB_PATHS_MAX], *dev;
+	unsigned int n = 0, i, j;
+	const struct hb_member *v;
+	struct hb_contact at;
+
+	for (v = cluster->v; v < cluster->v + cluster->n; v++) {
+		at = hb_site_contact(cluster, plan->self, v);
+		for (i = 0; i < at.n && n < ARRAY_SIZE(seen); i++) {
+			dev = at.v[i].dev;
+			for (j = 0; j < n && strcmp(seen[j], dev); j++)
+				;
+			if (!*dev || j < n ||
+			    !hb_cluster_linked(cluster, plan->self, v))
+				continue;
+			seen[n++] = dev;
+			hb_place(cluster->file, at.v[i].line, 0);
+			if (!if_nametoindex(dev))
+				hb_warn_device(dev);
+		}
+	}
+	hb_place(NULL, 0, 0);
+}
+
+static void plan_warn(const struct plan *plan)
+{
+	char text[HB_FMT_SIZE];
+
+	if (plan->networks)
+		devices_warn(plan);
+	if (is_astray(plan, text, sizeof(text)))
+		hb_warn("%s; correct the Address, unless NAT translates it or it comes later",
+			text);
+}
+
+/* The exit code of apply --diff. @astray gets a sentence if this machine seems
+ * to lack the addresses of its node.
+ */
+int hb_apply_compare(struct hb *hb, const char *file, char *astray, size_t size)
 {
 	struct plan plan = { };
 	int code = plan_read(hb, &plan, file);
 
+	if (!is_astray(&plan, astray, size))
+		*astray = 0;
 	plan_free(&plan);
 	return code;
 }
@@ -657,6 +729,10 @@ int hb_apply(struct hb *hb, int argc, char **argv)
 		code = check_left(&plan) ?: plan_send(hb, &plan);
 	if (!code || code == HB_EXIT_FOUND)
 		plan_print(&plan);
+	if (!code && !(hb->opts.given & HB_OPT_DIFF))
+		plan_warn(&plan);
+	else if (plan.networks && (!code || code == HB_EXIT_FOUND))
+		devices_warn(&plan);
 	plan_free(&plan);
 	return code;
 }

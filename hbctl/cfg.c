@@ -6,6 +6,7 @@
 #include <stdint.h>
 #include <string.h>
 
+#include "address.h"
 #include "cfg.h"
 #include "cmd.h"
 #include "fmt.h"
@@ -116,6 +117,20 @@ static int parse_addr(struct hb_cfg *cfg, const struct word *word,
 			       HB_PATHS_MAX);
 	return parse_check(word, val,
 			   hb_parse_addr(val, &cfg->paths[cfg->n_paths++]));
+}
+
+/* It belongs to the addr before it, or else to the first one. */
+static int parse_local(struct hb_cfg *cfg, const struct word *word, char *val,
+		       __u64 *num)
+{
+	struct hb_addr *local = &cfg->local[cfg->n_paths - !!cfg->n_paths];
+
+	(void)num;
+	if (local->len)
+		return hb_fail(HB_EXIT_USAGE, "an addr has only one 'local'");
+	return parse_check(word, val, hb_parse_addr(val, local) ?:
+			   *local->dev ? "has a device; write it after addr" :
+					 NULL);
 }
 
 static int parse_external(struct hb_cfg *cfg, const struct word *word,
@@ -299,6 +314,9 @@ static const struct word words[] = {
 	[HB_WORD_RETURN_WITHIN] = { "return-within", "ReturnWithin",
 				    PEER_CMDS | FILE_CMDS, parse_time,
 				    HB_A_PEER_RETURN_WITHIN_US },
+	[HB_WORD_DEVICE_RETURN] = { "device-return", "DeviceReturn",
+				    PEER_CMDS | FILE_CMDS, parse_time,
+				    HB_A_PEER_DEVICE_RETURN_US },
 	[HB_WORD_AUTH] = { "auth", NULL, PEER_CMDS, parse_enum,
 			   HB_A_PEER_AUTH },
 	[HB_WORD_KEY_SLOT] = { "key-slot", NULL, KEY_CMDS, parse_number },
@@ -314,6 +332,8 @@ static const struct word words[] = {
 	[HB_WORD_ADDR] = { "addr", "Address", PATH_CMDS | HB_CFG_NODE,
 			   parse_addr },
 	[HB_WORD_DEV] = { "dev", NULL, PATH_CMDS, parse_dev },
+	[HB_WORD_LOCAL] = { "local", NULL, PATH_CMDS, parse_local },
+	[HB_WORD_WAIT_DEV] = { "wait-dev", NULL, PATH_CMDS },
 	[HB_WORD_KEY_FILE] = { "key-file", "Key", KEY_CMDS | HB_CFG_CLUSTER,
 			       parse_key },
 	[HB_WORD_WATCH] = { "watch", "Watch", HB_CFG_NODE, parse_watch },
@@ -363,6 +383,8 @@ __u64 hb_cfg_default(enum hb_word word)
 		return HB_DEFAULT_MULTIPLIER;
 	case HB_WORD_RETURN_WITHIN:
 		return HB_DEFAULT_RETURN_WITHIN_US;
+	case HB_WORD_DEVICE_RETURN:
+		return HB_DEFAULT_DEVICE_RETURN_US;
 	case HB_WORD_ACTION_LIMIT:
 		return HB_ACTION_LIMIT;
 	default:
@@ -396,6 +418,7 @@ static unsigned int word_find(enum hb_cfg_cmd cmd, const char *name)
 static bool word_repeats(enum hb_cfg_cmd cmd, enum hb_word word)
 {
 	return word == HB_WORD_ACTION || word == HB_WORD_EXTERNAL ||
+	       word == HB_WORD_LOCAL ||
 	       (word == HB_WORD_ADDR && cmd & (PEER_CMDS | HB_CFG_NODE)) ||
 	       (word == HB_WORD_KEY_FILE && cmd == HB_CFG_CLUSTER);
 }
@@ -457,11 +480,30 @@ int hb_cfg_devices(struct hb_cfg *cfg)
 		if (!path->dev[0])
 			continue;
 		path->ifindex = if_nametoindex(path->dev);
-		if (path->ifindex)
+		if (path->ifindex || hb_cfg_has(cfg, HB_WORD_WAIT_DEV))
 			continue;
 		hb_fmt_text(path->dev, text, sizeof(text));
-		return hb_fail(HB_EXIT_NOSUCH, "no such device '%s'", text);
+		return hb_fail(HB_EXIT_NOSUCH, "no such device '%s'%s", text,
+			       !hb_cfg_has(cfg, HB_WORD_ADDR) ? "" :
+			       "; add the word wait-dev if it comes later");
 	}
+	return 0;
+}
+
+static int locals_check(const struct hb_cfg *cfg)
+{
+	char text[HB_ADDR_SIZE];
+	unsigned int i;
+
+	if (hb_cfg_has(cfg, HB_WORD_LOCAL) && !cfg->n_paths)
+		return hb_fail(HB_EXIT_USAGE, "local needs an addr");
+	if (hb_cfg_has(cfg, HB_WORD_WAIT_DEV) && !cfg->n_paths)
+		return hb_fail(HB_EXIT_USAGE, "wait-dev needs an addr");
+	for (i = 0; i < cfg->n_paths; i++)
+		if (cfg->local[i].len && cfg->local[i].len != cfg->paths[i].len)
+			return hb_value_fail("local",
+					     hb_addr_text(&cfg->local[i], text),
+					     "is not of the same IP version as its addr");
 	return 0;
 }
 
@@ -533,10 +575,8 @@ int hb_cfg_value(struct hb_cfg *cfg, enum hb_cfg_cmd section,
 
 static void use_default(struct hb_cfg *cfg, enum hb_word word, __u64 val)
 {
-	if (hb_cfg_has(cfg, word))
-		return;
-	cfg->given |= 1ULL << word;
-	cfg->val[word] = val;
+	if (!hb_cfg_has(cfg, word))
+		hb_cfg_set(cfg, word, val);
 }
 
 void hb_cfg_use_profile(struct hb_cfg *cfg)
@@ -568,7 +608,7 @@ int hb_cfg_parse(struct hb_cfg *cfg, enum hb_cfg_cmd cmd, int argc,
 	    (hb_cfg_has(cfg, HB_WORD_DEV) || hb_cfg_has(cfg, HB_WORD_PORT)))
 		return hb_fail(HB_EXIT_USAGE, "%s needs an addr",
 			       hb_cfg_has(cfg, HB_WORD_DEV) ? "dev" : "port");
-	code = cfg_keys(cfg, cmd);
+	code = locals_check(cfg) ?: cfg_keys(cfg, cmd);
 	hb_cfg_use_profile(cfg);
 	return code ? code : hb_cfg_devices(cfg);
 }
@@ -604,12 +644,20 @@ void hb_cfg_put_node(const struct hb_cfg *cfg, struct hb_conn *conn)
 void hb_cfg_put_path(const struct hb_cfg *cfg, const struct hb_addr *path,
 		     struct hb_conn *conn)
 {
+	const struct hb_addr *local = &cfg->local[path - cfg->paths];
+
 	hb_put_data(conn, path->len == 4 ? HB_A_PATH_ADDR4 : HB_A_PATH_ADDR6,
 		    path->bytes, path->len);
 	if (hb_cfg_has(cfg, HB_WORD_PORT))
 		hb_put_uint(conn, HB_A_PATH_PORT, cfg->val[HB_WORD_PORT]);
-	if (path->ifindex)
+	if (cfg->by_name && *path->dev)
+		hb_put_str(conn, HB_A_PATH_IFNAME, path->dev);
+	else if (path->ifindex)
 		hb_put_uint(conn, HB_A_PATH_IFINDEX, path->ifindex);
+	if (local->len)
+		hb_put_data(conn, local->len == 4 ? HB_A_PATH_LOCAL4 :
+						    HB_A_PATH_LOCAL6,
+			    local->bytes, local->len);
 }
 
 void hb_cfg_put_peer(const struct hb_cfg *cfg, struct hb_conn *conn)

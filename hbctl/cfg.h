@@ -38,6 +38,7 @@ enum hb_word {
 	HB_WORD_CEILING,
 	HB_WORD_HOLD_UP,
 	HB_WORD_RETURN_WITHIN,
+	HB_WORD_DEVICE_RETURN,
 	HB_WORD_AUTH,
 	HB_WORD_KEY_SLOT,
 	HB_WORD_KEY_SEND,
@@ -60,6 +61,8 @@ enum hb_word {
 	HB_WORD_NAME = HB_WORD_INTEGERS,
 	HB_WORD_ADDR,
 	HB_WORD_DEV,
+	HB_WORD_LOCAL,
+	HB_WORD_WAIT_DEV,
 	HB_WORD_KEY_FILE,
 	HB_WORD_WATCH,
 	HB_WORD_ACTION,
@@ -81,6 +84,8 @@ enum hb_word {
  * @target: cgroup or watchdog of a fence, or the word after an engine
  * @paths: addresses with their devices
  * @n_paths: number of @paths
+ * @local: for each of @paths the address to send from, or an empty one
+ * @by_name: the kernel gets the names of devices, and not their numbers
  * @site: where the node is
  * @external: its addresses for the nodes outside of this site
  * @n_external: number of @external
@@ -100,6 +105,8 @@ struct hb_cfg {
 	const char *target;
 	struct hb_addr paths[HB_PATHS_MAX];
 	unsigned int n_paths;
+	struct hb_addr local[HB_PATHS_MAX];
+	bool by_name;
 	const char *site;
 	struct hb_addr external[HB_PATHS_MAX];
 	unsigned int n_external;
@@ -113,6 +120,12 @@ struct hb_cfg {
 static inline bool hb_cfg_has(const struct hb_cfg *cfg, enum hb_word word)
 {
 	return cfg->given & 1ULL << word;
+}
+
+static inline void hb_cfg_set(struct hb_cfg *cfg, enum hb_word word, __u64 val)
+{
+	cfg->given |= 1ULL << word;
+	cfg->val[word] = val;
 }
 
 /* Functions that return int return an exit code, and print what is wrong. */
@@ -129,7 +142,9 @@ void hb_cfg_profile(unsigned int profile, unsigned int *interval_us,
 		    unsigned int *multiplier);
 /* Give unset words the values of the profile. */
 void hb_cfg_use_profile(struct hb_cfg *cfg);
-/* Find the devices of the paths in this network namespace. */
+/* Find the devices of the paths in this network namespace. One may be missing
+ * only with the word wait-dev.
+ */
 int hb_cfg_devices(struct hb_cfg *cfg);
 /* Attribute of a peer that a word sets, or 0 */
 unsigned int hb_cfg_attr(enum hb_word word);
@@ -142,5 +157,11 @@ void hb_cfg_put_node(const struct hb_cfg *cfg, struct hb_conn *conn);
 void hb_cfg_put_peer(const struct hb_cfg *cfg, struct hb_conn *conn);
 void hb_cfg_put_path(const struct hb_cfg *cfg, const struct hb_addr *path,
 		     struct hb_conn *conn);
+
+/* feature.c. These send a request, so call them before hb_request(). */
+bool hb_has_networks(struct hb_conn *conn);
+void hb_cfg_fit(struct hb_cfg *cfg, struct hb_conn *conn);
+/* Say that the paths over this device have to wait for it. */
+void hb_warn_device(const char *dev);
 
 #endif

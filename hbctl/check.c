@@ -4,13 +4,13 @@
  */
 #include <stdio.h>
 
-#include "cmd.h"
-#include "fmt.h"
+#include "advice.h"
 #include "group.h"
 #include "parse.h"
 
 /* More would not fit into the buffers of some monitoring systems. */
 #define NAMES_MAX	10
+#define ADVICE_MAX	3
 
 enum status {
 	STATUS_OK,
@@ -125,7 +125,42 @@ static int services_pick(struct hb *hb, int argc, char **argv,
 	return code;
 }
 
-static enum status report(struct hb_rec *const *peers, size_t n,
+static bool has_warning(const struct hb_exam *exam)
+{
+	size_t i;
+
+	for (i = 0; i < exam->n; i++)
+		if (exam->v[i].grade == HB_GRADE_WARNING)
+			return true;
+	return false;
+}
+
+/* Warnings come first, because nothing else in the line shows them. */
+static void advice_print(const struct hb_exam *exam)
+{
+	char subject[HB_ADVICE_SIZE], text[2 * HB_ADVICE_SIZE + 2], *bar;
+	unsigned int printed = 0, grade;
+	size_t i;
+
+	for (grade = HB_GRADE_WARNING; grade >= HB_GRADE_CAUSE; grade--) {
+		for (i = 0; i < exam->n; i++) {
+			if (exam->v[i].grade != grade || ++printed > ADVICE_MAX)
+				continue;
+			hb_advice_subject(&exam->v[i], subject,
+					  sizeof(subject));
+			snprintf(text, sizeof(text), "%s: %s", subject,
+				 exam->v[i].text);
+			/* A bar would begin the performance data. */
+			while ((bar = strchr(text, '|')))
+				*bar = '?';
+			printf(". %s", text);
+		}
+	}
+	if (printed > ADVICE_MAX)
+		printf(". 'hbctl' explains %u more", printed - ADVICE_MAX);
+}
+
+static enum status report(struct hb *hb, struct hb_rec *const *peers, size_t n,
 			  struct hb_rec *const *services, size_t broken,
 			  const struct hb_groups *groups)
 {
@@ -133,8 +168,10 @@ static enum status report(struct hb_rec *const *peers, size_t n,
 		peers[0]->set->attrs[HB_A_PEER_STATE].names;
 	size_t counts[HB_STATE_ADMIN_DOWN + 1] = { }, i;
 	enum status status, worst = STATUS_OK;
+	struct hb_exam exam;
 	__u64 state;
 
+	hb_examine(hb, peers, n, &exam);
 	for (i = 0; i < n; i++) {
 		state = hb_uint(peers[i], HB_A_PEER_STATE);
 		if (state < ARRAY_SIZE(counts))
@@ -145,7 +182,8 @@ static enum status report(struct hb_rec *const *peers, size_t n,
 	for (i = 0; i < broken && worst != STATUS_CRITICAL; i++)
 		worst = hb_service_is_down(services[i]) ? STATUS_CRITICAL :
 							  STATUS_WARNING;
-	if (worst == STATUS_OK && hb_groups_complain(groups, NULL, NULL))
+	if (worst == STATUS_OK &&
+	    (has_warning(&exam) || hb_groups_complain(groups, NULL, NULL)))
 		worst = STATUS_WARNING;
 	printf("HB %s - %zu of %zu peers up", words[worst], counts[HB_STATE_UP],
 	       n);
@@ -155,7 +193,9 @@ static enum status report(struct hb_rec *const *peers, size_t n,
 		hb_service_print(services[i]);
 	}
 	hb_groups_complain(groups, "; ", "");
+	advice_print(&exam);
 	counts_print(states, counts);
+	hb_exam_free(&exam);
 	return worst;
 }
 
@@ -171,7 +211,7 @@ int hb_check(struct hb *hb, int argc, char **argv)
 	if (!hb_peers_pick(hb, "check", argc, argv, &peers, &n) &&
 	    !services_pick(hb, argc, argv, &services, &broken) &&
 	    (argc || !hb_groups_read(hb, "check", &groups)))
-		status = report(peers.v, n, services.v, broken, &groups);
+		status = report(hb, peers.v, n, services.v, broken, &groups);
 	hb_groups_free(&groups);
 	hb_list_free(&services);
 	hb_list_free(&peers);

@@ -158,7 +158,8 @@ const char *hb_address_refuse(const struct hb_addr *addr)
 	       "is link-local, and needs a device, as in fe80::1%eth0" : NULL;
 }
 
-/* Whether it is unique depends on the ports, which can follow in later lines. */
+/* Whether it is unique depends on the ports, which can follow in later lines.
+ */
 static int address_take(struct hb_addr *addr, const struct hb_conf *conf)
 {
 	const char *why = hb_address_refuse(addr);
@@ -516,10 +517,25 @@ static void set_bounds(struct hb_cfg *cfg)
 		*ceiling = *floor;
 }
 
-static void set_word(struct hb_cfg *cfg, enum hb_word word, __u64 val)
+static bool is_given(const struct hb_cluster *cluster,
+		     const struct hb_member *v, enum hb_word word)
 {
-	cfg->given |= 1ULL << word;
-	cfg->val[word] = val;
+	return hb_cfg_has(&v->cfg, word) || hb_cfg_has(&cluster->cfg, word);
+}
+
+/* An explicit ReturnWithin counts for a device too. The word stays unset unless
+ * the file has it, because it needs a feature of the module.
+ */
+static void set_device_return(const struct hb_cluster *cluster,
+			      const struct hb_member *v, struct hb_cfg *cfg)
+{
+	enum hb_word word = HB_WORD_DEVICE_RETURN;
+
+	cfg->val[word] = hb_cluster_value(cluster, v, word);
+	if (is_given(cluster, v, word))
+		hb_cfg_set(cfg, word, cfg->val[word]);
+	else if (is_given(cluster, v, HB_WORD_RETURN_WITHIN))
+		cfg->val[word] = cfg->val[HB_WORD_RETURN_WITHIN];
 }
 
 void hb_cluster_peer(const struct hb_cluster *cluster,
@@ -537,14 +553,16 @@ void hb_cluster_peer(const struct hb_cluster *cluster,
 	cfg->given = 0;
 	memcpy(cfg->paths, at.v, at.n * sizeof(*at.v));
 	cfg->n_paths = at.n;
-	set_word(cfg, HB_WORD_PORT, at.port);
+	hb_cfg_set(cfg, HB_WORD_PORT, at.port);
 	for (i = 0; i < ARRAY_SIZE(own); i++)
-		set_word(cfg, own[i], hb_cluster_value(cluster, other, own[i]));
+		hb_cfg_set(cfg, own[i],
+			   hb_cluster_value(cluster, other, own[i]));
 	for (i = 0; i < ARRAY_SIZE(timing); i++)
-		set_word(cfg, timing[i],
-			 hb_cluster_value(cluster, pair, timing[i]));
-	set_word(cfg, HB_WORD_AUTH, HB_AUTH_NODE_KEY);
+		hb_cfg_set(cfg, timing[i],
+			   hb_cluster_value(cluster, pair, timing[i]));
+	hb_cfg_set(cfg, HB_WORD_AUTH, HB_AUTH_NODE_KEY);
 	/* The file names only peers that it wants to be enabled. */
-	set_word(cfg, HB_WORD_DISABLED, 1);
+	hb_cfg_set(cfg, HB_WORD_DISABLED, 1);
+	set_device_return(cluster, other, cfg);
 	set_bounds(cfg);
 }

@@ -80,8 +80,8 @@ const struct hb_member *hb_cluster_find(const struct hb_cluster *cluster,
  * the file does not tell.
  */
 const struct hb_member *hb_cluster_self(const struct hb_cluster *cluster);
-/* The only node that a host name stands for, or NULL. If the name is not exactly
- * the node's, the node must have the address @addr.
+/* The only node that a host name stands for, or NULL. If the name is not
+ * exactly the node's, the node must have the address @addr.
  */
 const struct hb_member *hb_cluster_host(const struct hb_cluster *cluster,
 					const char *host,
@@ -108,8 +108,8 @@ struct hb_contact {
 struct hb_contact hb_site_contact(const struct hb_cluster *cluster,
 				  const struct hb_member *from,
 				  const struct hb_member *to);
-/* An address and a port must lead to one node. Compares @v with the nodes before
- * it. Returns an exit code, and prints what is wrong.
+/* An address and a port must lead to one node. Compares @v with the nodes
+ * before it. Returns an exit code, and prints what is wrong.
  */
 int hb_site_check(const struct hb_cluster *cluster, const struct hb_member *v);
 

@@ -135,8 +135,8 @@ __u64 hb_peer_interval_ns(const struct hb_rec *peer);
 void hb_peers_print(struct hb *hb, const char *key,
 		    const struct hb_peers *peers);
 void hb_peers_free(struct hb_peers *peers);
-int hb_apply_compare(struct hb *hb, const char *file);
-bool hb_path_advice(const struct hb_rec *path, char *buf, size_t size);
+int hb_apply_compare(struct hb *hb, const char *file, char *astray,
+		     size_t size);
 void hb_paths_explain(struct hb *hb, const struct hb_list *peers);
 int hb_service_word(const char *word, __u64 *state);
 int hb_service_user(const char *word, __u64 *number);

@@ -3,7 +3,6 @@
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
-#include <arpa/inet.h>
 #include <netinet/in.h>
 
 #include "cfg.h"
@@ -11,6 +10,7 @@
 #include "fmt.h"
 #include "group.h"
 #include "reach.h"
+#include "way.h"
 
 /* A time in the largest unit that expresses it exactly */
 static void print_time(__u64 us)
@@ -44,8 +44,6 @@ static void print_word(enum hb_word word, __u64 val)
 	const struct hb_attr *attr = &set->attrs[hb_cfg_attr(word)];
 	char text[HB_FMT_SIZE];
 
-	if (val == hb_cfg_default(word))
-		return;
 	printf("%s=", hb_cfg_key_name(word));
 	if (attr->kind == HB_KIND_US) {
 		print_time(val);
@@ -66,6 +64,30 @@ static bool is_common(const struct hb_list *peers, enum hb_word word)
 	return peers->n;
 }
 
+/* Without DeviceReturn, an explicit ReturnWithin counts for a device too. */
+static bool is_default(const struct hb_rec *peer, enum hb_word word)
+{
+	__u64 val = word_of(peer, word);
+
+	if (word != HB_WORD_DEVICE_RETURN)
+		return val == hb_cfg_default(word);
+	if (!peer->tb[hb_cfg_attr(word)])
+		return true;
+	if (word_of(peer, HB_WORD_RETURN_WITHIN) == HB_DEFAULT_RETURN_WITHIN_US)
+		return val == hb_cfg_default(word);
+	return val == word_of(peer, HB_WORD_RETURN_WITHIN);
+}
+
+static bool is_default_for_all(const struct hb_list *peers, enum hb_word word)
+{
+	size_t i;
+
+	for (i = 0; i < peers->n; i++)
+		if (!is_default(peers->v[i], word))
+			return false;
+	return true;
+}
+
 /* Settings that all peers share belong to the cluster, the others to a node. */
 static void print_words(const struct hb_list *peers, const struct hb_rec *peer)
 {
@@ -74,65 +96,105 @@ static void print_words(const struct hb_list *peers, const struct hb_rec *peer)
 
 	for (word = 0; word < HB_WORD_INTEGERS && first; word++) {
 		if (!hb_cfg_key_name(word) ||
-		    (word != HB_WORD_PORT && !hb_cfg_attr(word)))
+		    (word != HB_WORD_PORT && !hb_cfg_attr(word)) ||
+		    is_common(peers, word) != !peer)
 			continue;
-		if (is_common(peers, word) == !peer)
+		if (peer ? !is_default(peer, word) :
+			   !is_default_for_all(peers, word))
 			print_word(word, word_of(peer ? peer : first, word));
 	}
 }
 
-/* The address that a path uses at this end. Other nodes need a device for a
- * link-local address: theirs probably has the same name.
- */
-static void own_address(const struct hb_rec *path, char *buf, size_t size)
+/* The address that routing chooses at this end of a path */
+static struct hb_addr routed_address(const struct hb_rec *path)
 {
+	struct hb_addr own = { };
 	struct sockaddr_in6 sa;
 	int fd = hb_reach_connect(path, &sa);
-	size_t len;
 
-	*buf = 0;
 	if (fd < 0)
-		return;
-	inet_ntop(sa.sin6_family,
-		  sa.sin6_family == AF_INET ?
-			  (void *)&((struct sockaddr_in *)&sa)->sin_addr :
-			  (void *)&sa.sin6_addr,
-		  buf, size);
+		return own;
 	close(fd);
-	if (sa.sin6_family == AF_INET6 &&
-	    IN6_IS_ADDR_LINKLOCAL(&sa.sin6_addr)) {
-		len = strlen(buf);
-		buf[len++] = '%';
-		hb_fmt_attr(path, HB_A_PATH_IFINDEX, buf + len, size - len);
-	}
+	own.len = sa.sin6_family == AF_INET ? 4 : 16;
+	memcpy(own.bytes, own.len == 4 ?
+			  (void *)&((struct sockaddr_in *)&sa)->sin_addr :
+			  (void *)&sa.sin6_addr, own.len);
+	return own;
 }
 
-static void print_self(const struct hb_rec *node, const struct hb_list *peers)
+/* Other nodes need a device for a link-local address: theirs probably has the
+ * same name.
+ */
+static struct hb_addr own_address(const struct hb_rec *path, bool routed)
 {
-	char text[HB_PATHS_MAX][HB_FMT_SIZE];
-	__u64 port = hb_uint(node, HB_A_NODE_PORT);
+	struct hb_addr own = routed ? routed_address(path) :
+		hb_addr_of(path, HB_A_PATH_LOCAL4, HB_A_PATH_LOCAL6);
+	struct hb_addr to = hb_path_to(path);
+
+	if (hb_addr_is_link_local(&own)) {
+		if (!*to.dev)
+			if_indextoname(to.ifindex, to.dev);
+		memcpy(own.dev, to.dev, sizeof(own.dev));
+	}
+	return own;
+}
+
+/* Returns how many there are. */
+static unsigned int print_own(const struct hb_list *peers, bool routed)
+{
+	char text[HB_PATHS_MAX][HB_ADDR_SIZE];
 	const struct hb_rec *path = NULL;
 	unsigned int n = 0, j;
+	struct hb_addr own;
 	size_t i;
 
-	hb_fmt_attr(node, HB_A_NODE_NAME, text[0], sizeof(text[0]));
-	printf("\n[Node %s]\n", text[0]);
-	if (port != (is_common(peers, HB_WORD_PORT) ?
-		     word_of(peers->v[0], HB_WORD_PORT) : HB_DEFAULT_PORT))
-		printf("Port=%llu\n", port);
 	for (i = 0; i < peers->n; i++) {
 		while ((path = hb_nested(peers->v[i], HB_A_PEER_PATH, path))) {
 			if (n == HB_PATHS_MAX)
-				return;
-			own_address(path, text[n], sizeof(text[n]));
+				return n;
+			own = own_address(path, routed);
+			hb_addr_text(&own, text[n]);
 			for (j = 0; strcmp(text[j], text[n]); j++)
 				;
 			if (j == n && *text[n])
 				printf("Address=%s\n", text[n++]);
 		}
 	}
-	if (!n)
-		puts("# Address= is unknown, because there is no peer.");
+	return n;
+}
+
+/* The local addresses of the paths are those of the last cluster file. */
+static void print_self(const struct hb_rec *node, const struct hb_list *peers)
+{
+	__u64 port = hb_uint(node, HB_A_NODE_PORT);
+	char text[HB_FMT_SIZE];
+
+	hb_fmt_attr(node, HB_A_NODE_NAME, text, sizeof(text));
+	printf("\n[Node %s]\n", text);
+	if (port != (is_common(peers, HB_WORD_PORT) ?
+		     word_of(peers->v[0], HB_WORD_PORT) : HB_DEFAULT_PORT))
+		printf("Port=%llu\n", port);
+	if (!print_own(peers, false) && !print_own(peers, true))
+		printf("# Address= is unknown, because there is no %s.\n",
+		       peers->n ? "route" : "peer");
+}
+
+/* A node has one port, and each address once with or without a device. */
+static bool fits_file(const struct hb_rec *path)
+{
+	struct hb_addr to = hb_path_to(path), its;
+	__u64 port = word_of(path->parent, HB_WORD_PORT);
+	const struct hb_rec *peer = path->parent, *other = NULL;
+
+	while ((other = hb_nested(peer, HB_A_PEER_PATH, other)) != path) {
+		its = hb_path_to(other);
+		if (hb_addr_same(&to, &its) &&
+		    hb_uint(other, HB_A_PATH_PORT) == port &&
+		    (!(to.ifindex || *to.dev) || !(its.ifindex || *its.dev) ||
+		     (*to.dev && !strcmp(to.dev, its.dev))))
+			return false;
+	}
+	return hb_uint(path, HB_A_PATH_PORT) == port;
 }
 
 static void print_peer(const struct hb_rec *peer, const struct hb_list *peers)
@@ -146,7 +208,11 @@ static void print_peer(const struct hb_rec *peer, const struct hb_list *peers)
 		puts("# This peer does not use the key of the node.");
 	while ((path = hb_nested(peer, HB_A_PEER_PATH, path))) {
 		hb_fmt_path(path, text, sizeof(text));
-		printf("Address=%s\n", text);
+		if (fits_file(path))
+			printf("Address=%s\n", text);
+		else
+			printf("# The file has no form for %s port %llu.\n",
+			       text, hb_uint(path, HB_A_PATH_PORT));
 	}
 	print_words(peers, peer);
 }

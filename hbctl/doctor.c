@@ -2,6 +2,7 @@
 /* Find what delays heartbeats, hides failures or loses the configuration on
  * this machine, and name a remedy.
  */
+#include <ctype.h>
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -15,8 +16,8 @@
 #include <sys/socket.h>
 #include <sys/utsname.h>
 
-#include "cmd.h"
-#include "fmt.h"
+#include "advice.h"
+#include "devices.h"
 #include "parse.h"
 #include "reach.h"
 
@@ -32,10 +33,14 @@
  * struct finding - what a check says
  * @problem: what is wrong; empty if the check found nothing
  * @remedy: what to do about it
+ * @cause: the word of its advice, or NULL
+ * @note: it is information, and no problem
  */
 struct finding {
-	char problem[400];
-	char remedy[400];
+	char problem[2 * HB_ADVICE_SIZE];
+	char remedy[HB_ADVICE_SIZE];
+	const char *cause;
+	bool note;
 };
 
 static void __printf(2, 3) problem(struct finding *f, const char *fmt, ...)
@@ -310,20 +315,25 @@ static const struct {
 	{ "threads", check_threads },
 };
 
-/* Returns how many problems there are: none or one. */
+/* Returns how many problems there are: none or one. Programs count the entries
+ * of the JSON, so notes are only in the text.
+ */
 static unsigned int finding_print(struct hb_out *out, const char *name,
 				  const struct finding *f)
 {
-	if (!*f->problem)
+	if (!*f->problem || (f->note && out->json))
 		return 0;
 	if (!out->json) {
-		printf("%s\n    %s\n", f->problem, f->remedy);
-		return 1;
+		printf("%s%s\n    %s\n", f->note ? "Note: " : "", f->problem,
+		       f->remedy);
+		return !f->note;
 	}
 	hb_out_obj(out, NULL);
 	hb_out_str(out, "check", NULL, name);
 	hb_out_str(out, "problem", NULL, f->problem);
 	hb_out_str(out, "remedy", NULL, f->remedy);
+	if (f->cause)
+		hb_out_str(out, "cause", NULL, f->cause);
 	hb_out_obj_end(out);
 	return 1;
 }
@@ -351,15 +361,29 @@ static void check_port(struct finding *f, const struct hb_rec *node)
 	close(fd);
 }
 
+/* Other causes look like a firewall too, such as reverse path filtering. */
+static bool is_explained(const struct hb_exam *exam, const struct hb_rec *path)
+{
+	size_t i;
+
+	for (i = 0; i < exam->n; i++)
+		if (exam->v[i].path == path &&
+		    (!strcmp(exam->v[i].cause, "rp-filter") ||
+		     !strcmp(exam->v[i].cause, "shared")))
+			return true;
+	return false;
+}
+
 static const char *check_paths(struct finding *f, const struct hb_rec *node,
-			       const struct hb_list *peers)
+			       const struct hb_list *peers,
+			       const struct hb_exam *exam)
 {
 	unsigned int port = hb_uint(node, HB_A_NODE_PORT);
 	const struct hb_rec *path;
 	enum hb_reach found = hb_reach_examine(peers, port, &path);
 	char peer[HB_FMT_SIZE];
 
-	if (!found)
+	if (!found || (found == HB_REACH_DROPS_RX && is_explained(exam, path)))
 		return NULL;
 	hb_fmt_attr(path->parent, HB_A_PEER_NAME, peer, sizeof(peer));
 	if (found == HB_REACH_SHORT_MTU) {
@@ -382,12 +406,18 @@ static const char *check_paths(struct finding *f, const struct hb_rec *node,
 /* Only root can read the key. */
 static unsigned int examine_file(struct hb *hb)
 {
-	struct finding f = { };
+	struct finding f = { }, address = { };
+	char astray[HB_FMT_SIZE];
 	int code;
 
 	if (geteuid() || access(CONFIG, F_OK))
 		return 0;
-	code = hb_apply_compare(hb, CONFIG);
+	code = hb_apply_compare(hb, CONFIG, astray, sizeof(astray));
+	if (*astray) {
+		problem(&address, "No peer is up. In %s, %s.", CONFIG, astray);
+		remedy(&address,
+		       "Correct the address on this machine or in the file, unless NAT translates it.");
+	}
 	if (code == HB_EXIT_FOUND) {
 		problem(&f, "This node does not do what %s says.", CONFIG);
 		remedy(&f,
@@ -397,32 +427,83 @@ static unsigned int examine_file(struct hb *hb)
 			CONFIG);
 		remedy(&f, "'hbctl apply --diff' names the mistake.");
 	}
-	return finding_print(&hb->out, "file", &f);
+	return finding_print(&hb->out, "file", &f) +
+	       finding_print(&hb->out, "address", &address);
 }
 
-static unsigned int examine_peer(struct hb_out *out, const struct hb_rec *peer)
+/* The same words as hbctl prints */
+static unsigned int advice_print(struct hb_out *out,
+				 const struct hb_advice *advice)
 {
-	char name[HB_FMT_SIZE], addr[HB_FMT_SIZE];
-	const struct hb_rec *path = NULL;
-	unsigned int n = 0;
-	struct finding f;
+	struct finding f = {
+		.cause = advice->cause, .note = advice->grade == HB_GRADE_NOTE,
+	};
+	const char *rest = strstr(advice->text, "; ") ?: "; ";
+	char name[HB_ADVICE_SIZE], addr[HB_FMT_SIZE];
 
-	hb_fmt_attr(peer, HB_A_PEER_NAME, name, sizeof(name));
-	while ((path = hb_nested(peer, HB_A_PEER_PATH, path))) {
-		if (!hb_path_advice(path, f.remedy, sizeof(f.remedy)))
-			continue;
-		hb_fmt_path(path, addr, sizeof(addr));
+	if (advice->path && hb_path_has_failed(advice->path) &&
+	    advice->grade != HB_GRADE_WARNING && strcmp(f.cause, "refused")) {
+		hb_fmt_attr(advice->peer, HB_A_PEER_NAME, name, sizeof(name));
+		hb_fmt_path(advice->path, addr, sizeof(addr));
 		problem(&f, "Node %s is not up at %s.", name, addr);
-		n += finding_print(out, "peer", &f);
+		remedy(&f, "%s", advice->text);
+		return finding_print(out, strcmp(f.cause, "firewall") ?
+					  "peer" : "firewall", &f);
 	}
-	return n;
+	problem(&f, "Node %s: %.*s.",
+		hb_advice_subject(advice, name, sizeof(name)),
+		(int)(strlen(advice->text) - (rest[2] ? strlen(rest) : 0)),
+		advice->text);
+	remedy(&f, "%s.", rest + 2);
+	*f.remedy = toupper((unsigned char)*f.remedy);
+	return finding_print(out, "network", &f);
+}
+
+/**
+ * struct tally - where the findings about devices go
+ * @out: the output
+ * @n: number of problems
+ */
+struct tally {
+	struct hb_out *out;
+	unsigned int n;
+};
+
+static void device_say(void *arg, const char *check, bool note,
+		       const char *what, const char *how)
+{
+	struct finding f = { .note = note };
+	struct tally *tally = arg;
+
+	problem(&f, "%s", what);
+	remedy(&f, "%s", how);
+	tally->n += finding_print(tally->out, check, &f);
+}
+
+static unsigned int examine_peers(struct hb *hb, const struct hb_rec *node,
+				  const struct hb_list *peers)
+{
+	struct tally tally = { &hb->out };
+	struct finding f = { };
+	struct hb_exam exam;
+	const char *name;
+	size_t i;
+
+	hb_examine(hb, peers->v, peers->n, &exam);
+	name = check_paths(&f, node, peers, &exam);
+	tally.n = finding_print(&hb->out, name, &f);
+	tally.n += examine_file(hb);
+	for (i = 0; i < exam.n; i++)
+		tally.n += advice_print(&hb->out, &exam.v[i]);
+	hb_devices_check(&exam.net, peers, device_say, &tally);
+	hb_exam_free(&exam);
+	return tally.n;
 }
 
 static int examine_node(struct hb *hb, struct hb_peers *peers, unsigned int *n)
 {
 	struct hb_list node = { };
 	struct finding f = { };
-	const char *name;
 	int code;
 
 	if (access("/sys/module/hb", F_OK))
@@ -433,10 +514,7 @@ static int examine_node(struct hb *hb, struct hb_peers *peers, unsigned int *n)
 	if (!code) {
 		check_port(&f, node.v[0]);
 		*n += finding_print(&hb->out, "port", &f);
-		f = (struct finding){ };
-		name = check_paths(&f, node.v[0], &peers->list);
-		*n += finding_print(&hb->out, name, &f);
-		*n += examine_file(hb);
+		*n += examine_peers(hb, node.v[0], &peers->list);
 	}
 	hb_list_free(&node);
 	return code;
@@ -458,8 +536,6 @@ static int examine(struct hb *hb)
 		n += finding_print(&hb->out, checks[i].name, &f);
 	}
 	code = examine_node(hb, &peers, &n);
-	for (i = 0; i < peers.list.n; i++)
-		n += examine_peer(&hb->out, peers.list.v[i]);
 	hb_out_array_end(&hb->out);
 	if (!n && !code && !hb->out.json)
 		puts(geteuid() ? "No problem found, but root can check more." :

@@ -250,12 +250,14 @@ void hb_fmt_path(const struct hb_rec *path, char *buf, size_t size)
 	unsigned int addr4 = event ? HB_A_EVENT_ADDR4 : HB_A_PATH_ADDR4;
 	unsigned int addr6 = event ? HB_A_EVENT_ADDR6 : HB_A_PATH_ADDR6;
 	unsigned int dev = event ? HB_A_EVENT_IFINDEX : HB_A_PATH_IFINDEX;
+	unsigned int name = event ? HB_A_EVENT_IFNAME : HB_A_PATH_IFNAME;
 	size_t len;
 
 	hb_fmt_attr(path, path->tb[addr6] ? addr6 : addr4, buf, size);
 	len = strlen(buf);
-	if (len && hb_uint(path, dev)) {
+	if (len && (hb_uint(path, dev) || *hb_str(path, name))) {
 		buf[len++] = '%';
-		hb_fmt_attr(path, dev, buf + len, size - len);
+		hb_fmt_attr(path, *hb_str(path, name) ? name : dev, buf + len,
+			    size - len);
 	}
 }

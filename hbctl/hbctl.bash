@@ -71,7 +71,7 @@ _hbctl_value()
 	user)
 		mapfile -t COMPREPLY < <(compgen -u -- "$cur")
 		;;
-	name | addr | port | interval | multiplier | floor | ceiling | hold-up | return-within | for | within | unit | mistakes | since | \
+	name | addr | local | device-return | port | interval | multiplier | floor | ceiling | hold-up | return-within | for | within | unit | mistakes | since | \
 		--since | --count | --duration | --rcvbuf | --exec | --timeout) ;;
 	*)
 		return 1
@@ -82,8 +82,8 @@ _hbctl_value()
 _hbctl_words()
 {
 	local keys="key-file key-slot key-send"
-	local peer="addr dev port profile interval multiplier"
-	peer+=" detect floor ceiling hold-up return-within auth $keys"
+	local peer="addr dev local wait-dev port profile interval multiplier"
+	peer+=" detect floor ceiling hold-up return-within device-return auth $keys"
 
 	case ${words[*]} in
 	"") _hbctl_reply "apply config node peer path service group lease members leave top monitor events wait check metrics stats tune doctor key help" ;;
@@ -103,7 +103,7 @@ _hbctl_words()
 	"peer add "*) _hbctl_reply "$peer disabled" ;;
 	"peer set "*) _hbctl_reply "$peer key-clear" ;;
 	path) _hbctl_reply "show add set del" ;;
-	"path add "* | "path set "*" "*) _hbctl_reply "addr port" ;;
+	"path add "* | "path set "*" "*) _hbctl_reply "addr local wait-dev port" ;;
 	"path del "*" "*) ;;
 	"path set "* | "path del "*)
 		_hbctl_reply "$(_hbctl_column 3 path show "${words[2]}")"

@@ -10,12 +10,13 @@
 #include "cmd.h"
 #include "opts.h"
 
-#define PATH_WORDS	"addr ADDR[%DEV] [port PORT]"
-#define PEER_WORDS	"[port PORT] [interval DUR] [multiplier N] "	       \
+#define PATH_WORDS	"addr ADDR[%DEV] [local ADDR] [wait-dev] [port PORT]"
+#define PEER_WORDS	"[local ADDR]... [wait-dev] "			       \
+			"[port PORT] [interval DUR] [multiplier N] "	       \
 			"[profile default|lan-fast|wan] "	       \
 			"[detect fixed|adaptive] [floor DUR] "	       \
 			"[ceiling DUR] [hold-up DUR] "		       \
-			"[return-within DUR] "			       \
+			"[return-within DUR] [device-return DUR] "	       \
 			"[auth none|node-key|peer-key] [key-file FILE|-] "     \
 			"[key-slot 1|2] [key-send 1|2]"
 

@@ -2,8 +2,7 @@
 /* hbctl metrics: the text format of Prometheus. */
 #include <stdio.h>
 
-#include "cmd.h"
-#include "fmt.h"
+#include "advice.h"
 #include "group.h"
 
 /**
@@ -23,6 +22,10 @@ static const struct metric of_node[] = {
 	  HB_A_STATS_MISTAKES },
 	{ "stalls_total", "Pauses of this machine that delayed detection.",
 	  HB_A_STATS_STALLS },
+	{ "tx_refused_total", "Packets that this machine's firewall refused.",
+	  HB_A_STATS_TX_REFUSED },
+	{ "tx_dropped_total", "Packets that a device of this machine dropped.",
+	  HB_A_STATS_TX_DROPPED },
 	{ }
 };
 
@@ -148,6 +151,42 @@ static void metrics_print(const struct metric *m, const struct hb_list *list,
 	}
 }
 
+/* How often the cause of @first occurs, or 0 if an earlier finding has it */
+static unsigned int count_cause(const struct hb_exam *exam, size_t first)
+{
+	unsigned int n = 0;
+	size_t i;
+
+	for (i = 0; i < exam->n; i++) {
+		if (exam->v[i].grade < HB_GRADE_CAUSE ||
+		    strcmp(exam->v[i].cause, exam->v[first].cause))
+			continue;
+		if (i < first)
+			return 0;
+		n += 1 + exam->v[i].more;
+	}
+	return n;
+}
+
+static void problems_print(struct hb *hb, const struct hb_list *peers)
+{
+	struct hb_exam exam;
+	unsigned int n;
+	size_t i;
+
+	puts("# HELP hb_problems Peers and paths that hbctl has advice for.");
+	puts("# TYPE hb_problems gauge");
+	hb_examine(hb, peers->v, peers->n, &exam);
+	for (i = 0; i < exam.n; i++) {
+		n = exam.v[i].grade < HB_GRADE_CAUSE ? 0 :
+						       count_cause(&exam, i);
+		if (n)
+			printf("hb_problems{cause=\"%s\"} %u\n",
+			       exam.v[i].cause, n);
+	}
+	hb_exam_free(&exam);
+}
+
 int hb_metrics(struct hb *hb, int argc, char **argv)
 {
 	struct hb_list stats = { }, peers = { }, services = { };
@@ -167,6 +206,7 @@ int hb_metrics(struct hb *hb, int argc, char **argv)
 		metrics_print(of_node, &stats, 0);
 		metrics_print(of_peers, &peers, 0);
 		metrics_print(of_paths, &peers, HB_A_PEER_PATH);
+		problems_print(hb, &peers);
 		metrics_print(of_services, &services, 0);
 		metrics_print(of_groups, &groups.list, 0);
 	}

@@ -200,6 +200,9 @@ bool hb_text_field(const struct hb_rec *rec, const struct hb_field *field,
 	else if (attr->kind == HB_KIND_NEST && rec->tb[field->attr])
 		text_lateness(hb_nested(rec, field->attr, NULL), text,
 			      sizeof(text));
+	else if (field->flags & HB_FIELD_OR_NEXT)
+		hb_fmt_attr(rec, field->attr + !rec->tb[field->attr], text,
+			    sizeof(text));
 	else if (attr->kind == HB_KIND_ADDR && field->label)
 		hb_fmt_path(rec, text, sizeof(text));
 	else

@@ -3,9 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "advice.h"
 #include "cfg.h"
-#include "cmd.h"
-#include "fmt.h"
 
 static const struct hb_field path_columns[] = {
 	{ HB_A_PEER_NAME, "PEER", HB_FIELD_PARENT },
@@ -18,73 +17,11 @@ static const struct hb_field path_columns[] = {
 	{ HB_A_PATH_RX_BEATS, "RECEIVED" },
 	{ HB_A_PATH_RX_LOST, "LOST" },
 	{ HB_A_PATH_LATENESS, "LATE" },
+	{ HB_A_PATH_SOURCE4, "SOURCE", HB_FIELD_OR_NEXT },
+	{ HB_A_PATH_OUT_IFINDEX, "DEVICE" },
 	{ HB_A_PATH_REASON, "", HB_FIELD_NOTE },
 	{ }
 };
-
-/* What to do about each obstacle. Some texts contain the port. */
-static const char *const advice[] = {
-	[HB_OBSTACLE_NO_ROUTE] =
-		"this node has no route to the address; see 'ip route'",
-	[HB_OBSTACLE_UNREACHABLE] =
-		"the address is unreachable; is the machine on, and is the address right?",
-	[HB_OBSTACLE_PORT_CLOSED] =
-		"nothing listens on UDP port %llu; is hb configured there?",
-	[HB_OBSTACLE_VRF] =
-		"the device belongs to a VRF; run 'sysctl net.ipv4.udp_l3mdev_accept=1'",
-	[HB_OBSTACLE_KEY] =
-		"the node there uses another key; give both nodes the same key",
-	[HB_OBSTACLE_UNSIGNED] =
-		"the node there uses no key, but this peer has one; set the key there, or 'auth none' here",
-	[HB_OBSTACLE_SIGNED] =
-		"the node there uses a key, but this peer has 'auth none'; set the key here, or 'auth none' there",
-	[HB_OBSTACLE_UNKNOWN_NAME] =
-		"the node there has another name; run 'hbctl node show' there to see it",
-	[HB_OBSTACLE_OTHER_NAME] =
-		"the node there calls this node by another name; run 'hbctl peer show' there to see it",
-	[HB_OBSTACLE_VERSION] =
-		"the node there speaks another version of the protocol; install the same version of hb on both nodes",
-};
-
-/* Nothing was heard on this path, and no packet tells why. */
-static const char silence[] =
-	"no answer yet; does a firewall block UDP port %llu?";
-
-/* Returns false if there is no advice. */
-bool hb_path_advice(const struct hb_rec *path, char *buf, size_t size)
-{
-	__u64 state = hb_uint(path, HB_A_PATH_STATE);
-	__u64 obstacle = hb_uint(path, HB_A_PATH_OBSTACLE);
-	const char *text = NULL;
-
-	if (state != HB_STATE_INIT && state != HB_STATE_DOWN)
-		return false;
-	if (hb_uint(path, HB_A_PATH_REASON) == HB_REASON_CARRIER)
-		text = "this machine has no link there; check its cable";
-	else if (path->tb[HB_A_PATH_OBSTACLE] && obstacle < ARRAY_SIZE(advice))
-		text = advice[obstacle];
-	else if (state == HB_STATE_INIT)
-		text = silence;
-	else if (hb_uint(path->parent, HB_A_PEER_STATE) == HB_STATE_UP)
-		text = "this path has failed, but the peer is up";
-	if (text)
-		snprintf(buf, size, text, hb_uint(path, HB_A_PATH_PORT));
-	return text;
-}
-
-static void path_explain(struct hb_out *out, const struct hb_rec *path,
-			 bool *first)
-{
-	char peer[HB_FMT_SIZE], addr[HB_FMT_SIZE], text[HB_FMT_SIZE];
-
-	if (!hb_path_advice(path, text, sizeof(text)))
-		return;
-	hb_fmt_path(path, addr, sizeof(addr));
-	hb_fmt_attr(path->parent, HB_A_PEER_NAME, peer, sizeof(peer));
-	fprintf(out->fp, "%s%s at %s: %s\n", *first ? "\n" : "", peer, addr,
-		text);
-	*first = false;
-}
 
 /* The path that follows @path; *@peer is the number of its peer in the list. */
 static struct hb_rec *next_path(const struct hb_list *peers, size_t *peer,
@@ -101,15 +38,26 @@ static struct hb_rec *next_path(const struct hb_list *peers, size_t *peer,
 	return next;
 }
 
-/* Print an empty line, and a sentence for each path that does not work. */
+/* Print an empty line, and a sentence for each problem. */
 void hb_paths_explain(struct hb *hb, const struct hb_list *peers)
 {
-	const struct hb_rec *path = NULL;
-	bool first = true;
-	size_t peer = 0;
+	char subject[HB_ADVICE_SIZE];
+	const char *before = "\n";
+	struct hb_exam exam;
+	size_t i;
 
-	while (!hb->out.json && (path = next_path(peers, &peer, path)))
-		path_explain(&hb->out, path, &first);
+	if (hb->out.json)
+		return;
+	hb_examine(hb, peers->v, peers->n, &exam);
+	for (i = 0; i < exam.n; i++) {
+		if (exam.v[i].grade == HB_GRADE_NOTE)
+			continue;
+		hb_advice_subject(&exam.v[i], subject, sizeof(subject));
+		fprintf(hb->out.fp, "%s%s: %s\n", before, subject,
+			exam.v[i].text);
+		before = "";
+	}
+	hb_exam_free(&exam);
 }
 
 static int paths_print(struct hb *hb, const struct hb_list *peers)
@@ -151,13 +99,11 @@ int hb_path_show(struct hb *hb, int argc, char **argv)
 
 static bool is_at(const struct hb_rec *path, const struct hb_addr *addr)
 {
-	unsigned int type = addr->len == 4 ? HB_A_PATH_ADDR4 : HB_A_PATH_ADDR6;
-	size_t len;
-	const void *bytes = hb_data(path, type, &len);
+	struct hb_addr to = hb_path_to(path);
 
-	return len == addr->len && !memcmp(bytes, addr->bytes, len) &&
-	       (!addr->dev[0] || hb_uint(path, HB_A_PATH_IFINDEX) ==
-				 if_nametoindex(addr->dev));
+	return hb_addr_same(&to, addr) &&
+	       (!*addr->dev || !strcmp(to.dev, addr->dev) ||
+		(to.ifindex && to.ifindex == if_nametoindex(addr->dev)));
 }
 
 /* Find the number of the path that @word names by its address or number. */
@@ -225,6 +171,7 @@ int hb_path_add(struct hb *hb, int argc, char **argv)
 		code = hb_cfg_parse(&cfg, HB_CFG_PATH, argc - 1, argv + 1);
 	if (code)
 		return code;
+	hb_cfg_fit(&cfg, hb->conn);
 	hb_request(hb->conn, HB_CMD_PATH_NEW);
 	hb_put_str(hb->conn, HB_A_PEER_NAME, argv[0]);
 	hb_nest_begin(hb->conn, HB_A_PEER_PATH);
@@ -240,8 +187,10 @@ int hb_path_set(struct hb *hb, int argc, char **argv)
 
 	if (argc > 1)
 		code = hb_cfg_parse(&cfg, HB_CFG_PATH, argc - 2, argv + 2);
-	if (!code)
-		code = request_for(hb, HB_CMD_PATH_SET, argc, argv);
+	if (code)
+		return code;
+	hb_cfg_fit(&cfg, hb->conn);
+	code = request_for(hb, HB_CMD_PATH_SET, argc, argv);
 	if (code)
 		return code;
 	hb_cfg_put_path(&cfg, &cfg.paths[0], hb->conn);

@@ -21,6 +21,7 @@ static int peer_send(struct hb *hb, enum hb_cfg_cmd cmd, const char *verb,
 	if (!code)
 		code = hb_cfg_parse(&cfg, cmd, argc - 1, argv + 1);
 	if (!code) {
+		hb_cfg_fit(&cfg, hb->conn);
 		hb_request(hb->conn, cmd == HB_CFG_PEER_ADD ? HB_CMD_PEER_NEW :
 							      HB_CMD_PEER_SET);
 		hb_put_str(hb->conn, HB_A_PEER_NAME, argv[0]);

@@ -66,7 +66,8 @@ static enum fit fit_of(const char *host, const char *name)
 	if (!strcasecmp(host, name))
 		return FIT_CASE;
 	/* 10.0.0.1 is no form of 10.0.0.2. */
-	if (len != strcspn(name, ".") || strncasecmp(host, name, len) ||
+	if (len != strcspn(name, ".") ||
+	    strncasecmp(host, name, len) != 0 ||
 	    strspn(host, "0123456789") == len)
 		return FIT_NONE;
 	return host[len] && name[len] ? FIT_LABELS : FIT_LABEL;

@@ -111,8 +111,8 @@ static void job_fork(const struct act *act, const struct act_node *node,
 	_exit(job_do(act, job->action, node, at, job->down));
 }
 
-/* An aborted connection does not hinder a node that returns. An address can have
- * come into a set before the file gave it to a second node.
+/* An aborted connection does not hinder a node that returns. An address can
+ * have come into a set before the file gave it to a second node.
  */
 static enum act_scope job_scope(const struct act_job *job)
 {

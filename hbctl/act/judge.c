@@ -51,6 +51,8 @@ static bool is_unplugged(const struct hb_rec *dead)
 		reason = hb_uint(path, HB_A_PATH_REASON);
 		/* The peer also says DEVICE when its own device goes down. */
 		unplugged = reason == HB_REASON_CARRIER ||
+			    (path->tb[HB_A_PATH_IFNAME] &&
+			     !path->tb[HB_A_PATH_IFINDEX]) ||
 			    (reason == HB_REASON_DEVICE &&
 			     path->tb[HB_A_PATH_OBSTACLE] &&
 			     hb_uint(path, HB_A_PATH_OBSTACLE) ==

@@ -74,7 +74,8 @@ void act_targets_find(const struct act *act, const struct act_node *node,
 	}
 }
 
-/* The name can come after the start of hb-act, and it matters only for sites. */
+/* The name can come after the start of hb-act, and it matters only for sites.
+ */
 int act_self_find(struct act *act)
 {
 	struct hb_list node = { };

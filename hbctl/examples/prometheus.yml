@@ -47,6 +47,24 @@ groups:
           summary: '{{ $labels.instance }} does not hear {{ $labels.peer }} at {{ $labels.address }}'
           description: Another path still works. Run hbctl on this node to see the reason.
 
+      - alert: HbNetworkProblem
+        expr: hb_problems{cause=~"cut-off|other-address|twin|shared|renamed"}
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} reports the problem {{ $labels.cause }}'
+          description: Run hbctl on this node to see whom it concerns, and what to do.
+
+      - alert: HbLosesOwnPackets
+        expr: increase(hb_tx_refused_total[10m]) > 0 or increase(hb_tx_dropped_total[10m]) > 0
+        for: 20m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} loses its own heartbeats again and again'
+          description: Its firewall refuses them, or a device drops them. Run hbctl doctor.
+
       - alert: HbNodeMissing
         expr: count by (peer) (hb_peer_state{state="init"})
         for: 10m

@@ -101,7 +101,7 @@ COMPUTED = {
         **dict.fromkeys(("present", "proposed"), {
             "type": "object", "additionalProperties": False, "properties": TIMING})},
     "members": {**dict.fromkeys(("name", "state", "addr"), TEXT), "since_ns": NUMBER},
-    "doctor": dict.fromkeys(("check", "problem", "remedy"), TEXT),
+    "doctor": dict.fromkeys(("check", "problem", "remedy", "cause"), TEXT),
 }
 
 

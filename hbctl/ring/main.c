@@ -329,7 +329,7 @@ static enum hb_roster_state verdict(const struct hb_rec *group,
 	 */
 	if (hb_uint(peer, HB_A_PEER_STATE) == HB_STATE_LEFT &&
 	    reason != HB_REASON_GOODBYE && reason != HB_REASON_ADMIN &&
-	    reason != HB_REASON_DEVICE &&
+	    reason != HB_REASON_DEVICE && reason != HB_REASON_PATH_DELETED &&
 	    (recent || news == HB_ROSTER_LEFT))
 		return HB_ROSTER_LEFT;
 	/* Too few observers are left. */

@@ -74,6 +74,11 @@ tests:
       - { series: 'hb_service_state{instance="a", peer="b", service="pg", state="exited"}', values: 1x120 }
       - { series: 'hb_service_state{instance="a", peer="c", service="pg", state="stopped"}', values: 1x120 }
       - { series: 'hb_stalls_total{instance="a"}', values: 0+1x120 }
+      - { series: 'hb_problems{instance="a", cause="cut-off"}', values: 1x120 }
+      - { series: 'hb_problems{instance="b", cause="refused"}', values: 1x120 }
+      - { series: 'hb_tx_refused_total{instance="a"}', values: 0+1x120 }
+      - { series: 'hb_tx_dropped_total{instance="b"}', values: 0+1x120 }
+      - { series: 'hb_tx_refused_total{instance="c"}', values: 0x60 22x60 }
       - { series: 'hb_group_members{instance="a", group="db"}', values: 3x120 }
       - { series: 'hb_group_present{instance="a", group="db"}', values: 2x120 }
       - { series: 'hb_group_state{instance="a", group="db", state="quorum"}', values: 1x120 }
@@ -89,6 +94,9 @@ tests:
           - { labels: '{alertname="HbNodeMissing", peer="c"}', value: 1 }
           - { labels: '{alertname="HbNodeFlaps", peer="b"}', value: 1 }
           - { labels: '{alertname="HbServiceDown", peer="b"}', value: 1 }
+          - { labels: '{alertname="HbNetworkProblem", instance="a"}', value: 1 }
+          - { labels: '{alertname="HbLosesOwnPackets", instance="a"}', value: 1 }
+          - { labels: '{alertname="HbLosesOwnPackets", instance="b"}', value: 1 }
           - { labels: '{alertname="HbStalls", instance="a"}', value: 1 }
           - { labels: '{alertname="HbMetricsOld", instance="a"}', value: 1 }
           - { labels: '{alertname="HbGroupIncomplete"}', value: 1 }

@@ -20,6 +20,7 @@
 #include "ctl_kernel.h"
 #include "fuzz.h"
 #include "key.h"
+#include "net.h"
 
 /* 2026-01-01 */
 #define BEGIN_S		1767225600
@@ -50,6 +51,7 @@ int __wrap_hb_netns_enter(const char *name);
 int __wrap_hb_key_read(const char *path, unsigned char key[HB_KEY_LEN]);
 int __wrap_hb_key_generate(struct hb *hb, int argc, char **argv);
 int __wrap_hb_doctor(struct hb *hb, int argc, char **argv);
+int __wrap_hb_rtnl_ask(struct nl_msg *request, hb_rtnl_take *take, void *arg);
 unsigned int __wrap_if_nametoindex(const char *name);
 char *__wrap_if_indextoname(unsigned int ifindex, char *name);
 
@@ -307,6 +309,15 @@ int __wrap_hb_doctor(struct hb *hb, int argc, char **argv)
 	(void)argc;
 	(void)argv;
 	return 0;
+}
+
+/* The routes of the real machine must not count. The selftests have real ones. */
+int __wrap_hb_rtnl_ask(struct nl_msg *request, hb_rtnl_take *take, void *arg)
+{
+	(void)request;
+	(void)take;
+	(void)arg;
+	return -EIO;
 }
 
 unsigned int __wrap_if_nametoindex(const char *name)

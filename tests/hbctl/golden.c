@@ -5,6 +5,7 @@
  *	@ OBJECT NAME=VALUE...	the kernel has this object of hb.yaml; fill=N
  *				gives a value to each attribute that has none;
  *				N+M grows by M in each tenth of a second
+ *				Without an object "module", it is 0.2.0.
  *	@ undo			the kernel loses the last object
  *	@ told LAST SEQ...	a monitor that begins after the event LAST gets
  *				these from its socket, or "overrun"
@@ -41,7 +42,7 @@ static const char *const operations[] = {
 	OP(PEER_GET), OP(PATH_NEW), OP(PATH_SET), OP(PATH_DEL), OP(EVENT_GET),
 	OP(STATS_GET), OP(PATH_STATS_GET), OP(CHANGE), OP(SERVICE_NEW),
 	OP(SERVICE_SET), OP(SERVICE_DEL), OP(SERVICE_GET), OP(GROUP_GET),
-	OP(MEMBER_GET), OP(LEASE_NEW), OP(LEASE_DEL),
+	OP(MEMBER_GET), OP(LEASE_NEW), OP(LEASE_DEL), OP(MODULE_GET),
 };
 
 static FILE *golden;
@@ -238,7 +239,7 @@ static struct nl_msg *events(unsigned int cmd, __u64 from, __u64 to)
 
 static struct nl_msg *end(void)
 {
-	bool dump = hb_operations[request.cmd].dump;
+	bool dump = request.hdr.nlmsg_flags & NLM_F_DUMP;
 	struct nl_msg *msg = nlmsg_alloc();
 	const char *text = request.refusal;
 	struct nlmsgerr *e;
@@ -263,8 +264,8 @@ static struct nl_msg *end(void)
 
 struct nl_msg *ctl_answer(void)
 {
-	const char *what = hb_operations[request.cmd].set->name;
 	struct nlattr *name;
+	const char *what;
 	struct hb_conn c;
 
 	if (request.refusal || !strstr(operations[request.cmd], "_GET"))
@@ -272,6 +273,7 @@ struct nl_msg *ctl_answer(void)
 	if (request.cmd == HB_CMD_EVENT_GET)
 		return request.at++ ? end() : events(request.cmd, request.since,
 						     next_event - 1);
+	what = hb_operations[request.cmd].set->name;
 	while (request.at < has.n) {
 		c = message(request.cmd);
 		if (put_object(&c, request.at++, what)) {
@@ -353,10 +355,19 @@ static void print_attrs(const struct hb_set *set, struct nlattr *head, int len)
 	}
 }
 
+static bool has_module(void)
+{
+	unsigned int i;
+
+	for (i = 0; i < has.n; i++)
+		if (!strncmp(has.objects[i], "module ", 7))
+			return true;
+	return false;
+}
+
 void ctl_ask(struct nlmsghdr *nlh)
 {
 	struct genlmsghdr *genl = nlmsg_data(nlh);
-	const struct hb_set *set = hb_operations[genl->cmd].set;
 	struct nlattr *attrs = genlmsg_attrdata(genl, 0);
 	size_t op = strlen(operations[genl->cmd]);
 	int len = genlmsg_attrlen(genl, 0);
@@ -369,6 +380,8 @@ void ctl_ask(struct nlmsghdr *nlh)
 		request.refusal = has.refusal + op + 1;
 		has.refusal = NULL;
 	}
+	if (genl->cmd == HB_CMD_MODULE_GET && !has_module())
+		request.refusal = "95";		/* EOPNOTSUPP */
 	if (genl->cmd == HB_CMD_EVENT_GET)
 		request.since = hb_nla_uint(nla_find(attrs, len,
 						     HB_A_EVENTS_SINCE));
@@ -378,7 +391,7 @@ void ctl_ask(struct nlmsghdr *nlh)
 	    ((*more_lines || ctl_keys) && genl->cmd != HB_CMD_CHANGE))
 		return;
 	fprintf(golden, "> %s", operations[genl->cmd]);
-	print_attrs(set, attrs, len);
+	print_attrs(hb_operations[genl->cmd].set, attrs, len);
 	putc('\n', golden);
 }
 

@@ -631,6 +631,48 @@ def test_services(fleet):
             actor.wait("because n2:web is down")
 
 
+@contextlib.contextmanager
+def edited(fleet, node, sections):
+    """Only hb-act reads these lines of the node n2, and these sections."""
+    before = fleet.of_node["n2"], fleet.sections
+    fleet.of_node["n2"], fleet.sections = before[0] + node, sections
+    fleet.write(fleet.keys[:1])
+    try:
+        yield
+    finally:
+        fleet.of_node["n2"], fleet.sections = before
+        fleet.write(fleet.keys[:1])
+
+
+def test_a_shared_address_is_spared(fleet):
+    """What comes over TCP from the address of n2 can be from the node that shares it."""
+    here, dead = fleet.nodes[:2]
+    haproxy = f"Action=haproxy {os.path.dirname(fleet.file)}/haproxy"
+    with edited(fleet, [haproxy], ["[Node guest]", "Address=10.0.0.2", "Port=7702"]):
+        with acting(fleet) as actor, connection(here, dead) as (near, far):
+            with dead.silent():
+                for action in "tcp-abort", "nftables ip filter dead", haproxy[7:]:
+                    actor.wait(f"{action} for n2 spares 10.0.0.2")
+                check("the file", content(fleet.track), "1")
+                check("the set", dead_set(here, "ip", "filter"), [])
+            far.send(b"x")
+            check("the connection", near.recv(1), b"x")
+        # The other node has died before.
+        open("/run/hb/dead/guest", "wb").close()
+        with acting(fleet) as actor, connection(here, dead) as (near, _), dead.silent():
+            actor.wait("tcp-abort: done")
+            check("error", near.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR), errno.ECONNABORTED)
+            actor.wait("nftables ip filter dead for n2 spares")
+
+
+def test_only_the_address_for_this_site(fleet):
+    here, dead = fleet.nodes[:2]
+    with edited(fleet, ["Site=far", "ExternalAddress=192.0.2.2"], []), acting(fleet):
+        with dead.silent():
+            wait_for("the set", lambda: dead_set(here, "ip", "filter") == ["192.0.2.2"])
+        wait_for("an empty set", lambda: not dead_set(here, "ip", "filter"))
+
+
 def main():
     Node.load()
     with tempfile.TemporaryDirectory() as folder:

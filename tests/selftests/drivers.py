@@ -100,12 +100,14 @@ def is_told(a, b):
 def a_safe_driver_tells(a, b):
     with card(a, b, "e1000e"):
         check("ready", is_ready(a), True)
+        check("doctor", "no last message" in a.hbctl("doctor")[1], False)
         check("told", is_told(a, b), True)
 
 
 def another_driver_tells_only_on_request(a, b):
     with card(a, b, "vmxnet3"):
         check("ready", is_ready(a), False)
+        check("doctor", "gasp_all" in a.hbctl("doctor")[1], True)
         check("told", is_told(a, b), False)
         write(ALL, "1")
         check("ready on request", is_ready(a), True)

@@ -68,7 +68,7 @@ def command(request, attrs, key_file):
     if set(attrs.get("path", [{}])[0]) & {"index", "state", "ifindex"} or \
             attrs.get("enabled", 0) > 1:
         return None
-    if attrs.get("return-within-us") == NO_END or "device-return-us" in attrs:
+    if NO_END in (attrs.get("return-within-us"), attrs.get("device-return-us")):
         return None
     if "maintenance-us" in attrs:
         us = attrs["maintenance-us"]

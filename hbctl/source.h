@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* The address from which this node sends on each path */
+#ifndef HBCTL_SOURCE_H
+#define HBCTL_SOURCE_H
+
+#include "cluster.h"
+#include "net.h"
+
+/* Fill @cfg->local for the paths in @cfg, which lead from @self to @peer. */
+void hb_source_choose(const struct hb_cluster *cluster,
+		      const struct hb_net *net, const struct hb_member *self,
+		      const struct hb_member *peer, struct hb_cfg *cfg);
+
+#endif
