@@ -5,6 +5,7 @@
 
 # The other tests of this folder start servers such as systemd and etcd, and need a guest.
 TEST_PROGS += act.py
+TEST_PROGS += advice.sh
 TEST_PROGS += auth.sh
 TEST_PROGS += basic.sh
 TEST_PROGS += cards.py
@@ -20,6 +21,7 @@ TEST_PROGS += faults.py
 TEST_PROGS += fences.py
 TEST_PROGS += fleet.py
 TEST_PROGS += flood.sh
+TEST_PROGS += forms.sh
 TEST_PROGS += fuzz.py
 TEST_PROGS += goodbye.sh
 TEST_PROGS += groups.py
@@ -64,7 +66,7 @@ TEST_PROGS += unload.sh
 TEST_PROGS += verdict.sh
 
 TEST_FILES := attributes.py cables.py crowd.py isolate.sh lib.sh nodes.py pages.py promptly.py
-TEST_FILES += terminal.py
+TEST_FILES += files.sh terminal.py
 TEST_GEN_FILES := fakepeer flood genl mortal replay follow follow++ serve
 TEST_GEN_MODS_DIR := modules
 
