@@ -50,7 +50,8 @@ static int hb_nl_put_ends(struct sk_buff *skb, const struct hb_route *route)
 	    nla_put_u16(skb, HB_A_PATH_PORT, ntohs(to->port)) ||
 	    (to->ifindex > 0 &&
 	     nla_put_u32(skb, HB_A_PATH_IFINDEX, to->ifindex)) ||
-	    (*local->dev && nla_put_string(skb, HB_A_PATH_IFNAME, local->dev)) ||
+	    (*local->dev &&
+	     nla_put_string(skb, HB_A_PATH_IFNAME, local->dev)) ||
 	    (!ipv6_addr_any(&local->v6) &&
 	     hb_nl_put_ip(skb, HB_A_PATH_LOCAL4, to->family, &local->v6)))
 		return -EMSGSIZE;

@@ -319,7 +319,7 @@ static void hb_hear_new_session(struct hb_path *path, struct hb_effects *fx,
 	if (path->peer->incarnation != pdu->incarnation) {
 		event = HB_FSM_RESTART;
 		/* A life that has ended does not come back. */
-		if (path->peer->former && path->peer->former == pdu->incarnation)
+		if (pdu->incarnation && pdu->incarnation == path->peer->former)
 			hb_clues_twin(path, now);
 		path->peer->former = path->peer->incarnation;
 		hb_hear_forget_life(path, now);

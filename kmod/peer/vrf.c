@@ -95,7 +95,7 @@ static int hb_vrf_device(struct hb_path *path)
 	return ifindex;
 }
 
-/* After a failure the path has no session, so its next heartbeat tries again. */
+/* After a failure, the next question of the path tries again. */
 static void hb_vrf_need(struct hb_net *hn, int ifindex)
 {
 	struct hb_vrf *vrf = hb_vrf_find(hn, ifindex);
