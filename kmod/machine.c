@@ -2,12 +2,14 @@
 /* What the machine tells us: reboot, shutdown, suspend, changes of devices.
  * What an operator says comes over netlink, the end of a namespace to main.c.
  */
+#include <linux/completion.h>
 #include <linux/delay.h>
 #include <linux/netdevice.h>
 #include <linux/random.h>
 #include <linux/reboot.h>
 #include <linux/suspend.h>
 #include <linux/timekeeping.h>
+#include <linux/workqueue.h>
 
 #include "group/lease.h"
 #include "peer/engine.h"
@@ -18,6 +20,8 @@
 
 /* A driver that shuts its device down next forgets what is in the rings. */
 #define HB_MACHINE_LEAVES_MS	10
+/* How long a reboot waits for the goodbyes */
+#define HB_MACHINE_GOODBYE_WAIT	(5 * HZ)
 
 /* While we unregister, the kernel tells us of devices that go nowhere. */
 static bool hb_machine_closed;
@@ -69,11 +73,29 @@ static void hb_machine_suspend(struct hb_net *hn, unsigned long veto)
 		hb_machine_sleep(hn, HB_REASON_SUSPEND);
 }
 
+static u8 hb_machine_end_reason;
+static DECLARE_COMPLETION(hb_machine_left);
+
+static void hb_machine_leave(struct work_struct *work)
+{
+	hb_nets_each(hb_machine_sleep, hb_machine_end_reason);
+	complete(&hb_machine_left);
+}
+
+static DECLARE_WORK(hb_machine_leave_work, hb_machine_leave);
+
+/* The goodbyes need locks, which a task that has crashed or hangs may hold for
+ * ever. So a worker says them, and the reboot waits only for a while.
+ */
 static int hb_machine_reboot(struct notifier_block *nb, unsigned long code,
 			     void *cmd)
 {
-	hb_nets_each(hb_machine_sleep, code == SYS_RESTART ? HB_REASON_REBOOT :
-							    HB_REASON_SHUTDOWN);
+	hb_machine_end_reason = code == SYS_RESTART ? HB_REASON_REBOOT :
+						      HB_REASON_SHUTDOWN;
+	queue_work(system_highpri_wq, &hb_machine_leave_work);
+	if (!wait_for_completion_timeout(&hb_machine_left,
+					 HB_MACHINE_GOODBYE_WAIT))
+		pr_warn("a lock is held, so some peers get no goodbye\n");
 	msleep(HB_MACHINE_LEAVES_MS);
 	return NOTIFY_DONE;
 }
@@ -241,4 +263,5 @@ void hb_machine_exit(void)
 	unregister_netdevice_notifier(&hb_machine_netdev_nb);
 	unregister_pm_notifier(&hb_machine_pm_nb);
 	unregister_reboot_notifier(&hb_machine_reboot_nb);
+	flush_work(&hb_machine_leave_work);
 }
