@@ -102,13 +102,17 @@ bool hb_timer_is_welcome(int cpu)
 	       housekeeping_cpu(cpu, HK_TYPE_DOMAIN);
 }
 
-/* The next CPU after @last that is not isolated, or @cpu if all others are */
+/* The next CPU after @last that is not isolated, or @cpu if all others are.
+ * Never this CPU, whose isolation can end at any moment: it would execute a
+ * call to itself at once, and wait for the lock that it holds.
+ */
 static int hb_timer_other_cpu(int cpu, int last)
 {
 	int next;
 
 	for_each_cpu_wrap(next, cpu_online_mask, last + 1) {
-		if (next != cpu && hb_timer_is_welcome(next))
+		if (next != cpu && next != smp_processor_id() &&
+		    hb_timer_is_welcome(next))
 			return next;
 	}
 	return cpu;

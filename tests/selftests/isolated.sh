@@ -40,6 +40,22 @@ test_no_question_to_an_isolated_cpu()
 	check_not "tasklets on CPU 1" grep -q function=hb_ $TRACING/per_cpu/cpu1/trace
 }
 
+# On Linux 7.3, a cpuset can end the isolation while CPU 1 arms a timer. A CPU that then
+# chose itself as the watcher would wait for its own lock, and the guest would hang.
+test_isolation_ends_at_any_moment()
+{
+	local flicker=/sys/module/hb_stall/parameters/flicker
+	load_stall
+	echo 1 > $flicker || skip "this kernel has no kretprobes" || return
+	taskset -p 2 $$ > /dev/null
+	for _ in 1 2 3; do
+		meet interval 10ms auth none
+	done
+	taskset -p 1 $$ > /dev/null
+	check_num "changed answers" "$(< $flicker)" -gt 0
+	echo 0 > $flicker
+}
+
 need_module
 need taskset
 [[ $(< /proc/cmdline) == *isolcpus=1* ]] || skip_all "CPU 1 is not isolated"

@@ -4,10 +4,13 @@
  * `echo CPU MS > /sys/module/hb_stall/parameters/stall`, or `all MS`, returns
  * when the stall is over. `echo CPU MS IN_MS > .../later` returns at once, and
  * the CPU stands still in so many milliseconds. With `going_down_ms`, each
- * network device needs so long to go down.
+ * network device needs so long to go down. With `flicker`, an isolated CPU
+ * seems not isolated to hb at every third look. Reading it counts these looks.
  */
 #include <linux/delay.h>
 #include <linux/hrtimer.h>
+#include <linux/kallsyms.h>
+#include <linux/kprobes.h>
 #include <linux/math64.h>
 #include <linux/minmax.h>
 #include <linux/module.h>
@@ -125,6 +128,63 @@ static struct notifier_block hb_stall_nb = {
 	.notifier_call = hb_stall_netdev,
 };
 
+#ifdef CONFIG_KRETPROBES
+static unsigned int hb_flicker_looks;
+
+static int hb_flicker_answer(struct kretprobe_instance *ri,
+			     struct pt_regs *regs)
+{
+	char caller[KSYM_SYMBOL_LEN];
+
+	if ((u8)regs_return_value(regs))
+		return 0;
+	sprint_symbol(caller, instruction_pointer(regs));
+	if (strstr(caller, "[hb]") && ++hb_flicker_looks % 3 == 0)
+		regs_set_return_value(regs, true);
+	return 0;
+}
+
+static struct kretprobe hb_flicker;
+
+static void hb_flicker_end(void)
+{
+	if (hb_flicker.handler)
+		unregister_kretprobe(&hb_flicker);
+	memset(&hb_flicker, 0, sizeof(hb_flicker));
+}
+
+static int hb_flicker_set(const char *val, const struct kernel_param *kp)
+{
+	bool on;
+
+	if (kstrtobool(val, &on))
+		return -EINVAL;
+	hb_flicker_end();
+	if (!on)
+		return 0;
+	hb_flicker.kp.symbol_name = "housekeeping_test_cpu";
+	hb_flicker.handler = hb_flicker_answer;
+	return register_kretprobe(&hb_flicker);
+}
+
+static int hb_flicker_get(char *buffer, const struct kernel_param *kp)
+{
+	return sysfs_emit(buffer, "%u\n", hb_flicker_looks / 3);
+}
+
+static const struct kernel_param_ops hb_flicker_ops = {
+	.set = hb_flicker_set,
+	.get = hb_flicker_get,
+};
+
+module_param_cb(flicker, &hb_flicker_ops, NULL, 0600);
+MODULE_PARM_DESC(flicker, "1 or 0");
+#else
+static void hb_flicker_end(void)
+{
+}
+#endif
+
 static int __init hb_stall_init(void)
 {
 	hrtimer_setup(&hb_later.timer, hb_later_stalls, CLOCK_MONOTONIC,
@@ -136,6 +196,7 @@ static void __exit hb_stall_exit(void)
 {
 	/* The kernel now tells us that all devices go down. */
 	going_down_ms = 0;
+	hb_flicker_end();
 	unregister_netdevice_notifier(&hb_stall_nb);
 	hrtimer_cancel(&hb_later.timer);
 }
