@@ -45,6 +45,12 @@ compat_hrtimer_setup(struct hrtimer *timer,
 #define genl_info_dump	genl_dumpit_info
 #endif
 
+/* 6.7, and late stable kernels: udp_tunnel_encap_enable() takes the sock */
+#ifdef HB_HAVE_ENCAP_SOCKET
+#include <net/udp_tunnel.h>
+#define udp_tunnel_encap_enable(sk) udp_tunnel_encap_enable((sk)->sk_socket)
+#endif
+
 /* 6.7: integers of 4 or 8 bytes */
 #ifndef HB_HAVE_NLA_UINT
 #include <net/netlink.h>
@@ -85,11 +91,6 @@ static inline int nla_put_uint(struct sk_buff *skb, int type, u64 value)
 	.validation_type = NLA_VALIDATE_RANGE_PTR,		\
 	.range = (struct netlink_range_validation *)(_range),	\
 }
-#endif
-
-/* 6.9: rps_needed has a header of its own, before that linux/netdevice.h */
-#ifdef HB_HAVE_RPS_H
-#include <net/rps.h>
 #endif
 
 /* 6.10: __uninitialized */

@@ -10,47 +10,44 @@
  * struct hb_drain_query - what may still be unread
  * @deadline: what had arrived by then, CLOCK_MONOTONIC in ns
  * @rx_cpu: CPU that heard the peer last
- * @patience_ns: how long to wait for a CPU that does not hear the peer; less
- *	than 100 ms means 100 ms, and more than 1 s means 1 s
+ * @brief_ns: how long to wait for what probably holds no packet of the peer: a
+ *	card that never runs empty, or a silent CPU with packets of others. More
+ *	than 10 ms means 10 ms.
  * @dev: device to the peer, or NULL; the devices below it count, too
  */
 struct hb_drain_query {
 	u64 deadline;
 	int rx_cpu;
-	u64 patience_ns;
+	u64 brief_ns;
 	struct net_device *dev;
 };
 
 /**
- * struct hb_trail - how the last packet of a path went through this machine
- * @hash: its flow hash, by which the kernel steers packets to CPUs, or 0
- * @first_cpu: CPU that took it from the card
- */
-struct hb_trail {
-	u32 hash;
-	u16 first_cpu;
-};
-
-/**
  * struct hb_drain - how far CPUs and threads have read; all 0 at first
- * @deadline: that of the query
- * @since: the CPUs have to read what had arrived by then
- * @ran_ns: how long the next thread had run when it was looked at first, or 0
+ * @since: the CPUs have to read what had arrived by then. A later deadline
+ *	begins anew.
+ * @ran_ns: low bits of how long the next thread had run when it was looked at
+ *	first, or 0
  * @threads: number of threads that are done
  * @hops: how often the CPUs were asked again
- * @trail: where to look
+ * @passed: after @since, a beat may have moved to a CPU that had answered
+ * @holder: 1 + a CPU in whose backlog a packet of the path was found, or 0
+ * @first_cpu: CPU that took the last packet of the path from the card
+ * @hash: flow hash of this packet, by which the kernel steers it to CPUs, or 0
  */
 struct hb_drain {
-	u64 deadline;
 	u64 since;
-	u64 ran_ns;
-	unsigned int threads;
-	unsigned int hops;
-	struct hb_trail trail;
+	u32 ran_ns;
+	u16 threads;
+	u8 hops;
+	bool passed;
+	u16 holder;
+	u16 first_cpu;
+	u32 hash;
 };
 
 /**
- * hb_drain_note() - a packet of the path was accepted
+ * hb_drain_note() - a packet in the session of the path was accepted
  * @drain: of the path
  * @skb: the packet
  *
@@ -59,8 +56,8 @@ struct hb_drain {
 static inline void hb_drain_note(struct hb_drain *drain,
 				 const struct sk_buff *skb)
 {
-	drain->trail.hash = skb->hash;
-	drain->trail.first_cpu = skb->alloc_cpu;
+	drain->hash = skb->hash;
+	drain->first_cpu = skb->alloc_cpu;
 }
 
 /**
@@ -69,10 +66,10 @@ static inline void hb_drain_note(struct hb_drain *drain,
  * @query: what is asked for
  * @cpu: set to a CPU that has to be waited for
  *
- * This asks the CPUs that have yet to read their queues. Call again a little
- * later. Threads, and the CPU that hears the peer, are waited for during one
- * second at most. A CPU that has not answered an earlier question for so long
- * is not waited for.
+ * This asks the CPUs that can hold a packet of the peer. Call again a little
+ * later. Threads, and each answer of a CPU, are waited for during one second at
+ * most. A CPU that has not answered an earlier question for so long is not
+ * waited for.
  *
  * Context: softirq, under RCU.
  * Return: true if nothing has to be waited for.

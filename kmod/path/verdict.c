@@ -93,7 +93,7 @@ static bool hb_verdict_drained(struct hb_path *path, u64 deadline, int *cpu)
 	struct hb_drain_query query = {
 		.deadline = deadline,
 		.rx_cpu = path->rx_cpu,
-		.patience_ns = hb_detect_allowed_ns(path),
+		.brief_ns = hb_detect_guard_ns(path) / 2,
 	};
 	bool done;
 

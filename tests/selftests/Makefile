@@ -14,6 +14,7 @@ TEST_PROGS += cluster.py
 TEST_PROGS += damping.sh
 TEST_PROGS += devices.py
 TEST_PROGS += doctor.sh
+TEST_PROGS += drain.sh
 TEST_PROGS += drivers.py
 TEST_PROGS += dumps.py
 TEST_PROGS += events.sh

@@ -17,6 +17,7 @@
 
 STALL=/sys/module/hb_stall/parameters
 DRAIN=/sys/module/hb/parameters/drain
+GUARD=/sys/module/hb/parameters/stall_guard
 # An interval; D is three. CPU 1 stands still for eight, CPU 2 for six from the seventh on.
 T=$((50 * SLOW))
 
@@ -73,6 +74,46 @@ test_handed_on_beats_unheard_are_a_death()
 	check_num "deaths" "$(peer "$A" b downs)" -gt 0
 }
 
+# Right after a beat of b, CPU 1 stops, and b sends a burst.
+BURST="import socket, time
+def sent():
+    return open('/proc/net/dev').read().split('eth0:')[1].split()[9]
+before = sent()
+while sent() == before:
+    time.sleep(0.002)
+with open('$STALL/later', 'w') as later:
+    later.write('1 $((5 * T)) 0')
+sock = socket.socket(type=socket.SOCK_DGRAM)
+for _ in range(800):
+    sock.sendto(b'', ('10.0.0.1', 9))"
+
+# The beats wait behind the burst, twice: the router puts each packet at the end of the same
+# backlog again. CPU 1 reads few packets at a time, and the router's firewall is slow.
+test_beats_behind_a_burst_are_heard()
+{
+	local budget=/proc/sys/net/core/netdev_budget weight=/proc/sys/net/core/dev_weight saves old
+	old=("$(< $budget)" "$(< $weight)")
+	printf 'table ip slow { chain c { type filter hook forward priority 0\n%s\n}; }\n' \
+		"$(printf 'udp sport %d drop\n' {1..200})" | in_ns "$R" nft -f -
+	AT_B=10.0.1.2 meet_on_cpu0 interval ${T}ms auth none
+	steer "$R" rb 2
+	steer "$A" eth0 2
+	echo 8 | tee $budget > $weight
+	echo 0 > $GUARD
+	pause_ms $((3 * T))
+	saves=$(stat "$A" drain_saves)
+	in_ns "$B" taskset 1 python3 -Sc "$BURST"
+	pause_ms $((10 * T))
+	echo 1 > $GUARD
+	echo "${old[0]}" > $budget
+	echo "${old[1]}" > $weight
+	steer "$R" rb 0
+	steer "$A" eth0 0
+	in_ns "$R" nft delete table ip slow
+	check_peer "$A" b downs 0
+	check_num "verdicts put off in vain" "$(stat "$A" drain_saves)" -gt "$saves"
+}
+
 # CPU 1 watches CPU 0, but stands still. CPU 2 watches CPU 0 when that stands still, too.
 two_cpus_stand_still()
 {
@@ -87,10 +128,10 @@ two_cpus_stand_still()
 
 # Which CPU watches depends on the timers before, so the test repeats.
 ALL_TESTS="handed_on_beats_are_heard beats_pass_two_cpus handed_on_beats_unheard_are_a_death
-	$(printf 'two_cpus_stand_still %.0s' {1..6})"
+	beats_behind_a_burst_are_heard $(printf 'two_cpus_stand_still %.0s' {1..6})"
 
 need_module
-need taskset
+need taskset nft python3
 [[ $(nproc) -gt 2 ]] || skip_all "there are less than three CPUs"
 load_stall
 setup_ns A R S B

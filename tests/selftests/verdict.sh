@@ -229,22 +229,50 @@ test_peers_of_a_stuck_cpu_are_judged()
 	unsilence "$B"
 }
 
-# CPU 1 does not hear b. The first verdict waits for it for 100 ms, the next one does not.
-test_a_stuck_cpu_delays_one_verdict()
+b_dies_twice_beside_other_packets()
 {
-	local silences
-	with
-	fresh 3
+	in_ns "$A" bash -c 'echo > /dev/udp/127.0.0.1/9'
+	b_dies_twice
+}
+
+# silences COMMAND: CPU 1 stands still during two deaths of b. Sets $silences, in ms.
+silences()
+{
 	lose 0
-	stand_still 1 $((10 * LONG)) b_dies_twice
+	stand_still 1 $((10 * LONG)) "$1"
 	unsilence "$B"
 	silences=$(hb "$A" -j events since "$since" |
 		jq -c 'map(select(.to == "down" and .event == "state") | .silence_ns / 1000000)')
 	note "silences before the reports, in ms: $silences"
-	# In real time the other CPU may have stood still, too.
-	[[ ! ${HB_ICOUNT:-} ]] ||
-		check "silences" jq -en "$silences | length == 2 and
-			.[0] > 130 and .[0] < 140 and .[1] < 4 * $T"
+}
+
+# in_time CONDITION: on $silences. In real time the other CPU may have stood still, too.
+in_time()
+{
+	[[ ! ${HB_ICOUNT:-} ]] || check "silences" jq -en "$silences | length == 2 and $1"
+}
+
+# CPU 1 does not hear b, and holds no packet.
+test_a_stuck_cpu_delays_no_verdict()
+{
+	with
+	fresh 3
+	silences b_dies_twice
+	in_time "max < 3.1 * $T"
+}
+
+# CPU 1 holds a packet, but none of b.
+test_a_stuck_cpu_with_other_packets_delays_little()
+{
+	ip -n "$A" link set lo up
+	steer "$A" lo 2 2> /dev/null || skip "this kernel can't steer packets to a CPU" || return
+	steer "$A" eth0 1
+	with
+	fresh 3
+	silences b_dies_twice_beside_other_packets
+	in_time "min > 3.2 * $T and max < 4 * $T"
+	steer "$A" lo 0
+	steer "$A" eth0 0
 }
 
 # All beats wait for CPU 1, which stands still. To CPU 0 they look lost.
