@@ -9,9 +9,6 @@
 #include "path/pace.h"
 #include "path/verdict.h"
 
-/* How often to ask a peer that does not answer, as in RFC 5880, 6.8.3 */
-#define HB_PACE_SLOW_NS		NSEC_PER_SEC
-
 /* Another CPU sends a heartbeat that is late by a quarter of the interval. Then
  * all heartbeats of a detection time still arrive within it.
  */

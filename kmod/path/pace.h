@@ -5,6 +5,9 @@
 
 #include "path/protocol.h"
 
+/* How often to ask a peer that does not answer, as in RFC 5880, 6.8.3 */
+#define HB_PACE_SLOW_NS		NSEC_PER_SEC
+
 /**
  * hb_pace_begin() - begin to send heartbeats, the first one at once
  * @path: the path

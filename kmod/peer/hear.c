@@ -37,6 +37,10 @@ static void hb_hear_learn(struct hb_path *path, const struct hb_pdu *pdu,
 	if (pdu->flags & HB_WIRE_F_NEWS_LOST)
 		hb_news_retell(path->peer);
 	hb_pace_retime(path, now);
+	/* The peer judges by the last interval that it was told. */
+	if (unlikely(path->remote.min_rx_us < was.min_rx_us) &&
+	    hb_path_announced_us(path) < path->announced_us)
+		hb_pace_soon(path, now);
 	if (path->remote.interval_us != was.interval_us ||
 	    path->remote.stalled_us != was.stalled_us)
 		hb_verdict_schedule(path, now);
@@ -76,6 +80,10 @@ static struct hb_parts hb_hear_blame(const struct hb_path *path,
 		.local_ns = hb_hear_local_ns(path, now),
 	};
 
+	/* A peer that got no answer for long has asked only once a second. */
+	if (gap.tx_ns > path->protocol->eager_ns &&
+	    gap.lost * gap.interval_ns >= path->protocol->eager_ns)
+		gap.interval_ns = max_t(u64, gap.interval_ns, HB_PACE_SLOW_NS);
 	return hb_blame_gap(&gap);
 }
 

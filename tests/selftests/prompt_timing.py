@@ -57,6 +57,15 @@ def test_shorter_interval_of_both_nodes(a, b):
     check_fast(a, b, before)
 
 
+def test_shorter_interval_needs_no_second_heartbeat(a, b):
+    """Node a can announce the new interval only when it has heard that b accepts it."""
+    meet(a, b)
+    change(a, b, interval_us=SLOW // US)
+    change(b, a, interval_us=SLOW // US)
+    sleep(KERNEL)
+    check_interval(a, b, SLOW)
+
+
 def test_shorter_interval_of_one_node_after_the_other(a, b):
     """Meanwhile the longer interval counts, so a must not miss b."""
     meet(a, b)

@@ -57,5 +57,15 @@ def test_long_round_trip_after_a_long_outage(a, b):
         check_one_death(a, b)
 
 
+def test_blame_for_a_long_outage(a, b):
+    """The peer has sent few packets because it got no answer, not because it was late."""
+    meet(a, b)
+    with a.silent(), b.silent():
+        time.sleep(60)
+    both_up(a, b)
+    check("blame", [event["blame"] for event in a.events() if event["type"] == "mistake"],
+          ["network"])
+
+
 if __name__ == "__main__":
     sys.exit(main(globals()))
