@@ -145,6 +145,23 @@ static noinline int hb_route_look4(struct hb_route *route, struct hb_way *way)
 	return err;
 }
 
+/* With a source address, IPv6 takes the device only as a preference. */
+static struct dst_entry *hb_route_ask6(struct net *net, struct sock *sk,
+				       struct flowi6 *fl6)
+{
+	struct dst_entry *dst;
+	int err;
+
+	if (!fl6->flowi6_oif || ipv6_addr_any(&fl6->saddr))
+		return ip6_dst_lookup_flow(net, sk, fl6, NULL);
+	dst = ip6_route_output_flags(net, sk, fl6, RT6_LOOKUP_F_IFACE);
+	err = dst->error;
+	if (!err)
+		return xfrm_lookup_route(net, dst, flowi6_to_flowi(fl6), sk, 0);
+	dst_release(dst);
+	return ERR_PTR(err);
+}
+
 static noinline int hb_route_look6(struct hb_route *route, struct hb_way *way)
 {
 	struct flowi6 fl6 = {
@@ -162,7 +179,7 @@ static noinline int hb_route_look6(struct hb_route *route, struct hb_way *way)
 		return -EAFNOSUPPORT;
 	if (hb_route_has6(net, &local, way->to.ifindex))
 		fl6.saddr = local;
-	dst = ip6_dst_lookup_flow(net, way->sk, &fl6, NULL);
+	dst = hb_route_ask6(net, way->sk, &fl6);
 	if (IS_ERR(dst))
 		return PTR_ERR(dst);
 	way->dst = dst;

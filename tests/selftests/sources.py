@@ -55,6 +55,18 @@ def test_loopback_address_with_its_own_routes(a, b):
     both_up(a, b)
 
 
+def test_better_route_over_another_device(a, b):
+    """A path with a local address still keeps to its device."""
+    watch(a, b, {"addr4": "10.0.0.2", "local4": "10.0.0.1", "ifname": "eth0"},
+          {"addr6": "fd00::2", "local6": "fd00::1", "ifname": "eth0"})
+    watch(b, a, {"addr4": "10.0.0.1"}, {"addr6": "fd00::1"})
+    both_up(a, b)
+    a.ip("link add vpn up type dummy")
+    for address in "10.0.0.2", "fd00::2":
+        a.ip(f"route add {address} dev vpn")
+    check_no_death(a, b)
+
+
 def comes_and_goes(a, b, family, local, prefix, usual):
     """As behind NAT, routing chooses while the machine does not have the address."""
     watch(a, b, {f"addr{family}": usual[:-1] + "2", f"local{family}": local})
