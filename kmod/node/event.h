@@ -3,6 +3,7 @@
 #ifndef _HB_EVENT_H
 #define _HB_EVENT_H
 
+#include <linux/if.h>
 #include <linux/types.h>
 
 #include "node/node.h"
