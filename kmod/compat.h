@@ -51,6 +51,15 @@ compat_hrtimer_setup(struct hrtimer *timer,
 #define udp_tunnel_encap_enable(sk) udp_tunnel_encap_enable((sk)->sk_socket)
 #endif
 
+/* 6.7: min() and max() take different types, and check only their signs. The
+ * older warning is an error with CONFIG_WERROR.
+ */
+#ifdef HB_HAVE_STRICT_MINMAX
+#include <linux/minmax.h>
+#undef __typecheck
+#define __typecheck(x, y) 1
+#endif
+
 /* 6.7: integers of 4 or 8 bytes */
 #ifndef HB_HAVE_NLA_UINT
 #include <net/netlink.h>
