@@ -180,6 +180,11 @@ static noinline int hb_route_look6(struct hb_route *route, struct hb_way *way)
 	if (hb_route_has6(net, &local, way->to.ifindex))
 		fl6.saddr = local;
 	dst = hb_route_ask6(net, way->sk, &fl6);
+	/* Routes can be for certain sources only. */
+	if (IS_ERR(dst) && ipv6_addr_equal(&fl6.saddr, &local)) {
+		fl6.saddr = in6addr_any;
+		dst = hb_route_ask6(net, way->sk, &fl6);
+	}
 	if (IS_ERR(dst))
 		return PTR_ERR(dst);
 	way->dst = dst;

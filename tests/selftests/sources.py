@@ -55,6 +55,16 @@ def test_loopback_address_with_its_own_routes(a, b):
     both_up(a, b)
 
 
+def test_no_route_from_the_local_address(a, b):
+    for family, local in (4, "10.9.0.1"), (6, "fd09::1"):
+        a.ip(f"addr add {local} dev lo")
+        a.ip(f"-{family} rule add from {local} unreachable")
+    watch(a, b, {"addr4": "10.0.0.2", "local4": "10.9.0.1"},
+          {"addr6": "fd00::2", "local6": "fd09::1"})
+    watch(b, a, {"addr4": "10.0.0.1"}, {"addr6": "fd00::1"})
+    both_up(a, b)
+
+
 def test_better_route_over_another_device(a, b):
     """A path with a local address still keeps to its device."""
     watch(a, b, {"addr4": "10.0.0.2", "local4": "10.0.0.1", "ifname": "eth0"},
