@@ -72,6 +72,8 @@ void hb_cause_find(struct hb_exam *exam, const struct hb_way *way,
 		   struct hb_advice *advice);
 /* Whether the peer has lately sent from another address than the path names */
 bool hb_cause_moved(const struct hb_way *way, struct hb_advice *advice);
+/* Whether the device that a path should take is down on this machine */
+bool hb_path_is_switched_off(const struct hb_rec *path);
 /* Fill in an advice. Returns true. */
 bool __printf(3, 4) hb_advise(struct hb_advice *advice, const char *cause,
 			      const char *fmt, ...);

@@ -652,39 +652,12 @@ static bool is_astray(const struct plan *plan, char *buf, size_t size)
 	       hb_self_is_astray(plan->self, &plan->peers, buf, size);
 }
 
-/* Name each missing device once. It may be a mistake in the file. */
-static void devices_warn(const struct plan *plan)
-{
-	const struct hb_cluster *cluster = &plan->cluster;
-	const char *seen[4 * HB_PATHS_MAX], *dev;
-	unsigned int n = 0, i, j;
-	const struct hb_member *v;
-	struct hb_contact at;
-
-	for (v = cluster->v; v < cluster->v + cluster->n; v++) {
-		at = hb_site_contact(cluster, plan->self, v);
-		for (i = 0; i < at.n && n < ARRAY_SIZE(seen); i++) {
-			dev = at.v[i].dev;
-			for (j = 0; j < n && strcmp(seen[j], dev); j++)
-				;
-			if (!*dev || j < n ||
-			    !hb_cluster_linked(cluster, plan->self, v))
-				continue;
-			seen[n++] = dev;
-			hb_place(cluster->file, at.v[i].line, 0);
-			if (!if_nametoindex(dev))
-				hb_warn_device(dev);
-		}
-	}
-	hb_place(NULL, 0, 0);
-}
-
 static void plan_warn(const struct plan *plan)
 {
 	char text[HB_FMT_SIZE];
 
 	if (plan->networks)
-		devices_warn(plan);
+		hb_self_warn_devices(&plan->cluster, plan->self);
 	if (is_astray(plan, text, sizeof(text)))
 		hb_warn("%s; correct the Address, unless NAT translates it or it comes later",
 			text);
@@ -732,7 +705,7 @@ int hb_apply(struct hb *hb, int argc, char **argv)
 	if (!code && !(hb->opts.given & HB_OPT_DIFF))
 		plan_warn(&plan);
 	else if (plan.networks && (!code || code == HB_EXIT_FOUND))
-		devices_warn(&plan);
+		hb_self_warn_devices(&plan.cluster, plan.self);
 	plan_free(&plan);
 	return code;
 }

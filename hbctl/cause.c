@@ -74,6 +74,23 @@ static const struct hb_link *meant_link(const struct hb_net *net,
 	return hb_net_link(net, own ? own->addr.ifindex : 0);
 }
 
+static bool is_off(const struct hb_link *link)
+{
+	return link->index && !(link->flags & IFF_UP);
+}
+
+bool hb_path_is_switched_off(const struct hb_rec *path)
+{
+	struct hb_way way = hb_way_of(path);
+	struct hb_net net;
+	bool off;
+
+	hb_net_read(&net);
+	off = is_off(meant_link(&net, &way));
+	hb_net_free(&net);
+	return off;
+}
+
 static bool by_device(const struct hb_net *net, const struct hb_way *way,
 		      struct hb_advice *advice)
 {
@@ -90,7 +107,7 @@ static bool by_device(const struct hb_net *net, const struct hb_way *way,
 	if (way->to.ifindex && net->n_links && !link->index)
 		return hb_advise(advice, "no-device",
 				 "the device of this path is missing; create it, and run 'systemctl reload hb'");
-	if (link->index && !(link->flags & IFF_UP))
+	if (is_off(link))
 		return hb_advise(advice, "device-down",
 				 "the device %s is down on this machine; run 'ip link set %s up'",
 				 name, name);
@@ -216,6 +233,19 @@ static bool by_routes(struct hb_exam *exam, const struct hb_way *way,
 	return advice->cause;
 }
 
+/* If the peer has been up, its last packet can be from that time. */
+static bool by_one_way(const struct hb_way *way, struct hb_advice *advice)
+{
+	const struct hb_rec *path = way->path;
+
+	if (!hb_uint(path, HB_A_PATH_ONE_WAY) &&
+	    (!way->in || hb_uint(path, HB_A_PATH_STATE) != HB_STATE_INIT ||
+	     hb_uint(path->parent, HB_A_PEER_UPS)))
+		return false;
+	return hb_advise(advice, "one-way",
+			 "packets of the peer have arrived, but it does not hear this node; run 'hbctl doctor' there");
+}
+
 static void by_guess(const struct hb_rec *path, struct hb_advice *advice)
 {
 	bool unreachable = has_obstacle(path, HB_OBSTACLE_UNREACHABLE);
@@ -243,6 +273,6 @@ void hb_cause_find(struct hb_exam *exam, const struct hb_way *way,
 	if (!by_device(&exam->net, way, advice) &&
 	    !by_firewall(way->path, advice) && !hb_cause_moved(way, advice) &&
 	    !by_obstacle(way->path, advice) && !by_routes(exam, way, advice) &&
-	    !by_own_address(exam, way, advice))
+	    !by_own_address(exam, way, advice) && !by_one_way(way, advice))
 		by_guess(way->path, advice);
 }

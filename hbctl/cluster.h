@@ -91,6 +91,9 @@ const struct hb_member *hb_cluster_host(const struct hb_cluster *cluster,
  */
 bool hb_self_is_astray(const struct hb_member *self,
 		       const struct hb_list *peers, char *buf, size_t size);
+/* Name each missing device of the paths once. It may be a typing mistake. */
+void hb_self_warn_devices(const struct hb_cluster *cluster,
+			  const struct hb_member *self);
 
 /**
  * struct hb_contact - where one node reaches another node

@@ -86,7 +86,7 @@ static void check_gasp(const struct hb_link *link, const struct use *use,
 	static const char virtual[] =
 		"A virtual device cannot send it. Without it, a peer waits for the detection time.";
 	static const char unsafe[] =
-		"Without it, a peer waits for the detection time. hb avoids drivers that can hang a panic, and cards behind a translating IOMMU; the module parameter gasp_all allows them.";
+		"Without it, a peer waits for the detection time. hb avoids drivers that can hang a panic, and cards behind a translating IOMMU; see the module parameters gasp_all and gasp.";
 	char name[HB_FMT_SIZE], addr[HB_FMT_SIZE], *text = NULL;
 	size_t i, size;
 	FILE *fp;

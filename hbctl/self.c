@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Which node of the cluster file is this machine? */
+/* Which node of the cluster file is this machine, and what does the machine
+ * lack of it?
+ */
 #include <ifaddrs.h>
 #include <stdio.h>
 #include <string.h>
@@ -226,4 +228,31 @@ bool hb_self_is_astray(const struct hb_member *self,
 		 self->cfg.n_paths > 1 ? " and others" : "",
 		 self->cfg.n_paths > 1 ? "has none of them" : "does not");
 	return !here;
+}
+
+void hb_self_warn_devices(const struct hb_cluster *cluster,
+			  const struct hb_member *self)
+{
+	const char *seen[4 * HB_PATHS_MAX], *dev;
+	unsigned int n = 0, i, j;
+	const struct hb_member *v;
+	struct hb_contact at;
+
+	for (v = cluster->v; v < cluster->v + cluster->n; v++) {
+		at = hb_site_contact(cluster, self, v);
+		for (i = 0; i < at.n && n < ARRAY_SIZE(seen); i++) {
+			dev = at.v[i].dev;
+			j = 0;
+			while (j < n && strcmp(seen[j], dev) != 0)
+				j++;
+			if (!*dev || j < n ||
+			    !hb_cluster_linked(cluster, self, v))
+				continue;
+			seen[n++] = dev;
+			hb_place(cluster->file, at.v[i].line, 0);
+			if (!if_nametoindex(dev))
+				hb_warn_device(dev);
+		}
+	}
+	hb_place(NULL, 0, 0);
 }

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "../advice.h"
 #include "act.h"
 
 #define SECOND	1000000000ULL
@@ -40,6 +41,14 @@ static bool is_heard(const struct hb_rec *peer, const struct hb_rec *dead)
 	       hb_uint(dead, HB_A_PEER_SILENCE_NS);
 }
 
+/* A default route can lead elsewhere while the device is down. */
+static bool has_lost_its_way(const struct hb_rec *path)
+{
+	return (path->tb[HB_A_PATH_OBSTACLE] &&
+		hb_uint(path, HB_A_PATH_OBSTACLE) == HB_OBSTACLE_NO_ROUTE) ||
+	       hb_path_is_switched_off(path);
+}
+
 /* This machine can't reach the node, because its own device is down. */
 static bool is_unplugged(const struct hb_rec *dead)
 {
@@ -54,9 +63,7 @@ static bool is_unplugged(const struct hb_rec *dead)
 			    (path->tb[HB_A_PATH_IFNAME] &&
 			     !path->tb[HB_A_PATH_IFINDEX]) ||
 			    (reason == HB_REASON_DEVICE &&
-			     path->tb[HB_A_PATH_OBSTACLE] &&
-			     hb_uint(path, HB_A_PATH_OBSTACLE) ==
-			     HB_OBSTACLE_NO_ROUTE);
+			     has_lost_its_way(path));
 		if (!unplugged)
 			break;
 	}

@@ -419,6 +419,16 @@ def test_this_node_has_no_link(fleet):
         stack.callback(fleet.plug, "up", 1)
 
 
+def test_the_default_route_is_no_link(fleet):
+    here = fleet.nodes[0]
+    here.ip("link add spare up type dummy")
+    here.ip("route add default dev spare")
+    for stack in withheld(fleet, "this machine has no link to the node"):
+        here.ip("link set eth0 down")
+        stack.callback(here.ip, "link set eth0 up")
+    here.ip("link del spare")
+
+
 def test_this_node_stalls(fleet):
     """The kernel excuses ten stalls. Then its verdict is late, and the action must wait."""
     with stalls() as stall, acting(fleet) as actor, fleet.nodes[1].silent():
@@ -650,13 +660,21 @@ def test_a_shared_address_is_spared(fleet):
     haproxy = f"Action=haproxy {os.path.dirname(fleet.file)}/haproxy"
     with edited(fleet, [haproxy], ["[Node guest]", "Address=10.0.0.2", "Port=7702"]):
         with acting(fleet) as actor, connection(here, dead) as (near, far):
-            with dead.silent():
-                for action in "tcp-abort", "nftables ip filter dead", haproxy[7:]:
-                    actor.wait(f"{action} for n2 spares 10.0.0.2")
-                check("the file", content(fleet.track), "1")
-                check("the set", dead_set(here, "ip", "filter"), [])
-            far.send(b"x")
-            check("the connection", near.recv(1), b"x")
+            rules = ("ip", "netns", "exec", dead.space, "nft")
+            far.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            run(*rules, "add table ip u; add chain ip u out { type filter hook output priority 0; }")
+            with subprocess.Popen((*rules, "add rule ip u out udp dport 7694 drop")):
+                for _ in range(500):
+                    if content(fleet.track) == "1":
+                        break
+                    far.send(b"x")
+                    time.sleep(0.01)
+            for action in "tcp-abort", "nftables ip filter dead", haproxy[7:]:
+                actor.wait(f"{action} for n2 spares 10.0.0.2")
+            check("a sign of life", actor.says("still answers over TCP"), False)
+            check("the set", dead_set(here, "ip", "filter"), [])
+            check("the connection", near.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR), 0)
+            run(*rules, "delete table ip u")
         # The other node has died before.
         open("/run/hb/dead/guest", "wb").close()
         with acting(fleet) as actor, connection(here, dead) as (near, _), dead.silent():

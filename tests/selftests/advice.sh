@@ -169,6 +169,7 @@ test_reverse_path_filtering()
 	start a "$A"
 	start b "$B"
 	advises "$A" rp-filter 1 "reverse path filtering drops its packets on eth0"
+	advises "$B" one-way 1 "packets of the peer have arrived, but it does not hear this node"
 	set_conf "$A" eth0 rp_filter 2
 	both_up
 	notes "$A" "heartbeats leave by eth1 but arrive on eth0"
