@@ -38,14 +38,15 @@ static const struct kernel_param_ops hb_panic_ops = {
 module_param_cb(tell, &hb_panic_ops, NULL, 0200);
 MODULE_PARM_DESC(tell, "anything");
 
-static const struct net_device_ops *hb_panic_driver;
+/* The real drivers, by the number of the device */
+static const struct net_device_ops *hb_panic_drivers[16];
 
 static netdev_tx_t hb_panic_xmit(struct sk_buff *skb, struct net_device *dev)
 {
 	/* A page fault */
 	if (irqs_disabled())
 		WRITE_ONCE(*(int *)ZERO_SIZE_PTR, 0);
-	return hb_panic_driver->ndo_start_xmit(skb, dev);
+	return hb_panic_drivers[dev->ifindex]->ndo_start_xmit(skb, dev);
 }
 
 static const struct net_device_ops hb_panic_spoiled = {
@@ -57,14 +58,19 @@ static int hb_panic_spoil(const char *val, const struct kernel_param *kp)
 	struct net_device *dev;
 	char name[IFNAMSIZ];
 
-	if (hb_panic_driver || sscanf(val, "%15s", name) != 1)
+	if (sscanf(val, "%15s", name) != 1)
 		return -EINVAL;
 	dev = dev_get_by_name(&init_net, name);
 	if (!dev)
 		return -ENODEV;
+	if (dev->ifindex >= ARRAY_SIZE(hb_panic_drivers) ||
+	    hb_panic_drivers[dev->ifindex]) {
+		dev_put(dev);
+		return -EINVAL;
+	}
 	__module_get(THIS_MODULE);
-	hb_panic_driver = dev->netdev_ops;
-	/* Senders see hb_panic_driver. */
+	hb_panic_drivers[dev->ifindex] = dev->netdev_ops;
+	/* Senders see the real driver. */
 	smp_store_release(&dev->netdev_ops, &hb_panic_spoiled);
 	dev_put(dev);
 	return 0;
