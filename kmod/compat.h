@@ -57,7 +57,7 @@ compat_hrtimer_setup(struct hrtimer *timer,
 #ifdef HB_HAVE_STRICT_MINMAX
 #include <linux/minmax.h>
 #undef __typecheck
-#define __typecheck(x, y) 1
+#define __typecheck(...) 1
 #endif
 
 /* 6.7: integers of 4 or 8 bytes */
