@@ -202,10 +202,10 @@ static u32 hb_drain_brief_ns(const struct hb_drain_query *query)
 
 /* Can a CPU hold a beat, and pass it on to the CPU that hears the path? What
  * waits in a card is invisible, so the CPU that polls it always can. Any other
- * CPU needs a backlog. A question is cheaper than a search of this backlog,
- * because all paths share it. So the search is only for a CPU that is silent or
- * isolated. What it finds is remembered, because the packet is out of sight as
- * soon as the CPU begins to read.
+ * CPU needs a backlog, or a card to poll, as the flow may have moved to it. A
+ * question is cheaper than a search of the backlog, because all paths share it.
+ * So the search is only for a CPU that is silent or isolated. What it finds is
+ * remembered, because the packet is out of sight once the CPU begins to read.
  */
 static bool hb_drain_may_pass(struct hb_drain *drain,
 			      const struct hb_drain_query *query, int cpu)
@@ -217,7 +217,7 @@ static bool hb_drain_may_pass(struct hb_drain *drain,
 	if ((cpu == drain->first_cpu && !drain->hops) ||
 	    cpu + 1 == drain->holder)
 		return true;
-	if (!hb_softnet_has_backlog(cpu))
+	if (hb_drain_is_idle(cpu))
 		return false;
 	quiet = max_t(u64, query->deadline, atomic64_read(&dc->ran_ns));
 	if (hb_timer_is_welcome(cpu) &&

@@ -35,6 +35,9 @@ bool hb_softnet_has_backlog(int cpu)
 }
 
 #ifdef CONFIG_RPS
+/* Interrupts are off during a search. The kernel's default limit is 1,000. */
+#define HB_SOFTNET_SEARCH_MAX	1024
+
 unsigned int hb_softnet_mark(int cpu)
 {
 	return READ_ONCE(per_cpu(softnet_data, cpu).input_queue_tail);
@@ -53,6 +56,8 @@ int hb_softnet_search(int cpu, u32 hash, const struct net_device *dev)
 	unsigned long flags;
 	bool found = false;
 
+	if (skb_queue_len_lockless(queue) > HB_SOFTNET_SEARCH_MAX)
+		return -E2BIG;
 	/* The CPU may stand still while it holds the lock. */
 	if (!spin_trylock_irqsave(&queue->lock, flags))
 		return -EBUSY;

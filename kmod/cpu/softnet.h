@@ -13,7 +13,7 @@ struct net_device;
 
 /**
  * hb_softnet_polls() - does a CPU have a card to poll?
- * @cpu: the CPU, which is not in its receive softirq
+ * @cpu: the CPU; a card that it polls at this very moment is not seen
  *
  * Return: true if so. Nobody knows how many packets the card has.
  */
@@ -53,7 +53,8 @@ bool hb_softnet_has_read(int cpu, unsigned int mark);
  * This visits the whole backlog, except what the CPU has begun to read.
  *
  * Context: softirq.
- * Return: 1 if so, 0 if not, or -EBUSY if the backlog is locked.
+ * Return: 1 if so, 0 if not, or a negative error if the backlog is locked or
+ * too long to search.
  */
 int hb_softnet_search(int cpu, u32 hash, const struct net_device *dev);
 
