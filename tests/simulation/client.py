@@ -4,7 +4,6 @@
 # It uses YNL, the kernel's own netlink library in Python (tools/net/ynl/pyynl).
 
 import copy
-import ctypes
 import os
 import socket
 import sys
@@ -15,16 +14,8 @@ from lib import YnlFamily       # noqa: E402, the folder is known only now
 
 SPEC = os.path.join(os.path.dirname(os.path.abspath(__file__)),
                     "../../Documentation/netlink/specs/hb.yaml")
-CLONE_NEWNET = 0x40000000
 NETLINK_GENERIC = 16
 SOL_NETLINK, NETLINK_EXT_ACK = 270, 11
-
-
-def enter(path):
-    libc = ctypes.CDLL(None, use_errno=True)
-    with open(path, "rb") as space:
-        if libc.setns(space.fileno(), CLONE_NEWNET):
-            raise OSError(ctypes.get_errno(), path)
 
 
 def named(attributes, old="-", new="_"):
@@ -40,10 +31,8 @@ class Client:
         if not Client.family:
             Client.family = YnlFamily(SPEC, schema="")
         self.ynl = copy.copy(Client.family)
-        enter(f"/run/netns/{space}")
-        self.ynl.sock = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW,
-                                      NETLINK_GENERIC)
-        enter("/proc/1/ns/net")
+        with space.entered():
+            self.ynl.sock = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_GENERIC)
         self.ynl.sock.setsockopt(SOL_NETLINK, NETLINK_EXT_ACK, 1)
 
     def do(self, command, **attributes):

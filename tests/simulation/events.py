@@ -3,12 +3,13 @@
 # Each field of each event, against what really happened. truth() names the right values of
 # every field that an event has to have.
 
-from history import touching
+from history import NEVER, SLACK_NS, touching
+from link import merged
+from network import address
 
-SLACK_NS = 200_000      # beats on their way, and steps of the clock while code runs
 PROMPT_NS = 500_000     # the kernel gathers events for 100 us
 NEXT = {"init": {"up", "down", "left"}, "up": {"down", "left"}, "down": {"up", "left"},
-        "left": {"up"}, "admin-down": {"init"}}
+        "left": {"up", "down"}, "admin-down": {"init"}}
 TIMEOUTS = ("timeout", "remote-defect")
 
 
@@ -28,14 +29,17 @@ class View:
 
     def __init__(self, since):
         self.state, self.since, self.when = "init", since, since
-        self.heard = self.last_seq = None
+        self.heard = self.last_seq = self.reason = None
         self.counts = {"up": 0, "down": 0, "mistake": 0}
         self.one_way = set()        # numbers of paths
+        self.path_failed = False    # the last event about a path, while the peer is up
 
     def add(self, event):
         now = self.when = event["monotonic_ns"]
         if "silence_ns" in event:
             self.heard, self.last_seq = now - event["silence_ns"], event["last_seq"]
+        if event["type"] in ("path", "state"):
+            self.path_failed = (event["type"], event["to"]) == ("path", "down")
         if event["type"] == "mistake":
             self.counts["mistake"] += 1
         if event["type"] == "one-way":
@@ -43,7 +47,7 @@ class View:
         if event["type"] == "two-way":
             self.one_way.remove(event["path"])
         if event["type"] == "state":
-            self.state, self.since = event["to"], now
+            self.state, self.since, self.reason = event["to"], now, event["reason"]
             if event["to"] in self.counts:
                 self.counts[event["to"]] += 1
             if event["to"] == "up":
@@ -55,9 +59,9 @@ class View:
 class Events:
     """The events of one life of a node."""
 
-    def __init__(self, history, life, peers):
-        self.history, self.life = history, life
-        self.views = {peer: View(life.begin_ns) for peer in peers}
+    def __init__(self, history, life, links):
+        self.history, self.life, self.links = history, life, links
+        self.views = {peer: View(life.begin_ns) for peer in links}
 
     def complaints(self):
         for number, event in enumerate(self.life.events, self.life.since):
@@ -80,7 +84,8 @@ class Events:
         is_state, networks = kind == "state", self.history.plan.networks
         end = self.life.end_ns
         came = is_state and event["to"] == "up"
-        lives = self.history.lives_of(peer, now if came else view.heard or view.since, now)
+        heard = now if came else view.heard or view.since
+        lives = self.history.lives_of(peer, heard - self.delay(peer, heard), now)
         # The history learns of a step of the clock a moment later.
         real = min((self.history.realtime(now + lag) - lag for lag in (0, SLACK_NS)),
                    key=lambda real: abs(real - event["realtime_ns"]))
@@ -98,11 +103,14 @@ class Events:
         }
         if "incarnation" not in event and not came and not view.counts["up"]:
             del truth["incarnation"]
+        # The only path fails before its peer does if the device of this node says so.
+        if kind == "path" and (networks == 2 or view.path_failed or
+                               event["reason"] in ("device", "carrier")):
+            before = NEXT if networks == 2 else {"down" if view.path_failed else "up"}
+            truth.update({"type": {"path"}, "from": before, "to": NEXT[event["from"]],
+                          "reason": self.path_reasons(event), **self.where(event)})
         if networks == 2:
             # The history does not tell which path was heard last.
-            if kind == "path":
-                truth.update({"type": {"path"}, "from": NEXT, "to": NEXT[event["from"]],
-                              "reason": {"none"} if event["to"] == "up" else {*TIMEOUTS}})
             return {**dict.fromkeys(event, Anything()), **truth}
         if view.heard:
             truth.update(self.evidence(event, view))
@@ -114,15 +122,46 @@ class Events:
             truth.update(self.blame(event, now))
         return truth
 
+    def delay(self, peer, now):
+        """How long a packet of the peer that arrives now may have taken"""
+        return max(link.delay((peer, self.life.node), now, now) for link in self.links[peer])
+
     def way(self, event, view):
         """A peer that says it hears nothing has missed K beats before it began to say so."""
         if event["path"] in view.one_way:
             return "two-way"
-        now, ways = event["monotonic_ns"], (self.life.node, event["peer"])
-        longest = 2 * self.history.plan.multiplier * max(self.history.paces(*ways))
-        lost = self.history.lost_at_most(
-            event["path"], *ways, now - event.get("silence_ns", 0) - longest, now)
-        return "one-way" if lost >= self.history.plan.multiplier else None
+        causes = self.links[event["peer"]][event["path"]].causes(event["monotonic_ns"])
+        return "one-way" if any(way[0] == self.life.node for _, way in causes) else None
+
+    def closed(self, link, nodes, now):
+        """Whether a device of one of these nodes goes down, or its goodbye arrives."""
+        return any(trouble.cause == "device" and trouble.node == way[0] and way[0] in nodes and
+                   trouble.begin <= now <= link.after(link.arrival(way, trouble.done),
+                                                      lambda _: SLACK_NS)
+                   for *_, trouble, way in link.troubles)
+
+    def where(self, event):
+        plan = self.history.plan
+        to = address(plan.family, event["path"], plan.names.index(event["peer"]) + 1)
+        truth = {f"addr{plan.family}": {to}}
+        if plan.device:
+            truth["ifname"] = {f"net{event['path']}"}
+        if plan.device and "ifindex" in event:
+            truth["ifindex"] = self.life.devices[event["path"]]
+        return truth
+
+    def path_reasons(self, event):
+        if event["to"] == "up":
+            return {"none"}
+        node, now = self.life.node, event["monotonic_ns"]
+        link = self.links[event["peer"]][event["path"]]
+        reasons = {*TIMEOUTS}
+        if self.closed(link, (node, event["peer"]), now):
+            reasons.add("device")
+        if any(trouble.cause in ("carrier", "device") and trouble.node == node and
+               now <= trouble.end for trouble, _ in link.causes(now)):
+            reasons.add("carrier")
+        return reasons
 
     def operated(self, peer, now):
         """Whether an operator has disabled or enabled the peer on this node at this time."""
@@ -138,11 +177,20 @@ class Events:
         if event["to"] in ("admin-down", "init"):
             return {"admin"}
         now, peer = event["monotonic_ns"], event["peer"]
+        sent = now - self.delay(peer, now) - SLACK_NS
+        sent -= self.history.stalled_ns(sent, now)
         if event["to"] == "left":
-            there = touching(self.history.disabled.get((peer, self.life.node), ()),
-                             now - SLACK_NS, now)
-            return {"admin" if there else "namespace"}
-        if self.history.lives_of(peer, now, now)[-1].begin_ns > now - event["silence_ns"]:
+            return {reason for reason, true in {
+                "admin": touching(self.history.disabled.get((peer, self.life.node), ()),
+                                  sent, now),
+                "device": any(self.closed(link, (peer,), now) for link in self.links[peer]),
+                "namespace": any(life.end_ns <= now and life not in self.history.survivors
+                                 for life in self.history.lives_of(peer, sent, now)),
+            }.items() if true}
+        if view.state == "left":
+            return {"overdue"} if view.reason == "device" else set()
+        heard = now - event["silence_ns"]
+        if self.history.lives_of(peer, now, now)[-1].begin_ns > heard - self.delay(peer, heard):
             return {"restart", *TIMEOUTS}
         return set(TIMEOUTS)
 
@@ -150,19 +198,18 @@ class Events:
         """Of the last beat. While a peer is not up, no beat counts."""
         history, node, peer = self.history, self.life.node, event["peer"]
         now, last_seq = event["monotonic_ns"], {view.last_seq}
-        paces = history.paces(node, peer)
+        link = self.links[peer][0]
         first = latest = view.heard
         if view.state == "up":
-            first, latest = history.last_heard(peer, node, now)
+            first, latest = self.last_heard(peer, now)
             first = max(first, view.heard)
-            if event["reason"] in ("namespace", "admin"):
+            if event["reason"] in ("namespace", "admin", "device"):
                 latest = now
             heard = now - event["silence_ns"]
-            age = heard - history.lives_of(peer, heard, heard)[-1].begin_ns
-            idle = history.stalled_ns(heard - age, heard) + sum(b - a for a, b in touching(
-                history.disabled.get((peer, node), ()), heard - age, heard))
-            last_seq = between((age - idle) / max(paces) - 2, 2.5 * age / min(paces) + 10)
-        detect = {history.plan.multiplier * pace for pace in paces}
+            last_seq = self.numbers(peer, heard)
+        paces = link.paces(now, now)
+        detect = {multiplier * pace for pace in paces
+                  for multiplier in link.multipliers(now - SLACK_NS, now, node)}
         if history.stalls:
             longest = max(b - a for a, b in history.stalls)
             detect = between(min(detect), max(detect) + min(longest + SLACK_NS, max(detect)))
@@ -173,12 +220,45 @@ class Events:
             "last_seq": last_seq,
         }
 
+    def last_heard(self, peer, now):
+        """The bounds of the moment when the last beat arrived. This is for one network."""
+        link = self.links[peer][0]
+        latest = min((a for a, b in link.silences((peer, self.life.node)) if a <= now <= b),
+                     default=now)
+        end = max((min(b, now) for a, b in link.working if a <= now), default=0)
+        if not end:
+            return 0, latest
+        pace = max(link.paces(end - max(link.paces(end, end)), end))
+        # A short trouble leaves the session alone, but the beats are missing.
+        for a, b in reversed(merged((a, b + pace) for a, b, *_ in (*link.troubles,
+                                                                   *self.history.stalls))):
+            if a < end <= b:
+                end = a
+        beats = self.history.plan.multiplier if link.shaped(end - 2 * pace, end) else 1
+        return end - beats * pace - self.history.stalled_ns(end - beats * pace, end), latest
+
+    def numbers(self, peer, heard):
+        """The numbers that a beat of the peer can have which arrives then. Answers and beats out
+        of turn count too, and without a session a node may ask seldom."""
+        history, link = self.history, self.links[peer][0]
+        sent = heard - self.delay(peer, heard)
+        lives = history.lives_of(peer, sent, heard)
+        born, paces = lives[-1].begin_ns, link.paces(lives[0].begin_ns, heard)
+        busy = sum(b - a - history.stalled_ns(a, b) for a, b in (
+            (max(a, born), min(b, sent)) for a, b in link.working) if a < b)
+        if max(paces) == min(paces) and heard - born < 10**10:
+            busy = sent - born - history.stalled_ns(born, sent) - sum(
+                b - a for a, b in touching(history.disabled.get((peer, self.life.node), ()),
+                                           born, sent))
+        return between(busy / max(paces) - 2,
+                       2.5 * (heard - lives[0].begin_ns) / min(paces) + 10)
+
     def late(self, event, begin, now):
         """How late this node was: no longer than it stood still."""
         stalls = touching(self.history.stalls, begin, now)
         longest = max((b - a for a, b in stalls), default=0)
         if event["type"] == "stall":
-            return between(min(self.history.paces(self.life.node, event["peer"])) / 2,
+            return between(min(self.links[event["peer"]][0].paces(begin, now)) / 2,
                            longest + SLACK_NS)
         return between(0, longest + SLACK_NS)
 
@@ -191,22 +271,27 @@ class Events:
             return {"blame": {"local", *most} if stalled else most,
                     "late_local_ns": between(0, stalled)}
         parts = {key: event[f"late_{key}_ns"] for key in ("peer", "network", "local")}
-        there, back = (sum(b - a for a, b in touching(history.cuts.get(way, ()),
-                                                      now - silence, now))
-                       for way in ((0, peer, node), (0, node, peer)))
+        link = self.links[peer][0]
+        there = sum(b - max(a, now - silence) for a, b in touching(
+            link.silences((peer, node)), now - silence, now))
+        troubled = sum(b - a for a, b in touching(
+            [(a, b if b < NEVER else None) for a, b, *_ in link.troubles], now - silence, now))
         silent = stalled + sum(b - a for a, b in touching(
             history.disabled.get((peer, node), ()), now - silence, now))
-        paces = history.paces(node, peer)
+        paces = link.paces(now - silence, now)
         # Beats count as lost until both nodes agree on a new session. If the pace has
         # changed, their number says little. Lost answers count too, so a loss can seem to
         # last as long as the stall after it.
-        slack = 4 * max(paces) if len(paces) == 1 else silence
+        slack = (4 * max(paces) + 2 * link.round_trip(now - silence, now)
+                 if len(paces) == 1 else silence)
         return {
             "blame": {max(parts, key=parts.get)} if any(parts.values()) else {"unknown"},
-            "late_peer_ns": between(0, silent + slack / 8),
+            # hb counts each lost beat with the interval that the peer has now.
+            "late_peer_ns": between(0, silent + max(
+                slack / 8, silence * (1 - min(paces) / max(paces)))),
             "late_local_ns": between(0, stalled),
             "late_network_ns": between(min(there - silent, silence) - slack,
-                                       there + back + stalled + slack),
+                                       troubled + stalled + slack),
         }
 
     def totals(self):
@@ -243,8 +328,11 @@ class Events:
                          if key in event})
             if same.pop("type") == "state":
                 same["state"] = event["to"]
-            if "addr4" in same:
-                same["addr"] = same.pop("addr4")
+            for key in {"addr4", "addr6"} & same.keys():
+                same["addr"] = same.pop(key)
+            # hbctl adds the name that the device has when it reads the event, if it still has one.
+            if "ifindex" in event and line.get("dev", "")[3:] == str(event["path"]):
+                same["dev"] = line["dev"]
             late = when - event["monotonic_ns"]
             if line != same or late > PROMPT_NS + self.history.stalled_ns(
                     event["monotonic_ns"], when):

@@ -6,7 +6,11 @@
 
 import time
 
+from nemesis import DEFAULTS
+
 MS, S = 10**6, 10**9
+NEVER = 2**62
+SLACK_NS = 200_000      # beats on their way, and steps of the clock while code runs
 
 
 def now_ns():
@@ -18,31 +22,95 @@ def touching(spans, begin, end):
     return [(a, b or end) for a, b in spans if a <= end and (b is None or b >= begin)]
 
 
+def during(changes, begin, end):
+    """The values in this time, of a list of (since when, value)."""
+    before = [value for since, value in changes if since <= begin][-1:]
+    return before + [value for since, value in changes if begin < since <= end]
+
+
+class Trouble:
+    """An operation that may keep packets from their receivers, from `begin` to `end`. It has
+    taken effect at `done`. If it is `sure`, no packet passes from then until `undone`. Causes:
+
+    cut      packets get lost
+    lag      packets take longer from now on, so for a while none arrives
+    carrier  a cable is pulled
+    device   a device of `node` goes down
+    name     another device of `node` takes the name
+    life     a node starts, ends or disables its peer
+    """
+
+    def __init__(self, cause, begin, sure, node):
+        self.cause, self.sure, self.node = cause, sure, node
+        self.begin, self.done, self.undone, self.end = begin, now_ns(), NEVER, NEVER
+
+    def ending(self):
+        self.undone = min(self.undone, now_ns())
+
+    def over(self, later_ns=0):
+        self.ending()
+        self.end = now_ns() + later_ns
+
+
 class History:
     def __init__(self, plan):
         self.plan = plan
         self.lives = []         # of all nodes
         self.survivors = []     # the lives that lasted until the end
-        self.cuts = {}          # (network, sender, receiver): spans without a packet
+        self.troubles = {}      # (network, sender, receiver): its troubles, in order
         self.stalls = []        # spans in which the machine, and so every node, stood still
-        self.shaped = {}        # node: spans of loss or delay on its way out, in network 0
+        self.shaped = {}        # node: spans of loss or jitter on its way out, in network 0
+        self.lags = {}          # (network, receiver): [(since when, delay)]
         self.disabled = {}      # (node, peer): spans in which the node had disabled the peer
-        self.intervals = {}     # (node, peer): the intervals that the node had, in ns
+        self.settings = {}      # (node, peer): [(since when, all settings of the peer)]
         self.clocks = []        # (since when, CLOCK_REALTIME minus CLOCK_MONOTONIC)
 
     def set_clock(self):
         self.clocks.append((now_ns(), time.time_ns() - now_ns()))
 
-    def set_interval(self, node, peer, interval_ms):
-        self.intervals.setdefault((node, peer), []).append(interval_ms * MS)
+    def configure(self, node, peer, settings):
+        """A time to return holds for devices too, unless it is the default."""
+        changes = self.settings.setdefault((node, peer), [])
+        if within := settings.get("return_within_us"):
+            settings = {"device_return_us": DEFAULTS["device_return_us"]
+                        if within == DEFAULTS["return_within_us"] else within, **settings}
+        changes.append((now_ns(), {**changes[-1][1], **settings}) if changes else
+                       (0, {**DEFAULTS, **settings}))
+
+    def trouble(self, ways, cause, begin, sure=False, node=None):
+        trouble = Trouble(cause, begin, sure, node)
+        for way in ways:
+            self.troubles.setdefault(way, []).append(trouble)
+        return trouble
+
+    def shape(self, node, on):
+        """Each change is a span of its own, because it may swallow a packet."""
+        spans = self.shaped.setdefault(node, [])
+        for span in spans:
+            span[1] = span[1] or (None if on else now_ns())
+        if on:
+            spans.append([now_ns(), None])
+
+    def lag(self, net, receiver, delay_ns):
+        """Returns by how much the delay has grown."""
+        changes = self.lags.setdefault((net, receiver), [(0, 0)])
+        changes.append((now_ns(), delay_ns))
+        return delay_ns - changes[-2][1]
+
+    def lag_ns(self, net, receiver, begin, end):
+        """The longest delay of a packet that was in the queue in this time. What was due in a
+        stall leaves the queue only afterwards."""
+        begin = min([begin, *(a for a, _ in touching(self.stalls, begin - SLACK_NS, begin))])
+        changes = self.lags.get((net, receiver), [])
+        return max((delay for (since, delay), (until, _) in
+                    zip(changes, [*changes[1:], (NEVER, 0)])
+                    if since <= end and begin <= until + delay), default=0)
+
+    def setting(self, node, peer, key, begin, end):
+        return [settings[key] for settings in during(self.settings[node, peer], begin, end)]
 
     def realtime(self, when):
-        return when + [offset for since, offset in self.clocks if since <= when][-1]
-
-    def paces(self, one, other):
-        """Every interval that the two have agreed on: the slower side decides."""
-        return {max(a, b) for a in self.intervals[one, other]
-                for b in self.intervals[other, one]}
+        return when + during(self.clocks, when, when)[0]
 
     def stalled_ns(self, begin, end):
         return sum(b - a for a, b in touching(self.stalls, begin, end))
@@ -52,53 +120,3 @@ class History:
         lives = [life for life in self.lives if life.node == node and life.begin_ns <= end]
         return [life for life, after in zip(lives, lives[1:] + [None])
                 if not after or after.begin_ns >= begin]
-
-    def outages(self, net, sender, receiver, begin, end):
-        """The cuts in this time. One of two paths is of use again only when it has a session:
-        a node asks for it once in an interval, and after 10 s once in a second."""
-        spans = touching(self.cuts.get((net, sender, receiver), ()), 0, end)
-        if self.plan.networks == 2:
-            pace = 4 * max(self.paces(sender, receiver))
-            spans = [(a, b + pace + S * (b - a > 10 * S)) for a, b in spans]
-        return touching(spans, begin, end)
-
-    def silences(self, sender, receiver):
-        """Spans in which no packet arrived over any network."""
-        spans = self.cuts.get((0, sender, receiver), ())
-        for net in range(1, self.plan.networks):
-            both = [(max(a, c), min((end for end in (b, d) if end), default=None))
-                    for a, b in spans for c, d in self.cuts.get((net, sender, receiver), ())]
-            spans = [(a, b) for a, b in both if b is None or a < b]
-        return spans
-
-    def lost_at_most(self, net, sender, receiver, begin, end):
-        """How many beats in this time may not have arrived. Beats leave up to 8 % early.
-        A change of the path may swallow or delay one. Lossy paths have K = 7."""
-        pace = min(self.paces(sender, receiver)) * 0.92
-        shaped = touching(self.shaped.get(sender, ()), begin, end) if net == 0 else ()
-        return self.plan.multiplier // 2 * len(shaped) + sum(
-            1 + (b - a) // pace for a, b in self.outages(net, sender, receiver, begin, end))
-
-    def unheard_at_most(self, one, other, begin, end):
-        """The same for the path between two nodes that was the best one: a path works if
-        both directions do."""
-        return min(max(self.lost_at_most(net, *way, begin, end)
-                       for way in ((one, other), (other, one)))
-                   for net in range(self.plan.networks))
-
-    def last_heard(self, sender, receiver, when):
-        """The bounds of the moment when the last beat before `when` arrived, if the two had
-        a session. The earliest one lies in the last time that was long enough for a beat.
-        This is for one network."""
-        there = touching(self.cuts.get((0, sender, receiver), ()), 0, when)
-        back = touching(self.cuts.get((0, receiver, sender), ()), 0, when)
-        latest = there[-1][0] if there and there[-1][1] == when else when
-        pace, end = max(self.paces(sender, receiver)), latest
-        for a, b in sorted(there + back, key=lambda span: span[1], reverse=True) + [(0, 0)]:
-            beats = self.plan.multiplier if touching(
-                self.shaped.get(sender, ()), b, end) else 2.5
-            need = beats * pace + self.stalled_ns(b, end)
-            if end - b > need:
-                break
-            end = min(end, a)
-        return end - need, latest

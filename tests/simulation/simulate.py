@@ -1,19 +1,22 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0
 #
-# simulate.py [--nodes N] [--operations I,J,...] FIRST LAST: what happens to a cluster by
-# each of these seeds, for the guest uml-debug. Prints a JSON object for each seed: what is
-# wrong, and a hash of all events, which shows whether two runs were the same. With
-# --operations it does only these operations of the seed, counted from 0.
+# simulate.py [--nodes N] [--operations I,J,...] [--story NODE NODE] FIRST LAST: what happens
+# to a cluster by each of these seeds, for the guest uml-debug. Prints a JSON object for each
+# seed: what is wrong, and a hash of all events, which shows whether two runs were the same.
+# With --operations it does only these operations of the seed, counted from 0. With --story it
+# also prints all that happened between two nodes.
 
 import argparse
 import hashlib
 import json
 import os
+import subprocess
 import sys
 
 import nemesis
 import oracle
+import story
 import world
 
 
@@ -39,6 +42,7 @@ def main():
     parser = argparse.ArgumentParser()
     parser.add_argument("--nodes", type=int, default=6)
     parser.add_argument("--operations")
+    parser.add_argument("--story", nargs=2, metavar="NODE")
     parser.add_argument("first", type=int)
     parser.add_argument("last", type=int)
     args = parser.parse_args()
@@ -47,8 +51,8 @@ def main():
     if os.path.exists("/sys/kernel/debug/kmemleak"):
         with open("/sys/kernel/debug/kmemleak", "w", encoding="ascii") as out:
             out.write("scan=off")
-    world.run("insmod", os.environ["HB_KO"], *os.environ.get("HB_PARAMS", "").split())
-    world.run("insmod", stall)
+    for words in ((os.environ["HB_KO"], *os.environ.get("HB_PARAMS", "").split()), (stall,)):
+        subprocess.run(("insmod", *words), check=True)
     names = [f"n{i}" for i in range(args.nodes)]
     cluster = world.World(names)
     bad = False
@@ -58,6 +62,8 @@ def main():
             chosen = {int(word) for word in args.operations.split(",") if word}
             plan.operations = [op for i, op in enumerate(plan.operations) if i in chosen]
         result = one(cluster, plan)
+        if args.story:
+            print(*story.lines(cluster.history, *args.story), sep="\n")
         bad |= bool(result["wrong"])
         print(json.dumps(result), flush=True)
     return bad

@@ -1,174 +1,21 @@
 # SPDX-License-Identifier: GPL-2.0
 #
-# A cluster in one guest with simulated time. Nodes are network namespaces on two switches.
-# Each node watches its neighbours up to two places further on a circle, over one or both of
-# the networks. The world does the operations of a plan and writes down in a history what was
-# done.
-#
-#   +-----------+   +-----------+
-#   | n0        |   | n1        |   ...
-#   | eth0 eth1 |   | eth0 eth1 |
-#   +--+----+---+   +--+----+---+
-#     p0-n0 |         p0-n1 |        netdev filters, set `cut`
-#   ===+====|==========+====|=====   br0
-#         p1-n0           p1-n1
-#   ========+===============+=====   br1
+# A cluster in one guest with simulated time. The world does the operations of a plan, on the
+# nodes and on network.py, and writes down in a history what was done.
 
 import contextlib
-import json
-import os
 import secrets
-import subprocess
-import threading
 import time
-
-import nftables
 
 import client
 import nemesis
-from history import History, now_ns
+from faults import FAULTS
+from history import MS, History, now_ns
+from life import Life
+from network import NETWORKS, NOBODY, Network, address, until
 
-REACH = 2
-NETWORKS = (0, 1)
 WATCHED = 2     # nodes with an `hbctl monitor`
 STALL = "/sys/module/hb_stall/parameters/stall"
-
-
-def run(*words, text=None):
-    return subprocess.run(words, check=True, stdout=subprocess.PIPE,
-                          input=text and text.encode()).stdout
-
-
-class Filter(nftables.Nftables):
-    """nft in this process, because most operations use it."""
-
-    def do(self, text):
-        code, _, error = self.cmd(text)
-        if code:
-            raise RuntimeError(f"nft: {text}: {error}")
-
-
-def until(what, condition, step_s, seconds=300):
-    end = time.monotonic() + seconds
-    while not condition():
-        if time.monotonic() > end:
-            raise RuntimeError(f"{what}: not within {seconds} s")
-        time.sleep(step_s)
-
-
-class Monitor(threading.Thread):
-    """`hbctl monitor` of one node. Keeps each event with the time when it was read."""
-
-    def __init__(self, node):
-        super().__init__()
-        self.told = []
-        self.process = subprocess.Popen(("hbctl", "-n", node, "-j", "monitor"),
-                                        stdout=subprocess.PIPE)
-        while b'"sync"' not in self.process.stdout.readline():
-            pass
-        self.start()
-
-    def run(self):
-        for line in self.process.stdout:
-            self.told.append((now_ns(), line))
-
-    def end(self):
-        time.sleep(0.001)
-        self.process.kill()
-        self.process.wait()
-        self.join()
-        self.told = [(when, json.loads(line)) for when, line in self.told]
-
-
-class Life:
-    """One life of a node, and what the node reported in it."""
-
-    def __init__(self, node, watched):
-        self.node, self.begin_ns, self.end_ns = node, now_ns(), None
-        self.client = client.Client(node)
-        self.states, self.changes = {}, []      # of its services
-        self.since, self.stats_before = self.client.next_event(), self.client.do("stats-get")
-        self.monitor = Monitor(node) if watched else None
-
-    def end(self):
-        """Read all that the node says of itself, again if an event comes meanwhile."""
-        self.events = None
-        while self.events is None or self.client.next_event() != self.since + len(self.events):
-            self.end_ns = now_ns()
-            self.events = self.client.events(self.since)
-            self.peers = self.client.dump("peer-get")
-            self.services = self.client.dump("service-get")
-            self.stats = self.client.do("stats-get")
-        self.client.close()
-        if self.monitor:
-            self.monitor.end()
-
-
-class Switches:
-    """Who does not hear whom. Cuts may overlap. A way that two operations have cut is whole
-    again when both are over. A way is a network, a sender and a receiver."""
-
-    def __init__(self, names):
-        self.address = {(net, name): f"10.{8 + net}.{i >> 8}.{i & 255}"
-                        for net in NETWORKS for i, name in enumerate(names, 1)}
-        self.mac = {(net, name): f"02:00:00:{net:02x}:{i >> 8:02x}:{i & 255:02x}"
-                    for net in NETWORKS for i, name in enumerate(names)}
-        self.names, self.cuts, self.history, self.filter = names, {}, None, Filter()
-        for net in NETWORKS:
-            run("ip", "link", "add", f"br{net}", "type", "bridge")
-            run("ip", "link", "set", f"br{net}", "up")
-        self.filter.do("""table netdev nemesis {
-            set cut { type ipv4_addr . ipv4_addr; }; }""")
-        for name in names:
-            self.plug(name)
-
-    def plug(self, name):
-        """Make a namespace with a cable to each switch."""
-        run("ip", "netns", "add", name)
-        for net in NETWORKS:
-            port, mine = f"p{net}-{name}", (net, name)
-            run("ip", "-batch", "-", text=f"""
-                link add {port} type veth peer name eth{net} netns {name} \
-                    address {self.mac[mine]}
-                link set {port} master br{net} up""")
-            run("ip", "-n", name, "-batch", "-", text=f"""
-                addr add {self.address[mine]}/16 dev eth{net}
-                link set eth{net} up
-                """ + "\n".join(
-                    f"neigh add {self.address[net, other]} lladdr {self.mac[net, other]} "
-                    f"dev eth{net}" for other in self.names if other != name))
-            self.filter.do(f"""table netdev nemesis {{
-                chain {port} {{ type filter hook ingress device "{port}" priority 0;
-                    ip saddr . ip daddr @cut drop; }}; }}""")
-
-    def unplug(self, name):
-        for net in NETWORKS:
-            self.filter.do(f"delete chain netdev nemesis p{net}-{name}")
-        run("ip", "netns", "del", name)
-        until("its ports go", lambda: not any(os.path.exists(
-            f"/sys/class/net/p{net}-{name}") for net in NETWORKS), 0.005)
-
-    def change(self, verb, ways):
-        if ways:
-            elements = ", ".join(f"{self.address[net, a]} . {self.address[net, b]}"
-                                 for net, a, b in ways)
-            self.filter.do(f"{verb} element netdev nemesis cut {{ {elements} }}")
-
-    def cut(self, ways, since_ns=None):
-        new = [way for way in ways if not self.cuts.get(way)]
-        self.change("add", new)
-        for way in ways:
-            self.cuts[way] = self.cuts.get(way, 0) + 1
-        for way in new:
-            self.history.cuts.setdefault(way, []).append([since_ns or now_ns(), None])
-
-    def mend(self, ways):
-        for way in ways:
-            self.cuts[way] -= 1
-        whole = [way for way in ways if not self.cuts[way]]
-        self.change("delete", whole)
-        for way in whole:
-            self.history.cuts[way][-1][1] = now_ns()
 
 
 def ways_of(op):
@@ -178,51 +25,76 @@ def ways_of(op):
 
 class World:
     def __init__(self, names):
-        self.names, self.switch = names, Switches(names)
-
-    def peers_of(self, name):
-        n, i = len(self.names), self.names.index(name)
-        return sorted({self.names[(i + d) % n]
-                       for d in range(-REACH, REACH + 1) if d % n})
+        self.names, self.network = names, Network(names)
+        self.peers_of = self.network.peers_of
 
     def begin(self, plan):
         """Give all nodes a new life, and wait until all are up. Beats carry 32 bits of a
-        clock in us: let them wrap in the middle of the plan."""
+        clock in us: in some plans they wrap in the middle."""
         self.plan, self.slot, self.lives = plan, 1, {}
-        # seed 0 has its first cut there
-        middle_ns = (nemesis.QUIET + (nemesis.EPISODE / 2 if plan.seed else
-                                      nemesis.LONG / 2)) * plan.unit_ms * 10**6
-        time.sleep((-now_ns() - middle_ns) % (2**32 * 1000) / 1e9)
-        self.history = self.switch.history = History(plan)
+        if plan.wraps:
+            # seed 0 has its first cut there
+            middle_ns = (nemesis.QUIET + (nemesis.EPISODE / 2 if plan.seed else
+                                          nemesis.LONG / 2)) * plan.unit_ms * MS
+            time.sleep((-now_ns() - middle_ns) % (2**32 * 1000) / 1e9)
+        self.history = History(plan)
         self.history.set_clock()
         self.key = secrets.token_bytes(32)
+        self.network.admit(strict=plan.local == "own")
         for name in self.names:
             for peer in self.peers_of(name):
-                self.history.set_interval(name, peer, plan.interval_ms)
+                self.history.configure(name, peer, plan.settings)
         for name in self.names:
             self.start(name)
         self.wait_until_up()
 
+    def path(self, card, peer):
+        plan = self.plan
+        path = {f"addr{plan.family}": address(plan.family, card.net, self.network.hosts[peer])}
+        if plan.device == "ifindex" and card.index:
+            path["ifindex"] = card.index
+        elif plan.device:
+            path["ifname"] = card.name
+        if plan.local:
+            path[f"local{plan.family}"] = address(plan.family, card.net,
+                                                  card.host if plan.local == "own" else NOBODY)
+        return path
+
     def start(self, name):
-        life = self.lives[name] = Life(name, name in self.names[:WATCHED])
+        began = now_ns()
+        life = self.lives[name] = Life(name, self.network.spaces[name],
+                                       name in self.names[:WATCHED])
         self.history.lives.append(life)
+        life.devices = [self.network.cards[net, name].named for net in NETWORKS]
         life.client.do("node-set", name=name, key_send=self.slot,
                        key=[{"slot": self.slot, "secret": self.key}])
         node = life.client.do("node-get")
         life.id, life.incarnation = node["id"], node["incarnation"]
         for peer in self.peers_of(name):
-            life.client.do("peer-new", name=peer,
-                           path=[{"addr4": self.switch.address[net, peer]}
-                                 for net in range(self.plan.networks)],
-                           interval_us=self.plan.interval_ms * 1000,
-                           multiplier=self.plan.multiplier)
+            life.client.do("peer-new", name=peer, **self.history.settings[name, peer][-1][1],
+                           path=[self.path(self.network.cards[net, name], peer)
+                                 for net in range(self.plan.networks)])
+        self.history.trouble(ways_of({"pairs": self.pairs_of(name)}), "life", began).over()
+
+    def pairs_of(self, name):
+        return nemesis.both_ways([name], self.peers_of(name))
 
     def stop(self, name):
         self.lives.pop(name).end()
 
+    def unplug(self, name):
+        """All that was done to the cards of the node ends with them."""
+        cards = [self.network.cards[net, name] for net in NETWORKS]
+        self.network.unplug(name)
+        for net, card in enumerate(cards):
+            for trouble in card.fault["troubles"] if card.fault else ():
+                trouble.over()
+            self.history.lag(net, name, 0)
+        self.history.shape(name, False)
+
     def wait_until_up(self):
         until("all up", lambda: all(life.client.all_up() for life in self.lives.values()),
-              self.plan.unit_ms / 1000)
+              self.plan.unit_ms / 1000, 60)
 
     def end(self):
         """End every life, and then remove the peers."""
@@ -231,32 +103,105 @@ class World:
         for name in list(self.lives):
             self.stop(name)
         for name in self.names:
-            with contextlib.closing(client.Client(name)) as node:
+            with contextlib.closing(client.Client(self.network.spaces[name])) as node:
                 node.do("peer-del", all=True)
                 for service in node.dump("service-get"):
                     node.do("service-del", name=service["name"])
+        for card in self.network.cards.values():
+            card.unqueue(self.network.home, card.port)
         time.sleep(1)
 
     # How operations begin and end
 
-    def begin_cut(self, op):
-        self.switch.cut(ways_of(op))
+    def begin_cut(self, op, cause="cut", began=None):
+        began = began or now_ns()
+        self.network.cut(ways_of(op))
+        op["trouble"] = self.history.trouble(ways_of(op), cause, began, sure=True)
 
     def end_cut(self, op):
-        self.switch.mend(ways_of(op))
+        op["trouble"].ending()
+        self.network.mend(ways_of(op))
+        op["trouble"].over()
 
     def begin_netem(self, op):
-        if op["node"] in self.lives:
-            run("tc", "-n", op["node"], "qdisc", "replace", "dev", "eth0", "root", "netem",
-                *op["netem"].split())
-            self.history.shaped.setdefault(op["node"], []).append([now_ns(), None])
+        if card := self.network.cards.get((0, op["node"])):
+            self.history.shape(op["node"], True)
+            card.queue(card.space, card.cable, **op["netem"])
 
     def end_netem(self, op):
-        # a restart has removed it already
-        subprocess.run(("tc", "-n", op["node"], "qdisc", "del", "dev", "eth0", "root"),
-                       check=False, stderr=subprocess.DEVNULL)
-        for span in self.history.shaped.get(op["node"], ()):
-            span[1] = span[1] or now_ns()
+        if card := self.network.cards.get((0, op["node"])):
+            card.unqueue(card.space, card.cable)
+            self.history.shape(op["node"], False)
+
+    def begin_lag(self, op):
+        """All ports of the operation are one queue that fills."""
+        began, ways, step_ns = now_ns(), [], 0
+        for net in op.get("networks", (0,)):
+            for node in op["nodes"]:
+                if card := self.network.cards.get((net, node)):
+                    card.queue(self.network.home, card.port, delay_us=op["delay_ms"] * 1000,
+                               fifo=self.plan.fifo)
+                    more_ns = self.history.lag(net, node, op["delay_ms"] * MS)
+                    ways += [(net, peer, node) for peer in self.peers_of(node) if more_ns > 0]
+                    step_ns = max(step_ns, more_ns)
+        self.history.trouble(ways, "lag", began).over(step_ns)
+
+    def end_lag(self, op):
+        self.begin_lag({**op, "delay_ms": 0})
+
+    def begin_fault(self, op):
+        """A card has one fault at a time."""
+        op["repairs"] = []
+        for net in op.get("networks", (0,)):
+            card = self.network.cards.get((net, op["node"]))
+            if not card or card.fault:
+                continue
+            began, fault = now_ns(), FAULTS[op["fault"]](card, self.plan, op)
+            harm = next(fault)
+            sure = ([(net, card.node, peer) for peer in harm.out] +
+                    [(net, peer, card.node) for peer in harm.back])
+            perhaps = [(net, card.node, peer) for peer in harm.perhaps]
+            card.fault = {"troubles": [
+                self.history.trouble(sure, harm.cause, began, sure=True, node=card.node),
+                self.history.trouble(perhaps, harm.cause, began, node=card.node)]}
+            op["repairs"].append((card, fault, harm))
+            self.blink(card, harm, began)
+
+    def blink(self, card, harm, began):
+        if harm.blinks:
+            ways = [(card.net, *pair) for pair in self.pairs_of(card.node)]
+            self.history.trouble(ways, "device", began, node=card.node).over()
+
+    def is_plugged(self, card):
+        return self.network.cards.get((card.net, card.node)) is card
+
+    def end_fault(self, op):
+        for card, fault, harm in op["repairs"]:
+            if not self.is_plugged(card):
+                continue
+            for trouble in card.fault["troubles"]:
+                trouble.ending()
+            began = now_ns()
+            next(fault, None)
+            self.blink(card, harm, began)
+            for trouble in card.fault["troubles"]:
+                trouble.over()
+            card.fault = None
+
+    def begin_float(self, op):
+        """The address stays while the device comes and goes."""
+        op["cards"] = []
+        for net in op.get("networks", (0,)):
+            card = self.network.cards.get((net, op["node"]))
+            if card and not card.fault and not card.floating:
+                card.float(address(self.plan.family, net, NOBODY + card.host))
+                op["cards"].append(card)
+
+    def end_float(self, op):
+        for card in filter(self.is_plugged, op["cards"]):
+            # A fault may have taken the address or the device away.
+            with contextlib.suppress(OSError) if card.fault else contextlib.nullcontext():
+                card.sink(*card.floating)
 
     def begin_stall(self, op):
         began = now_ns()
@@ -272,62 +217,70 @@ class World:
 
     end_storm = end_cut
 
-    begin_crash = begin_cut
+    def begin_crash(self, op):
+        self.begin_cut(op, "life")
 
     def end_crash(self, op):
         """Nobody hears the goodbye of the old life."""
         name = op["pairs"][0][0]
         self.stop(name)
-        self.switch.unplug(name)
-        self.switch.plug(name)
+        self.unplug(name)
+        self.network.plug(name)
         self.start(name)
         self.end_cut(op)
 
     def begin_restart(self, op):
         """The other nodes hear a goodbye. Then the node is away for a while."""
-        name = op["node"]
-        op["pairs"] = [pair for other in self.names if other != name
-                       for pair in ((name, other), (other, name))]
-        self.stop(name)
+        op["pairs"] = self.pairs_of(op["node"])
+        self.stop(op["node"])
         began = now_ns()
-        self.switch.unplug(name)
-        self.switch.cut(ways_of(op), began)
+        self.unplug(op["node"])
+        self.begin_cut(op, "life", began)
 
     def end_restart(self, op):
-        self.switch.plug(op["node"])
+        self.network.plug(op["node"])
         self.end_cut(op)
         self.start(op["node"])
+
+    begin_late = begin_restart
+
+    def end_late(self, op):
+        """hb starts before the devices exist."""
+        self.network.plug(op["node"], late=True)
+        self.start(op["node"])
+        time.sleep(op["wait_ms"] / 1000)
+        self.network.equip(op["node"])
+        self.end_cut(op)
 
     def begin_step(self, op):
         time.clock_settime(time.CLOCK_REALTIME,
                            time.clock_gettime(time.CLOCK_REALTIME) + op["seconds"])
         self.history.set_clock()
 
-    def peer_of(self, op):
-        peers = self.peers_of(op["node"])
-        return peers[int(op["which"] * len(peers))]
-
     def begin_disable(self, op):
-        one, other = op["node"], self.peer_of(op)
-        op["pairs"] = [(one, other), (other, one)]
-        self.history.disabled.setdefault((one, other), []).append([now_ns(), None])
+        (one, other), began = op["pairs"][0], now_ns()
+        self.history.disabled.setdefault((one, other), []).append([began, None])
         self.lives[one].client.do("peer-set", name=other, enabled=0)
-        self.begin_cut(op)
+        self.begin_cut(op, "life", began)
 
     def end_disable(self, op):
         one, other = op["pairs"][0]
         self.end_cut(op)
         self.lives[one].client.do("peer-set", name=other, enabled=1)
         self.history.disabled[one, other][-1][1] = now_ns()
+        op["trouble"].over()
 
-    def begin_retime(self, op):
-        peer = self.peer_of(op)
-        self.history.set_interval(op["node"], peer, op["interval_ms"])
-        self.lives[op["node"]].client.do("peer-set", name=peer,
-                                         interval_us=op["interval_ms"] * 1000)
+    def begin_set(self, op):
+        """A node that is away gets the settings when it starts."""
+        for node, peer in op["pairs"]:
+            self.history.configure(node, peer, op["settings"])
+            if node in self.lives:
+                self.lives[node].client.do("peer-set", name=peer, **op["settings"])
 
-    def end_retime(self, op):
-        self.begin_retime({**op, "interval_ms": self.plan.interval_ms})
+    def end_set(self, op):
+        self.begin_set({**op, "settings": {
+            key: self.plan.settings.get(key, nemesis.DEFAULTS.get(key))
+            for key in op["settings"]}})
 
     def begin_service(self, op):
         """The name of a service tells the life of its node."""
@@ -345,20 +298,24 @@ class World:
             life.states[name] = state
 
     def begin_roll(self, _op):
-        old, self.slot = self.slot, 3 - self.slot
+        """A packet that is on its way with the old key is lost."""
+        old, self.slot, began = self.slot, 3 - self.slot, now_ns()
         self.key = secrets.token_bytes(32)
         for words in ({"key": [{"slot": self.slot, "secret": self.key}]},
                       {"key_send": self.slot}, {"key": [{"slot": old}]}):
             for life in self.lives.values():
                 life.client.do("node-set", **words)
+        ways = [(net, peer, node) for net, node in self.history.lags
+                for peer in self.peers_of(node) if self.history.lag_ns(net, node, began, began)]
+        self.history.trouble(ways, "cut", began).over()
 
 
 def steps(world, plan):
     """What to do, with its moment in ms from the begin, in order."""
     todo = []
     for op in plan.operations:
-        kind = next((kind for kind in (op["op"], "netem" if "netem" in op else "cut")
-                     if hasattr(world, f"begin_{kind}")))
+        kind = op.get("as", op["op"])
+        kind = kind if hasattr(world, f"begin_{kind}") else "cut"
         todo.append((op["at"], getattr(world, f"begin_{kind}"), op))
         if hasattr(world, f"end_{kind}"):
             todo.append((op["at"] + op["for"], getattr(world, f"end_{kind}"), op))
@@ -370,5 +327,7 @@ def live(world, plan):
     world.begin(plan)
     began = now_ns()
     for at_ms, what, op in steps(world, plan):
-        time.sleep(max(0, began + at_ms * 10**6 - now_ns()) / 1e9)
+        time.sleep(max(0, began + at_ms * MS - now_ns()) / 1e9)
         what(op)
+    # The last packets leave the queues, and what follows from them happens.
+    time.sleep(3 * max((op.get("delay_ms", 0) for op in plan.operations), default=0) / 1000)
