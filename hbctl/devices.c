@@ -80,13 +80,19 @@ static void check_queue(const struct hb_link *link, hb_devices_say *say,
 	say(arg, "queue", false, problem, remedy);
 }
 
+static const char *gasp_reason(const struct hb_link *link)
+{
+	if (*link->kind)
+		return "A virtual device cannot send it. "
+		       "Without it, a peer waits for the detection time.";
+	return "Without it, a peer waits for the detection time. "
+	       "hb avoids drivers that can hang a panic, and cards behind "
+	       "an IOMMU; see the module parameters gasp_all and gasp.";
+}
+
 static void check_gasp(const struct hb_link *link, const struct use *use,
 		       hb_devices_say *say, void *arg)
 {
-	static const char virtual[] =
-		"A virtual device cannot send it. Without it, a peer waits for the detection time.";
-	static const char unsafe[] =
-		"Without it, a peer waits for the detection time. hb avoids drivers that can hang a panic, and cards behind a translating IOMMU; see the module parameters gasp_all and gasp.";
 	char name[HB_FMT_SIZE], addr[HB_FMT_SIZE], *text = NULL;
 	size_t i, size;
 	FILE *fp;
@@ -106,7 +112,7 @@ static void check_gasp(const struct hb_link *link, const struct use *use,
 		fprintf(fp, " and %zu more", use->n_mute - NAMES_MAX);
 	putc('.', fp);
 	if (!fclose(fp))
-		say(arg, "gasp", true, text, *link->kind ? virtual : unsafe);
+		say(arg, "gasp", true, text, gasp_reason(link));
 	free(text);
 }
 

@@ -337,6 +337,8 @@ def test_real_machines(crowd):
               f"[Node n{two}.elsewhere]\nAddress=10.0.9.1\n")
         cluster.join(4)
         here, last = cluster.nodes[0], cluster.nodes[-1]
+        # The kernel takes another name only without the peer of the former cluster.
+        here.hbctl("peer", "del", "old")
         names = {f"N{one}.example", f"n{two}", f"n{three}", last.name}
         for node in cluster.nodes:
             wait_for("the names", lambda: set(cluster.roster(node)) == names)
