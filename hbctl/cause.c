@@ -233,6 +233,25 @@ static bool by_routes(struct hb_exam *exam, const struct hb_way *way,
 	return advice->cause;
 }
 
+/* A cloud, for example, drops a source that it has not given to the machine. */
+static bool by_source(const struct hb_way *way, struct hb_advice *advice)
+{
+	char local[HB_ADDR_SIZE], text[HB_ADDR_SIZE];
+	struct hb_addr routed;
+
+	if (!way->local.len || !hb_addr_same(&way->local, &way->source) ||
+	    hb_uint(way->path, HB_A_PATH_STATE) != HB_STATE_INIT ||
+	    has_obstacle(way->path, HB_OBSTACLE_UNREACHABLE))
+		return false;
+	routed = hb_net_source(&way->to);
+	if (!routed.len || hb_addr_same(&routed, &way->local))
+		return false;
+	return hb_advise(advice, "source",
+			 "no answer yet to packets from %s, while routing would send from %s; if the network accepts only that, set Source=routing for this node",
+			 hb_addr_text(&way->local, local),
+			 hb_addr_text(&routed, text));
+}
+
 /* If the peer has been up, its last packet can be from that time. */
 static bool by_one_way(const struct hb_way *way, struct hb_advice *advice)
 {
@@ -273,6 +292,7 @@ void hb_cause_find(struct hb_exam *exam, const struct hb_way *way,
 	if (!by_device(&exam->net, way, advice) &&
 	    !by_firewall(way->path, advice) && !hb_cause_moved(way, advice) &&
 	    !by_obstacle(way->path, advice) && !by_routes(exam, way, advice) &&
-	    !by_own_address(exam, way, advice) && !by_one_way(way, advice))
+	    !by_own_address(exam, way, advice) && !by_source(way, advice) &&
+	    !by_one_way(way, advice))
 		by_guess(way->path, advice);
 }

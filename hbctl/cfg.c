@@ -155,6 +155,17 @@ static int parse_site(struct hb_cfg *cfg, const struct word *word, char *val,
 			   strpbrk(val, " \t,") ? "is not one name" : NULL);
 }
 
+static int parse_source(struct hb_cfg *cfg, const struct word *word, char *val,
+			__u64 *num)
+{
+	static const char *const names[] = { "address", "routing" };
+	static const struct hb_names sources = { "source", 2, names };
+
+	(void)cfg;
+	(void)word;
+	return hb_enum_word(&sources, val, num);
+}
+
 static int parse_dev(struct hb_cfg *cfg, const struct word *word,
 		     char *val, __u64 *num)
 {
@@ -355,6 +366,7 @@ static const struct word words[] = {
 	[HB_WORD_FENCE_TIME] = { NULL, "FenceTime", HB_CFG_GROUP, parse_time },
 	[HB_WORD_RING] = { NULL, "Watch", HB_CFG_CLUSTER, parse_ring },
 	[HB_WORD_MEMBERS] = { NULL, "Members", HB_CFG_CLUSTER, parse_members },
+	[HB_WORD_SOURCE] = { NULL, "Source", FILE_CMDS, parse_source },
 	[HB_WORD_SITE] = { NULL, "Site", HB_CFG_NODE, parse_site },
 	[HB_WORD_EXTERNAL] = { NULL, "ExternalAddress", HB_CFG_NODE,
 			       parse_external },

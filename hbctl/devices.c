@@ -80,15 +80,11 @@ static void check_queue(const struct hb_link *link, hb_devices_say *say,
 	say(arg, "queue", false, problem, remedy);
 }
 
-static const char *gasp_reason(const struct hb_link *link)
-{
-	if (*link->kind)
-		return "A virtual device cannot send it. "
-		       "Without it, a peer waits for the detection time.";
-	return "Without it, a peer waits for the detection time. "
-	       "hb avoids drivers that can hang a panic, and cards behind "
-	       "an IOMMU; see the module parameters gasp_all and gasp.";
-}
+/* For a card, and for a virtual device */
+static const char *const gasp_reasons[] = {
+	"Without it, a peer waits for the detection time. hb avoids drivers that can hang a panic, and cards behind an IOMMU; see the module parameters gasp_all and gasp.",
+	"A virtual device cannot send it. Without it, a peer waits for the detection time.",
+};
 
 static void check_gasp(const struct hb_link *link, const struct use *use,
 		       hb_devices_say *say, void *arg)
@@ -112,7 +108,7 @@ static void check_gasp(const struct hb_link *link, const struct use *use,
 		fprintf(fp, " and %zu more", use->n_mute - NAMES_MAX);
 	putc('.', fp);
 	if (!fclose(fp))
-		say(arg, "gasp", true, text, gasp_reason(link));
+		say(arg, "gasp", true, text, gasp_reasons[*link->kind != 0]);
 	free(text);
 }
 

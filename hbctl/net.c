@@ -179,17 +179,20 @@ const struct hb_own *hb_net_near(const struct hb_net *net,
 	return NULL;
 }
 
+/* The source that routing chooses, with the device that the packet takes */
 static void route_take(struct nlmsghdr *nlh, void *arg)
 {
-	unsigned int *out = arg;
+	const int header = sizeof(struct rtmsg);
+	struct hb_addr *route = arg;
 
-	*out = number_of(nlmsg_find_attr(nlh, sizeof(struct rtmsg), RTA_OIF));
+	*route = address_of(nlmsg_find_attr(nlh, header, RTA_PREFSRC));
+	route->ifindex = number_of(nlmsg_find_attr(nlh, header, RTA_OIF));
 }
 
 /* As "ip route get". @dev_attr says whether @dev is the way out or the way in.
  */
 static int route_get(const struct hb_addr *to, const struct hb_addr *from,
-		     int dev_attr, unsigned int dev, unsigned int *out)
+		     int dev_attr, unsigned int dev, struct hb_addr *out)
 {
 	struct nl_msg *msg = nlmsg_alloc_simple(RTM_GETROUTE, 0);
 	struct rtmsg header = {
@@ -210,17 +213,27 @@ static int route_get(const struct hb_addr *to, const struct hb_addr *from,
 
 unsigned int hb_net_route(const struct hb_addr *to, const struct hb_addr *from)
 {
-	unsigned int out = 0;
+	struct hb_addr route = { };
 
-	return !to->len || route_get(to, from, RTA_OIF, to->ifindex, &out) ?
-	       0 : out;
+	if (to->len)
+		route_get(to, from, RTA_OIF, to->ifindex, &route);
+	return route.ifindex;
+}
+
+struct hb_addr hb_net_source(const struct hb_addr *to)
+{
+	struct hb_addr route = { }, any = { };
+
+	if (to->len)
+		route_get(to, &any, RTA_OIF, to->ifindex, &route);
+	return route;
 }
 
 /* Kernels from 6.13 on say EINVAL for every reason to drop a packet. */
 bool hb_net_refuses(const struct hb_addr *from, const struct hb_addr *to,
 		    unsigned int in)
 {
-	unsigned int out;
+	struct hb_addr out;
 	int err = route_get(to, from, RTA_IIF, in, &out);
 
 	return err == -EXDEV || err == -EINVAL;

@@ -81,6 +81,8 @@ const struct hb_own *hb_net_near(const struct hb_net *net,
  * name a device, and @from can be empty.
  */
 unsigned int hb_net_route(const struct hb_addr *to, const struct hb_addr *from);
+/* The source that routing chooses for @to; it is empty without a route. */
+struct hb_addr hb_net_source(const struct hb_addr *to);
 /* Whether IPv4 refuses the source of a packet that arrives on the device @in */
 bool hb_net_refuses(const struct hb_addr *from, const struct hb_addr *to,
 		    unsigned int in);

@@ -3,8 +3,9 @@
  *
  * A wrong choice is worse than none: a peer with reverse path filtering drops a
  * packet that comes from the address of another network. Without a choice,
- * routing picks the source. An address or a device can come after hbctl has
- * ended, so the file decides wherever this machine does not tell.
+ * routing picks the source, so there is no choice in case of doubt. An address,
+ * a device or a route can come after hbctl has ended, so the present routes
+ * count only where the file does not contradict them.
  */
 #include <string.h>
 #include <sys/param.h>
@@ -18,6 +19,7 @@
  * @n_own: number of @own
  * @far: addresses of the peer
  * @n_far: number of @far
+ * @routed: the source that routing chooses for the path in question
  */
 struct pairing {
 	const struct hb_net *net;
@@ -25,6 +27,7 @@ struct pairing {
 	unsigned int n_own;
 	const struct hb_addr *far;
 	unsigned int n_far;
+	struct hb_addr routed;
 };
 
 static bool is_same_kind(const struct hb_addr *a, const struct hb_addr *b)
@@ -52,6 +55,11 @@ static bool is_same_place(const struct pairing *p, const struct hb_addr *own,
 	return count_kind(p->own, own, own) == count_kind(p->far, far, far);
 }
 
+static unsigned int subnet_bits(const struct hb_addr *addr)
+{
+	return addr->len == 4 ? 24 : 64;
+}
+
 /* How much the file suggests one network. A short common prefix is chance, and
  * the last bits only number the machines of a network.
  */
@@ -60,7 +68,7 @@ static unsigned int likeness(const struct hb_addr *own,
 {
 	unsigned int bits = hb_addr_common(own, far);
 
-	bits = MIN(bits, own->len == 4 ? 24U : 64U);
+	bits = MIN(bits, subnet_bits(own));
 	if (bits < (own->len == 4 ? 16U : 32U))
 		bits = 0;
 	return bits + (*far->dev && !strcmp(own->dev, far->dev) ? 100 : 0);
@@ -106,8 +114,63 @@ static bool fits_by_file(const struct pairing *p, const struct hb_addr *own,
 			 const struct hb_addr *far)
 {
 	return !has_better(p, own, far) &&
-	       (likeness(own, far) || is_only(p, far) ||
-		is_same_place(p, own, far));
+	       (likeness(own, far) ||
+		(is_only(p, far) &&
+		 count_kind(p->own, p->own + p->n_own, own) == 1));
+}
+
+/* Whether a later route may lead by an own address on another device */
+static bool has_rival(const struct pairing *p, const struct hb_own *here,
+		      const struct hb_addr *own, const struct hb_addr *far)
+{
+	const struct hb_addr *other;
+
+	for (other = p->own; other < p->own + p->n_own; other++)
+		if (is_same_kind(other, own) &&
+		    !hb_net_own(p->net, other, here->addr.ifindex) &&
+		    likeness(other, far) >= likeness(own, far))
+			return true;
+	return false;
+}
+
+/* The lookup has the source, so that "ip rule from" counts. */
+static bool fits_route(const struct pairing *p, const struct hb_own *here,
+		       const struct hb_addr *own, const struct hb_addr *far)
+{
+	unsigned int out = hb_net_route(far, own);
+
+	if (has_near(p, here) || has_rival(p, here, own, far) ||
+	    (out ? out != here->addr.ifindex : p->routed.ifindex != 0))
+		return false;
+	return fits_by_file(p, own, far) ||
+	       (hb_addr_same(own, &p->routed) && is_only(p, far));
+}
+
+static bool is_private(const struct hb_addr *addr)
+{
+	const unsigned char *b = addr->bytes;
+
+	return addr->len == 4 &&
+	       (b[0] == 10 || (b[0] == 172 && (b[1] & 0xf0) == 16) ||
+		(b[0] == 192 && b[1] == 168) ||
+		(b[0] == 100 && (b[1] & 0xc0) == 64));
+}
+
+/* A machine behind NAT can hold its public address on such a device, although
+ * the network accepts only the private one.
+ */
+static bool fits_loopback(const struct pairing *p, const struct hb_addr *own,
+			  const struct hb_addr *far)
+{
+	if ((is_private(&p->routed) && !is_private(own)) ||
+	    (p->routed.ifindex && !hb_net_route(far, own)))
+		return false;
+	if (!hb_addr_same(own, &p->routed) &&
+	    hb_addr_among(&p->routed, p->own, p->n_own) &&
+	    likeness(own, far) <= likeness(&p->routed, far))
+		return false;
+	return is_only(p, far) ||
+	       (!has_better(p, own, far) && !hb_net_near(p->net, far, 0));
 }
 
 enum rank {
@@ -133,7 +196,6 @@ static enum rank rank_of(const struct pairing *p, const struct hb_addr *own,
 			 const struct hb_addr *far)
 {
 	const struct hb_own *here = hb_net_own(p->net, own, far->ifindex);
-	unsigned int out;
 	bool fits;
 
 	if (here && hb_own_is_near(here, far) && (far->ifindex || !*far->dev))
@@ -141,49 +203,52 @@ static enum rank rank_of(const struct pairing *p, const struct hb_addr *own,
 	here = here ?: hb_net_own(p->net, own, 0);
 	if (!here || hb_addr_is_link_local(far))
 		return rank_absent(p, own, far);
-	if (is_for_all(hb_net_link(p->net, here->addr.ifindex))) {
-		fits = is_only(p, far) || (!has_better(p, own, far) &&
-					   !hb_net_near(p->net, far, 0));
-	} else if (*far->dev) {
+	if (is_for_all(hb_net_link(p->net, here->addr.ifindex)))
+		fits = fits_loopback(p, own, far);
+	else if (*far->dev)
 		fits = here->addr.ifindex == far->ifindex;
-	} else {
-		/* With the source, so that "ip rule from" counts */
-		out = hb_net_route(far, own);
-		fits = !has_near(p, here) && (out ? out == here->addr.ifindex :
-						    fits_by_file(p, own, far));
-	}
+	else
+		fits = fits_route(p, here, own, far);
 	return fits ? RANK_PRESENT : RANK_NEVER;
 }
 
-/* An address that comes late must win against one on another network, to which
- * only the default route leads now. 0 means that @own is no choice.
- */
+/* 0 means that @own is no choice. The order in the file is the lowest bit. */
 static unsigned int score(const struct pairing *p, const struct hb_addr *own,
 			  const struct hb_addr *far)
 {
 	enum rank rank = RANK_NEVER;
+	bool routed;
 
 	if (is_same_kind(own, far))
 		rank = rank_of(p, own, far);
 	if (rank == RANK_NEVER)
 		return 0;
-	return (rank == RANK_NEAR) << 12 | likeness(own, far) << 3 |
-	       (rank != RANK_ABSENT) << 2 | is_same_place(p, own, far) << 1 | 1;
+	routed = rank == RANK_PRESENT && hb_addr_same(own, &p->routed);
+	return (rank == RANK_NEAR) << 13 | routed << 12 |
+	       likeness(own, far) << 3 | (rank != RANK_ABSENT) << 2 | 1 << 1 |
+	       is_same_place(p, own, far);
 }
 
-static const struct hb_addr *choose(const struct pairing *p,
-				    const struct hb_addr *far)
+/* The order in the file decides only within one subnet. */
+static const struct hb_addr *choose(struct pairing p, const struct hb_addr *far)
 {
 	const struct hb_addr *own, *best = NULL;
 	unsigned int most = 0, points;
+	bool tie = false;
 
-	for (own = p->own; own < p->own + p->n_own; own++) {
-		points = score(p, own, far);
+	p.routed = hb_net_source(far);
+	for (own = p.own; own < p.own + p.n_own; own++) {
+		points = score(&p, own, far);
+		if (points >> 1 >= most >> 1)
+			tie = points >> 1 == most >> 1;
 		if (points > most) {
 			most = points;
 			best = own;
 		}
 	}
+	if (best && tie && !hb_net_near(p.net, far, 0) &&
+	    hb_addr_common(best, far) < subnet_bits(far))
+		return NULL;
 	return best;
 }
 
@@ -204,11 +269,13 @@ void hb_source_choose(const struct hb_cluster *cluster,
 	const struct hb_addr *own;
 	unsigned int i;
 
+	if (hb_cluster_value(cluster, self, HB_WORD_SOURCE))
+		return;
 	for (i = 0; i < cfg->n_paths; i++) {
-		own = choose(&direct, &cfg->paths[i]);
+		own = choose(direct, &cfg->paths[i]);
 		if (known.v != self->cfg.paths &&
 		    (!own || !hb_net_own(net, own, 0)))
-			own = choose(&translated, &cfg->paths[i]);
+			own = choose(translated, &cfg->paths[i]);
 		cfg->local[i] = own ? *own : (struct hb_addr){ };
 		cfg->local[i].dev[0] = 0;
 	}

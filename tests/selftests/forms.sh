@@ -53,15 +53,38 @@ test_routed_networks()
 {
 	cards 'addr add 10.1.0.1/24 dev eth0' 'addr add 10.2.0.1/24 dev eth1' \
 		'addr add 10.255.0.1/32 dev lo' 'route add default via 10.1.0.254' \
-		'route add 10.4.0.0/24 via 10.2.0.254' \
+		'route add 10.2.4.0/24 via 10.2.0.254' \
 		'rule add from 10.2.0.1 to 10.5.0.0/24 table 5' \
 		'route add default via 10.2.0.254 table 5'
-	sends "10.2.0.1 10.1.0.1" "10.3.0.2 10.4.0.2" "10.1.0.1 10.2.0.1"
-	sends "10.1.0.1" "10.3.0.2 10.4.0.2" "10.1.0.1 -"
+	sends "10.2.0.1 10.1.0.1" "10.1.1.2 10.2.4.2" "10.1.0.1 10.2.0.1"
+	sends "10.1.0.1" "10.1.1.2 10.2.4.2" "10.1.0.1 -"
+	# The route over eth1 has not come yet.
+	sends "10.1.0.1 10.2.0.1" "10.1.1.2 10.2.1.2" "10.1.0.1 -"
+	sends "10.1.0.1 10.2.0.1" "10.2.1.2" "-"
+	sends "10.1.0.1 10.2.0.1" "10.3.0.2 10.4.0.2" "- -"
+	sends "10.8.0.1 10.9.0.1" "10.3.0.2 10.4.0.2" "- -"
+	sends "10.8.0.1 10.8.1.1" "10.8.2.2" "-"
 	sends "10.2.0.1" "10.5.0.2" "10.2.0.1"
 	sends "10.1.0.1 10.255.0.1" "10.255.0.2 10.1.0.2" "10.255.0.1 10.1.0.1"
 	sends "10.255.0.1" "10.255.0.2 10.2.0.2" "10.255.0.1 -"
 	sends "10.255.0.1" "10.2.0.2" "10.255.0.1"
+}
+
+test_routing_knows_better()
+{
+	cards 'addr add 10.0.0.1/24 dev eth0' 'addr add 203.0.113.1/24 dev eth0' \
+		'addr add 192.0.2.1/32 dev lo' 'route add default via 203.0.113.254' \
+		'route add 198.18.0.0/16 via 10.0.0.254'
+	sends "10.0.0.1 203.0.113.1" "198.51.100.7" "203.0.113.1"
+	sends "192.0.2.1" "198.18.0.2" "-"
+	ips "$A" 'rule add from 10.0.0.1 prohibit'
+	sends "10.0.0.1" "198.51.100.7" "-"
+	sends "192.0.2.1" "198.51.100.7" "192.0.2.1"
+	ips "$A" 'neigh replace 203.0.113.254 lladdr 02:00:00:00:00:09 dev eth0'
+	refuse 0 "set Source=routing" hb "$A"
+	conf Source=routing '[Node a]' Address=192.0.2.1 '[Node b]' Address=198.51.100.7
+	start a "$A"
+	check_eq Source=routing "$(peer "$A" b 'paths[0].local')" null
 }
 
 # The default route leads everywhere until the second network is there.
@@ -136,8 +159,8 @@ test_a_site_behind_one_address()
 # Without NAT, the external address is on a card of its own.
 test_an_external_address_on_this_machine()
 {
-	cards 'addr add 10.0.0.1/24 dev eth0' 'addr add 192.0.2.1/32 dev lo' \
-		'route add default via 10.0.0.254'
+	cards 'addr add 10.0.0.1/24 dev eth0' 'addr add 192.0.2.1/24 dev eth1' \
+		'route add default via 192.0.2.254'
 	conf '[Node a]' Site=one Address=10.0.0.1 ExternalAddress=192.0.2.1 \
 	     '[Node b]' Site=one Address=10.0.0.2 '[Node c]' Address=198.51.100.3
 	start a "$A"
