@@ -116,11 +116,17 @@ void hb_engine_start(struct hb_peer *peer, const struct hb_peer_cfg *cfg)
 static void hb_engine_retime(struct hb_path *path, struct hb_effects *fx,
 			     int shorter, u64 now)
 {
+	u64 allowed;
+
 	/* On a route that may be another one now */
 	path->reached = false;
 	hb_pace_retime(path, now);
 	if (shorter)
 		hb_pace_announce(path, now);
+	/* A deadline that the new settings have put in the past is now. */
+	allowed = hb_detect_allowed_ns(path);
+	if (!path->draining && now - path->observed_ns > allowed)
+		path->observed_ns = now - allowed;
 	hb_verdict_schedule(path, now);
 }
 

@@ -129,8 +129,10 @@ def shorten_a_silence(a, b, old, new):
     with b.silent():
         sleep(2 * SLOW)
         await_beat(a, b, SLOW)
+        stuck = a.do("stats-get")["drain-timeouts"]
         with at_once(state(a, "down", reason="timeout")):
             change(a, b, **new)
+    check("CPUs that seemed stuck", a.do("stats-get")["drain-timeouts"], stuck)
 
 
 def test_smaller_multiplier(a, b):
