@@ -147,7 +147,7 @@ static const struct hb_set lateness_set = {
 } };
 
 static const struct hb_set path_set = {
-	"path", 35, (const struct hb_attr[]){
+	"path", 36, (const struct hb_attr[]){
 	{ },
 	{ "index", HB_KIND_UINT, 4,
 	  .min = 0, .max = HB_PATH_INDEX_MAX },
@@ -179,16 +179,28 @@ static const struct hb_set path_set = {
 	  .needs = HB_FEATURE_NETWORKS },
 	{ "local6", HB_KIND_ADDR,
 	  .needs = HB_FEATURE_NETWORKS },
-	{ "source4", HB_KIND_ADDR, 4 },
-	{ "source6", HB_KIND_ADDR },
-	{ "out-ifindex", HB_KIND_DEV, 4 },
-	{ "in-ifindex", HB_KIND_DEV, 4 },
-	{ "from4", HB_KIND_ADDR, 4 },
-	{ "from6", HB_KIND_ADDR },
-	{ "from-port", HB_KIND_UINT, 2 },
-	{ "from-ns", HB_KIND_NS },
-	{ "tx-refused-ns", HB_KIND_NS },
-	{ "gasp", HB_KIND_BOOL },
+	{ "source4", HB_KIND_ADDR, 4,
+	  .needs = HB_FEATURE_NETWORKS },
+	{ "source6", HB_KIND_ADDR,
+	  .needs = HB_FEATURE_NETWORKS },
+	{ "out-ifindex", HB_KIND_DEV, 4,
+	  .needs = HB_FEATURE_NETWORKS },
+	{ "in-ifindex", HB_KIND_DEV, 4,
+	  .needs = HB_FEATURE_NETWORKS },
+	{ "from4", HB_KIND_ADDR, 4,
+	  .needs = HB_FEATURE_NETWORKS },
+	{ "from6", HB_KIND_ADDR,
+	  .needs = HB_FEATURE_NETWORKS },
+	{ "from-port", HB_KIND_UINT, 2,
+	  .needs = HB_FEATURE_NETWORKS },
+	{ "from-ns", HB_KIND_NS,
+	  .needs = HB_FEATURE_NETWORKS },
+	{ "tx-refused-ns", HB_KIND_NS,
+	  .needs = HB_FEATURE_NETWORKS },
+	{ "gasp", HB_KIND_BOOL,
+	  .needs = HB_FEATURE_NETWORKS },
+	{ "extra-us", HB_KIND_US,
+	  .needs = HB_FEATURE_NETWORKS },
 } };
 
 static const struct hb_set peer_set = {

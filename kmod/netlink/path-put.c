@@ -93,6 +93,16 @@ static int hb_nl_put_sender(struct sk_buff *skb, const struct hb_clues *clues,
 	return 0;
 }
 
+static int hb_nl_put_patience(struct sk_buff *skb, const struct hb_path *path)
+{
+	u64 extra = hb_patience_ns(&path->patience, hb_detect_ns(path));
+
+	if (!extra)
+		return 0;
+	return nla_put_uint(skb, HB_A_PATH_EXTRA_US,
+			    div_u64(extra, NSEC_PER_USEC));
+}
+
 static int hb_nl_put_clues(struct sk_buff *skb, const struct hb_path *path,
 			   u64 now)
 {
@@ -201,7 +211,7 @@ int hb_nl_put_path(struct sk_buff *skb, struct hb_path *path, bool admin)
 			 div_u64(path->tx_interval_ns, NSEC_PER_USEC)) ||
 	    (admin && hb_nl_put_session(skb, &path->session)) ||
 	    hb_nl_put_path_remote(skb, path, now) ||
-	    hb_nl_put_clues(skb, path, now) ||
+	    hb_nl_put_clues(skb, path, now) || hb_nl_put_patience(skb, path) ||
 	    nla_put_uint(skb, HB_A_PATH_GASP, hb_gasp_is_ready(path)))
 		return -EMSGSIZE;
 	nla_nest_end(skb, nest);

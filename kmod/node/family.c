@@ -85,7 +85,7 @@ const struct nla_policy hb_node_change_nl_policy[HB_A_NODE_MAINTENANCE_US + 1] =
 	[HB_A_NODE_MAINTENANCE_US] = { .type = NLA_UINT, },
 };
 
-const struct nla_policy hb_path_nl_policy[HB_A_PATH_GASP + 1] = {
+const struct nla_policy hb_path_nl_policy[HB_A_PATH_EXTRA_US + 1] = {
 	[HB_A_PATH_INDEX] = NLA_POLICY_MAX(NLA_U32, HB_PATH_INDEX_MAX),
 	[HB_A_PATH_ADDR4] = { .type = NLA_BE32, },
 	[HB_A_PATH_ADDR6] = NLA_POLICY_EXACT_LEN(16),
@@ -121,6 +121,7 @@ const struct nla_policy hb_path_nl_policy[HB_A_PATH_GASP + 1] = {
 	[HB_A_PATH_FROM_NS] = { .type = NLA_UINT, },
 	[HB_A_PATH_TX_REFUSED_NS] = { .type = NLA_UINT, },
 	[HB_A_PATH_GASP] = { .type = NLA_UINT, },
+	[HB_A_PATH_EXTRA_US] = { .type = NLA_UINT, },
 };
 
 const struct nla_policy hb_peer_change_nl_policy[HB_A_PEER_DEVICE_RETURN_US + 1] = {

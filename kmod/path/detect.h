@@ -72,16 +72,18 @@ static inline u64 hb_detect_ns(const struct hb_path *path)
  * @path: the path
  *
  * A peer that was late lately gets this time in addition, up to one detection
- * time.
+ * time. So does a path whose queue has caused a false alarm, see
+ * rules/patience.h.
  *
  * Return: ns.
  */
 static inline u64 hb_detect_allowed_ns(const struct hb_path *path)
 {
+	u64 stalled = (u64)path->remote.stalled_us * NSEC_PER_USEC;
 	u64 detect = hb_detect_ns(path);
 
-	return detect + min((u64)path->remote.stalled_us * NSEC_PER_USEC,
-			    detect);
+	return detect + max(min(stalled, detect),
+			    hb_patience_ns(&path->patience, detect));
 }
 
 /**

@@ -17,6 +17,7 @@
 #include "path/route.h"
 #include "rules/blame.h"
 #include "rules/estimator.h"
+#include "rules/patience.h"
 #include "wire/session.h"
 
 struct hb_clues;
@@ -159,6 +160,7 @@ struct hb_told {
  * @detect_timer: judges the path; armed if the deadline comes before @tx_timer
  * @observed_ns: when observation began: the last heartbeat, or end of a stall
  * @excused_ns: end of the last stall that was allowed for
+ * @patience: more time after a false alarm that a queue has caused
  * @asked_ns: when the first of @asks came
  * @ask_seq: number of the last question of this session
  * @lateness: who was to blame for late heartbeats
@@ -218,6 +220,7 @@ struct hb_path {
 	struct hb_timer detect_timer;
 	u64 observed_ns;
 	u64 excused_ns;
+	struct hb_patience patience;
 	u64 asked_ns;
 	u64 ask_seq;
 	struct hb_lateness lateness;

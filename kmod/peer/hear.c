@@ -161,6 +161,38 @@ static void hb_hear_set_up(struct hb_path *path, struct hb_effects *fx, u64 now)
 	hb_step_path(path->peer, fx, &fact, HB_STATE_UP);
 }
 
+static struct hb_arrival hb_hear_arrival(const struct hb_path *path,
+					 const struct hb_pdu *pdu, u64 now)
+{
+	return (struct hb_arrival) {
+		.now = now,
+		.rx_ns = now - path->rx_ns,
+		.tx_ns = hb_blame_sent_ns(path->rx_sent_us, pdu->sent_us),
+		.interval_ns = (u64)pdu->interval_us * NSEC_PER_USEC,
+		.detect_ns = hb_detect_ns(path),
+	};
+}
+
+static noinline void hb_hear_patiently(struct hb_path *path,
+				       const struct hb_pdu *pdu, u64 now)
+{
+	struct hb_arrival beat = hb_hear_arrival(path, pdu, now);
+
+	hb_patience_hear(&path->patience, &beat, path->state != HB_STATE_UP);
+}
+
+/* A heartbeat of the session that a verdict has ended */
+static void hb_hear_too_late(struct hb_path *path, const struct hb_pdu *pdu,
+			     u64 now)
+{
+	struct hb_arrival beat = hb_hear_arrival(path, pdu, now);
+
+	/* The sender's clock wraps, but its numbers do not. */
+	if (pdu->type == HB_WIRE_BEAT && hb_peer_fell_silent(path->peer) &&
+	    pdu->seq - path->rx_seq <= U8_MAX)
+		hb_patience_too_late(&path->patience, &beat);
+}
+
 static void hb_hear_take_life(struct hb_path *path, struct hb_effects *fx,
 			      const struct hb_pdu *pdu, u64 now)
 {
@@ -175,6 +207,8 @@ static void hb_hear_take_life(struct hb_path *path, struct hb_effects *fx,
 		hb_detect_learn(path, pdu, now,
 				calm && path->peer->state == HB_STATE_UP);
 	}
+	if (unlikely(path->patience.extra_ns))
+		hb_hear_patiently(path, pdu, now);
 	path->rx_ns = now;
 	path->rx_seq = pdu->seq;
 	path->rx_sent_us = pdu->sent_us;
@@ -377,8 +411,10 @@ static int hb_hear_judge(struct hb_path *path, struct hb_effects *fx,
 		/* Late words of an old session say nothing about a new session,
 		 * on whatever path.
 		 */
-		if (!hb_peer_is_heard(path->peer))
-			hb_hear_lived(path, fx, pdu, HB_FSM_RETURN, now);
+		if (hb_peer_is_heard(path->peer))
+			return HB_A_STATS_RX_DROP_ENDED;
+		hb_hear_lived(path, fx, pdu, HB_FSM_RETURN, now);
+		hb_hear_too_late(path, pdu, now);
 		return HB_A_STATS_RX_DROP_ENDED;
 	case HB_HEARD_BAD_ECHO:
 		return HB_A_STATS_RX_DROP_ECHO;

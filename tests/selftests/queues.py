@@ -2,14 +2,14 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # A queue that fills holds back all heartbeats for a while, which can cause one false alarm.
-# Afterwards they arrive at their usual pace, however late. So the next session has to last.
+# The next session has to last, however late its heartbeats are.
 
 import contextlib
 import sys
 import time
 
 from cables import both_up, firewall, inside, main, watch
-from nodes import check
+from nodes import check, run, wait_for
 
 
 def meet(a, b):
@@ -43,6 +43,36 @@ def test_both_directions(a, b):
     meet(a, b)
     with delays((a, 700), (b, 1500)):
         check_one_death(a, b)
+
+
+def hold(node, ms):
+    """What the node sends for this time arrives at its end."""
+    run("tc", "-n", node.space, "qdisc", "replace", "dev", "eth0", "root", "netem",
+        "delay", f"{ms}ms", "rate", "1gbit")
+    time.sleep(ms / 1000)
+    run("tc", "-n", node.space, "qdisc", "replace", "dev", "eth0", "root", "netem",
+        "delay", "0ms", "rate", "1gbit")
+    time.sleep(2)
+
+
+def test_bursts(a, b):
+    """Each burst holds the heartbeats back for longer than the detection time."""
+    meet(a, b)
+    for ms in 800, 500, 700, 600:
+        hold(b, ms)
+    check("deaths", (a.peer("b")["downs"], b.peer("a")["downs"]), (1, 1))
+    assert 700000 < a.path("b")["extra-us"] <= 3000000, a.path("b")
+    firewall(a, "input", "udp dport 7694 numgen inc mod 5 0 drop")
+    wait_for("the usual time, in spite of losses", lambda: "extra-us" not in a.path("b"))
+
+
+def test_loss_gives_no_more_time(a, b):
+    meet(a, b)
+    firewall(a, "input", "udp dport 7694 drop")
+    wait_for("down", lambda: a.peer("b")["state"] == "down")
+    inside(a, "nft", "flush ruleset")
+    both_up(a, b)
+    assert "extra-us" not in a.path("b"), a.path("b")
 
 
 def test_long_round_trip_after_a_long_outage(a, b):

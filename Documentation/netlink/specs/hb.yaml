@@ -881,22 +881,29 @@ attribute-sets:
         type: u32
         byte-order: big-endian
         display-hint: ipv4
-        doc: IPv4 address that the path sends from now, if it has a route.
+        doc: |
+          IPv4 address that the path sends from now, if it has a route. Needs
+          the feature networks.
       -
         name: source6
         type: binary
         display-hint: ipv6
-        doc: As source4, for IPv6.
+        doc: |
+          As source4, for IPv6. Needs the feature networks.
         checks:
           exact-len: 16
       -
         name: out-ifindex
         type: u32
-        doc: Device that packets leave by now, if the path has a route.
+        doc: |
+          Device that packets leave by now, if the path has a route. Needs the
+          feature networks.
       -
         name: in-ifindex
         type: u32
-        doc: Device on which the last packet of the peer came in.
+        doc: |
+          Device on which the last packet of the peer came in. Needs the
+          feature networks.
       -
         name: from4
         type: u32
@@ -904,32 +911,45 @@ attribute-sets:
         display-hint: ipv4
         doc: |
           Sender of the last packet of the peer that did not come from the
-          address and port of this path. That is normal behind NAT.
+          address and port of this path. That is normal behind NAT. Needs the
+          feature networks.
       -
         name: from6
         type: binary
         display-hint: ipv6
-        doc: As from4, for IPv6.
+        doc: |
+          As from4, for IPv6. Needs the feature networks.
         checks:
           exact-len: 16
       -
         name: from-port
         type: u16
-        doc: UDP port of this sender.
+        doc: |
+          UDP port of this sender. Needs the feature networks.
       -
         name: from-ns
         type: uint
-        doc: Time since this packet, in nanoseconds.
+        doc: |
+          Time since this packet, in nanoseconds. Needs the feature networks.
       -
         name: tx-refused-ns
         type: uint
         doc: |
           Time since the firewall of this node last refused a packet of this
-          path, in nanoseconds.
+          path, in nanoseconds. Needs the feature networks.
       -
         name: gasp
         type: uint
-        doc: 1 if the peer would be told of a panic on this path.
+        doc: |
+          1 if the peer would be told of a panic on this path. Needs the
+          feature networks.
+      -
+        name: extra-us
+        type: uint
+        doc: |
+          Time that this path may be silent beyond the detection time, because
+          a queue has caused a false alarm lately, in microseconds. Needs the
+          feature networks.
   -
     name: peer
     attributes:
