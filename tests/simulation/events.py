@@ -210,9 +210,13 @@ class Events:
         paces = link.paces(now, now)
         detect = {multiplier * pace for pace in paces
                   for multiplier in link.multipliers(now - SLACK_NS, now, node)}
+        extra = link.patience(node, max(detect), now) or link.patience(
+            node, max(detect), view.heard)
         if history.stalls:
             longest = max(b - a for a, b in history.stalls)
-            detect = between(min(detect), max(detect) + min(longest + SLACK_NS, max(detect)))
+            extra = max(extra, min(longest + SLACK_NS, max(detect)))
+        if extra:
+            detect = between(min(detect), max(detect) + extra)
         return {
             "silence_ns": between(now - latest - SLACK_NS, now - first + SLACK_NS),
             "detect_ns": detect,

@@ -10,6 +10,7 @@ from history import MS, NEVER, SLACK_NS, S, touching
 EARLIEST, LATEST = 0.92, 0.96   # the time between two beats, in T
 EAGER_NS = 10 * S       # then a node asks only once in a second
 TOLD_NS = 2 * S         # so long a node tells its peers of a stall
+PATIENCE, CALM_NS = 10, 10 * S      # see kmod/rules/patience.h
 EXCUSES = 10            # stalls that put off a verdict, see kmod/path/verdict.c
 
 
@@ -214,13 +215,30 @@ class Link:
 
     # When the path has to count as failed
 
+    def patience(self, node, detect, when):
+        """How much longer the node may wait, because a queue may have caused a false alarm: as
+        long as its longest silence since then, until the path has been calm for a while."""
+        back = next(way for way in self.ways if way[1] == node)
+        born = self.history.lives_of(node, when, when)[-1:]
+        steps = [a for a, _, trouble, way in self.troubles
+                 if way == back and trouble.cause == "lag"]
+        longest = until = 0
+        for a, b in without([(born[0].begin_ns if born else 0, when)], self.working):
+            pace = max(self.paces(a, b))
+            if a > until:
+                longest = 0
+            if longest or self.shaped(a, b, [back]) or any(a <= step <= b for step in steps):
+                longest = max(longest, b - a + 2 * pace + self.history.stalled_ns(a - pace, a))
+                until = b + CALM_NS + pace * (PATIENCE * max(self.multipliers(a, b, node)) + 2)
+        return min(longest, PATIENCE * detect) if when <= until else 0
+
     def detection(self, node, begin, end):
         """The longest detection time. A peer that was late lately gets up to twice the time."""
-        pace = max(self.paces(begin, end))
-        detect = max(self.multipliers(begin, end, node)) * pace
+        detect = max(self.multipliers(begin, end, node)) * max(self.paces(begin, end))
+        extra = self.patience(node, detect, begin)
         if touching(self.history.stalls, begin - TOLD_NS - detect, end):
-            detect += min(detect, max(b - a for a, b in self.history.stalls) + SLACK_NS)
-        return detect
+            extra = max(extra, min(detect, max(b - a for a, b in self.history.stalls) + SLACK_NS))
+        return detect + extra
 
     def bound(self, detect, begin, end):
         """How long a silence may last that had begun and ended by then"""
