@@ -33,6 +33,7 @@ class Trouble:
     taken effect at `done`. If it is `sure`, no packet passes from then until `undone`. Causes:
 
     cut      packets get lost
+    arp      packets get lost, but those of `node` may arrive at the end
     lag      packets take longer from now on, so for a while none arrives
     carrier  a cable is pulled
     device   a device of `node` goes down

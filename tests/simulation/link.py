@@ -144,7 +144,7 @@ class Link:
     def is_harmless(self, begin, end, causes):
         """Whether fewer than K beats fall into this time. A beat out of turn, for a service or a
         setting, starts the rhythm anew, and so do a stall and a change of the delay."""
-        if not causes <= {"cut", "lag"} or end >= NEVER:
+        if not causes <= {"cut", "arp", "lag"} or end >= NEVER:
             return False
         history, pace = self.history, max(self.paces(begin, end))
         near = (begin - 3 * pace, end + pace)
@@ -152,7 +152,7 @@ class Link:
             when for life in history.lives if life.node in self.ways[0]
             for when, *_ in life.changes]
         steady = not (any(near[0] <= when <= near[1] for when in moments) or
-                      history.stalled_ns(*near) or "cut" in causes and self.round_trip(*near))
+                      history.stalled_ns(*near) or causes != {"lag"} and self.round_trip(*near))
         beats = self.spare(begin, end + pace)
         return end - begin + SLACK_NS < min(self.paces(*near)) * (
             beats * EARLIEST if steady else beats + 1 - 2 * LATEST)
@@ -221,7 +221,8 @@ class Link:
         back = next(way for way in self.ways if way[1] == node)
         born = self.history.lives_of(node, when, when)[-1:]
         steps = [a for a, _, trouble, way in self.troubles
-                 if way == back and trouble.cause == "lag"]
+                 if way == back and (trouble.cause, trouble.node) in (("lag", None),
+                                                                      ("arp", back[0]))]
         longest = until = 0
         for a, b in without([(born[0].begin_ns if born else 0, when)], self.working):
             pace = max(self.paces(a, b))
