@@ -30,7 +30,8 @@ def udp_port(*ports):
 def name_hb(node):
     """Make the namespace a node of hb. All nodes have the same key."""
     os.makedirs(nodes.PLACE, exist_ok=True)
-    nodes.run("sh", "-c", f"umask 077; test -e {KEY} || hbctl key generate {KEY}")
+    if not os.path.exists(KEY):
+        nodes.run("hbctl", "key", "generate", KEY)
     nodes.run("hbctl", "-n", node.name, "node", "set", "name", node.name, "key-file", KEY)
 
 

@@ -9,7 +9,8 @@ import statistics
 
 NAMES = {"hb": "hb", "hb1": "hb at 1 ms", "hb-open": "hb, ``auth none``", "bird": "BIRD",
          "frr": "FRR", "frr-nice": "FRR, nice -5", "kalived": "keepalived BFD",
-         "vrrp": "keepalived VRRP", "tipc": "TIPC", "corosync": "corosync", "serf": "serf"}
+         "vrrp": "keepalived VRRP", "tipc": "TIPC", "corosync": "corosync", "serf": "serf",
+         "service": "ordinary process", "service-rt": "FIFO 60"}
 LOADS = {"cfs": "busy", "fifo-one": "real-time, one", "fifo-all": "real-time, all",
          "loss-1": "loss", "stall-100": "stall 100 ms", "stall-1000": "stall 1 s"}
 
@@ -31,6 +32,10 @@ class Figures:
         header, _, text = path.read_text(encoding="utf-8").partition("\n\n")
         self.used[part] = dict(line.split(": ", 1) for line in header.splitlines())
         return text
+
+    def present(self, *parts):
+        """Those of the parts that were measured"""
+        return [part for part in parts if (self.folder / f"{part}.txt").exists()]
 
     def records(self, *parts, **wanted):
         """The JSON objects of these parts that have these values."""

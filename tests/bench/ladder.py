@@ -14,7 +14,7 @@
 #
 #   tests/guest/run qemu-6.12 -- bash -c 'insmod $HB_KO standby=0; tests/bench/ladder.py'
 #
-# How often is a working process `frozen`? Use --detectors service,service-rt --deaths 0.
+# How often is a working process `frozen`? Use --detectors service,service-rt.
 
 import argparse
 import collections
@@ -33,6 +33,7 @@ import tap
 # hb may wait for 1 s before it judges, see HB_DRAIN_PATIENCE_NS.
 PATIENCE_S = 3
 SPIN = "while :; do :; done"
+RCU_PATIENCE = "/sys/module/rcupdate/parameters/rcu_cpu_stall_timeout"
 STALL = "/sys/module/hb_stall/parameters/stall"
 
 
@@ -121,11 +122,13 @@ def die(pairs, name, capture):
 def die_all(pairs, load):
     """One node after another. A capture ends after the load, because its end waits for RCU,
     and RCU may wait for real-time hogs."""
+    mortal = {name: detector for name, detector in pairs.detectors.items()
+              if name not in detectors.SERVICES}
     captures = {name: tap.Tap(detector.pair[0].name, detector.ethertype)
-                for name, detector in pairs.detectors.items()}
+                for name, detector in mortal.items()}
     deaths = {name: die(pairs, name, capture) for name, capture in captures.items()}
     load.end()
-    for name, detector in pairs.detectors.items():
+    for name, detector in mortal.items():
         captures[name].close()
         detector.pair[1].silence(False).wait()
         detector.revive()
@@ -176,6 +179,9 @@ def prepare(args):
     """Nothing limits real-time tasks. The module that stops CPUs is loaded."""
     with open("/proc/sys/kernel/sched_rt_runtime_us", "w", encoding="utf-8") as out:
         out.write("-1\n")
+    # Real-time hogs can hold up RCU for as long as they run. Only a longer stall is a fault.
+    with open(RCU_PATIENCE, "w", encoding="utf-8") as out:
+        out.write(f"{min(args.seconds + 21, 300):.0f}\n")
     folder = os.path.dirname(os.environ["HB_KO"])
     nodes.run("insmod", folder.replace("/kmod", "/tests/selftests/modules") + "/hb_stall.ko")
     if args.advised:

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # report.py: write the figures of tests/bench/figures into the pages, and draw the chart. In a
-# page, the function NAME of tables.py writes what stands between these two lines:
+# page, the function NAME of tables.py or cluster_tables.py writes what stands between these lines:
 #
 #   .. figures NAME: make bench writes this part
 #   .. end of figures
@@ -17,11 +17,15 @@ import re
 import sys
 
 import chart
+import cluster_tables
+import layout
 import tables
 from figures import Figures, Missing
 
 TOP = pathlib.Path(__file__).resolve().parents[2]
 FIGURES = TOP / "tests/bench/figures"
+ALL = {name: function for module in (tables, cluster_tables)
+       for name, function in vars(module).items() if hasattr(function, "in_page")}
 IN_PAGE = re.compile(r"^(\.\. figures (\w+): make bench writes this part\n).*?"
                      r"^(\.\. end of figures)$", re.M | re.S)
 IN_README = re.compile(r"(?<=<!-- figures: make bench writes this part -->\n).*?"
@@ -34,19 +38,19 @@ def origin(figures):
     for part, header in figures.used.items():
         machine = "; ".join(header[key] for key in ("host", "guest", "note") if key in header)
         machines.setdefault(machine, []).append(part)
-    return tables.paragraph(" ".join(
+    return layout.paragraph(" ".join(
         f"Measured with ``tests/bench/run {' '.join(parts)}`` ({machine})."
         for machine, parts in machines.items()))
 
 
 def block(name, folder):
     figures = Figures(folder)
-    return "\n\n".join((*tables.ALL[name](figures), origin(figures)))
+    return "\n\n".join((*ALL[name](figures), origin(figures)))
 
 
 def wanted_files():
     """Yields each file with the text that it must have."""
-    unused = set(tables.ALL)
+    unused = set(ALL)
 
     def fill(match):
         unused.remove(match[2])
@@ -75,7 +79,7 @@ def check():
 
 def show(folder):
     found = 0
-    for name in tables.ALL:
+    for name in ALL:
         try:
             print(f"{name}\n{'=' * len(name)}\n\n{block(name, folder)}\n")
             found += 1

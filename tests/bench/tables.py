@@ -1,57 +1,17 @@
 # SPDX-License-Identifier: GPL-2.0
 #
-# The tables of Documentation/benchmarks. Each function takes a Figures, and yields paragraphs
-# and tables in reStructuredText. report.py puts them into the pages.
+# The tables of Documentation/benchmarks about one node and its peers, and the figures of the
+# README. cluster_tables.py has those about groups and rings.
 
-import re
 import statistics
-import textwrap
 
 import chart
 from figures import LOADS, NAMES, detection_ms, per_minute
+from layout import in_page, ms, paragraph, table, values
 
 INSTRUCTIONS_PER_S = 500e6      # in virtual time
-NUMBER = re.compile(r"[\d.,;% ]*(ms)?")
-ALL = {}
-
-
-def in_page(function):
-    ALL[function.__name__] = function
-    return function
-
-
-def paragraph(text, indent=""):
-    return textwrap.fill(text, 100, subsequent_indent=indent, break_on_hyphens=False)
-
-
-def table(heads, rows):
-    """A head can have several lines. Columns of numbers are aligned to the right."""
-    heads = [head.split("\n") for head in heads]
-    depth = max(map(len, heads))
-    heads = list(zip(*(head + [""] * (depth - len(head)) for head in heads)))
-    rows = [[f"{cell:,}" if isinstance(cell, int) else cell for cell in row] for row in rows]
-    widths = [max(map(len, column)) for column in zip(*heads, *rows)]
-    pads = [str.rjust if all(map(NUMBER.fullmatch, column)) else str.ljust
-            for column in zip(*rows)]
-    rule = " ".join("=" * width for width in widths)
-    return "\n".join(line.rstrip() for line in (
-        rule, *(" ".join(map(str.ljust, head, widths)) for head in heads), rule,
-        *(" ".join(pad(cell, width) for pad, cell, width in zip(pads, row, widths))
-          for row in rows), rule))
-
-
-def values(records, key):
-    """Different values, in the order of their first appearance."""
-    return list(dict.fromkeys(record[key] for record in records))
-
-
-def ms(time):
-    return f"{time:,.0f}" if time >= 100 else f"{time:.1f}"
-
-
-def listed(words):
-    *first, last = words
-    return f"{', '.join(first)} and {last}" if first else last
+KERNELS = {"6.1": "kernel-6.1", "6.12": "services-loads", "6.12-rt": "kernel-6.12-rt",
+           "7.3": "kernel-7.3"}
 
 
 def by_load(records, cell):
@@ -68,7 +28,7 @@ def summary(figures):
     rows = []
     for name in "hb", "bird", "frr", "kalived", "vrrp", "tipc", "corosync", "serf":
         rows.append((NAMES[name], ms(figures.median_ms(name)),
-                     figures.one("cost", detector=name)["per_beat"]))
+                     figures.one("cost", "cost-rivals", detector=name)["per_beat"]))
     yield table(("detector", "detection time\nwithout load, ms", "instructions\nper heartbeat"),
                 rows)
 
@@ -126,6 +86,68 @@ def false_slow(figures):
 
 
 @in_page
+def kernels(figures):
+    loads = values(figures.records("kernel-7.3"), "load")
+    rows = []
+    for kernel, part in KERNELS.items():
+        records = [figures.one(part, detector="hb", load=load) for load in loads]
+        deaths = sum(len(record["deaths"]) for record in records)
+        times = detection_ms(*records)
+        rows.append((kernel, *map(per_minute, records), f"{deaths - len(times)} of {deaths}",
+                     ms(max(times)) if times else ""))
+    yield table(("kernel", *(LOADS.get(load, load) for load in loads), "missed\nfailures",
+                 "slowest\nreport, ms"), rows)
+
+
+def frozen(record):
+    return ", ".join(f"{count} ``{reason}``" for reason, count in record["reasons"].items()) or "0"
+
+
+@in_page
+def false_services(figures):
+    yield by_load([record for record in figures.records("services-loads")
+                   if record["detector"] != "hb"], frozen)
+
+
+@in_page
+def false_services_kernels(figures):
+    loads = values(figures.records("kernel-7.3"), "load")
+    yield table(("kernel", *(LOADS.get(load, load) for load in loads)),
+                [(kernel, *(frozen(figures.one(part, detector="service-rt", load=load))
+                            for load in loads))
+                 for kernel, part in KERNELS.items() if kernel != "6.12"])
+
+
+@in_page
+def services(figures):
+    names = {"hb": "hb", "haproxy": "HAProxy", "systemd": "systemd", "zookeeper": "ZooKeeper",
+             "keepalive": "TCP keepalive"}
+    cells, states = {}, {}
+    for name, fault, state, times, *both in figures.matches(
+            "services", r"^# (\w+), (.*): (?:nothing in|(\w+).*, (\d+) times, median (\S+) ms, "
+            r"maximum (\S+) ms)"):
+        cells[name, fault] = "; ".join(time if name == "hb" else ms(float(time))
+                                       for time in both[:int(times)]) if state else "none"
+        if name == "hb":
+            states[fault] = state
+    yield table(("fault", "peer sees", *names.values()),
+                [(fault, f"``{state}``", *(cells[name, fault] for name in names))
+                 for fault, state in states.items()])
+
+
+@in_page
+def profiles(figures):
+    false = {(profile, network): int(count) for profile, network, count in figures.matches(
+        "profiles", r"^(\S+)\.(\w+): (\d+) false alarms")}
+    networks = "local", "wide"
+    minutes = 60 * float(figures.used["profiles"]["command"].split()[-1])
+    yield table(("profile", "minutes", *networks),
+                [(f"``{profile}``", f"{minutes:g}",
+                  *(false.get((profile, network), "") for network in networks))
+                 for profile in dict.fromkeys(profile for profile, _ in false)])
+
+
+@in_page
 def ends(figures):
     cases = figures.matches(
         "ends", r"^# b reports (\w+), (\w+) after (\S+) s .*\n# c .* after (\S+) s .*\nok \d+ (.*)")
@@ -175,26 +197,23 @@ def setup(record):
 def instructions(figures):
     rows = [(*setup(record), record["per_beat"], f"{record['beats_per_s']:,.0f}",
              f"{100 * record['per_beat'] * record['beats_per_s'] / INSTRUCTIONS_PER_S:.1f} %")
-            for record in figures.records("cost", "peers")]
+            for record in figures.records("cost", "peers", *figures.present("storm"),
+                                          "cost-rivals", "peers-rivals")]
     yield table(("detector", "set-up", "instructions\nper heartbeat", "heartbeats\nper second",
                  "load of\nthe CPU"), rows)
 
 
 @in_page
 def many_peers(figures):
-    yield table(("set-up", "last report after\nits deadline, ms"),
-                [(setup(record)[1], f"{record['latest_report_us'] / 1000:.2f}")
-                 for record in figures.records("peers") if "deaths" in record])
-
-
-@in_page
-def kills(figures):
-    rows = figures.matches(
-        "kills", r"^# (\d+) processes inside, (\d+) outside: (\S+) ms, FenceTime (\S+) ms")
-    yield table(("processes in\nthe cgroup", "further\nprocesses", "until all have\nSIGKILL, ms",
-                 "default\n``FenceTime``, ms"),
-                [(int(inside), int(outside), f"{float(late):.2f}", limit)
-                 for inside, outside, late, limit in rows])
+    records = figures.records("peers", *figures.present("storm"))
+    yield table(("set-up", "last report after\nits deadline, ms", "bytes\nper peer"),
+                [(setup(record)[1], f"{record['latest_report_us'] / 1000:.2f}",
+                  record["bytes_per_peer"] if record["peers"] >= 100 else "")
+                 for record in records])
+    for record in records:
+        if "false_deaths" in record:
+            yield paragraph("With two paths, each of the two networks had failed in turn before, "
+                            f"which caused {record['false_deaths'] or 'no'} false alarms.")
 
 
 @in_page
@@ -227,7 +246,8 @@ def readme(figures):
     own = figures.records("idle", "loads", detector="hb")
     false = sum(record["false"] for record in own)
     times = [figures.median_ms(name) for name in rivals]
-    cost = {record["detector"]: record["per_beat"] for record in figures.records("cost")}
+    cost = {record["detector"]: record["per_beat"]
+            for record in figures.records("cost", "cost-rivals")}
     slowest = max(detection_ms(*own))
     yield ("![False alarms per minute of hb, BIRD, FRR and keepalived, under four loads and with "
            "two priorities](Documentation/false-alarms.svg)")

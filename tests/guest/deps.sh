@@ -38,7 +38,7 @@ declare -A groups=(
 		libzookeeper-mt2"
 	[model]="spin gcc libc6-dev"
 	[packages]="debhelper dh-dkms dpkg-dev fakeroot lintian mmdebstrap uidmap e2fsprogs"
-	[bench]="gnuplot-nox debian-archive-keyring"
+	[bench]="debian-archive-keyring"
 	[test]="g++ iproute2 gojq nftables ethtool stress-ng procps python3
 		python3-nftables python3-pyroute2"
 )
