@@ -11,6 +11,9 @@
  * be answered.
  */
 #define HB_ANSWERS_PER_INTERVAL	8
+/* With a short round trip, the peer has acknowledged all but the last packet.
+ */
+#define HB_UNHEARD		2
 /* Stalls come in bursts, so heartbeats tell a stall for so long. */
 #define HB_STALL_TOLD_NS	(2 * NSEC_PER_SEC)
 
@@ -132,6 +135,12 @@ void hb_beat_due(struct hb_path *path, struct hb_effects *fx, u64 now, u64 late)
 	/* First, so that the heartbeat after a stall tells of the stall */
 	if (late > hb_detect_guard_ns(path))
 		hb_beat_note_stall(path, late, now);
+	/* The kernel does not outdate a route whose gateway has died, or whose
+	 * IPv6 device has lost its carrier, even if it has another one now.
+	 */
+	if (!hb_session_live(&path->session) ||
+	    path->tx_seq - path->remote.heard_seq >= HB_UNHEARD)
+		hb_route_doubt(&path->route);
 	hb_beat_send(path, fx, HB_WIRE_BEAT, now);
 	if (READ_ONCE(path->hn->services) && hb_session_live(&path->session))
 		hb_beat_add_news(path, fx, now);

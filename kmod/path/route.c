@@ -23,6 +23,13 @@ void hb_route_drop(struct hb_route *route)
 	route->dst = NULL;
 }
 
+void hb_route_doubt(struct hb_route *route)
+{
+	spin_lock(&route->lock);
+	hb_route_drop(route);
+	spin_unlock(&route->lock);
+}
+
 void hb_route_lead(struct hb_route *route, const struct hb_addr *to,
 		   const struct hb_local *local)
 {

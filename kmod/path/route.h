@@ -109,6 +109,14 @@ void hb_route_lead(struct hb_route *route, const struct hb_addr *to,
 struct net_device *hb_route_follow(struct hb_route *route, struct net *net);
 
 /**
+ * hb_route_doubt() - look up the route again for the next packet
+ * @route: the route
+ *
+ * Context: BH disabled.
+ */
+void hb_route_doubt(struct hb_route *route);
+
+/**
  * hb_route_drop() - release the cached route
  * @route: nobody uses it any more
  *

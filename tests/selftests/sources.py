@@ -77,6 +77,25 @@ def test_better_route_over_another_device(a, b):
     check_no_death(a, b)
 
 
+def test_uplink_loses_its_carrier(a, b):
+    """The route over the second cable was there all the time, so no table changes."""
+    plug(a, b, "eth1", 1)
+    for node, number in (a, 1), (b, 2):
+        node.ip(f"addr add fd09::{number} dev lo")
+    a.ip("link add uplink up type veth peer name far")
+    a.ip("link set far up")
+    inside(a, "sysctl", "-qw", "net.ipv6.conf.uplink.ignore_routes_with_linkdown=1")
+    a.ip("route add fd09::2 dev uplink metric 10")
+    a.ip("route add fd09::2 via fd00:1::2 metric 20")
+    b.ip("route add fd09::1 via fd00:1::1")
+    time.sleep(5)
+    watch(a, b, {"addr6": "fd09::2", "local6": "fd09::1"})
+    watch(b, a, {"addr6": "fd09::1", "local6": "fd09::2"})
+    wait_for("the first route", lambda: a.path("b").get("out-ifindex") == index_of(a, "uplink"))
+    a.ip("link set far down")
+    both_up(a, b)
+
+
 def comes_and_goes(a, b, family, local, prefix, usual):
     """As behind NAT, routing chooses while the machine does not have the address."""
     watch(a, b, {f"addr{family}": usual[:-1] + "2", f"local{family}": local})
