@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Where a path leads, and the route there, kept from one packet to the next. */
+#include <linux/inetdevice.h>
 #include <net/addrconf.h>
 #include <net/dst.h>
 #include <net/inet_sock.h>
@@ -40,6 +41,24 @@ void hb_route_lead(struct hb_route *route, const struct hb_addr *to,
 	spin_unlock(&route->lock);
 }
 
+/* A port of a bridge or a bond hands all that it receives to its master. Only a
+ * port that has kept an address can be meant itself.
+ */
+static struct net_device *hb_route_climb(struct net_device *dev)
+{
+	struct net_device *master;
+	struct in_device *in;
+
+	while (dev && (master = netdev_master_upper_dev_get_rcu(dev))) {
+		in = __in_dev_get_rcu(dev);
+		if (netif_is_l3_master(master) ||
+		    (in && rcu_access_pointer(in->ifa_list)))
+			break;
+		dev = master;
+	}
+	return dev;
+}
+
 struct net_device *hb_route_follow(struct hb_route *route, struct net *net)
 {
 	struct net_device *dev = dev_get_by_name_rcu(net, route->local.dev);
@@ -47,6 +66,7 @@ struct net_device *hb_route_follow(struct hb_route *route, struct net *net)
 
 	if (!dev && route->to.ifindex != HB_DEVICE_MISSING)
 		dev = dev_get_by_index_rcu(net, route->to.ifindex);
+	dev = hb_route_climb(dev);
 	ifindex = dev ? dev->ifindex : HB_DEVICE_MISSING;
 	if (ifindex == route->to.ifindex)
 		return dev;

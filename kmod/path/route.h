@@ -101,7 +101,7 @@ void hb_route_lead(struct hb_route *route, const struct hb_addr *to,
  * @net: its namespace
  *
  * If no device has the name, a device that was renamed stays in use, because
- * the peer can still be reached over it.
+ * the peer can still be reached over it. A master stands in for its port.
  *
  * Context: under RCU with BH disabled, under the peer's lock.
  * Return: the device, or NULL if it is missing.

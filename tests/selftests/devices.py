@@ -122,6 +122,21 @@ def test_loses_the_name(a, b):
     check("device", a.path("b")["ifindex"], index_of(a, "vl40"))
 
 
+def test_into_a_bridge_and_out(a, b):
+    """The address moves with it."""
+    watch(a, b, {"addr4": "10.0.0.2", "ifname": "eth0"})
+    watch(b, a, {"addr4": "10.0.0.1"})
+    a.ip("link add br0 up type bridge")
+    for master, old, new in ("master br0", "eth0", "br0"), ("nomaster", "br0", "eth0"):
+        a.ip(f"link set eth0 {master}")
+        a.ip(f"addr del 10.0.0.1/24 dev {old}")
+        a.ip(f"addr add 10.0.0.1/24 dev {new}")
+        b.ip("neigh flush all")
+        wait_for(f"heartbeats on {new}", lambda new=new: a.path("b").get("in-ifindex") ==
+                 a.path("b")["ifindex"] == index_of(a, new))
+        both_up(a, b)
+
+
 def sockets(node):
     enter(f"/run/netns/{node.space}")
     with open("/proc/thread-self/net/udp", encoding="utf-8") as file:
