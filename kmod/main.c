@@ -4,6 +4,7 @@
 #include <linux/sched.h>
 #include <linux/slab.h>
 
+#include "addresses.h"
 #include "cpu/drain.h"
 #include "group/lease.h"
 #include "peer/engine.h"
@@ -89,6 +90,7 @@ static void hb_end(void)
 {
 	hb_event_shutdown();
 	genl_unregister_family(&hb_nl_family);
+	hb_addresses_exit();
 	hb_machine_exit();
 	hb_gasp_exit();
 	hb_net_end_reason = HB_REASON_UNLOAD;
@@ -118,10 +120,13 @@ static int __init hb_init(void)
 	err = hb_machine_init();
 	if (err)
 		goto err_gasp;
+	err = hb_addresses_init();
+	if (err)
+		goto err_machine;
 	/* ORDER: commands need all that comes before. */
 	err = genl_register_family(&hb_nl_family);
 	if (err)
-		goto err_machine;
+		goto err_addresses;
 	/* ORDER: an open device does not keep a module that fails to load. */
 	err = hb_device_init();
 	if (err) {
@@ -131,6 +136,8 @@ static int __init hb_init(void)
 	pr_info("version " HB_VERSION "\n");
 	return 0;
 
+err_addresses:
+	hb_addresses_exit();
 err_machine:
 	hb_machine_exit();
 err_gasp:

@@ -135,6 +135,7 @@ struct hb_told {
  * @begins: no heartbeat was sent since the path was enabled
  * @reached: the peer heard another heartbeat since the last packet to it
  * @news_lost: the peer has to tell all its services again
+ * @cut_off: this node has ended the last session, because of its own device
  * @rx_elsewhere: the last packet did not come from the address of @route
  * @excuses: how often a stall has put the verdict off since the last heartbeat
  * @repeats: how often a shorter interval was announced; 0 if that is over
@@ -196,6 +197,7 @@ struct hb_path {
 	bool begins;
 	bool reached;
 	bool news_lost;
+	bool cut_off;
 	bool rx_elsewhere;
 	u8 excuses;
 	u8 repeats;

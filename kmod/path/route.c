@@ -31,6 +31,27 @@ void hb_route_doubt(struct hb_route *route)
 	spin_unlock(&route->lock);
 }
 
+static u32 hb_route_cookie6(struct dst_entry *dst)
+{
+	return rt6_get_cookie(container_of(dst, struct rt6_info, dst));
+}
+
+bool hb_route_part(struct hb_route *route, const struct hb_addr *gone,
+		   bool last)
+{
+	bool did;
+
+	spin_lock(&route->lock);
+	did = route->to.family == gone->family &&
+	      ipv6_addr_equal(&route->saddr6, &gone->v6) &&
+	      (last || ipv6_addr_equal(&route->local.v6, &gone->v6));
+	/* IPv6 has outdated all routes already, but has not removed any. */
+	if (did && gone->family == AF_INET6 && route->dst)
+		route->cookie = hb_route_cookie6(route->dst);
+	spin_unlock(&route->lock);
+	return did;
+}
+
 void hb_route_lead(struct hb_route *route, const struct hb_addr *to,
 		   const struct hb_local *local)
 {
@@ -216,8 +237,7 @@ static noinline int hb_route_look6(struct hb_route *route, struct hb_way *way)
 		return PTR_ERR(dst);
 	way->dst = dst;
 	way->saddr6 = fl6.saddr;
-	hb_route_keep(route, way, &local,
-		      rt6_get_cookie(container_of(dst, struct rt6_info, dst)));
+	hb_route_keep(route, way, &local, hb_route_cookie6(dst));
 	return 0;
 }
 

@@ -117,6 +117,21 @@ struct net_device *hb_route_follow(struct hb_route *route, struct net *net);
 void hb_route_doubt(struct hb_route *route);
 
 /**
+ * hb_route_part() - does the peer know this node by an address that goes?
+ * @route: the route
+ * @gone: the address
+ * @last: its device has no other address of this kind
+ *
+ * If so, packets still leave from this address until hb_route_doubt().
+ *
+ * Context: BH disabled.
+ * Return: true if the last packet left from it, and if it is the local address
+ * or @last. Any other source is only what routing has chosen.
+ */
+bool hb_route_part(struct hb_route *route, const struct hb_addr *gone,
+		   bool last);
+
+/**
  * hb_route_drop() - release the cached route
  * @route: nobody uses it any more
  *

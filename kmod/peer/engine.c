@@ -252,17 +252,18 @@ static void hb_engine_fail_path(struct hb_path *path, struct hb_effects *fx,
 		hb_step_path(path->peer, fx, &fact, HB_STATE_DOWN);
 }
 
-static void hb_engine_hush_path(struct hb_path *path, struct hb_effects *fx,
-				int ifindex, u64 now)
+static void hb_engine_cut_path(struct hb_path *path, struct hb_effects *fx,
+			       int ifindex, u64 now)
 {
 	bool watched = path->watched;
 
 	if (!hb_engine_is_used(path))
 		return;
+	path->cut_off |= hb_session_live(&path->session);
 	path->protocol->goodbye(path, fx, HB_REASON_DEVICE, now);
 	hb_engine_fail_path(path, fx, HB_REASON_DEVICE, now);
 	hb_step_pass_on(path);
-	path->hushed = ifindex;
+	path->hushed = ifindex ?: path->hushed;
 	/* Only the last path still answers for the peer's silence. */
 	path->watched = false;
 	path->watched = watched && !hb_peer_is_heard(path->peer);
@@ -270,7 +271,12 @@ static void hb_engine_hush_path(struct hb_path *path, struct hb_effects *fx,
 
 void hb_engine_hush(struct hb_path *path, int ifindex)
 {
-	hb_engine_do(path, hb_engine_hush_path, ifindex);
+	hb_engine_do(path, hb_engine_cut_path, ifindex);
+}
+
+void hb_engine_lose_address(struct hb_path *path)
+{
+	hb_engine_do(path, hb_engine_cut_path, 0);
 }
 
 static void hb_engine_unhush_path(struct hb_path *path, struct hb_effects *fx,

@@ -79,6 +79,14 @@ void hb_engine_del_path(struct hb_path *path);
 void hb_engine_hush(struct hb_path *path, int ifindex);
 
 /**
+ * hb_engine_lose_address() - the address at which the peer finds us goes
+ * @path: the path; the peer hears goodbye on it, as for its device
+ *
+ * Context: BH disabled, under RCU.
+ */
+void hb_engine_lose_address(struct hb_path *path);
+
+/**
  * hb_engine_unhush() - that device is down: speak again, by another route
  * @path: the path
  * @ifindex: the device; if another device hushed the path, nothing is done

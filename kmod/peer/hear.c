@@ -369,6 +369,7 @@ static void hb_hear_new_session(struct hb_path *path, struct hb_effects *fx,
 	}
 	path->peer->incarnation = pdu->incarnation;
 	hb_clues_session(path);
+	path->cut_off = false;
 	path->ask_seq = 0;
 	path->told = (struct hb_told) {};
 	path->news_lost = false;

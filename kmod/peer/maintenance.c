@@ -103,6 +103,20 @@ void hb_maintenance_set(struct hb_peer *peer, u64 us)
 	spin_unlock_bh(&peer->lock);
 }
 
+/* The peer is up meanwhile, so a time that is meant for reboots is too long. */
+void hb_maintenance_own_device(struct hb_path *path, u64 now)
+{
+	const struct hb_peer_cfg *cfg = &path->peer->cfg;
+	u64 us = cfg->device_return_us, allowed, until;
+
+	if (!us || us == cfg->return_within_us)
+		us = min_not_zero(us, (u64)HB_DEFAULT_DEVICE_RETURN_US);
+	until = hb_maintenance_until(us, path->since_ns);
+	allowed = hb_detect_allowed_ns(path);
+	if (until > path->observed_ns + allowed)
+		path->observed_ns = min(now, until - allowed);
+}
+
 void hb_maintenance_excuse(struct hb_peer *peer, struct hb_fact *fact)
 {
 	if (peer->state != HB_STATE_UP || hb_maintenance_end(peer) <= fact->now)

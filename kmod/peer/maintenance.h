@@ -37,6 +37,17 @@ u64 hb_maintenance_told(const struct hb_pdu *pdu, u64 now);
 void hb_maintenance_set(struct hb_peer *peer, u64 us);
 
 /**
+ * hb_maintenance_own_device() - put off the verdict on a path that is cut off
+ * @path: this node has said goodbye on it, because of its own device
+ * @now: CLOCK_MONOTONIC in ns
+ *
+ * The peer waits a while for this node, so this node waits for the peer too.
+ *
+ * Context: under the peer's lock, whenever the deadline of the path has come.
+ */
+void hb_maintenance_own_device(struct hb_path *path, u64 now);
+
+/**
  * hb_maintenance_excuse() - make a death in a maintenance a goodbye
  * @peer: the peer, before the step
  * @fact: what happened; changed for a death in a maintenance

@@ -139,6 +139,8 @@ static void hb_tick_judge_due(struct hb_path *path, struct hb_effects *fx,
 	};
 	u64 end = now;
 
+	if (path->cut_off)
+		hb_maintenance_own_device(path, now);
 	switch (hb_verdict_due(path, now, &fact.ev)) {
 	case HB_VERDICT_WAIT:
 		break;

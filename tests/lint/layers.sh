@@ -42,7 +42,7 @@ FILENAME ~ "README" && /^\| `/ {
 
 /^#include "/ {
 	self = substr(FILENAME, 6)
-	other = $2 ~ "/" || $2 == "machine.h" ? $2 : folder(self) $2
+	other = $2 ~ "/" || $2 ~ /^(machine|addresses)\.h$/ ? $2 : folder(self) $2
 	includes[self] = includes[self] " " other
 	if (!(folder(self) in level) || level[folder(other)] < level[folder(self)]) {
 		print self " must not include " other

@@ -62,6 +62,41 @@ def test_maintenance_counts(a, b):
     check_patience(a, b, 8 * S, slack=10 * PROGRAM)
 
 
+def test_own_link(a, b):
+    meet(a, b, return_within_us=20 * S // US, **FAST)
+    left, down = state(a, "left"), state(b, "down", reason="timeout")
+    with link_down(b):
+        sleep(4 * S)
+    check_time("down", down.time() - left.time(), 3 * S + KERNEL, 3 * S - KERNEL)
+
+
+def ifdown_ifup(a, b, address, **path):
+    """As ifupdown does it, for much longer than the detection time"""
+    meet(a, b, interval_us=10 * MS // US)
+    if path:
+        change(a, b, path=[{"addr6": "fd00::2"}])
+        change(b, a, path=[path])
+        sleep(S)
+    b.ip(f"addr del {address} dev eth0")
+    with link_down(b):
+        sleep(300 * MS)
+    for each in "10.0.0.2/24", "fd00::2/64 nodad":
+        b.ip(f"addr replace dev eth0 {each}")
+    sleep(4 * S)
+    check("states and deaths", [(peer["state"], peer["downs"])
+                                for peer in (a.peer("b"), b.peer("a"))], [("up", 0)] * 2)
+
+
+def test_address_goes_first(a, b):
+    ifdown_ifup(a, b, "10.0.0.2/24")
+
+
+def test_ipv6_address_goes_first(a, b):
+    b.ip("addr replace dev eth0 fd00::2/64 nodad")
+    sleep(S)
+    ifdown_ifup(a, b, "fd00::2/64", addr6="fd00::1", local6="fd00::2")
+
+
 def test_any_time(a, b):
     meet(a, b, device_return_us=0, **FAST)
     with link_down(b):
