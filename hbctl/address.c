@@ -45,6 +45,16 @@ bool hb_addr_is_loopback(const struct hb_addr *addr)
 				hb_addr_same(addr, &one);
 }
 
+bool hb_addr_is_private(const struct hb_addr *addr)
+{
+	const unsigned char *b = addr->bytes;
+
+	return addr->len == 4 &&
+	       (b[0] == 10 || (b[0] == 172 && (b[1] & 0xf0) == 16) ||
+		(b[0] == 192 && b[1] == 168) ||
+		(b[0] == 100 && (b[1] & 0xc0) == 64));
+}
+
 struct hb_addr hb_addr_of(const struct hb_rec *rec, unsigned int attr4,
 			  unsigned int attr6)
 {

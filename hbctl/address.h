@@ -17,6 +17,8 @@ bool hb_addr_among(const struct hb_addr *addr, const struct hb_addr *v,
 unsigned int hb_addr_common(const struct hb_addr *a, const struct hb_addr *b);
 bool hb_addr_is_link_local(const struct hb_addr *addr);
 bool hb_addr_is_loopback(const struct hb_addr *addr);
+/* Whether it is an IPv4 address that needs NAT to reach the internet */
+bool hb_addr_is_private(const struct hb_addr *addr);
 /* The address in one of two attributes. Its length is 0 if both are absent. */
 struct hb_addr hb_addr_of(const struct hb_rec *rec, unsigned int attr4,
 			  unsigned int attr6);

@@ -187,6 +187,28 @@ static void find_detour(struct hb_exam *exam, struct hb_advice advice)
 	add_once(exam, &advice, false);
 }
 
+/* The filter does not count the ARP questions that it drops, so a peer that
+ * sends over another network can look dead.
+ */
+static void find_suspects(struct hb_exam *exam, const struct hb_way *way,
+			  bool explained, struct hb_advice advice)
+{
+	const struct hb_link *link = hb_rp_suspect(&exam->net, way);
+	char name[HB_ADDR_SIZE];
+
+	advice.grade = HB_GRADE_NOTE;
+	if (link) {
+		hb_fmt_text(link->name, name, sizeof(name));
+		hb_advise(&advice, "rp-filter",
+			  "if it runs and sends to the device %s, reverse path filtering drops its packets; see 'ip route get' on the peer, or set rp_filter=2 here",
+			  name);
+	} else if (!explained) {
+		hb_advise(&advice, "silence",
+			  "it is down, and this machine does not know why; run 'hbctl' on a third node, and look at the machine");
+	}
+	add_once(exam, &advice, false);
+}
+
 static bool is_cause(const struct hb_advice *advice, const char *cause)
 {
 	return advice->cause && !strcmp(advice->cause, cause);
@@ -211,6 +233,9 @@ static void examine_path(struct hb_exam *exam, const struct hb_rec *path,
 	if (!twin || (advice.grade != HB_GRADE_GUESS &&
 		      !is_cause(&advice, "other-address")))
 		add(exam, &advice);
+	if (hb_path_has_failed(path) &&
+	    (!advice.cause || advice.grade == HB_GRADE_GUESS))
+		find_suspects(exam, &way, advice.cause, blank);
 	if (!is_cause(&advice, "firewall"))
 		find_refused(exam, blank);
 	find_renamed(exam, &way.to, blank);

@@ -657,7 +657,7 @@ static void plan_warn(const struct plan *plan)
 	char text[HB_FMT_SIZE];
 
 	if (plan->networks)
-		hb_self_warn_devices(&plan->cluster, plan->self);
+		hb_self_warn_devices(&plan->cluster, plan->self, &plan->peers);
 	if (is_astray(plan, text, sizeof(text)))
 		hb_warn("%s; correct the Address, unless NAT translates it or it comes later",
 			text);
@@ -703,9 +703,11 @@ int hb_apply(struct hb *hb, int argc, char **argv)
 	if (!code || code == HB_EXIT_FOUND)
 		plan_print(&plan);
 	if (!code && !(hb->opts.given & HB_OPT_DIFF))
+		hb_cluster_doubt(&plan.cluster);
+	if (!code && !(hb->opts.given & HB_OPT_DIFF))
 		plan_warn(&plan);
 	else if (plan.networks && (!code || code == HB_EXIT_FOUND))
-		hb_self_warn_devices(&plan.cluster, plan.self);
+		hb_self_warn_devices(&plan.cluster, plan.self, &plan.peers);
 	plan_free(&plan);
 	return code;
 }

@@ -119,7 +119,7 @@ static bool by_device(const struct hb_net *net, const struct hb_way *way,
 		return false;
 	hb_fmt_text(master->name, text, sizeof(text));
 	return hb_advise(advice, "vrf",
-			 "the device %s belongs to the VRF %s; append %%%s to the address",
+			 "the device %s belongs to the VRF %s; append %%%s to the addresses of the peers",
 			 name, text, name);
 }
 
@@ -159,7 +159,7 @@ bool hb_cause_moved(const struct hb_way *way, struct hb_advice *advice)
 		return false;
 	hb_path_from(path, from, sizeof(from));
 	return hb_advise(advice, "other-address",
-			 "the peer sends from %s, but this node sends to %s port %llu; correct its Address or Port in the cluster file, or the NAT between the nodes",
+			 "the peer sends from %s, but this node sends to %s port %llu; correct its Address or Port in the cluster file, or behind NAT its Site, ExternalAddress or ExternalPort",
 			 from, hb_addr_text(&way->to, to),
 			 hb_uint(path, HB_A_PATH_PORT));
 }

@@ -491,6 +491,8 @@ int hb_cfg_devices(struct hb_cfg *cfg)
 	for (; path < &cfg->paths[cfg->n_paths]; path++) {
 		if (!path->dev[0])
 			continue;
+		/* eth0:1 labels an address on the device eth0. */
+		*strchrnul(path->dev + 1, ':') = 0;
 		path->ifindex = if_nametoindex(path->dev);
 		if (path->ifindex || hb_cfg_has(cfg, HB_WORD_WAIT_DEV))
 			continue;
@@ -542,6 +544,10 @@ static int cfg_keys(struct hb_cfg *cfg, enum hb_cfg_cmd cmd)
 int hb_cfg_key(struct hb_cfg *cfg, enum hb_cfg_cmd section, const char *key,
 	       enum hb_word *word)
 {
+	if (section == HB_CFG_CLUSTER &&
+	    (!strcmp(key, "Site") || !strncmp(key, "External", 8)))
+		return hb_value_fail("the setting", key,
+				     "belongs in the section of each node");
 	*word = word_find(section, key);
 	return *word == ARRAY_SIZE(words) ? HB_EXIT_USAGE :
 					    word_begin(cfg, section, *word);

@@ -93,7 +93,8 @@ bool hb_self_is_astray(const struct hb_member *self,
 		       const struct hb_list *peers, char *buf, size_t size);
 /* Name each missing device of the paths once. It may be a typing mistake. */
 void hb_self_warn_devices(const struct hb_cluster *cluster,
-			  const struct hb_member *self);
+			  const struct hb_member *self,
+			  const struct hb_list *peers);
 
 /**
  * struct hb_contact - where one node reaches another node
@@ -106,6 +107,9 @@ struct hb_contact {
 	unsigned int n;
 	__u64 port;
 };
+
+/* doubt.c: warn of what is allowed, but probably a mistake. */
+void hb_cluster_doubt(const struct hb_cluster *cluster);
 
 /* site.c */
 struct hb_contact hb_site_contact(const struct hb_cluster *cluster,

@@ -66,7 +66,9 @@ static void check_queue(const struct hb_link *link, hb_devices_say *say,
 			void *arg)
 {
 	char name[HB_ADDR_SIZE], problem[TEXT_SIZE], remedy[TEXT_SIZE];
-	const char *kind = hb_queue_fault(link->index);
+	char place[32] = "root";
+	__u32 parent = 0;
+	const char *kind = hb_queue_fault(link->index, &parent);
 
 	if (!kind)
 		return;
@@ -74,9 +76,12 @@ static void check_queue(const struct hb_link *link, hb_devices_say *say,
 	snprintf(problem, sizeof(problem),
 		 "The queue %s on %s ignores priorities, so heartbeats wait behind other traffic.",
 		 kind, name);
+	if (parent)
+		snprintf(place, sizeof(place), "parent %x:%x", parent >> 16,
+			 parent & 0xffff);
 	snprintf(remedy, sizeof(remedy),
-		 "Replace it with 'tc qdisc replace dev %s root fq_codel'. To keep a rate limit, put fq_codel below each class of it.",
-		 name);
+		 "Run 'tc qdisc replace dev %s %s fq_codel'. A rate limit above this place stays.",
+		 name, place);
 	say(arg, "queue", false, problem, remedy);
 }
 

@@ -368,6 +368,7 @@ static bool is_explained(const struct hb_exam *exam, const struct hb_rec *path)
 
 	for (i = 0; i < exam->n; i++)
 		if (exam->v[i].path == path &&
+		    exam->v[i].grade != HB_GRADE_NOTE &&
 		    (!strcmp(exam->v[i].cause, "rp-filter") ||
 		     !strcmp(exam->v[i].cause, "shared")))
 			return true;
@@ -442,7 +443,8 @@ static unsigned int advice_print(struct hb_out *out,
 	char name[HB_ADVICE_SIZE], addr[HB_FMT_SIZE];
 
 	if (advice->path && hb_path_has_failed(advice->path) &&
-	    advice->grade != HB_GRADE_WARNING && strcmp(f.cause, "refused")) {
+	    !f.note && advice->grade != HB_GRADE_WARNING &&
+	    strcmp(f.cause, "refused")) {
 		hb_fmt_attr(advice->peer, HB_A_PEER_NAME, name, sizeof(name));
 		hb_fmt_path(advice->path, addr, sizeof(addr));
 		problem(&f, "Node %s is not up at %s.", name, addr);

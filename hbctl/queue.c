@@ -110,7 +110,16 @@ static const char *leaf_fault(const struct queues *all, const struct queue *q)
 	return kind;
 }
 
-const char *hb_queue_fault(unsigned int dev)
+/* A rate limit or a delay stays if the new queue goes below it. */
+static __u32 place_of(const struct queue *leaf)
+{
+	if (!strcmp(leaf->kind, "tbf") || !strcmp(leaf->kind, "netem"))
+		return TC_H_MAKE(leaf->handle, 1);
+	return leaf->parent == TC_H_ROOT || !TC_H_MAJ(leaf->parent) ?
+	       0 : leaf->parent;
+}
+
+const char *hb_queue_fault(unsigned int dev, __u32 *parent)
 {
 	struct nl_msg *msg = nlmsg_alloc_simple(RTM_GETQDISC, NLM_F_DUMP);
 	struct queues all = { .dev = dev };
@@ -125,6 +134,8 @@ const char *hb_queue_fault(unsigned int dev)
 	for (i = 0; i < all.n && !kind; i++)
 		if (is_leaf(&all, &all.v[i]))
 			kind = leaf_fault(&all, &all.v[i]);
+	if (kind)
+		*parent = place_of(&all.v[i - 1]);
 	free(all.v);
 	return kind;
 }

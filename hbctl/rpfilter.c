@@ -103,12 +103,22 @@ static const struct hb_own *expected_at(const struct hb_net *net,
 	return hb_net_near(net, &way->to, near->addr.ifindex) ? NULL : near;
 }
 
+const struct hb_link *hb_rp_suspect(const struct hb_net *net,
+				    const struct hb_way *way)
+{
+	size_t i;
+
+	for (i = 0; way->to.len == 4 && way->out && i < net->n_own; i++)
+		if (is_refused(net, way, &net->own[i]))
+			return hb_net_link(net, net->own[i].addr.ifindex);
+	return NULL;
+}
+
 bool hb_rp_explains(const struct hb_net *net, const struct hb_way *way,
 		    enum hb_rp_drops *drops, char *buf, size_t size)
 {
 	char in[HB_ADDR_SIZE], out[HB_ADDR_SIZE];
 	const struct hb_own *own;
-	size_t i;
 
 	if (way->to.len != 4 || !way->out)
 		return false;
@@ -122,13 +132,10 @@ bool hb_rp_explains(const struct hb_net *net, const struct hb_way *way,
 			 in, out, in);
 		return true;
 	}
-	for (i = 0; i < net->n_own && *drops != HB_RP_NONE; i++) {
-		if (!is_refused(net, way, &net->own[i]))
-			continue;
-		snprintf(buf, size,
-			 "reverse path filtering drops packets now, probably those of this peer, which it accepts only on %s; correct the routes, or run 'sysctl net.ipv4.conf.all.rp_filter=2'",
-			 out);
-		return is_dropping(drops);
-	}
-	return false;
+	if (*drops == HB_RP_NONE || !hb_rp_suspect(net, way))
+		return false;
+	snprintf(buf, size,
+		 "reverse path filtering drops packets now, probably those of this peer, which it accepts only on %s; correct the routes, or run 'sysctl net.ipv4.conf.all.rp_filter=2'",
+		 out);
+	return is_dropping(drops);
 }

@@ -206,6 +206,26 @@ const struct hb_member *hb_cluster_self(const struct hb_cluster *cluster)
 	return NULL;
 }
 
+/* Whether a path names the device @dev, or any for NULL, and has or lacks
+ * it. A path keeps a device that was renamed.
+ */
+static bool has_path(const struct hb_list *peers, const char *dev, bool has)
+{
+	const struct hb_rec *path = NULL;
+	const char *name;
+	size_t i;
+
+	for (i = 0; i < peers->n; i++) {
+		while ((path = hb_nested(peers->v[i], HB_A_PEER_PATH, path))) {
+			name = hb_str(path, HB_A_PATH_IFNAME);
+			if (*name && (!dev || !strcmp(name, dev)) &&
+			    !!path->tb[HB_A_PATH_IFINDEX] == has)
+				return true;
+		}
+	}
+	return false;
+}
+
 /* Behind NAT this is normal, and a peer that is up proves that it works. */
 bool hb_self_is_astray(const struct hb_member *self,
 		       const struct hb_list *peers, char *buf, size_t size)
@@ -218,7 +238,8 @@ bool hb_self_is_astray(const struct hb_member *self,
 	for (i = 0; i < peers->n; i++)
 		if (hb_uint(peers->v[i], HB_A_PEER_STATE) == HB_STATE_UP)
 			return false;
-	if (getifaddrs(&all))
+	/* A missing device explains a missing address. */
+	if (has_path(peers, NULL, false) || getifaddrs(&all))
 		return false;
 	here = has_address(all, self);
 	freeifaddrs(all);
@@ -231,7 +252,8 @@ bool hb_self_is_astray(const struct hb_member *self,
 }
 
 void hb_self_warn_devices(const struct hb_cluster *cluster,
-			  const struct hb_member *self)
+			  const struct hb_member *self,
+			  const struct hb_list *peers)
 {
 	const char *seen[4 * HB_PATHS_MAX], *dev;
 	unsigned int n = 0, i, j;
@@ -250,7 +272,8 @@ void hb_self_warn_devices(const struct hb_cluster *cluster,
 				continue;
 			seen[n++] = dev;
 			hb_place(cluster->file, at.v[i].line, 0);
-			if (!if_nametoindex(dev))
+			if (!if_nametoindex(dev) &&
+			    !has_path(peers, dev, true))
 				hb_warn_device(dev);
 		}
 	}

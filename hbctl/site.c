@@ -11,7 +11,8 @@
 /* The nodes without a Site are outside of every site. */
 static bool is_same_site(const struct hb_member *a, const struct hb_member *b)
 {
-	return a->cfg.site && b->cfg.site && !strcmp(a->cfg.site, b->cfg.site);
+	return a->cfg.site && b->cfg.site &&
+	       !strcasecmp(a->cfg.site, b->cfg.site);
 }
 
 static struct hb_contact contact(const struct hb_cluster *cluster,
@@ -89,10 +90,14 @@ static int unique_check(const struct hb_cluster *cluster,
 		    contact(cluster, other, its).port != at.port)
 			continue;
 		hb_place(cluster->file, addr->line, addr->col);
+		if (other == v)
+			return hb_fail(HB_EXIT_USAGE,
+				       "this is an address of node %s too",
+				       v->name);
 		return hb_fail(HB_EXIT_USAGE,
-			       "this is an address of node %s too%s",
-			       other->name, other == v ? "" :
-			       "; nodes that share an address need different ports");
+			       "this is an address of node %s too; nodes that share an address need different ports%s",
+			       other->name,
+			       mine || its ? ", see ExternalPort" : "");
 	}
 	return 0;
 }

@@ -146,23 +146,13 @@ static bool fits_route(const struct pairing *p, const struct hb_own *here,
 	       (hb_addr_same(own, &p->routed) && is_only(p, far));
 }
 
-static bool is_private(const struct hb_addr *addr)
-{
-	const unsigned char *b = addr->bytes;
-
-	return addr->len == 4 &&
-	       (b[0] == 10 || (b[0] == 172 && (b[1] & 0xf0) == 16) ||
-		(b[0] == 192 && b[1] == 168) ||
-		(b[0] == 100 && (b[1] & 0xc0) == 64));
-}
-
 /* A machine behind NAT can hold its public address on such a device, although
  * the network accepts only the private one.
  */
 static bool fits_loopback(const struct pairing *p, const struct hb_addr *own,
 			  const struct hb_addr *far)
 {
-	if ((is_private(&p->routed) && !is_private(own)) ||
+	if ((hb_addr_is_private(&p->routed) && !hb_addr_is_private(own)) ||
 	    (p->routed.ifindex && !hb_net_route(far, own)))
 		return false;
 	if (!hb_addr_same(own, &p->routed) &&
@@ -206,7 +196,8 @@ static enum rank rank_of(const struct pairing *p, const struct hb_addr *own,
 	if (is_for_all(hb_net_link(p->net, here->addr.ifindex)))
 		fits = fits_loopback(p, own, far);
 	else if (*far->dev)
-		fits = here->addr.ifindex == far->ifindex;
+		fits = far->ifindex ? here->addr.ifindex == far->ifindex :
+				      hb_own_is_near(here, far);
 	else
 		fits = fits_route(p, here, own, far);
 	return fits ? RANK_PRESENT : RANK_NEVER;

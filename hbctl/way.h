@@ -42,6 +42,10 @@ enum hb_rp_drops {
 bool hb_rp_explains(const struct hb_net *net, const struct hb_way *way,
 		    enum hb_rp_drops *drops, char *buf, size_t size);
 
+/* A device on which the filter would drop the packets of the peer, or NULL */
+const struct hb_link *hb_rp_suspect(const struct hb_net *net,
+				    const struct hb_way *way);
+
 /* shared.c: what all paths to a peer depend on */
 enum hb_shared {
 	HB_SHARED_NOTHING,
@@ -58,8 +62,9 @@ bool hb_shared_subnet(const struct hb_net *net, const struct hb_way *way,
 		      char *buf, size_t size);
 
 /* queue.c: the kind of a queue that lets heartbeats wait behind other packets,
- * on the device @dev; or NULL. The result is valid until the next call.
+ * on the device @dev; or NULL. @parent gets the class that needs a better
+ * queue, or 0 for the root.
  */
-const char *hb_queue_fault(unsigned int dev);
+const char *hb_queue_fault(unsigned int dev, __u32 *parent);
 
 #endif

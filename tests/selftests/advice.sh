@@ -75,6 +75,9 @@ test_a_device_is_missing_down_or_renamed()
 	ips "$A" 'link set eth0 name lan0' 'link set lan0 up'
 	both_up
 	advises "$A" renamed 1 "the device eth0 is now called lan0"
+	refuse 0 "" as a "$A" apply --diff "$TMP/hb.conf"
+	start a "$A"
+	check_eq warnings "$(< "$TMP/err")" ""
 	ips "$A" 'link property add dev lan0 altname eth0'
 	is_well "$A"
 	ips "$A" 'link del lan0'
@@ -188,6 +191,9 @@ test_reverse_path_filtering_of_a_detour()
 	advises "$A" rp-filter 2 "reverse path filtering drops packets now"
 	silence "$B" eth1
 	check_not "a dead node" shows "$A" "reverse path"
+	check "a suspect" grep -q "^Note: .*device eth1, reverse path" <(hb "$A" doctor)
+	set_conf "$A" all rp_filter 0
+	check "no suspect" grep -q "^Note: .*b at 10.0.0.2: it is down" <(hb "$A" doctor)
 }
 
 test_two_machines_with_one_name()
@@ -283,6 +289,7 @@ test_queues()
 	queue netem 'root netem'
 	queue tbf "$tbf"
 	queue pfifo "$tbf" 'parent 1:1 pfifo'
+	refuse 3 "tc qdisc replace dev eth0 parent 1:1 fq_codel" hb "$A" doctor
 	queue none "$tbf" 'parent 1:1 pfifo_fast'
 	queue none "$tbf" 'parent 1:1 prio'
 	queue none 'root handle 1: prio' 'parent 1:3 bfifo'
