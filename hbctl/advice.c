@@ -126,7 +126,7 @@ static void find_shared(struct hb_exam *exam, const struct hb_rec *peer)
 		add_once(exam, &advice, false);
 }
 
-/* A device can also have other names, which are as good as its first name. */
+/* A name that exists is a second name of the device, or that of its port. */
 static void find_renamed(struct hb_exam *exam, const struct hb_addr *to,
 			 struct hb_advice advice)
 {
@@ -134,7 +134,7 @@ static void find_renamed(struct hb_exam *exam, const struct hb_addr *to,
 	char was[HB_ADDR_SIZE], is[HB_ADDR_SIZE];
 
 	if (!*to->dev || !link->index || !strcmp(link->name, to->dev) ||
-	    if_nametoindex(to->dev) == link->index)
+	    if_nametoindex(to->dev))
 		return;
 	hb_fmt_text(to->dev, was, sizeof(was));
 	hb_fmt_text(link->name, is, sizeof(is));
@@ -258,6 +258,22 @@ void hb_examine(struct hb *hb, struct hb_rec *const *peers, size_t n,
 			examine_path(exam, path, twin);
 		find_shared(exam, peers[i]);
 	}
+}
+
+bool hb_exam_is_open(const struct hb_exam *exam, enum hb_grade least)
+{
+	const struct hb_advice *advice;
+	size_t i;
+
+	for (i = 0; i < exam->n; i++) {
+		advice = &exam->v[i];
+		if (advice->grade >= least && advice->grade < HB_GRADE_CAUSE &&
+		    advice->path && hb_path_has_failed(advice->path) &&
+		    !is_cause(advice, "refused") &&
+		    !is_cause(advice, "unreachable"))
+			return true;
+	}
+	return false;
 }
 
 void hb_exam_free(struct hb_exam *exam)

@@ -59,6 +59,11 @@ void hb_examine(struct hb *hb, struct hb_rec *const *peers, size_t n,
 		struct hb_exam *exam);
 void hb_exam_free(struct hb_exam *exam);
 
+/* Whether a finding of at least this grade leaves a silence unexplained */
+bool hb_exam_is_open(const struct hb_exam *exam, enum hb_grade least);
+#define HB_ADVICE_DEEPER \
+	"A peer is silent; 'hbctl doctor' tells if this machine drops its packets"
+
 /* As in "web-2 at 10.0.0.2" or "web-2 and 3 more". Returns @buf. */
 const char *hb_advice_subject(const struct hb_advice *advice, char *buf,
 			      size_t size);

@@ -182,7 +182,7 @@ static void use_present(struct hb_cfg *cfg)
 
 /* What the file says of a peer, with the devices of this machine */
 static int peer_cfg(const struct plan *plan, const struct hb_member *v,
-		    struct hb_cfg *cfg)
+		    const struct hb_rec *now, struct hb_cfg *cfg)
 {
 	int code;
 
@@ -198,7 +198,7 @@ static int peer_cfg(const struct plan *plan, const struct hb_member *v,
 	hb_place(NULL, 0, 0);
 	if (plan->networks)
 		hb_source_choose(&plan->cluster, &plan->net, plan->self, v,
-				 cfg);
+				 now, cfg);
 	return code;
 }
 
@@ -210,7 +210,7 @@ static int peer_compare(struct plan *plan, const struct hb_member *v,
 	unsigned int i = 0;
 	int code;
 
-	code = peer_cfg(plan, v, &cfg);
+	code = peer_cfg(plan, v, peer, &cfg);
 	if (code)
 		return code;
 	if (cfg.n_paths < hb_site_contact(&plan->cluster, plan->self, v).n)
@@ -470,7 +470,7 @@ static void plan_print(const struct plan *plan)
 			printf("- peer %s\n", name);
 			continue;
 		}
-		peer_cfg(plan, change->to, &cfg);
+		peer_cfg(plan, change->to, change->from, &cfg);
 		printf("%c peer %s", change->from ? '~' : '+',
 		       change->to->name);
 		if (change->from)
@@ -512,7 +512,7 @@ static void put_peer(struct hb_conn *conn, const struct plan *plan,
 	hb_nest_begin(conn, change->op);
 	if (change->to) {
 		hb_put_str(conn, HB_A_PEER_NAME, change->to->name);
-		peer_cfg(plan, change->to, &cfg);
+		peer_cfg(plan, change->to, change->from, &cfg);
 		if (!change->paths)
 			cfg.n_paths = 0;
 		hb_cfg_put_peer(&cfg, conn);

@@ -123,6 +123,23 @@ static bool by_device(const struct hb_net *net, const struct hb_way *way,
 			 name, text, name);
 }
 
+/* kube-ipvs0 or a forgotten floating address takes the packets for the peer. */
+static bool by_address_here(const struct hb_net *net, const struct hb_way *way,
+			    struct hb_advice *advice)
+{
+	const struct hb_own *own = hb_net_own(net, &way->to, way->to.ifindex);
+	char name[HB_ADDR_SIZE];
+
+	if (!own || hb_addr_is_loopback(&way->to) ||
+	    has_obstacle(way->path, HB_OBSTACLE_PORT_CLOSED))
+		return false;
+	hb_fmt_text(hb_net_link(net, own->addr.ifindex)->name, name,
+		    sizeof(name));
+	return hb_advise(advice, "address-here",
+			 "this machine has the address of the peer too, on %s; remove it here, or give the peer another Address",
+			 name);
+}
+
 static bool by_firewall(const struct hb_rec *path, struct hb_advice *advice)
 {
 	return has_obstacle(path, HB_OBSTACLE_FIREWALL) &&
@@ -153,7 +170,8 @@ bool hb_cause_moved(const struct hb_way *way, struct hb_advice *advice)
 	const struct hb_rec *path = way->path;
 
 	if (!hb_is_fresh(path->parent, path, HB_A_PATH_FROM_NS) ||
-	    (!has_obstacle(path, HB_OBSTACLE_OTHER_ADDRESS) &&
+	    (hb_path_has_failed(path) ?
+	     !has_obstacle(path, HB_OBSTACLE_OTHER_ADDRESS) :
 	     hb_uint(path, HB_A_PATH_FROM_NS) + SECOND >
 	     hb_uint(path, HB_A_PATH_SINCE_NS)))
 		return false;
@@ -210,9 +228,13 @@ static bool by_own_address(struct hb_exam *exam, const struct hb_way *way,
 
 	if (!way->local.len || !way->source.len ||
 	    hb_addr_same(&way->local, &way->source) ||
-	    has_obstacle(way->path, HB_OBSTACLE_UNREACHABLE) ||
 	    works_without(exam, &way->local))
 		return false;
+	if (way->local.len == 16 && hb_net_own(&exam->net, &way->local, 0))
+		return hb_advise(advice, "own-address",
+				 "this machine cannot use its address %s, and sends from %s; 'ip address' says dadfailed if another machine has it too",
+				 hb_addr_text(&way->local, local),
+				 hb_addr_text(&way->source, source));
 	return hb_advise(advice, "own-address",
 			 "this machine does not have its address %s, and sends from %s; unless NAT translates this, correct the address here or in the cluster file",
 			 hb_addr_text(&way->local, local),
@@ -290,6 +312,7 @@ void hb_cause_find(struct hb_exam *exam, const struct hb_way *way,
 {
 	advice->grade = HB_GRADE_CAUSE;
 	if (!by_device(&exam->net, way, advice) &&
+	    !by_address_here(&exam->net, way, advice) &&
 	    !by_firewall(way->path, advice) && !hb_cause_moved(way, advice) &&
 	    !by_obstacle(way->path, advice) && !by_routes(exam, way, advice) &&
 	    !by_own_address(exam, way, advice) && !by_source(way, advice) &&

@@ -158,6 +158,8 @@ static void advice_print(const struct hb_exam *exam)
 	}
 	if (printed > ADVICE_MAX)
 		printf(". 'hbctl' explains %u more", printed - ADVICE_MAX);
+	if (hb_exam_is_open(exam, HB_GRADE_GUESS))
+		printf(". %s", HB_ADVICE_DEEPER);
 }
 
 static enum status report(struct hb *hb, struct hb_rec *const *peers, size_t n,

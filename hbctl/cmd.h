@@ -137,7 +137,7 @@ void hb_peers_print(struct hb *hb, const char *key,
 void hb_peers_free(struct hb_peers *peers);
 int hb_apply_compare(struct hb *hb, const char *file, char *astray,
 		     size_t size);
-void hb_paths_explain(struct hb *hb, const struct hb_list *peers);
+void hb_paths_explain(struct hb *hb, const struct hb_list *peers, bool hint);
 int hb_service_word(const char *word, __u64 *state);
 int hb_service_user(const char *word, __u64 *number);
 int hb_service_order(const void *a, const void *b);

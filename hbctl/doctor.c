@@ -370,6 +370,7 @@ static bool is_explained(const struct hb_exam *exam, const struct hb_rec *path)
 		if (exam->v[i].path == path &&
 		    exam->v[i].grade != HB_GRADE_NOTE &&
 		    (!strcmp(exam->v[i].cause, "rp-filter") ||
+		     !strcmp(exam->v[i].cause, "address-here") ||
 		     !strcmp(exam->v[i].cause, "shared")))
 			return true;
 	return false;

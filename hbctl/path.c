@@ -38,8 +38,10 @@ static struct hb_rec *next_path(const struct hb_list *peers, size_t *peer,
 	return next;
 }
 
-/* Print an empty line, and a sentence for each problem. */
-void hb_paths_explain(struct hb *hb, const struct hb_list *peers)
+/* Print an empty line, and a sentence for each problem. With @hint, also say
+ * who can explain more.
+ */
+void hb_paths_explain(struct hb *hb, const struct hb_list *peers, bool hint)
 {
 	char subject[HB_ADVICE_SIZE];
 	const char *before = "\n";
@@ -57,6 +59,8 @@ void hb_paths_explain(struct hb *hb, const struct hb_list *peers)
 			exam.v[i].text);
 		before = "";
 	}
+	if (hint && hb_exam_is_open(&exam, HB_GRADE_NOTE))
+		fprintf(hb->out.fp, "%s%s\n", before, HB_ADVICE_DEEPER);
 	hb_exam_free(&exam);
 }
 
@@ -76,7 +80,7 @@ static int paths_print(struct hb *hb, const struct hb_list *peers)
 	hb->out.style = HB_STYLE_TABLE;
 	hb_out_list(&hb->out, NULL, &paths, path_columns);
 	free(paths.v);
-	hb_paths_explain(hb, peers);
+	hb_paths_explain(hb, peers, false);
 	return 0;
 }
 

@@ -160,7 +160,7 @@ void hb_peers_print(struct hb *hb, const char *key,
 	if (hb->opts.given & (HB_OPT_DETAILS | HB_OPT_STATS))
 		hb->out.style = HB_STYLE_BLOCK;
 	hb_out_list(&hb->out, key, &peers->list, peer_columns);
-	hb_paths_explain(hb, &peers->list);
+	hb_paths_explain(hb, &peers->list, key);
 }
 
 /* [NAME] [state STATE] */

@@ -11,6 +11,7 @@
 #include <sys/param.h>
 
 #include "source.h"
+#include "way.h"
 
 /**
  * struct pairing - the addresses at both ends
@@ -182,6 +183,14 @@ static enum rank rank_absent(const struct pairing *p, const struct hb_addr *own,
 	return fits_by_file(p, own, far) ? RANK_ABSENT : RANK_NEVER;
 }
 
+/* The addresses of a port are on its bond or bridge. */
+static bool is_on(const struct pairing *p, const struct hb_own *here,
+		  unsigned int dev)
+{
+	return here->addr.ifindex == dev ||
+	       here->addr.ifindex == hb_net_link(p->net, dev)->master;
+}
+
 static enum rank rank_of(const struct pairing *p, const struct hb_addr *own,
 			 const struct hb_addr *far)
 {
@@ -196,7 +205,7 @@ static enum rank rank_of(const struct pairing *p, const struct hb_addr *own,
 	if (is_for_all(hb_net_link(p->net, here->addr.ifindex)))
 		fits = fits_loopback(p, own, far);
 	else if (*far->dev)
-		fits = far->ifindex ? here->addr.ifindex == far->ifindex :
+		fits = far->ifindex ? is_on(p, here, far->ifindex) :
 				      hb_own_is_near(here, far);
 	else
 		fits = fits_route(p, here, own, far);
@@ -243,12 +252,34 @@ static const struct hb_addr *choose(struct pairing p, const struct hb_addr *far)
 	return best;
 }
 
+/* A route or a rule can be away for a moment. So doubt does not end a choice
+ * while the file still has both addresses.
+ */
+static struct hb_addr last_choice(const struct hb_cfg *self,
+				  const struct hb_rec *now,
+				  const struct hb_addr *far)
+{
+	const struct hb_rec *path = NULL;
+	struct hb_addr to, local;
+
+	while (now && (path = hb_nested(now, HB_A_PEER_PATH, path))) {
+		to = hb_path_to(path);
+		local = hb_addr_of(path, HB_A_PATH_LOCAL4, HB_A_PATH_LOCAL6);
+		if (hb_addr_same(&to, far) && !strcmp(to.dev, far->dev) &&
+		    (hb_addr_among(&local, self->paths, self->n_paths) ||
+		     hb_addr_among(&local, self->external, self->n_external)))
+			return local;
+	}
+	return (struct hb_addr){ };
+}
+
 /* The peer expects the address by which it knows this node. If that is not on
  * this machine, NAT makes it out of an address for the own site.
  */
 void hb_source_choose(const struct hb_cluster *cluster,
 		      const struct hb_net *net, const struct hb_member *self,
-		      const struct hb_member *peer, struct hb_cfg *cfg)
+		      const struct hb_member *peer, const struct hb_rec *now,
+		      struct hb_cfg *cfg)
 {
 	struct hb_contact known = hb_site_contact(cluster, peer, self);
 	const struct pairing direct = {
@@ -267,7 +298,8 @@ void hb_source_choose(const struct hb_cluster *cluster,
 		if (known.v != self->cfg.paths &&
 		    (!own || !hb_net_own(net, own, 0)))
 			own = choose(translated, &cfg->paths[i]);
-		cfg->local[i] = own ? *own : (struct hb_addr){ };
+		cfg->local[i] = own ? *own :
+				last_choice(&self->cfg, now, &cfg->paths[i]);
 		cfg->local[i].dev[0] = 0;
 	}
 }

@@ -6,9 +6,12 @@
 #include "cluster.h"
 #include "net.h"
 
-/* Fill @cfg->local for the paths in @cfg, which lead from @self to @peer. */
+/* Fill @cfg->local for the paths in @cfg, which lead from @self to @peer.
+ * @now is this peer as the kernel has it, or NULL.
+ */
 void hb_source_choose(const struct hb_cluster *cluster,
 		      const struct hb_net *net, const struct hb_member *self,
-		      const struct hb_member *peer, struct hb_cfg *cfg);
+		      const struct hb_member *peer, const struct hb_rec *now,
+		      struct hb_cfg *cfg);
 
 #endif

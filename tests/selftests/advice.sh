@@ -148,6 +148,39 @@ test_nat_that_works_needs_no_advice()
 	refuse 0 "no answer yet" hb "$B" peer show c
 }
 
+test_this_machine_has_the_address_of_the_peer()
+{
+	pair
+	start_both
+	ips "$A" 'link add ipvs0 type dummy' 'addr add 10.0.0.2/32 dev ipvs0'
+	wait_for "$A" b down
+	advises "$A" address-here 2 "this machine has the address of the peer too, on ipvs0"
+}
+
+test_only_doctor_sees_a_firewall_for_input()
+{
+	pair
+	in_ns "$A" nft 'table inet t { chain i { type filter hook input priority 0; policy drop; }; }'
+	start a "$A"
+	start b "$B"
+	refuse 0 "'hbctl doctor' tells" hb "$A"
+	refuse 1 "'hbctl doctor' tells" hb "$A" check
+	refuse 3 "but drops them" hb "$A" doctor
+}
+
+test_a_named_device_becomes_a_port()
+{
+	pair %eth0
+	start_both
+	ips "$A" 'link add br0 up type bridge' 'addr flush dev eth0' 'link set eth0 master br0' \
+		'addr add 10.0.0.1/24 dev br0'
+	start_both
+	is_well "$A"
+	hb "$A" peer del all
+	start a "$A"
+	check_eq local "$(peer "$A" b 'paths[0].local')" 10.0.0.1
+}
+
 test_the_own_firewall()
 {
 	pair

@@ -23,6 +23,7 @@ sends()
 	read -ra own <<< "$1"
 	read -ra far <<< "$2"
 	conf '[Node a]' "${own[@]/#/Address=}" '[Node b]' "${far[@]/#/Address=}"
+	hb "$A" peer del all 2> /dev/null
 	start a "$A"
 	json=$(hb "$A" -j path show)
 	for path in "${far[@]}"; do
@@ -65,6 +66,8 @@ test_routed_networks()
 	sends "10.8.0.1 10.9.0.1" "10.3.0.2 10.4.0.2" "- -"
 	sends "10.8.0.1 10.8.1.1" "10.8.2.2" "-"
 	sends "10.2.0.1" "10.5.0.2" "10.2.0.1"
+	ips "$A" 'rule del table 5'
+	check "the choice outlasts its rule" as a "$A" apply --diff "$TMP/hb.conf"
 	sends "10.1.0.1 10.255.0.1" "10.255.0.2 10.1.0.2" "10.255.0.1 10.1.0.1"
 	sends "10.255.0.1" "10.255.0.2 10.2.0.2" "10.255.0.1 -"
 	sends "10.255.0.1" "10.2.0.2" "10.255.0.1"
