@@ -109,8 +109,9 @@ def withdraw(card, plan, _op):
     own = (card.index, card.address(plan.family), PREFIX[plan.family])
     peers = card.network.peers_of(card.node)
     card.space.address(rtnl.DELADDR, *own)
-    # With its last IPv4 address, a device forgets its neighbours, and packets wait for ARP.
-    yield Harm(back=peers, perhaps=peers, cause="arp" if plan.family == 4 else "cut")
+    # A path says goodbye if this is its local address, or the last one of the device.
+    yield Harm(back=peers, perhaps=peers,
+               cause="device" if plan.local == "own" or not card.floating else "cut")
     card.space.sysctl(f"ipv6/neigh/{card.name}", retrans_time_ms=2 * plan.interval_ms)
     card.space.address(rtnl.NEWADDR, *own, dad=True)
     card.meet(plan.family)

@@ -33,10 +33,9 @@ class Trouble:
     taken effect at `done`. If it is `sure`, no packet passes from then until `undone`. Causes:
 
     cut      packets get lost
-    arp      packets get lost, but those of `node` may arrive at the end
     lag      packets take longer from now on, so for a while none arrives
     carrier  a cable is pulled
-    device   a device of `node` goes down
+    device   a device of `node` goes down, or loses the address that a path sends from
     name     another device of `node` takes the name
     life     a node starts, ends or disables its peer
     """

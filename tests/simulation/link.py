@@ -144,7 +144,7 @@ class Link:
     def is_harmless(self, begin, end, causes):
         """Whether fewer than K beats fall into this time. A beat out of turn, for a service or a
         setting, starts the rhythm anew, and so do a stall and a change of the delay."""
-        if not causes <= {"cut", "arp", "lag"} or end >= NEVER:
+        if not causes <= {"cut", "lag"} or end >= NEVER:
             return False
         history, pace = self.history, max(self.paces(begin, end))
         near = (begin - 3 * pace, end + pace)
@@ -152,7 +152,7 @@ class Link:
             when for life in history.lives if life.node in self.ways[0]
             for when, *_ in life.changes]
         steady = not (any(near[0] <= when <= near[1] for when in moments) or
-                      history.stalled_ns(*near) or causes != {"lag"} and self.round_trip(*near))
+                      history.stalled_ns(*near) or "cut" in causes and self.round_trip(*near))
         beats = self.spare(begin, end + pace)
         return end - begin + SLACK_NS < min(self.paces(*near)) * (
             beats * EARLIEST if steady else beats + 1 - 2 * LATEST)
@@ -199,7 +199,27 @@ class Link:
                 last = end + max(self.multipliers(end, end, node)) * max(paces)
                 end += max(self.spare(end, last, node), 0) * min(self.paces(end, last) | paces)
             spans.append((begin, end))
+        # A node that has said goodbye on its only path gives its own device time to return.
+        for trouble in self.own_closings(node) if self.history.plan.networks == 1 else ():
+            if inside(self.working, trouble.begin) and trouble.undone < NEVER:
+                wait = min(self.device_times(node, trouble.begin, trouble.undone))
+                spans.append((trouble.begin, min(trouble.begin + wait - 1, trouble.undone)))
         return spans
+
+    def own_closings(self, node):
+        return [trouble for *_, trouble, way in self.troubles
+                if trouble.cause == "device" and trouble.node == node == way[0]]
+
+    def device_times(self, node, begin, end):
+        way = next(way for way in self.ways if way[0] == node)
+        return [1000 * us for us in self.history.setting(*way, "device_return_us", begin, end)]
+
+    def own_wait(self, node, silent, end):
+        """Until when the node waits for a device of its own that went down in this silence"""
+        begin = (self.gap(silent) or (silent,))[0]
+        return max((trouble.done + max(self.device_times(node, trouble.begin, end))
+                    for trouble in self.own_closings(node) if begin <= trouble.begin <= end),
+                   default=0)
 
     def gap(self, when):
         """The span around this moment in which the path need not work, or None"""
@@ -221,8 +241,7 @@ class Link:
         back = next(way for way in self.ways if way[1] == node)
         born = self.history.lives_of(node, when, when)[-1:]
         steps = [a for a, _, trouble, way in self.troubles
-                 if way == back and (trouble.cause, trouble.node) in (("lag", None),
-                                                                      ("arp", back[0]))]
+                 if way == back and trouble.cause == "lag"]
         longest = until = 0
         for a, b in without([(born[0].begin_ns if born else 0, when)], self.working):
             pace = max(self.paces(a, b))
@@ -264,8 +283,10 @@ class Link:
         """When the node must have found that it has heard nothing since then"""
         begin, end = silent - max(self.paces(silent, silent)), silent
         while True:
-            since = max([silent, *self.closings(node, silent, end)])
-            longer = since + self.bound(self.detection(node, silent, end), begin, end)
+            detect = self.detection(node, silent, end)
+            since = max([silent, self.own_wait(node, silent, end) - detect,
+                         *self.closings(node, silent, end)])
+            longer = since + self.bound(detect, begin, end)
             if longer <= end:
                 return end
             end = longer
@@ -286,11 +307,11 @@ class Link:
         spans += [(self.after(self.arrival(back, trouble.done), lambda _: SLACK_NS),
                    trouble.undone) for begin, _, trouble, way in self.troubles
                   if way == back and trouble.cause == "device" and trouble.node != node and
-                  trouble.sure and self.carries_goodbye(trouble, back)]
+                  self.carries_goodbye(trouble, back)]
         return merged(spans)
 
     def carries_goodbye(self, trouble, way):
         end = self.arrival(way, trouble.done)
         return (inside(self.working, trouble.begin) and not self.shaped(trouble.begin, end) and
-                not any(a <= end and trouble.begin <= b and other is not trouble
+                not any(a <= end and trouble.begin <= b and other.begin != trouble.begin
                         for a, b, other, _ in self.troubles))

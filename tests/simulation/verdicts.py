@@ -47,7 +47,8 @@ class Verdicts:
         # The same to the nanosecond, by the node's own evidence
         for event, when in self.deaths():
             begin = when - event["silence_ns"]
-            since = max([begin, *self.links[0].closings(self.node, begin, when)])
+            since = max([begin, *self.links[0].closings(self.node, begin, when), *(
+                link.own_wait(self.node, when, when) - event["detect_ns"] for link in self.links)])
             limit = max(link.bound(event["detect_ns"], begin, when) for link in self.links)
             # A setting can make a silence too long that was not before.
             changed = max(moment for moment, _ in self.history.settings[self.node, self.peer]

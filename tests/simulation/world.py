@@ -161,16 +161,16 @@ class World:
             sure = ([(net, card.node, peer) for peer in harm.out] +
                     [(net, peer, card.node) for peer in harm.back])
             perhaps = [(net, card.node, peer) for peer in harm.perhaps]
-            card.fault = {"troubles": [
+            card.fault = {"name": op["fault"], "troubles": [
                 self.history.trouble(sure, harm.cause, began, sure=True, node=card.node),
                 self.history.trouble(perhaps, harm.cause, began, node=card.node)]}
             op["repairs"].append((card, fault, harm))
-            self.blink(card, harm, began)
+            if harm.blinks:
+                self.blink(card, began)
 
-    def blink(self, card, harm, began):
-        if harm.blinks:
-            ways = [(card.net, *pair) for pair in self.pairs_of(card.node)]
-            self.history.trouble(ways, "device", began, node=card.node).over()
+    def blink(self, card, began):
+        ways = [(card.net, *pair) for pair in self.pairs_of(card.node)]
+        self.history.trouble(ways, "device", began, node=card.node).over()
 
     def is_plugged(self, card):
         return self.network.cards.get((card.net, card.node)) is card
@@ -183,7 +183,8 @@ class World:
                 trouble.ending()
             began = now_ns()
             next(fault, None)
-            self.blink(card, harm, began)
+            if harm.blinks:
+                self.blink(card, began)
             for trouble in card.fault["troubles"]:
                 trouble.over()
             card.fault = None
@@ -199,9 +200,12 @@ class World:
 
     def end_float(self, op):
         for card in filter(self.is_plugged, op["cards"]):
-            # A fault may have taken the address or the device away.
+            # A fault may have taken the address or the device away, or all other addresses.
+            began = now_ns()
             with contextlib.suppress(OSError) if card.fault else contextlib.nullcontext():
                 card.sink(*card.floating)
+            if card.fault and card.fault["name"] == "withdraw":
+                self.blink(card, began)
 
     def begin_stall(self, op):
         began = now_ns()
