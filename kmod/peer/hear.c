@@ -189,7 +189,8 @@ static void hb_hear_too_late(struct hb_path *path, const struct hb_pdu *pdu,
 
 	/* The sender's clock wraps, but its numbers do not. */
 	if (pdu->type == HB_WIRE_BEAT && hb_peer_fell_silent(path->peer) &&
-	    pdu->seq - path->rx_seq <= U8_MAX)
+	    pdu->seq - path->rx_seq <= U8_MAX &&
+	    beat.tx_ns < path->peer->since_ns - path->rx_ns)
 		hb_patience_too_late(&path->patience, &beat);
 }
 

@@ -2,10 +2,12 @@
 /* Packets in. Cheap checks come first, and nothing changes any state before the
  * tag is verified.
  */
+#include <linux/inetdevice.h>
 #include <linux/ip.h>
 #include <linux/ipv6.h>
 #include <linux/skbuff.h>
 #include <linux/udp.h>
+#include <net/addrconf.h>
 #include <net/ip.h>
 #include <net/ipv6.h>
 #include <net/sock.h>
@@ -104,6 +106,44 @@ static unsigned int hb_rx_rank(const struct sk_buff *skb, struct hb_path *path)
 	return rank << 8 | ipv6_addr_diff(&from, &to);
 }
 
+/* Did a packet go to an address of the device on which it came? */
+static bool hb_rx_is_to_device(const struct sk_buff *skb,
+			       const struct net_device *dev)
+{
+	const struct in_device *in_dev = __in_dev_get_rcu(dev);
+	const struct in_ifaddr *ifa;
+
+	if (!hb_rx_came_over(skb, dev->ifindex))
+		return false;
+	if (ip_hdr(skb)->version != 4)
+		return IS_ENABLED(CONFIG_IPV6) &&
+		       ipv6_chk_addr(dev_net(dev), &ipv6_hdr(skb)->daddr, dev, 1);
+	if (!in_dev)
+		return false;
+	in_dev_for_each_ifa_rcu(ifa, in_dev) {
+		if (ifa->ifa_local == ip_hdr(skb)->daddr)
+			return true;
+	}
+	return false;
+}
+
+/* The device of the path on whose network a packet came, or NULL. A peer that
+ * lacks its address there sends from that of another network.
+ */
+static const struct net_device *hb_rx_network(struct hb_peer *peer,
+					      const struct sk_buff *skb)
+{
+	const struct net_device *dev;
+	struct hb_path *path;
+
+	hb_for_each_path(path, peer) {
+		dev = hb_tx_device(path);
+		if (dev && hb_rx_is_to_device(skb, dev))
+			return dev;
+	}
+	return NULL;
+}
+
 /* A question belongs to a path that leads to its sender. If there is none, the
  * sender may have another address. Then any path will do, and the best rank
  * wins. A busy path has to wait until the peer has left its old session.
@@ -113,6 +153,8 @@ static struct hb_path *hb_rx_guess_path(struct hb_peer *peer,
 					const struct hb_pdu *pdu,
 					bool authenticated)
 {
+	const struct net_device *dev = authenticated && peer->npaths > 1 ?
+				       hb_rx_network(peer, skb) : NULL;
 	struct hb_path *path, *found = NULL;
 	unsigned int rank, best = 0;
 	bool from, leads = false;
@@ -122,6 +164,8 @@ static struct hb_path *hb_rx_guess_path(struct hb_peer *peer,
 			continue;
 		if (hb_session_knows(&path->session, pdu))
 			return path;
+		if (dev && hb_tx_device(path) != dev)
+			continue;
 		from = hb_rx_is_from(skb, &path->route.to);
 		if (from && !leads)
 			found = NULL;
