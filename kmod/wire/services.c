@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* News about services in a packet. Pure: no clock, no lock, no skb. */
 #include <linux/math64.h>
+#include <linux/minmax.h>
 #include <linux/string.h>
 #include <linux/time64.h>
 #include <asm/byteorder.h>
