@@ -187,6 +187,22 @@ def test_answer_stays_in_the_subnet_of_the_question(a, b):
     only_second_path_works(a, b, "10.7.0.{}", "10.0.0.{}")
 
 
+def test_address_of_one_network_comes_late(a, b):
+    """Until then, the questions on that network have the source of the other one."""
+    plug(a, b, "eth1", 1)
+    a.ip("addr del fd00:1::1/64 dev eth1")
+    a.ip("route add fd00:1::/64 dev eth1")
+    time.sleep(3)
+    watch(b, a, {"addr6": "fd00::1"}, {"addr6": "fd00:1::1"})
+    with a.silent():
+        watch(a, b, {"addr6": "fd00::2"}, {"addr6": "fd00:1::2"})
+        time.sleep(3)
+    a.ip("addr add fd00:1::1/64 dev eth1 nodad")
+    both_up(a, b)
+    check("sessions", [path["session"] for path in a.peer("b")["path"]],
+          [path["remote-session"] for path in b.peer("a")["path"]])
+
+
 def obstacle(node, want):
     wait_for(want, lambda: node.path("b").get("obstacle") == want)
 
