@@ -17,11 +17,11 @@ static int hb_nl_put_lateness(struct sk_buff *skb,
 
 	if (!nest ||
 	    nla_put_uint(skb, HB_A_LATENESS_PEER_COUNT,
-			 late->count[HB_BLAME_PEER]) ||
+			 late->count[HB_BLAME_PEER - 1]) ||
 	    nla_put_uint(skb, HB_A_LATENESS_NETWORK_COUNT,
-			 late->count[HB_BLAME_NETWORK]) ||
+			 late->count[HB_BLAME_NETWORK - 1]) ||
 	    nla_put_uint(skb, HB_A_LATENESS_LOCAL_COUNT,
-			 late->count[HB_BLAME_LOCAL]) ||
+			 late->count[HB_BLAME_LOCAL - 1]) ||
 	    nla_put_u32(skb, HB_A_LATENESS_BLAME, late->last.most) ||
 	    nla_put_uint(skb, HB_A_LATENESS_PEER_NS, late->last.peer_ns) ||
 	    nla_put_uint(skb, HB_A_LATENESS_NETWORK_NS,
@@ -95,7 +95,7 @@ static int hb_nl_put_sender(struct sk_buff *skb, const struct hb_clues *clues,
 
 static int hb_nl_put_patience(struct sk_buff *skb, const struct hb_path *path)
 {
-	u64 extra = hb_patience_ns(&path->patience, hb_detect_ns(path));
+	u64 extra = hb_clues_patience_ns(path, hb_detect_ns(path));
 
 	if (!extra)
 		return 0;

@@ -22,6 +22,14 @@ static struct hb_clues *hb_clues_get(struct hb_path *path)
 	return path->clues;
 }
 
+void hb_clues_too_late(struct hb_path *path, const struct hb_arrival *beat)
+{
+	struct hb_clues *clues = hb_clues_get(path);
+
+	if (clues)
+		hb_patience_too_late(&clues->patience, beat);
+}
+
 void hb_clues_sender(struct hb_path *path, const struct in6_addr *from,
 		     __be16 port)
 {

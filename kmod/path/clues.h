@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* What a path has seen that can explain its trouble to the operator. No verdict
- * depends on it.
+/* Unusual things that a path has seen. They explain its trouble to the
+ * operator. Only the patience with a queue affects a verdict.
  */
 #ifndef _HB_CLUES_H
 #define _HB_CLUES_H
 
 #include "path/path.h"
+#include "rules/patience.h"
 
 /**
  * struct hb_clues - unusual things; a time is CLOCK_MONOTONIC, or 0 for never
@@ -18,6 +19,7 @@
  * @dropped: packets that a device of this node, or its queue, dropped
  * @rival_ns: when another life of the peer first asked beside the present one
  * @twin_ns: when two lives of the peer were last seen side by side
+ * @patience: more time after a false alarm that a queue has caused
  *
  * Most paths never see any of this, so a path allocates it with its first clue.
  * Without memory, a clue is lost.
@@ -32,6 +34,7 @@ struct hb_clues {
 	u64 dropped;
 	u64 rival_ns;
 	u64 twin_ns;
+	struct hb_patience patience;
 };
 
 /**
@@ -41,6 +44,28 @@ struct hb_clues {
  * Return: the clues, which are all 0 if the path has none.
  */
 const struct hb_clues *hb_clues_of(const struct hb_path *path);
+
+/**
+ * hb_clues_patience_ns() - how much longer may a path be silent?
+ * @path: the path
+ * @detect_ns: its detection time
+ *
+ * Return: ns.
+ */
+static inline u64 hb_clues_patience_ns(const struct hb_path *path,
+				       u64 detect_ns)
+{
+	if (likely(!path->clues))
+		return 0;
+	return hb_patience_ns(&path->clues->patience, detect_ns);
+}
+
+/**
+ * hb_clues_too_late() - as hb_patience_too_late(), for a path
+ * @path: the path
+ * @beat: the heartbeat
+ */
+void hb_clues_too_late(struct hb_path *path, const struct hb_arrival *beat);
 
 /**
  * hb_clues_sender() - the peer has sent from another address or port

@@ -3,6 +3,7 @@
 #ifndef _HB_DETECT_H
 #define _HB_DETECT_H
 
+#include "path/clues.h"
 #include "path/protocol.h"
 
 /**
@@ -83,7 +84,7 @@ static inline u64 hb_detect_allowed_ns(const struct hb_path *path)
 	u64 detect = hb_detect_ns(path);
 
 	return detect + max(min(stalled, detect),
-			    hb_patience_ns(&path->patience, detect));
+			    hb_clues_patience_ns(path, detect));
 }
 
 /**

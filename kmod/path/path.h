@@ -17,7 +17,6 @@
 #include "path/route.h"
 #include "rules/blame.h"
 #include "rules/estimator.h"
-#include "rules/patience.h"
 #include "wire/session.h"
 
 struct hb_clues;
@@ -81,11 +80,11 @@ struct hb_path_stats {
 
 /**
  * struct hb_lateness - who was to blame for late heartbeats
- * @count: number of late heartbeats, by enum hb_blame
+ * @count: number of late heartbeats, by enum hb_blame from HB_BLAME_PEER on
  * @last: the last late heartbeat
  */
 struct hb_lateness {
-	u64 count[HB_BLAME_LOCAL + 1];
+	u64 count[HB_BLAME_LOCAL];
 	struct hb_parts last;
 };
 
@@ -121,7 +120,7 @@ struct hb_told {
  * @policy: of the peer
  * @peer_id: identity of the peer on the wire
  * @gasp: frames that report a panic, or NULL; see peer/gasp.c
- * @clues: what can explain trouble, or NULL; freed with the path
+ * @clues: unusual things that the path has seen, or NULL; freed with the path
  * @route: where the path leads; has its own lock
  * @rcu: frees the path
  * @index: number of the path within the peer
@@ -161,7 +160,6 @@ struct hb_told {
  * @detect_timer: judges the path; armed if the deadline comes before @tx_timer
  * @observed_ns: when observation began: the last heartbeat, or end of a stall
  * @excused_ns: end of the last stall that was allowed for
- * @patience: more time after a false alarm that a queue has caused
  * @asked_ns: when the first of @asks came
  * @ask_seq: number of the last question of this session
  * @lateness: who was to blame for late heartbeats
@@ -222,7 +220,6 @@ struct hb_path {
 	struct hb_timer detect_timer;
 	u64 observed_ns;
 	u64 excused_ns;
-	struct hb_patience patience;
 	u64 asked_ns;
 	u64 ask_seq;
 	struct hb_lateness lateness;

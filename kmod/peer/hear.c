@@ -95,7 +95,8 @@ static void hb_hear_note_late(struct hb_path *path, const struct hb_pdu *pdu,
 	if (!hb_hear_is_late(path, pdu, now))
 		return;
 	blame = hb_hear_blame(path, pdu, now);
-	path->lateness.count[blame.most]++;
+	if (blame.most)
+		path->lateness.count[blame.most - 1]++;
 	path->lateness.last = blame;
 	trace_hb_late(path->peer_id, &blame);
 }
@@ -178,7 +179,8 @@ static noinline void hb_hear_patiently(struct hb_path *path,
 {
 	struct hb_arrival beat = hb_hear_arrival(path, pdu, now);
 
-	hb_patience_hear(&path->patience, &beat, path->state != HB_STATE_UP);
+	hb_patience_hear(&path->clues->patience, &beat,
+			 path->state != HB_STATE_UP);
 }
 
 /* A heartbeat of the session that a verdict has ended */
@@ -191,7 +193,7 @@ static void hb_hear_too_late(struct hb_path *path, const struct hb_pdu *pdu,
 	if (pdu->type == HB_WIRE_BEAT && hb_peer_fell_silent(path->peer) &&
 	    pdu->seq - path->rx_seq <= U8_MAX &&
 	    beat.tx_ns < path->peer->since_ns - path->rx_ns)
-		hb_patience_too_late(&path->patience, &beat);
+		hb_clues_too_late(path, &beat);
 }
 
 static void hb_hear_take_life(struct hb_path *path, struct hb_effects *fx,
@@ -208,7 +210,7 @@ static void hb_hear_take_life(struct hb_path *path, struct hb_effects *fx,
 		hb_detect_learn(path, pdu, now,
 				calm && path->peer->state == HB_STATE_UP);
 	}
-	if (unlikely(path->patience.extra_ns))
+	if (unlikely(path->clues && path->clues->patience.extra_ns))
 		hb_hear_patiently(path, pdu, now);
 	path->rx_ns = now;
 	path->rx_seq = pdu->seq;
