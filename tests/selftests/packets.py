@@ -162,7 +162,8 @@ def test_goodbyes(a, b):
     """Who is expected back, and whom an observer misses. A maintenance excuses no panic."""
     a.do("group-new", {"name": "ring", "member": [{"name": "a"}, {"name": "b"}], "subject": "b"})
     for reason, *want in (("none", "left goodbye"), ("shutdown", "left shutdown"),
-                          ("leave", "left leave"), ("path-deleted", "left path-deleted"),
+                          ("leave", "left leave"),
+                          ("path-deleted", "left path-deleted", "down overdue"),
                           ("reboot", "left reboot", "down overdue"), ("panic", "down panic")):
         b.meet()
         b.set(return_within_us=500000, maintenance_us=500000)
