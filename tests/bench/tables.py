@@ -37,6 +37,8 @@ def summary(figures):
 def detection(figures):
     rows = []
     for record in figures.records("idle", "slow-idle", load="idle"):
+        # A verdict before the last packet was a false alarm, so the session was not up.
+        record["deaths"] = [death for death in record["deaths"] if (death[1] or 0) >= 0]
         times = detection_ms(record)
         rows.append((NAMES[record["detector"]], f"{record['period_ms']:,.0f}",
                      *(ms(pick(times)) if times else "" for pick in (min, statistics.median, max)),
