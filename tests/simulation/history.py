@@ -83,6 +83,15 @@ class History:
             self.troubles.setdefault(way, []).append(trouble)
         return trouble
 
+    def stall(self, begin, end):
+        """The queues run empty meanwhile, so afterwards nothing comes out of them for a while."""
+        self.stalls.append((begin, end))
+        for net, node in self.lags:
+            if lag := self.lag_ns(net, node, end, end):
+                ways = [(net, peer, node) for peer in self.plan.peers_of(node)]
+                trouble = self.trouble(ways, "lag", max(end, begin + lag))
+                trouble.done = trouble.undone = trouble.end = end + lag
+
     def shape(self, node, on):
         """Each change is a span of its own, because it may swallow a packet."""
         spans = self.shaped.setdefault(node, [])

@@ -211,7 +211,7 @@ class World:
         began = now_ns()
         with open(STALL, "w", encoding="ascii") as out:
             out.write(f"0 {op['for']}")
-        self.history.stalls.append((began, now_ns()))
+        self.history.stall(began, now_ns())
 
     def begin_storm(self, op):
         self.begin_cut(op)
