@@ -42,8 +42,8 @@ CUTS = {
     "key-send": {"auth": "peer-key", "key": [key(1), key(2)], "key-send": 2},
 }
 # Tests of their own, below; paths.py changes paths.
-REST = {"enabled", "hold-up-us", "maintenance-us", "return-within-us", "path.index",
-        "path.port"}
+REST = {"enabled", "hold-up-us", "maintenance-us", "return-within-us", "device-return-us",
+        "path.index", "path.port"}
 
 
 def change_to(events, state):
@@ -201,11 +201,11 @@ def play_reboot(sock, reason):
                     sender)
 
 
-def return_within(a, b):
-    """Peer r reboots, and does not return. A new limit counts from the goodbye, too."""
+def time_to_return(setting, why, a, b):
+    """Peer r leaves, and does not return. A new limit counts from the goodbye, too."""
     events = a.client()
     events.ntf_subscribe("events")
-    reason = a.family.consts["reason"].entries["reboot"].value
+    reason = a.family.consts["reason"].entries[why].value
     enter(f"/run/netns/{b.space}")
     socks = [socket.socket(socket.AF_INET, socket.SOCK_DGRAM) for _ in range(4)]
     enter("/proc/1/ns/net")
@@ -214,13 +214,13 @@ def return_within(a, b):
         with sock:
             sock.bind(("10.0.0.2", port))
             a.do("peer-new", {"name": "r", "path": [{"addr4": "10.0.0.2", "port": port}],
-                              "auth": "none", "return-within-us": limits[0] // US})
+                              "auth": "none", setting: limits[0] // US})
             play_reboot(sock, reason)
             left = change_to(events, "left")
-            check("reason", left["reason"], "reboot")
+            check("reason", left["reason"], why)
             for limit in limits[1:]:
                 time.sleep(1.5)
-                a.do("peer-set", {"name": "r", "return-within-us": limit // US})
+                a.do("peer-set", {"name": "r", setting: limit // US})
             down = change_to(events, "down")
             check("reason", down["reason"], "overdue")
             after = down["monotonic-ns"] - left["monotonic-ns"] - limits[-1]
@@ -249,5 +249,7 @@ sys.exit(run_tests((
     pair_is_up,
     *((name, functools.partial(timing, change)) for name, change in TIMINGS.items()),
     *((name, functools.partial(cut, change)) for name, change in CUTS.items()),
-    shorter_during_a_silence, port, enabled, adaptive_again, hold_up, maintenance, return_within,
+    shorter_during_a_silence, port, enabled, adaptive_again, hold_up, maintenance,
+    ("return_within", functools.partial(time_to_return, "return-within-us", "reboot")),
+    ("device_return", functools.partial(time_to_return, "device-return-us", "device")),
     every_setting_has_a_test)))
