@@ -32,6 +32,8 @@ struct hb_parts hb_blame_gap(const struct hb_gap *gap)
 
 	/* No more was lost than the time in which it was sent. */
 	blame.network_ns = min(lost_ns, gap->tx_ns) + held - blame.local_ns;
+	/* A queue that empties makes a gap shorter than the sender's. */
+	blame.network_ns = min(blame.network_ns, gap->rx_ns - blame.local_ns);
 	blame.most = hb_blame_most(&blame);
 	return blame;
 }

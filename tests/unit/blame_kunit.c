@@ -28,6 +28,11 @@ static const struct hb_blame_case {
 		  .interval_ns = 10 * MS },
 		{ .network_ns = 20 * MS, .most = HB_BLAME_NETWORK },
 	}, {
+		"lost, and the next one came early",
+		{ .rx_ns = 18 * MS, .tx_ns = 30 * MS, .lost = 2,
+		  .interval_ns = 10 * MS },
+		{ .network_ns = 18 * MS, .most = HB_BLAME_NETWORK },
+	}, {
 		"held up on the way",
 		{ .rx_ns = 27 * MS, .tx_ns = 10 * MS, .interval_ns = 10 * MS },
 		{ .network_ns = 17 * MS, .most = HB_BLAME_NETWORK },
