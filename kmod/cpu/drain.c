@@ -200,6 +200,17 @@ static u32 hb_drain_brief_ns(const struct hb_drain_query *query)
 	return min_t(u64, query->brief_ns, HB_DRAIN_BRIEF_MAX_NS);
 }
 
+/* Behind a veth, the peer can be a node on this machine. Any CPU may then send
+ * its beat, and hold it before and after the backlog, where no search looks.
+ */
+static bool hb_drain_may_send(const struct hb_drain_query *query, int cpu)
+{
+	return query->dev && query->dev->netdev_ops->ndo_get_peer_dev &&
+	       cpu != smp_processor_id() &&
+	       (hb_timer_is_behind(cpu, query->deadline) ||
+		hb_softnet_is_reading(cpu));
+}
+
 /* Can a CPU hold a beat, and pass it on to the CPU that hears the path? What
  * waits in a card is invisible, so the CPU that polls it always can. Any other
  * CPU needs a backlog, or a card to poll, as the flow may have moved to it. A
@@ -215,7 +226,7 @@ static bool hb_drain_may_pass(struct hb_drain *drain,
 	int found;
 
 	if ((cpu == drain->first_cpu && !drain->hops) ||
-	    cpu + 1 == drain->holder)
+	    cpu + 1 == drain->holder || hb_drain_may_send(query, cpu))
 		return true;
 	if (hb_drain_is_idle(cpu))
 		return false;

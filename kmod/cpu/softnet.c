@@ -34,6 +34,15 @@ bool hb_softnet_has_backlog(int cpu)
 	       !skb_queue_empty_lockless(&sd->process_queue);
 }
 
+bool hb_softnet_is_reading(int cpu)
+{
+	const struct softnet_data *sd = &per_cpu(softnet_data, cpu);
+
+	return test_bit(NAPI_STATE_SCHED, &sd->backlog.state) &&
+	       (!skb_queue_empty_lockless(&sd->process_queue) ||
+		skb_queue_empty_lockless(&sd->input_pkt_queue));
+}
+
 #ifdef CONFIG_RPS
 /* Interrupts are off during a search. The kernel's default limit is 1,000. */
 #define HB_SOFTNET_SEARCH_MAX	1024

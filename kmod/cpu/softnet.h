@@ -28,6 +28,15 @@ bool hb_softnet_polls(int cpu);
 bool hb_softnet_has_backlog(int cpu);
 
 /**
+ * hb_softnet_is_reading() - has a CPU taken packets out of its backlog?
+ * @cpu: the CPU
+ *
+ * Context: any.
+ * Return: true if it is not done with them. No search finds such packets.
+ */
+bool hb_softnet_is_reading(int cpu);
+
+/**
  * hb_softnet_mark() - mark the present end of the backlog of a CPU
  * @cpu: the CPU
  *

@@ -227,6 +227,24 @@ static void hb_timer_call(struct hb_timer *timer, ktime_t due, ktime_t now)
 	atomic_dec_return_release(&timer->running);
 }
 
+/* This CPU calls timers. Other CPUs read it without a lock. */
+static DEFINE_PER_CPU(bool, hb_timer_calling);
+
+bool hb_timer_is_behind(int cpu, u64 since)
+{
+	struct hb_timers *timers = per_cpu_ptr(&hb_timers, cpu);
+	struct timerqueue_node *first;
+	unsigned long flags;
+	bool behind;
+
+	if (!raw_spin_trylock_irqsave(&timers->lock, flags))
+		return true;
+	first = timerqueue_getnext(&timers->queue);
+	behind = first && first->expires <= since;
+	raw_spin_unlock_irqrestore(&timers->lock, flags);
+	return behind || READ_ONCE(per_cpu(hb_timer_calling, cpu));
+}
+
 /* Softirq */
 static void hb_runner_run(struct hb_runner *runner)
 {
@@ -246,6 +264,7 @@ static void hb_runner_run(struct hb_runner *runner)
 	    hb_runner_late_ns(timers->watcher, now) > timers->grace_ns)
 		hb_timers_wake_watcher(timers, smp_processor_id(), U64_MAX);
 	runner->running = true;
+	this_cpu_write(hb_timer_calling, true);
 	while (due <= now) {
 		timer = hb_timers_pop(timers);
 		raw_spin_unlock_irq(&timers->lock);
@@ -254,6 +273,7 @@ static void hb_runner_run(struct hb_runner *runner)
 		raw_spin_lock_irq(&timers->lock);
 		due = hb_runner_next(runner);
 	}
+	this_cpu_write(hb_timer_calling, false);
 	runner->running = false;
 	hb_runner_set_alarm(runner);
 	raw_spin_unlock_irq(&timers->lock);

@@ -120,6 +120,16 @@ static inline bool hb_timer_is_here(const struct hb_timer *timer)
 void hb_timer_stop(struct hb_timer *timer);
 
 /**
+ * hb_timer_is_behind() - may a CPU still owe the work of a timer?
+ * @cpu: the CPU
+ * @since: timers that expire later do not count; CLOCK_MONOTONIC in ns
+ *
+ * Context: any.
+ * Return: true if it is calling a timer, or has one in its queue that is due.
+ */
+bool hb_timer_is_behind(int cpu, u64 since);
+
+/**
  * hb_timer_late_ns() - how late is this CPU with its timers?
  * @now: CLOCK_MONOTONIC in ns
  *
