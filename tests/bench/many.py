@@ -16,6 +16,9 @@ import nodes
 
 TRACING = "/sys/kernel/tracing"
 INTERVAL_MS = 100
+SLOW_MS = 60000
+# With more peers, a look at all paths takes minutes on an emulator next to their heartbeats.
+FEW = 100
 
 
 def batch(space, lines):
@@ -32,6 +35,10 @@ def kernel_bytes():
     with open("/proc/meminfo", encoding="utf-8") as meminfo:
         return 1024 * sum(map(int, re.findall(r"^(?:Slab|Percpu|VmallocUsed): +(\d+)",
                                               meminfo.read(), re.M)))
+
+
+def progress(text):
+    print(f"# {time.monotonic():.0f} s: {text}", flush=True)
 
 
 def mac(end, i):
@@ -68,14 +75,15 @@ class Hb:
         batch(self.watcher.name, near)
         for node in (self.watcher, *self.peers):
             detectors.name_hb(node)
+        progress(f"{peers} nodes are connected")
 
     def addresses(self, node):
         return [f"{net}{node.addr[2:]}" for net in self.nets]
 
-    def watch(self, node, others):
+    def watch(self, node, others, interval_ms):
         lines = [f"peer-new name=s:{other.name} " +
                  "".join(f"path=[ addr4=4:{addr} ] " for addr in self.addresses(other)) +
-                 f"interval-us=u32:{INTERVAL_MS * 1000} multiplier=u32:3" for other in others]
+                 f"interval-us=u32:{interval_ms * 1000} multiplier=u32:3" for other in others]
         with nodes.within(node.name):
             nodes.run("build/selftests/genl", "-", input="\n".join(lines).encode())
 
@@ -88,14 +96,22 @@ class Hb:
     def add_peers(self):
         """Returns the kernel memory of a peer. Both ends are in this kernel."""
         before = kernel_bytes()
+        # The longer interval of two nodes counts, so the CPU stays free until all are up.
+        self.watch(self.watcher, self.peers, SLOW_MS)
         for peer in self.peers:
-            self.watch(peer, [self.watcher])
-        self.watch(self.watcher, self.peers)
+            self.watch(peer, [self.watcher], INTERVAL_MS)
+        progress("the peers are added")
         nodes.until("all peers of hb up", 120, self.up)
+        with nodes.within(self.watcher.name):
+            nodes.run("build/selftests/genl", "-", input="\n".join(
+                f"peer-set name=s:{peer.name} interval-us=u32:{INTERVAL_MS * 1000}"
+                for peer in self.peers).encode())
+        progress("all paths are up, at full rate")
         return (kernel_bytes() - before) // (2 * len(self.peers))
 
     def die(self):
         """All peers fall silent at once. When does hb report the last one?"""
+        progress("all peers die")
         self.watcher.spawn(("hbctl", "-n", self.watcher.name, "monitor"), log=False)
         self.trace("type == 0 && to == 2", 1)
         time.sleep(1)
@@ -128,7 +144,9 @@ class HbPaths(Hb):
     nets = (10, 11)
 
     def die(self):
-        """Before all peers die, each network fails for a while."""
+        """Before all peers die, each network fails for a while, if the peers are few."""
+        if len(self.peers) > FEW:
+            return super().die()
         nft = self.watcher.inside("nft")
         for net in self.nets:
             nodes.run(*nft, "table ip net { chain cut { type filter hook prerouting priority raw; "

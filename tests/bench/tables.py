@@ -214,8 +214,9 @@ def many_peers(figures):
                  for record in records])
     for record in records:
         if "false_deaths" in record:
-            yield paragraph("With two paths, each of the two networks had failed in turn before, "
-                            f"which caused {record['false_deaths'] or 'no'} false alarms.")
+            yield paragraph(f"With {record['peers']} peers and two paths, each network had failed in "
+                            f"turn before, which caused {record['false_deaths'] or 'no'} false "
+                            "alarms.")
 
 
 @in_page
