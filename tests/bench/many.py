@@ -124,6 +124,7 @@ class Hb:
         self.trace("0", 0)
         if len(late) < len(self.peers):
             raise RuntimeError(f"{len(late)} deaths reported, not {len(self.peers)}")
+        progress(f"the last report came {max(late) // 1000} us after its deadline")
         return {"deaths": len(self.peers), "latest_report_us": max(late) // 1000}
 
     @staticmethod
