@@ -19,6 +19,20 @@ static const struct hb_names obstacle_names = {
 	"no-route", "unreachable", "port-closed", "vrf", "key", "unsigned",
 	"signed", "unknown-name", "other-name", "version", "firewall",
 	"other-address", "twin"
+}, (const __u64[]){
+	0,
+	0,
+	0,
+	0,
+	0,
+	0,
+	0,
+	0,
+	0,
+	0,
+	HB_FEATURE_NETWORKS,
+	HB_FEATURE_NETWORKS,
+	HB_FEATURE_NETWORKS,
 } };
 
 static const struct hb_names auth_names = {

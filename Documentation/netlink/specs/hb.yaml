@@ -254,13 +254,17 @@ definitions:
         doc: The node at the address speaks another version of the protocol.
       -
         name: firewall
-        doc: The firewall of this node refuses the packets to the address.
+        doc: |
+          The firewall of this node refuses the packets to the address. Needs
+          the feature networks.
       -
         name: other-address
-        doc: The peer sends from another address or port, see from4.
+        doc: |
+          The peer sends from another address or port, see from4. Needs the
+          feature networks.
       -
         name: twin
-        doc: Two machines use the name of the peer.
+        doc: Two machines use the name of the peer. Needs the feature networks.
   -
     type: enum
     name: auth

@@ -117,10 +117,11 @@ enum hb_reason {
  * @HB_OBSTACLE_VERSION: The node at the address speaks another version of the
  *   protocol.
  * @HB_OBSTACLE_FIREWALL: The firewall of this node refuses the packets to the
- *   address.
+ *   address. Needs the feature networks.
  * @HB_OBSTACLE_OTHER_ADDRESS: The peer sends from another address or port, see
- *   from4.
- * @HB_OBSTACLE_TWIN: Two machines use the name of the peer.
+ *   from4. Needs the feature networks.
+ * @HB_OBSTACLE_TWIN: Two machines use the name of the peer. Needs the feature
+ *   networks.
  */
 enum hb_obstacle {
 	HB_OBSTACLE_NO_ROUTE,
