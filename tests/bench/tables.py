@@ -214,8 +214,8 @@ def many_peers(figures):
                  for record in records])
     for record in records:
         if "false_deaths" in record:
-            yield paragraph(f"With {record['peers']} peers and two paths, each network had failed in "
-                            f"turn before, which caused {record['false_deaths'] or 'no'} false "
+            yield paragraph(f"With {record['peers']} peers and two paths, each network had failed "
+                            f"in turn before, which caused {record['false_deaths'] or 'no'} false "
                             "alarms.")
 
 

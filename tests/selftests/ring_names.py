@@ -27,8 +27,9 @@ def test_real_machines(crowd):
         here.hbctl("peer", "del", "old")
         names = {f"N{one}.example", f"n{two}", f"n{three}", last.name}
         for node in cluster.nodes:
-            wait_for("the names", lambda: set(cluster.roster(node)) == names)
-            wait_for("the peers", lambda: [peer["state"] for peer in node.peers()].count("up") == 3)
+            wait_for("the names", lambda node=node: set(cluster.roster(node)) == names)
+            wait_for("the peers", lambda node=node:
+                     [peer["state"] for peer in node.peers()].count("up") == 3)
         check("the name", here.do("node-get")["name"], f"N{one}.example")
         check("the source", last.path(f"n{two}").get("local4"), last.address)
         time.sleep(5)
