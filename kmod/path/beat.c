@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* What this node says to a peer in hb's own protocol. */
 #include <linux/math64.h>
+#include <linux/random.h>
 #include <linux/slab.h>
 
 #include "node/services.h"
@@ -14,6 +15,9 @@
 /* With a short round trip, the peer has acknowledged all but the last packet.
  */
 #define HB_UNHEARD		2
+/* A heartbeat that is so late has a busy CPU. One in so many looks then. */
+#define HB_BEHIND_NS		(200 * NSEC_PER_USEC)
+#define HB_BEHIND_LOOKS		8
 /* Stalls come in bursts, so heartbeats tell a stall for so long. */
 #define HB_STALL_TOLD_NS	(2 * NSEC_PER_SEC)
 
@@ -130,16 +134,24 @@ void hb_beat_add_news(struct hb_path *path, struct hb_effects *fx, u64 now)
 	told->seq = fx->pdu.seq;
 }
 
+/* The kernel does not outdate a route whose gateway has died, or whose IPv6
+ * device has lost its carrier, even if it has another one now. A CPU that is
+ * behind looks only now and then, because verdicts wait in the same queue.
+ */
+static bool hb_beat_doubts(const struct hb_path *path, u64 late)
+{
+	if (hb_session_live(&path->session) &&
+	    path->tx_seq - path->remote.heard_seq < HB_UNHEARD)
+		return false;
+	return late < HB_BEHIND_NS || !(get_random_u32() % HB_BEHIND_LOOKS);
+}
+
 void hb_beat_due(struct hb_path *path, struct hb_effects *fx, u64 now, u64 late)
 {
 	/* First, so that the heartbeat after a stall tells of the stall */
 	if (late > hb_detect_guard_ns(path))
 		hb_beat_note_stall(path, late, now);
-	/* The kernel does not outdate a route whose gateway has died, or whose
-	 * IPv6 device has lost its carrier, even if it has another one now.
-	 */
-	if (!hb_session_live(&path->session) ||
-	    path->tx_seq - path->remote.heard_seq >= HB_UNHEARD)
+	if (hb_beat_doubts(path, late))
 		hb_route_doubt(&path->route);
 	hb_beat_send(path, fx, HB_WIRE_BEAT, now);
 	if (READ_ONCE(path->hn->services) && hb_session_live(&path->session))
