@@ -16,7 +16,7 @@ import nodes
 
 TRACING = "/sys/kernel/tracing"
 INTERVAL_MS = 100
-SLOW_MS = 60000
+SLOW_MS = 2000
 # With more peers, a look at all paths takes minutes on an emulator next to their heartbeats.
 FEW = 100
 
@@ -96,18 +96,16 @@ class Hb:
     def add_peers(self):
         """Returns the kernel memory of a peer. Both ends are in this kernel."""
         before = kernel_bytes()
-        # The longer interval of two nodes counts, so the CPU stays free until all are added.
+        # The longer interval of two nodes counts, so the CPU stays free until all are up.
         self.watch(self.watcher, self.peers, SLOW_MS)
         for peer in self.peers:
             self.watch(peer, [self.watcher], INTERVAL_MS)
         progress("the peers are added")
+        nodes.until("all peers of hb up", 120, self.up)
         with nodes.within(self.watcher.name):
             nodes.run("build/selftests/genl", "-", input="\n".join(
                 f"peer-set name=s:{peer.name} interval-us=u32:{INTERVAL_MS * 1000}"
                 for peer in self.peers).encode())
-        # A second path can need a few intervals more than the first one.
-        time.sleep(1)
-        nodes.until("all peers of hb up", 20, self.up)
         progress("all paths are up, at full rate")
         return (kernel_bytes() - before) // (2 * len(self.peers))
 
