@@ -17,7 +17,7 @@ VERSION	?= $(file < ../VERSION)
 PKG_CONFIG ?= pkg-config
 
 # The folders that programs share, from the top down; see README.md
-SHARED	:= clients runtime health plan advice cluster state print base libhb
+SHARED	:= safety clients runtime health plan advice cluster state print base libhb
 DAEMONS	:= $(patsubst daemons/%/main.c,hb-%,$(wildcard daemons/*/main.c))
 PROGRAMS := hbctl $(DAEMONS)
 UNITS	:= $(notdir $(wildcard $(addprefix systemd/*.,service target timer)))
@@ -66,7 +66,7 @@ $(O)/%.a: $$(call objects,$$*) %/.
 	$(call say,AR,$(@F))
 	$(Q)rm -f $@ && $(AR) rcs $@ $(filter %.o,$^)
 
-$(O)/hbctl: $(call objects,cli) $(filter-out %/runtime.a %/clients.a,$(ARCHIVES))
+$(O)/hbctl: $(call objects,cli) $(filter-out %/safety.a %/runtime.a %/clients.a,$(ARCHIVES))
 	$(call say,LD,$(@F))
 	$(Q)$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(call libs,$(LIBS) -lm)
 
@@ -139,7 +139,7 @@ flags:
 
 # For tests/hbctl and tests/fuzz: the files of hbctl
 sources:
-	@echo $(patsubst $(O)/%.o,%.c,$(call objects,cli $(filter-out runtime clients,$(SHARED))))
+	@echo $(patsubst $(O)/%.o,%.c,$(call objects,cli $(filter-out safety runtime clients,$(SHARED))))
 
 clean:
 	$(Q)rm -f $(OBJS:.o=.[od]) $(O)/*.a $(PROGRAMS:%=$(O)/%) $(O)/$(LIB)

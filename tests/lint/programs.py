@@ -28,7 +28,7 @@ def may_use(user, used):
         return True
     if user is None or used is None or used.startswith(("cli/", "daemons/")):
         return False
-    if user == "cli/" and used in ("runtime/", "clients/"):
+    if user == "cli/" and used in ("safety/", "clients/", "runtime/"):
         return False
     return FOLDERS.index(user) < FOLDERS.index(used)
 

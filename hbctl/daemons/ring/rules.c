@@ -92,14 +92,6 @@ bool rule_is_forgotten(const struct hearsay *said, bool seated, __u64 now)
 	return !seated && now >= said->engine_ns + FORGET_NS;
 }
 
-/* The nearest observer hears most of the others. */
-bool rule_speaks_first(__u64 other, __u64 self, __u64 subject)
-{
-	other -= subject;
-	self -= subject;
-	return other && MIN(other, -other) < MIN(self, -self);
-}
-
 /* Other goodbyes concern only this node, and a device that goes down excuses
  * nothing.
  */

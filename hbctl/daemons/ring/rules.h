@@ -7,6 +7,7 @@
 #define HB_RING_RULES_H
 
 #include "cluster/roster.h"
+#include "safety/turn.h"
 
 #define NEVER		(~0ULL)
 /* Only the engine knows the state. */
@@ -89,8 +90,6 @@ struct speech {
 	__u64 wake_ns;
 };
 
-/* Whether @other speaks before @self. The numbers are places in the ring. */
-bool rule_speaks_first(__u64 other, __u64 self, __u64 subject);
 struct speech rule_speech(struct speech last, const struct hearsay *said,
 			  const struct sight *sight, __u64 now);
 /* The engine has taken the news. A @lossy one can miss a node by chance. */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-// Links: daemons/act/judge.c
+// Links: safety/judge.c
 /* The death of a member of a ring that is no peer */
 #include "daemons/act/rules.h"
 #include "tests/daemons/check.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-// Links: daemons/act/judge.c daemons/act/states.c
+// Links: safety/judge.c daemons/act/states.c
 /* The rules of hb-act, at both sides of each limit in hb-act(8) */
 #include <string.h>
 

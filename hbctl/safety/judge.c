@@ -6,7 +6,7 @@
 
 #include "base/clock.h"
 #include "base/message.h"
-#include "daemons/act/rules.h"
+#include "safety/judge.h"
 
 #define MINUTE	(60 * NS_PER_SEC)
 /* The longest step of TCP's clock */
