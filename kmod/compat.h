@@ -102,6 +102,11 @@ static inline int nla_put_uint(struct sk_buff *skb, int type, u64 value)
 }
 #endif
 
+/* 6.13: NLA_POLICY_MAX_LEN() */
+#ifndef HB_HAVE_POLICY_MAX_LEN
+#define NLA_POLICY_MAX_LEN(_len)	NLA_POLICY_MAX(NLA_BINARY, _len)
+#endif
+
 /* 6.10: __uninitialized */
 #ifndef __uninitialized
 #define __uninitialized

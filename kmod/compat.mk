@@ -12,6 +12,7 @@ ccflags-y += $(call hb-has,linux/netdevice.h,in_net_rx_action,IN_NET_RX)
 ccflags-y += $(call hb-has,net/genetlink.h,struct genl_split_ops,SPLIT_OPS)
 ccflags-y += $(call hb-has,net/genetlink.h,genl_info_dump.struct,INFO_DUMP)
 ccflags-y += $(call hb-has,net/netlink.h,nla_put_uint,NLA_UINT)
+ccflags-y += $(call hb-has,net/netlink.h,NLA_POLICY_MAX_LEN,POLICY_MAX_LEN)
 ccflags-y += $(call hb-has,trace/events/skb.h,struct sock .rx_sk,DROP_SOCKET)
 ccflags-y += $(call hb-has,trace/events/skb.h,const struct sock .rx_sk,DROP_CONST_SOCKET)
 

@@ -10,7 +10,8 @@
 #include <net/sock.h>
 #include <trace/events/skb.h>
 
-#include "peer/filtered.h"
+#include "bfd/table.h"
+#include "filtered.h"
 #include "peer/origin.h"
 #include "peer/peer.h"
 
@@ -47,7 +48,7 @@ static struct hb_peer *hb_filtered_peer(const struct sk_buff *skb, int at)
 	struct hb_filtered_head copy;
 	struct sock *sk;
 
-	sk = rcu_dereference(hn->listener[HB_PROTOCOL_NATIVE].sock4);
+	sk = rcu_dereference(hn->listener[HB_LISTENER_NATIVE].sock4);
 	if (!sk || !rcu_dereference_sk_user_data(sk))
 		return NULL;
 	head = skb_header_pointer(skb, at, sizeof(copy), &copy);
@@ -71,6 +72,28 @@ static void hb_filtered_note(struct hb_peer *peer, const struct sk_buff *skb)
 	}
 }
 
+/* The same for BFD. The namespace has tables once it listens for it. */
+static void hb_filtered_note_bfd(const struct sk_buff *skb, int at)
+{
+	struct hb_net *hn = hb_net_of(dev_net(skb->dev));
+	const struct udphdr *udp;
+	struct hb_path *path;
+	struct udphdr copy;
+	struct sock *sk;
+	int id;
+
+	udp = skb_header_pointer(skb, at, sizeof(copy), &copy);
+	for (id = HB_LISTENER_BFD; udp && id < HB_LISTENERS; id++) {
+		sk = rcu_dereference(hn->listener[id].sock4);
+		if (!sk || !rcu_dereference_sk_user_data(sk) ||
+		    udp->dest != inet_sk(sk)->inet_sport)
+			continue;
+		path = hb_bfd_find_sender(hn, skb, id);
+		if (path)
+			WRITE_ONCE(path->filtered_ns, ktime_get_ns());
+	}
+}
+
 static void hb_filtered_probe(void *data, struct sk_buff *skb, void *location,
 			      enum skb_drop_reason reason HB_DROP_SOCKET)
 {
@@ -87,6 +110,8 @@ static void hb_filtered_probe(void *data, struct sk_buff *skb, void *location,
 	peer = hb_filtered_peer(skb, at);
 	if (peer)
 		hb_filtered_note(peer, skb);
+	else
+		hb_filtered_note_bfd(skb, at);
 	rcu_read_unlock();
 }
 

@@ -5,13 +5,14 @@
 #include <linux/slab.h>
 
 #include "addresses.h"
+#include "bfd/table.h"
 #include "cpu/drain.h"
+#include "filtered.h"
 #include "group/lease.h"
 #include "group/striker.h"
 #include "node/crowd.h"
 #include "peer/engine.h"
 #include "node/event.h"
-#include "peer/filtered.h"
 #include "peer/gasp.h"
 #include "machine.h"
 #include "node/family.h"
@@ -74,6 +75,7 @@ static void __net_exit hb_net_exit(struct net *net)
 
 	hb_vrf_exit(hn);
 	hb_sock_close(hn);
+	hb_bfd_tables_free(hn);
 	hb_event_ring_free(hn);
 	hb_services_free(hn);
 	hb_peer_table_free(hn);

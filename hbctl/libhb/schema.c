@@ -8,17 +8,19 @@ static const struct hb_names state_names = {
 } };
 
 static const struct hb_names reason_names = {
-	"reason", 18, (const char *const[]){
+	"reason", 20, (const char *const[]){
 	"none", "timeout", "goodbye", "reboot", "panic", "restart",
 	"path-deleted", "carrier", "remote-defect", "admin", "leave", "unload",
-	"namespace", "device", "shutdown", "suspend", "maintenance", "overdue"
+	"namespace", "device", "shutdown", "suspend", "maintenance", "overdue",
+	"remote-down", "withdrawn"
 } };
 
 static const struct hb_names obstacle_names = {
-	"obstacle", 14, (const char *const[]){
+	"obstacle", 18, (const char *const[]){
 	"no-route", "unreachable", "port-closed", "vrf", "key", "unsigned",
 	"signed", "unknown-name", "other-name", "version", "firewall",
-	"other-address", "twin", "firewall-in"
+	"other-address", "twin", "firewall-in", "ttl", "auth-type", "key-id",
+	"hops"
 }, (const __u64[]){
 	0,
 	0,
@@ -34,6 +36,10 @@ static const struct hb_names obstacle_names = {
 	HB_FEATURE_NETWORKS,
 	HB_FEATURE_NETWORKS,
 	HB_FEATURE_NETWORKS,
+	HB_FEATURE_BFD,
+	HB_FEATURE_BFD,
+	HB_FEATURE_BFD,
+	HB_FEATURE_BFD,
 } };
 
 static const struct hb_names auth_names = {
@@ -109,9 +115,35 @@ static const struct hb_names lease_state_names = {
 	"none", "valid", "fencing", "expired"
 } };
 
+static const struct hb_names protocol_names = {
+	"protocol", 2, (const char *const[]){
+	"native", "bfd"
+}, (const __u64[]){
+	0,
+	HB_FEATURE_BFD,
+} };
+
+static const struct hb_names bfd_state_names = {
+	"bfd-state", 4, (const char *const[]){
+	"admin-down", "down", "init", "up"
+} };
+
+static const struct hb_names bfd_diagnostic_names = {
+	"bfd-diagnostic", 11, (const char *const[]){
+	"none", "expired", "echo-failed", "neighbor-down", "forwarding-reset",
+	"path-down", "concatenated-down", "admin-down",
+	"reverse-concatenated-down", "mis-connectivity", "other"
+} };
+
+static const struct hb_names bfd_auth_names = {
+	"bfd-auth", 6, (const char *const[]){
+	"none", "simple", "keyed-md5", "meticulous-md5", "keyed-sha1",
+	"meticulous-sha1"
+} };
+
 static const struct hb_names feature_names = {
-	"feature", 4, (const char *const[]){
-	"base", "networks", "fences", "peer-keys"
+	"feature", 5, (const char *const[]){
+	"base", "networks", "fences", "peer-keys", "bfd"
 } };
 
 static const struct hb_set key_set = {
@@ -138,8 +170,16 @@ static const struct hb_set qos_set = {
 	{ "availability-ppb", HB_KIND_PPB },
 } };
 
+static const struct hb_set bfd_key_set = {
+	"bfd-key", 2, (const struct hb_attr[]){
+	{ },
+	{ "id", HB_KIND_UINT, 4,
+	  .min = 0, .max = 255 },
+	{ "secret", HB_KIND_NONE },
+} };
+
 static const struct hb_set node_set = {
-	"node", 14, (const struct hb_attr[]){
+	"node", 15, (const struct hb_attr[]){
 	{ },
 	{ "name", HB_KIND_STRING },
 	{ "port", HB_KIND_UINT, 2 },
@@ -157,6 +197,8 @@ static const struct hb_set node_set = {
 	{ "leave-reason", HB_KIND_ENUM, 4, .names = &reason_names },
 	{ "key-peer", HB_KIND_STRING,
 	  .needs = HB_FEATURE_PEER_KEYS },
+	{ "bfd-key", HB_KIND_NEST,
+	  .needs = HB_FEATURE_BFD, .nest = &bfd_key_set },
 } };
 
 static const struct hb_set lateness_set = {
@@ -172,7 +214,7 @@ static const struct hb_set lateness_set = {
 } };
 
 static const struct hb_set path_set = {
-	"path", 36, (const struct hb_attr[]){
+	"path", 46, (const struct hb_attr[]){
 	{ },
 	{ "index", HB_KIND_UINT, 4,
 	  .min = 0, .max = HB_PATH_INDEX_MAX },
@@ -226,10 +268,30 @@ static const struct hb_set path_set = {
 	  .needs = HB_FEATURE_NETWORKS },
 	{ "extra-us", HB_KIND_US,
 	  .needs = HB_FEATURE_NETWORKS },
+	{ "bfd-state", HB_KIND_ENUM, 4, .names = &bfd_state_names,
+	  .needs = HB_FEATURE_BFD },
+	{ "diagnostic", HB_KIND_ENUM, 4, .names = &bfd_diagnostic_names,
+	  .needs = HB_FEATURE_BFD },
+	{ "remote-bfd-state", HB_KIND_ENUM, 4, .names = &bfd_state_names,
+	  .needs = HB_FEATURE_BFD },
+	{ "remote-diagnostic", HB_KIND_ENUM, 4, .names = &bfd_diagnostic_names,
+	  .needs = HB_FEATURE_BFD },
+	{ "remote-rx-interval-us", HB_KIND_US,
+	  .needs = HB_FEATURE_BFD },
+	{ "remote-echo-us", HB_KIND_US,
+	  .needs = HB_FEATURE_BFD },
+	{ "remote-demand", HB_KIND_BOOL,
+	  .needs = HB_FEATURE_BFD },
+	{ "remote-c-bit", HB_KIND_BOOL,
+	  .needs = HB_FEATURE_BFD },
+	{ "polling", HB_KIND_BOOL,
+	  .needs = HB_FEATURE_BFD },
+	{ "source-port", HB_KIND_UINT, 2,
+	  .needs = HB_FEATURE_BFD },
 } };
 
 static const struct hb_set peer_set = {
-	"peer", 33, (const struct hb_attr[]){
+	"peer", 45, (const struct hb_attr[]){
 	{ },
 	{ "name", HB_KIND_STRING },
 	{ "all", HB_KIND_NONE },
@@ -271,6 +333,37 @@ static const struct hb_set peer_set = {
 	{ "force", HB_KIND_NONE,
 	  .needs = HB_FEATURE_FENCES },
 	{ "remote-maintenance-us", HB_KIND_US },
+	{ "protocol", HB_KIND_ENUM, 4, .names = &protocol_names,
+	  .needs = HB_FEATURE_BFD },
+	{ "owner", HB_KIND_STRING,
+	  .needs = HB_FEATURE_BFD },
+	{ "rx-interval-us", HB_KIND_US, 4,
+	  .needs = HB_FEATURE_BFD,
+	  .min = 0, .max = HB_INTERVAL_MAX_US },
+	{ "multihop", HB_KIND_BOOL, 4,
+	  .needs = HB_FEATURE_BFD,
+	  .min = 0, .max = 1 },
+	{ "min-ttl", HB_KIND_UINT, 4,
+	  .needs = HB_FEATURE_BFD,
+	  .min = 0, .max = 255 },
+	{ "passive", HB_KIND_BOOL, 4,
+	  .needs = HB_FEATURE_BFD,
+	  .min = 0, .max = 1 },
+	{ "c-bit", HB_KIND_BOOL, 4,
+	  .needs = HB_FEATURE_BFD,
+	  .min = 0, .max = 1 },
+	{ "service", HB_KIND_STRING,
+	  .needs = HB_FEATURE_BFD },
+	{ "withdraw", HB_KIND_BOOL, 4,
+	  .needs = HB_FEATURE_BFD,
+	  .min = 0, .max = 1 },
+	{ "bfd-auth", HB_KIND_ENUM, 4, .names = &bfd_auth_names,
+	  .needs = HB_FEATURE_BFD },
+	{ "bfd-key", HB_KIND_LIST,
+	  .needs = HB_FEATURE_BFD, .nest = &bfd_key_set },
+	{ "bfd-key-send", HB_KIND_UINT, 4,
+	  .needs = HB_FEATURE_BFD,
+	  .min = 0, .max = 255 },
 } };
 
 static const struct hb_set service_set = {
@@ -367,7 +460,7 @@ static const struct hb_set change_set = {
 } };
 
 static const struct hb_set event_set = {
-	"event", 41, (const struct hb_attr[]){
+	"event", 42, (const struct hb_attr[]){
 	{ },
 	{ "seq", HB_KIND_UINT },
 	{ "type", HB_KIND_ENUM, 4, .names = &event_type_names },
@@ -410,6 +503,7 @@ static const struct hb_set event_set = {
 	{ "dry-run", HB_KIND_BOOL, 4 },
 	{ "processes", HB_KIND_UINT },
 	{ "ifname", HB_KIND_STRING },
+	{ "remote-diagnostic", HB_KIND_ENUM, 4, .names = &bfd_diagnostic_names },
 } };
 
 static const struct hb_set events_set = {
@@ -422,7 +516,7 @@ static const struct hb_set events_set = {
 } };
 
 static const struct hb_set stats_set = {
-	"stats", 40, (const struct hb_attr[]){
+	"stats", 41, (const struct hb_attr[]){
 	{ },
 	{ "tx-beats", HB_KIND_UINT },
 	{ "tx-answers", HB_KIND_UINT },
@@ -464,6 +558,7 @@ static const struct hb_set stats_set = {
 	{ "tx-refused", HB_KIND_UINT },
 	{ "tx-dropped", HB_KIND_UINT },
 	{ "fence-overruns", HB_KIND_UINT },
+	{ "rx-drop-ttl", HB_KIND_UINT },
 } };
 
 static const struct hb_set bucket_set = {

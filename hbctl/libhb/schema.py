@@ -19,6 +19,7 @@ KINDS = {
     r"-us$": "US",
     r"-ppb$": "PPB",
     r"^(dry-run|enabled|gasp|listed|one-way|remote-defect|remote-maintenance)$": "BOOL",
+    r"^(multihop|passive|polling|remote-demand|(remote-)?c-bit|withdraw)$": "BOOL",
     r"^(keys-set|key-found)$": "SLOTS",
     r"^(in-|out-)?ifindex$": "DEV",
 }
@@ -46,6 +47,8 @@ def kind(attr):
         return "ENUM"
     if attr["type"] in ("binary", "flag"):
         return "NONE"
+    if attr["name"] == "id" and attr["type"] == "u32":
+        return "UINT"
     return next((kind for pattern, kind in KINDS.items() if re.search(pattern, attr["name"])),
                 "UINT")
 

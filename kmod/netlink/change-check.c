@@ -88,5 +88,6 @@ int hb_change_check(struct hb_change *c, struct netlink_ext_ack *extack)
 	return hb_change_check_name(c, extack) ?:
 	       hb_change_check_last_key(c, extack) ?:
 	       hb_change_check_rate(c, extack) ?:
+	       hb_change_check_bfd(c, extack) ?:
 	       hb_change_check_members(c, extack);
 }

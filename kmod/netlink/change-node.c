@@ -11,13 +11,14 @@
 #include "peer/maintenance.h"
 #include "peer/native.h"
 
+/* A BFD peer knows neither the name nor the port of this node. */
 static bool hb_change_has_enabled(struct hb_net *hn)
 {
 	struct hb_peer *peer;
 	unsigned long i;
 
 	xa_for_each(&hn->index, i, peer) {
-		if (peer->cfg.enabled)
+		if (peer->cfg.enabled && !hb_peer_is_bfd(peer))
 			return true;
 	}
 	return false;
@@ -123,7 +124,7 @@ static int hb_change_secrets(struct hb_change *c,
 static int hb_change_port(struct hb_change *c, const struct hb_nl_attrs *attrs)
 {
 	const struct nlattr *attr = attrs->tb[HB_A_NODE_PORT];
-	int err;
+	int err, family;
 
 	if (!c->hn->events) {
 		err = hb_event_ring_new(c->hn);
@@ -135,11 +136,17 @@ static int hb_change_port(struct hb_change *c, const struct hb_nl_attrs *attrs)
 		c->port = nla_get_u16(attr);
 	if (c->port == c->hn->port)
 		return 0;
-	err = hb_sock_open(c->hn, &hb_native, c->port, &c->socks,
-			   attrs->extack);
-	if (err)
-		hb_nl_blame(attrs, attr, HB_A_NODE_PORT);
+	err = hb_sock_open(c->hn, &hb_native, c->port, &c->socks, &family);
 	c->has_ip6 = c->socks.sk6;
+	if (!err)
+		return 0;
+	if (family == AF_INET)
+		NL_SET_ERR_MSG(attrs->extack,
+			       "can't open the UDP port, 7694 unless given, over IPv4");
+	else
+		NL_SET_ERR_MSG(attrs->extack,
+			       "can't open the UDP port, 7694 unless given, over IPv6");
+	hb_nl_blame(attrs, attr, HB_A_NODE_PORT);
 	return err;
 }
 
@@ -181,7 +188,7 @@ static void hb_change_use_port(struct hb_change *c)
 	unsigned long i;
 
 	c->hn->port = c->port;
-	hb_sock_use(&c->hn->listener[hb_native.id], &c->socks);
+	hb_sock_use(&c->hn->listener[hb_native.listener], &c->socks);
 	xa_for_each(&c->hn->index, i, peer) {
 		hb_for_each_path(path, peer)
 			hb_engine_move_path(path, &path->route.to,

@@ -2,9 +2,18 @@
 /* What a request does to the paths of a peer. */
 #include <net/ipv6.h>
 
+#include "bfd/bfd.h"
 #include "netlink/change.h"
 #include "peer/engine.h"
 #include "peer/native.h"
+
+static const struct hb_protocol_ops *
+hb_change_protocol(const struct hb_peer_next *next)
+{
+	if (!hb_peer_is_bfd(next->peer))
+		return &hb_native;
+	return next->cfg.bfd.multihop ? &hb_bfd_multihop : &hb_bfd;
+}
 
 /* A path that there is, as if the request had named it */
 static struct hb_nl_path hb_change_describe(const struct hb_path *path)
@@ -108,12 +117,18 @@ static void hb_change_number_paths(const struct hb_peer *peer,
 	}
 }
 
-static struct hb_path *hb_change_find_path(const struct hb_peer *peer, u8 index)
+/* The path that stays for a wish, or NULL. BFD knows a session by its address
+ * and its port, so another one needs a new path.
+ */
+static struct hb_path *hb_change_find_path(const struct hb_peer *peer,
+					   const struct hb_nl_path *want)
 {
 	struct hb_path *path;
 
 	hb_for_each_path(path, peer) {
-		if (path->index == index)
+		if (path->index == want->index &&
+		    (!hb_path_is_bfd(path) ||
+		     hb_change_same_address(&path->route.to, &want->to)))
 			return path;
 	}
 	return NULL;
@@ -127,9 +142,9 @@ static int hb_change_take_paths(struct hb_peer_next *next,
 
 	hb_change_number_paths(next->peer, want, n);
 	for (i = 0; i < n; i++) {
-		path = hb_change_find_path(next->peer, want[i].index) ?:
-		       hb_path_new(next->peer, &hb_native, &want[i].to,
-				   &want[i].local, want[i].index);
+		path = hb_change_find_path(next->peer, &want[i]) ?:
+		       hb_path_new(next->peer, hb_change_protocol(next),
+				   &want[i].to, &want[i].local, want[i].index);
 		if (!path)
 			return -ENOMEM;
 		next->path[i] = (struct hb_path_next) {
@@ -179,9 +194,11 @@ static int hb_change_check_paths(const struct hb_nl_attrs *attrs,
 
 /* Reads all paths of a request into @want. */
 static int hb_change_parse_paths(const struct hb_change *c,
+				 const struct hb_peer_next *next,
 				 const struct hb_nl_attrs *attrs,
 				 struct hb_nl_path *want, unsigned int *n)
 {
+	u16 fixed = hb_change_protocol(next)->port;
 	const struct nlattr *attr;
 	int rem, err;
 
@@ -191,10 +208,13 @@ static int hb_change_parse_paths(const struct hb_change *c,
 		if (*n == HB_PATHS_MAX)
 			return hb_nl_refuse(attrs->extack, attr, -E2BIG,
 					    "a peer has at most 8 paths");
-		err = hb_nl_parse_path(attr, c->hn->net, c->port, c->has_ip6,
-				       attrs->extack, &want[*n]);
+		err = hb_nl_parse_path(attr, c->hn->net, fixed ?: c->port,
+				       c->has_ip6, attrs->extack, &want[*n]);
 		if (err)
 			return err;
+		if (fixed && want[*n].to.port != htons(fixed))
+			return hb_nl_refuse(attrs->extack, attr, -EINVAL,
+					    "BFD has port 3784, or 4784 with multihop");
 		++*n;
 	}
 	return 0;
@@ -230,7 +250,7 @@ static int hb_change_one_path(const struct hb_change *c,
 	unsigned int given = 0;
 	int i, err;
 
-	err = hb_change_parse_paths(c, attrs, one, &given);
+	err = hb_change_parse_paths(c, next, attrs, one, &given);
 	if (err)
 		return err;
 	if (given != 1) {
@@ -262,6 +282,17 @@ static int hb_change_one_path(const struct hb_change *c,
 	return 0;
 }
 
+/* With another kind of hop, the same paths lead to another port. */
+static unsigned int hb_change_rehop_paths(const struct hb_peer_next *next,
+					  struct hb_nl_path *want)
+{
+	unsigned int i, n = hb_change_keep_paths(next->peer, want);
+
+	for (i = 0; i < n; i++)
+		want[i].to.port = htons(hb_change_protocol(next)->port);
+	return n;
+}
+
 int hb_change_paths(const struct hb_change *c, struct hb_peer_next *next,
 		    const struct hb_nl_attrs *attrs)
 {
@@ -277,7 +308,9 @@ int hb_change_paths(const struct hb_change *c, struct hb_peer_next *next,
 	if (next->op >= HB_CHANGE_PATH_NEW)
 		err = hb_change_one_path(c, next, attrs, want, &n);
 	else
-		err = hb_change_parse_paths(c, attrs, want, &n);
+		err = hb_change_parse_paths(c, next, attrs, want, &n);
+	if (!n && next->cfg.bfd.multihop != next->peer->cfg.bfd.multihop)
+		n = hb_change_rehop_paths(next, want);
 	return err ?: hb_change_check_paths(attrs, want, n) ?:
 		      hb_change_take_paths(next, want, n);
 }
@@ -290,17 +323,27 @@ static bool hb_change_moves(const struct hb_path_next *next)
 	       memcmp(&route->local, &next->local, sizeof(next->local));
 }
 
+const struct hb_path_next *hb_change_path_next(const struct hb_peer_next *next,
+					       const struct hb_path *path)
+{
+	unsigned int i;
+
+	for (i = 0; i < next->npaths; i++) {
+		if (next->path[i].path == path)
+			return &next->path[i];
+	}
+	return NULL;
+}
+
 void hb_change_use_paths(struct hb_peer_next *next)
 {
 	struct hb_path *path, *safe;
 	unsigned int i;
-	u8 used = 0;
 
 	if (!next->npaths)
 		return;
 	for (i = 0; i < next->npaths; i++) {
 		path = next->path[i].path;
-		used |= BIT(path->index);
 		if (hb_change_is_new(path))
 			hb_engine_add_path(next->peer, path);
 		else if (hb_change_moves(&next->path[i]))
@@ -308,7 +351,7 @@ void hb_change_use_paths(struct hb_peer_next *next)
 					    &next->path[i].local);
 	}
 	list_for_each_entry_safe(path, safe, &next->peer->paths, list) {
-		if (!(used & BIT(path->index)))
+		if (!hb_change_path_next(next, path))
 			hb_engine_del_path(path);
 	}
 }

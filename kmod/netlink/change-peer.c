@@ -35,6 +35,7 @@ static void hb_change_parse_cfg(struct nlattr **tb, struct hb_peer_cfg *cfg)
 
 	if (tb[HB_A_PEER_INTERVAL_US])
 		policy->interval_us = nla_get_u32(tb[HB_A_PEER_INTERVAL_US]);
+	policy->rx_interval_us = policy->interval_us;
 	if (tb[HB_A_PEER_MULTIPLIER])
 		policy->multiplier = nla_get_u32(tb[HB_A_PEER_MULTIPLIER]);
 	if (tb[HB_A_PEER_DETECT])
@@ -189,18 +190,39 @@ static int hb_change_check_new(const struct hb_change *c,
 	return hb_nl_parse_name(name, attrs->extack);
 }
 
+static struct hb_peer_cfg hb_change_defaults(const struct hb_peer *peer)
+{
+	struct hb_peer_cfg cfg = {
+		.policy.interval_us = HB_DEFAULT_INTERVAL_US,
+		.policy.multiplier = HB_DEFAULT_MULTIPLIER,
+		.enabled = true,
+		.auth = HB_AUTH_NODE_KEY,
+		.return_within_us = HB_DEFAULT_RETURN_WITHIN_US,
+		.device_return_us = HB_DEFAULT_DEVICE_RETURN_US,
+	};
+
+	if (hb_peer_is_bfd(peer)) {
+		cfg.policy.interval_us = HB_BFD_DEFAULT_INTERVAL_US;
+		cfg.policy.multiplier = HB_BFD_DEFAULT_MULTIPLIER;
+		cfg.bfd.independent = true;
+	}
+	return cfg;
+}
+
 static int hb_change_add_peer(struct hb_change *c,
 			      const struct hb_nl_attrs *attrs,
 			      struct hb_peer_next **next)
 {
 	const struct nlattr *name = attrs->tb[HB_A_PEER_NAME];
+	const struct nlattr *protocol = attrs->tb[HB_A_PEER_PROTOCOL];
 	struct hb_peer *peer;
 	int err;
 
 	err = hb_change_check_new(c, attrs);
 	if (err)
 		return err;
-	peer = hb_peer_new(c->hn, nla_data(name));
+	peer = hb_peer_new(c->hn, nla_data(name), protocol ?
+			   nla_get_u32(protocol) : HB_PROTOCOL_NATIVE);
 	if (!peer)
 		return -ENOMEM;
 	err = hb_peer_add(peer);
@@ -217,14 +239,7 @@ static int hb_change_add_peer(struct hb_change *c,
 		hb_peer_free(peer);
 		return -ENOMEM;
 	}
-	(*next)->cfg = (struct hb_peer_cfg) {
-		.policy.interval_us = HB_DEFAULT_INTERVAL_US,
-		.policy.multiplier = HB_DEFAULT_MULTIPLIER,
-		.enabled = true,
-		.auth = HB_AUTH_NODE_KEY,
-		.return_within_us = HB_DEFAULT_RETURN_WITHIN_US,
-		.device_return_us = HB_DEFAULT_DEVICE_RETURN_US,
-	};
+	(*next)->cfg = hb_change_defaults(peer);
 	return 0;
 }
 
@@ -271,7 +286,10 @@ int hb_change_peer(struct hb_change *c, const struct hb_nl_attrs *attrs,
 		return hb_change_paths(c, next, attrs);
 	hb_change_parse_cfg(attrs->tb, &next->cfg);
 	next->maintenance = attrs->tb[HB_A_PEER_MAINTENANCE_US];
-	return hb_change_check_detect(attrs, &next->cfg.policy) ?:
+	return hb_nl_copy_name(attrs->tb[HB_A_PEER_OWNER], attrs->extack,
+			       &next->cfg.owner) ?:
+	       hb_change_bfd(next, attrs) ?:
+	       hb_change_check_detect(attrs, &next->cfg.policy) ?:
 	       hb_change_paths(c, next, attrs) ?:
 	       hb_change_keys(c, next, attrs);
 }
@@ -279,6 +297,7 @@ int hb_change_peer(struct hb_change *c, const struct hb_nl_attrs *attrs,
 void hb_change_use_peer(struct hb_peer_next *next)
 {
 	struct hb_peer *peer = next->peer;
+	const struct hb_peer_cfg old = peer->cfg;
 
 	peer->next = NULL;
 	if (next->op == HB_CHANGE_DEL) {
@@ -296,6 +315,7 @@ void hb_change_use_peer(struct hb_peer_next *next)
 		hb_engine_start(peer, &next->cfg);
 	else
 		hb_engine_configure(peer, &next->cfg, HB_REASON_ADMIN);
+	hb_peer_cfg_drop(&old, &next->cfg);
 	if (next->maintenance)
 		hb_maintenance_set(peer, nla_get_uint(next->maintenance));
 }

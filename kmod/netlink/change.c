@@ -3,13 +3,14 @@
 #include <linux/sched.h>
 #include <linux/slab.h>
 
+#include "bfd/bfd.h"
 #include "netlink/change.h"
 #include "peer/gasp.h"
 #include "peer/native.h"
 
 void hb_change_begin(struct hb_change *c, struct hb_net *hn)
 {
-	struct hb_listener *listener = &hn->listener[hb_native.id];
+	struct hb_listener *listener = &hn->listener[hb_native.listener];
 
 	mutex_lock(&hn->lock);
 	*c = (struct hb_change) {
@@ -69,6 +70,7 @@ static void hb_change_forget(struct hb_change *c)
 	list_for_each_entry_safe(next, safe, &c->peers, list) {
 		hb_change_forget_paths(next);
 		kfree_sensitive(next->keys);
+		hb_peer_cfg_drop(&next->cfg, &next->peer->cfg);
 		next->peer->next = NULL;
 		if (next->op == HB_CHANGE_NEW) {
 			hb_peer_del(next->peer);
@@ -85,6 +87,7 @@ int hb_change_end(struct hb_change *c, int err, struct netlink_ext_ack *extack)
 		hb_change_forget(c);
 	else
 		hb_change_use(c);
+	hb_bfd_close_ports(c->hn);
 	mutex_unlock(&c->hn->lock);
 	kvfree(c->services);
 	memzero_explicit(&c->secrets, sizeof(c->secrets));

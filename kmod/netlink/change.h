@@ -180,6 +180,40 @@ static inline bool hb_change_is_new(const struct hb_path *path)
 	return !path->list.next;
 }
 
+/**
+ * hb_change_path_next() - what will become of a path?
+ * @next: its peer, with a list of paths
+ * @path: the path
+ *
+ * Context: process.
+ * Return: its entry in the list, or NULL if it goes.
+ */
+const struct hb_path_next *hb_change_path_next(const struct hb_peer_next *next,
+					       const struct hb_path *path);
+
+/**
+ * hb_change_bfd() - the part of hb_change_peer() for the settings of BFD
+ * @next: the peer; if it speaks no BFD, such settings are refused
+ * @attrs: says what it will be
+ *
+ * Context: process.
+ * Return: 0 or a negative error, with extack; then nothing may change.
+ */
+int hb_change_bfd(struct hb_peer_next *next, const struct hb_nl_attrs *attrs);
+
+/**
+ * hb_change_check_bfd() - the part of hb_change_check() for BFD
+ * @c: the change
+ * @extack: says what is wrong
+ *
+ * This opens the ports. hb_change_end() closes them if nothing needs them.
+ *
+ * Context: process.
+ * Return: 0 or a negative error, with extack; then nothing may change.
+ */
+int hb_change_check_bfd(const struct hb_change *c,
+			struct netlink_ext_ack *extack);
+
 /* The parts of hb_change_end() for paths, after success and after an error */
 void hb_change_use_paths(struct hb_peer_next *next);
 void hb_change_forget_paths(struct hb_peer_next *next);

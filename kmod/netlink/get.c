@@ -31,6 +31,37 @@ static u64 hb_nl_node_slots(const struct hb_net *hn, const u8 *secret)
 	return found & hn->secrets.set;
 }
 
+static struct hb_peer *hb_nl_key_peer(struct hb_net *hn,
+				      const struct nlattr *name)
+{
+	struct hb_peer *peer;
+
+	if (!name)
+		return NULL;
+	peer = hb_peer_find(hn, hb_auth_node_id(nla_data(name)));
+	return peer && hb_nl_is_name(name, peer->name) ? peer : NULL;
+}
+
+/* Has a BFD peer the key of the request? */
+static int hb_nl_put_bfd_found(struct sk_buff *skb, struct hb_net *hn,
+			       const struct hb_nl_attrs *attrs)
+{
+	const struct hb_bfd_key *has = NULL;
+	struct hb_bfd_key key = {};
+	struct hb_peer *peer;
+	bool found;
+	int err;
+
+	err = hb_nl_parse_bfd_key(attrs->tb[HB_A_NODE_BFD_KEY], attrs->extack,
+				  &key);
+	peer = hb_nl_key_peer(hn, attrs->tb[HB_A_NODE_KEY_PEER]);
+	if (peer && peer->cfg.bfd.keys)
+		has = hb_bfd_key_find(peer->cfg.bfd.keys, key.id);
+	found = has && !memcmp(has, &key, sizeof(key));
+	memzero_explicit(&key, sizeof(key));
+	return err ?: nla_put_uint(skb, HB_A_NODE_KEY_FOUND, found);
+}
+
 /* A peer keeps only the keys that were made of its secrets. */
 static u64 hb_nl_peer_slots(struct hb_net *hn, const u8 *secret,
 			    const struct nlattr *name)
@@ -41,8 +72,8 @@ static u64 hb_nl_peer_slots(struct hb_net *hn, const u8 *secret,
 	unsigned int slot;
 	u64 found = 0;
 
-	peer = hb_peer_find(hn, hb_auth_node_id(nla_data(name)));
-	if (!peer || !hb_nl_is_name(name, peer->name))
+	peer = hb_nl_key_peer(hn, name);
+	if (!peer)
 		return 0;
 	keys = rcu_dereference_protected(peer->keys,
 					 lockdep_is_held(&hn->lock));
@@ -68,6 +99,8 @@ static int hb_nl_put_found(struct sk_buff *skb, struct hb_net *hn,
 	u64 found = 0;
 	int err;
 
+	if (attrs->tb[HB_A_NODE_BFD_KEY])
+		return hb_nl_put_bfd_found(skb, hn, attrs);
 	if (!attrs->tb[HB_A_NODE_KEY])
 		return 0;
 	err = hb_nl_parse_keys(attrs, HB_A_NODE_KEY, NULL, &key);
@@ -153,7 +186,8 @@ static int hb_nl_reply(struct genl_info *info,
 int hb_nl_node_get_doit(struct sk_buff *skb, struct genl_info *info)
 {
 	struct hb_nl_attrs attrs = hb_nl_attrs_of(info);
-	const struct nlattr *key = info->attrs[HB_A_NODE_KEY];
+	const struct nlattr *key = info->attrs[HB_A_NODE_KEY] ?:
+				   info->attrs[HB_A_NODE_BFD_KEY];
 	int err;
 
 	if (key && !netlink_net_capable(skb, CAP_NET_ADMIN))

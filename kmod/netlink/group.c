@@ -358,6 +358,8 @@ static void hb_change_set_views_len(struct hb_net *hn, unsigned int len)
 
 	WRITE_ONCE(hn->views_len, len ? len + HB_WIRE_TLV_HDR_LEN : 0);
 	xa_for_each(&hn->index, i, peer) {
+		if (hb_peer_is_bfd(peer))
+			continue;
 		spin_lock_bh(&peer->lock);
 		hb_for_each_path(path, peer)
 			path->told.seq = 0;

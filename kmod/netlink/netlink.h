@@ -79,6 +79,30 @@ void hb_nl_blame(const struct hb_nl_attrs *attrs, const struct nlattr *attr,
 int hb_nl_parse_name(const struct nlattr *attr, struct netlink_ext_ack *extack);
 
 /**
+ * hb_nl_copy_name() - check a name that may be empty, and copy it
+ * @attr: the name, or NULL, which changes nothing
+ * @extack: says what is wrong
+ * @name: set to the copy, for kfree(), or to NULL for an empty name
+ *
+ * Context: process.
+ * Return: 0, -EINVAL or -ENOMEM.
+ */
+int hb_nl_copy_name(const struct nlattr *attr, struct netlink_ext_ack *extack,
+		    const char **name);
+
+/**
+ * hb_nl_parse_bfd_key() - read a key of BFD
+ * @attr: the nest
+ * @extack: says what is wrong
+ * @key: filled; the caller clears it
+ *
+ * Context: process.
+ * Return: 0 or a negative error, with extack.
+ */
+int hb_nl_parse_bfd_key(const struct nlattr *attr,
+			struct netlink_ext_ack *extack, struct hb_bfd_key *key);
+
+/**
  * hb_nl_is_name() - is it this name?
  * @attr: NUL-terminated, which the policy has seen to
  * @name: the name
@@ -110,7 +134,7 @@ int hb_nl_parse_keys(const struct hb_nl_attrs *attrs, int attrtype,
 /**
  * hb_nl_wipe_keys() - leave no key in a request
  * @attrs: the request, which has been carried out or refused
- * @attrtype: attribute that holds a key
+ * @attrtype: HB_A_NODE_KEY or HB_A_PEER_KEY; the keys of BFD go with them
  *
  * The kernel frees the memory of a request, and that of the echo of a refused
  * request, without clearing it. This function does not see a request that the
@@ -199,6 +223,29 @@ int hb_nl_put_maintenance(struct sk_buff *skb, int attr, u64 until);
  * Return: 0 or -EMSGSIZE.
  */
 int hb_nl_put_path(struct sk_buff *skb, struct hb_path *path, bool admin);
+
+/**
+ * hb_nl_put_bfd_cfg() - put the settings and the auth of a BFD peer
+ * @skb: the reply
+ * @cfg: the settings
+ *
+ * Context: under the peer's lock.
+ * Return: 0 or -EMSGSIZE.
+ */
+int hb_nl_put_bfd_cfg(struct sk_buff *skb, const struct hb_bfd_cfg *cfg);
+
+/**
+ * hb_nl_put_bfd_path() - put the session of a BFD path
+ * @skb: the reply
+ * @path: the path
+ * @admin: who asks may see the discriminators
+ * @now: CLOCK_MONOTONIC in ns
+ *
+ * Context: under the peer's lock.
+ * Return: 0 or -EMSGSIZE.
+ */
+int hb_nl_put_bfd_path(struct sk_buff *skb, const struct hb_path *path,
+		       bool admin, u64 now);
 
 /**
  * hb_nl_put_path_stats() - put the counters and histograms of a path

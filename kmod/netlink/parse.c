@@ -44,6 +44,39 @@ int hb_nl_parse_name(const struct nlattr *attr, struct netlink_ext_ack *extack)
 	return 0;
 }
 
+int hb_nl_copy_name(const struct nlattr *attr, struct netlink_ext_ack *extack,
+		    const char **name)
+{
+	const char *given = attr ? nla_data(attr) : NULL;
+
+	if (!given)
+		return 0;
+	if (*given && hb_nl_parse_name(attr, extack))
+		return -EINVAL;
+	*name = *given ? kstrdup(given, GFP_KERNEL_ACCOUNT) : NULL;
+	return *given && !*name ? -ENOMEM : 0;
+}
+
+int hb_nl_parse_bfd_key(const struct nlattr *attr,
+			struct netlink_ext_ack *extack, struct hb_bfd_key *key)
+{
+	struct nlattr *tb[HB_A_BFD_KEY_MAX + 1];
+	const struct nlattr *secret;
+	int err;
+
+	err = nla_parse_nested(tb, HB_A_BFD_KEY_MAX, attr, hb_bfd_key_nl_policy,
+			       extack);
+	if (err)
+		return err;
+	secret = tb[HB_A_BFD_KEY_SECRET];
+	if (!secret || !nla_len(secret))
+		return hb_nl_refuse(extack, attr, -EINVAL,
+				    "a key of BFD has a secret of 1 to 20 bytes");
+	key->id = tb[HB_A_BFD_KEY_ID] ? nla_get_u32(tb[HB_A_BFD_KEY_ID]) : 0;
+	key->len = nla_memcpy(key->secret, secret, sizeof(key->secret));
+	return 0;
+}
+
 static int hb_nl_parse_key(const struct nlattr *attr,
 			   struct netlink_ext_ack *extack,
 			   struct hb_key_change *change)
@@ -94,12 +127,16 @@ int hb_nl_parse_keys(const struct hb_nl_attrs *attrs, int attrtype,
 
 void hb_nl_wipe_keys(const struct hb_nl_attrs *attrs, int attrtype)
 {
+	int bfd = attrtype == HB_A_NODE_KEY ? HB_A_NODE_BFD_KEY :
+					      HB_A_PEER_BFD_KEY;
 	const struct nlattr *attr;
 	struct nlattr *part;
 	int rem, left;
 
+	BUILD_BUG_ON((int)HB_A_NODE_KEY == (int)HB_A_PEER_KEY);
+	BUILD_BUG_ON((int)HB_A_KEY_SECRET != (int)HB_A_BFD_KEY_SECRET);
 	nla_for_each_attr(attr, attrs->head, attrs->len, rem) {
-		if (nla_type(attr) != attrtype)
+		if (nla_type(attr) != attrtype && nla_type(attr) != bfd)
 			continue;
 		nla_for_each_nested(part, attr, left) {
 			if (nla_type(part) == HB_A_KEY_SECRET)

@@ -129,7 +129,7 @@ static int hb_nl_obstacle(struct hb_path *path, bool routed, u64 since, u64 now)
 	bool deaf;
 
 	rcu_read_lock();
-	deaf = hb_vrf_is_deaf(path->hn, to->ifindex);
+	deaf = hb_vrf_is_deaf(path);
 	rcu_read_unlock();
 	if (deaf)
 		return HB_OBSTACLE_VRF;
@@ -208,6 +208,16 @@ static int hb_nl_put_session(struct sk_buff *skb, const struct hb_session *s)
 	return 0;
 }
 
+static int hb_nl_put_protocol(struct sk_buff *skb, const struct hb_path *path,
+			      bool admin, u64 now)
+{
+	if (hb_path_is_bfd(path))
+		return hb_nl_put_bfd_path(skb, path, admin, now);
+	if (admin && hb_nl_put_session(skb, &path->session))
+		return -EMSGSIZE;
+	return hb_nl_put_path_remote(skb, path, now);
+}
+
 int hb_nl_put_path(struct sk_buff *skb, struct hb_path *path, bool admin)
 {
 	struct nlattr *nest = nla_nest_start(skb, HB_A_PEER_PATH);
@@ -220,8 +230,7 @@ int hb_nl_put_path(struct sk_buff *skb, struct hb_path *path, bool admin)
 	    hb_nl_put_path_state(skb, path, routed, now) ||
 	    nla_put_uint(skb, HB_A_PATH_TX_INTERVAL_US,
 			 div_u64(path->tx_interval_ns, NSEC_PER_USEC)) ||
-	    (admin && hb_nl_put_session(skb, &path->session)) ||
-	    hb_nl_put_path_remote(skb, path, now) ||
+	    hb_nl_put_protocol(skb, path, admin, now) ||
 	    hb_nl_put_clues(skb, path, now) || hb_nl_put_patience(skb, path) ||
 	    nla_put_uint(skb, HB_A_PATH_GASP, hb_gasp_is_ready(path)))
 		return -EMSGSIZE;

@@ -3,6 +3,7 @@
 #include <linux/sched.h>
 #include <net/genetlink.h>
 
+#include "bfd/bfd.h"
 #include "group/lease.h"
 #include "netlink/change.h"
 #include "node/family.h"
@@ -136,6 +137,7 @@ int hb_nl_peer_del_doit(struct sk_buff *skb, struct genl_info *info)
 				   "a lease needs this node, so a healthy leader would be fenced: release the lease, or force the change");
 	else
 		hb_engine_del_all(hn, HB_REASON_GOODBYE);
+	hb_bfd_close_ports(hn);
 	mutex_unlock(&hn->lock);
 	return err;
 }
@@ -226,7 +228,7 @@ static int hb_nl_change_nest(struct hb_change *c, const struct nlattr *nest,
 
 	BUILD_BUG_ON((int)HB_A_NODE_MAX > (int)HB_A_PEER_MAX);
 	err = nla_parse_nested(tb, node ? HB_A_NODE_MAINTENANCE_US :
-					  HB_A_PEER_DEVICE_RETURN_US, nest,
+					  HB_A_PEER_BFD_KEY_SEND, nest,
 			       node ? hb_node_change_nl_policy :
 				      hb_peer_change_nl_policy, extack);
 	if (err)

@@ -74,6 +74,8 @@ static int hb_nl_put_cfg(struct sk_buff *skb, const struct hb_peer *peer)
 	struct hb_est_cfg est;
 
 	if (nla_put_uint(skb, HB_A_PEER_ID, peer->id) ||
+	    nla_put_u32(skb, HB_A_PEER_PROTOCOL, peer->protocol) ||
+	    (cfg->owner && nla_put_string(skb, HB_A_PEER_OWNER, cfg->owner)) ||
 	    nla_put_u32(skb, HB_A_PEER_INTERVAL_US, policy->interval_us) ||
 	    nla_put_u32(skb, HB_A_PEER_MULTIPLIER, policy->multiplier) ||
 	    nla_put_u32(skb, HB_A_PEER_DETECT, policy->detect) ||
@@ -93,7 +95,8 @@ static int hb_nl_put_cfg(struct sk_buff *skb, const struct hb_peer *peer)
 	     nla_put_uint(skb, HB_A_PEER_CEILING_US,
 			  div_u64(est.ceiling_ns, NSEC_PER_USEC))))
 		return -EMSGSIZE;
-	return hb_nl_put_auth(skb, peer);
+	return hb_peer_is_bfd(peer) ? hb_nl_put_bfd_cfg(skb, &cfg->bfd) :
+				      hb_nl_put_auth(skb, peer);
 }
 
 static int hb_nl_put_state(struct sk_buff *skb, const struct hb_peer *peer,

@@ -61,6 +61,9 @@ static void hb_event_put_evidence(u8 **pos, const struct hb_event *ev)
 		hb_event_put_uint(pos, HB_A_EVENT_DURATION_NS, ev->duration_ns);
 	if (ev->incarnation)
 		hb_event_put_uint(pos, HB_A_EVENT_INCARNATION, ev->incarnation);
+	if (ev->diagnostic)
+		hb_event_put_u32(pos, HB_A_EVENT_REMOTE_DIAGNOSTIC,
+				 ev->diagnostic - 1);
 }
 
 /* Who was to blame; of a death only the part of this node is known. */

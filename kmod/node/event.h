@@ -56,6 +56,7 @@ struct hb_event {
 	u8 reason;
 	u8 path;
 	bool cpu_known;
+	u8 diagnostic;		/* 1 + enum hb_bfd_diagnostic, or 0 */
 	u8 peer_len;
 	char peer[HB_NAME_MAX];	/* without a 0 at its end */
 };

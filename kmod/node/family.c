@@ -26,6 +26,10 @@ static const struct netlink_range_validation hb_a_peer_hold_up_us_range = {
 	.max	= HB_HOLD_UP_MAX_US,
 };
 
+static const struct netlink_range_validation hb_a_peer_rx_interval_us_range = {
+	.max	= HB_INTERVAL_MAX_US,
+};
+
 static const struct netlink_range_validation hb_a_service_detect_us_range = {
 	.min	= HB_SERVICE_DETECT_MIN_US,
 	.max	= HB_SERVICE_DETECT_MAX_US,
@@ -42,6 +46,11 @@ static const struct netlink_range_validation hb_a_group_fence_time_us_range = {
 };
 
 /* Common nested types */
+const struct nla_policy hb_bfd_key_nl_policy[HB_A_BFD_KEY_SECRET + 1] = {
+	[HB_A_BFD_KEY_ID] = NLA_POLICY_MAX(NLA_U32, 255),
+	[HB_A_BFD_KEY_SECRET] = NLA_POLICY_MAX_LEN(HB_BFD_SECRET_MAX),
+};
+
 const struct nla_policy hb_group_change_nl_policy[HB_A_GROUP_OVERRUN + 1] = {
 	[HB_A_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
 	[HB_A_GROUP_MEMBER] = NLA_POLICY_NESTED(hb_member_change_nl_policy),
@@ -87,16 +96,16 @@ const struct nla_policy hb_node_change_nl_policy[HB_A_NODE_MAINTENANCE_US + 1] =
 	[HB_A_NODE_MAINTENANCE_US] = { .type = NLA_UINT, },
 };
 
-const struct nla_policy hb_path_nl_policy[HB_A_PATH_EXTRA_US + 1] = {
+const struct nla_policy hb_path_nl_policy[HB_A_PATH_SOURCE_PORT + 1] = {
 	[HB_A_PATH_INDEX] = NLA_POLICY_MAX(NLA_U32, HB_PATH_INDEX_MAX),
 	[HB_A_PATH_ADDR4] = { .type = NLA_BE32, },
 	[HB_A_PATH_ADDR6] = NLA_POLICY_EXACT_LEN(16),
 	[HB_A_PATH_PORT] = NLA_POLICY_MIN(NLA_U16, 1),
 	[HB_A_PATH_IFINDEX] = NLA_POLICY_FULL_RANGE(NLA_U32, &hb_a_path_ifindex_range),
 	[HB_A_PATH_STATE] = NLA_POLICY_MAX(NLA_U32, 4),
-	[HB_A_PATH_REASON] = NLA_POLICY_MAX(NLA_U32, 17),
+	[HB_A_PATH_REASON] = NLA_POLICY_MAX(NLA_U32, 19),
 	[HB_A_PATH_SINCE_NS] = { .type = NLA_UINT, },
-	[HB_A_PATH_OBSTACLE] = NLA_POLICY_MAX(NLA_U32, 13),
+	[HB_A_PATH_OBSTACLE] = NLA_POLICY_MAX(NLA_U32, 17),
 	[HB_A_PATH_TX_INTERVAL_US] = { .type = NLA_UINT, },
 	[HB_A_PATH_REMOTE_INTERVAL_US] = { .type = NLA_UINT, },
 	[HB_A_PATH_REMOTE_MULTIPLIER] = { .type = NLA_UINT, },
@@ -124,9 +133,19 @@ const struct nla_policy hb_path_nl_policy[HB_A_PATH_EXTRA_US + 1] = {
 	[HB_A_PATH_TX_REFUSED_NS] = { .type = NLA_UINT, },
 	[HB_A_PATH_GASP] = { .type = NLA_UINT, },
 	[HB_A_PATH_EXTRA_US] = { .type = NLA_UINT, },
+	[HB_A_PATH_BFD_STATE] = NLA_POLICY_MAX(NLA_U32, 3),
+	[HB_A_PATH_DIAGNOSTIC] = NLA_POLICY_MAX(NLA_U32, 10),
+	[HB_A_PATH_REMOTE_BFD_STATE] = NLA_POLICY_MAX(NLA_U32, 3),
+	[HB_A_PATH_REMOTE_DIAGNOSTIC] = NLA_POLICY_MAX(NLA_U32, 10),
+	[HB_A_PATH_REMOTE_RX_INTERVAL_US] = { .type = NLA_UINT, },
+	[HB_A_PATH_REMOTE_ECHO_US] = { .type = NLA_UINT, },
+	[HB_A_PATH_REMOTE_DEMAND] = { .type = NLA_UINT, },
+	[HB_A_PATH_REMOTE_C_BIT] = { .type = NLA_UINT, },
+	[HB_A_PATH_POLLING] = { .type = NLA_UINT, },
+	[HB_A_PATH_SOURCE_PORT] = { .type = NLA_U16, },
 };
 
-const struct nla_policy hb_peer_change_nl_policy[HB_A_PEER_DEVICE_RETURN_US + 1] = {
+const struct nla_policy hb_peer_change_nl_policy[HB_A_PEER_BFD_KEY_SEND + 1] = {
 	[HB_A_PEER_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
 	[HB_A_PEER_PATH] = NLA_POLICY_NESTED(hb_path_nl_policy),
 	[HB_A_PEER_INTERVAL_US] = NLA_POLICY_FULL_RANGE(NLA_U32, &hb_a_peer_interval_us_range),
@@ -142,6 +161,18 @@ const struct nla_policy hb_peer_change_nl_policy[HB_A_PEER_DEVICE_RETURN_US + 1]
 	[HB_A_PEER_RETURN_WITHIN_US] = { .type = NLA_UINT, },
 	[HB_A_PEER_MAINTENANCE_US] = { .type = NLA_UINT, },
 	[HB_A_PEER_DEVICE_RETURN_US] = { .type = NLA_UINT, },
+	[HB_A_PEER_PROTOCOL] = NLA_POLICY_MAX(NLA_U32, 1),
+	[HB_A_PEER_OWNER] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
+	[HB_A_PEER_RX_INTERVAL_US] = NLA_POLICY_FULL_RANGE(NLA_U32, &hb_a_peer_rx_interval_us_range),
+	[HB_A_PEER_MULTIHOP] = NLA_POLICY_MAX(NLA_U32, 1),
+	[HB_A_PEER_MIN_TTL] = NLA_POLICY_MAX(NLA_U32, 255),
+	[HB_A_PEER_PASSIVE] = NLA_POLICY_MAX(NLA_U32, 1),
+	[HB_A_PEER_C_BIT] = NLA_POLICY_MAX(NLA_U32, 1),
+	[HB_A_PEER_SERVICE] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
+	[HB_A_PEER_WITHDRAW] = NLA_POLICY_MAX(NLA_U32, 1),
+	[HB_A_PEER_BFD_AUTH] = NLA_POLICY_MAX(NLA_U32, 5),
+	[HB_A_PEER_BFD_KEY] = NLA_POLICY_NESTED(hb_bfd_key_nl_policy),
+	[HB_A_PEER_BFD_KEY_SEND] = NLA_POLICY_MAX(NLA_U32, 255),
 };
 
 const struct nla_policy hb_service_change_nl_policy[HB_A_SERVICE_UNIT + 1] = {
@@ -156,9 +187,10 @@ const struct nla_policy hb_services_nl_policy[HB_A_SERVICES_SERVICE + 1] = {
 };
 
 /* HB_CMD_NODE_GET - do */
-static const struct nla_policy hb_node_get_nl_policy[HB_A_NODE_KEY_PEER + 1] = {
+static const struct nla_policy hb_node_get_nl_policy[HB_A_NODE_BFD_KEY + 1] = {
 	[HB_A_NODE_KEY] = NLA_POLICY_NESTED(hb_key_nl_policy),
 	[HB_A_NODE_KEY_PEER] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
+	[HB_A_NODE_BFD_KEY] = NLA_POLICY_NESTED(hb_bfd_key_nl_policy),
 };
 
 /* HB_CMD_NODE_SET - do */
@@ -169,11 +201,11 @@ static const struct nla_policy hb_node_set_nl_policy[HB_A_NODE_LEAVE_REASON + 1]
 	[HB_A_NODE_KEY_SEND] = NLA_POLICY_RANGE(NLA_U32, 1, HB_KEY_SLOTS),
 	[HB_A_NODE_MAINTENANCE_US] = { .type = NLA_UINT, },
 	[HB_A_NODE_LEAVE] = { .type = NLA_FLAG, },
-	[HB_A_NODE_LEAVE_REASON] = NLA_POLICY_MAX(NLA_U32, 17),
+	[HB_A_NODE_LEAVE_REASON] = NLA_POLICY_MAX(NLA_U32, 19),
 };
 
 /* HB_CMD_PEER_NEW - do */
-static const struct nla_policy hb_peer_new_nl_policy[HB_A_PEER_DEVICE_RETURN_US + 1] = {
+static const struct nla_policy hb_peer_new_nl_policy[HB_A_PEER_BFD_KEY_SEND + 1] = {
 	[HB_A_PEER_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
 	[HB_A_PEER_PATH] = NLA_POLICY_NESTED(hb_path_nl_policy),
 	[HB_A_PEER_INTERVAL_US] = NLA_POLICY_FULL_RANGE(NLA_U32, &hb_a_peer_interval_us_range),
@@ -189,10 +221,22 @@ static const struct nla_policy hb_peer_new_nl_policy[HB_A_PEER_DEVICE_RETURN_US 
 	[HB_A_PEER_RETURN_WITHIN_US] = { .type = NLA_UINT, },
 	[HB_A_PEER_MAINTENANCE_US] = { .type = NLA_UINT, },
 	[HB_A_PEER_DEVICE_RETURN_US] = { .type = NLA_UINT, },
+	[HB_A_PEER_PROTOCOL] = NLA_POLICY_MAX(NLA_U32, 1),
+	[HB_A_PEER_OWNER] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
+	[HB_A_PEER_RX_INTERVAL_US] = NLA_POLICY_FULL_RANGE(NLA_U32, &hb_a_peer_rx_interval_us_range),
+	[HB_A_PEER_MULTIHOP] = NLA_POLICY_MAX(NLA_U32, 1),
+	[HB_A_PEER_MIN_TTL] = NLA_POLICY_MAX(NLA_U32, 255),
+	[HB_A_PEER_PASSIVE] = NLA_POLICY_MAX(NLA_U32, 1),
+	[HB_A_PEER_C_BIT] = NLA_POLICY_MAX(NLA_U32, 1),
+	[HB_A_PEER_SERVICE] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
+	[HB_A_PEER_WITHDRAW] = NLA_POLICY_MAX(NLA_U32, 1),
+	[HB_A_PEER_BFD_AUTH] = NLA_POLICY_MAX(NLA_U32, 5),
+	[HB_A_PEER_BFD_KEY] = NLA_POLICY_NESTED(hb_bfd_key_nl_policy),
+	[HB_A_PEER_BFD_KEY_SEND] = NLA_POLICY_MAX(NLA_U32, 255),
 };
 
 /* HB_CMD_PEER_SET - do */
-static const struct nla_policy hb_peer_set_nl_policy[HB_A_PEER_FORCE + 1] = {
+static const struct nla_policy hb_peer_set_nl_policy[HB_A_PEER_BFD_KEY_SEND + 1] = {
 	[HB_A_PEER_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
 	[HB_A_PEER_ALL] = { .type = NLA_FLAG, },
 	[HB_A_PEER_PATH] = NLA_POLICY_NESTED(hb_path_nl_policy),
@@ -210,6 +254,18 @@ static const struct nla_policy hb_peer_set_nl_policy[HB_A_PEER_FORCE + 1] = {
 	[HB_A_PEER_MAINTENANCE_US] = { .type = NLA_UINT, },
 	[HB_A_PEER_DEVICE_RETURN_US] = { .type = NLA_UINT, },
 	[HB_A_PEER_FORCE] = { .type = NLA_FLAG, },
+	[HB_A_PEER_PROTOCOL] = NLA_POLICY_MAX(NLA_U32, 1),
+	[HB_A_PEER_OWNER] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
+	[HB_A_PEER_RX_INTERVAL_US] = NLA_POLICY_FULL_RANGE(NLA_U32, &hb_a_peer_rx_interval_us_range),
+	[HB_A_PEER_MULTIHOP] = NLA_POLICY_MAX(NLA_U32, 1),
+	[HB_A_PEER_MIN_TTL] = NLA_POLICY_MAX(NLA_U32, 255),
+	[HB_A_PEER_PASSIVE] = NLA_POLICY_MAX(NLA_U32, 1),
+	[HB_A_PEER_C_BIT] = NLA_POLICY_MAX(NLA_U32, 1),
+	[HB_A_PEER_SERVICE] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
+	[HB_A_PEER_WITHDRAW] = NLA_POLICY_MAX(NLA_U32, 1),
+	[HB_A_PEER_BFD_AUTH] = NLA_POLICY_MAX(NLA_U32, 5),
+	[HB_A_PEER_BFD_KEY] = NLA_POLICY_NESTED(hb_bfd_key_nl_policy),
+	[HB_A_PEER_BFD_KEY_SEND] = NLA_POLICY_MAX(NLA_U32, 255),
 };
 
 /* HB_CMD_PEER_DEL - do */
@@ -347,7 +403,7 @@ static const struct genl_split_ops hb_nl_ops[] = {
 		.cmd		= HB_CMD_NODE_GET,
 		.doit		= hb_nl_node_get_doit,
 		.policy		= hb_node_get_nl_policy,
-		.maxattr	= HB_A_NODE_KEY_PEER,
+		.maxattr	= HB_A_NODE_BFD_KEY,
 		.flags		= GENL_CMD_CAP_DO,
 	},
 	{
@@ -361,14 +417,14 @@ static const struct genl_split_ops hb_nl_ops[] = {
 		.cmd		= HB_CMD_PEER_NEW,
 		.doit		= hb_nl_peer_new_doit,
 		.policy		= hb_peer_new_nl_policy,
-		.maxattr	= HB_A_PEER_DEVICE_RETURN_US,
+		.maxattr	= HB_A_PEER_BFD_KEY_SEND,
 		.flags		= GENL_UNS_ADMIN_PERM | GENL_CMD_CAP_DO,
 	},
 	{
 		.cmd		= HB_CMD_PEER_SET,
 		.doit		= hb_nl_peer_set_doit,
 		.policy		= hb_peer_set_nl_policy,
-		.maxattr	= HB_A_PEER_FORCE,
+		.maxattr	= HB_A_PEER_BFD_KEY_SEND,
 		.flags		= GENL_UNS_ADMIN_PERM | GENL_CMD_CAP_DO,
 	},
 	{

@@ -13,14 +13,15 @@
 #include <uapi/linux/hb.h>
 
 /* Common nested types */
+extern const struct nla_policy hb_bfd_key_nl_policy[HB_A_BFD_KEY_SECRET + 1];
 extern const struct nla_policy hb_group_change_nl_policy[HB_A_GROUP_OVERRUN + 1];
 extern const struct nla_policy hb_groups_nl_policy[HB_A_GROUPS_GROUP + 1];
 extern const struct nla_policy hb_key_nl_policy[HB_A_KEY_SECRET + 1];
 extern const struct nla_policy hb_lateness_nl_policy[HB_A_LATENESS_LOCAL_NS + 1];
 extern const struct nla_policy hb_member_change_nl_policy[HB_A_MEMBER_TOKEN + 1];
 extern const struct nla_policy hb_node_change_nl_policy[HB_A_NODE_MAINTENANCE_US + 1];
-extern const struct nla_policy hb_path_nl_policy[HB_A_PATH_EXTRA_US + 1];
-extern const struct nla_policy hb_peer_change_nl_policy[HB_A_PEER_DEVICE_RETURN_US + 1];
+extern const struct nla_policy hb_path_nl_policy[HB_A_PATH_SOURCE_PORT + 1];
+extern const struct nla_policy hb_peer_change_nl_policy[HB_A_PEER_BFD_KEY_SEND + 1];
 extern const struct nla_policy hb_service_change_nl_policy[HB_A_SERVICE_UNIT + 1];
 extern const struct nla_policy hb_services_nl_policy[HB_A_SERVICES_SERVICE + 1];
 

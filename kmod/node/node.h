@@ -18,6 +18,7 @@
 
 #include "node/stats.h"
 
+struct hb_bfd_tables;
 struct hb_event_ring;
 struct hb_services;
 struct mem_cgroup;
@@ -114,9 +115,11 @@ struct hb_refusals {
 	struct hb_refusal by[HB_REFUSALS];
 };
 
-enum hb_protocol_id {
-	HB_PROTOCOL_NATIVE,
-	HB_PROTOCOLS,
+enum hb_listener_id {
+	HB_LISTENER_NATIVE,
+	HB_LISTENER_BFD,
+	HB_LISTENER_BFD_MULTIHOP,
+	HB_LISTENERS,
 };
 
 /**
@@ -139,7 +142,8 @@ struct hb_listener {
  * @incarnation: random number of this life of the node
  * @port: UDP port of hb's own protocol
  * @secrets: keys of the node
- * @listener: the sockets, by enum hb_protocol_id
+ * @listener: the sockets, by enum hb_listener_id
+ * @bfd: finds BFD sessions, from the first one on; softirq reads it
  * @vrfs: sockets for devices in a VRF; written under @lock, read under RCU
  * @vrf_work: opens and closes these sockets
  * @peers: table of peers by id; written under @lock, read under RCU
@@ -173,7 +177,8 @@ struct hb_net {
 	u64 incarnation;
 	u16 port;
 	struct hb_secrets secrets;
-	struct hb_listener listener[HB_PROTOCOLS];
+	struct hb_listener listener[HB_LISTENERS];
+	struct hb_bfd_tables *bfd;
 	struct list_head vrfs;
 	struct work_struct vrf_work;
 	struct rhashtable peers;

@@ -40,17 +40,39 @@ static bool hb_services_is(const struct hb_service *service, const char *name,
 	return service->name_len == len && !memcmp(service->name, name, len);
 }
 
-int hb_services_find(struct hb_net *hn, const char *name)
+static int hb_services_slot(const struct hb_services *services,
+			    const char *name)
 {
 	size_t len = strlen(name);
 	int i;
 
-	lockdep_assert_held(&hn->lock);
-	for (i = 0; hn->services && i < HB_SERVICES_MAX; i++) {
-		if (hb_services_is(&hn->services->slot[i], name, len))
+	for (i = 0; i < HB_SERVICES_MAX; i++) {
+		if (hb_services_is(&services->slot[i], name, len))
 			return i;
 	}
 	return -1;
+}
+
+int hb_services_find(struct hb_net *hn, const char *name)
+{
+	lockdep_assert_held(&hn->lock);
+	return hn->services ? hb_services_slot(hn->services, name) : -1;
+}
+
+u8 hb_services_state(struct hb_net *hn, const char *name)
+{
+	struct hb_services *services = READ_ONCE(hn->services);
+	u8 state = HB_SERVICE_STATE_NONE;
+	int slot;
+
+	if (!services)
+		return state;
+	spin_lock(&services->lock);
+	slot = hb_services_slot(services, name);
+	if (slot >= 0)
+		state = services->slot[slot].state;
+	spin_unlock(&services->lock);
+	return state;
 }
 
 static struct hb_service *hb_services_logged(struct hb_services *services,

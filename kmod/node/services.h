@@ -89,6 +89,16 @@ void hb_services_free(struct hb_net *hn);
 int hb_services_find(struct hb_net *hn, const char *name);
 
 /**
+ * hb_services_state() - the state of a service, as the peers know it
+ * @hn: the node
+ * @name: name of the service, not empty
+ *
+ * Context: BH disabled; with or without a peer's lock.
+ * Return: enum hb_service_state.
+ */
+u8 hb_services_state(struct hb_net *hn, const char *name);
+
+/**
  * hb_services_add() - add a service
  * @hn: the node, which has an empty slot
  * @name: name of the service

@@ -199,6 +199,7 @@ void hb_beat_goodbye(struct hb_path *path, struct hb_effects *fx, u8 reason,
 	hb_beat_send(path, fx, HB_WIRE_GOODBYE, now);
 	fx->pdu.reason = reason;
 	fx->again = HB_GOODBYES - 1;
+	path->cut_off |= reason == HB_REASON_DEVICE;
 	hb_session_end(&path->session);
 	path->asking_ns = now;
 	hb_stats_add(path->hn->counters, HB_A_STATS_TX_GOODBYES);

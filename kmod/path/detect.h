@@ -14,7 +14,7 @@
  */
 static inline u32 hb_detect_interval_us(const struct hb_path *path)
 {
-	return max(path->remote.interval_us, path->policy->interval_us);
+	return max(path->remote.interval_us, path->policy->rx_interval_us);
 }
 
 /**
@@ -32,11 +32,18 @@ static inline u64 hb_detect_guard_ns(const struct hb_path *path)
  * hb_detect_fixed_ns() - detection time without adaption
  * @path: the path
  *
- * Return: what the protocol says, in ns.
+ * In hb's own protocol, each node decides how patient it is. RFC 5880 lets the
+ * peer decide.
+ *
+ * Return: ns.
  */
 static inline u64 hb_detect_fixed_ns(const struct hb_path *path)
 {
-	return path->protocol->detect_ns(path);
+	u8 multiplier = path->policy->multiplier;
+
+	if (hb_path_is_bfd(path) && path->remote.multiplier)
+		multiplier = path->remote.multiplier;
+	return (u64)hb_detect_interval_us(path) * multiplier * NSEC_PER_USEC;
 }
 
 /**

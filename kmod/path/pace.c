@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
-/* When a peer gets its heartbeats on a path. */
-#include <linux/hash.h>
+/* When a peer gets its heartbeats on a path, in hb's own protocol. */
 #include <linux/math64.h>
 #include <linux/random.h>
 #include <linux/user_namespace.h>
 #include <net/net_namespace.h>
 
+#include "cpu/batch.h"
+#include "path/beat.h"
 #include "path/pace.h"
-#include "path/verdict.h"
 
 /* Another CPU sends a heartbeat that is late by a quarter of the interval. Then
  * all heartbeats of a detection time still arrive within it.
@@ -33,7 +33,7 @@ void hb_pace_begin(struct hb_path *path, u64 now)
 void __hb_pace_retime(struct hb_path *path, u64 want, u64 now)
 {
 	if (want > path->tx_interval_ns && hb_session_live(&path->session) &&
-	    !path->protocol->is_agreed(path))
+	    !hb_beat_is_agreed(path))
 		return;
 	hb_pace_set_interval(path, want);
 	if (hb_timer_deadline(&path->tx_timer) > now + want)
@@ -77,7 +77,7 @@ void hb_pace_announce(struct hb_path *path, u64 now)
 
 static bool hb_pace_is_slow(const struct hb_path *path, u64 now)
 {
-	return now - path->asking_ns >= path->protocol->eager_ns &&
+	return now - path->asking_ns >= HB_PACE_EAGER_NS &&
 	       path->tx_interval_ns < HB_PACE_SLOW_NS;
 }
 
@@ -101,18 +101,13 @@ void hb_pace_wake(struct hb_path *path, u64 now)
  * random part keeps nodes out of step. If one side has a multiplier of 1, they
  * leave 10 to 25 % early. RFC 5880, section 6.8.7, allows up to 25 % for all.
  */
-static u64 hb_pace_jitter(const struct hb_path *path)
+static struct hb_window hb_pace_jitter(const struct hb_path *path)
 {
-	u64 unit = div_u64(path->tx_interval_ns, 10000);
-	u64 seed = path->session.mine + path->tx_seq;
-	/* Without the square, paths that a stall has aligned stay aligned. */
-	u32 draw = hash_64(seed * seed, 32);
+	u64 percent = div_u64(path->tx_interval_ns, 100);
 
 	if (path->remote.multiplier == 1 || path->policy->multiplier == 1)
-		return path->tx_interval_ns -
-		       unit * (1000 + reciprocal_scale(draw, 1501));
-	return path->tx_interval_ns -
-	       unit * (400 + reciprocal_scale(draw, 401));
+		return (struct hb_window) { 75 * percent, 90 * percent };
+	return (struct hb_window) { 92 * percent, 96 * percent };
 }
 
 /* Each gap is twice the one before, until the interval in force is reached. */
@@ -127,40 +122,43 @@ static u64 hb_pace_repeat(struct hb_path *path, u64 gap)
 }
 
 /* The second heartbeat has a random phase, so that nodes do not keep step. */
-static u64 hb_pace_gap(struct hb_path *path, u64 now)
+static noinline u64 hb_pace_unusual_gap(struct hb_path *path, u64 gap,
+					bool slow)
 {
-	u64 gap = hb_pace_jitter(path);
-
 	if (path->begins) {
 		path->begins = false;
 		return mul_u64_u32_shr(gap, get_random_u32(), 32);
 	}
-	if (!hb_session_live(&path->session) &&
-	    now - path->asking_ns >= path->protocol->eager_ns)
+	if (slow)
 		gap = max(gap, HB_PACE_SLOW_NS);
-	return unlikely(path->repeats) ? hb_pace_repeat(path, gap) : gap;
+	return path->repeats ? hb_pace_repeat(path, gap) : gap;
 }
 
 /* The next heartbeat counts from when this one was due, so lateness does not
  * add up. Heartbeats that a stall swallowed are not sent later.
  */
+static u64 hb_pace_next(struct hb_path *path, u64 now, u64 late)
+{
+	bool slow = !hb_session_live(&path->session) &&
+		    now - path->asking_ns >= HB_PACE_EAGER_NS;
+	struct hb_window gap = hb_pace_jitter(path);
+	u64 seed = path->session.mine + path->tx_seq;
+
+	if (unlikely(path->begins || slow || path->repeats)) {
+		gap.from = hb_pace_unusual_gap(path, hb_window_draw(gap, seed),
+					       slow);
+		return now + gap.from - (late < gap.from ? late : 0);
+	}
+	now -= late < gap.from ? late : 0;
+	return hb_batch_time(&path->tx_timer, (struct hb_window) {
+		now + gap.from, now + gap.until
+	}, seed);
+}
+
 void hb_pace_due(struct hb_path *path, struct hb_effects *fx, u64 now, u64 late)
 {
-	bool standby = !hb_timer_is_here(&path->tx_timer);
-	u64 gap = hb_pace_gap(path, now);
-	u64 next = now - late + gap;
+	u64 next = hb_pace_next(path, now, late);
 
-	path->protocol->beat(path, fx, now, late);
-	if (next <= now)
-		next = now + gap;
+	hb_beat_due(path, fx, now, late);
 	hb_timer_arm(&path->tx_timer, next);
-	hb_verdict_schedule(path, now);
-	if (!fx->path)
-		return;
-	path->stats.tx++;
-	hb_stats_add(path->hn->counters, HB_A_STATS_TX_BEATS);
-	if (!standby)
-		return;
-	path->stats.tx_standby++;
-	hb_stats_add(path->hn->counters, HB_A_STATS_TX_STANDBY);
 }

@@ -9,6 +9,7 @@
 
 #include <linux/list.h>
 #include <linux/rcupdate.h>
+#include <linux/rhashtable-types.h>
 #include <linux/time64.h>
 
 #include "cpu/drain.h"
@@ -17,12 +18,14 @@
 #include "path/route.h"
 #include "rules/blame.h"
 #include "rules/estimator.h"
+#include "wire/bfd-auth.h"
+#include "wire/bfd-session.h"
 #include "wire/session.h"
 
 struct hb_clues;
 struct hb_gasp;
 struct hb_peer;
-struct hb_protocol;
+struct hb_protocol_ops;
 
 /* Number of sent packets whose time is remembered, for round-trip times */
 #define HB_TX_TIMES	8
@@ -30,6 +33,8 @@ struct hb_protocol;
 /**
  * struct hb_policy - what the operator decides about the heartbeats of a peer
  * @interval_us: HB_INTERVAL_MIN_US to HB_INTERVAL_MAX_US
+ * @rx_interval_us: shortest interval that is accepted from the peer; only BFD
+ *	can have another one than @interval_us
  * @multiplier: 1 to 255
  * @detect: enum hb_detect
  * @floor_us: shortest adaptive detection time, 0 for the fixed detection time
@@ -37,6 +42,7 @@ struct hb_protocol;
  */
 struct hb_policy {
 	u32 interval_us;
+	u32 rx_interval_us;
 	u8 multiplier;
 	u8 detect;
 	u64 floor_us;
@@ -48,7 +54,8 @@ struct hb_policy {
  * @interval_us: the peer sends at least this often
  * @min_rx_us: shortest interval that the peer accepts
  * @stalled_us: how late the peer was with a heartbeat lately
- * @multiplier: how many of our heartbeats the peer may miss
+ * @multiplier: how many of our heartbeats the peer may miss; with BFD, how many
+ *	of its own we may miss
  * @defect: the peer does not hear this node
  * @heard_seq: number of the last of our packets that the peer heard
  */
@@ -109,6 +116,35 @@ struct hb_told {
 	u64 last;
 	u64 seq;
 	bool agreed;
+};
+
+/**
+ * struct hb_bfd_path - the part of a path that only BFD has
+ * @by_id: in the table of discriminators
+ * @by_addr: in the table of addresses
+ * @addr: address of the peer, IPv4 mapped to IPv6; constant
+ * @number: of the session in its namespace; makes the source port
+ * @begun: the timers are ready, so packets count
+ * @suspected: the peer's discriminator when a timeout ended the session, until
+ *	the next packet
+ * @session: states and intervals
+ * @seqs: numbers for the authentication
+ * @heard_ns: when the last packet was accepted, in any state
+ * @sent_ns: when the last packet left, not counting Finals
+ * @next_ns: when the next periodic packet is due
+ */
+struct hb_bfd_path {
+	struct rhash_head by_id;
+	struct rhlist_head by_addr;
+	struct in6_addr addr;
+	int number;
+	bool begun;
+	u32 suspected;
+	struct hb_bfd_session session;
+	struct hb_bfd_seqs seqs;
+	u64 heard_ns;
+	u64 sent_ns;
+	u64 next_ns;
 };
 
 /**
@@ -174,12 +210,14 @@ struct hb_told {
  * @stats: counters
  * @est: what is known of the arrivals
  * @est_session: discriminator of the session that @est is about
+ * @bfd: what a BFD path has instead of @session and all that follows it in the
+ *	structure. The memory of such a path ends here.
  */
 struct hb_path {
 	struct list_head list;
 	struct hb_peer *peer;
 	struct hb_net *hn;
-	const struct hb_protocol *protocol;
+	const struct hb_protocol_ops *protocol;
 	const struct hb_policy *policy;
 	u64 peer_id;
 	struct hb_gasp *gasp;
@@ -208,33 +246,38 @@ struct hb_path {
 	u64 since_ns;
 	u64 asking_ns;
 	struct hb_drain drain;
-	struct hb_session session;
 	struct hb_remote remote;
 	struct hb_timer tx_timer;
-	u64 stall_told_until_ns;
-	u64 tx_seq;
-	struct hb_told told;
-	struct hb_known *known;
 	u64 tx_interval_ns;
-	u32 announced_us;
-	int rx_ifindex;
-	u64 announced_seq;
-	u64 tx_times[HB_TX_TIMES];
 	struct hb_timer detect_timer;
 	u64 observed_ns;
 	u64 excused_ns;
-	u64 asked_ns;
-	u64 ask_seq;
-	struct hb_lateness lateness;
 	u64 rx_ns;
 	u64 rx_seq;
-	u32 rx_sent_us;
 	int rx_cpu;
-	u64 rtt_ns;
-	u64 answer_ns;
+	int rx_ifindex;
 	struct hb_path_stats stats;
-	struct hb_est est;
-	u64 est_session;
+	union {
+		struct hb_bfd_path bfd;
+		struct {
+			struct hb_session session;
+			u64 stall_told_until_ns;
+			u64 tx_seq;
+			struct hb_told told;
+			struct hb_known *known;
+			u32 announced_us;
+			u32 rx_sent_us;
+			u64 announced_seq;
+			u64 tx_times[HB_TX_TIMES];
+			u64 asked_ns;
+			u64 ask_seq;
+			struct hb_lateness lateness;
+			u64 rtt_ns;
+			u64 answer_ns;
+			struct hb_est est;
+			u64 est_session;
+		};
+	};
 };
 
 /**
@@ -258,34 +301,6 @@ static inline void hb_path_trust(struct hb_path *path)
 	path->excuses = 0;
 	path->draining = false;
 	path->drain_told = false;
-}
-
-/**
- * hb_path_end() - end the session; the silence of the path counts no longer
- * @path: the path
- * @now: CLOCK_MONOTONIC in ns
- */
-static inline void hb_path_end(struct hb_path *path, u64 now)
-{
-	hb_session_end(&path->session);
-	path->watched = false;
-	path->asking_ns = now;
-}
-
-/**
- * hb_path_fail() - end the session, and call the path failed
- * @path: the path
- * @reason: enum hb_reason
- * @now: CLOCK_MONOTONIC in ns
- */
-static inline void hb_path_fail(struct hb_path *path, u8 reason, u64 now)
-{
-	hb_path_end(path, now);
-	if (path->state != HB_STATE_UP)
-		return;
-	path->state = HB_STATE_DOWN;
-	path->reason = reason;
-	path->since_ns = now;
 }
 
 #endif /* _HB_PATH_H */

@@ -159,15 +159,18 @@ static void hb_route_keep(struct hb_route *route, const struct hb_way *way,
 	dst_release(old);
 }
 
-static int hb_route_ask4(struct hb_way *way, __be32 saddr)
+static int hb_route_ask4(const struct hb_route *route, struct hb_way *way,
+			 __be32 saddr)
 {
 	struct flowi4 fl4 = {
 		.flowi4_oif = way->to.ifindex,
 		.flowi4_proto = IPPROTO_UDP,
+		.flowi4_scope = route->on_link ? RT_SCOPE_LINK :
+						 RT_SCOPE_UNIVERSE,
 		.saddr = saddr,
 		.daddr = way->to.v4,
 		.fl4_dport = way->to.port,
-		.fl4_sport = inet_sk(way->sk)->inet_sport,
+		.fl4_sport = way->sport,
 	};
 	struct rtable *rt;
 
@@ -185,9 +188,9 @@ static noinline int hb_route_look4(struct hb_route *route, struct hb_way *way)
 	struct in6_addr local = way->saddr6;
 	int err;
 
-	err = hb_route_ask4(way, way->saddr4);
+	err = hb_route_ask4(route, way, way->saddr4);
 	if (err && way->saddr4)
-		err = hb_route_ask4(way, 0);
+		err = hb_route_ask4(route, way, 0);
 	if (!err)
 		hb_route_keep(route, way, &local, 0);
 	return err;
@@ -210,6 +213,15 @@ static struct dst_entry *hb_route_ask6(struct net *net, struct sock *sk,
 	return ERR_PTR(err);
 }
 
+static bool hb_route_has_gateway6(struct dst_entry *dst,
+				  const struct in6_addr *to)
+{
+	const struct rt6_info *rt = container_of(dst, struct rt6_info, dst);
+
+	return rt->rt6i_flags & RTF_GATEWAY &&
+	       !ipv6_addr_equal(&rt->rt6i_gateway, to);
+}
+
 static noinline int hb_route_look6(struct hb_route *route, struct hb_way *way)
 {
 	struct flowi6 fl6 = {
@@ -217,7 +229,7 @@ static noinline int hb_route_look6(struct hb_route *route, struct hb_way *way)
 		.flowi6_proto = IPPROTO_UDP,
 		.daddr = way->to.v6,
 		.fl6_dport = way->to.port,
-		.fl6_sport = inet_sk(way->sk)->inet_sport,
+		.fl6_sport = way->sport,
 	};
 	struct in6_addr local = way->saddr6;
 	struct net *net = sock_net(way->sk);
@@ -235,6 +247,10 @@ static noinline int hb_route_look6(struct hb_route *route, struct hb_way *way)
 	}
 	if (IS_ERR(dst))
 		return PTR_ERR(dst);
+	if (route->on_link && hb_route_has_gateway6(dst, &way->to.v6)) {
+		dst_release(dst);
+		return -ENETUNREACH;
+	}
 	way->dst = dst;
 	way->saddr6 = fl6.saddr;
 	hb_route_keep(route, way, &local, hb_route_cookie6(dst));
@@ -255,6 +271,7 @@ int hb_route_find(struct hb_route *route, const struct hb_listener *listener,
 		dst_release(way->dst);
 		return -ENOTCONN;
 	}
+	way->sport = route->sport ?: inet_sk(way->sk)->inet_sport;
 	if (way->dst)
 		return 0;
 	if (way->to.ifindex == HB_DEVICE_MISSING)

@@ -32,6 +32,7 @@ struct hb_local {
  * struct hb_way - how a packet leaves this machine; to be used under RCU only
  * @to: where it goes
  * @sk: socket that sends it
+ * @sport: UDP port that it leaves from
  * @dst: route, with a reference: the kernel may free the route of an IPv4 next
  *	hop without a grace period after the last one
  * @saddr4: source address for IPv4
@@ -40,6 +41,7 @@ struct hb_local {
 struct hb_way {
 	struct hb_addr to;
 	struct sock *sk;
+	__be16 sport;
 	struct dst_entry *dst;
 	union {
 		__be32 saddr4;
@@ -51,6 +53,8 @@ struct hb_way {
  * struct hb_route - an address, and the route to it
  * @to: the address; written under @lock and the peer's lock, read under either
  * @local: where the path begins; like @to
+ * @sport: UDP port to send from, or 0 for that of the socket; constant
+ * @on_link: no gateway may carry the packets; constant
  * @lock: protects all that follows; taken in softirq, under a peer's lock
  * @cookie: tells whether an IPv6 route is still valid
  * @dst: cached route with a reference, or NULL
@@ -64,6 +68,8 @@ struct hb_way {
 struct hb_route {
 	struct hb_addr to;
 	struct hb_local local;
+	__be16 sport;
+	bool on_link;
 	spinlock_t lock;	/* protects all that follows */
 	u32 cookie;
 	struct dst_entry *dst;

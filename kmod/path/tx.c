@@ -85,7 +85,7 @@ void hb_tx_push(struct sk_buff *skb, const struct hb_way *way)
 	struct udphdr *uh = __skb_push(skb, sizeof(*uh));
 
 	skb_reset_transport_header(skb);
-	uh->source = inet_sk(way->sk)->inet_sport;
+	uh->source = way->sport;
 	uh->dest = way->to.port;
 	uh->len = htons(skb->len);
 	uh->check = 0;

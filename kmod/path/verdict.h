@@ -24,12 +24,14 @@ enum hb_verdict {
  * @late_ns: how late this node noticed, or for how long it stood still
  * @cpu: CPU that does not answer
  * @cpu_known: there is such a CPU
+ * @diagnostic: 1 + the enum hb_bfd_diagnostic that a BFD peer gave, or 0
  * @blame: where the time was spent, if that is known
  */
 struct hb_evidence {
 	u64 late_ns;
 	int cpu;
 	bool cpu_known;
+	u8 diagnostic;
 	struct hb_parts blame;
 };
 

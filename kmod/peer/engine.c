@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The life of a peer and its paths: added, started, changed, stopped. */
-#include <linux/random.h>
 #include <linux/rculist.h>
 #include <linux/sched.h>
 #include <linux/timekeeping.h>
 
+#include "node/services.h"
 #include "path/clues.h"
 #include "path/detect.h"
-#include "path/pace.h"
 #include "peer/engine.h"
 #include "peer/gasp.h"
 #include "peer/maintenance.h"
@@ -21,15 +20,44 @@
 typedef void hb_engine_fn(struct hb_path *path, struct hb_effects *fx, int arg,
 			  u64 now);
 
+/* While hb cannot follow a unit, for example during a restart of hb-units, the
+ * service counts as what it was before.
+ */
+static bool hb_engine_is_withdrawn(struct hb_peer *peer)
+{
+	const struct hb_bfd_cfg *bfd = &peer->cfg.bfd;
+	u8 state = HB_SERVICE_STATE_UP;
+
+	if (bfd->service)
+		state = hb_services_state(peer->hn, bfd->service);
+	if (state != HB_SERVICE_STATE_UNKNOWN)
+		peer->serves = state == HB_SERVICE_STATE_UP;
+	return bfd->withdraw || !peer->serves;
+}
+
 /* What the operator decides while the machine goes to sleep holds when it is
  * awake: a heartbeat after the goodbye would begin a session that can only end
  * by timeout.
  */
-static bool hb_engine_is_on(const struct hb_peer *peer,
-			    const struct hb_peer_cfg *cfg)
+static bool hb_engine_is_enabled(const struct hb_peer *peer)
 {
-	lockdep_assert_held(&peer->hn->lock);
-	return cfg->enabled && !peer->hn->asleep;
+	return peer->cfg.enabled && !READ_ONCE(peer->hn->asleep);
+}
+
+/* Why is a peer admin-down after a change with this reason? HB_REASON_NONE if
+ * it is not. A peer that was disabled before keeps its reason.
+ */
+static u8 hb_engine_why_off(struct hb_peer *peer, u8 reason)
+{
+	bool withdrawn = hb_engine_is_withdrawn(peer);
+
+	lockdep_assert_held(&peer->lock);
+	if (hb_engine_is_enabled(peer))
+		return withdrawn ? HB_REASON_WITHDRAWN : HB_REASON_NONE;
+	if (peer->state == HB_STATE_ADMIN_DOWN &&
+	    peer->reason != HB_REASON_WITHDRAWN)
+		return peer->reason ?: reason;
+	return reason;
 }
 
 static void hb_engine_do(struct hb_path *path, hb_engine_fn *fn, int arg)
@@ -51,7 +79,7 @@ static void hb_engine_begin(struct hb_path *path, u64 now)
 	path->state = HB_STATE_INIT;
 	path->reason = HB_REASON_NONE;
 	path->since_ns = now;
-	hb_pace_begin(path, now);
+	path->protocol->begin(path, now);
 }
 
 static void hb_engine_leave(struct hb_path *path, struct hb_effects *fx,
@@ -61,58 +89,91 @@ static void hb_engine_leave(struct hb_path *path, struct hb_effects *fx,
 	hb_path_end(path, now);
 }
 
-/* The state machine decides whether the peer is on; its paths follow. */
-static void hb_engine_switch(struct hb_peer *peer, u8 event, u8 reason)
+/* A service can change the peer at any time, so this looks at it again. A peer
+ * that a request is adding has no reason yet.
+ */
+static void hb_engine_rest(struct hb_path *path, struct hb_effects *fx,
+			   int unused, u64 now)
 {
-	struct hb_fact fact = {
-		.event = event,
-		.reason = reason,
-	};
-	struct hb_effects fx = {};
-	struct hb_path *path;
-	u8 was;
+	const struct hb_peer *peer = path->peer;
 
-	local_bh_disable();
-	spin_lock(&peer->lock);
-	fact.now = ktime_get_ns();
-	was = peer->state;
-	hb_step(peer, &fx, &fact);
-	if (was == HB_STATE_ADMIN_DOWN && peer->state != was) {
+	if (peer->state == HB_STATE_ADMIN_DOWN && peer->reason && !peer->dead &&
+	    !path->removed)
+		hb_engine_leave(path, fx, peer->reason, now);
+}
+
+static void hb_engine_rest_all(struct hb_peer *peer)
+{
+	struct hb_path *path;
+
+	rcu_read_lock();
+	list_for_each_entry_rcu(path, &peer->paths, list)
+		hb_engine_do(path, hb_engine_rest, 0);
+	rcu_read_unlock();
+}
+
+/* The state machine decides whether the peer is on; its paths follow. Returns
+ * whether it is on.
+ */
+static bool hb_engine_switch(struct hb_peer *peer, struct hb_effects *fx,
+			     u8 reason)
+{
+	u8 was = peer->state, off = hb_engine_why_off(peer, reason);
+	const struct hb_fact fact = {
+		.event = off ? HB_FSM_DISABLE : HB_FSM_ENABLE,
+		.reason = off ?: reason,
+		.now = ktime_get_ns(),
+	};
+	struct hb_path *path;
+
+	hb_step(peer, fx, &fact);
+	if (off) {
+		peer->reason = off;
+	} else if (was == HB_STATE_ADMIN_DOWN) {
 		hb_for_each_path(path, peer)
 			hb_engine_begin(path, fact.now);
 	}
+	return !off;
+}
+
+void hb_engine_follow_service(struct hb_peer *peer)
+{
+	struct hb_effects fx = {};
+	bool on = true;
+
+	local_bh_disable();
+	spin_lock(&peer->lock);
+	if (peer->cfg.bfd.service && !peer->dead && hb_engine_is_enabled(peer))
+		on = hb_engine_switch(peer, &fx, HB_REASON_WITHDRAWN);
 	spin_unlock(&peer->lock);
+	if (!on)
+		hb_engine_rest_all(peer);
 	hb_step_apply(peer, &fx);
 	local_bh_enable();
-	if (was == HB_STATE_ADMIN_DOWN || event != HB_FSM_DISABLE)
-		return;
-	hb_for_each_path(path, peer)
-		hb_engine_do(path, hb_engine_leave, reason);
 }
 
 void hb_engine_start(struct hb_peer *peer, const struct hb_peer_cfg *cfg)
 {
-	bool on = hb_engine_is_on(peer, cfg);
 	struct hb_path *path;
+	u8 off;
 
 	hb_tick_init_peer(peer);
 	spin_lock_bh(&peer->lock);
 	peer->cfg = *cfg;
-	peer->state = on ? HB_STATE_INIT : HB_STATE_ADMIN_DOWN;
-	peer->reason = on ? HB_REASON_NONE : HB_REASON_ADMIN;
+	off = hb_engine_why_off(peer, HB_REASON_ADMIN);
+	peer->state = off ? HB_STATE_ADMIN_DOWN : HB_STATE_INIT;
+	peer->reason = off;
 	peer->since_ns = ktime_get_ns();
-	if (on) {
+	if (!off) {
 		hb_for_each_path(path, peer)
 			hb_engine_begin(path, peer->since_ns);
 	}
 	hb_step_tell_groups(peer, false);
 	spin_unlock_bh(&peer->lock);
+	if (off)
+		hb_engine_rest_all(peer);
 }
 
-/* Both nodes keep the longer interval until they hear that the other one
- * accepts a shorter one. So a heartbeat tells this at once. It is an ordinary
- * heartbeat, and promises no shorter interval than this node keeps from now on.
- */
 static void hb_engine_retime(struct hb_path *path, struct hb_effects *fx,
 			     int shorter, u64 now)
 {
@@ -120,9 +181,7 @@ static void hb_engine_retime(struct hb_path *path, struct hb_effects *fx,
 
 	/* On a route that may be another one now */
 	path->reached = false;
-	hb_pace_retime(path, now);
-	if (shorter)
-		hb_pace_announce(path, now);
+	path->protocol->retime(path, fx, shorter, now);
 	/* A deadline that the new settings have put in the past is now. */
 	allowed = hb_detect_allowed_ns(path);
 	if (!path->draining && now - path->observed_ns > allowed)
@@ -133,11 +192,13 @@ static void hb_engine_retime(struct hb_path *path, struct hb_effects *fx,
 void hb_engine_configure(struct hb_peer *peer, const struct hb_peer_cfg *cfg,
 			 u8 reason)
 {
-	bool on = hb_engine_is_on(peer, cfg);
+	struct hb_effects fx = {};
 	struct hb_path *path;
-	bool shorter;
+	bool shorter, on;
 
-	spin_lock_bh(&peer->lock);
+	lockdep_assert_held(&peer->hn->lock);
+	local_bh_disable();
+	spin_lock(&peer->lock);
 	shorter = cfg->policy.interval_us < peer->cfg.policy.interval_us;
 	/* Heartbeats that nobody learned from are no gap. */
 	if (cfg->policy.detect != peer->cfg.policy.detect) {
@@ -145,12 +206,15 @@ void hb_engine_configure(struct hb_peer *peer, const struct hb_peer_cfg *cfg,
 			hb_est_session(&path->est);
 	}
 	peer->cfg = *cfg;
-	if (on)
-		hb_maintenance_entered(peer, ktime_get_ns());
-	spin_unlock_bh(&peer->lock);
-	hb_engine_switch(peer, on ? HB_FSM_ENABLE : HB_FSM_DISABLE, reason);
-	if (!on)
+	on = hb_engine_switch(peer, &fx, reason);
+	hb_maintenance_entered(peer, ktime_get_ns());
+	spin_unlock(&peer->lock);
+	hb_step_apply(peer, &fx);
+	local_bh_enable();
+	if (!on) {
+		hb_engine_rest_all(peer);
 		return;
+	}
 	hb_for_each_path(path, peer)
 		hb_engine_do(path, hb_engine_retime, shorter);
 }
@@ -160,7 +224,6 @@ void hb_engine_add_path(struct hb_peer *peer, struct hb_path *path)
 	struct hb_path *next;
 
 	lockdep_assert_held(&peer->hn->lock);
-	hb_session_init(&path->session, get_random_u64);
 	hb_tick_init_path(path);
 	spin_lock_bh(&peer->lock);
 	hb_for_each_path(next, peer) {
@@ -174,6 +237,7 @@ void hb_engine_add_path(struct hb_peer *peer, struct hb_path *path)
 	if (peer->state != HB_STATE_ADMIN_DOWN)
 		hb_engine_begin(path, ktime_get_ns());
 	spin_unlock_bh(&peer->lock);
+	hb_engine_do(path, hb_engine_rest, 0);
 }
 
 void hb_engine_move_path(struct hb_path *path, const struct hb_addr *to,
@@ -223,8 +287,7 @@ static void hb_engine_stop_path(struct hb_path *path)
 {
 	hb_gasp_drop(path);
 	hb_vrf_tidy(path->hn);
-	hb_timer_stop(&path->tx_timer);
-	hb_timer_stop(&path->detect_timer);
+	hb_tick_stop_path(path);
 }
 
 void hb_engine_del_path(struct hb_path *path)
@@ -259,7 +322,6 @@ static void hb_engine_cut_path(struct hb_path *path, struct hb_effects *fx,
 
 	if (!hb_engine_is_used(path))
 		return;
-	path->cut_off |= hb_session_live(&path->session);
 	path->protocol->goodbye(path, fx, HB_REASON_DEVICE, now);
 	hb_engine_fail_path(path, fx, HB_REASON_DEVICE, now);
 	hb_step_pass_on(path);
@@ -299,11 +361,8 @@ static void hb_engine_regain_carrier(struct hb_path *path,
 {
 	if (path->reason == HB_REASON_CARRIER)
 		path->reason = HB_REASON_TIMEOUT;
-	/* After a goodbye, the peer waits only a few seconds for this node. */
-	if (hb_engine_is_used(path) && !hb_session_live(&path->session)) {
-		hb_pace_wake(path, now);
-		hb_pace_soon(path, now);
-	}
+	if (hb_engine_is_used(path))
+		path->protocol->wake(path, now);
 }
 
 void hb_engine_set_carrier(struct hb_path *path, bool carrier)

@@ -31,6 +31,15 @@ void hb_engine_configure(struct hb_peer *peer, const struct hb_peer_cfg *cfg,
 			 u8 reason);
 
 /**
+ * hb_engine_follow_service() - a service of this node has changed
+ * @peer: if it stands for a service, it is admin-down unless this one is up
+ *
+ * Context: process or softirq, under RCU; under no lock of ours but the
+ * namespace's.
+ */
+void hb_engine_follow_service(struct hb_peer *peer);
+
+/**
  * hb_engine_add_path() - use another path from now on
  * @peer: the peer
  * @path: allocated by hb_path_new(); the peer owns it from now on

@@ -359,8 +359,10 @@ static void hb_gasp_refresh_node(struct hb_net *hn, unsigned long always)
 	smp_store_mb(hn->gasps_stale, false);
 	before = set_active_memcg(hn->memcg);
 	xa_for_each(&hn->index, i, peer) {
-		hb_for_each_path(path, peer)
-			hb_gasp_refresh(path);
+		hb_for_each_path(path, peer) {
+			if (!hb_path_is_bfd(path))
+				hb_gasp_refresh(path);
+		}
 		cond_resched();
 	}
 	set_active_memcg(before);

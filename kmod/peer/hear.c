@@ -10,6 +10,7 @@
 #include "path/detect.h"
 #include "path/pace.h"
 #include "peer/gasp.h"
+#include "peer/life.h"
 #include "peer/rx.h"
 #include "peer/maintenance.h"
 #include "peer/services.h"
@@ -81,8 +82,8 @@ static struct hb_parts hb_hear_blame(const struct hb_path *path,
 	};
 
 	/* A peer that got no answer for long has asked only once a second. */
-	if (gap.tx_ns > path->protocol->eager_ns &&
-	    gap.lost * gap.interval_ns >= path->protocol->eager_ns)
+	if (gap.tx_ns > HB_PACE_EAGER_NS &&
+	    gap.lost * gap.interval_ns >= HB_PACE_EAGER_NS)
 		gap.interval_ns = max_t(u64, gap.interval_ns, HB_PACE_SLOW_NS);
 	return hb_blame_gap(&gap);
 }
@@ -143,25 +144,6 @@ static void hb_hear_set_one_way(struct hb_path *path, struct hb_effects *fx,
 	fx->flush = true;
 }
 
-/* The CPU that hears a path also sends on it, and judges it after it has read
- * its receive queue.
- */
-static void hb_hear_on_this_cpu(struct hb_path *path)
-{
-	path->rx_cpu = smp_processor_id();
-	if (!hb_timer_is_here(&path->tx_timer))
-		hb_timer_fetch(&path->tx_timer);
-	if (hb_timer_is_armed(&path->detect_timer))
-		hb_timer_fetch(&path->detect_timer);
-}
-
-static void hb_hear_set_up(struct hb_path *path, struct hb_effects *fx, u64 now)
-{
-	const struct hb_fact fact = { .now = now, .path = path };
-
-	hb_step_path(path->peer, fx, &fact, HB_STATE_UP);
-}
-
 static struct hb_arrival hb_hear_arrival(const struct hb_path *path,
 					 const struct hb_pdu *pdu, u64 now)
 {
@@ -212,19 +194,10 @@ static void hb_hear_take_life(struct hb_path *path, struct hb_effects *fx,
 	}
 	if (unlikely(path->clues && path->clues->patience.extra_ns))
 		hb_hear_patiently(path, pdu, now);
-	path->rx_ns = now;
 	path->rx_seq = pdu->seq;
 	path->rx_sent_us = pdu->sent_us;
-	path->observed_ns = now;
-	hb_hear_on_this_cpu(path);
 	path->asks = 0;
-	if (path->draining)
-		hb_stats_add(path->hn->counters, HB_A_STATS_DRAIN_SAVES);
-	hb_path_trust(path);
-	path->stats.rx++;
-	hb_stats_add(path->hn->counters, HB_A_STATS_RX_BEATS);
-	if (path->state != HB_STATE_UP)
-		hb_hear_set_up(path, fx, now);
+	hb_life_take(path, fx, now);
 	if (path->one_way)
 		hb_hear_set_one_way(path, fx, false, now);
 	hb_hear_measure_rtt(path, pdu, now);

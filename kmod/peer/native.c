@@ -2,16 +2,18 @@
 /* hb's own protocol. path/beat.c composes its packets, and peer/rx.c receives
  * them.
  */
+#include <linux/random.h>
 #include <linux/skbuff.h>
 
 #include "group/group.h"
+#include "node/trace.h"
 #include "path/beat.h"
-#include "path/detect.h"
+#include "path/pace.h"
 #include "path/tx.h"
 #include "peer/native.h"
 #include "peer/rx.h"
 
-struct sk_buff *hb_native_write(struct hb_effects *fx)
+static __always_inline struct sk_buff *hb_native_build(struct hb_effects *fx)
 {
 	const struct hb_peer *peer = fx->path->peer;
 	const struct hb_keys *keys = rcu_dereference(peer->keys);
@@ -40,20 +42,70 @@ struct sk_buff *hb_native_write(struct hb_effects *fx)
 	return skb;
 }
 
-/* Each node decides how patient it is. RFC 5880 lets the peer decide. */
-static u64 hb_native_detect_ns(const struct hb_path *path)
+struct sk_buff *hb_native_write(struct hb_effects *fx)
 {
-	return (u64)hb_detect_interval_us(path) * path->policy->multiplier *
-	       NSEC_PER_USEC;
+	return hb_native_build(fx);
 }
 
-const struct hb_protocol hb_native = {
+static struct sk_buff *hb_native_send(struct hb_effects *fx)
+{
+	struct sk_buff *skb = hb_native_build(fx);
+
+	if (skb)
+		trace_hb_tx(fx->path->peer_id, fx->pdu.seq, fx->pdu.session,
+			    fx->pdu.echo);
+	return skb;
+}
+
+static int hb_native_init(struct hb_path *path)
+{
+	path->known = &path->peer->known;
+	hb_session_init(&path->session, get_random_u64);
+	return 0;
+}
+
+/* Both nodes keep the longer interval until they hear that the other one
+ * accepts a shorter one. So a heartbeat tells this at once. It is an ordinary
+ * heartbeat, and promises no shorter interval than this node keeps from now on.
+ */
+static void hb_native_retime(struct hb_path *path, struct hb_effects *fx,
+			     bool shorter, u64 now)
+{
+	hb_pace_retime(path, now);
+	if (shorter)
+		hb_pace_announce(path, now);
+}
+
+/* After a goodbye, the peer waits only a few seconds for this node. */
+static void hb_native_wake(struct hb_path *path, u64 now)
+{
+	if (hb_session_live(&path->session))
+		return;
+	hb_pace_wake(path, now);
+	hb_pace_soon(path, now);
+}
+
+static void hb_native_end(struct hb_path *path, u64 now)
+{
+	hb_session_end(&path->session);
+}
+
+static void hb_native_forget(struct hb_path *path)
+{
+	hb_session_forget(&path->session);
+}
+
+const struct hb_protocol_ops hb_native = {
 	.id = HB_PROTOCOL_NATIVE,
-	.eager_ns = 10 * NSEC_PER_SEC,
+	.listener = HB_LISTENER_NATIVE,
 	.receive = hb_rx,
-	.beat = hb_beat_due,
+	.init = hb_native_init,
+	.begin = hb_pace_begin,
+	.due = hb_pace_due,
+	.retime = hb_native_retime,
+	.wake = hb_native_wake,
 	.goodbye = hb_beat_goodbye,
-	.write = hb_native_write,
-	.detect_ns = hb_native_detect_ns,
-	.is_agreed = hb_beat_is_agreed,
+	.end = hb_native_end,
+	.forget = hb_native_forget,
+	.write = hb_native_send,
 };

@@ -5,7 +5,7 @@
 
 #include "path/protocol.h"
 
-extern const struct hb_protocol hb_native;
+extern const struct hb_protocol_ops hb_native;
 
 /**
  * hb_native_write() - the signed packet that effects note

@@ -33,12 +33,17 @@ static const struct rhashtable_params hb_peer_params = {
 /* Not kmalloc(), which rounds up to a power of two */
 static struct kmem_cache *hb_peer_cache;
 static struct kmem_cache *hb_path_cache;
+static struct kmem_cache *hb_bfd_path_cache;
 
 int hb_peer_cache_init(void)
 {
 	hb_peer_cache = KMEM_CACHE(hb_peer, SLAB_ACCOUNT);
 	hb_path_cache = KMEM_CACHE(hb_path, SLAB_ACCOUNT);
-	if (hb_peer_cache && hb_path_cache)
+	hb_bfd_path_cache = kmem_cache_create("hb_bfd_path",
+					      offsetofend(struct hb_path, bfd),
+					      __alignof__(struct hb_path),
+					      SLAB_ACCOUNT, NULL);
+	if (hb_peer_cache && hb_path_cache && hb_bfd_path_cache)
 		return 0;
 	hb_peer_cache_exit();
 	return -ENOMEM;
@@ -46,6 +51,7 @@ int hb_peer_cache_init(void)
 
 void hb_peer_cache_exit(void)
 {
+	kmem_cache_destroy(hb_bfd_path_cache);
 	kmem_cache_destroy(hb_path_cache);
 	kmem_cache_destroy(hb_peer_cache);
 }
@@ -62,12 +68,20 @@ void hb_peer_table_free(struct hb_net *hn)
 	xa_destroy(&hn->index);
 }
 
+static struct kmem_cache *
+hb_path_cache_of(const struct hb_protocol_ops *protocol)
+{
+	return protocol->id == HB_PROTOCOL_BFD ? hb_bfd_path_cache :
+						 hb_path_cache;
+}
+
 struct hb_path *hb_path_new(struct hb_peer *peer,
-			    const struct hb_protocol *protocol,
+			    const struct hb_protocol_ops *protocol,
 			    const struct hb_addr *to,
 			    const struct hb_local *local, u8 index)
 {
-	struct hb_path *path = kmem_cache_zalloc(hb_path_cache, GFP_KERNEL);
+	struct kmem_cache *cache = hb_path_cache_of(protocol);
+	struct hb_path *path = kmem_cache_zalloc(cache, GFP_KERNEL);
 
 	if (!path)
 		return NULL;
@@ -75,11 +89,13 @@ struct hb_path *hb_path_new(struct hb_peer *peer,
 	path->hn = peer->hn;
 	path->protocol = protocol;
 	path->policy = &peer->cfg.policy;
-	path->known = &peer->known;
 	path->peer_id = peer->id;
 	path->index = index;
 	hb_route_init(&path->route, to, local);
-	return path;
+	if (!protocol->init(path))
+		return path;
+	kmem_cache_free(cache, path);
+	return NULL;
 }
 
 static void hb_path_free_rcu(struct rcu_head *rcu)
@@ -88,16 +104,19 @@ static void hb_path_free_rcu(struct rcu_head *rcu)
 
 	hb_route_drop(&path->route);
 	kfree(path->clues);
-	memzero_explicit(&path->session, sizeof(path->session));
-	kmem_cache_free(hb_path_cache, path);
+	if (!hb_path_is_bfd(path))
+		memzero_explicit(&path->session, sizeof(path->session));
+	kmem_cache_free(hb_path_cache_of(path->protocol), path);
 }
 
 void hb_path_free(struct hb_path *path)
 {
+	if (path->protocol->release)
+		path->protocol->release(path);
 	call_rcu(&path->rcu, hb_path_free_rcu);
 }
 
-struct hb_peer *hb_peer_new(struct hb_net *hn, const char *name)
+struct hb_peer *hb_peer_new(struct hb_net *hn, const char *name, u8 protocol)
 {
 	struct hb_peer *peer = kmem_cache_zalloc(hb_peer_cache, GFP_KERNEL);
 
@@ -107,16 +126,29 @@ struct hb_peer *hb_peer_new(struct hb_net *hn, const char *name)
 	peer->id = hb_auth_node_id(name);
 	strscpy(peer->name, name, sizeof(peer->name));
 	peer->name_len = strlen(peer->name);
+	peer->protocol = protocol;
 	peer->state = HB_STATE_ADMIN_DOWN;
 	INIT_LIST_HEAD(&peer->paths);
 	spin_lock_init(&peer->lock);
 	return peer;
 }
 
+void hb_peer_cfg_drop(const struct hb_peer_cfg *gone,
+		      const struct hb_peer_cfg *kept)
+{
+	if (gone->owner != kept->owner)
+		kfree(gone->owner);
+	if (gone->bfd.service != kept->bfd.service)
+		kfree(gone->bfd.service);
+	if (gone->bfd.keys != kept->bfd.keys)
+		kfree_sensitive(gone->bfd.keys);
+}
+
 static void hb_peer_free_rcu(struct rcu_head *rcu)
 {
 	struct hb_peer *peer = container_of(rcu, struct hb_peer, rcu);
 
+	hb_peer_cfg_drop(&peer->cfg, &(struct hb_peer_cfg) {});
 	hb_news_forget(peer);
 	kfree_sensitive(rcu_dereference_protected(peer->keys, true));
 	kmem_cache_free(hb_peer_cache, peer);

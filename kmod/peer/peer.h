@@ -27,13 +27,40 @@ struct hb_keys {
 };
 
 /**
+ * struct hb_bfd_cfg - what the operator decides about a BFD peer only
+ * @keys: what authenticates the peer, or NULL
+ * @service: name of the service for which the sessions stand, or NULL
+ * @rx_interval_us: as it was given; 0 follows the interval
+ * @min_ttl: as it was given; 0 follows @multihop
+ * @multihop: routers are in between
+ * @passive: this node sends nothing until it hears the peer
+ * @independent: the bit C
+ * @withdraw: the sessions stay down, as for a service that has failed
+ */
+struct hb_bfd_cfg {
+	const struct hb_bfd_keyring *keys;
+	const char *service;
+	u32 rx_interval_us;
+	u8 min_ttl;
+	bool multihop:1;
+	bool passive:1;
+	bool independent:1;
+	bool withdraw:1;
+};
+
+/**
  * struct hb_peer_cfg - what the operator decides
  * @policy: about heartbeats
  * @enabled: false is admin-down
- * @auth: enum hb_auth
+ * @auth: enum hb_auth; HB_AUTH_NONE for a BFD peer, which has @bfd.keys
  * @hold_up_us: time to be heard after a death, at most HB_HOLD_UP_MAX_US
  * @return_within_us: time to return from a reboot; 0 allows any time
  * @device_return_us: the same after its last path has said goodbye
+ * @owner: name of the program that manages the peer, or NULL
+ * @bfd: all 0 unless the peer speaks BFD
+ *
+ * What the pointers lead to never changes. Copies of the structure share it,
+ * see hb_peer_cfg_drop().
  */
 struct hb_peer_cfg {
 	struct hb_policy policy;
@@ -42,6 +69,8 @@ struct hb_peer_cfg {
 	u32 hold_up_us;
 	u64 return_within_us;
 	u64 device_return_us;
+	const char *owner;
+	struct hb_bfd_cfg bfd;
 };
 
 /**
@@ -52,6 +81,7 @@ struct hb_peer_cfg {
  * @id: identity on the wire
  * @name: name
  * @name_len: length of @name
+ * @protocol: enum hb_protocol; constant
  * @npaths: number of @paths; under the namespace's lock
  * @index: number in the namespace's index
  * @keys: what authenticates the peer, NULL for auth none; RCU, replaced under
@@ -64,6 +94,7 @@ struct hb_peer_cfg {
  *	@lock. Nothing is sent, cancelled or multicast under @lock.
  * @dead: removed; nothing may be armed any more
  * @returned: the mistake of the last death was counted
+ * @serves: the service of @cfg.bfd was up when its state was last known
  * @state: enum hb_state
  * @reason: enum hb_reason of the last change
  * @cfg: what the operator decides
@@ -87,6 +118,7 @@ struct hb_peer {
 	u64 id;
 	char name[HB_NAME_MAX + 1];
 	u8 name_len;
+	u8 protocol;
 	u8 npaths;
 	u32 index;
 	struct hb_keys __rcu *keys;
@@ -96,6 +128,7 @@ struct hb_peer {
 	spinlock_t lock;	/* protects all that follows, and the paths */
 	bool dead;
 	bool returned;
+	bool serves;
 	u8 state;
 	u8 reason;
 	struct hb_peer_cfg cfg;
@@ -115,6 +148,11 @@ struct hb_peer {
 
 #define hb_for_each_path(_path, _peer) \
 	list_for_each_entry(_path, &(_peer)->paths, list)
+
+static inline bool hb_peer_is_bfd(const struct hb_peer *peer)
+{
+	return peer->protocol == HB_PROTOCOL_BFD;
+}
 
 /**
  * hb_peer_is_heard() - does the silence of any path still count?
@@ -217,17 +255,29 @@ void hb_peer_table_free(struct hb_net *hn);
  * hb_peer_new() - allocate a peer without paths, which is in no table yet
  * @hn: its namespace
  * @name: its name
+ * @protocol: enum hb_protocol
  *
  * Context: process.
  * Return: the peer, to be freed by hb_peer_free(), or NULL without memory.
  */
-struct hb_peer *hb_peer_new(struct hb_net *hn, const char *name);
+struct hb_peer *hb_peer_new(struct hb_net *hn, const char *name, u8 protocol);
+
+/**
+ * hb_peer_cfg_drop() - free what only one of two settings points to
+ * @gone: the settings that are no longer used
+ * @kept: those that stay
+ *
+ * Context: any.
+ */
+void hb_peer_cfg_drop(const struct hb_peer_cfg *gone,
+		      const struct hb_peer_cfg *kept);
 
 /**
  * hb_peer_free() - free a peer and its paths after a grace period
  * @peer: in no table, its timers stopped
  *
- * Context: any; main.c waits for the grace periods before the module goes.
+ * Context: under the namespace's lock. main.c waits for the grace periods
+ * before the module goes.
  */
 void hb_peer_free(struct hb_peer *peer);
 
@@ -276,11 +326,11 @@ void hb_peer_set_keys(struct hb_peer *peer, struct hb_keys *keys);
  * @local: where it begins
  * @index: number of the path
  *
- * Context: process.
+ * Context: process, under the namespace's lock.
  * Return: the path, to be freed by hb_path_free(), or NULL without memory.
  */
 struct hb_path *hb_path_new(struct hb_peer *peer,
-			    const struct hb_protocol *protocol,
+			    const struct hb_protocol_ops *protocol,
 			    const struct hb_addr *to,
 			    const struct hb_local *local, u8 index);
 
@@ -288,7 +338,7 @@ struct hb_path *hb_path_new(struct hb_peer *peer,
  * hb_path_free() - free a path after a grace period
  * @path: in no list, its timers stopped
  *
- * Context: any.
+ * Context: under the namespace's lock.
  */
 void hb_path_free(struct hb_path *path);
 

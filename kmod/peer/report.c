@@ -22,6 +22,7 @@ static void hb_report(struct hb_peer *peer, const struct hb_path *path,
 	ev->late_ns = fact->ev.late_ns;
 	ev->cpu = fact->ev.cpu;
 	ev->cpu_known = fact->ev.cpu_known;
+	ev->diagnostic = fact->ev.diagnostic;
 	ev->blame = fact->ev.blame;
 	ev->incarnation = peer->incarnation;
 	memcpy(ev->peer, peer->name, peer->name_len);

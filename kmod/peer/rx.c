@@ -126,7 +126,7 @@ static __always_inline int hb_rx_packet(struct hb_net *hn, struct sk_buff *skb)
 	if (pdu.dst != READ_ONCE(hn->id))
 		return HB_A_STATS_RX_DROP_DESTINATION;
 	peer = hb_peer_find(hn, pdu.src);
-	if (!peer)
+	if (!peer || hb_peer_is_bfd(peer))
 		return HB_A_STATS_RX_DROP_PEER;
 	return hb_rx_peer(peer, skb, &pdu, buf);
 }

@@ -7,6 +7,7 @@
 #include "node/event.h"
 #include "node/services.h"
 #include "path/pace.h"
+#include "peer/engine.h"
 #include "peer/services.h"
 
 static void hb_news_report(struct hb_peer *peer, struct hb_effects *fx,
@@ -164,6 +165,10 @@ void hb_news_spread(struct hb_net *hn)
 
 	rcu_read_lock();
 	xa_for_each(&hn->index, i, peer) {
+		if (hb_peer_is_bfd(peer)) {
+			hb_engine_follow_service(peer);
+			continue;
+		}
 		spin_lock_bh(&peer->lock);
 		if (!peer->dead) {
 			hb_for_each_path(path, peer)

@@ -68,6 +68,8 @@ void hb_news_retell(struct hb_peer *peer);
  * hb_news_spread() - tell all peers and listeners of a change, at once
  * @hn: the node, after hb_services_set()
  *
+ * BFD sessions that stand for a service are withdrawn or return.
+ *
  * Context: process, or softirq; under no lock of ours but the namespace's.
  */
 void hb_news_spread(struct hb_net *hn);

@@ -5,7 +5,6 @@
 #include <linux/icmp.h>
 #include <linux/icmpv6.h>
 #include <linux/net.h>
-#include <linux/netlink.h>
 #include <linux/udp.h>
 #include <net/ipv6.h>
 #include <net/sock.h>
@@ -73,13 +72,16 @@ static int hb_sock_error(struct sock *sk, struct sk_buff *skb)
 
 /* What setup_udp_tunnel_sock() does, which is not in the kernel image. */
 static void hb_sock_divert(struct sock *sk, struct hb_net *hn,
-			   const struct hb_protocol *protocol)
+			   const struct hb_protocol_ops *protocol)
 {
 	sk->sk_allocation = GFP_ATOMIC;
 	rcu_assign_sk_user_data(sk, hn);
 	udp_sk(sk)->encap_type = 1;
 	udp_sk(sk)->encap_rcv = protocol->receive;
 	udp_sk(sk)->encap_err_lookup = hb_sock_error;
+	/* Some routers send BFD without the checksum that IPv6 demands. */
+	if (protocol->id == HB_PROTOCOL_BFD)
+		udp_set_no_check6_rx(sk, true);
 	udp_tunnel_encap_enable(sk);
 }
 
@@ -90,8 +92,8 @@ static int hb_sock_bind(struct socket *sock, u16 port)
 }
 
 static struct sock *hb_sock_new(struct hb_net *hn,
-				const struct hb_protocol *protocol, int family,
-				u16 port)
+				const struct hb_protocol_ops *protocol,
+				int family, u16 port)
 {
 	struct socket *sock;
 	int err;
@@ -119,7 +121,7 @@ static void hb_sock_share_port(struct sock *sk, bool share)
  * They do so only during the bind, so that no program can join them later.
  */
 static struct sock *hb_sock_beside(struct hb_net *hn,
-				   const struct hb_protocol *protocol,
+				   const struct hb_protocol_ops *protocol,
 				   struct sock *first, int ifindex)
 {
 	struct socket *sock;
@@ -170,25 +172,21 @@ void hb_sock_free(struct hb_socks *socks)
 	*socks = (struct hb_socks) {};
 }
 
-int hb_sock_open(struct hb_net *hn, const struct hb_protocol *protocol,
-		 u16 port, struct hb_socks *socks,
-		 struct netlink_ext_ack *extack)
+int hb_sock_open(struct hb_net *hn, const struct hb_protocol_ops *protocol,
+		 u16 port, struct hb_socks *socks, int *family)
 {
 	struct sock *sk4, *sk6;
 
+	*family = AF_INET;
 	sk4 = hb_sock_new(hn, protocol, AF_INET, port);
-	if (IS_ERR(sk4)) {
-		NL_SET_ERR_MSG(extack,
-			       "can't open the UDP port, 7694 unless given, over IPv4");
+	if (IS_ERR(sk4))
 		return PTR_ERR(sk4);
-	}
+	*family = AF_INET6;
 	sk6 = hb_sock_new(hn, protocol, AF_INET6, port);
 	/* A kernel without IPv6, or one that was told to go without. */
 	if (PTR_ERR_OR_ZERO(sk6) == -EAFNOSUPPORT)
 		sk6 = NULL;
 	if (IS_ERR(sk6)) {
-		NL_SET_ERR_MSG(extack,
-			       "can't open the UDP port, 7694 unless given, over IPv6");
 		hb_sock_free_one(sk4);
 		return PTR_ERR(sk6);
 	}
@@ -197,10 +195,11 @@ int hb_sock_open(struct hb_net *hn, const struct hb_protocol *protocol,
 	return 0;
 }
 
-int hb_sock_open_device(struct hb_net *hn, const struct hb_protocol *protocol,
-			int ifindex, struct hb_socks *socks)
+int hb_sock_open_device(struct hb_net *hn,
+			const struct hb_protocol_ops *protocol, int ifindex,
+			struct hb_socks *socks)
 {
-	struct hb_listener *l = &hn->listener[protocol->id];
+	struct hb_listener *l = &hn->listener[protocol->listener];
 	struct sock *sk4, *sk6;
 
 	sk4 = rcu_dereference_protected(l->sock4, lockdep_is_held(&hn->lock));
@@ -222,7 +221,7 @@ void hb_sock_mute(struct hb_net *hn)
 {
 	struct hb_listener *l;
 
-	for (l = hn->listener; l < hn->listener + HB_PROTOCOLS; l++) {
+	for (l = hn->listener; l < hn->listener + HB_LISTENERS; l++) {
 		hb_sock_mute_one(rcu_dereference_protected(l->sock4, true));
 		hb_sock_mute_one(rcu_dereference_protected(l->sock6, true));
 	}
@@ -232,7 +231,7 @@ void hb_sock_close(struct hb_net *hn)
 {
 	struct hb_listener *l;
 
-	for (l = hn->listener; l < hn->listener + HB_PROTOCOLS; l++) {
+	for (l = hn->listener; l < hn->listener + HB_LISTENERS; l++) {
 		hb_sock_free_one(rcu_replace_pointer(l->sock4, NULL, true));
 		hb_sock_free_one(rcu_replace_pointer(l->sock6, NULL, true));
 	}

@@ -5,8 +5,7 @@
 
 #include "node/node.h"
 
-struct hb_protocol;
-struct netlink_ext_ack;
+struct hb_protocol_ops;
 
 /**
  * struct hb_socks - sockets that are open, but not used yet
@@ -24,20 +23,19 @@ struct hb_socks {
  * @protocol: gets these packets
  * @port: UDP port
  * @socks: filled
- * @extack: says what failed
+ * @family: set to the family that has failed, after an error
  *
  * Follow up with hb_sock_use() or hb_sock_free().
  *
  * Context: process, under the namespace's lock.
  * Return: 0 or a negative error, when nothing is open.
  */
-int hb_sock_open(struct hb_net *hn, const struct hb_protocol *protocol,
-		 u16 port, struct hb_socks *socks,
-		 struct netlink_ext_ack *extack);
+int hb_sock_open(struct hb_net *hn, const struct hb_protocol_ops *protocol,
+		 u16 port, struct hb_socks *socks, int *family);
 
 /**
- * hb_sock_open_device() - listen on the port of the node for one device, too
- * @hn: the namespace, which has a port
+ * hb_sock_open_device() - listen on a port for one device, too
+ * @hn: the namespace, which listens for @protocol
  * @protocol: gets the packets
  * @ifindex: the device
  * @socks: filled; these sockets only receive
@@ -45,8 +43,9 @@ int hb_sock_open(struct hb_net *hn, const struct hb_protocol *protocol,
  * Context: process, under the namespace's lock.
  * Return: 0 or a negative error, when nothing is open.
  */
-int hb_sock_open_device(struct hb_net *hn, const struct hb_protocol *protocol,
-			int ifindex, struct hb_socks *socks);
+int hb_sock_open_device(struct hb_net *hn,
+			const struct hb_protocol_ops *protocol, int ifindex,
+			struct hb_socks *socks);
 
 /**
  * hb_sock_free() - close sockets that do not send
@@ -58,8 +57,8 @@ void hb_sock_free(struct hb_socks *socks);
 
 /**
  * hb_sock_use() - send and receive with these sockets, and with no others
- * @listener: of a namespace without enabled peers
- * @socks: from hb_sock_open(); the namespace owns them from now on
+ * @listener: no enabled peer uses it
+ * @socks: from hb_sock_open(), or none; the namespace owns them from now on
  *
  * Context: process, under the namespace's lock.
  */

@@ -5,7 +5,6 @@
 #include <linux/slab.h>
 
 #include "group/group.h"
-#include "node/trace.h"
 #include "path/clues.h"
 #include "path/tx.h"
 #include "peer/maintenance.h"
@@ -44,9 +43,6 @@ void hb_step_transmit(struct hb_peer *peer, struct hb_effects *fx)
 	rcu_read_lock();
 	while (times--) {
 		skb = fx->path->protocol->write(fx);
-		if (skb)
-			trace_hb_tx(peer->id, fx->pdu.seq, fx->pdu.session,
-				    fx->pdu.echo);
 		result = skb ? hb_tx_send(fx, skb) : HB_TX_FAILED;
 		worst = worst ?: result;
 	}
@@ -126,8 +122,8 @@ static void hb_step_end(struct hb_peer *peer, u64 now)
 	hb_for_each_path(path, peer) {
 		hb_path_fail(path, peer->reason, now);
 		/* A late answer must not bring back a peer that has left. */
-		if (!hb_peer_fell_silent(peer))
-			hb_session_forget(&path->session);
+		if (!hb_peer_fell_silent(peer) && path->protocol->forget)
+			path->protocol->forget(path);
 	}
 }
 

@@ -2,11 +2,11 @@
 /* The timers of a peer and of its paths. */
 #include <linux/netdevice.h>
 
+#include "cpu/batch.h"
 #include "group/group.h"
 #include "node/trace.h"
 #include "path/clues.h"
 #include "path/detect.h"
-#include "path/pace.h"
 #include "path/tx.h"
 #include "peer/maintenance.h"
 #include "peer/step.h"
@@ -27,8 +27,9 @@ static inline bool hb_tick_is_due(struct hb_path *path, struct hb_timer *timer,
 	const struct hb_peer *peer = path->peer;
 	u64 deadline = hb_timer_deadline(timer);
 
-	if (peer->dead || path->removed ||
-	    peer->state == HB_STATE_ADMIN_DOWN || deadline > now)
+	if (peer->dead || path->removed || deadline > now ||
+	    (peer->state == HB_STATE_ADMIN_DOWN &&
+	     !path->protocol->speaks_when_off))
 		return false;
 	*late = now - deadline;
 	hb_hist_add(&path->stats.late, *late);
@@ -81,6 +82,16 @@ static bool hb_tick_is_urgent(const struct hb_path *path)
 	       (path->cut_off && path->peer->state == HB_STATE_LEFT);
 }
 
+static void hb_tick_count(struct hb_path *path, bool standby)
+{
+	path->stats.tx++;
+	hb_stats_add(path->hn->counters, HB_A_STATS_TX_BEATS);
+	if (!standby)
+		return;
+	path->stats.tx_standby++;
+	hb_stats_add(path->hn->counters, HB_A_STATS_TX_STANDBY);
+}
+
 /* No path of a peer that is up slows down. The path must work as soon as its
  * cable is back, because the other cable may be pulled next. Likewise for a
  * member whose return would save a lease.
@@ -90,13 +101,17 @@ static void hb_tick_send_due(struct hb_path *path, struct hb_effects *fx,
 {
 	bool up = path->peer->state == HB_STATE_UP;
 	bool awaited = !up && hb_groups_await(path->hn, path->peer_id);
+	bool standby = !hb_timer_is_here(&path->tx_timer);
 
 	if (up || awaited)
 		path->asking_ns = now;
 	/* No notifier tells that a device got an alternative name. */
-	if (!hb_session_live(&path->session))
+	if (path->state != HB_STATE_UP)
 		hb_vrf_follow(path);
-	hb_pace_due(path, fx, now, late);
+	path->protocol->due(path, fx, now, late);
+	hb_verdict_schedule(path, now);
+	if (fx->path)
+		hb_tick_count(path, standby);
 	/* A dead peer must not cause a broadcast for each heartbeat. */
 	if (unlikely(fx->solicit))
 		fx->solicit = awaited || hb_tick_is_urgent(path);
@@ -197,7 +212,15 @@ void hb_tick_init_path(struct hb_path *path)
 {
 	hb_timer_init(&path->tx_timer, hb_tick_send, path->hn->share);
 	path->tx_timer.sends = true;
+	hb_batch_count(1);
 	hb_timer_init(&path->detect_timer, hb_tick_judge, path->hn->share);
+}
+
+void hb_tick_stop_path(struct hb_path *path)
+{
+	hb_timer_stop(&path->tx_timer);
+	hb_timer_stop(&path->detect_timer);
+	hb_batch_count(-1);
 }
 
 void hb_tick_init_peer(struct hb_peer *peer)

@@ -14,6 +14,14 @@
 void hb_tick_init_path(struct hb_path *path);
 
 /**
+ * hb_tick_stop_path() - stop the timers of a path for good
+ * @path: nobody arms its timers any more
+ *
+ * Context: process; waits for their callbacks.
+ */
+void hb_tick_stop_path(struct hb_path *path);
+
+/**
  * hb_tick_init_peer() - prepare the timer of a peer
  * @peer: the peer
  *

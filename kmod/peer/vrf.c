@@ -9,7 +9,6 @@
 #include <linux/rculist.h>
 #include <linux/slab.h>
 
-#include "peer/native.h"
 #include "peer/peer.h"
 #include "peer/sock.h"
 #include "peer/vrf.h"
@@ -20,6 +19,7 @@
  * @rcu: frees it
  * @socks: the sockets
  * @ifindex: the device; constant
+ * @listener: enum hb_listener_id; constant
  * @port: of the sockets
  * @needed: the worker has found a path that names the device
  */
@@ -28,6 +28,7 @@ struct hb_vrf {
 	struct rcu_head rcu;
 	struct hb_socks socks;
 	int ifindex;
+	u8 listener;
 	u16 port;
 	bool needed;
 };
@@ -42,22 +43,26 @@ static bool hb_vrf_hides(const struct net_device *dev)
 #endif
 }
 
-static struct hb_vrf *hb_vrf_find(struct hb_net *hn, int ifindex)
+static struct hb_vrf *hb_vrf_find(const struct hb_path *path, int ifindex)
 {
+	struct hb_net *hn = path->hn;
 	struct hb_vrf *vrf;
 
 	list_for_each_entry_rcu(vrf, &hn->vrfs, list,
 				lockdep_is_held(&hn->lock)) {
-		if (vrf->ifindex == ifindex)
+		if (vrf->ifindex == ifindex &&
+		    vrf->listener == path->protocol->listener)
 			return vrf;
 	}
 	return NULL;
 }
 
-bool hb_vrf_is_deaf(struct hb_net *hn, int ifindex)
+bool hb_vrf_is_deaf(const struct hb_path *path)
 {
-	return hb_vrf_hides(dev_get_by_index_rcu(hn->net, ifindex)) &&
-	       !hb_vrf_find(hn, ifindex);
+	int ifindex = path->route.to.ifindex;
+
+	return hb_vrf_hides(dev_get_by_index_rcu(path->hn->net, ifindex)) &&
+	       !hb_vrf_find(path, ifindex);
 }
 
 void hb_vrf_follow(struct hb_path *path)
@@ -69,7 +74,7 @@ void hb_vrf_follow(struct hb_path *path)
 		return;
 	rcu_read_lock();
 	dev = hb_route_follow(&path->route, hn->net);
-	if (hb_vrf_hides(dev) && !hb_vrf_find(hn, dev->ifindex))
+	if (hb_vrf_hides(dev) && !hb_vrf_find(path, dev->ifindex))
 		schedule_work(&hn->vrf_work);
 	rcu_read_unlock();
 }
@@ -96,21 +101,25 @@ static int hb_vrf_device(struct hb_path *path)
 }
 
 /* After a failure, the next question of the path tries again. */
-static void hb_vrf_need(struct hb_net *hn, int ifindex)
+static void hb_vrf_need(const struct hb_path *path, int ifindex)
 {
-	struct hb_vrf *vrf = hb_vrf_find(hn, ifindex);
+	struct hb_vrf *vrf = hb_vrf_find(path, ifindex);
+	struct hb_net *hn = path->hn;
+	u16 port = path->protocol->port ?: hn->port;
 
-	if (vrf && vrf->port == hn->port) {
+	if (vrf && vrf->port == port) {
 		vrf->needed = true;
 		return;
 	}
 	vrf = kzalloc(sizeof(*vrf), GFP_KERNEL);
-	if (!vrf || hb_sock_open_device(hn, &hb_native, ifindex, &vrf->socks)) {
+	if (!vrf ||
+	    hb_sock_open_device(hn, path->protocol, ifindex, &vrf->socks)) {
 		kfree(vrf);
 		return;
 	}
 	vrf->ifindex = ifindex;
-	vrf->port = hn->port;
+	vrf->listener = path->protocol->listener;
+	vrf->port = port;
 	vrf->needed = true;
 	/* In front of the sockets for an older port */
 	list_add_rcu(&vrf->list, &hn->vrfs);
@@ -136,6 +145,16 @@ static void hb_vrf_close_unneeded(struct hb_net *hn)
 		synchronize_net();
 }
 
+void hb_vrf_close(struct hb_net *hn, u8 listener)
+{
+	struct hb_vrf *vrf;
+
+	lockdep_assert_held(&hn->lock);
+	list_for_each_entry(vrf, &hn->vrfs, list)
+		vrf->needed = vrf->listener != listener;
+	hb_vrf_close_unneeded(hn);
+}
+
 static void hb_vrf_work(struct work_struct *work)
 {
 	struct hb_net *hn = container_of(work, struct hb_net, vrf_work);
@@ -149,7 +168,7 @@ static void hb_vrf_work(struct work_struct *work)
 		hb_for_each_path(path, peer) {
 			ifindex = hb_vrf_device(path);
 			if (ifindex)
-				hb_vrf_need(hn, ifindex);
+				hb_vrf_need(path, ifindex);
 		}
 		cond_resched();
 	}

@@ -3,7 +3,7 @@
 #ifndef _HB_VRF_H
 #define _HB_VRF_H
 
-#include "path/path.h"
+#include "path/protocol.h"
 
 /**
  * hb_vrf_init() - begin without such sockets
@@ -38,13 +38,21 @@ void hb_vrf_follow(struct hb_path *path);
 void hb_vrf_tidy(struct hb_net *hn);
 
 /**
- * hb_vrf_is_deaf() - does a VRF keep the packets of a device from hb?
+ * hb_vrf_close() - close the sockets of a listener now, to free its port
  * @hn: the namespace
- * @ifindex: the device
+ * @listener: enum hb_listener_id; no path uses it
  *
- * Context: under RCU.
- * Return: true if the device needs sockets of its own, and has none.
+ * Context: process, under the namespace's lock; may wait for a grace period.
  */
-bool hb_vrf_is_deaf(struct hb_net *hn, int ifindex);
+void hb_vrf_close(struct hb_net *hn, u8 listener);
+
+/**
+ * hb_vrf_is_deaf() - does a VRF keep the packets of a path from hb?
+ * @path: the path
+ *
+ * Context: under RCU and the peer's lock.
+ * Return: true if its device needs sockets of its own, and has none.
+ */
+bool hb_vrf_is_deaf(const struct hb_path *path);
 
 #endif /* _HB_VRF_H */

@@ -42,7 +42,7 @@ FILENAME ~ "README" && /^\| `/ {
 
 /^#include "/ {
 	self = substr(FILENAME, 6)
-	other = $2 ~ "/" || $2 ~ /^(machine|addresses)\.h$/ ? $2 : folder(self) $2
+	other = $2 ~ "/" || $2 ~ /^(machine|addresses|filtered)\.h$/ ? $2 : folder(self) $2
 	includes[self] = includes[self] " " other
 	if (!(folder(self) in level) || level[folder(other)] < level[folder(self)]) {
 		print self " must not include " other
@@ -60,9 +60,9 @@ END {
 	exit bad
 }' kmod/README.md kmod/*.[ch] kmod/*/*.[ch]
 
-# Pacing, judging and events serve every protocol.
-grep -nE 'HB_WIRE_|hb_(beat|wire|native)|"(path/beat|peer/native)\.h"' \
-	kmod/path/{pace,verdict,detect}.[ch] kmod/peer/{tick,step,report,engine}.[ch] && exit 1
+# Judging, states and events serve every protocol.
+grep -nE 'HB_WIRE_|hb_(beat|wire|native|pace|session|bfd_session)|path->(session|bfd)' \
+	kmod/path/{verdict,detect}.[ch] kmod/peer/{tick,step,report,engine}.[ch] kmod/peer/life.h && exit 1
 
 # Only the files for netlink know generic netlink.
 ! grep -l '<net/genetlink.h>' kmod/*.[ch] kmod/*/*.[ch] |

@@ -58,6 +58,15 @@ static const struct name {
 	{ "peer", "hold-up-us", HB_A_PEER_HOLD_UP_US },
 	{ "peer", "return-within-us", HB_A_PEER_RETURN_WITHIN_US },
 	{ "peer", "maintenance-us", HB_A_PEER_MAINTENANCE_US },
+	{ "peer", "protocol", HB_A_PEER_PROTOCOL },
+	{ "peer", "multihop", HB_A_PEER_MULTIHOP },
+	{ "peer", "service", HB_A_PEER_SERVICE },
+	{ "peer", "withdraw", HB_A_PEER_WITHDRAW },
+	{ "peer", "bfd-auth", HB_A_PEER_BFD_AUTH },
+	{ "peer", "bfd-key", HB_A_PEER_BFD_KEY },
+	{ "bfd-key", "id", HB_A_BFD_KEY_ID },
+	{ "bfd-key", "secret", HB_A_BFD_KEY_SECRET },
+	{ "path", "local4", HB_A_PATH_LOCAL4 },
 };
 
 static int find(const char *set, const char *name)

@@ -139,6 +139,36 @@ definitions:
     value: 15
     doc: Longest name of a device, in bytes.
   -
+    type: const
+    name: bfd-port
+    value: 3784
+    doc: UDP port of BFD over a single hop (RFC 5881).
+  -
+    type: const
+    name: bfd-multihop-port
+    value: 4784
+    doc: UDP port of BFD over several hops (RFC 5883).
+  -
+    type: const
+    name: bfd-default-interval-us
+    value: 300000
+    doc: Interval of a BFD peer unless given, 300 ms.
+  -
+    type: const
+    name: bfd-default-multiplier
+    value: 3
+    doc: Multiplier of a BFD peer unless given.
+  -
+    type: const
+    name: bfd-keys-max
+    value: 8
+    doc: Number of keys that a BFD peer can have.
+  -
+    type: const
+    name: bfd-secret-max
+    value: 20
+    doc: Longest secret of BFD, in bytes. Only SHA1 takes more than 16.
+  -
     type: enum
     name: state
     doc: State of a peer or a path, as this node sees it.
@@ -216,6 +246,15 @@ definitions:
         doc: |
           Did not return in time from a reboot or a maintenance, or after its
           device went down.
+      -
+        name: remote-down
+        doc: The BFD peer said that the session is down.
+      -
+        name: withdrawn
+        doc: |
+          This node keeps the BFD session down, because its service does not
+          work or because of the attribute withdraw. The peer is admin-down
+          meanwhile.
   -
     type: enum
     name: obstacle
@@ -275,6 +314,26 @@ definitions:
         doc: |
           The firewall of this node drops the packets of the peer. Only a kernel
           with tracepoints tells this. Needs the feature networks.
+      -
+        name: ttl
+        doc: |
+          BFD packets from the address arrive with a lower TTL than min-ttl.
+          Needs the feature bfd.
+      -
+        name: auth-type
+        doc: |
+          BFD packets from the address have another type of authentication.
+          Needs the feature bfd.
+      -
+        name: key-id
+        doc: |
+          BFD packets from the address name a key that this peer lacks. Needs
+          the feature bfd.
+      -
+        name: hops
+        doc: |
+          The node at the address sends BFD to the port for multihop, and this
+          peer is single hop, or the other way round. Needs the feature bfd.
   -
     type: enum
     name: auth
@@ -574,6 +633,79 @@ definitions:
         name: expired
         doc: The lease has ended. A new lease needs a higher number.
   -
+    type: enum
+    name: protocol
+    doc: What this node speaks to a peer.
+    entries:
+      -
+        name: native
+        doc: hb's own protocol.
+      -
+        name: bfd
+        doc: |
+          Bidirectional Forwarding Detection (RFC 5880). Needs the feature bfd.
+  -
+    type: enum
+    name: bfd-state
+    doc: State of a BFD session, by its number in RFC 5880.
+    entries:
+      -
+        name: admin-down
+      -
+        name: down
+      -
+        name: init
+      -
+        name: up
+  -
+    type: enum
+    name: bfd-diagnostic
+    doc: Why a BFD session changed its state, by the number in RFC 5880.
+    entries:
+      -
+        name: none
+      -
+        name: expired
+        doc: The detection time has passed.
+      -
+        name: echo-failed
+      -
+        name: neighbor-down
+        doc: The other side said that the session is down.
+      -
+        name: forwarding-reset
+      -
+        name: path-down
+      -
+        name: concatenated-down
+      -
+        name: admin-down
+      -
+        name: reverse-concatenated-down
+      -
+        name: mis-connectivity
+      -
+        name: other
+        doc: A number from 10 to 31, which no standard has assigned.
+  -
+    type: enum
+    name: bfd-auth
+    doc: Type of authentication, by its number in RFC 5880.
+    entries:
+      -
+        name: none
+      -
+        name: simple
+        doc: The password is sent in the clear.
+      -
+        name: keyed-md5
+      -
+        name: meticulous-md5
+      -
+        name: keyed-sha1
+      -
+        name: meticulous-sha1
+  -
     type: flags
     name: feature
     render-max: true
@@ -601,6 +733,9 @@ definitions:
         name: peer-keys
         doc: |
           A request can ask which slots of a peer hold a key.
+      -
+        name: bfd
+        doc: A peer can speak BFD, and can have an owner.
 
 attribute-sets:
   -
@@ -621,6 +756,21 @@ attribute-sets:
           slot.
         checks:
           exact-len: key-len
+  -
+    name: bfd-key
+    attributes:
+      -
+        name: id
+        type: u32
+        doc: Number of the key, which each packet names; 0 unless given.
+        checks:
+          max: 255
+      -
+        name: secret
+        type: binary
+        doc: Password or key, never read back.
+        checks:
+          max-len: bfd-secret-max
   -
     name: node
     attributes:
@@ -707,6 +857,13 @@ attribute-sets:
         checks:
           min-len: 1
           max-len: name-max
+      -
+        name: bfd-key
+        type: nest
+        nested-attributes: bfd-key
+        doc: |
+          Key to look for, instead of key. key-found is 1 if the BFD peer
+          key-peer has this secret under this id. Needs the feature bfd.
   -
     name: qos
     doc: |
@@ -815,7 +972,9 @@ attribute-sets:
       -
         name: port
         type: u16
-        doc: UDP port of the peer; the port of this node unless given.
+        doc: |
+          UDP port of the peer; the port of this node unless given. BFD has
+          fixed ports.
         checks:
           min: 1
       -
@@ -857,7 +1016,9 @@ attribute-sets:
       -
         name: remote-multiplier
         type: uint
-        doc: Multiplier that the peer judges this node by.
+        doc: |
+          Multiplier that the peer judges this node by. With BFD, this node
+          judges the peer by it.
       -
         name: remote-defect
         type: uint
@@ -1006,13 +1167,72 @@ attribute-sets:
           Time that this path may be silent beyond the detection time, because
           a queue has caused a false alarm lately, in microseconds. Needs the
           feature networks.
+      -
+        name: bfd-state
+        type: u32
+        enum: bfd-state
+        doc: State of the BFD session. Needs the feature bfd.
+      -
+        name: diagnostic
+        type: u32
+        enum: bfd-diagnostic
+        doc: |
+          Why this node last changed the state of the session. Needs the
+          feature bfd.
+      -
+        name: remote-bfd-state
+        type: u32
+        enum: bfd-state
+        doc: |
+          State in the peer's last packet. This and the next five attributes
+          are missing while the peer has been silent for a detection time.
+          Needs the feature bfd.
+      -
+        name: remote-diagnostic
+        type: u32
+        enum: bfd-diagnostic
+        doc: Diagnostic in the peer's last packet. Needs the feature bfd.
+      -
+        name: remote-rx-interval-us
+        type: uint
+        doc: |
+          Shortest interval that the peer accepts, in microseconds. With 0, it
+          wants no periodic packets. Needs the feature bfd.
+      -
+        name: remote-echo-us
+        type: uint
+        doc: |
+          Shortest interval of echoes that the peer accepts, in microseconds.
+          hb sends none. Needs the feature bfd.
+      -
+        name: remote-demand
+        type: uint
+        doc: 1 if the peer asks for demand mode. Needs the feature bfd.
+      -
+        name: remote-c-bit
+        type: uint
+        doc: |
+          1 if the peer says that its BFD outlives its control plane. Needs the
+          feature bfd.
+      -
+        name: polling
+        type: uint
+        doc: |
+          1 while a change of the intervals waits for the peer's Final. Needs
+          the feature bfd.
+      -
+        name: source-port
+        type: u16
+        doc: UDP port that the BFD session sends from. Needs the feature bfd.
   -
     name: peer
     attributes:
       -
         name: name
         type: string
-        doc: Name of the peer, which is its node's own name.
+        doc: |
+          Name of the peer, which is its node's own name. A BFD peer can have
+          any name.
         checks:
           min-len: 1
           max-len: name-max
@@ -1041,7 +1261,10 @@ attribute-sets:
       -
         name: multiplier
         type: u32
-        doc: Missed beats after which the peer is declared down.
+        doc: |
+          Missed beats after which the peer is declared down. With BFD, each
+          side tells the other: this is how many of this node's packets the
+          peer may miss.
         checks:
           min: 1
           max: 255
@@ -1196,6 +1419,107 @@ attribute-sets:
         doc: |
           Time that is left of the maintenance that the peer has announced, in
           microseconds. The largest number has no end.
+      -
+        name: protocol
+        type: u32
+        enum: protocol
+        doc: |
+          What the peer speaks; native unless given. It cannot change. A BFD
+          peer has 300 ms x 3 unless given, and no key of the node. Needs the
+          feature bfd.
+      -
+        name: owner
+        type: string
+        doc: |
+          Name of the program that manages this peer, or empty. The kernel only
+          keeps it, so that other programs leave the peer alone. Needs the
+          feature bfd.
+        checks:
+          max-len: name-max
+      -
+        name: rx-interval-us
+        type: u32
+        doc: |
+          Shortest interval that is accepted from a BFD peer, in microseconds,
+          at least 100. With 0 it is interval-us, and a reply lacks it. Needs
+          the feature bfd.
+        checks:
+          max: interval-max-us
+      -
+        name: multihop
+        type: u32
+        doc: |
+          1 if routers are between this node and the BFD peer. A change begins
+          new sessions. Needs the feature bfd.
+        checks:
+          max: 1
+      -
+        name: min-ttl
+        type: u32
+        doc: |
+          Lowest TTL that is accepted from a BFD peer. With 0 it is 255 for a
+          single hop and 1 for multihop, and a reply lacks it. Needs the
+          feature bfd.
+        checks:
+          max: 255
+      -
+        name: passive
+        type: u32
+        doc: |
+          1 if this node sends nothing until it hears the BFD peer. Needs the
+          feature bfd.
+        checks:
+          max: 1
+      -
+        name: c-bit
+        type: u32
+        doc: |
+          1, the default, tells the BFD peer that the session does not depend
+          on a routing daemon. So its failure also ends a graceful restart.
+          Needs the feature bfd.
+        checks:
+          max: 1
+      -
+        name: service
+        type: string
+        doc: |
+          Service of this node for which the BFD session stands, or empty. The
+          session is withdrawn unless the service is up. The state unknown
+          changes nothing. Needs the feature bfd.
+        checks:
+          max-len: name-max
+      -
+        name: withdraw
+        type: u32
+        doc: |
+          1 withdraws the BFD session, as a failed service does. Needs the
+          feature bfd.
+        checks:
+          max: 1
+      -
+        name: bfd-auth
+        type: u32
+        enum: bfd-auth
+        doc: |
+          How packets to and from a BFD peer are authenticated. With any type
+          but none, auth is peer-key. Needs the feature bfd.
+      -
+        name: bfd-key
+        type: nest
+        nested-attributes: bfd-key
+        multi-attr: true
+        doc: |
+          Keys of a BFD peer, 1 to 8, all of which are accepted. In a request
+          this is the complete list. A reply has only the ids. Needs the
+          feature bfd.
+      -
+        name: bfd-key-send
+        type: u32
+        doc: |
+          Id of the key that is sent with. Unless given, it stays if the list
+          still has it, and is the first key otherwise. Needs the feature bfd.
+        checks:
+          max: 255
   -
     name: node-change
     subset-of: node
@@ -1244,6 +1568,30 @@ attribute-sets:
         name: maintenance-us
       -
         name: device-return-us
+      -
+        name: protocol
+      -
+        name: owner
+      -
+        name: rx-interval-us
+      -
+        name: multihop
+      -
+        name: min-ttl
+      -
+        name: passive
+      -
+        name: c-bit
+      -
+        name: service
+      -
+        name: withdraw
+      -
+        name: bfd-auth
+      -
+        name: bfd-key
+      -
+        name: bfd-key-send
   -
     name: change
     doc: |
@@ -1470,6 +1818,11 @@ attribute-sets:
         name: ifname
         type: string
         doc: Name of the device of the path that changed.
+      -
+        name: remote-diagnostic
+        type: u32
+        enum: bfd-diagnostic
+        doc: Why the BFD peer has ended the session, as it says.
   -
     name: service
     doc: A service of a node.
@@ -1952,6 +2305,10 @@ attribute-sets:
         name: fence-overruns
         type: uint
         doc: Fences that were not done within their time.
+      -
+        name: rx-drop-ttl
+        type: uint
+        doc: BFD packet with too low a TTL.
   -
     name: bucket
     doc: One bucket of a base-2 logarithmic histogram.
@@ -2074,6 +2431,7 @@ operations:
           attributes:
             - key
             - key-peer
+            - bfd-key
         reply:
           attributes:
             - name
@@ -2126,6 +2484,18 @@ operations:
             - return-within-us
             - maintenance-us
             - device-return-us
+            - protocol
+            - owner
+            - rx-interval-us
+            - multihop
+            - min-ttl
+            - passive
+            - c-bit
+            - service
+            - withdraw
+            - bfd-auth
+            - bfd-key
+            - bfd-key-send
     -
       name: peer-set
       doc: |
@@ -2154,6 +2524,18 @@ operations:
             - maintenance-us
             - device-return-us
             - force
+            - protocol
+            - owner
+            - rx-interval-us
+            - multihop
+            - min-ttl
+            - passive
+            - c-bit
+            - service
+            - withdraw
+            - bfd-auth
+            - bfd-key
+            - bfd-key-send
     -
       name: peer-del
       doc: Say goodbye to a peer, or to all, and forget it.
@@ -2207,6 +2589,18 @@ operations:
             - device-return-us
             - twin-ns
             - remote-maintenance-us
+            - protocol
+            - owner
+            - rx-interval-us
+            - multihop
+            - min-ttl
+            - passive
+            - c-bit
+            - service
+            - withdraw
+            - bfd-auth
+            - bfd-key
+            - bfd-key-send
     -
       name: path-new
       doc: Add a path to a peer.
@@ -2331,6 +2725,7 @@ operations:
             - tx-refused
             - tx-dropped
             - fence-overruns
+            - rx-drop-ttl
     -
       name: path-stats-get
       doc: |

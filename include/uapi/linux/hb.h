@@ -36,6 +36,12 @@
 #define HB_FENCE_TARGET_MAX		127
 #define HB_DEFAULT_DEVICE_RETURN_US	3000000
 #define HB_IFNAME_MAX			15
+#define HB_BFD_PORT			3784
+#define HB_BFD_MULTIHOP_PORT		4784
+#define HB_BFD_DEFAULT_INTERVAL_US	300000
+#define HB_BFD_DEFAULT_MULTIPLIER	3
+#define HB_BFD_KEYS_MAX			8
+#define HB_BFD_SECRET_MAX		20
 
 /**
  * enum hb_state - State of a peer or a path, as this node sees it.
@@ -73,6 +79,10 @@ enum hb_state {
  * @HB_REASON_MAINTENANCE: Fell silent during an announced maintenance.
  * @HB_REASON_OVERDUE: Did not return in time from a reboot or a maintenance,
  *   or after its device went down.
+ * @HB_REASON_REMOTE_DOWN: The BFD peer said that the session is down.
+ * @HB_REASON_WITHDRAWN: This node keeps the BFD session down, because its
+ *   service does not work or because of the attribute withdraw. The peer is
+ *   admin-down meanwhile.
  */
 enum hb_reason {
 	HB_REASON_NONE,
@@ -93,6 +103,8 @@ enum hb_reason {
 	HB_REASON_SUSPEND,
 	HB_REASON_MAINTENANCE,
 	HB_REASON_OVERDUE,
+	HB_REASON_REMOTE_DOWN,
+	HB_REASON_WITHDRAWN,
 };
 
 /**
@@ -126,6 +138,15 @@ enum hb_reason {
  * @HB_OBSTACLE_FIREWALL_IN: The firewall of this node drops the packets of the
  *   peer. Only a kernel with tracepoints tells this. Needs the feature
  *   networks.
+ * @HB_OBSTACLE_TTL: BFD packets from the address arrive with a lower TTL than
+ *   min-ttl. Needs the feature bfd.
+ * @HB_OBSTACLE_AUTH_TYPE: BFD packets from the address have another type of
+ *   authentication. Needs the feature bfd.
+ * @HB_OBSTACLE_KEY_ID: BFD packets from the address name a key that this peer
+ *   lacks. Needs the feature bfd.
+ * @HB_OBSTACLE_HOPS: The node at the address sends BFD to the port for
+ *   multihop, and this peer is single hop, or the other way round. Needs the
+ *   feature bfd.
  */
 enum hb_obstacle {
 	HB_OBSTACLE_NO_ROUTE,
@@ -142,6 +163,10 @@ enum hb_obstacle {
 	HB_OBSTACLE_OTHER_ADDRESS,
 	HB_OBSTACLE_TWIN,
 	HB_OBSTACLE_FIREWALL_IN,
+	HB_OBSTACLE_TTL,
+	HB_OBSTACLE_AUTH_TYPE,
+	HB_OBSTACLE_KEY_ID,
+	HB_OBSTACLE_HOPS,
 };
 
 /**
@@ -404,6 +429,63 @@ enum hb_lease_state {
 };
 
 /**
+ * enum hb_protocol - What this node speaks to a peer.
+ * @HB_PROTOCOL_NATIVE: hb's own protocol.
+ * @HB_PROTOCOL_BFD: Bidirectional Forwarding Detection (RFC 5880). Needs the
+ *   feature bfd.
+ */
+enum hb_protocol {
+	HB_PROTOCOL_NATIVE,
+	HB_PROTOCOL_BFD,
+};
+
+/*
+ * State of a BFD session, by its number in RFC 5880.
+ */
+enum hb_bfd_state {
+	HB_BFD_STATE_ADMIN_DOWN,
+	HB_BFD_STATE_DOWN,
+	HB_BFD_STATE_INIT,
+	HB_BFD_STATE_UP,
+};
+
+/**
+ * enum hb_bfd_diagnostic - Why a BFD session changed its state, by the number
+ *   in RFC 5880.
+ * @HB_BFD_DIAGNOSTIC_EXPIRED: The detection time has passed.
+ * @HB_BFD_DIAGNOSTIC_NEIGHBOR_DOWN: The other side said that the session is
+ *   down.
+ * @HB_BFD_DIAGNOSTIC_OTHER: A number from 10 to 31, which no standard has
+ *   assigned.
+ */
+enum hb_bfd_diagnostic {
+	HB_BFD_DIAGNOSTIC_NONE,
+	HB_BFD_DIAGNOSTIC_EXPIRED,
+	HB_BFD_DIAGNOSTIC_ECHO_FAILED,
+	HB_BFD_DIAGNOSTIC_NEIGHBOR_DOWN,
+	HB_BFD_DIAGNOSTIC_FORWARDING_RESET,
+	HB_BFD_DIAGNOSTIC_PATH_DOWN,
+	HB_BFD_DIAGNOSTIC_CONCATENATED_DOWN,
+	HB_BFD_DIAGNOSTIC_ADMIN_DOWN,
+	HB_BFD_DIAGNOSTIC_REVERSE_CONCATENATED_DOWN,
+	HB_BFD_DIAGNOSTIC_MIS_CONNECTIVITY,
+	HB_BFD_DIAGNOSTIC_OTHER,
+};
+
+/**
+ * enum hb_bfd_auth - Type of authentication, by its number in RFC 5880.
+ * @HB_BFD_AUTH_SIMPLE: The password is sent in the clear.
+ */
+enum hb_bfd_auth {
+	HB_BFD_AUTH_NONE,
+	HB_BFD_AUTH_SIMPLE,
+	HB_BFD_AUTH_KEYED_MD5,
+	HB_BFD_AUTH_METICULOUS_MD5,
+	HB_BFD_AUTH_KEYED_SHA1,
+	HB_BFD_AUTH_METICULOUS_SHA1,
+};
+
+/**
  * enum hb_feature - What a module can do. If an operation, an attribute or a
  *   value of a request needs a feature other than base, its description names
  *   it.
@@ -416,15 +498,17 @@ enum hb_lease_state {
  *   can be recalled, a member has the token of its machine, and an overrun can
  *   reset the machine.
  * @HB_FEATURE_PEER_KEYS: A request can ask which slots of a peer hold a key.
+ * @HB_FEATURE_BFD: A peer can speak BFD, and can have an owner.
  */
 enum hb_feature {
 	HB_FEATURE_BASE = 1,
 	HB_FEATURE_NETWORKS = 2,
 	HB_FEATURE_FENCES = 4,
 	HB_FEATURE_PEER_KEYS = 8,
+	HB_FEATURE_BFD = 16,
 
 	/* private: */
-	HB_FEATURE_MASK = 15,
+	HB_FEATURE_MASK = 31,
 };
 
 enum {
@@ -433,6 +517,14 @@ enum {
 
 	__HB_A_KEY_MAX,
 	HB_A_KEY_MAX = (__HB_A_KEY_MAX - 1)
+};
+
+enum {
+	HB_A_BFD_KEY_ID = 1,
+	HB_A_BFD_KEY_SECRET,
+
+	__HB_A_BFD_KEY_MAX,
+	HB_A_BFD_KEY_MAX = (__HB_A_BFD_KEY_MAX - 1)
 };
 
 enum {
@@ -450,6 +542,7 @@ enum {
 	HB_A_NODE_KEY_FOUND,
 	HB_A_NODE_LEAVE_REASON,
 	HB_A_NODE_KEY_PEER,
+	HB_A_NODE_BFD_KEY,
 
 	__HB_A_NODE_MAX,
 	HB_A_NODE_MAX = (__HB_A_NODE_MAX - 1)
@@ -522,6 +615,16 @@ enum {
 	HB_A_PATH_TX_REFUSED_NS,
 	HB_A_PATH_GASP,
 	HB_A_PATH_EXTRA_US,
+	HB_A_PATH_BFD_STATE,
+	HB_A_PATH_DIAGNOSTIC,
+	HB_A_PATH_REMOTE_BFD_STATE,
+	HB_A_PATH_REMOTE_DIAGNOSTIC,
+	HB_A_PATH_REMOTE_RX_INTERVAL_US,
+	HB_A_PATH_REMOTE_ECHO_US,
+	HB_A_PATH_REMOTE_DEMAND,
+	HB_A_PATH_REMOTE_C_BIT,
+	HB_A_PATH_POLLING,
+	HB_A_PATH_SOURCE_PORT,
 
 	__HB_A_PATH_MAX,
 	HB_A_PATH_MAX = (__HB_A_PATH_MAX - 1)
@@ -561,6 +664,18 @@ enum {
 	HB_A_PEER_TWIN_NS,
 	HB_A_PEER_FORCE,
 	HB_A_PEER_REMOTE_MAINTENANCE_US,
+	HB_A_PEER_PROTOCOL,
+	HB_A_PEER_OWNER,
+	HB_A_PEER_RX_INTERVAL_US,
+	HB_A_PEER_MULTIHOP,
+	HB_A_PEER_MIN_TTL,
+	HB_A_PEER_PASSIVE,
+	HB_A_PEER_C_BIT,
+	HB_A_PEER_SERVICE,
+	HB_A_PEER_WITHDRAW,
+	HB_A_PEER_BFD_AUTH,
+	HB_A_PEER_BFD_KEY,
+	HB_A_PEER_BFD_KEY_SEND,
 
 	__HB_A_PEER_MAX,
 	HB_A_PEER_MAX = (__HB_A_PEER_MAX - 1)
@@ -621,6 +736,7 @@ enum {
 	HB_A_EVENT_DRY_RUN,
 	HB_A_EVENT_PROCESSES,
 	HB_A_EVENT_IFNAME,
+	HB_A_EVENT_REMOTE_DIAGNOSTIC,
 
 	__HB_A_EVENT_MAX,
 	HB_A_EVENT_MAX = (__HB_A_EVENT_MAX - 1)
@@ -756,6 +872,7 @@ enum {
 	HB_A_STATS_TX_REFUSED,
 	HB_A_STATS_TX_DROPPED,
 	HB_A_STATS_FENCE_OVERRUNS,
+	HB_A_STATS_RX_DROP_TTL,
 
 	__HB_A_STATS_MAX,
 	HB_A_STATS_MAX = (__HB_A_STATS_MAX - 1)

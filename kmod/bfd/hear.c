@@ -1,0 +1,329 @@
+// SPDX-License-Identifier: GPL-2.0
+/* BFD packets in: RFC 5880, section 6.8.6. A packet that fails a check changes
+ * only a counter, and the hint for the operator.
+ */
+#include <net/inet_sock.h>
+
+#include "bfd/hear.h"
+#include "bfd/say.h"
+#include "bfd/table.h"
+#include "node/trace.h"
+#include "peer/life.h"
+#include "peer/maintenance.h"
+#include "peer/origin.h"
+#include "rules/fsm.h"
+
+/* A packet from another link has lost some of this (RFC 5881, section 5). */
+#define HB_BFD_TTL	255
+
+/**
+ * struct hb_bfd_arrival - a packet that is well formed
+ * @skb: the packet, from its UDP header on
+ * @packet: its payload
+ * @pdu: what it says
+ * @now: when it came, CLOCK_MONOTONIC in ns
+ */
+struct hb_bfd_arrival {
+	const struct sk_buff *skb;
+	const struct hb_bfd_packet *packet;
+	struct hb_bfd_pdu pdu;
+	u64 now;
+};
+
+/* Returns @drop. */
+static noinline int hb_bfd_refuse(const struct hb_path *path, u8 obstacle,
+				  int drop)
+{
+	hb_refused(path->hn, &path->bfd.addr, htons(path->protocol->port),
+		   obstacle);
+	return drop;
+}
+
+static int hb_bfd_authenticate(struct hb_path *path,
+			       const struct hb_bfd_arrival *in)
+{
+	static const struct {
+		u8 obstacle;
+		u8 drop;
+	} refusals[] = {
+		[HB_BFD_UNSIGNED] = { HB_OBSTACLE_UNSIGNED,
+				      HB_A_STATS_RX_DROP_UNSIGNED },
+		[HB_BFD_SIGNED] = { HB_OBSTACLE_SIGNED,
+				    HB_A_STATS_RX_DROP_SIGNED },
+		[HB_BFD_OTHER_TYPE] = { HB_OBSTACLE_AUTH_TYPE,
+					HB_A_STATS_RX_DROP_TAG },
+		[HB_BFD_OTHER_ID] = { HB_OBSTACLE_KEY_ID,
+				      HB_A_STATS_RX_DROP_TAG },
+		[HB_BFD_OTHER_KEY] = { HB_OBSTACLE_KEY,
+				       HB_A_STATS_RX_DROP_TAG },
+	};
+	struct hb_bfd_path *bfd = &path->bfd;
+	enum hb_bfd_proof proof;
+
+	/* A peer that has restarted counts from another number. */
+	if (bfd->seqs.rx_known &&
+	    in->now - bfd->heard_ns >= 2 * hb_detect_fixed_ns(path))
+		bfd->seqs.rx_known = false;
+	proof = hb_bfd_verify(path->peer->cfg.bfd.keys, &bfd->seqs, in->packet);
+	if (proof == HB_BFD_AUTHENTIC)
+		return 0;
+	if (proof == HB_BFD_REPLAYED)
+		return HB_A_STATS_RX_DROP_REPLAY;
+	return hb_bfd_refuse(path, refusals[proof].obstacle,
+			     refusals[proof].drop);
+}
+
+static u8 hb_bfd_ttl(const struct sk_buff *skb)
+{
+	return ip_hdr(skb)->version == 4 ? ip_hdr(skb)->ttl :
+					   ipv6_hdr(skb)->hop_limit;
+}
+
+/* A known discriminator counts from any address, but not from another link. */
+static int hb_bfd_admit(struct hb_path *path, const struct hb_bfd_arrival *in)
+{
+	const struct hb_peer *peer = path->peer;
+	u8 min_ttl = peer->cfg.bfd.min_ttl;
+
+	if (peer->dead || path->removed || !path->bfd.begun)
+		return HB_A_STATS_RX_DROP_PEER;
+	if (!hb_rx_fits(in->skb, path, true))
+		return HB_A_STATS_RX_DROP_ADDRESS;
+	if (!min_ttl && path->route.on_link)
+		min_ttl = HB_BFD_TTL;
+	if (hb_bfd_ttl(in->skb) < min_ttl)
+		return hb_bfd_refuse(path, HB_OBSTACLE_TTL,
+				     HB_A_STATS_RX_DROP_TTL);
+	if (path->hushed || READ_ONCE(peer->hn->asleep))
+		return HB_A_STATS_RX_DROP_ENDED;
+	return hb_bfd_authenticate(path, in);
+}
+
+/* BFD has no incarnations. But a peer that has restarted is not up, and has no
+ * reason to be down.
+ */
+static bool hb_bfd_had_lived(const struct hb_path *path,
+			     const struct hb_bfd_pdu *pdu)
+{
+	return pdu->mine == path->bfd.suspected &&
+	       (pdu->state == HB_BFD_STATE_UP ||
+		pdu->diag == HB_BFD_DIAGNOSTIC_EXPIRED ||
+		pdu->diag == HB_BFD_DIAGNOSTIC_NEIGHBOR_DOWN);
+}
+
+/* The first packet after a timeout */
+static void hb_bfd_step_return(struct hb_path *path, struct hb_effects *fx,
+			       const struct hb_bfd_arrival *in)
+{
+	struct hb_fact fact = {
+		.event = HB_FSM_RETURN, .now = in->now, .path = path,
+	};
+
+	hb_clues_blame(path, &fact.ev.blame);
+	if (hb_bfd_had_lived(path, &in->pdu))
+		hb_step(path->peer, fx, &fact);
+	path->bfd.suspected = 0;
+}
+
+static void hb_bfd_step_up(struct hb_path *path, struct hb_effects *fx, u64 now)
+{
+	const struct hb_fact fact = {
+		.event = HB_FSM_SESSION, .now = now, .path = path,
+	};
+
+	/* A new session alone does not show that a verdict was wrong. */
+	path->peer->returned = true;
+	hb_step(path->peer, fx, &fact);
+	hb_verdict_watch(path, now);
+}
+
+/* The peer has ended the session, or says AdminDown for the first time. */
+static void hb_bfd_step_down(struct hb_path *path, struct hb_effects *fx,
+			     const struct hb_bfd_arrival *in)
+{
+	bool admin = in->pdu.state == HB_BFD_STATE_ADMIN_DOWN;
+	struct hb_fact fact = {
+		.event = admin ? HB_FSM_GOODBYE : HB_FSM_EXPIRED,
+		.reason = admin ? HB_REASON_ADMIN : HB_REASON_REMOTE_DOWN,
+		.now = in->now,
+		.path = path,
+		.ev.diagnostic = 1 + hb_bfd_diagnostic(in->pdu.diag),
+	};
+
+	hb_path_end(path, in->now);
+	if (!hb_peer_is_heard(path->peer))
+		hb_maintenance_excuse(path->peer, &fact);
+	hb_step_lost(path->peer, fx, &fact);
+}
+
+/* What a packet means for the peer, unless the session simply stays up */
+static noinline void hb_bfd_step(struct hb_path *path, struct hb_effects *fx,
+				 const struct hb_bfd_arrival *in, bool was_up,
+				 u8 remote_was)
+{
+	if (path->peer->state == HB_STATE_ADMIN_DOWN)
+		return;
+	if (path->bfd.suspected)
+		hb_bfd_step_return(path, fx, in);
+	if (hb_bfd_session_is_up(&path->bfd.session))
+		hb_bfd_step_up(path, fx, in->now);
+	else if (was_up || (in->pdu.state == HB_BFD_STATE_ADMIN_DOWN &&
+			    remote_was != HB_BFD_STATE_ADMIN_DOWN))
+		hb_bfd_step_down(path, fx, in);
+}
+
+static void hb_bfd_live(struct hb_path *path, struct hb_effects *fx,
+			const struct hb_bfd_arrival *in)
+{
+	/* A heartbeat only changes the state of a peer that is held. */
+	if (unlikely(path->peer->state == HB_STATE_DOWN))
+		hb_step(path->peer, fx, &(struct hb_fact) {
+			.event = HB_FSM_BEAT, .now = in->now, .path = path,
+		});
+	hb_life_take(path, fx, in->now);
+	hb_drain_note(&path->drain, in->skb);
+	/* A peer that is up hears this node, so the neighbour needs no probe. */
+	path->reached = true;
+}
+
+/* Returns whether the detection time has changed. */
+static bool hb_bfd_learn(struct hb_path *path)
+{
+	const struct hb_bfd_session *s = &path->bfd.session;
+	u32 interval_us = hb_bfd_session_rx_us(s);
+
+	if (path->remote.interval_us == interval_us &&
+	    path->remote.multiplier == s->remote.multiplier)
+		return false;
+	path->remote.interval_us = interval_us;
+	path->remote.multiplier = s->remote.multiplier;
+	return true;
+}
+
+/* A Poll gets its Final at once, and so does the peer get a change. */
+static noinline void hb_bfd_answer(struct hb_path *path, struct hb_effects *fx,
+				   const struct hb_bfd_arrival *in, bool changed)
+{
+	struct hb_bfd_path *bfd = &path->bfd;
+	bool final = in->pdu.flags & HB_BFD_F_POLL &&
+		     bfd->session.state != HB_BFD_STATE_ADMIN_DOWN;
+	u64 interval_ns = (u64)hb_bfd_session_tx_us(&bfd->session) *
+			  NSEC_PER_USEC;
+
+	if (final || changed)
+		hb_bfd_say(path, fx, final, in->now);
+	if (fx->path) {
+		path->stats.tx++;
+		hb_stats_add(path->hn->counters, HB_A_STATS_TX_ANSWERS);
+	}
+	/* Each new plan is a new draw, and the earliest of many is too early. */
+	if (bfd->next_ns && (changed || interval_ns != path->tx_interval_ns))
+		hb_bfd_plan(path, in->now);
+}
+
+static void hb_bfd_hear(struct hb_path *path, struct hb_effects *fx,
+			const struct hb_bfd_arrival *in)
+{
+	struct hb_bfd_session *s = &path->bfd.session;
+	bool was_up = hb_bfd_session_is_up(s), changed, sooner;
+	u32 rx_was = s->remote.rx_us;
+	u8 remote_was;
+
+	trace_hb_rx(path->peer_id, 0, in->pdu.mine, in->pdu.yours);
+	changed = !was_up && hb_bfd_age(path, in->now);
+	remote_was = s->remote.state;
+	changed |= hb_bfd_session_hear(s, &in->pdu);
+	path->bfd.heard_ns = in->now;
+	path->rx_ifindex = hb_rx_device(in->skb);
+	/* The step comes first: it reports by what was known before. */
+	if (likely(was_up && hb_bfd_session_is_up(s)))
+		hb_hist_add(&path->stats.gap, in->now - path->rx_ns);
+	else
+		hb_bfd_step(path, fx, in, was_up, remote_was);
+	sooner = hb_bfd_learn(path);
+	if (likely(hb_bfd_session_is_up(s))) {
+		hb_bfd_live(path, fx, in);
+	} else {
+		path->stats.rx++;
+		hb_stats_add(path->hn->counters, HB_A_STATS_RX_ASKS);
+	}
+	if (unlikely(changed || rx_was != in->pdu.rx_us ||
+		     in->pdu.flags & (HB_BFD_F_POLL | HB_BFD_F_FINAL)))
+		hb_bfd_answer(path, fx, in, changed);
+	if (unlikely(sooner))
+		hb_verdict_schedule(path, in->now);
+}
+
+/* The session of a packet without our discriminator */
+static noinline struct hb_path *
+hb_bfd_guess(struct hb_net *hn, const struct sk_buff *skb, u8 listener)
+{
+	u8 other = listener == HB_LISTENER_BFD ? HB_LISTENER_BFD_MULTIHOP :
+						 HB_LISTENER_BFD;
+	struct hb_path *path = hb_bfd_find_sender(hn, skb, listener);
+
+	if (!path && listener == HB_LISTENER_BFD)
+		path = hb_bfd_find_link(hn, skb);
+	/* The caller refuses this one, and tells the operator why. */
+	return path ?: hb_bfd_find_sender(hn, skb, other);
+}
+
+static int hb_bfd_deliver(struct hb_net *hn, struct hb_bfd_arrival *in,
+			  u8 listener)
+{
+	struct hb_effects fx __uninitialized;
+	struct hb_path *path;
+	int drop;
+
+	path = in->pdu.yours ? hb_bfd_find(hn, in->pdu.yours) :
+			       hb_bfd_guess(hn, in->skb, listener);
+	if (!path)
+		return in->pdu.yours ? HB_A_STATS_RX_DROP_ECHO :
+				       HB_A_STATS_RX_DROP_PEER;
+	hb_effects_init(&fx);
+	spin_lock(&path->peer->lock);
+	in->now = ktime_get_ns();
+	drop = path->protocol->listener == listener ? hb_bfd_admit(path, in) :
+	       hb_bfd_refuse(path, HB_OBSTACLE_HOPS,
+			     HB_A_STATS_RX_DROP_ADDRESS);
+	if (drop)
+		path->stats.dropped++;
+	else
+		hb_bfd_hear(path, &fx, in);
+	spin_unlock(&path->peer->lock);
+	hb_step_apply(path->peer, &fx);
+	return drop;
+}
+
+static int hb_bfd_read(struct hb_net *hn, struct sk_buff *skb, u8 listener)
+{
+	unsigned int most = sizeof(struct udphdr) +
+			    sizeof(struct hb_bfd_packet);
+	struct hb_bfd_arrival in __uninitialized;
+	int drop;
+
+	if (skb->len < sizeof(struct udphdr) ||
+	    !pskb_may_pull(skb, min(skb->len, most)))
+		return HB_A_STATS_RX_DROP_SIZE;
+	in.skb = skb;
+	in.packet = (void *)(skb->data + sizeof(struct udphdr));
+	drop = hb_bfd_decode(in.packet, skb->len - sizeof(struct udphdr),
+			     &in.pdu);
+	return drop ?: hb_bfd_deliver(hn, &in, listener);
+}
+
+int hb_bfd_receive(struct sock *sk, struct sk_buff *skb)
+{
+	struct hb_net *hn = rcu_dereference_sk_user_data(sk);
+	u8 listener = inet_sk(sk)->inet_num == HB_BFD_PORT ?
+		      HB_LISTENER_BFD : HB_LISTENER_BFD_MULTIHOP;
+	int drop = hn ? hb_bfd_read(hn, skb, listener) : 0;
+
+	if (drop)
+		hb_stats_add(hn->counters, drop);
+	if (hn && !drop)
+		napi_consume_skb(skb, 1);
+	else
+		kfree_skb(skb);
+	return 0;
+}
