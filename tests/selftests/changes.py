@@ -236,6 +236,9 @@ def pair_is_up(a, b):
     b.do("peer-new", {"name": "a", "path": [{"addr4": "10.0.0.1"}], "auth": "none",
                       "interval-us": 1000, "multiplier": 255})
     wait_for("up", lambda: settled(a, PEER))
+    # Silences in a row can make b lose its neighbour. ARP would then hold a heartbeat back, and
+    # a would rightly be patient with this queue.
+    b.ip("neigh change 10.0.0.1 dev eth0 nud permanent")
 
 
 def every_setting_has_a_test(_a, _b):
