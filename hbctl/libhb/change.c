@@ -52,6 +52,7 @@ void hb_change_free(struct hb_change *change)
 		return;
 	while ((step = change->steps)) {
 		change->steps = step->next;
+		explicit_bzero(step, sizeof(*step));
 		free(step);
 	}
 	free(change->groups);

@@ -38,6 +38,11 @@ struct hb_peer_config {
 		union hb_address address, local;
 		char device[HB_IFNAME_MAX + 1];
 	} paths[HB_PATHS_MAX];
+	struct hb_name_config {
+		char text[HB_NAME_MAX + 1];
+		bool set;
+	} owner, service;
+	struct hb_bfd_keys bfd_keys;
 };
 
 struct hb_group_config {

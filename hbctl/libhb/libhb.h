@@ -273,6 +273,52 @@ int hb_change_set_groups(struct hb_change *change,
 void hb_change_set_force(struct hb_change *change, bool force);
 int hb_commit(struct hb_conn *conn, const struct hb_change *change);
 
+/* BFD, and the owner of a peer */
+const char *hb_peer_protocol(const struct hb_peer *peer);
+enum hb_protocol hb_peer_protocol_id(const struct hb_peer *peer);
+const char *hb_peer_owner(const struct hb_peer *peer);
+bool hb_peer_enabled(const struct hb_peer *peer);
+uint64_t hb_peer_tx_interval_us(const struct hb_peer *peer);
+uint64_t hb_peer_rx_interval_us(const struct hb_peer *peer);
+bool hb_peer_multihop(const struct hb_peer *peer);
+unsigned int hb_peer_min_ttl(const struct hb_peer *peer);
+bool hb_peer_passive(const struct hb_peer *peer);
+bool hb_peer_c_bit(const struct hb_peer *peer);
+const char *hb_peer_service(const struct hb_peer *peer);
+bool hb_peer_withdraw(const struct hb_peer *peer);
+enum hb_bfd_auth hb_peer_bfd_auth_id(const struct hb_peer *peer);
+int hb_path_bfd_state_id(const struct hb_path *path);
+int hb_path_diagnostic_id(const struct hb_path *path);
+uint32_t hb_path_discriminator(const struct hb_path *path);
+uint64_t hb_path_tx_interval_us(const struct hb_path *path);
+int hb_path_remote_bfd_state_id(const struct hb_path *path);
+int hb_path_remote_diagnostic_id(const struct hb_path *path);
+uint32_t hb_path_remote_discriminator(const struct hb_path *path);
+uint64_t hb_path_remote_interval_us(const struct hb_path *path);
+uint64_t hb_path_remote_rx_interval_us(const struct hb_path *path);
+uint64_t hb_path_remote_echo_us(const struct hb_path *path);
+unsigned int hb_path_remote_multiplier(const struct hb_path *path);
+bool hb_path_remote_demand(const struct hb_path *path);
+bool hb_path_remote_c_bit(const struct hb_path *path);
+int hb_event_remote_diagnostic_id(const struct hb_event *event);
+void hb_peer_config_set_protocol(struct hb_peer_config *config,
+				 enum hb_protocol protocol);
+int hb_peer_config_set_owner(struct hb_peer_config *config, const char *owner);
+void hb_peer_config_set_rx_interval(struct hb_peer_config *config,
+				    uint64_t interval_us);
+void hb_peer_config_set_multihop(struct hb_peer_config *config, bool multihop);
+void hb_peer_config_set_min_ttl(struct hb_peer_config *config,
+				unsigned int ttl);
+void hb_peer_config_set_passive(struct hb_peer_config *config, bool passive);
+void hb_peer_config_set_c_bit(struct hb_peer_config *config, bool c_bit);
+int hb_peer_config_set_service(struct hb_peer_config *config,
+			       const char *service);
+void hb_peer_config_set_withdraw(struct hb_peer_config *config, bool withdraw);
+void hb_peer_config_set_bfd_auth(struct hb_peer_config *config,
+				 enum hb_bfd_auth auth);
+int hb_peer_config_add_bfd_key(struct hb_peer_config *config, unsigned int id,
+			       const void *secret, size_t size);
+
 #ifdef __cplusplus
 }
 #endif

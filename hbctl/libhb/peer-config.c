@@ -19,6 +19,8 @@ struct hb_peer_config *hb_peer_config_new(const char *name)
 
 void hb_peer_config_free(struct hb_peer_config *config)
 {
+	if (config)
+		explicit_bzero(&config->bfd_keys, sizeof(config->bfd_keys));
 	free(config);
 }
 
@@ -87,6 +89,96 @@ void hb_peer_config_set_enabled(struct hb_peer_config *config, bool enabled)
 	hb_values_set(&config->values, HB_A_PEER_ENABLED, enabled);
 }
 
+/* "" removes the name. */
+static int name_set(struct hb_name_config *to, const char *name)
+{
+	int err = *name ? hb_name_copy(to->text, sizeof(to->text), name) : 0;
+
+	if (!*name)
+		*to->text = 0;
+	to->set |= !err;
+	return err;
+}
+
+void hb_peer_config_set_protocol(struct hb_peer_config *config,
+				 enum hb_protocol protocol)
+{
+	hb_values_set(&config->values, HB_A_PEER_PROTOCOL, protocol);
+}
+
+int hb_peer_config_set_owner(struct hb_peer_config *config, const char *owner)
+{
+	return name_set(&config->owner, owner);
+}
+
+void hb_peer_config_set_rx_interval(struct hb_peer_config *config,
+				    uint64_t interval_us)
+{
+	hb_values_set(&config->values, HB_A_PEER_RX_INTERVAL_US, interval_us);
+}
+
+void hb_peer_config_set_multihop(struct hb_peer_config *config, bool multihop)
+{
+	hb_values_set(&config->values, HB_A_PEER_MULTIHOP, multihop);
+}
+
+void hb_peer_config_set_min_ttl(struct hb_peer_config *config,
+				unsigned int ttl)
+{
+	hb_values_set(&config->values, HB_A_PEER_MIN_TTL, ttl);
+}
+
+void hb_peer_config_set_passive(struct hb_peer_config *config, bool passive)
+{
+	hb_values_set(&config->values, HB_A_PEER_PASSIVE, passive);
+}
+
+void hb_peer_config_set_c_bit(struct hb_peer_config *config, bool c_bit)
+{
+	hb_values_set(&config->values, HB_A_PEER_C_BIT, c_bit);
+}
+
+int hb_peer_config_set_service(struct hb_peer_config *config,
+			       const char *service)
+{
+	return name_set(&config->service, service);
+}
+
+void hb_peer_config_set_withdraw(struct hb_peer_config *config, bool withdraw)
+{
+	hb_values_set(&config->values, HB_A_PEER_WITHDRAW, withdraw);
+}
+
+void hb_peer_config_set_bfd_auth(struct hb_peer_config *config,
+				 enum hb_bfd_auth auth)
+{
+	hb_values_set(&config->values, HB_A_PEER_BFD_AUTH, auth);
+}
+
+int hb_peer_config_add_bfd_key(struct hb_peer_config *config, unsigned int id,
+			       const void *secret, size_t size)
+{
+	struct hb_bfd_keys *keys = &config->bfd_keys;
+
+	if (id > UINT8_MAX || !size || size > HB_BFD_SECRET_MAX)
+		return -EINVAL;
+	if (keys->n == HB_BFD_KEYS_MAX)
+		return -E2BIG;
+	keys->v[keys->n] = (struct hb_bfd_key){ id, size };
+	memcpy(keys->v[keys->n++].secret, secret, size);
+	hb_values_set(&config->values, HB_A_PEER_BFD_KEY_SEND, keys->v->id);
+	return 0;
+}
+
+void hb_put_bfd_key(struct hb_conn *conn, unsigned int attr,
+		    const struct hb_bfd_key *key)
+{
+	hb_nest_begin(conn, attr);
+	hb_put_uint(conn, HB_A_BFD_KEY_ID, key->id);
+	hb_put_data(conn, HB_A_BFD_KEY_SECRET, key->secret, key->len);
+	hb_nest_end(conn);
+}
+
 static void address_put(struct hb_conn *conn, unsigned int attr4,
 			unsigned int attr6, const union hb_address *address)
 {
@@ -123,5 +215,11 @@ void hb_peer_config_put(struct hb_conn *conn,
 	hb_put_str(conn, HB_A_PEER_NAME, config->name);
 	for (unsigned int i = 0; i < config->n_paths; i++)
 		path_put(conn, &config->paths[i]);
+	if (config->owner.set)
+		hb_put_str(conn, HB_A_PEER_OWNER, config->owner.text);
+	if (config->service.set)
+		hb_put_str(conn, HB_A_PEER_SERVICE, config->service.text);
+	for (unsigned int i = 0; i < config->bfd_keys.n; i++)
+		hb_put_bfd_key(conn, HB_A_PEER_BFD_KEY, &config->bfd_keys.v[i]);
 	hb_values_put(conn, &config->values);
 }

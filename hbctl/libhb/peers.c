@@ -121,7 +121,7 @@ uint64_t hb_peer_maintenance_us(const struct hb_peer *peer)
 /* The slower side of a pair wins. */
 uint64_t hb_peer_interval_us(const struct hb_peer *peer)
 {
-	__u64 us = hb_uint(rec_of(peer), HB_A_PEER_INTERVAL_US), remote;
+	__u64 us = hb_peer_rx_interval_us(peer), remote;
 	const struct hb_rec *path = NULL;
 
 	while ((path = hb_nested(rec_of(peer), HB_A_PEER_PATH, path))) {

@@ -238,6 +238,18 @@ void hb_put_flag(struct hb_conn *conn, unsigned int attr);
 void hb_put_keys(struct hb_conn *conn, unsigned int attr, const void *keys,
 		 size_t n);
 
+/* The keys of a BFD peer */
+struct hb_bfd_keys {
+	struct hb_bfd_key {
+		__u8 id, len;
+		__u8 secret[HB_BFD_SECRET_MAX];
+	} v[HB_BFD_KEYS_MAX];
+	unsigned int n;
+};
+
+void hb_put_bfd_key(struct hb_conn *conn, unsigned int attr,
+		    const struct hb_bfd_key *key);
+
 /* The attributes between these calls belong to an object, such as a path. */
 void hb_nest_begin(struct hb_conn *conn, unsigned int attr);
 void hb_nest_end(struct hb_conn *conn);

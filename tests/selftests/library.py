@@ -16,7 +16,7 @@ import sys
 
 import groups
 from groups import FENCE, numbers, set_group
-from nodes import HELPERS, LIVE, Node, Skip, check, index_of, run, wait_for
+from nodes import HELPERS, LIVE, Node, Skip, check, index_of, plug, run, wait_for
 
 USR = f"{HELPERS}/libhb/usr"
 FOREVER = 2 ** 64 - 1
@@ -31,7 +31,7 @@ def c_type(text):
     if "*" in text:
         return ctypes.c_char_p if re.match(r"const char \*", text) else ctypes.c_void_p
     return {"void": None, "bool": ctypes.c_bool, "uint64_t": ctypes.c_uint64,
-            "size_t": ctypes.c_size_t}.get(text.split()[0], ctypes.c_int)
+            "uint32_t": ctypes.c_uint32, "size_t": ctypes.c_size_t}.get(text.split()[0], ctypes.c_int)
 
 
 class Library:
@@ -438,6 +438,66 @@ def test_the_example_fails_over(fleet):
             check("the fence", hb.group_fence_acts(group_agrees(other)), True)
     assert "takeover" in check_events(list(events(conn)), other.events(first))
     check("release", hb.release_lease(connect(holder), "db"), 0)
+
+
+def test_bfd(_fleet):
+    """Two new nodes speak BFD. y knows only the key with which x signs."""
+    a, b = Node("x"), Node("y")
+    with contextlib.closing(a), contextlib.closing(b):
+        plug(a, b)
+        for number, node, ids in (1, a, (7, 9)), (2, b, (7,)):
+            with change(connect(node)) as new, peer(hb.change_add_peer, new, "r") as config:
+                hb.change_set_node(new, node.name, 0)
+                hb.peer_config_set_protocol(config, hb.PROTOCOL_BFD)
+                hb.peer_config_add_path(config, address(f"10.0.0.{3 - number}"), None, None)
+                hb.peer_config_set_timing(config, 100000 * number, 40 + number)
+                hb.peer_config_set_rx_interval(config, 150000 + number)
+                hb.peer_config_set_multihop(config, True)
+                hb.peer_config_set_min_ttl(config, 200)
+                hb.peer_config_set_passive(config, node is b)
+                hb.peer_config_set_c_bit(config, node is a)
+                hb.peer_config_set_bfd_auth(config, hb.BFD_AUTH_KEYED_SHA1)
+                check("too long", (hb.peer_config_add_bfd_key(config, 1, b"x" * 21, 21),
+                                   hb.peer_config_add_bfd_key(config, 256, b"x", 1),
+                                   hb.peer_config_set_owner(config, "x" * 64)), (-errno.EINVAL,) * 3)
+                hb.peer_config_set_owner(config, "me")
+                for one in ids:
+                    check("a key", hb.peer_config_add_bfd_key(config, one, b"s\0%d" % one, 3), 0)
+        wait_for("the intervals", lambda: all(
+            node.path("r").get("remote-bfd-state") == "up" and not node.path("r")["polling"]
+            for node in (a, b)))
+        for node in a, b:
+            conn = connect(node)
+            copy = agrees(lambda c=conn: get(hb.get_peer, c, "r"), lambda n=node: n.peer("r"), {
+                hb.peer_protocol: "protocol", hb.peer_protocol_id: "protocol protocol",
+                hb.peer_owner: "owner", hb.peer_enabled: "enabled", hb.peer_c_bit: "c-bit",
+                hb.peer_tx_interval_us: "interval-us", hb.peer_rx_interval_us: "rx-interval-us",
+                hb.peer_multihop: "multihop", hb.peer_min_ttl: "min-ttl",
+                hb.peer_passive: "passive", hb.peer_bfd_auth_id: "bfd-auth bfd-auth"})
+            agrees(lambda c=copy: hb.peer_next_path(c, None), lambda n=node: n.path("r"), {
+                hb.path_bfd_state_id: "bfd-state bfd-state", hb.path_discriminator: "session",
+                hb.path_diagnostic_id: "diagnostic bfd-diagnostic",
+                hb.path_tx_interval_us: "tx-interval-us",
+                hb.path_remote_bfd_state_id: "remote-bfd-state bfd-state",
+                hb.path_remote_diagnostic_id: "remote-diagnostic bfd-diagnostic",
+                hb.path_remote_discriminator: "remote-session",
+                hb.path_remote_interval_us: "remote-interval-us",
+                hb.path_remote_rx_interval_us: "remote-rx-interval-us",
+                hb.path_remote_echo_us: "remote-echo-us", hb.path_remote_c_bit: "remote-c-bit",
+                hb.path_remote_multiplier: "remote-multiplier",
+                hb.path_remote_demand: "remote-demand"})
+        check("the interval of x at y", hb.peer_interval_us(copy), 150002)
+        hb.subscribe(conn, FOREVER)
+        for service, withdraw in ("dns", True), ("", False):
+            with change(connect(a)) as new, peer(hb.change_set_peer, new, "r") as config:
+                hb.peer_config_set_service(config, service)
+                hb.peer_config_set_withdraw(config, withdraw)
+            copy = get(hb.get_peer, connect(a), "r")
+            check("withdrawn", (hb.peer_service(copy), hb.peer_withdraw(copy), hb.peer_owner(copy)),
+                  (service, withdraw, "me"))
+            wait_for("the news", lambda w=withdraw: (b.peer("r")["state"] == "down") == w)
+        check("diagnostics", [hb.event_remote_diagnostic_id(event) for event in events(conn)
+                              if hb.event_state(event)], [hb.BFD_DIAGNOSTIC_PATH_DOWN, -1])
 
 
 def test_reconnect(fleet):
