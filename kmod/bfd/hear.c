@@ -60,6 +60,8 @@ static int hb_bfd_authenticate(struct hb_path *path,
 	struct hb_bfd_path *bfd = &path->bfd;
 	enum hb_bfd_proof proof;
 
+	if (!path->peer->cfg.bfd.keys && !(in->pdu.flags & HB_BFD_F_AUTH))
+		return 0;
 	/* A peer that has restarted counts from another number. */
 	if (bfd->seqs.rx_known &&
 	    in->now - bfd->heard_ns >= 2 * hb_detect_fixed_ns(path))
@@ -157,9 +159,9 @@ static void hb_bfd_step_down(struct hb_path *path, struct hb_effects *fx,
 }
 
 /* What a packet means for the peer, unless the session simply stays up */
-static noinline void hb_bfd_step(struct hb_path *path, struct hb_effects *fx,
-				 const struct hb_bfd_arrival *in, bool was_up,
-				 u8 remote_was)
+static void hb_bfd_step(struct hb_path *path, struct hb_effects *fx,
+			const struct hb_bfd_arrival *in, bool was_up,
+			u8 remote_was)
 {
 	if (path->peer->state == HB_STATE_ADMIN_DOWN)
 		return;
@@ -172,8 +174,9 @@ static noinline void hb_bfd_step(struct hb_path *path, struct hb_effects *fx,
 		hb_bfd_step_down(path, fx, in);
 }
 
-static void hb_bfd_live(struct hb_path *path, struct hb_effects *fx,
-			const struct hb_bfd_arrival *in)
+static __always_inline void hb_bfd_live(struct hb_path *path,
+					struct hb_effects *fx,
+					const struct hb_bfd_arrival *in)
 {
 	/* A heartbeat only changes the state of a peer that is held. */
 	if (unlikely(path->peer->state == HB_STATE_DOWN))
@@ -201,7 +204,7 @@ static bool hb_bfd_learn(struct hb_path *path)
 }
 
 /* A Poll gets its Final at once, and so does the peer get a change. */
-static noinline void hb_bfd_answer(struct hb_path *path, struct hb_effects *fx,
+static void hb_bfd_answer(struct hb_path *path, struct hb_effects *fx,
 				   const struct hb_bfd_arrival *in, bool changed)
 {
 	struct hb_bfd_path *bfd = &path->bfd;
@@ -221,37 +224,48 @@ static noinline void hb_bfd_answer(struct hb_path *path, struct hb_effects *fx,
 		hb_bfd_plan(path, in->now);
 }
 
-static void hb_bfd_hear(struct hb_path *path, struct hb_effects *fx,
-			const struct hb_bfd_arrival *in)
+static noinline void hb_bfd_hear_news(struct hb_path *path,
+				      struct hb_effects *fx,
+				      const struct hb_bfd_arrival *in)
 {
 	struct hb_bfd_session *s = &path->bfd.session;
 	bool was_up = hb_bfd_session_is_up(s), changed, sooner;
-	u32 rx_was = s->remote.rx_us;
 	u8 remote_was;
 
-	trace_hb_rx(path->peer_id, 0, in->pdu.mine, in->pdu.yours);
-	changed = !was_up && hb_bfd_age(path, in->now);
+	changed = hb_bfd_age(path, in->now);
 	remote_was = s->remote.state;
 	changed |= hb_bfd_session_hear(s, &in->pdu);
 	path->bfd.heard_ns = in->now;
-	path->rx_ifindex = hb_rx_device(in->skb);
 	/* The step comes first: it reports by what was known before. */
-	if (likely(was_up && hb_bfd_session_is_up(s)))
+	if (was_up && hb_bfd_session_is_up(s))
 		hb_hist_add(&path->stats.gap, in->now - path->rx_ns);
 	else
 		hb_bfd_step(path, fx, in, was_up, remote_was);
 	sooner = hb_bfd_learn(path);
-	if (likely(hb_bfd_session_is_up(s))) {
+	if (hb_bfd_session_is_up(s)) {
 		hb_bfd_live(path, fx, in);
 	} else {
 		path->stats.rx++;
 		hb_stats_add(path->hn->counters, HB_A_STATS_RX_ASKS);
 	}
-	if (unlikely(changed || rx_was != in->pdu.rx_us ||
-		     in->pdu.flags & (HB_BFD_F_POLL | HB_BFD_F_FINAL)))
-		hb_bfd_answer(path, fx, in, changed);
-	if (unlikely(sooner))
+	hb_bfd_answer(path, fx, in, changed);
+	if (sooner)
 		hb_verdict_schedule(path, in->now);
+}
+
+/* Nearly all packets repeat the one before, and are only a sign of life. */
+static void hb_bfd_hear(struct hb_path *path, struct hb_effects *fx,
+			const struct hb_bfd_arrival *in)
+{
+	trace_hb_rx(path->peer_id, 0, in->pdu.mine, in->pdu.yours);
+	path->rx_ifindex = hb_rx_device(in->skb);
+	if (unlikely(!hb_bfd_session_repeats(&path->bfd.session, &in->pdu))) {
+		hb_bfd_hear_news(path, fx, in);
+		return;
+	}
+	path->bfd.heard_ns = in->now;
+	hb_hist_add(&path->stats.gap, in->now - path->rx_ns);
+	hb_bfd_live(path, fx, in);
 }
 
 /* The session of a packet without our discriminator */

@@ -77,6 +77,7 @@ struct hb_runner {
  * struct hb_timers - the timers of a CPU
  * @lock: protects all that follows, and which timers are in @queue
  * @queue: the timers, ordered by deadline
+ * @newest: the timer that was put into @queue last, while it is there
  * @resting: shares that rest or have waiting timers, one bit each
  * @share: the shares
  * @grace_ns: how late the owner may be. The shortest grace of all timers since
@@ -92,6 +93,7 @@ struct hb_runner {
 struct hb_timers {
 	raw_spinlock_t lock;	/* protects all that follows */
 	struct timerqueue_head queue;
+	struct timerqueue_node *newest;
 	u64 resting;
 	struct hb_share *share;
 	u64 grace_ns;
@@ -262,12 +264,42 @@ static u64 hb_runner_late_ns(const struct hb_runner *runner, ktime_t now)
 	return max(now - atomic64_read(&runner->at), 0);
 }
 
+/* As timerqueue_add(). A timer of a batch goes right behind the one before it,
+ * which saves the search.
+ */
+static bool hb_timers_add(struct hb_timers *timers, struct timerqueue_node *new)
+{
+	struct timerqueue_node *before = timers->newest;
+	struct rb_node *parent, **link;
+
+	timers->newest = new;
+	if (!before || before->expires != new->expires)
+		return timerqueue_add(&timers->queue, new);
+	parent = &before->node;
+	for (link = &parent->rb_right; *link; link = &parent->rb_left)
+		parent = *link;
+	rb_link_node(&new->node, parent, link);
+	rb_insert_color(&new->node, &timers->queue.rb_root.rb_root);
+	return false;
+}
+
+/* @queue is that of @timers, or of one of its shares. */
+static void hb_timers_del(struct hb_timers *timers,
+			  struct timerqueue_head *queue,
+			  struct timerqueue_node *node)
+{
+	if (timers->newest == node)
+		timers->newest = NULL;
+	timerqueue_del(queue, node);
+}
+
 /* The first timer, no longer in the queue */
-static struct hb_timer *hb_timers_pop(struct timerqueue_head *queue)
+static struct hb_timer *hb_timers_pop(struct hb_timers *timers,
+				      struct timerqueue_head *queue)
 {
 	struct timerqueue_node *first = timerqueue_getnext(queue);
 
-	timerqueue_del(queue, first);
+	hb_timers_del(timers, queue, first);
 	return container_of(first, struct hb_timer, node);
 }
 
@@ -306,7 +338,7 @@ static noinline struct hb_timer *hb_timers_sort(struct hb_timers *timers,
 	if (first && first->expires <= now) {
 		timer = container_of(first, struct hb_timer, node);
 		if (hb_timer_must_wait(timers, timer)) {
-			timerqueue_del(&timers->queue, first);
+			hb_timers_del(timers, &timers->queue, first);
 			timer->waits = true;
 			timerqueue_add(&timers->share[timer->share].waiting,
 				       first);
@@ -314,7 +346,7 @@ static noinline struct hb_timer *hb_timers_sort(struct hb_timers *timers,
 		}
 		if (!timer->sends ||
 		    !hb_timers_is_turn(timers, share, first, now))
-			return hb_timers_pop(&timers->queue);
+			return hb_timers_pop(timers, &timers->queue);
 	}
 	if (hb_share_settle(share, now))
 		return NULL;
@@ -322,7 +354,7 @@ static noinline struct hb_timer *hb_timers_sort(struct hb_timers *timers,
 		timers->resting &= ~BIT_ULL(share - timers->share);
 		return NULL;
 	}
-	timer = hb_timers_pop(&share->waiting);
+	timer = hb_timers_pop(timers, &share->waiting);
 	timer->waits = false;
 	return timer;
 }
@@ -370,39 +402,44 @@ bool hb_timer_is_behind(int cpu, u64 since)
 	return behind || READ_ONCE(per_cpu(hb_timer_calling, cpu));
 }
 
-/* Takes one step, and lets interrupts in. */
-static __always_inline void hb_timers_step(struct hb_timers *timers,
-					   ktime_t due, ktime_t now, bool first)
+/* Takes one step, and lets interrupts in. @start is the present time if the
+ * clock has just been read, or 0. Returns the same for the next step.
+ */
+static __always_inline ktime_t hb_timers_step(struct hb_timers *timers,
+					      ktime_t due, ktime_t now,
+					      ktime_t start)
 	__must_hold(&timers->lock)
 {
 	struct hb_timer *timer = unlikely(timers->resting) ?
 				 hb_timers_sort(timers, now) :
-				 hb_timers_pop(&timers->queue);
-	ktime_t start;
+				 hb_timers_pop(timers, &timers->queue);
+	ktime_t end;
 	u8 id;
 
 	if (unlikely(!timer)) {
 		raw_spin_unlock_irq(&timers->lock);
 		raw_spin_lock_irq(&timers->lock);
-		return;
+		return 0;
 	}
 	id = timer->share;
 	atomic_inc(&timer->running);
 	raw_spin_unlock_irq(&timers->lock);
-	start = first ? now : ktime_get();
+	start = start ?: ktime_get();
 	hb_timer_call(timer, due, start);
 	raw_spin_lock_irq(&timers->lock);
-	if (READ_ONCE(hb_shares_compete) &&
-	    hb_share_charge(&timers->share[id], id, start, ktime_get()))
+	if (!READ_ONCE(hb_shares_compete))
+		return 0;
+	end = ktime_get();
+	if (hb_share_charge(&timers->share[id], id, start, end))
 		timers->resting |= BIT_ULL(id);
+	return end;
 }
 
 /* Softirq */
 static void hb_runner_run(struct hb_runner *runner)
 {
 	struct hb_timers *timers = runner->timers;
-	bool first = true;
-	ktime_t now, due;
+	ktime_t now, due, start;
 
 	/* Another CPU may stand still while it holds this lock. */
 	raw_spin_lock_irq(&timers->lock);
@@ -416,11 +453,8 @@ static void hb_runner_run(struct hb_runner *runner)
 		hb_timers_wake_watcher(timers, smp_processor_id(), U64_MAX);
 	runner->running = true;
 	this_cpu_write(hb_timer_calling, true);
-	while (due <= now) {
-		hb_timers_step(timers, due, now, first);
-		first = false;
-		due = hb_runner_next(runner);
-	}
+	for (start = now; due <= now; due = hb_runner_next(runner))
+		start = hb_timers_step(timers, due, now, start);
 	this_cpu_write(hb_timer_calling, false);
 	runner->running = false;
 	hb_runner_set_alarm(runner);
@@ -475,8 +509,9 @@ static bool hb_timers_remove(struct hb_timers *timers, struct hb_timer *timer)
 {
 	if (RB_EMPTY_NODE(&timer->node.node))
 		return false;
-	timerqueue_del(timer->waits ? &timers->share[timer->share].waiting :
-				      &timers->queue, &timer->node);
+	hb_timers_del(timers, timer->waits ?
+		      &timers->share[timer->share].waiting : &timers->queue,
+		      &timer->node);
 	timer->waits = false;
 	return true;
 }
@@ -519,7 +554,7 @@ void hb_timer_arm(struct hb_timer *timer, u64 at_ns)
 	hb_timers_remove(timers, timer);
 	timer->cpu = cpu;
 	timer->node.expires = ns_to_ktime(at_ns);
-	if (timerqueue_add(&timers->queue, &timer->node))
+	if (hb_timers_add(timers, &timer->node))
 		hb_timers_wake_owner(timers, cpu);
 	if (num_online_cpus() > 1 &&
 	    (timer->grace_ns < timers->grace_ns ||

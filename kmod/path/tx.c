@@ -88,12 +88,15 @@ void hb_tx_push(struct sk_buff *skb, const struct hb_way *way)
 	uh->source = way->sport;
 	uh->dest = way->to.port;
 	uh->len = htons(skb->len);
-	uh->check = 0;
+	skb->ip_summed = CHECKSUM_PARTIAL;
+	skb->csum_start = skb->transport_header;
+	skb->csum_offset = offsetof(struct udphdr, check);
 	if (way->to.family == AF_INET) {
-		udp_set_csum(false, skb, way->saddr4, way->to.v4, skb->len);
+		uh->check = ~udp_v4_check(skb->len, way->saddr4, way->to.v4, 0);
 		hb_tx_push_ip4(skb, way);
 	} else if (IS_ENABLED(CONFIG_IPV6)) {
-		udp6_set_csum(false, skb, &way->saddr6, &way->to.v6, skb->len);
+		uh->check = ~udp_v6_check(skb->len, &way->saddr6, &way->to.v6,
+					  0);
 		hb_tx_push_ip6(skb, way);
 	}
 	skb_reset_network_header(skb);

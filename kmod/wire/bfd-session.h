@@ -126,6 +126,23 @@ static inline bool hb_bfd_session_is_up(const struct hb_bfd_session *s)
 	return s->state == HB_BFD_STATE_UP;
 }
 
+/* Is the session up, and would hb_bfd_session_hear() change nothing? Nor does
+ * the packet ask for a Final.
+ */
+static inline bool hb_bfd_session_repeats(const struct hb_bfd_session *s,
+					  const struct hb_bfd_pdu *pdu)
+{
+	const struct hb_bfd_pdu *last = &s->remote;
+
+	return hb_bfd_session_is_up(s) &&
+	       !(pdu->flags & (HB_BFD_F_POLL | HB_BFD_F_FINAL)) &&
+	       pdu->state == last->state && pdu->diag == last->diag &&
+	       pdu->flags == last->flags &&
+	       pdu->multiplier == last->multiplier && pdu->mine == last->mine &&
+	       pdu->tx_us == last->tx_us && pdu->rx_us == last->rx_us &&
+	       pdu->echo_us == last->echo_us;
+}
+
 /* A passive side waits until it knows the peer. */
 static inline bool hb_bfd_session_may_send(const struct hb_bfd_session *s)
 {
