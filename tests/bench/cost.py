@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # cost.py [NAME or NAME=PEERS...]: the CPU time of a beat, in instructions. NAME is a
-# detector with one pair of nodes. NAME=PEERS is a node of hb or BIRD with many peers. With
-# hb-paths=PEERS, each peer has two paths.
+# detector with one pair of nodes. NAME=PEERS is a node with many peers, of a kind in
+# many.py or sessions.py. With hb-paths=PEERS, each peer has two paths.
 #
 # Runs in a virtual machine with virtual time (--icount): an instruction takes 2 ns, and an
 # idle CPU takes nothing. Both nodes are in this machine, so a beat is paid for by its sender
@@ -20,6 +20,7 @@ import cluster
 import detectors
 import many
 import nodes
+import sessions
 import tap
 
 NS_PER_INSTRUCTION = 2      # see tests/guest/qemu/boot.sh
@@ -78,7 +79,7 @@ class Cost:
             pairs.close()
 
     def of_many(self, name, peers):
-        node = many.KINDS[name](peers)
+        node = (many.KINDS | sessions.KINDS)[name](peers)
         try:
             memory = node.add_peers()
             return {"detector": name, "peers": peers, "bytes_per_peer": memory,

@@ -59,6 +59,24 @@ def start_bird(node, interval_ms, multiplier, neighbours, priority=0):
                            "-s", "/run/bird.ctl"), priority=priority)
 
 
+def start_frr(node, interval_ms, multiplier, neighbours, priority=0, launcher=()):
+    """As start_bird(). bfdd learns the interfaces from zebra."""
+    peers = "".join(f"""
+ peer {other} {f"local-address {own} " if own != node.addr else ""}interface eth0
+  detect-multiplier {multiplier}
+  receive-interval {int(interval_ms)}
+  transmit-interval {int(interval_ms)}
+  no shutdown
+ exit""" for own, other in neighbours)
+    # the initramfs has no owners
+    shutil.chown(node.root + "/run/frr", 100, 100)
+    node.write("/etc/frr/zebra.conf", "")
+    node.write("/etc/frr/bfdd.conf", f"debug bfd peer\nlog stdout debugging\nbfd{peers}\nexit\n")
+    node.spawn(node.chroot("/usr/lib/frr/zebra"), log=False, priority=priority)
+    nodes.until("zebra's socket", 60, os.path.exists, node.root + "/run/frr/zserv.api")
+    node.spawn(launcher + node.chroot("/usr/lib/frr/bfdd"), priority=priority)
+
+
 def start_keepalived(node, conf):
     """The configuration contains the priority."""
     node.write("/etc/keepalived.conf", conf)
@@ -139,7 +157,7 @@ class Hb(Detector):
     up = r'"event":"(state".*"to|snapshot".*?"state)":"up"'
     down = r'"event":"state".*"to":"(down|left)"'
     is_beat = staticmethod(udp_port(7694))
-    auth = "node-key"
+    kind = ("auth", "node-key")
 
     def stamp(self, line):
         return json.loads(line).get("realtime_ns")
@@ -150,7 +168,7 @@ class Hb(Detector):
                    priority=self.priority)
         nodes.run("hbctl", "-n", node.name, "peer", "add", other.name, "addr", other.addr,
                   "interval", f"{int(self.interval_ms * 1000)}us",
-                  "multiplier", str(self.multiplier), "auth", self.auth)
+                  "multiplier", str(self.multiplier), *self.kind)
 
 
 class HbFast(Hb):
@@ -166,7 +184,15 @@ class HbOpen(Hb):
     """Without authentication, as the rivals are."""
 
     name = "hb-open"
-    auth = "none"
+    kind = ("auth", "none")
+
+
+class HbBfd(Hb):
+    """Speaks BFD, without authentication."""
+
+    name = "hb-bfd"
+    is_beat = staticmethod(udp_port(3784))
+    kind = ("protocol", "bfd")
 
 
 class Service(Hb):
@@ -216,27 +242,8 @@ class Frr(Detector):
     is_beat = staticmethod(udp_port(3784))
 
     def start(self, node, other):
-        """bfdd learns the interfaces from zebra."""
-        interval = int(self.interval_ms)
-        # the initramfs has no owners
-        shutil.chown(node.root + "/run/frr", 100, 100)
-        node.write("/etc/frr/zebra.conf", "")
-        node.write("/etc/frr/bfdd.conf", f"""
-debug bfd peer
-log stdout debugging
-bfd
- peer {other.addr} interface eth0
-  detect-multiplier {self.multiplier}
-  receive-interval {interval}
-  transmit-interval {interval}
-  no shutdown
- exit
-exit
-""")
-        node.spawn(node.chroot("/usr/lib/frr/zebra"), log=False, priority=self.priority)
-        nodes.until("zebra's socket", 60, os.path.exists,
-                    node.root + "/run/frr/zserv.api")
-        node.spawn(self.launcher + node.chroot("/usr/lib/frr/bfdd"), priority=self.priority)
+        start_frr(node, self.interval_ms, self.multiplier, [(node.addr, other.addr)],
+                  self.priority, self.launcher)
 
 
 class FrrNice(Frr):
@@ -427,5 +434,6 @@ class Tipc(Detector):
 
 
 ALL = {kind.name: kind for kind in
-       (Hb, HbFast, HbOpen, Bird, Frr, FrrNice, KeepalivedBfd, Vrrp, Tipc, Corosync, Serf)}
+       (Hb, HbFast, HbOpen, HbBfd, Bird, Frr, FrrNice, KeepalivedBfd, Vrrp, Tipc, Corosync,
+        Serf)}
 SERVICES = {kind.name: kind for kind in (Service, ServiceRealtime)}

@@ -121,13 +121,18 @@ def is_right(figure, deaths):
     return not figure["false"] and len(figure["deaths"]) == deaths
 
 
-def prepare(args):
-    """Nothing limits real-time tasks. The module that stops CPUs is loaded."""
+def unleash(seconds):
+    """Nothing limits real-time tasks that run for so long."""
     with open("/proc/sys/kernel/sched_rt_runtime_us", "w", encoding="utf-8") as out:
         out.write("-1\n")
     # Real-time hogs can hold up RCU for as long as they run. Only a longer stall is a fault.
     with open(RCU_PATIENCE, "w", encoding="utf-8") as out:
-        out.write(f"{min(args.seconds + 21, 300):.0f}\n")
+        out.write(f"{min(seconds + 21, 300):.0f}\n")
+
+
+def prepare(args):
+    """The module that stops CPUs is loaded, too."""
+    unleash(args.seconds)
     folder = os.path.dirname(os.environ["HB_KO"])
     nodes.run("insmod", folder.replace("/kmod", "/tests/selftests/modules") + "/hb_stall.ko")
     if args.advised:

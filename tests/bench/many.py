@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: GPL-2.0
 #
-# One node of hb or BIRD with many peers.
+# One node of hb with many peers.
 #
 # Two nodes of hb have at most one session, so each peer needs its own namespace and cable.
-# BIRD has a session for each pair of addresses, so two namespaces and one cable do.
+# sessions.py has the same for BFD.
 
 import json
 import os
@@ -179,36 +179,4 @@ class HbPaths(Hb):
         return {"false_deaths": false, **super().die()}
 
 
-class Bird:
-    """Two nodes with many pairs of addresses."""
-
-    def __init__(self, peers):
-        self.pair = nodes.pair("bird-many", 60)
-        self.watcher = self.pair[0]
-        self.addresses = [[f"10.60.{128 * end + i // 250 + 1}.{i % 250 + 1}"
-                           for i in range(peers)] for end in (0, 1)]
-
-    def up(self):
-        said = nodes.run(*self.watcher.chroot("/usr/sbin/birdc", "-s", "/run/bird.ctl",
-                                              "show", "bfd", "sessions"))
-        return len(re.findall(rb"^\d.* Up ", said, re.M)) == len(self.addresses[0])
-
-    def add_peers(self):
-        for end, node in enumerate(self.pair):
-            own, others = self.addresses[end], self.addresses[1 - end]
-            batch(node.name, [f"addr add {address}/16 dev eth0" for address in own] +
-                  [f"neigh replace {other} lladdr 02:00:00:00:00:0{2 - end} dev eth0 "
-                   "nud permanent" for other in others])
-            detectors.start_bird(node, INTERVAL_MS, 3, list(zip(own, others)))
-            nodes.until("BIRD", 60, os.path.exists, node.root + "/run/bird.ctl")
-        nodes.until("all peers of BIRD up", 300, self.up)
-
-    def die(self):
-        return {}
-
-    def close(self):
-        for node in self.pair:
-            node.close()
-
-
-KINDS = {"hb": Hb, "hb-paths": HbPaths, "bird": Bird}
+KINDS = {"hb": Hb, "hb-paths": HbPaths}

@@ -27,7 +27,7 @@ def until(what, seconds, condition, *args):
     end = time.monotonic() + seconds
     while not condition(*args):
         if time.monotonic() > end:
-            raise RuntimeError(f"{what}: not within {seconds} s")
+            raise TimeoutError(f"{what}: not within {seconds} s")
         time.sleep(0.05)
 
 

@@ -1,0 +1,188 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: GPL-2.0
+#
+# bfd.py WHAT: BFD of hb next to its rivals and to the released module. release.sh starts the
+# guest. Prints a JSON object for each figure.
+#
+#   bfd-cost      instructions and timer interrupts per packet, with 100 peers (virtual time)
+#   bfd-latency   from a deadline to the end of its report (virtual time)
+#   bfd-memory    bytes of a session (virtual time)
+#   bfd-capacity  the most sessions that do not flap at 50 ms x 3 (real time)
+#   bfd-hogs      flaps at 3.3 ms x 3, with endless loops at priority 99 on all CPUs (real time)
+
+import contextlib
+import json
+import os
+import pathlib
+import re
+import subprocess
+import sys
+import time
+
+import cost
+import detectors
+import ladder
+import many
+import nodes
+import release
+import sessions
+
+PEERS = 100
+# Batches of heartbeats merge during the first hundred intervals.
+MERGE_S = 10
+CAPACITY_MS = 50
+CAPACITY_S = 10
+# A speaker that needs longer for its handshakes has too many sessions.
+HANDSHAKES_S = 30
+# Each search begins with the first number, and takes steps of a factor of about 1.4.
+STEPS = {"bird": (25, 35, 50, 70, 100, 140, 200, 280, 400),
+         "frr": (8, 12, 18, 25, 35, 50, 70, 100, 140, 200),
+         "hb-bfd": (700, 1000, 1400, 2000, 2800, 4000, 5600, 8000)}
+HOGS_MS = 3.3
+HOGS_SESSIONS = 10
+TRACING = pathlib.Path(many.TRACING)
+
+
+def timer_interrupts():
+    counts = re.search(r"LOC:([ \d]+)", pathlib.Path("/proc/interrupts").read_text())[1]
+    return sum(map(int, counts.split()))
+
+
+def cost_of(measure, name, seconds=cost.MANY_S):
+    with contextlib.closing((many.KINDS | sessions.KINDS)[name](PEERS)) as network:
+        network.add_peers()
+        time.sleep(MERGE_S * name.startswith("hb"))
+        before = timer_interrupts()
+        figure = measure.of(network.watcher, seconds)
+        interrupts = (timer_interrupts() - before) / seconds / figure["beats_per_s"]
+    return {"detector": name, "peers": PEERS, "interrupts": round(interrupts, 3), **figure}
+
+
+def bfd_cost():
+    measure = cost.Cost(60)
+    for module in release.modules():
+        release.tell(module, **cost_of(measure, "hb"))
+        if module == "release":
+            continue
+        for name in "hb-bfd", "hb-bfd-sha1":
+            release.tell(module, **cost_of(measure, name))
+        release.tell(module, **measure.of_pair("tipc"))
+        release.tell(module, **cost_of(measure, "bird", 3))
+
+
+def ages_ns(judge):
+    """Of the judge's verdicts. The trace also has the events of the other node."""
+    events = json.loads(nodes.run("hbctl", "-n", judge.name, "-j", "events"))
+    verdicts = {event["seq"]: event["monotonic_ns"] for event in events
+                if event.get("reason") == "timeout" and event.get("to") == "down"}
+    for at, seq, age in re.findall(r"([\d.]+): hb_event_sent: seq=(\d+) .* age=(\d+)",
+                                   (TRACING / "trace").read_text()):
+        if abs(float(at) * 1e9 - verdicts.get(int(seq), 0)) < 1e6:
+            del verdicts[int(seq)]
+            yield int(age)
+
+
+def latency_of(kind):
+    """Two fifths of the packets to the judge get lost, so that its peer dies again and again."""
+    with contextlib.closing(kind(40, 10)) as pair:
+        judge, victim = pair.pair
+        (TRACING / "trace").write_text("")
+        # The monitors stay as listeners, but their output must not fill a pipe.
+        for node in pair.pair:
+            node.processes[0].kill()
+        judge.spawn(("hbctl", "-n", judge.name, "monitor"), log=False)
+        nodes.run("tc", "-n", victim.name, "qdisc", "add", "dev", "eth0", "root", "netem", "loss",
+                  "40%")
+        time.sleep(120 if kind is detectors.HbBfd else 30)
+        ages = sorted(ages_ns(judge))
+    return {"detector": kind.name, "deaths": len(ages), "median_ns": ages[len(ages) // 2]}
+
+
+def bfd_latency():
+    (TRACING / "trace_clock").write_text("mono")
+    for module in release.modules():
+        many.Hb.trace("type == 0 && to == 2", 1)
+        for kind in (detectors.Hb, detectors.HbBfd)[:1 + (module == "present")]:
+            release.tell(module, **latency_of(kind))
+        many.Hb.trace("0", 0)
+
+
+def private_bytes(network):
+    """The memory of the daemons that no file backs"""
+    texts = (pathlib.Path(f"/proc/{process.pid}/status").read_text()
+             for node in network.pair for process in node.processes)
+    return 1024 * sum(int(re.search(r"RssAnon:\s+(\d+)", text)[1]) for text in texts)
+
+
+def bytes_of(name, peers):
+    with contextlib.closing(sessions.KINDS[name](peers, 1000)) as network:
+        before = release.object_bytes()
+        network.add_peers()
+        return release.object_bytes() - before + private_bytes(network)
+
+
+def bfd_memory():
+    """The difference between two numbers of sessions leaves out what a node needs once."""
+    nodes.run("insmod", release.MODULES["present"])
+    for name, few, more in ("hb-bfd", 10, 1010), ("hb-bfd-sha1", 10, 1010), ("bird", 10, 60):
+        each = (bytes_of(name, more) - bytes_of(name, few)) // (2 * (more - few))
+        release.tell("present", detector=name, sessions=more, bytes_per_session=each)
+
+
+def holds(name, count):
+    """The rivals have the real-time priority that their manuals advise."""
+    network = sessions.KINDS[name](count, CAPACITY_MS, detectors.REALTIME)
+    with contextlib.closing(network):
+        try:
+            network.add_peers(HANDSHAKES_S)
+        except TimeoutError:
+            print(f"# {name}: {count} sessions do not come up", flush=True)
+            return False
+        time.sleep(1)
+        _, before = network.count()
+        time.sleep(CAPACITY_S)
+        up, downs = network.count()
+    print(f"# {name}: {count} sessions, {up} up, {downs - before} flaps", flush=True)
+    return up == count and downs == before
+
+
+def bfd_capacity(*wanted):
+    """NAME=COUNT begins the search of a speaker with this many sessions."""
+    nodes.run("insmod", release.MODULES["present"])
+    # Above the rivals, which would keep this program from ending them
+    os.sched_setscheduler(0, os.SCHED_FIFO, os.sched_param(detectors.REALTIME + 1))
+    first = dict(word.split("=") for word in wanted)
+    for name, steps in STEPS.items():
+        most = fails = None
+        for count in (step for step in steps if step >= int(first.get(name, 0))):
+            if not holds(name, count):
+                fails = count
+                break
+            most = count
+        release.tell("present", detector=name, sessions=most, fails=fails, seconds=CAPACITY_S)
+
+
+def bfd_hogs(seconds="60"):
+    """The loops end by themselves, because nothing else runs meanwhile."""
+    nodes.run("insmod", release.MODULES["present"])
+    ladder.unleash(int(seconds))
+    with contextlib.closing(sessions.Hb(HOGS_SESSIONS, HOGS_MS)) as network:
+        network.add_peers()
+        began, before = time.monotonic(), cost.packets(network.watcher)
+        loop = f"sleep 1; SECONDS=0; while ((SECONDS <= {seconds})); do :; done"
+        hog = ("chrt", "-f", "99", "bash", "-c", loop)
+        hogs = [subprocess.Popen(("taskset", "-c", str(cpu), *hog))
+                for cpu in range(os.cpu_count())]
+        if any(process.wait() for process in hogs):
+            sys.exit("a loop did not run")
+        rate = (cost.packets(network.watcher) - before) / (time.monotonic() - began)
+        up, flaps = network.count()
+    release.tell("present", detector="hb-bfd", sessions=HOGS_SESSIONS, up=up, flaps=flaps,
+                 interval_ms=HOGS_MS, seconds=int(seconds), beats_per_s=round(rate))
+
+
+PARTS = {"bfd-cost": bfd_cost, "bfd-latency": bfd_latency, "bfd-memory": bfd_memory,
+         "bfd-capacity": bfd_capacity, "bfd-hogs": bfd_hogs}
+
+if __name__ == "__main__":
+    PARTS[sys.argv[1]](*sys.argv[2:])
