@@ -13,7 +13,7 @@ struct hb_guess {
 	const char *word;
 	const char *best;
 	unsigned int distance;
-	char known[256];
+	char known[384];
 };
 
 void hb_guess_start(struct hb_guess *guess, const char *word);

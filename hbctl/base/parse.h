@@ -58,6 +58,13 @@ const char *hb_parse_key(const char *text, size_t len,
 
 void hb_parse_format_key(const unsigned char key[HB_KEY_LEN],
 			 char text[HB_KEY_TEXT_SIZE]);
+/* secret.c: the content of a file with a key of BFD, which has @n bytes */
+const char *hb_parse_secret(const char *text, size_t len,
+			    unsigned char secret[HB_BFD_SECRET_MAX],
+			    unsigned char *n);
+/* [ID:]FILE, after which @text points to FILE. The reason is a sentence. */
+const char *hb_parse_key_id(const char **text, unsigned char *id);
+
 unsigned int hb_parse_distance(const char *a, const char *b);
 
 #endif

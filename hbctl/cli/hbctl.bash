@@ -41,7 +41,7 @@ _hbctl_value()
 	-n | --netns)
 		_hbctl_reply "$(ip netns list 2>/dev/null | cut -d' ' -f1)"
 		;;
-	key-file)
+	key-file | bfd-key)
 		mapfile -t COMPREPLY < <(compgen -f -- "$cur")
 		;;
 	key-slot | key-send | key-clear)
@@ -49,6 +49,20 @@ _hbctl_value()
 		;;
 	auth)
 		_hbctl_reply "none node-key peer-key"
+		;;
+	protocol)
+		_hbctl_reply "native bfd"
+		;;
+	multihop | passive | c-bit | withdraw)
+		_hbctl_reply "yes no"
+		;;
+	bfd-auth)
+		_hbctl_reply "none simple keyed-md5 meticulous-md5 keyed-sha1 meticulous-sha1"
+		;;
+	service)
+		# as the first word, it is an object
+		[[ ${COMP_WORDS[*]} == *" peer "* ]] || return 1
+		_hbctl_reply "$(_hbctl_services)"
 		;;
 	profile)
 		_hbctl_reply "default lan-fast wan"
@@ -72,6 +86,7 @@ _hbctl_value()
 		mapfile -t COMPREPLY < <(compgen -u -- "$cur")
 		;;
 	name | addr | local | device-return | port | interval | multiplier | floor | ceiling | hold-up | return-within | for | within | unit | mistakes | since | \
+		owner | rx-interval | min-ttl | bfd-key-send | \
 		--since | --lines | --count | --duration | --rcvbuf | --exec | --timeout) ;;
 	*)
 		return 1
@@ -84,6 +99,8 @@ _hbctl_words()
 	local keys="key-file key-slot key-send"
 	local peer="addr dev local wait-dev port profile interval multiplier"
 	peer+=" detect floor ceiling hold-up return-within device-return auth $keys"
+	peer+=" owner protocol rx-interval multihop min-ttl passive c-bit service"
+	peer+=" withdraw bfd-auth bfd-key bfd-key-send"
 
 	case ${words[*]} in
 	"") _hbctl_reply "status apply config node peer path service group lease patroni members leave top monitor events wait check metrics stats tune doctor key help" ;;

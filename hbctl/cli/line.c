@@ -96,10 +96,25 @@ static void join(struct hb_line *line, int at, const char *syntax)
 	}
 }
 
+/* Routers write "multihop" without a value. But the word can be a value too. */
+static void affirm(struct hb_line *line, int at, const char *syntax)
+{
+	const char *word = line->v[at], *last = line->v[at - 1];
+	const char *value = value_syntax(syntax, word, strlen(word));
+	bool yes;
+
+	if (value && !strncmp(value, "yes|no", 6) &&
+	    !value_syntax(syntax, last, strlen(last)) &&
+	    (at + 1 == line->n || hb_parse_bool(line->v[at + 1], &yes)))
+		hb_line_insert(line, at + 1, "yes", 3);
+}
+
 void hb_line_tidy(struct hb_line *line, int from, const char *syntax)
 {
 	for (int at = from; at < line->n; at++) {
 		split(line, at, syntax);
 		join(line, at, syntax);
+		if (at > from)
+			affirm(line, at, syntax);
 	}
 }

@@ -20,7 +20,12 @@
 			"[ceiling DUR] [hold-up DUR] "		       \
 			"[return-within DUR] [device-return DUR] "	       \
 			"[auth none|node-key|peer-key] [key-file FILE|-] "     \
-			"[key-slot 1|2] [key-send 1|2]"
+			"[key-slot 1|2] [key-send 1|2] [owner NAME] " BFD_WORDS
+#define BFD_WORDS \
+	"[protocol native|bfd] [rx-interval DUR] [multihop yes|no] "	       \
+	"[min-ttl N] [passive yes|no] [c-bit yes|no] [service SERVICE] "       \
+	"[withdraw yes|no] [bfd-auth none|simple|keyed-md5|meticulous-md5|"    \
+	"keyed-sha1|meticulous-sha1] [bfd-key [ID:]FILE]... [bfd-key-send ID]"
 
 #define SHOWS		(HB_OPT_DETAILS | HB_OPT_STATS)
 /* With --json, a command prints JSON itself, or it has one of these. */
@@ -71,7 +76,8 @@ static const struct hb_cmd {
 	  SHOWS, 0, 3 },
 	{ "peer", "add", hb_peer_add,
 	  "NAME addr ADDR[%DEV]... " PEER_WORDS " [disabled]",
-	  "monitor a node, on up to 8 paths", SILENT, 1, ANY, { NO_PEER } },
+	  "monitor a node or a router, on up to 8 paths", SILENT, 1, ANY,
+	  { NO_PEER } },
 	{ "peer", "set", hb_peer_set,
 	  "NAME [addr ADDR[%DEV]]... " PEER_WORDS " [key-clear 1|2] [--force]",
 	  "change a peer", HB_OPT_FORCE | SILENT, 1, ANY, { NO_PEER } },

@@ -21,6 +21,8 @@ static const struct hb_field path_columns[] = {
 	{ HB_A_PATH_LATENESS, "LATE" },
 	{ HB_A_PATH_SOURCE4, "SOURCE", HB_FIELD_OR_NEXT },
 	{ HB_A_PATH_OUT_IFINDEX, "DEVICE" },
+	{ HB_A_PATH_BFD_STATE, "BFD", HB_FIELD_RARE },
+	{ HB_A_PATH_REMOTE_BFD_STATE, "REMOTE", HB_FIELD_RARE },
 	{ HB_A_PATH_REASON, "", HB_FIELD_NOTE },
 	{ }
 };

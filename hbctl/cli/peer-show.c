@@ -16,6 +16,9 @@ static const struct hb_field peer_columns[] = {
 	{ HB_A_PEER_DOWNS, "DOWNS" },
 	{ HB_A_PEER_MISTAKES, "MISTAKES" },
 	{ HB_A_PEER_PATH, "ADDRESS" },
+	{ HB_A_PEER_PROTOCOL, "PROTOCOL", HB_FIELD_RARE },
+	{ HB_A_PEER_SERVICE, "SERVICE", HB_FIELD_RARE },
+	{ HB_A_PEER_OWNER, "OWNER", HB_FIELD_RARE },
 	{ HB_A_PEER_REASON, "", HB_FIELD_NOTE },
 	{ }
 };

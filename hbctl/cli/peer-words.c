@@ -55,8 +55,27 @@ static int read_dev(const struct hb_param *param, char *text, void *field)
 
 static int read_key(const struct hb_param *param, char *text, void *field)
 {
-	(void)param;
-	return hb_key_read(NULL, text, field);
+	struct hb_words *words = field;
+
+	if (words->peer.tuning.protocol.val == HB_PROTOCOL_BFD)
+		return hb_fail(HB_EXIT_USAGE,
+			       "%s is for hb's own protocol; a BFD peer has bfd-auth TYPE and bfd-key ID:FILE",
+			       param->name);
+	return hb_key_read(NULL, text, words->key);
+}
+
+static int read_bfd_key(const struct hb_param *param, char *text, void *field)
+{
+	struct hb_bfd_keys *keys = field;
+	const char *path = text, *why;
+
+	if (keys->n == HB_BFD_KEYS_MAX)
+		return hb_fail(HB_EXIT_USAGE, "a peer can have at most %u keys",
+			       HB_BFD_KEYS_MAX);
+	why = hb_parse_key_id(&path, &keys->v[keys->n].id);
+	if (why)
+		return hb_fail(HB_EXIT_USAGE, "%s: %s", param->name, why);
+	return hb_bfd_key_read(NULL, path, &keys->v[keys->n++]);
 }
 
 static const struct hb_attr profile = { .names = &hb_profiles };
@@ -81,7 +100,11 @@ static const struct {
 	{ PATH_CMDS, { "dev", read_dev, FIELD(dev) } },
 	{ PATH_CMDS, { "local", read_local, FIELD(peer), HB_PARAM_REPEATS } },
 	{ PATH_CMDS, { "wait-dev", NULL, FIELD(wait_dev) } },
-	{ KEY_CMDS, { "key-file", read_key, FIELD(key) } },
+	{ KEY_CMDS, { "key-file", read_key } },
+	{ PEER_CMDS,
+	  { "bfd-key", read_bfd_key, FIELD(peer.bfd_keys), HB_PARAM_REPEATS } },
+	{ PEER_CMDS, { "service", hb_param_text, FIELD(peer.service) } },
+	{ PEER_CMDS, { "owner", hb_param_text, FIELD(owner) } },
 };
 
 static int words_read(struct hb_words *words, enum hb_words_of cmd, int argc,
@@ -153,8 +176,13 @@ static int paths_check(const struct hb_words *words)
 
 static int keys_check(struct hb_words *words, enum hb_words_of cmd)
 {
+	struct hb_value *send = &words->peer.tuning.bfd_key_send;
+	const struct hb_bfd_keys *bfd = &words->peer.bfd_keys;
 	struct hb_value *auth = &words->peer.tuning.auth;
 
+	/* The first key signs, as in the cluster file. */
+	if (bfd->n && !send->set)
+		*send = (struct hb_value){ bfd->v->id, true };
 	if (words->key_slot.set && !words->has_key)
 		return hb_fail(HB_EXIT_USAGE, "key-slot needs a key-file");
 	if (!words->has_key || cmd == HB_WORDS_NODE_SET)
@@ -265,5 +293,7 @@ void hb_words_put_node(const struct hb_words *words, struct hb_conn *conn)
 void hb_words_put_peer(const struct hb_words *words, struct hb_conn *conn)
 {
 	hb_spec_put_peer(conn, &words->peer, true);
+	if (words->owner)
+		hb_put_str(conn, HB_A_PEER_OWNER, words->owner);
 	put_keys(words, conn, HB_A_PEER_KEY, HB_A_PEER_KEY_SEND);
 }

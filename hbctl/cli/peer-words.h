@@ -17,6 +17,7 @@ struct hb_words {
 	struct hb_peer_spec peer;
 	struct hb_value profile;
 	const char *name;
+	const char *owner;
 	char dev[IF_NAMESIZE];
 	bool wait_dev;
 	struct hb_value key_slot;

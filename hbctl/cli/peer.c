@@ -2,36 +2,84 @@
 /* Change peers: add, set, enable, disable, del. */
 #include <string.h>
 
+#include "base/text.h"
 #include "cli/cmd.h"
 #include "cli/peer-words.h"
 
-static int peer_send(struct hb *hb, enum hb_words_of cmd, const char *verb,
-		     int argc, char **argv)
+/* The kernel would take any name, and keep the session down for good. */
+static int service_check(struct hb *hb, const char *verb, const char *name)
+{
+	int code = hb_read(hb, HB_SERVICES, verb, NULL);
+
+	if (code || hb_service_find(&hb->services,
+				    hb_str(hb->node.v[0], HB_A_NODE_NAME),
+				    name))
+		return code;
+	return hb_fail(HB_EXIT_NOSUCH,
+		       "this node has no service '%s'; see 'hbctl service', or add it with 'hbctl service add'",
+		       HB_TEXT(name));
+}
+
+/* The kernel takes no peer before the node has a name. No router ever learns
+ * this name, so the host name will do.
+ */
+static void nameless_begin(struct hb_conn *conn)
+{
+	char name[HB_NAME_MAX + 1];
+
+	hb_host_name(name);
+	hb_request(conn, HB_CMD_CHANGE);
+	hb_nest_begin(conn, HB_A_CHANGE_NODE);
+	hb_put_str(conn, HB_A_NODE_NAME, name);
+	hb_nest_end(conn);
+	hb_nest_begin(conn, HB_A_CHANGE_PEER_NEW);
+}
+
+static int words_send(struct hb *hb, struct hb_words *words, bool add,
+		      const char *name)
+{
+	bool router = add && words->peer.tuning.protocol.val == HB_PROTOCOL_BFD;
+	const char *service = words->peer.service ?: "";
+	const char *verb = add ? "peer add" : "peer set";
+	int code = router || *service ? hb_read(hb, HB_NODE, verb, NULL) : 0;
+	bool nameless;
+
+	if (!code && *service)
+		code = service_check(hb, verb, service);
+	if (code)
+		return code;
+	nameless = router && !hb->node.v[0]->tb[HB_A_NODE_NAME];
+	hb_words_fit(words, hb->conn);
+	if (nameless)
+		nameless_begin(hb->conn);
+	else
+		hb_request(hb->conn, add ? HB_CMD_PEER_NEW : HB_CMD_PEER_SET);
+	hb_put_str(hb->conn, HB_A_PEER_NAME, name);
+	hb_words_put_peer(words, hb->conn);
+	hb_put_force(hb);
+	if (nameless)
+		hb_nest_end(hb->conn);
+	return hb_ask(hb, NULL, verb, name);
+}
+
+static int peer_send(struct hb *hb, enum hb_words_of cmd, int argc, char **argv)
 {
 	struct hb_words words = { };
-	int code = hb_words_parse(&words, cmd, argc - 1, argv + 1);
+	int code = hb_words_parse(&words, cmd, argc - 1, argv + 1) ?:
+		   words_send(hb, &words, cmd == HB_WORDS_PEER_ADD, argv[0]);
 
-	if (!code) {
-		hb_words_fit(&words, hb->conn);
-		hb_request(hb->conn, cmd == HB_WORDS_PEER_ADD ?
-			   HB_CMD_PEER_NEW : HB_CMD_PEER_SET);
-		hb_put_str(hb->conn, HB_A_PEER_NAME, argv[0]);
-		hb_words_put_peer(&words, hb->conn);
-		hb_put_force(hb);
-		code = hb_ask(hb, NULL, verb, argv[0]);
-	}
 	explicit_bzero(&words, sizeof(words));
 	return code;
 }
 
 int hb_peer_add(struct hb *hb, int argc, char **argv)
 {
-	return peer_send(hb, HB_WORDS_PEER_ADD, "peer add", argc, argv);
+	return peer_send(hb, HB_WORDS_PEER_ADD, argc, argv);
 }
 
 int hb_peer_set(struct hb *hb, int argc, char **argv)
 {
-	return peer_send(hb, HB_WORDS_PEER_SET, "peer set", argc, argv);
+	return peer_send(hb, HB_WORDS_PEER_SET, argc, argv);
 }
 
 /* Begin a request for the peer @name, or for all peers. */

@@ -95,6 +95,8 @@ struct hb_tuning hb_pair_tuning(const struct hb_cluster *cluster,
  * the file does not tell.
  */
 const struct hb_node_section *hb_cluster_self(const struct hb_cluster *cluster);
+/* The name of a node that has only routers, and that nobody has named */
+void hb_host_name(char name[HB_NAME_MAX + 1]);
 /* The only node that a host name stands for, or NULL. If the name is not
  * exactly the node's, the node must have the address @addr.
  */

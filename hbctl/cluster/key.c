@@ -84,6 +84,24 @@ static int open_fail(const struct hb_place *at, const char *path)
 			  strerror(ENOENT), hint);
 }
 
+/* A password looks like the name of a file, so the error may not repeat it. */
+static int bfd_open_fail(const struct hb_place *at, const char *path)
+{
+	if (errno != ENOENT || strchr(path, '/'))
+		return hb_file_fail(at, path);
+	return hb_fail_at(at, HB_EXIT_USAGE,
+			  "the key has no such file; name a file that contains the secret, and not the secret");
+}
+
+int hb_bfd_key_check(const struct hb_place *at, const char *path)
+{
+	struct stat st;
+
+	if (stat(path, &st))
+		return errno == EACCES ? 0 : bfd_open_fail(at, path);
+	return mode_check(at, st.st_mode, path);
+}
+
 int hb_key_check(const struct hb_place *at, const char *path)
 {
 	struct stat st;
@@ -112,15 +130,24 @@ static ssize_t read_all(int fd, char *buf, size_t size)
 	return len;
 }
 
+/* Where the content of a file goes; one of these is NULL. */
+struct target {
+	unsigned char *native;
+	struct hb_bfd_key *bfd;
+};
+
 static int key_read_fd(const struct hb_place *at, int fd, const char *path,
-		       unsigned char *key)
+		       struct target key)
 {
 	char text[HB_KEY_FILE_MAX + 1];
 	ssize_t len = read_all(fd, text, sizeof(text));
 	const char *why = NULL;
 
-	if (len >= 0)
-		why = hb_parse_key(text, len, key);
+	if (len >= 0 && key.bfd)
+		why = hb_parse_secret(text, len, key.bfd->secret,
+				      &key.bfd->len);
+	else if (len >= 0)
+		why = hb_parse_key(text, len, key.native);
 	explicit_bzero(text, sizeof(text));
 	if (len < 0)
 		return hb_file_fail(at, path);
@@ -130,7 +157,7 @@ static int key_read_fd(const struct hb_place *at, int fd, const char *path,
 /* A pipe has a mode as well, and so has a file that was removed, but no name by
  * which others could open it.
  */
-static int key_read_stdin(const struct hb_place *at, unsigned char *key)
+static int key_read_stdin(const struct hb_place *at, struct target key)
 {
 	const char *name = "standard input";
 	struct stat st;
@@ -144,8 +171,8 @@ static int key_read_stdin(const struct hb_place *at, unsigned char *key)
 /* Read a key from a file or, for "-", from standard input. Returns an exit
  * code, and says what was wrong.
  */
-int hb_key_read(const struct hb_place *at, const char *path,
-		unsigned char key[HB_KEY_LEN])
+static int key_read(const struct hb_place *at, const char *path,
+		    struct target key)
 {
 	int fd, code;
 
@@ -155,12 +182,24 @@ int hb_key_read(const struct hb_place *at, const char *path,
 		return HB_EXIT_USAGE;
 	fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY);
 	if (fd < 0)
-		return open_fail(at, path);
+		return key.bfd ? bfd_open_fail(at, path) : open_fail(at, path);
 	code = key_check_mode(at, fd, path);
 	if (!code)
 		code = key_read_fd(at, fd, path, key);
 	close(fd);
 	return code;
+}
+
+int hb_key_read(const struct hb_place *at, const char *path,
+		unsigned char key[HB_KEY_LEN])
+{
+	return key_read(at, path, (struct target){ .native = key });
+}
+
+int hb_bfd_key_read(const struct hb_place *at, const char *path,
+		    struct hb_bfd_key *key)
+{
+	return key_read(at, path, (struct target){ .bfd = key });
 }
 
 /* The path that a relative one means beside the cluster file */

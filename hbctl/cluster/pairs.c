@@ -153,6 +153,8 @@ struct hb_tuning hb_pair_tuning(const struct hb_cluster *cluster,
 	struct hb_value *value;
 
 	hb_for_each_tunable(t) {
+		if (!(t->scope & HB_OF_NODE))
+			continue;
 		value = hb_tuned(&tuning, t);
 		*value = *hb_tuned(t->of_pair ? pair : its, t);
 		if (hb_tuned(common, t)->set || !hb_tunable_attr(t)->needs)

@@ -191,6 +191,14 @@ static void self_fail(const struct hb_cluster *cluster, const char *host,
 			   text);
 }
 
+void hb_host_name(char name[HB_NAME_MAX + 1])
+{
+	memset(name, 0, HB_NAME_MAX + 1);
+	gethostname(name, HB_NAME_MAX);
+	if (!*name || hb_name_refuse(name))
+		snprintf(name, HB_NAME_MAX + 1, "localhost");
+}
+
 /* An address proves more than a name, which copies of a machine share. */
 const struct hb_node_section *hb_cluster_self(const struct hb_cluster *cluster)
 {

@@ -113,7 +113,7 @@ static struct setting setting_get(size_t i)
 		return settings[i ? i - HB_TUNABLES : 0];
 	t = &hb_tunables[i - 1];
 	return (struct setting){
-		t->key, &hb_type_value,
+		t->scope & HB_OF_NODE ? t->key : NULL, &hb_type_value,
 		{ CLUSTER(defaults.tuning) + t->offset,
 		  NODE(own.tuning) + t->offset },
 		hb_tunable_attr(t),

@@ -9,22 +9,52 @@
 #define FIELD(name)	offsetof(struct hb_tuning, name)
 
 const struct hb_tunable hb_tunables[] = {
-	{ FIELD(interval), HB_A_PEER_INTERVAL_US, "interval", "Interval",
-	  HB_DEFAULT_INTERVAL_US, true },
-	{ FIELD(multiplier), HB_A_PEER_MULTIPLIER, "multiplier", "Multiplier",
-	  HB_DEFAULT_MULTIPLIER, true },
-	{ FIELD(detect), HB_A_PEER_DETECT, "detect", "Detect", 0, true },
-	{ FIELD(floor), HB_A_PEER_FLOOR_US, "floor", "Floor", 0, true },
-	{ FIELD(ceiling), HB_A_PEER_CEILING_US, "ceiling", "Ceiling", 0, true },
-	{ FIELD(hold_up), HB_A_PEER_HOLD_UP_US, "hold-up", "HoldUp" },
-	{ FIELD(return_within), HB_A_PEER_RETURN_WITHIN_US, "return-within",
-	  "ReturnWithin", HB_DEFAULT_RETURN_WITHIN_US },
-	{ FIELD(device_return), HB_A_PEER_DEVICE_RETURN_US, "device-return",
-	  "DeviceReturn", HB_DEFAULT_DEVICE_RETURN_US },
-	{ FIELD(auth), HB_A_PEER_AUTH, "auth", NULL, HB_AUTH_NODE_KEY },
+	{ FIELD(interval), HB_A_PEER_INTERVAL_US, HB_OF_BOTH, "interval",
+	  "Interval", HB_DEFAULT_INTERVAL_US, true },
+	{ FIELD(multiplier), HB_A_PEER_MULTIPLIER, HB_OF_BOTH, "multiplier",
+	  "Multiplier", HB_DEFAULT_MULTIPLIER, true },
+	{ FIELD(detect), HB_A_PEER_DETECT, HB_OF_NODE, "detect", "Detect", 0,
+	  true },
+	{ FIELD(floor), HB_A_PEER_FLOOR_US, HB_OF_NODE, "floor", "Floor", 0,
+	  true },
+	{ FIELD(ceiling), HB_A_PEER_CEILING_US, HB_OF_NODE, "ceiling",
+	  "Ceiling", 0, true },
+	{ FIELD(hold_up), HB_A_PEER_HOLD_UP_US, HB_OF_BOTH, "hold-up",
+	  "HoldUp" },
+	{ FIELD(return_within), HB_A_PEER_RETURN_WITHIN_US, HB_OF_NODE,
+	  "return-within", "ReturnWithin", HB_DEFAULT_RETURN_WITHIN_US },
+	{ FIELD(device_return), HB_A_PEER_DEVICE_RETURN_US, HB_OF_BOTH,
+	  "device-return", "DeviceReturn", HB_DEFAULT_DEVICE_RETURN_US },
+	{ FIELD(auth), HB_A_PEER_AUTH, HB_OF_NODE, "auth", NULL,
+	  HB_AUTH_NODE_KEY },
 	/* The file names only peers that it wants to be enabled. */
-	{ FIELD(enabled), HB_A_PEER_ENABLED, NULL, NULL, true },
+	{ FIELD(enabled), HB_A_PEER_ENABLED, HB_OF_BOTH, NULL, NULL, true },
+	{ FIELD(protocol), HB_A_PEER_PROTOCOL, HB_OF_ROUTER, "protocol", NULL,
+	  HB_PROTOCOL_BFD },
+	{ FIELD(rx_interval), HB_A_PEER_RX_INTERVAL_US, HB_OF_ROUTER,
+	  "rx-interval", "RxInterval" },
+	{ FIELD(multihop), HB_A_PEER_MULTIHOP, HB_OF_ROUTER, "multihop",
+	  "Multihop" },
+	{ FIELD(min_ttl), HB_A_PEER_MIN_TTL, HB_OF_ROUTER, "min-ttl",
+	  "MinTTL" },
+	{ FIELD(passive), HB_A_PEER_PASSIVE, HB_OF_ROUTER, "passive",
+	  "Passive" },
+	{ FIELD(c_bit), HB_A_PEER_C_BIT, HB_OF_ROUTER, "c-bit", "CBit", true },
+	/* hb-ring applies the file at any time, and must not end a drain. */
+	{ FIELD(withdraw), HB_A_PEER_WITHDRAW, 0, "withdraw" },
+	{ FIELD(bfd_auth), HB_A_PEER_BFD_AUTH, HB_OF_ROUTER, "bfd-auth",
+	  "Auth" },
+	/* In the file, the order of the keys says this. */
+	{ FIELD(bfd_key_send), HB_A_PEER_BFD_KEY_SEND, 0, "bfd-key-send" },
 };
+
+__u64 hb_router_fallback(const struct hb_tunable *t)
+{
+	if (t->attr == HB_A_PEER_INTERVAL_US)
+		return HB_BFD_DEFAULT_INTERVAL_US;
+	return t->attr == HB_A_PEER_MULTIPLIER ? HB_BFD_DEFAULT_MULTIPLIER :
+						 t->fallback;
+}
 
 static const struct {
 	unsigned int interval_us;
@@ -77,12 +107,19 @@ int hb_value_parse(const struct hb_place *at, const char *name,
 		   const struct hb_attr *attr, const char *text,
 		   struct hb_value *value)
 {
+	bool yes = false;
 	const char *why;
 
 	value->set = true;
 	if (attr->names)
 		return hb_enum_word_at(at, attr->names, text, &value->val);
-	why = attr->kind == HB_KIND_US ? time_parse(attr, text, &value->val) :
-					 hb_parse_uint(text, &value->val);
+	if (attr->kind == HB_KIND_US) {
+		why = time_parse(attr, text, &value->val);
+	} else if (attr->kind == HB_KIND_BOOL) {
+		why = hb_parse_bool(text, &yes);
+		value->val = yes;
+	} else {
+		why = hb_parse_uint(text, &value->val);
+	}
 	return why ? hb_value_fail_at(at, name, text, why) : 0;
 }

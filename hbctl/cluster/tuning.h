@@ -26,20 +26,38 @@ struct hb_tuning {
 	struct hb_value device_return;
 	struct hb_value auth;
 	struct hb_value enabled;
+	struct hb_value protocol;
+	struct hb_value rx_interval;
+	struct hb_value multihop;
+	struct hb_value min_ttl;
+	struct hb_value passive;
+	struct hb_value c_bit;
+	struct hb_value withdraw;
+	struct hb_value bfd_auth;
+	struct hb_value bfd_key_send;
+};
+
+/* Which sections of the cluster file decide a setting */
+enum hb_scope {
+	HB_OF_NODE = 0x1,
+	HB_OF_ROUTER = 0x2,
+	HB_OF_BOTH = HB_OF_NODE | HB_OF_ROUTER,
 };
 
 /**
  * struct hb_tunable - a field of struct hb_tuning
  * @offset: where it is
  * @attr: its attribute, HB_A_PEER_..., which has the type and the limits
+ * @scope: HB_OF_..., or 0 if the file leaves it alone
  * @word: its name in commands, or NULL
  * @key: its name in the cluster file, or NULL
- * @fallback: its value if the file has none
+ * @fallback: its value if the file has none, but see hb_router_fallback()
  * @of_pair: both nodes of a pair must have the same value
  */
 struct hb_tunable {
 	unsigned int offset;
 	unsigned int attr;
+	unsigned int scope;
 	const char *word;
 	const char *key;
 	__u64 fallback;
@@ -62,6 +80,9 @@ static inline const struct hb_attr *hb_tunable_attr(const struct hb_tunable *t)
 {
 	return &hb_operations[HB_CMD_PEER_SET].set->attrs[t->attr];
 }
+
+/* The value of a router if the file has none */
+__u64 hb_router_fallback(const struct hb_tunable *t);
 
 /* Read the value of the word or setting @name. Returns an exit code. */
 int hb_value_parse(const struct hb_place *at, const char *name,

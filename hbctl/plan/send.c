@@ -58,6 +58,10 @@ void hb_spec_put_peer(struct hb_conn *conn, const struct hb_peer_spec *peer,
 		if (hb_tuned(&peer->tuning, t)->set)
 			hb_put_uint(conn, t->attr,
 				    hb_tuned(&peer->tuning, t)->val);
+	if (peer->service)
+		hb_put_str(conn, HB_A_PEER_SERVICE, peer->service);
+	for (i = 0; i < peer->bfd_keys.n; i++)
+		hb_put_bfd_key(conn, HB_A_PEER_BFD_KEY, &peer->bfd_keys.v[i]);
 }
 
 /* A key of its own depends on the name of this node, so the kernel refuses a

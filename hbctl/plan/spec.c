@@ -166,7 +166,8 @@ static int peer_fit(struct hb_peer_spec *peer,
 	const struct hb_tunable *t;
 
 	hb_for_each_tunable(t)
-		if (hb_tunable_attr(t)->needs & now->features)
+		if (t->scope & HB_OF_NODE &&
+		    hb_tunable_attr(t)->needs & now->features)
 			hb_tuned(&peer->tuning, t)->set = true;
 	peer->by_name = now->features & HB_FEATURE_NETWORKS;
 	if (!peer->by_name)

@@ -16,6 +16,8 @@
  * @pair: the section that gives it keys of its own, or NULL
  * @keys: those keys; the first one signs
  * @n_keys: 0 unless they have been read
+ * @service: for which a BFD session stands, "" for none, or NULL to keep it
+ * @bfd_keys: of a BFD peer, if they have been read
  */
 struct hb_peer_spec {
 	const struct hb_node_section *node;
@@ -27,6 +29,8 @@ struct hb_peer_spec {
 	struct hb_pair_section *pair;
 	unsigned char keys[HB_KEY_SLOTS][HB_KEY_LEN];
 	unsigned int n_keys;
+	const char *service;
+	struct hb_bfd_keys bfd_keys;
 };
 
 /* @user: the number of the section's User, or 0 */

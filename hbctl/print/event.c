@@ -14,6 +14,7 @@ static const struct hb_field event_line[] = {
 	{ HB_A_EVENT_FROM, "" },
 	{ HB_A_EVENT_TO, "->" },
 	{ HB_A_EVENT_REASON, "reason" },
+	{ HB_A_EVENT_REMOTE_DIAGNOSTIC, "diagnostic" },
 	{ HB_A_EVENT_SERVICE, "" },
 	{ HB_A_EVENT_SERVICE_FROM, "" },
 	{ HB_A_EVENT_SERVICE_TO, "->" },
@@ -52,6 +53,7 @@ static const struct hb_field event_brief[] = {
 	{ HB_A_EVENT_PEER, "" },
 	{ HB_A_EVENT_ADDR4, "" },
 	{ HB_A_EVENT_REASON, "" },
+	{ HB_A_EVENT_REMOTE_DIAGNOSTIC, "" },
 	{ HB_A_EVENT_SERVICE, "" },
 	{ HB_A_EVENT_SERVICE_TO, "" },
 	{ HB_A_EVENT_SERVICE_REASON, "" },
@@ -123,7 +125,7 @@ static void event_strip(struct hb_rec *event)
 		HB_A_EVENT_DURATION_NS, HB_A_EVENT_BLAME,
 		HB_A_EVENT_LATE_PEER_NS, HB_A_EVENT_LATE_NETWORK_NS,
 		HB_A_EVENT_LATE_LOCAL_NS, HB_A_EVENT_HEARD_BY,
-		HB_A_EVENT_DRY_RUN,
+		HB_A_EVENT_DRY_RUN, HB_A_EVENT_REMOTE_DIAGNOSTIC,
 	};
 	static const unsigned int evidence[] = {
 		HB_A_EVENT_SILENCE_NS, HB_A_EVENT_DETECT_NS,

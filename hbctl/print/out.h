@@ -46,6 +46,7 @@ struct hb_field {
 #define HB_FIELD_PARENT	0x4	/* attribute of the record that contains this */
 #define HB_FIELD_PATH	0x8	/* attribute of the peer's first working path */
 #define HB_FIELD_OR_NEXT 0x10	/* if it is absent, the next attribute: IPv6 */
+#define HB_FIELD_RARE	0x20	/* no column if it is 0 or absent in all rows */
 
 void hb_out_array(struct hb_out *out, const char *key);
 void hb_out_array_end(struct hb_out *out);

@@ -12,6 +12,7 @@ struct table {
 	unsigned int width[COLUMNS];
 	unsigned int pad;	/* blanks owed before the next cell */
 	bool measure;
+	__u64 omitted;		/* a bit for each field */
 };
 
 /* Columns, not bytes, as far as every character is one column wide. */
@@ -65,8 +66,8 @@ static void table_row(struct table *t, const struct hb_rec *rec,
 	const char *color = NULL;
 	unsigned int col = 0;
 
-	for (; field->attr && col < COLUMNS; field++) {
-		if (!field->label)
+	for (__u64 bit = 1; field->attr && col < COLUMNS; field++, bit <<= 1) {
+		if (!field->label || t->omitted & bit)
 			continue;
 		if (!head &&
 		    !hb_text_field(rec, field, text, sizeof(text), &color) &&
@@ -88,6 +89,16 @@ static void table_pass(struct table *t, const struct hb_list *list,
 		table_row(t, list->v[i], fields, false);
 }
 
+static bool is_used(const struct hb_list *list, unsigned int attr)
+{
+	for (size_t i = 0; i < list->n; i++)
+		if (list->v[i]->set->attrs[attr].kind == HB_KIND_STRING ?
+		    *hb_str(list->v[i], attr) != 0 :
+		    hb_uint(list->v[i], attr) != 0)
+			return true;
+	return false;
+}
+
 void hb_table(struct hb_out *out, const struct hb_list *list,
 	      const struct hb_field *fields)
 {
@@ -95,6 +106,10 @@ void hb_table(struct hb_out *out, const struct hb_list *list,
 
 	if (!list->n)
 		return;
+	for (unsigned int i = 0; fields[i].attr; i++)
+		if (fields[i].flags & HB_FIELD_RARE &&
+		    !is_used(list, fields[i].attr))
+			t.omitted |= 1ULL << i;
 	table_pass(&t, list, fields);
 	t.measure = false;
 	table_pass(&t, list, fields);

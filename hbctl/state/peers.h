@@ -9,6 +9,24 @@
 int hb_peer_order(const void *a, const void *b);
 int hb_list_read(struct hb_conn *conn, unsigned int cmd, const char *verb,
 		 const char *name, struct hb_list *list);
+static inline bool hb_peer_is_bfd(const struct hb_rec *peer)
+{
+	return hb_uint(peer, HB_A_PEER_PROTOCOL) == HB_PROTOCOL_BFD;
+}
+
+/* Another program manages it, so it is no business of the cluster file. */
+static inline bool hb_peer_is_owned(const struct hb_rec *peer)
+{
+	return *hb_str(peer, HB_A_PEER_OWNER);
+}
+
+/* It is admin-down although it is enabled, and the router may well live. */
+static inline bool hb_peer_is_withdrawn(const struct hb_rec *peer)
+{
+	return hb_uint(peer, HB_A_PEER_STATE) == HB_STATE_ADMIN_DOWN &&
+	       hb_uint(peer, HB_A_PEER_REASON) == HB_REASON_WITHDRAWN;
+}
+
 bool hb_peer_is_excused(const struct hb_rec *peer);
 __u64 hb_peer_interval_ns(const struct hb_rec *peer);
 /* This sends a request, so call it before hb_request(). */

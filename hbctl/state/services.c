@@ -35,6 +35,16 @@ int hb_services_read(struct hb_conn *conn, const char *verb,
 				    hb_request_result(conn, err, verb, NULL);
 }
 
+const struct hb_rec *hb_service_find(const struct hb_list *services,
+				     const char *node, const char *name)
+{
+	for (size_t i = 0; i < services->n; i++)
+		if (!strcmp(hb_str(services->v[i], HB_A_SERVICE_NODE), node) &&
+		    !strcmp(hb_str(services->v[i], HB_A_SERVICE_NAME), name))
+			return services->v[i];
+	return NULL;
+}
+
 bool hb_service_is_down(const struct hb_rec *service)
 {
 	__u64 state = hb_uint(service, HB_A_SERVICE_STATE);

@@ -8,6 +8,9 @@
 int hb_service_order(const void *a, const void *b);
 int hb_services_read(struct hb_conn *conn, const char *verb,
 		     struct hb_list *list);
+/* The service @name of the node @node, or NULL */
+const struct hb_rec *hb_service_find(const struct hb_list *services,
+				     const char *node, const char *name);
 bool hb_service_is_down(const struct hb_rec *service);
 bool hb_service_needs_help(const struct hb_rec *service);
 int hb_service_user(const struct hb_place *at, const char *word, __u64 *number);

@@ -3,7 +3,8 @@
  * for what happens:
  *
  *	@ OBJECT NAME=VALUE...	the kernel has this object of hb.yaml; fill=N
- *				gives a value to each attribute that has none;
+ *				gives a value to each attribute that has none,
+ *				except for those that need the feature bfd;
  *				N+M grows by M in each tenth of a second
  *				Without an object "module", it is 0.2.0.
  *	@ undo			the kernel loses the last object
@@ -117,6 +118,7 @@ static void fill(struct hb_conn *c, __u64 seen, unsigned int n)
 	for (type = 1; type <= c->set->max; type++) {
 		/* addr6 is next to addr4 */
 		if (seen & 1ULL << type ||
+		    c->set->attrs[type].needs & HB_FEATURE_BFD ||
 		    c->set->attrs[type].kind == HB_KIND_NONE ||
 		    (c->set->attrs[type].kind == HB_KIND_ADDR &&
 		     seen & 2ULL << type))

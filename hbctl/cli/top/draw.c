@@ -13,6 +13,7 @@
 #include "cli/top/top.h"
 #include "print/event.h"
 #include "print/fmt.h"
+#include "state/peers.h"
 
 /* Hearts beat at most this often, and are large for a part of the time. */
 #define BEAT_NS		(NS_PER_SEC / 2)
@@ -127,7 +128,8 @@ static void put_state(const struct hb_top_row *row, char *buf, size_t size)
 		strcpy(why, "one-way");
 	else if (row->rank == HB_TOP_INIT && path)
 		hb_fmt_attr(path, HB_A_PATH_OBSTACLE, why, sizeof(why));
-	else if (row->rank == HB_TOP_DOWN || row->rank == HB_TOP_LEFT)
+	else if (row->rank == HB_TOP_DOWN || row->rank == HB_TOP_LEFT ||
+		 hb_peer_is_withdrawn(row->peer))
 		hb_fmt_attr(row->peer, HB_A_PEER_REASON, why, sizeof(why));
 	snprintf(buf, size, *why ? "%s, %s" : "%s",
 		 HB_ATTR(row->peer, HB_A_PEER_STATE), why);
@@ -175,7 +177,8 @@ static void put_cell(const struct hb_top_row *row, int cell, char *buf,
 		put_duration(limit, buf, size);
 	else if (cell == RTT && row->rtt_ns)
 		put_duration(row->rtt_ns, buf, size);
-	else if (cell == LOSS && all > 0)
+	/* BFD does not number its packets, so nobody knows of a loss. */
+	else if (cell == LOSS && all > 0 && !hb_peer_is_bfd(row->peer))
 		snprintf(buf, size, "%.*f%%", percent > 0.05 && percent < 9.95,
 			 percent);
 	else if (cell == SINCE)

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The keys of BFD as routers take them: ASCII or hexadecimal (RFC 5880, section
+ * 6.7.2). Every character can be a part of a password, so there are no quotes
+ * and no comments.
+ */
+#include <ctype.h>
+#include <string.h>
+
+#include "base/parse.h"
+#include "base/typed.h"
+
+#define HEX		"hex:"
+#define TOO_LONG	"has more than 20 bytes; write " HEX " before digits that are hexadecimal"
+
+static bool begins(const char *text, size_t len, const char *start)
+{
+	return len >= strlen(start) && !strncasecmp(text, start, strlen(start));
+}
+
+static unsigned int nibble(unsigned char c)
+{
+	return isdigit(c) ? c - '0' : tolower(c) - 'a' + 10;
+}
+
+static const char *hex_parse(const char *at, const char *end,
+			     unsigned char *secret, unsigned char *n)
+{
+	while (at < end) {
+		if (*at == ' ' || *at == ':') {
+			at++;
+			continue;
+		}
+		if (end - at < 2 || !isxdigit((unsigned char)at[0]) ||
+		    !isxdigit((unsigned char)at[1]))
+			return "needs two hexadecimal digits for each byte after " HEX;
+		if (*n == HB_BFD_SECRET_MAX)
+			return "has more than 20 bytes";
+		secret[(*n)++] = nibble(at[0]) << 4 | nibble(at[1]);
+		at += 2;
+	}
+	return *n ? NULL : "has no digits after " HEX;
+}
+
+const char *hb_parse_secret(const char *text, size_t len,
+			    unsigned char secret[HB_BFD_SECRET_MAX],
+			    unsigned char *n)
+{
+	*n = 0;
+	while (len && (text[len - 1] == '\n' || text[len - 1] == '\r'))
+		len--;
+	if (!len)
+		return "is empty";
+	if (begins(text, len, HB_VAULT))
+		return HB_IN_VAULT;
+	if (memchr(text, '\n', len))
+		return "has more than one line, but a file holds only one key";
+	if (begins(text, len, HEX))
+		return hex_parse(text + strlen(HEX), text + len, secret, n);
+	for (size_t i = 0; i < len; i++)
+		if (text[i] < ' ' || text[i] > '~')
+			return "is not plain ASCII; write other bytes as in " HEX "c3a4";
+	if (*text == ' ' || text[len - 1] == ' ')
+		return "begins or ends with a blank; remove it, or write the key as in " HEX "6120";
+	if (len > HB_BFD_SECRET_MAX)
+		return TOO_LONG;
+	memcpy(secret, text, len);
+	*n = len;
+	return NULL;
+}
+
+const char *hb_parse_key_id(const char **text, unsigned char *id)
+{
+	const char *rest = *text;
+	__u64 val = 1;
+
+	if (isdigit((unsigned char)*rest) &&
+	    rest[strspn(rest, "0123456789")] == ':') {
+		if (hb_parse_digits(&rest, &val) || val > 255)
+			return "the id of a key must be 0 to 255";
+		*text = rest + 1;
+	}
+	*id = val;
+	return **text ? NULL : "the file of the key is missing";
+}
