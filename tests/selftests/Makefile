@@ -8,6 +8,7 @@
 TEST_PROGS += advice.sh
 TEST_PROGS += auth.sh
 TEST_PROGS += basic.sh
+TEST_PROGS += batches.py
 TEST_PROGS += cards.py
 TEST_PROGS += changes.py
 TEST_PROGS += cluster.py

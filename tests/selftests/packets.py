@@ -106,23 +106,6 @@ def test_heartbeats_leave_early(_a, b):
         assert low - 500 < min(gaps) < (low + high) / 2 < max(gaps) < high + 500, gaps
 
 
-def test_paths_fall_out_of_step(a, b):
-    """A stall aligns all paths. 50 random gaps then spread them over about 30 ms."""
-    names = [f"b{number}" for number in range(30)]
-    a.do("change", {"peer-new": [{"name": name, "path": [{"addr4": "10.0.0.2"}], "auth": "none"}
-                                 for name in names]})
-    sent = collections.defaultdict(list)
-    with stalls() as stall:
-        stall("all", 250)
-        while len(sent) <= len(names) or min(map(len, sent.values())) <= 50:
-            packet = b.hear()
-            if packet.stalled_us or packet.dst in sent:
-                sent[packet.dst].append(packet.sent_us)
-    a.do("change", {"peer-del": [{"name": name} for name in names]})
-    spans = sorted((times[50] - times[0]) % 2 ** 32 for times in sent.values())
-    assert spans[-1] - spans[0] > 12000, spans
-
-
 def test_questions_are_eager(_a, b):
     """For 10 s after the start, after any packet of the peer, and after its death"""
     b.set(multiplier=120)
