@@ -60,6 +60,9 @@ static void hb_nl_switch_all(struct hb_net *hn, bool enabled, u8 reason,
 		NL_SET_ERR_MSG(extack,
 			       "a lease needs this node, so its holder will be fenced");
 	xa_for_each(&hn->index, i, peer) {
+		/* The peers of another program are no part of the cluster. */
+		if (reason == HB_REASON_LEAVE && peer->cfg.owner)
+			continue;
 		cfg = peer->cfg;
 		cfg.enabled = enabled;
 		hb_engine_configure(peer, &cfg, reason);

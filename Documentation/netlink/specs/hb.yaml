@@ -831,6 +831,7 @@ attribute-sets:
         doc: |
           Take the node out of the cluster: say goodbye to every peer, with
           reason leave, and put it admin-down. Goes only with leave-reason.
+          A peer with an owner stays, unless the reason is reboot or shutdown.
       -
         name: qos
         type: nest
@@ -1431,8 +1432,8 @@ attribute-sets:
         name: owner
         type: string
         doc: |
-          Name of the program that manages this peer, or empty. The kernel only
-          keeps it, so that other programs leave the peer alone. Needs the
+          Name of the program that manages this peer, or empty. Other programs
+          should leave the peer alone. Needs the
           feature bfd.
         checks:
           max-len: name-max
