@@ -27,17 +27,26 @@ VALUES = {
     "device-return-us": ((0, 7654321, 2 ** 64 - 1), ()),
     # Nobody waits for longer than 146 years: that is without an end.
     "maintenance-us": ((0, 3600000001, 2 ** 64 - 1), ()),
+    "protocol": (("native",), (2,)),                    # settings() adds the other one
+    "rx-interval-us": ((0, 100, 7654321, 60000000), (1, 99, 60000001)),
 }
+# The settings that only a BFD peer has
+OF_BFD = ("rx-interval-us", "multihop", "min-ttl", "passive", "c-bit", "service", "withdraw",
+          "bfd-auth", "bfd-key-send")
 # The attributes of a path that a request can set. Replies have more.
 OF_A_PATH = ("index", "addr4", "addr6", "port", "ifindex")
 # These are no settings: they name the peers that a request is for, or are a command.
 # A key is never read back, see settings.py.
-OTHERS = {"peer-set": ("name", "all", "key", "force"), "peer-new": ("key",),
+OTHERS = {"peer-set": ("name", "all", "key", "bfd-key", "force"), "peer-new": ("key", "bfd-key"),
           "node-set": ("key", "leave", "leave-reason")}
 
 
 def key(slot, byte=1):
     return {"slot": slot, "secret": bytes([byte] * 32)}
+
+
+def bfd_key(number, secret=b"secret"):
+    return {"id": number, "secret": secret}
 
 
 def number(family, value):
@@ -55,12 +64,13 @@ def values_of(family, attr):
         names = list(family.consts[attr["enum"]].entries)
         return names, [len(names)]
     if attr["type"] == "string":
-        low, high = checks["min-len"], checks["max-len"]
-        return ["n" * low, "n.-_:@7", "n" * high], ["n" * (high + 1), "", "a/b", "n "]
+        low, high = checks.get("min-len", 0), checks["max-len"]
+        return (["n" * low, "n.-_:@7", "n" * high],
+                ["n" * (high + 1), "a/b", "n "] + [""] * (low > 0))
     if attr["type"].startswith("u"):
         low = checks.get("min", 0)
         high = checks.get("max", 2 ** int(attr["type"][1:]) - 1)
-        return ([low, low + (high - low) * 3 // 7 | 1, high],
+        return (sorted({low, low + (high - low) * 3 // 7 | 1, high}),
                 [low - 1] * (low > 0) + [high + 1])
     raise AssertionError(f"say in VALUES what {attr.name} can be")
 
@@ -78,16 +88,22 @@ def request_for(path, value):
         attrs["key"] = [key(value if value in (1, 2) else 1)]
     if value == "peer-key":
         attrs["key"] = [key(1)]
+    if name in OF_BFD:
+        attrs["protocol"] = "bfd"
+    if name == "bfd-auth" and value != "none":
+        attrs["bfd-key"] = [bfd_key(1)]
+    if name == "bfd-key-send":
+        attrs.update({"bfd-auth": "simple", "bfd-key": [bfd_key(1), bfd_key(value % 256)]})
     return attrs
 
 
-def settings(request):
-    """Each attribute that this request can set."""
+def settings(request, bfd=False):
+    """Each attribute that this request can set: without BFD, or only with BFD."""
     family = Node.family
     space = family.ops[request].attr_set
     for name in family.ops[request].yaml["do"]["request"]["attributes"]:
         attr = space[name]
-        if name in OTHERS[request]:
+        if name in OTHERS[request] or (name in OF_BFD) != bfd:
             continue
         parts = [(name, attr)]
         if attr["type"] == "nest":

@@ -44,6 +44,8 @@ CUTS = {
 # Tests of their own, below; paths.py changes paths.
 REST = {"enabled", "hold-up-us", "maintenance-us", "return-within-us", "device-return-us",
         "path.index", "path.port"}
+# These do not affect a running session. bfd_*.py change the settings of BFD.
+INERT = {"protocol", "owner"}
 
 
 def change_to(events, state):
@@ -243,7 +245,7 @@ def pair_is_up(a, b):
 
 def every_setting_has_a_test(_a, _b):
     check("settings", {setting.path for setting in settings("peer-set")},
-          {*TIMINGS, *CUTS, *REST})
+          {*TIMINGS, *CUTS, *REST, *INERT})
 
 
 if not os.environ.get("HB_ICOUNT"):

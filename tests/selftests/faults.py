@@ -11,9 +11,10 @@ import ctypes
 import errno
 import glob
 import os
+import socket
 import sys
 
-from attributes import key
+from attributes import bfd_key, key
 from nodes import SPEC, NlError, YnlFamily, add_both, check, run, run_tests, sets_up, skip
 
 DEBUGFS = "/sys/kernel/debug"
@@ -24,6 +25,8 @@ FINIT_MODULE = 313             # x86_64
 COMPRESSED = 4                 # MODULE_INIT_COMPRESSED_FILE
 MOST = 500
 OTHER = {"name": "c", "path": [{"addr4": "10.0.0.3"}], "interval-us": 1000000}
+ROUTER = {**OTHER, "protocol": "bfd", "owner": "o", "service": "s", "bfd-auth": "keyed-md5",
+          "bfd-key": [bfd_key(1)]}
 
 
 def write(path, text):
@@ -157,6 +160,15 @@ def requests(a, _b):
     assert failed > 10, f"only {failed} allocations"
 
 
+def requests_for_bfd(a, _b):
+    a.do("peer-new", ROUTER)
+    more = {"name": "c", "path": [{"addr6": "fd00::5"}]}
+    assert sweep_request(a, "path-new", more, ("path-del", more))
+    assert sweep_request(a, "peer-set", {**ROUTER, "owner": "p", "service": "t",
+                                         "bfd-key": [bfd_key(2)]}, ("peer-set", ROUTER)) > 2
+    a.do("peer-del", {"name": "c"})
+
+
 def keys_of_all_peers(a, _b):
     """A new key of the node is used for all of its peers, or for none."""
     new = [("node-set", {"key": [key(2, byte)], "key-send": 2}) for byte in (1, 2)]
@@ -205,9 +217,23 @@ def start_node(nth):
     return struck, error
 
 
+def start_bfd(nth):
+    """The first BFD peer makes the tables and opens the port. A failure leaves the port free."""
+    unshare()
+    ynl = YnlFamily(SPEC, schema="")
+    ynl.do("node-set", {"name": "a"})
+    struck, error = failing(nth, ynl.do, "peer-new", ROUTER)
+    check("peers", len(ynl.dump("peer-get", {})), not error)
+    if error:
+        with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as sock:
+            sock.bind(("", 3784))
+        ynl.do("peer-new", ROUTER)
+    return struck, error
+
+
 def namespaces(_a, _b):
     for what, call in (("a namespace", lambda nth: failing(nth, unshare)),
-                       ("a node", start_node)):
+                       ("a node", start_node), ("a BFD peer", start_bfd)):
         nth, code = 0, 1
         while code & 1 and nth < MOST:
             nth += 1
@@ -253,8 +279,8 @@ def loading(_a, _b):
     assert refused
 
 
-STATUS = run_tests((pair_is_up, requests, keys_of_all_peers, replies, namespaces, nobody_died,
-                    loading), prepare)
+STATUS = run_tests((pair_is_up, requests, requests_for_bfd, keys_of_all_peers, replies, namespaces,
+                    nobody_died, loading), prepare)
 limit_to(0, 2 ** 64 - 1)        # as before, for other tests
 limit_to(0, 0, "reject")
 sys.exit(STATUS)

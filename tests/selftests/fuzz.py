@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # COUNT bad requests, made from good ones with all attributes of the specification, and as
-# many bad packets of a peer f. SEED repeats a run. If the kernel tells what of the module
-# has run (KCOV), inputs that reach something new are kept and changed further. The checks
-# of the kernel find mistakes. Nodes a and b stay up, and still work afterwards.
+# many bad packets of a peer f, and some in BFD. SEED repeats a run. If the kernel tells what
+# of the module has run (KCOV), inputs that reach something new are kept and changed further.
+# The checks of the kernel find mistakes. Nodes a and b stay up, and still work afterwards.
 #
 #   +------------------+           +-----------------------+
 #   | B   node b       |           | A   node a            |           this program
@@ -22,7 +22,7 @@ import subprocess
 import sys
 import time
 
-from attributes import ADDRESS, key, settings
+from attributes import ADDRESS, bfd_key, key, settings
 from nodes import (HEADER, Netlink, Node, add_both, check, enter, run, run_tests, sets_up, skip,
                    wait_for)
 
@@ -86,11 +86,11 @@ def changed(inputs):
     return data[:1024]
 
 
-def throw(kind, good, send, restore=lambda: None):
+def throw(kind, good, send, restore=lambda: None, count=COUNT):
     random.seed(SEED)
     COVERAGE.places.clear()
     kept = list(good)
-    for number in range(COUNT):
+    for number in range(count):
         if number % ROUND == 0:
             restore()
             time.sleep(0.01)
@@ -110,6 +110,12 @@ def good_requests(node):
         requests += [(request, {**base, **setting.good[len(setting.good) // 2]})
                      for setting in settings(request)
                      if setting.good and setting.path not in ("name", "port")]
+    requests += [("peer-new", {"name": "r", "protocol": "bfd", "path": [{"addr4": ADDRESS}]})]
+    requests += [("peer-set", {"name": "r", **setting.good[-1]})
+                 for setting in settings("peer-set", bfd=True)]
+    requests += [("peer-set", {"name": "r", "service": "s", "withdraw": 0}),
+                 ("path-new", {"name": "r", "path": [{"addr6": "fe80::1", "ifname": "lo"}]}),
+                 ("node-get", {"key-peer": "r", "bfd-key": bfd_key(1)})]
     requests += [("node-set", {"leave": True}), ("peer-set", {"all": True, "enabled": 1}),
                  ("peer-get", {"name": "p"}), ("event-get", {"since": 1})]
     unit, process = {"name": "u", "unit": "u.service"}, {"name": "s", "detect-us": 10000, "user": 1}
@@ -180,6 +186,21 @@ def checksum(data):
     return ~(total + (total >> 16)) & 0xffff
 
 
+def inject(tun, port, data):
+    """From f to a. Some packets get a wrong bit in their IP or UDP header."""
+    ip = bytearray(struct.pack(">BBHHHBBH4s4sHHHH", 0x45, 0, 28 + len(data), 0, 0, 255, 17,
+                               0, b"\x0a\0\x09\x02", b"\x0a\0\x09\x01", port, port,
+                               8 + len(data), 0))
+    if not random.randrange(16):
+        ip[random.randrange(28)] ^= 1 << random.randrange(8)
+    ip[10:12] = b"\0\0"
+    ip[10:12] = struct.pack(">H", checksum(ip[:20]))
+    try:
+        os.write(tun, ip + data)
+    except OSError:
+        pass            # not even an IP packet
+
+
 @sets_up
 def pair_is_up(a, b):
     add_both(a, b)
@@ -219,17 +240,7 @@ def packets(a, b):
         listen()
         if len(data) >= HEADER.size:
             mend(data)
-        ip = bytearray(struct.pack(">BBHHHBBH4s4sHHHH", 0x45, 0, 28 + len(data), 0, 0, 255, 17,
-                                   0, b"\x0a\0\x09\x02", b"\x0a\0\x09\x01", 7694, 7694,
-                                   8 + len(data), 0))
-        if not random.randrange(16):
-            ip[random.randrange(28)] ^= 1 << random.randrange(8)
-        ip[10:12] = b"\0\0"
-        ip[10:12] = struct.pack(">H", checksum(ip[:20]))
-        try:
-            os.write(tun, ip + data)
-        except OSError:
-            pass            # not even an IP packet
+        inject(tun, 7694, data)
 
     beat = [1, 1, 0, 96, 3, 0, 0, 0, 4711, 0, 0, 42, 100000, 100000] + [0] * 9
     goodbye = [1, 2] + beat[2:]
@@ -242,6 +253,38 @@ def packets(a, b):
                            for event in page.get("event", ())
                            if event["peer"] == "b" and event["type"] == "state"], [])
     a.do("peer-del", {"name": "f"})
+    os.close(tun)
+
+
+def bfd_packets(a, _b):
+    """Peer f has a single hop, and g has multihop and a password. Meanwhile f is changed."""
+    tun = open_tun(a)
+    peers = {"f": {}, "g": {"multihop": 1, "bfd-auth": "simple", "bfd-key": [bfd_key(1)]}}
+    for name, attrs in peers.items():
+        a.do("peer-new", {"name": name, "protocol": "bfd", "interval-us": TAME_US,
+                          "path": [{"addr4": "10.0.9.2", "ifname": "fuzz0"}], **attrs})
+    sessions = [struct.pack(">I", a.path(name)["session"]) for name in peers]
+
+    def send(data):
+        signed = len(data) > 1 and bool(data[1] & 4)
+        if len(data) >= 12 and random.randrange(4):
+            data[8:12] = sessions[signed]
+        inject(tun, 4784 if signed else 3784, data)
+
+    def change():
+        a.do("peer-set", {"name": "f", "interval-us": TAME_US << random.randrange(8),
+                          "enabled": int(random.random() < 0.8), "passive": random.randrange(2),
+                          "withdraw": int(random.random() < 0.2)})
+
+    good = [struct.pack(">4B5I", 0x20, state << 6 | flags | 4 * bool(auth), 3, 24 + len(auth), 1, 0,
+                        TAME_US, TAME_US, 0) + auth
+            for state in range(4) for flags in (0, 2, 0x10, 0x20)
+            for auth in (b"", b"\x01\x09\x01secret")]
+    throw("BFD", good, send, change, COUNT // 4)
+    for name in peers:
+        assert a.peer(name)["ups"], f"{name} was never up"
+        a.do("peer-del", {"name": name})
+    os.close(tun)
 
 
 def still_works(a, b):
@@ -253,4 +296,4 @@ def still_works(a, b):
 subprocess.run(("modprobe", "-q", "tun"), check=False)
 if not os.path.exists("/dev/net/tun"):
     skip("there is no TUN device here")
-sys.exit(run_tests((requests, pair_is_up, packets, still_works)))
+sys.exit(run_tests((requests, pair_is_up, packets, bfd_packets, still_works)))

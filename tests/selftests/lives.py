@@ -11,7 +11,7 @@ import os
 import sys
 import time
 
-from attributes import key
+from attributes import bfd_key, key
 from nodes import WAIT, check, index_of, run_tests, sets_up, skip, wait_for
 
 MS = 10 ** 6            # ns
@@ -366,6 +366,11 @@ def requests_leave_nothing(a, b):
         node.do("peer-del", {"all": True})
     a.do("node-set", {"name": "a", "key": [key(1)]})
     peer = {"name": "p", "path": [{"addr4": "10.0.0.2"}]}
+    router = {**peer, "protocol": "bfd", "owner": "o", "service": "s", "bfd-auth": "simple",
+              "bfd-key": [bfd_key(1)]}
+    # A namespace keeps the tables of its first BFD peer.
+    a.do("peer-new", router)
+    a.do("peer-del", {"name": "p"})
     before = objects()
     for _ in range(times):
         a.do("peer-new", peer)
@@ -376,6 +381,10 @@ def requests_leave_nothing(a, b):
         a.do("node-set", {"key": [key(2)]})
         a.refuses("peer-set", {**peer, "key": [key(1)], "key-send": 2})
         a.refuses("change", {"peer-new": [{**peer, "name": "q"}] * 2})
+        a.do("peer-del", {"name": "p"})
+        a.do("peer-new", router)
+        a.do("peer-set", {**router, "multihop": 1})
+        a.refuses("peer-set", {**router, "bfd-key-send": 2})
         a.do("peer-del", {"name": "p"})
     wait_for("all memory free", lambda: objects() < before + times / 2)
 

@@ -19,7 +19,7 @@ import sys
 import tempfile
 import time
 
-from attributes import OF_A_PATH, key
+from attributes import OF_A_PATH, bfd_key, key, settings
 from nodes import FIRST, HBCTL, ROOT, NlError, Node, Skip, add_both, check, enter, run_tests, sets_up, wait_for
 
 AT = [{"addr4": "10.0.0.9"}]
@@ -472,6 +472,92 @@ def groups(a, _b):
     c.close()
 
 
+def bfd_peers(a, _b):
+    new = {"name": "r", "protocol": "bfd", "path": AT}
+    for setting in settings("peer-set", bfd=True):
+        no(a, "EINVAL", setting.path, "only a peer with protocol bfd has this setting", "peer-set",
+           name="b", **{setting.path: setting.good[0][setting.path]})
+    yes(a, "peer-new", **new)
+    for name, protocol in ("b", "bfd"), ("r", "native"):
+        no(a, "EINVAL", "protocol", "the protocol of a peer can't change: delete the peer first",
+           "peer-set", name=name, protocol=protocol)
+    no(a, "EINVAL", "detect", "BFD has no adaptive detection, because the peer decides the "
+       "detection time", "peer-set", name="r", detect="adaptive")
+    no(a, "ERANGE", "rx-interval-us", "an interval is at least 100 us", "peer-set", name="r",
+       rx_interval_us=99)
+    for multihop, port in (0, 4784), (1, 3784):
+        no(a, "EINVAL", "path", "BFD has port 3784, or 4784 with multihop", "peer-set", name="r",
+           multihop=multihop, path=[{**AT[0], "port": port}])
+    why = "another peer has a BFD session with this address, and a router keeps only one"
+    tested.add(why)
+    for more in {}, {"ifname": "eth0"}, {"local4": "10.0.0.1"}:
+        check_refusal(a, "peer-new", {**new, "name": "s", "path": [{**AT[0], **more}]},
+                      ("EEXIST", None, why))
+    # The address is free for multihop, and for a peer that takes the place of the other.
+    yes(a, "peer-new", **{**new, "name": "s"}, multihop=1)
+    check_refusal(a, "peer-set", {"name": "s", "multihop": 0}, ("EEXIST", None, why))
+    yes(a, "change", peer_del=[{"name": "r"}], peer_set=[{"name": "s", "multihop": 0}])
+    yes(a, "peer-del", name="s")
+
+
+def keys_of_bfd(a, _b):
+    def refused(code, blame, why, **attrs):
+        no(a, code, blame, why, "peer-set", name="r", **attrs)
+
+    long = "a password or a key for MD5 has at most 16 bytes"
+    yes(a, "peer-new", name="r", protocol="bfd", path=AT)
+    for blame, value in ("key", [key(1)]), ("key-send", 1), ("auth", "node-key"):
+        refused("EINVAL", blame, "a BFD peer can't use the keys of hb's own protocol: give it a "
+                "type of BFD and a key", **{blame: value})
+    refused("EINVAL", "bfd-key", "a key of BFD needs a type of authentication",
+            bfd_key=[bfd_key(1)])
+    refused("ENOKEY", "bfd-auth", "this type of authentication needs a key", bfd_auth="simple")
+    yes(a, "peer-set", name="r", bfd_auth="keyed-sha1", bfd_key=[bfd_key(1, 17 * b"k")])
+    refused("EINVAL", "bfd-auth", long, bfd_auth="meticulous-md5")
+    refused("EINVAL", "bfd-key", long, bfd_auth="simple", bfd_key=[bfd_key(1, 17 * b"k")])
+    refused("E2BIG", "bfd-key", "a BFD peer has at most 8 keys",
+            bfd_key=list(map(bfd_key, range(9))))
+    refused("EINVAL", "bfd-key", "two keys can't have one id", bfd_key=2 * [bfd_key(1)])
+    for empty in {"id": 1}, bfd_key(1, b""):
+        refused("EINVAL", "bfd-key", "a key of BFD has a secret of 1 to 20 bytes", bfd_key=[empty])
+    for bad in bfd_key(256), bfd_key(1, 21 * b"k"):
+        a.refuses("peer-set", {"name": "r", "bfd-key": [bad]})
+    refused("EINVAL", "bfd-key-send", "bfd-key-send names no key of the peer", bfd_key_send=2)
+    yes(a, "peer-del", name="r")
+
+
+def bfd_and_groups(a, _b):
+    """Whichever comes second"""
+    why = "a BFD peer can't be a member of a group, because BFD carries no votes"
+    new, want = {"name": "x", "protocol": "bfd", "path": AT}, ("EINVAL", None, why)
+    tested.add(why)
+    check_refusal(a, "change", {"peer-new": [new], "groups": {"group": [group()]}}, want)
+    yes(a, "group-new", **group())
+    time.sleep(2)
+    check_refusal(a, "peer-new", new, want)
+    yes(a, "change", peer_new=[new], groups={})
+    check_refusal(a, "group-new", group(), want)
+    yes(a, "change", peer_del=[{"name": "x"}], groups={"group": [group()]})
+    yes(a, "change", groups={})
+
+
+def ports_of_bfd(a, _b):
+    for multihop, port in enumerate((3784, 4784)):
+        why = f"UDP port {port} is in use: switch off BFD in FRR, BIRD or whichever program has it"
+        tested.add(why)
+        for family in socket.AF_INET, socket.AF_INET6:
+            enter(f"/run/netns/{a.space}")
+            with socket.socket(family, socket.SOCK_DGRAM) as taken:
+                enter("/proc/1/ns/net")
+                # As the routing daemons do
+                taken.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+                if family == socket.AF_INET6:
+                    taken.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY, 1)
+                taken.bind(("", port))
+                check_refusal(a, "peer-new", {"name": "r", "protocol": "bfd", "path": AT,
+                                              "multihop": multihop}, ("EADDRINUSE", None, why))
+
+
 def leases(a, b):
     def refused(code, why, name, lease=1, **attrs):
         tested.add(why)
@@ -552,7 +638,8 @@ def attributes_of_replies(a, _b):
 
 def privileges(a, _b):
     """Whoever has none may read all but the discriminators of sessions."""
-    assert "session" in str(a.peers())
+    yes(a, "peer-new", name="r", protocol="bfd", path=AT)
+    assert "session" in a.path("b") and "session" in a.path("r")
     before = a.state()
     for request, op in a.family.ops.items():
         error = 0
@@ -570,9 +657,12 @@ def privileges(a, _b):
     os.seteuid(NOBODY)
     try:
         no(a, "EPERM", "key", "only CAP_NET_ADMIN may ask for a key", "node-get", key=[key(1)])
+        no(a, "EPERM", "bfd-key", "only CAP_NET_ADMIN may ask for a key", "node-get",
+           bfd_key=bfd_key(1), key_peer="r")
     finally:
         os.seteuid(0)
     check("state", a.state(), before)
+    yes(a, "peer-del", name="r")
 
 
 def privileges_of_hbctl(a, _b):
@@ -609,6 +699,6 @@ def every_text_has_a_test(_a, _b):
 
 sys.exit(run_tests((
     node_without_a_name, another_name, pair_is_up, node, keys_of_the_node, peers,
-    keys_of_a_peer, addresses, paths, detection, transactions, packets_of_a_new_peer,
-    user_namespace, services, units, groups, leases, attributes_of_replies, privileges,
-    privileges_of_hbctl, every_text_has_a_test)))
+    keys_of_a_peer, addresses, paths, detection, bfd_peers, keys_of_bfd, transactions,
+    packets_of_a_new_peer, user_namespace, services, units, groups, bfd_and_groups, ports_of_bfd,
+    leases, attributes_of_replies, privileges, privileges_of_hbctl, every_text_has_a_test)))

@@ -7,6 +7,7 @@
 import sys
 import time
 
+from attributes import bfd_key
 from nodes import add_both, check, run_tests, sets_up, wait_for
 
 # hbctl names these in another way.
@@ -95,4 +96,19 @@ def digits(a, _b):
     assert f"accuracy: {share:.9g}%" in text, f"{share}: {text}"
 
 
-sys.exit(run_tests((pair_lives, replies, digits)))
+def bfd(a, b):
+    """A session that is up, and that the other side has ended once"""
+    for node, number in (a, 2), (b, 1):
+        node.do("peer-del", {"all": True})
+        node.do("peer-new", {"name": "r", "protocol": "bfd", "owner": "test", "multiplier": 250,
+                             "path": [{"addr4": f"10.0.0.{number}"}], "rx-interval-us": 400000,
+                             "min-ttl": 254, "bfd-auth": "keyed-sha1",
+                             "bfd-key": [bfd_key(1), bfd_key(2)]})
+    for withdraw in 0, 1, 0:
+        b.do("peer-set", {"name": "r", "withdraw": withdraw})
+        wait_for("the change", lambda up=not withdraw: (a.peer("r")["state"] == "up") == up)
+    wait_for("the end of the Polls", lambda: not a.path("r")["polling"] + b.path("r")["polling"])
+    replies(a, b)
+
+
+sys.exit(run_tests((pair_lives, replies, digits, bfd)))

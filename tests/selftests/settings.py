@@ -12,7 +12,7 @@ import struct
 import sys
 import tempfile
 
-from attributes import ADDRESS, key, settings
+from attributes import ADDRESS, OF_BFD, key, settings
 from nodes import Node, check, run_tests
 
 PEER = {"name": "p", "path": [{"addr4": ADDRESS}], "enabled": 0}
@@ -33,12 +33,12 @@ def merged(attrs, more):
     return both
 
 
-def fresh(node, request):
+def fresh(node, request, bfd=False):
     """Make what the request changes as it was at first; what the request needs."""
     node.do("peer-del", {"all": True})
     node.do("node-set", {"name": "a", "key": [key(1)], "key-send": 1})
     if request == "peer-set":
-        node.do("peer-new", PEER)
+        node.do("peer-new", {**PEER, "protocol": "bfd"} if bfd else PEER)
         return {"name": PEER["name"]}
     return PEER if request == "peer-new" else {}
 
@@ -62,6 +62,8 @@ def words_for(name, value, key_file):
 def command(request, attrs, key_file):
     """The request in words of hbctl, or None if hbctl has none for it."""
     kind, name = request[:4], []
+    if {"protocol", "owner"} & set(attrs):
+        return None
     if kind == "peer":
         attrs = dict(attrs)
         name = [attrs.pop("name")]
@@ -128,7 +130,8 @@ def check_shown(node, request, path, attrs):
     item = node.json(*words)[0]
     check_value(path.replace("_", "-"), part_of(item, path.replace("-", "_"), JSON), want,
                 "in JSON")
-    check_text(node.hbctl("-d", *words)[1], path, want)
+    if path not in ("protocol", "owner", *OF_BFD):
+        check_text(node.hbctl("-d", *words)[1], path, want)
 
 
 def check_set(node, request, path, attrs):
@@ -146,8 +149,9 @@ def check_all(node, request, attrs):
 
 
 def is_taken(request, setting, key_file, node, _other):
+    bfd = setting.path in OF_BFD
     for good in setting.good:
-        attrs = merged(fresh(node, request), good)
+        attrs = merged(fresh(node, request, bfd), good)
         node.do(request, attrs)
         check_set(node, request, setting.path, attrs)
         if request != "peer-new":
@@ -157,7 +161,7 @@ def is_taken(request, setting, key_file, node, _other):
             check_shown(node, request, setting.path, attrs)
         words = command(request, attrs, key_file)
         if words:
-            fresh(node, request)
+            fresh(node, request, bfd)
             code, out = node.hbctl(*words)
             endless = attrs.get("maintenance-us") == NO_END
             check(f"{words}", (code, "without an end" in out if endless else out),
@@ -167,9 +171,10 @@ def is_taken(request, setting, key_file, node, _other):
 
 def is_refused(request, setting, key_file, node, _other):
     """Alone, and among changes of all else."""
-    others = all_at_once(request)
+    bfd = setting.path in OF_BFD
+    others = all_at_once(request, bfd)
     for bad in setting.bad:
-        attrs = merged(fresh(node, request), bad)
+        attrs = merged(fresh(node, request, bfd), bad)
         try:
             said = node.refuses(request, attrs)[1]
             check(f"blame for {bad}", said.get("bad-attr"), f".{setting.path}")
@@ -184,9 +189,9 @@ def is_refused(request, setting, key_file, node, _other):
             assert code and name in out, f"{words}: {code}, {out}"
 
 
-def all_at_once(request):
+def all_at_once(request, bfd=False):
     attrs = {}
-    for setting in settings(request):
+    for setting in settings(request, bfd):
         if setting.good and setting.path != "path.addr6":
             attrs = merged(attrs, setting.good[-1])
     if "path" in attrs:
@@ -242,7 +247,7 @@ def main():
         for request in REQUESTS:
             tests.append((f"{request}: all at once",
                           functools.partial(all_are_taken, request)))
-            for setting in settings(request):
+            for setting in (*settings(request), *settings(request, bfd=True)):
                 for what in (is_taken, is_refused):
                     tests.append((f"{request}: {setting.path} {what.__name__}",
                                   functools.partial(what, request, setting, file.name)))
