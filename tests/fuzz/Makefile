@@ -5,7 +5,9 @@ ROOT	:= $(CURDIR)/../..
 O	:= $(ROOT)/build/fuzz
 CC	:= clang
 
-all: $(addprefix $(O)/,core_wire core_session ctl_parse ctl_main)
+CORE	:= $(addprefix $(O)/core_,wire session bfd_wire bfd_session)
+
+all: $(CORE) $(O)/ctl_parse $(O)/ctl_main
 
 include ../unit/kernel.mk
 
@@ -24,20 +26,19 @@ TOOL_FLAGS := -I$(ROOT)/hbctl -I$(ROOT)/hbctl/libhb -I$(ROOT)/include/uapi -D_GN
 	$(shell pkg-config --cflags $(LIBNL))
 include ../lib/wrap.mk
 
-$(O)/core_wire $(O)/core_session: LIBS := $(KERNEL_LIBS)
+$(CORE): LIBS := $(KERNEL_LIBS)
 $(O)/ctl_parse $(O)/ctl_main: LIBS := $(shell pkg-config --libs $(LIBNL)) -lm
 $(O)/ctl_main: LIBS += $(WRAP)
 
-$(O)/core_wire: $(O)/core_wire.o $(O)/core.o
-$(O)/core_session: $(O)/core_session.o $(O)/world.o $(O)/core.o
+$(CORE): %: %.o $(O)/core.o
+$(O)/core_session: $(O)/world.o
 $(O)/ctl_parse: $(O)/ctl_parse.o $(TOOL)
 $(O)/ctl_main: $(O)/ctl_main.o $(O)/played_kernel.o $(TOOL)
-$(O)/core_wire $(O)/core_session $(O)/ctl_parse $(O)/ctl_main:
+$(CORE) $(O)/ctl_parse $(O)/ctl_main:
 	@$(CC) $(SANITIZE) -o $@ $^ $(LIBS)
 
 $(O)/ctl_parse.o $(O)/ctl_main.o $(O)/played_kernel.o $(TOOL): FLAGS += $(TOOL_FLAGS)
-$(O)/core_wire.o $(O)/core_session.o $(O)/world.o $(O)/core.o: \
-	FLAGS += -I../unit $(KERNEL_FLAGS)
+$(CORE:=.o) $(O)/world.o $(O)/core.o: FLAGS += -I../unit $(KERNEL_FLAGS)
 
 # The readers of the daemons. Each takes from the archive only the files that it needs.
 DAEMONS	:= $(addprefix $(O)/daemon_,etcd serf environment haproxy)

@@ -73,6 +73,8 @@ typedef __s64 s64;
 #define be16_to_cpu	__be16_to_cpu
 #define be32_to_cpu	__be32_to_cpu
 #define be64_to_cpu	__be64_to_cpu
+#define cpu_to_le32	__cpu_to_le32
+#define le32_to_cpu	__le32_to_cpu
 #define cpu_to_le64	__cpu_to_le64
 #define le64_to_cpu	__le64_to_cpu
 
@@ -93,6 +95,11 @@ struct timerqueue_head {
 static inline void *kmalloc(size_t size, int flags)
 {
 	return malloc(size);
+}
+
+static inline u32 rol32(u32 word, unsigned int shift)
+{
+	return word << (shift & 31) | word >> (-shift & 31);
 }
 
 #define blake2s_ctx	__blake2s_state
