@@ -230,9 +230,8 @@ static int hb_change_check_sessions(const struct hb_change *c,
 			    !hb_bfd_any_beside(p->path, hb_change_collides,
 					       &p->local))
 				continue;
-			NL_SET_ERR_MSG(extack,
-				       "another peer has a BFD session with this address, and a router keeps only one");
-			return -EEXIST;
+			return hb_nl_refuse(extack, p->attr, -EEXIST,
+					    "another peer has a BFD session with this address, and a router keeps only one");
 		}
 	}
 	return 0;

@@ -148,7 +148,7 @@ static int hb_change_take_paths(struct hb_peer_next *next,
 		if (!path)
 			return -ENOMEM;
 		next->path[i] = (struct hb_path_next) {
-			path, want[i].to, want[i].local
+			path, want[i].to, want[i].local, want[i].attr
 		};
 		next->npaths++;
 	}

@@ -29,11 +29,13 @@ enum hb_change_op {
  * @path: the path; one that is in no list is new
  * @to: where it will lead
  * @local: where it will begin
+ * @attr: the nest in the request, or NULL if the request does not name the path
  */
 struct hb_path_next {
 	struct hb_path *path;
 	struct hb_addr to;
 	struct hb_local local;
+	const struct nlattr *attr;
 };
 
 /**
