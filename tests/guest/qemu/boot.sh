@@ -57,7 +57,8 @@ else
 	# With threads, a CPU that runs into code which another one is patching
 	# crashes on QEMU 7.2, and booting patches what every tick runs through.
 	append+=(maxcpus=1)
-	args+=(-smp "${HB_SMP:-2}" -accel "tcg,thread=multi" -cpu max)
+	# QEMU 7.2 can also put an address into the flags when cmpxchg16b fails.
+	args+=(-smp "${HB_SMP:-2}" -accel "tcg,thread=multi" -cpu "max,-cx16")
 fi
 args+=(-append "${append[*]}")
 # Devices that whoever calls wants: words, as the rest of a command line
