@@ -102,8 +102,12 @@ static void hb_bfd_goodbye(struct hb_path *path, struct hb_effects *fx,
 	hb_bfd_plan(path, now);
 	if (!fx->path)
 		return;
-	/* The next packet would come after the peer's detection time. */
-	if (s->remote.state == HB_BFD_STATE_UP)
+	/* Without AdminDown, the peer would time out and see a failure. Down is
+	 * not repeated, because a copy takes the peer on to Init. BIRD then
+	 * misses that it was down, and keeps its BGP session.
+	 */
+	if (state == HB_BFD_STATE_ADMIN_DOWN &&
+	    s->remote.state == HB_BFD_STATE_UP)
 		fx->again = HB_GOODBYES - 1;
 	path->stats.tx++;
 	hb_stats_add(path->hn->counters, HB_A_STATS_TX_GOODBYES);

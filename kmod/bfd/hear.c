@@ -203,13 +203,27 @@ static bool hb_bfd_learn(struct hb_path *path)
 	return true;
 }
 
+/* A peer that was told Down polls at once, and a Final would take it on to Init
+ * within microseconds. BIRD then misses that it was down, and keeps its BGP
+ * session. Section 6.8.7 allows a limit for Finals, up to our interval.
+ */
+static bool hb_bfd_answers_polls(const struct hb_path *path, u64 now)
+{
+	const struct hb_bfd_session *s = &path->bfd.session;
+
+	if (s->state == HB_BFD_STATE_ADMIN_DOWN)
+		return false;
+	return !s->held ||
+	       now - path->peer->since_ns >= (u64)HB_BFD_SLOW_US * NSEC_PER_USEC;
+}
+
 /* A Poll gets its Final at once, and so does the peer get a change. */
 static void hb_bfd_answer(struct hb_path *path, struct hb_effects *fx,
 				   const struct hb_bfd_arrival *in, bool changed)
 {
 	struct hb_bfd_path *bfd = &path->bfd;
 	bool final = in->pdu.flags & HB_BFD_F_POLL &&
-		     bfd->session.state != HB_BFD_STATE_ADMIN_DOWN;
+		     hb_bfd_answers_polls(path, in->now);
 	u64 interval_ns = (u64)hb_bfd_session_tx_us(&bfd->session) *
 			  NSEC_PER_USEC;
 
