@@ -2,7 +2,7 @@
 # Builds the KUnit suites for user space; run starts it. For the kernel, see Kbuild.
 
 O	:= $(CURDIR)/../../build/unit
-all: $(O)/kunit
+all: $(O)/kunit $(O)/bfd_captures
 
 include $(CURDIR)/kernel.mk
 
@@ -14,6 +14,8 @@ FLAGS	:= -g -O1 -std=gnu11 -fno-builtin -Wall -Wno-pointer-sign \
 	-MMD -MP $(SANITIZE)
 
 $(O)/kunit: $(OBJS)
+$(O)/bfd_captures: $(O)/bfd_captures.o $(O)/core.o
+$(O)/kunit $(O)/bfd_captures:
 	@$(CC) $(SANITIZE) -o $@ $^ $(KERNEL_LIBS)
 
 $(O)/%.o: %.c Makefile kernel.mk | $(KERNEL_HEADERS)
