@@ -32,12 +32,9 @@ PEERS = 100
 MERGE_S = 10
 CAPACITY_MS = 50
 CAPACITY_S = 10
-# A speaker that needs longer for its handshakes has too many sessions.
-HANDSHAKES_S = 30
-# Each search begins with the first number, and takes steps of a factor of about 1.4.
-STEPS = {"bird": (25, 35, 50, 70, 100, 140, 200, 280, 400),
-         "frr": (8, 12, 18, 25, 35, 50, 70, 100, 140, 200),
-         "hb-bfd": (700, 1000, 1400, 2000, 2800, 4000, 5600, 8000)}
+# Each search takes these steps until sessions flap. On a slower host, begin earlier.
+STEPS = (25, 50, 70, 100, 140, 200, 280, 400, 560, 800, 1100, 1400, 2000, 2800, 4000, 5600, 8000)
+FIRST = {"bird": 140, "frr": 100, "hb-bfd": 1400}
 HOGS_MS = 3.3
 HOGS_SESSIONS = 10
 TRACING = pathlib.Path(many.TRACING)
@@ -129,37 +126,27 @@ def bfd_memory():
         release.tell("present", detector=name, sessions=more, bytes_per_session=each)
 
 
-def holds(name, count):
-    """The rivals have the real-time priority that their manuals advise."""
+def flaps_of(name, count):
+    """The rivals have the real-time priority that their manuals advise. A speaker that is
+    overloaded may send too seldom, and still not flap, so the packets are counted too."""
     network = sessions.KINDS[name](count, CAPACITY_MS, detectors.REALTIME)
     with contextlib.closing(network):
-        try:
-            network.add_peers(HANDSHAKES_S)
-        except TimeoutError:
-            print(f"# {name}: {count} sessions do not come up", flush=True)
-            return False
-        time.sleep(1)
-        _, before = network.count()
-        time.sleep(CAPACITY_S)
-        up, downs = network.count()
-    print(f"# {name}: {count} sessions, {up} up, {downs - before} flaps", flush=True)
-    return up == count and downs == before
+        many.progress(f"{name} gets {count} sessions")
+        up, flaps, rate = network.trial(CAPACITY_S)
+    return {"up": up, "flaps": flaps, "gap_ms": rate and round(2000 * count / rate, 1)}
 
 
 def bfd_capacity(*wanted):
-    """NAME=COUNT begins the search of a speaker with this many sessions."""
+    """NAME=COUNT measures only this speaker, from this many sessions on."""
     nodes.run("insmod", release.MODULES["present"])
     # Above the rivals, which would keep this program from ending them
     os.sched_setscheduler(0, os.SCHED_FIFO, os.sched_param(detectors.REALTIME + 1))
-    first = dict(word.split("=") for word in wanted)
-    for name, steps in STEPS.items():
-        most = fails = None
-        for count in (step for step in steps if step >= int(first.get(name, 0))):
-            if not holds(name, count):
-                fails = count
+    for name, first in dict(word.split("=") for word in wanted).items() or FIRST.items():
+        for count in STEPS[STEPS.index(int(first)):]:
+            figure = flaps_of(name, count)
+            release.tell("present", detector=name, sessions=count, seconds=CAPACITY_S, **figure)
+            if figure["up"] < count or figure["flaps"]:
                 break
-            most = count
-        release.tell("present", detector=name, sessions=most, fails=fails, seconds=CAPACITY_S)
 
 
 def bfd_hogs(seconds="60"):
@@ -168,14 +155,14 @@ def bfd_hogs(seconds="60"):
     ladder.unleash(int(seconds))
     with contextlib.closing(sessions.Hb(HOGS_SESSIONS, HOGS_MS)) as network:
         network.add_peers()
-        began, before = time.monotonic(), cost.packets(network.watcher)
+        began, before = time.monotonic(), network.watcher.packets()
         loop = f"sleep 1; SECONDS=0; while ((SECONDS <= {seconds})); do :; done"
         hog = ("chrt", "-f", "99", "bash", "-c", loop)
         hogs = [subprocess.Popen(("taskset", "-c", str(cpu), *hog))
                 for cpu in range(os.cpu_count())]
         if any(process.wait() for process in hogs):
             sys.exit("a loop did not run")
-        rate = (cost.packets(network.watcher) - before) / (time.monotonic() - began)
+        rate = (network.watcher.packets() - before) / (time.monotonic() - began)
         up, flaps = network.count()
     release.tell("present", detector="hb-bfd", sessions=HOGS_SESSIONS, up=up, flaps=flaps,
                  interval_ms=HOGS_MS, seconds=int(seconds), beats_per_s=round(rate))

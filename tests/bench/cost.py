@@ -19,7 +19,6 @@ import time
 import cluster
 import detectors
 import many
-import nodes
 import sessions
 import tap
 
@@ -41,19 +40,11 @@ def clocks():
 def instructions(seconds, node=None):
     """How many this machine needs a second, and how many packets the node sends and
     receives a second."""
-    begin, before = clocks(), node and packets(node)
+    begin, before = clocks(), node and node.packets()
     time.sleep(seconds)
-    end, after = clocks(), node and packets(node)
+    end, after = clocks(), node and node.packets()
     busy = (end[0] - begin[0]) - (end[1] - begin[1])
     return busy / NS_PER_INSTRUCTION / seconds, node and (after - before) / seconds
-
-
-def packets(node):
-    """That the node has sent and received so far."""
-    with nodes.within(node.name), \
-            open("/proc/thread-self/net/dev", encoding="utf-8") as devices:
-        rows = [line.split() for line in devices.read().replace(":", " ").splitlines()]
-    return sum(int(row[2]) + int(row[10]) for row in rows[2:] if row[0] != "lo")
 
 
 class Cost:

@@ -93,6 +93,12 @@ class Node:
             self.logs.append(process.stdout.fileno())
         return process
 
+    def packets(self):
+        """That the node has sent and received so far."""
+        with within(self.name), open("/proc/thread-self/net/dev", encoding="utf-8") as devices:
+            rows = [line.split() for line in devices.read().replace(":", " ").splitlines()]
+        return sum(int(row[2]) + int(row[10]) for row in rows[2:] if row[0] != "lo")
+
     def silence(self, on):
         """Start to drop all packets that this node sends, or to let them through again.
         `tc -n` would mount /sys, and wait for RCU, which may wait for real-time hogs."""

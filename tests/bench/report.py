@@ -16,6 +16,7 @@ import pathlib
 import re
 import sys
 
+import bfd_tables
 import chart
 import cluster_tables
 import fence_tables
@@ -26,7 +27,8 @@ from figures import Figures, Missing
 
 TOP = pathlib.Path(__file__).resolve().parents[2]
 FIGURES = TOP / "tests/bench/figures"
-ALL = {name: function for module in (tables, cluster_tables, release_tables, fence_tables)
+ALL = {name: function
+       for module in (tables, cluster_tables, release_tables, fence_tables, bfd_tables)
        for name, function in vars(module).items() if hasattr(function, "in_page")}
 IN_PAGE = re.compile(r"^(\.\. figures (\w+): make bench writes this part\n).*?"
                      r"^(\.\. end of figures)$", re.M | re.S)

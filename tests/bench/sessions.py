@@ -3,9 +3,11 @@
 # Many BFD sessions of hb, BIRD or FRR. Each pair of addresses has a session, so two
 # namespaces and one cable do. The classes are used as those of many.py are.
 
+import contextlib
 import json
 import os
 import re
+import subprocess
 import time
 
 import detectors
@@ -14,6 +16,8 @@ import nodes
 
 MULTIPLIER = 3
 READY_S = 300
+# A speaker that needs longer for its handshakes has too many sessions.
+HANDSHAKES_S = 30
 
 
 class Sessions:
@@ -52,6 +56,24 @@ class Sessions:
             self.start(node)
         nodes.until("all sessions up", seconds, self.up)
 
+    def packets_per_s(self, seconds):
+        """That the watcher sends and receives during the next seconds"""
+        began, before = time.monotonic(), self.watcher.packets()
+        time.sleep(seconds)
+        return (self.watcher.packets() - before) / (time.monotonic() - began)
+
+    def trial(self, seconds):
+        """Returns how many sessions come up, how often they flap, and packets_per_s()."""
+        try:
+            self.add_peers(HANDSHAKES_S)
+        except TimeoutError:
+            return *self.count(), 0
+        time.sleep(1)
+        _, before = self.count()
+        rate = self.packets_per_s(seconds)
+        up, downs = self.count()
+        return up, downs - before, rate
+
     @staticmethod
     def die():
         return {}
@@ -82,10 +104,35 @@ class Hb(Sessions):
             f"interval-us=u32:{round(self.interval_ms * 1000)} multiplier=u32:{MULTIPLIER} "
             f"{self.auth}" for own, other in self.neighbours(node)])
 
+    def peers(self):
+        return json.loads(nodes.run("hbctl", "-n", self.watcher.name, "-j", "peer", "show"))
+
     def count(self):
-        with nodes.within(self.watcher.name):
-            peers = json.loads(nodes.run("hbctl", "-j", "peer", "show"))
+        peers = self.peers()
         return sum(peer["state"] == "up" for peer in peers), sum(peer["downs"] for peer in peers)
+
+    def trial(self, seconds):
+        """Heartbeats come before any program. So the sessions are added and looked at while the
+        cable is cut, which makes them slow. One without a flap has then come up exactly once."""
+        cut = "filter add dev eth0 egress matchall action drop\n"
+        for node in self.pair:
+            nodes.run("tc", "-n", node.name, "-batch", "-",
+                      input=f"qdisc add dev eth0 clsact\n{cut}".encode())
+            self.start(node)
+        with contextlib.ExitStack() as stack:
+            cutters = [stack.enter_context(subprocess.Popen(
+                ("tc", "-n", node.name, "-batch", "-"), stdin=subprocess.PIPE, bufsize=0)).stdin
+                for node in self.pair]
+            for cutter in cutters:
+                cutter.write(b"filter del dev eth0 egress\n")
+            time.sleep(2)
+            rate = self.packets_per_s(seconds)
+            for cutter in cutters:
+                cutter.write(cut.encode())
+        time.sleep(1)
+        peers = self.peers()
+        return (sum(peer.get("qos", {}).get("observed_ns", 0) >= seconds * 1e9 for peer in peers),
+                sum(max(peer["ups"] - 1, 0) for peer in peers), rate)
 
 
 class HbSigned(Hb):

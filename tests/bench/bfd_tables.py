@@ -1,0 +1,83 @@
+# SPDX-License-Identifier: GPL-2.0
+#
+# The tables about BFD. bfd.py measures.
+
+from layout import in_page, paragraph, table
+
+SPEAKERS = {"hb-bfd": "hb", "bird": "BIRD", "frr": "FRR"}
+# Sessions and interval in ms that a line card of a Cisco ASR 9000 holds
+LINE_CARD = ((8000, 50), (600, 3.3))
+INSTRUCTIONS_PER_S = 2e9
+
+
+def cost_of(figures, detector, module="present"):
+    return figures.one("bfd-cost", module=module, detector=detector)
+
+
+@in_page
+def bfd_cost(figures):
+    rows = (("hb's own protocol, signed, in the release", "hb", "release"),
+            ("hb's own protocol, signed", "hb"), ("BFD of hb", "hb-bfd"),
+            ("BFD of hb, meticulous keyed SHA1", "hb-bfd-sha1"), ("TIPC", "tipc"),
+            ("BFD of BIRD", "bird"))
+    records = [(name, cost_of(figures, *which)) for name, *which in rows]
+    yield table(("speaker", "peers", "instructions\nper packet", "timer interrupts\nper packet"),
+                [(name, record["peers"], record["per_beat"],
+                  f"{record['interrupts']:.2f}" if "interrupts" in record else "")
+                 for name, record in records])
+
+
+@in_page
+def bfd_line_card(figures):
+    """A packet's instructions are those of a sender and a receiver. One end has both for each
+    packet that it sends, and the benchmark's packets go both ways."""
+    record = cost_of(figures, "hb-bfd")
+    per_interval = record["beats_per_s"] / 2 / record["peers"] / 10
+    rows = []
+    for sessions, interval_ms in LINE_CARD:
+        sent = sessions * per_interval * 1000 / interval_ms
+        instructions = sent * record["per_beat"]
+        rows.append((f"{sessions:,} at {interval_ms} ms", int(round(sent, -3)),
+                     f"{instructions / 1e9:.2f}", f"{100 * instructions / INSTRUCTIONS_PER_S:.0f} %"))
+    yield table(("sessions", "packets a second,\neach way", "billions of instructions\na second",
+                 "of a core that\nexecutes 2 billion"), rows)
+
+
+def holds(record):
+    return record["up"] == record["sessions"] and not record["flaps"]
+
+
+@in_page
+def bfd_capacity(figures):
+    rows, most = [], {}
+    for detector, name in SPEAKERS.items():
+        records = figures.records("bfd-capacity", detector=detector)
+        most[name] = max((record["sessions"] for record in records if holds(record)), default=0)
+        rows += [(name, record["sessions"], record["up"], record["flaps"], f"{record['gap_ms']:.0f}")
+                 for record in records]
+    yield table(("speaker", "sessions", "up", "flaps", "mean gap between\ntwo packets, ms"), rows)
+    if best := max(most["BIRD"], most["FRR"]):
+        yield paragraph(f"hb holds {most['hb'] / best:.0f} times as many sessions as the better rival.")
+
+
+@in_page
+def bfd_hogs(figures):
+    record = figures.one("bfd-hogs")
+    yield paragraph(f"{record['sessions']} sessions at {record['interval_ms']} ms x 3 had "
+                    f"{record['flaps']} flaps in {record['seconds']} s.")
+
+
+@in_page
+def bfd_memory(figures):
+    names = {"hb-bfd": "hb", "hb-bfd-sha1": "hb, with a key", "bird": "BIRD"}
+    yield table(("speaker", "bytes per session"),
+                [(names[record["detector"]], record["bytes_per_session"])
+                 for record in figures.records("bfd-memory")])
+
+
+@in_page
+def bfd_latency(figures):
+    names = {"hb": "hb's own protocol", "hb-bfd": "BFD"}
+    yield table(("protocol", "module", "deaths", "median, us"),
+                [(names[record["detector"]], record["module"], record["deaths"],
+                  f"{record['median_ns'] / 1000:.1f}") for record in figures.records("bfd-latency")])
