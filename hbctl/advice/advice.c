@@ -110,6 +110,15 @@ static void find_shared(struct hb_exam *exam, const struct hb_rec *peer)
 	add_once(exam, &advice, false);
 }
 
+/* Each session serves its own routes, so sessions may share a device. */
+static void find_router(struct hb_exam *exam, const struct hb_rec *peer)
+{
+	struct hb_advice advice = { .peer = peer };
+
+	hb_bfd_find(exam, &advice);
+	add_once(exam, &advice, false);
+}
+
 /* A name that exists is a second name of the device, or that of its port. */
 static void find_renamed(struct hb_exam *exam, const struct hb_addr *to,
 			 struct hb_advice advice)
@@ -243,7 +252,10 @@ static void examine_path(struct hb_exam *exam, const struct hb_rec *path,
 	struct hb_way way = { .path = path, .to = hb_path_to(path) };
 	struct hb_advice advice = blank;
 
-	if (hb_path_has_failed(path)) {
+	/* After its AdminDown, a router that is back says Down. */
+	if (hb_path_has_failed(path) ||
+	    (state == HB_STATE_LEFT &&
+	     hb_uint(path, HB_A_PATH_REMOTE_BFD_STATE) == HB_BFD_STATE_DOWN)) {
 		way = hb_way_of(path);
 		hb_cause_find(exam, &way, &advice);
 	} else if (state == HB_STATE_LEFT && hb_cause_moved(&way, &advice)) {
@@ -280,7 +292,10 @@ void hb_examine(struct hb_conn *conn, struct hb_rec *const *peers, size_t n,
 		find_cut_off(exam, peers[i]);
 		hb_for_each_path(path, peers[i])
 			examine_path(exam, path, twin);
-		find_shared(exam, peers[i]);
+		if (hb_peer_is_bfd(peers[i]))
+			find_router(exam, peers[i]);
+		else
+			find_shared(exam, peers[i]);
 	}
 }
 
@@ -304,6 +319,8 @@ void hb_exam_free(struct hb_exam *exam)
 {
 	hb_net_free(&exam->net);
 	hb_list_free(&exam->all);
+	hb_list_free(&exam->node);
+	hb_list_free(&exam->services);
 	free(exam->queues);
 	free(exam->v);
 }

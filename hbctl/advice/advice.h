@@ -51,7 +51,8 @@ enum hb_rp_drops {
  * @net: this machine
  * @drops: what reverse path filtering does
  * @all: all peers, if a finding has needed them
- * @port: of this node, likewise
+ * @node: a list of this node, likewise
+ * @services: of all nodes, likewise
  * @queues: for each device, the first bad queue at or below it; likewise
  * @v: the findings
  * @n: number of findings
@@ -60,8 +61,7 @@ struct hb_exam {
 	struct hb_conn *conn;
 	struct hb_net net;
 	enum hb_rp_drops drops;
-	struct hb_list all;
-	unsigned int port;
+	struct hb_list all, node, services;
 	struct hb_bad_queue {
 		const struct hb_link *link;	/* NULL: not examined yet */
 		const char *kind;		/* NULL: all are good */
@@ -76,6 +76,17 @@ struct hb_exam {
 void hb_examine(struct hb_conn *conn, struct hb_rec *const *peers, size_t n,
 		bool quick, struct hb_exam *exam);
 void hb_exam_free(struct hb_exam *exam);
+
+/* This node, or NULL if the kernel does not tell */
+static inline const struct hb_rec *hb_exam_node(struct hb_exam *exam)
+{
+	if (!exam->node.n) {
+		hb_request(exam->conn, HB_CMD_NODE_GET);
+		hb_send(exam->conn, &exam->node);
+	}
+	return exam->node.n ? exam->node.v[0] : NULL;
+}
+
 
 /* Whether a finding of at least this grade leaves a silence unexplained */
 bool hb_exam_is_open(const struct hb_exam *exam, enum hb_grade least);
@@ -104,6 +115,13 @@ bool hb_is_fresh(const struct hb_rec *peer, const struct hb_rec *rec,
  * not the path's. Returns @buf, which is empty if there was none.
  */
 const char *hb_path_from(const struct hb_rec *path, char *buf, size_t size);
+
+/* bfd.c: the parts of hb_cause_find() that differ for a router */
+bool hb_bfd_by_obstacle(const struct hb_way *way, struct hb_advice *advice);
+bool hb_bfd_by_session(const struct hb_way *way, struct hb_advice *advice);
+void hb_bfd_by_silence(const struct hb_way *way, struct hb_advice *advice);
+/* Fill @advice if its router is withdrawn, or is slower than this node asks. */
+void hb_bfd_find(struct hb_exam *exam, struct hb_advice *advice);
 
 /* rpfilter.c: whether reverse path filtering explains a silent path */
 bool hb_rp_explains(struct hb_exam *exam, const struct hb_way *way,

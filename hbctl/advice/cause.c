@@ -128,18 +128,12 @@ static bool by_address_here(const struct hb_net *net, const struct hb_way *way,
 			 HB_DEVICE(net, own->addr.ifindex));
 }
 
-static unsigned int own_port(struct hb_exam *exam)
+static unsigned int own_port(struct hb_exam *exam, const struct hb_rec *path)
 {
-	struct hb_list node = { };
+	const struct hb_rec *node = hb_exam_node(exam);
 
-	if (exam->port)
-		return exam->port;
-	hb_request(exam->conn, HB_CMD_NODE_GET);
-	hb_send(exam->conn, &node);
-	exam->port = node.n ? hb_uint(node.v[0], HB_A_NODE_PORT) :
-			      HB_DEFAULT_PORT;
-	hb_list_free(&node);
-	return exam->port;
+	return hb_path_own_port(path, node ? hb_uint(node, HB_A_NODE_PORT) :
+					     HB_DEFAULT_PORT);
 }
 
 static bool by_firewall(struct hb_exam *exam, const struct hb_rec *path,
@@ -148,7 +142,7 @@ static bool by_firewall(struct hb_exam *exam, const struct hb_rec *path,
 	if (has_obstacle(path, HB_OBSTACLE_FIREWALL_IN))
 		return hb_advise(advice, "firewall-in",
 				 "this machine receives heartbeats of the peer, but drops them; open UDP port %u in its firewall, see 'nft list ruleset'",
-				 own_port(exam));
+				 own_port(exam, path));
 	return has_obstacle(path, HB_OBSTACLE_FIREWALL) &&
 	       hb_advise(advice, "firewall",
 			 "this machine's own firewall refuses the heartbeats; let it send to UDP port %llu, see 'nft list ruleset'",
@@ -295,8 +289,9 @@ static bool by_one_way(const struct hb_way *way, struct hb_advice *advice)
 			 "packets of the peer have arrived, but it does not hear this node; run 'hbctl doctor' there");
 }
 
-static void by_guess(const struct hb_rec *path, struct hb_advice *advice)
+static void by_guess(const struct hb_way *way, struct hb_advice *advice)
 {
+	const struct hb_rec *path = way->path;
 	bool unreachable = has_obstacle(path, HB_OBSTACLE_UNREACHABLE);
 
 	advice->grade = HB_GRADE_GUESS;
@@ -306,6 +301,9 @@ static void by_guess(const struct hb_rec *path, struct hb_advice *advice)
 	else if (unreachable)
 		hb_advise(advice, "unreachable",
 			  "the address is unreachable; is the machine on, and is the address right?");
+	else if (hb_uint(path, HB_A_PATH_STATE) == HB_STATE_INIT &&
+		 hb_peer_is_bfd(path->parent))
+		hb_bfd_by_silence(way, advice);
 	else if (hb_uint(path, HB_A_PATH_STATE) == HB_STATE_INIT)
 		hb_advise(advice, "silence",
 			  "no answer yet; does a firewall block UDP port %llu, or does the peer still have a cluster file without this node?",
@@ -315,16 +313,33 @@ static void by_guess(const struct hb_rec *path, struct hb_advice *advice)
 			  "this path has failed, but the peer is up");
 }
 
+static bool of_node(struct hb_exam *exam, const struct hb_way *way,
+		    struct hb_advice *advice)
+{
+	return by_mtu(way, advice) || hb_cause_moved(way, advice) ||
+	       by_obstacle(way->path, advice) || by_routes(exam, way, advice) ||
+	       by_own_address(exam, way, advice) || by_source(way, advice) ||
+	       by_one_way(way, advice);
+}
+
+static bool of_router(struct hb_exam *exam, const struct hb_way *way,
+		      struct hb_advice *advice)
+{
+	return hb_bfd_by_obstacle(way, advice) ||
+	       by_obstacle(way->path, advice) ||
+	       by_own_address(exam, way, advice) ||
+	       hb_bfd_by_session(way, advice) || by_routes(exam, way, advice);
+}
+
 void hb_cause_find(struct hb_exam *exam, const struct hb_way *way,
 		   struct hb_advice *advice)
 {
 	advice->grade = HB_GRADE_CAUSE;
-	if (!by_device(&exam->net, way, advice) &&
-	    !by_address_here(&exam->net, way, advice) &&
-	    !by_firewall(exam, way->path, advice) && !by_mtu(way, advice) &&
-	    !hb_cause_moved(way, advice) &&
-	    !by_obstacle(way->path, advice) && !by_routes(exam, way, advice) &&
-	    !by_own_address(exam, way, advice) && !by_source(way, advice) &&
-	    !by_one_way(way, advice))
-		by_guess(way->path, advice);
+	if (by_device(&exam->net, way, advice) ||
+	    by_address_here(&exam->net, way, advice) ||
+	    by_firewall(exam, way->path, advice))
+		return;
+	if (hb_peer_is_bfd(way->path->parent) ? !of_router(exam, way, advice) :
+						!of_node(exam, way, advice))
+		by_guess(way, advice);
 }

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Print the present configuration as a cluster file. */
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 #include <netinet/in.h>
 
+#include "base/array.h"
 #include "cli/cmd.h"
 #include "cluster/tuning.h"
 #include "print/fmt.h"
@@ -29,7 +31,7 @@ static void print_time(const char *key, __u64 us)
 
 /* In the file a node has one port, so that of the first path counts. */
 static const struct hb_tunable first_port = {
-	.key = "Port", .fallback = HB_DEFAULT_PORT,
+	.scope = HB_OF_NODE, .key = "Port", .fallback = HB_DEFAULT_PORT,
 };
 
 static __u64 word_of(const struct hb_rec *peer, const struct hb_tunable *t)
@@ -105,7 +107,7 @@ static void print_words(const struct hb_list *peers, const struct hb_rec *peer,
 
 	for (size_t i = 0; i <= HB_TUNABLES; i++) {
 		t = i ? &hb_tunables[i - 1] : &first_port;
-		if (t->key && which & 1U << i &&
+		if (t->key && t->scope & HB_OF_NODE && which & 1U << i &&
 		    (peer ? !is_default(peer, t) :
 			    !is_default_for_all(peers, t)))
 			print_word(t, word_of(peer ?: peers->v[0], t));
@@ -234,10 +236,11 @@ static void print_attr(const struct hb_rec *rec, unsigned int attr,
 }
 
 /* The kernel knows the settings only for the services of this node. */
-static void print_service(const struct hb_rec *service)
+static void print_service(const struct hb_rec *service, bool with_nodes)
 {
 	printf("\n[Service %s]\n", HB_ATTR(service, HB_A_SERVICE_NAME));
-	print_attr(service, HB_A_SERVICE_NODE, "Nodes");
+	if (with_nodes)
+		print_attr(service, HB_A_SERVICE_NODE, "Nodes");
 	print_attr(service, HB_A_SERVICE_UNIT, "Unit");
 	print_attr(service, HB_A_SERVICE_USER, "User");
 	print_attr(service, HB_A_SERVICE_DETECT_US, "Detect");
@@ -282,13 +285,123 @@ static void print_group(const struct hb_rec *group,
 	print_attr(group, HB_A_GROUP_OVERRUN, "Overrun");
 }
 
+/* The file has a local address for all paths, or for none. */
+static void print_sessions(const struct hb_rec *peer)
+{
+	struct hb_addr local[HB_PATHS_MAX], to;
+	unsigned int n = 0, given = 0;
+
+	hb_for_each_path(path, peer) {
+		if (n == HB_PATHS_MAX)
+			break;
+		printf("Address=%s\n", HB_FMT(hb_fmt_path, path));
+		local[n] = hb_addr_of(path, HB_A_PATH_LOCAL4, HB_A_PATH_LOCAL6);
+		to = hb_path_to(path);
+		if (hb_addr_is_link_local(&local[n]))
+			memcpy(local[n].dev, to.dev, sizeof(to.dev));
+		given += !!local[n++].len;
+	}
+	for (unsigned int i = 0; i < n; i++)
+		if (local[i].len)
+			printf("%sLocalAddress=%s\n", given < n ? "# " : "",
+			       HB_ADDR(&local[i]));
+}
+
+static void print_key(const struct hb_rec *peer, __u64 id)
+{
+	printf("Key=%llu:/etc/hb/%s-%llu.key\n", id,
+	       HB_ATTR(peer, HB_A_PEER_NAME), id);
+}
+
+/* @node is NULL if the file has no nodes. */
+static void print_router(const struct hb_rec *peer, const struct hb_rec *node)
+{
+	__u64 send = hb_uint(peer, HB_A_PEER_BFD_KEY_SEND);
+	const struct hb_tunable *t;
+
+	printf("\n[Router %s]\n", HB_ATTR(peer, HB_A_PEER_NAME));
+	if (node)
+		print_attr(node, HB_A_NODE_NAME, "Nodes");
+	print_sessions(peer);
+	hb_for_each_tunable(t)
+		if (t->key && t->scope & HB_OF_ROUTER && peer->tb[t->attr] &&
+		    word_of(peer, t) != hb_router_fallback(t))
+			print_word(t, word_of(peer, t));
+	if (peer->tb[HB_A_PEER_BFD_KEY_SEND])
+		print_key(peer, send);
+	hb_for_each_nested(key, peer, HB_A_PEER_BFD_KEY)
+		if (hb_uint(key, HB_A_BFD_KEY_ID) != send)
+			print_key(peer, hb_uint(key, HB_A_BFD_KEY_ID));
+	print_attr(peer, HB_A_PEER_SERVICE, "Service");
+}
+
+static void print_nodes(const struct hb_rec *node, const struct hb_list *peers,
+			const struct hb_list *members)
+{
+	unsigned int common = common_find(peers);
+
+	puts("[Cluster]\nKey=/etc/hb/key");
+	print_words(peers, NULL, common);
+	print_self(node, peers);
+	print_machine(members, hb_str(node, HB_A_NODE_NAME));
+	for (size_t i = 0; i < peers->n; i++) {
+		print_peer(peers->v[i], peers, common);
+		print_machine(members, hb_str(peers->v[i], HB_A_PEER_NAME));
+	}
+}
+
+/* The peers of one protocol that have no owner. The caller frees only @v. */
+static struct hb_list peers_of(const struct hb_list *all, bool bfd)
+{
+	struct hb_list some = { };
+	struct hb_rec **peer;
+
+	hb_for_each(peer, all->v, all->n)
+		if (!hb_peer_is_owned(*peer) && hb_peer_is_bfd(*peer) == bfd)
+			/* NOLINTNEXTLINE(bugprone-sizeof-expression) */
+			*hb_append(some.v, some.n) = *peer;
+	return some;
+}
+
+/* A router needs its service in the file, even if a command has added it. */
+static bool is_needed(const struct hb_rec *service, const struct hb_rec *node,
+		      const struct hb_list *routers)
+{
+	return hb_uint(service, HB_A_SERVICE_LISTED) ||
+	       (!strcmp(hb_str(service, HB_A_SERVICE_NODE),
+			hb_str(node, HB_A_NODE_NAME)) &&
+		hb_list_find(routers, HB_A_PEER_SERVICE,
+			     hb_str(service, HB_A_SERVICE_NAME)));
+}
+
+static void print_all(struct hb *hb)
+{
+	struct hb_list routers = peers_of(&hb->peers, true);
+	struct hb_list nodes = peers_of(&hb->peers, false);
+	bool cluster = nodes.n || !routers.n || hb->groups.list.n;
+	size_t i, owned = hb->peers.n - nodes.n - routers.n;
+
+	puts("# Do not replace the cluster file with this. It lacks");
+	puts("# key files, actions, and what only other nodes need.");
+	if (owned)
+		printf("# Peers that belong to other programs: %zu\n", owned);
+	if (cluster)
+		print_nodes(hb->node.v[0], &nodes, &hb->groups.members);
+	for (i = 0; i < routers.n; i++)
+		print_router(routers.v[i], cluster ? hb->node.v[0] : NULL);
+	for (i = 0; i < hb->services.n; i++)
+		if (is_needed(hb->services.v[i], hb->node.v[0], &routers))
+			print_service(hb->services.v[i], cluster);
+	for (i = 0; i < hb->groups.list.n; i++)
+		print_group(hb->groups.list.v[i], &hb->groups.members);
+	free(routers.v);
+	free(nodes.v);
+}
+
 int hb_config(struct hb *hb, int argc, char **argv)
 {
 	int code = hb_read(hb, HB_NODE | HB_PEERS | HB_SERVICES | HB_GROUPS,
 			   "config", NULL);
-	const struct hb_list *members = &hb->groups.members;
-	unsigned int common;
-	size_t i;
 
 	(void)argc;
 	(void)argv;
@@ -296,21 +409,6 @@ int hb_config(struct hb *hb, int argc, char **argv)
 		return code;
 	if (!hb->node.v[0]->tb[HB_A_NODE_NAME])
 		return hb_fail(HB_EXIT_NOSUCH, "the node has no name yet");
-	puts("# Do not replace the cluster file with this. It lacks");
-	puts("# key files, actions, and what only other nodes need.");
-	puts("[Cluster]\nKey=/etc/hb/key");
-	common = common_find(&hb->peers);
-	print_words(&hb->peers, NULL, common);
-	print_self(hb->node.v[0], &hb->peers);
-	print_machine(members, hb_str(hb->node.v[0], HB_A_NODE_NAME));
-	for (i = 0; i < hb->peers.n; i++) {
-		print_peer(hb->peers.v[i], &hb->peers, common);
-		print_machine(members, hb_str(hb->peers.v[i], HB_A_PEER_NAME));
-	}
-	hb_list_keep(&hb->services, HB_A_SERVICE_LISTED, 1);
-	for (i = 0; i < hb->services.n; i++)
-		print_service(hb->services.v[i]);
-	for (i = 0; i < hb->groups.list.n; i++)
-		print_group(hb->groups.list.v[i], members);
+	print_all(hb);
 	return 0;
 }

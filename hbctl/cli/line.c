@@ -96,25 +96,27 @@ static void join(struct hb_line *line, int at, const char *syntax)
 	}
 }
 
-/* Routers write "multihop" without a value. But the word can be a value too. */
-static void affirm(struct hb_line *line, int at, const char *syntax)
+/* Routers write "multihop" without a value. Returns whether a value follows. */
+static bool affirm(struct hb_line *line, int at, const char *syntax)
 {
-	const char *word = line->v[at], *last = line->v[at - 1];
+	const char *word = line->v[at];
 	const char *value = value_syntax(syntax, word, strlen(word));
 	bool yes;
 
 	if (value && !strncmp(value, "yes|no", 6) &&
-	    !value_syntax(syntax, last, strlen(last)) &&
 	    (at + 1 == line->n || hb_parse_bool(line->v[at + 1], &yes)))
 		hb_line_insert(line, at + 1, "yes", 3);
+	return value;
 }
 
 void hb_line_tidy(struct hb_line *line, int from, const char *syntax)
 {
+	/* The first word is the name of a peer. */
+	bool is_value = true;
+
 	for (int at = from; at < line->n; at++) {
 		split(line, at, syntax);
 		join(line, at, syntax);
-		if (at > from)
-			affirm(line, at, syntax);
+		is_value = !is_value && affirm(line, at, syntax);
 	}
 }

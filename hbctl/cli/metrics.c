@@ -79,6 +79,13 @@ static void label_print(char before, const char *name, const char *text)
 	putchar('"');
 }
 
+static const char *state_of(const struct hb_rec *peer)
+{
+	if (hb_peer_is_excused(peer))
+		return "maintenance";
+	return hb_peer_is_withdrawn(peer) ? "withdrawn" : NULL;
+}
+
 static void labels_print(const struct metric *m, const struct hb_rec *rec)
 {
 	const struct hb_rec *peer = rec->parent ?: rec;
@@ -97,8 +104,8 @@ static void labels_print(const struct metric *m, const struct hb_rec *rec)
 	}
 	if (rec->set->attrs[m->attr].kind == HB_KIND_ENUM)
 		label_print(',', "state",
-			    hb_is(rec, "peer") && hb_peer_is_excused(peer) ?
-			    "maintenance" : HB_ATTR(rec, m->attr));
+			    (hb_is(rec, "peer") ? state_of(peer) : NULL) ?:
+			    HB_ATTR(rec, m->attr));
 	putchar('}');
 }
 
@@ -143,6 +150,26 @@ static void metrics_print(const struct metric *m, const struct hb_list *list,
 			       (rec = hb_nested(list->v[i], nest, rec)))
 				value_print(m, rec);
 		}
+	}
+}
+
+/* The other peers are too many for a line that would say nothing. */
+static void info_print(const struct hb_list *peers)
+{
+	struct hb_rec **peer;
+
+	puts("# HELP hb_peer_info A router, or a peer with an owner; always 1.");
+	puts("# TYPE hb_peer_info gauge");
+	hb_for_each(peer, peers->v, peers->n) {
+		if (!hb_peer_is_bfd(*peer) && !hb_peer_is_owned(*peer))
+			continue;
+		printf("hb_peer_info");
+		label_print('{', "peer", HB_ATTR(*peer, HB_A_PEER_NAME));
+		label_print(',', "protocol",
+			    HB_ATTR(*peer, HB_A_PEER_PROTOCOL));
+		label_print(',', "owner", HB_ATTR(*peer, HB_A_PEER_OWNER));
+		label_print(',', "service", HB_ATTR(*peer, HB_A_PEER_SERVICE));
+		puts("} 1");
 	}
 }
 
@@ -225,6 +252,7 @@ int hb_metrics(struct hb *hb, int argc, char **argv)
 		return code;
 	metrics_print(of_node, &hb->stats, 0);
 	metrics_print(of_peers, &hb->peers, 0);
+	info_print(&hb->peers);
 	metrics_print(of_paths, &hb->peers, HB_A_PEER_PATH);
 	problems_print(&health.exam);
 	metrics_print(of_services, &hb->services, 0);

@@ -49,6 +49,8 @@ static const struct hb_field peer_line[] = {
 	{ HB_A_PEER_SILENCE_NS, "silent" },
 	{ HB_A_PATH_RTT_NS, "rtt", HB_FIELD_PATH },
 	{ HB_A_PEER_PATH, "at" },
+	{ HB_A_PEER_PROTOCOL, "", HB_FIELD_NOTE },
+	{ HB_A_PEER_OWNER, "owner" },
 	{ }
 };
 

@@ -121,13 +121,24 @@ static void symptom_print(void *arg, const char *what,
 	*how = symptom->how;
 }
 
-/* On a node that has stopped, the table would blame the others. */
+static bool has_owned(const struct hb_list *peers)
+{
+	for (size_t i = 0; i < peers->n; i++)
+		if (hb_peer_is_owned(peers->v[i]))
+			return true;
+	return false;
+}
+
+/* On a node that has stopped, the table would blame the others. But the peers
+ * of other programs go on.
+ */
 static void overview_print(struct hb *hb, const struct hb_health *health)
 {
 	const char *how = NULL;
 
 	node_print(hb, "node");
-	if (!health->idle || hb->opts.given & (HB_OPT_DETAILS | HB_OPT_STATS))
+	if (!health->idle || has_owned(&hb->peers) ||
+	    hb->opts.given & (HB_OPT_DETAILS | HB_OPT_STATS))
 		hb_peers_print(hb, "peers");
 	hb_advice_print(hb, &health->exam, true);
 	hb_symptoms_print(health, hb_symptom_is_extra, symptom_print, &how);

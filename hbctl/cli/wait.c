@@ -37,6 +37,8 @@ static int look_at_peers(struct hb *hb, __u64 state, int argc, char **argv,
 		if (hb_uint(hb->peers.v[i], HB_A_PEER_STATE) != state)
 			late_say(late, size,
 				 HB_ATTR(hb->peers.v[i], HB_A_PEER_NAME),
+				 hb_peer_is_withdrawn(hb->peers.v[i]) ?
+				 "withdrawn" :
 				 HB_ATTR(hb->peers.v[i], HB_A_PEER_STATE));
 	return code;
 }

@@ -20,6 +20,10 @@ static int name_check(const struct hb_cluster *cluster,
 
 	if (hb_cluster_find(cluster, name))
 		return 0;
+	if (hb_router_find(cluster, name))
+		return refuse(at,
+			      "%s is a router, and no node; Nodes= in its section says who watches it",
+			      name);
 	if (!strcasecmp(name, "ring"))
 		return refuse(at,
 			      "no node is called '%s'; a ring belongs in [Cluster]",
@@ -165,25 +169,40 @@ static int services_count(const struct hb_cluster *cluster)
 	return code;
 }
 
+static int colon_check(const struct hb_cluster *cluster,
+		       const struct hb_node_section *node)
+{
+	const char *colon = strrchr(node->name, ':');
+
+	if (!colon ||
+	    !hb_named_find(&cluster->names[HB_SECTION_SERVICE], colon + 1))
+		return 0;
+	return refuse(&node->at, "the name %s means a service on a node",
+		      node->name);
+}
+
+/* The members of an engine need no section to have a router. */
+static int router_check(const struct hb_cluster *cluster,
+			const struct hb_router_section *router)
+{
+	if (!cluster->members.engine && list_check(cluster, &router->nodes))
+		return HB_EXIT_USAGE;
+	return colon_check(cluster, &router->node) ?:
+	       hb_router_check(cluster, router);
+}
+
 static int node_check(const struct hb_cluster *cluster,
 		      const struct hb_node_section *node,
 		      const struct hb_clash *clash)
 {
-	const char *colon = strrchr(node->name, ':');
-
-	if (!node->addresses.n)
+	/* The node of hb_routers_finish() has no line. */
+	if (!node->addresses.n && node->at.line)
 		return refuse(&node->at, "node %s needs an Address%s",
 			      node->name, cluster->emptied.file ?
 			      "; an empty Address= drops the earlier ones" :
 			      "");
-	if (bounds_check(cluster, node))
-		return HB_EXIT_USAGE;
-	if (colon &&
-	    hb_named_find(&cluster->names[HB_SECTION_SERVICE], colon + 1))
-		return refuse(&node->at,
-			      "the name %s means a service on a node",
-			      node->name);
-	return hb_site_check(node, clash) ?: list_check(cluster, &node->watch);
+	return bounds_check(cluster, node) ?: colon_check(cluster, node) ?:
+	       hb_site_check(node, clash) ?: list_check(cluster, &node->watch);
 }
 
 int hb_cluster_check_unlisted(const struct hb_cluster *cluster)
@@ -199,7 +218,10 @@ int hb_cluster_check_unlisted(const struct hb_cluster *cluster)
 
 static int common_check(const struct hb_cluster *cluster)
 {
-	if (!cluster->keys.n)
+	bool only_routers = cluster->n_routers && cluster->n_nodes == 1 &&
+			    !cluster->members.engine;
+
+	if (!cluster->keys.n && !only_routers)
 		return refuse(cluster->emptied.file ? &cluster->emptied :
 						      &cluster->at,
 			      "[Cluster] needs a Key; 'hbctl key generate FILE' makes one");
@@ -228,5 +250,8 @@ int hb_cluster_check(struct hb_cluster *cluster)
 		code = list_check(cluster, &cluster->groups[i].nodes);
 	for (i = 0; !code && i < cluster->n_pairs; i++)
 		code = pair_check(cluster, &cluster->pairs[i]);
-	return code ?: services_count(cluster) ?: hb_groups_check(cluster);
+	for (i = 0; !code && i < cluster->n_routers; i++)
+		code = router_check(cluster, &cluster->routers[i]);
+	return code ?: hb_sessions_check(cluster, NULL) ?:
+	       services_count(cluster) ?: hb_groups_check(cluster);
 }

@@ -65,6 +65,15 @@ const struct hb_node_section *hb_cluster_find(const struct hb_cluster *cluster,
 	return named ? &cluster->nodes[named->index] : NULL;
 }
 
+const struct hb_router_section *hb_router_find(const struct hb_cluster *cluster,
+					       const char *name)
+{
+	const struct hb_named *named =
+		hb_named_find(&cluster->names[HB_SECTION_ROUTER], name);
+
+	return named ? &cluster->routers[named->index] : NULL;
+}
+
 void hb_list_forget(struct hb_node_list *list)
 {
 	free(list->v);
@@ -112,6 +121,10 @@ void hb_cluster_free(struct hb_cluster *cluster)
 		hb_list_forget(&cluster->services[i].nodes);
 		free(cluster->services[i].actions.v);
 	}
+	for (i = 0; i < cluster->n_routers; i++) {
+		hb_list_forget(&cluster->routers[i].nodes);
+		free(cluster->routers[i].node.actions.v);
+	}
 	for (i = 0; i < cluster->n_groups; i++)
 		hb_list_forget(&cluster->groups[i].nodes);
 	for (i = 0; i < HB_SECTION_KINDS; i++)
@@ -125,6 +138,7 @@ void hb_cluster_free(struct hb_cluster *cluster)
 	free(cluster->services);
 	free(cluster->groups);
 	free(cluster->pairs);
+	free(cluster->routers);
 	free(cluster->seats);
 	free(cluster->parts);
 	free(cluster->strings);

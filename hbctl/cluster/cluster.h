@@ -19,6 +19,8 @@
 
 #define hb_for_each_node(node, cluster) \
 	hb_for_each(node, (cluster)->nodes, (cluster)->n_nodes)
+#define hb_for_each_router(router, cluster) \
+	hb_for_each(router, (cluster)->routers, (cluster)->n_routers)
 
 /* read.c: read and check a file. Call hb_cluster_free() even after an error. */
 int hb_cluster_read(struct hb_cluster *cluster, const char *file);
@@ -40,6 +42,16 @@ int hb_parts_read(struct hb_cluster *cluster, bool drop_ins);
  */
 int hb_cluster_check(struct hb_cluster *cluster);
 int hb_cluster_check_unlisted(const struct hb_cluster *cluster);
+/* routers.c: after the last line, give the routers their defaults. A file that
+ * has routers but no nodes gets this machine as its node, without an address.
+ */
+void hb_routers_finish(struct hb_cluster *cluster);
+int hb_router_check(const struct hb_cluster *cluster,
+		    const struct hb_router_section *router);
+/* Refuse two equal sessions of @node, or for NULL of all nodes. */
+int hb_sessions_check(const struct hb_cluster *cluster,
+		      const struct hb_node_section *node);
+
 /* doubt.c: warn of what is allowed, but probably a mistake. */
 void hb_cluster_doubt(const struct hb_cluster *cluster);
 
@@ -48,6 +60,8 @@ void hb_cluster_free(struct hb_cluster *cluster);
 /* The node with exactly this name, or NULL */
 const struct hb_node_section *hb_cluster_find(const struct hb_cluster *cluster,
 					      const char *name);
+const struct hb_router_section *hb_router_find(const struct hb_cluster *cluster,
+					       const char *name);
 /* A string that lasts as long as @cluster */
 char *__printf(2, 3) hb_cluster_printf(struct hb_cluster *cluster,
 				       const char *fmt, ...);

@@ -185,6 +185,10 @@ void hb_cluster_doubt(const struct hb_cluster *cluster)
 	if (cluster->emptied.file)
 		hb_warn_at(&cluster->emptied,
 			   "this empty value takes back the same setting above it; remove one of them");
+	if (cluster->actions.n && cluster->n_routers && cluster->n_nodes == 1 &&
+	    !cluster->members.engine)
+		hb_warn_at(&cluster->actions.v->at,
+			   "an Action in [Cluster] is only for nodes, so it never runs here; write it below [Router NAME]");
 	if (cluster->literal.file)
 		hb_warn_at(&cluster->literal,
 			   "quotes, ; and invisible characters are a part of this value, as in version 0.2.0; remove them unless you mean them");

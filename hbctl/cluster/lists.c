@@ -71,7 +71,9 @@ static int address_add(const struct hb_line *line, struct hb_addrs *addrs,
 			return 0;
 	if (addrs->n == HB_PATHS_MAX)
 		return hb_fail_at(&addr.at, HB_EXIT_USAGE,
-				  "a node can have at most %u %saddresses",
+				  "a %s can have at most %u %saddresses",
+				  line->block->kind == HB_SECTION_ROUTER ?
+				  "router" : "node",
 				  HB_PATHS_MAX,
 				  *line->key == 'E' ? "external " : "");
 	addrs->v[addrs->n++] = addr;
@@ -132,6 +134,36 @@ static int parse_keys(const struct hb_line *line, void *field)
 
 const struct hb_type hb_type_keys = {
 	parse_keys, sizeof(struct hb_key_files), true,
+};
+
+/* [ID:]FILE. No error repeats the value, because it may be the secret. */
+static int parse_bfd_keys(const struct hb_line *line, void *field)
+{
+	struct hb_bfd_key_file key = { line->text, line->at };
+	const char *why = hb_parse_key_id(&key.path, &key.id);
+	struct hb_bfd_key_files *keys = field;
+	const struct hb_bfd_key_file *old;
+
+	if (!why && *key.path != '/')
+		why = "write the id and the whole path of a file that contains the secret, as in Key=1:/etc/hb/router.key";
+	hb_for_each(old, keys->v, keys->n) {
+		if (why || old->id != key.id)
+			continue;
+		if (!strcmp(old->path, key.path) &&
+		    is_of_earlier_block(line, &old->at))
+			return 0;
+		why = "another key has this id; write the ids of the router, as in Key=2:/etc/hb/router.key";
+	}
+	if (!why && keys->n == HB_BFD_KEYS_MAX)
+		why = "a router has at most 8 keys; an empty Key= drops the earlier ones";
+	if (why)
+		return hb_fail_at(&line->at, HB_EXIT_USAGE, "%s", why);
+	keys->v[keys->n++] = key;
+	return 0;
+}
+
+const struct hb_type hb_type_bfd_keys = {
+	parse_bfd_keys, sizeof(struct hb_bfd_key_files), true,
 };
 
 static int parse_actions(const struct hb_line *line, void *field)

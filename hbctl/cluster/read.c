@@ -25,7 +25,9 @@ struct reader {
 	const char *unit;
 };
 
-static const char *const words[] = { "", "node", "service", "group", "pair" };
+static const char *const words[] = {
+	"", "node", "service", "group", "pair", "router",
+};
 
 static int name_check(const struct hb_place *at, enum hb_section_kind kind,
 		      const char *name)
@@ -68,6 +70,9 @@ static void section_add(struct hb_cluster *cluster, enum hb_section_kind kind,
 		node = hb_append(cluster->nodes, cluster->n_nodes);
 		node->name = name;
 		node->at = at;
+	} else if (kind == HB_SECTION_ROUTER) {
+		*hb_append(cluster->routers, cluster->n_routers) =
+			(struct hb_router_section){ { name, at } };
 	} else if (kind == HB_SECTION_SERVICE) {
 		*hb_append(cluster->services, cluster->n_services) =
 			(struct hb_service_section){ name, at };
@@ -89,6 +94,8 @@ static void *section_at(const struct hb_cluster *cluster,
 {
 	if (kind == HB_SECTION_NODE)
 		return &cluster->nodes[i];
+	if (kind == HB_SECTION_ROUTER)
+		return &cluster->routers[i];
 	if (kind == HB_SECTION_SERVICE)
 		return &cluster->services[i];
 	return kind == HB_SECTION_GROUP ? (void *)&cluster->groups[i] :
@@ -133,6 +140,10 @@ static int kind_find(const struct hb_place *at, const char *word, __u64 *kind)
 			return hb_fail_at(at, HB_EXIT_USAGE,
 					  "unknown section '%s'; each machine is a [Node NAME]",
 					  word);
+	if (!strcasecmp(word, "BFD") || !strcasecmp(word, "Switch"))
+		return hb_fail_at(at, HB_EXIT_USAGE,
+				  "unknown section '%s'; whatever speaks BFD is a [Router NAME]",
+				  word);
 	if (strpbrk(word, ":.="))
 		return hb_fail_at(at, HB_EXIT_USAGE,
 				  "unknown section '%s'; a blank comes before the name, as in [Node web-1]",
@@ -163,7 +174,8 @@ static int block_begin(struct reader *r, const struct hb_place *at)
 	}
 	code = named_begin(&r->block, &r->ini);
 	node = r->block.section;
-	if (!code && kind == HB_SECTION_NODE && node->at.file == at->file)
+	if (!code && (kind == HB_SECTION_NODE || kind == HB_SECTION_ROUTER) &&
+	    node->at.file == at->file)
 		r->addresses = node->addresses.n;
 	service = r->block.section;
 	if (!code && kind == HB_SECTION_SERVICE && service->at.file == at->file)
@@ -190,8 +202,9 @@ static int copy_check(struct reader *r)
 	if (!r->addresses || node->addresses.n == r->addresses)
 		return 0;
 	return hb_fail_at(&r->block.at, HB_EXIT_USAGE,
-			  "node %s is in line %u too, with another address; give each node its own name, and write its addresses in one place",
-			  node->name, node->at.line);
+			  "%s %s is in line %u too, with another address; give each %s its own name, and write its addresses in one place",
+			  words[r->block.kind], node->name, node->at.line,
+			  words[r->block.kind]);
 }
 
 static int line_take(struct reader *r, const char *file, const char *why)
@@ -258,6 +271,7 @@ static int sections_finish(struct hb_cluster *cluster)
 		hb_list_finish(&group->nodes);
 		group->fence.target = group->fence.target ?: "";
 	}
+	hb_routers_finish(cluster);
 	return 0;
 }
 

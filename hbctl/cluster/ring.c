@@ -24,6 +24,7 @@ static void node_add(struct hb_cluster *cluster, const struct hb_listed *listed)
 	struct hb_node_section node = { listed->name, { cluster->file } };
 
 	if (!listed->seated || hb_cluster_find(cluster, listed->name) ||
+	    hb_router_find(cluster, listed->name) ||
 	    hb_parse_addr(listed->address, &node.addresses.v[0]))
 		return;
 	node.addresses.n = 1;

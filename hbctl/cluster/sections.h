@@ -18,6 +18,7 @@ enum hb_section_kind {
 	HB_SECTION_SERVICE,
 	HB_SECTION_GROUP,
 	HB_SECTION_PAIR,
+	HB_SECTION_ROUTER,
 	HB_SECTION_KINDS,
 };
 
@@ -128,6 +129,28 @@ struct hb_pair_section {
 	struct hb_key_files keys;
 };
 
+/* The first one signs. */
+struct hb_bfd_key_files {
+	struct hb_bfd_key_file {
+		const char *path;
+		struct hb_place at;
+		unsigned char id;
+	} v[HB_BFD_KEYS_MAX];
+	unsigned int n;
+};
+
+/* A BFD peer. @node has what it shares with a node: the name, the addresses,
+ * the timing and the actions. It is in no ring and no group, and inherits
+ * nothing from [Cluster].
+ */
+struct hb_router_section {
+	struct hb_node_section node;
+	struct hb_node_list nodes;
+	struct hb_addrs local;
+	const char *service;
+	struct hb_bfd_key_files keys;
+};
+
 /* The file itself, or a drop-in */
 struct hb_file_part {
 	const char *file;
@@ -159,6 +182,8 @@ struct hb_cluster {
 	size_t n_groups;
 	struct hb_pair_section *pairs;
 	size_t n_pairs;
+	struct hb_router_section *routers;
+	size_t n_routers;
 
 	struct hb_file_part *parts;
 	size_t n_parts;

@@ -210,6 +210,9 @@ const struct hb_node_section *hb_cluster_self(const struct hb_cluster *cluster)
 	unsigned int score;
 	enum fit fit;
 
+	/* A file with only routers fits every machine. */
+	if (cluster->n_nodes == 1 && !cluster->nodes->addresses.n)
+		return cluster->nodes;
 	gethostname(host, sizeof(host) - 1);
 	locals_read(&all);
 	locals_count(&all, cluster);

@@ -24,7 +24,9 @@ struct setting {
 
 const struct hb_names hb_section_kinds = {
 	"section", HB_SECTION_KINDS,
-	(const char *const[]){ "Cluster", "Node", "Service", "Group", "Pair" },
+	(const char *const[]){
+		"Cluster", "Node", "Service", "Group", "Pair", "Router",
+	},
 };
 
 static const struct hb_names sources = {
@@ -58,6 +60,8 @@ static const struct hb_attr service_time = {
 #define SERVICE(name)	offsetof(struct hb_service_section, name)
 #define GROUP(name)	offsetof(struct hb_group_section, name)
 #define PAIR(name)	offsetof(struct hb_pair_section, name)
+#define ROUTER(name) \
+	[HB_SECTION_ROUTER] = offsetof(struct hb_router_section, name)
 
 /* Messages list the keys in this order. */
 static const struct setting settings[] = {
@@ -70,7 +74,7 @@ static const struct setting settings[] = {
 	{ "ActionLimit", &hb_type_value, { CLUSTER(action_limit) }, &number },
 	{ "ActOnLeave", &hb_type_yes,
 	  { CLUSTER(defaults.act_on_leave), NODE(own.act_on_leave),
-	    SERVICE(act_on_leave) } },
+	    SERVICE(act_on_leave), ROUTER(node.own.act_on_leave) } },
 	{ "Detect", &hb_type_value, { 0, 0, SERVICE(detect) }, &service_time },
 	{ "Quorum", &hb_type_value, { 0, 0, 0, GROUP(quorum) }, &number },
 	{ "LeaseTime", &hb_type_value, { 0, 0, 0, GROUP(lease_time) },
@@ -84,12 +88,15 @@ static const struct setting settings[] = {
 	{ "Source", &hb_type_value,
 	  { CLUSTER(defaults.source_by_routing), NODE(own.source_by_routing) },
 	  &source },
-	{ "Address", &hb_type_addresses, { 0, NODE(addresses) } },
+	{ "Address", &hb_type_addresses,
+	  { 0, NODE(addresses), ROUTER(node.addresses) } },
 	{ "Key", &hb_type_keys, { CLUSTER(keys), 0, 0, 0, PAIR(keys) } },
 	{ "Watch", &hb_type_nodes, { 0, NODE(watch) } },
 	{ "Action", &hb_type_actions,
-	  { CLUSTER(actions), NODE(actions), SERVICE(actions) } },
-	{ "Nodes", &hb_type_nodes, { 0, 0, SERVICE(nodes), GROUP(nodes) } },
+	  { CLUSTER(actions), NODE(actions), SERVICE(actions),
+	    ROUTER(node.actions) } },
+	{ "Nodes", &hb_type_nodes,
+	  { 0, 0, SERVICE(nodes), GROUP(nodes), ROUTER(nodes) } },
 	{ "Unit", &hb_type_unit, { 0, 0, SERVICE(unit) } },
 	/* Only the nodes with the service need to know this user. */
 	{ "User", &hb_type_text, { 0, 0, SERVICE(user) } },
@@ -100,6 +107,9 @@ static const struct setting settings[] = {
 	{ "Patroni", &hb_type_unit, { 0, 0, 0, GROUP(patroni) } },
 	{ "LeaderKey", &hb_type_leader_key, { 0, 0, 0, GROUP(leader_key) } },
 	{ "Etcd", &hb_type_plain, { 0, 0, 0, GROUP(etcd) } },
+	{ "LocalAddress", &hb_type_addresses, { ROUTER(local) } },
+	{ "Service", &hb_type_text, { ROUTER(service) } },
+	{ "Key", &hb_type_bfd_keys, { ROUTER(keys) } },
 };
 
 #define SETTINGS	(ARRAY_SIZE(settings) + HB_TUNABLES)
@@ -108,16 +118,23 @@ static_assert(SETTINGS <= 64, "each setting has a bit in 'given'");
 static struct setting setting_get(size_t i)
 {
 	const struct hb_tunable *t;
+	struct setting setting;
 
 	if (!i || i > HB_TUNABLES)
 		return settings[i ? i - HB_TUNABLES : 0];
 	t = &hb_tunables[i - 1];
-	return (struct setting){
-		t->scope & HB_OF_NODE ? t->key : NULL, &hb_type_value,
-		{ CLUSTER(defaults.tuning) + t->offset,
-		  NODE(own.tuning) + t->offset },
-		hb_tunable_attr(t),
+	setting = (struct setting){
+		t->key, &hb_type_value, .attr = hb_tunable_attr(t),
 	};
+	/* A router begins with a node. */
+	if (t->scope & HB_OF_ROUTER)
+		setting.field[HB_SECTION_ROUTER] = NODE(own.tuning) + t->offset;
+	if (!(t->scope & HB_OF_NODE))
+		return setting;
+	setting.field[HB_SECTION_NODE] = NODE(own.tuning) + t->offset;
+	setting.field[HB_SECTION_CLUSTER] =
+		CLUSTER(defaults.tuning) + t->offset;
+	return setting;
 }
 
 static bool is_of(struct setting setting, enum hb_section_kind kind)
@@ -149,6 +166,7 @@ static const char *foreign_hint(const char *key)
 		  "a node is down after Interval x Multiplier, so set these" },
 		{ " KeyFile AuthKey Secret Password ",
 		  "Key= names the file with the key" },
+		{ " Protocol BFD ", "a [Router NAME] speaks BFD" },
 		{ " Include ", "hb reads the files in hb.conf.d by itself" },
 	};
 	char word[HB_FMT_SIZE];

@@ -72,7 +72,7 @@ extern const struct hb_type hb_type_value, hb_type_yes, hb_type_text,
 
 /* lists.c */
 extern const struct hb_type hb_type_nodes, hb_type_addresses, hb_type_keys,
-	hb_type_actions;
+	hb_type_bfd_keys, hb_type_actions;
 /* After the last line: sort the names, and drop those that are there twice. */
 void hb_list_finish(struct hb_node_list *list);
 /* After the last line: give @port the number that stands behind addresses. */

@@ -32,11 +32,15 @@ groups:
           summary: Node {{ $labels.peer }} is down
           description: Most nodes that watch {{ $labels.peer }} do not hear it.
 
+      # A router that is up does not show that this node reaches the others.
+      - record: peer:hb:node_state
+        expr: hb_peer_state unless on (instance, peer) hb_peer_info{protocol="bfd"}
+
       - alert: HbNodeIsolated
         expr: >
-          count by (instance) (hb_peer_state{state="down"})
-          / count by (instance) (hb_peer_state) > 0.5
-          and count by (instance) (hb_peer_state) > 1
+          count by (instance) (peer:hb:node_state{state="down"})
+          / count by (instance) (peer:hb:node_state) > 0.5
+          and count by (instance) (peer:hb:node_state) > 1
           unless on (instance) instance:hb:stale
         labels:
           severity: critical
@@ -70,7 +74,7 @@ groups:
 
       - alert: HbAlone
         expr: >-
-          count by (instance) (hb_peer_state)
+          count by (instance) (hb_peer_state{state!="withdrawn"})
           unless on (instance) hb_peer_state{state="up"}
           unless on (instance) hb_symptoms{problem="stopped"}
           unless on (instance) ALERTS{alertname="HbNodeIsolated"}
@@ -81,8 +85,23 @@ groups:
           summary: '{{ $labels.instance }} has no peer that is up'
           description: Nobody would report its death. Run hbctl on this node.
 
+      - alert: HbSessionWithdrawn
+        expr: >-
+          hb_symptoms{problem="peer-away", level="warning"} and on (instance, subject)
+          label_replace(hb_peer_state{state="withdrawn"}, "subject", "$1", "peer", "(.*)")
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} gets no traffic from {{ $labels.subject }}'
+          description: It keeps its BFD session with this router down. Run hbctl there to see why.
+
       - alert: HbNodeAway
-        expr: count by (subject) (hb_symptoms{problem="peer-away", level="warning"})
+        expr: >-
+          count by (subject) (
+            hb_symptoms{problem="peer-away", level="warning"}
+            unless on (instance, subject) ALERTS{alertname="HbSessionWithdrawn"}
+          )
         for: 2m
         labels:
           severity: warning

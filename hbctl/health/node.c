@@ -5,22 +5,49 @@
 #define START_UNIT \
 	"'hbctl apply' starts it. If a start has failed, 'journalctl -u hb' says why."
 
-static size_t count(const struct hb_list *peers, enum hb_state state)
-{
-	struct hb_rec **peer;
-	size_t n = 0;
+/**
+ * struct census - the peers of this node
+ * @own: those without an owner
+ * @disabled: those of @own that are disabled
+ * @nodes: those of @own that are no routers
+ * @nodes_up: those of @nodes that are up
+ * @asked: the other ones of @own, if they are neither disabled nor withdrawn
+ * @up: all that are up
+ */
+struct census {
+	size_t own, disabled, nodes, nodes_up, asked, up;
+};
 
-	hb_for_each(peer, peers->v, peers->n)
-		n += hb_uint(*peer, HB_A_PEER_STATE) == state;
+static struct census census_of(const struct hb_list *peers)
+{
+	struct census n = { };
+	struct hb_rec **peer;
+	__u64 state;
+
+	hb_for_each(peer, peers->v, peers->n) {
+		state = hb_uint(*peer, HB_A_PEER_STATE);
+		n.up += state == HB_STATE_UP;
+		if (hb_peer_is_owned(*peer))
+			continue;
+		n.own++;
+		n.disabled += state == HB_STATE_ADMIN_DOWN &&
+			      !hb_peer_is_withdrawn(*peer);
+		if (hb_peer_is_bfd(*peer)) {
+			n.asked += state != HB_STATE_ADMIN_DOWN;
+		} else {
+			n.nodes++;
+			n.nodes_up += state == HB_STATE_UP;
+		}
+	}
 	return n;
 }
 
 bool hb_node_is_idle(const struct hb_health *health)
 {
-	const struct hb_list *peers = health->peers;
+	struct census n = census_of(health->peers);
 
-	return peers->n ? count(peers, HB_STATE_ADMIN_DOWN) == peers->n :
-			  !health->node || !health->node->tb[HB_A_NODE_NAME];
+	return n.own ? n.disabled == n.own :
+		       !health->node || !health->node->tb[HB_A_NODE_NAME];
 }
 
 static void idle_examine(struct hb_health *health,
@@ -54,6 +81,7 @@ void hb_node_examine(struct hb_health *health, const struct hb_machine *machine)
 {
 	const struct hb_rec *node = health->node;
 	__u64 us = node ? hb_uint(node, HB_A_NODE_MAINTENANCE_US) : 0;
+	struct census n = census_of(health->peers);
 
 	if (health->idle)
 		idle_examine(health, machine, us);
@@ -67,8 +95,16 @@ void hb_node_examine(struct hb_health *health, const struct hb_machine *machine)
 		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_NO_PEERS, "",
 			       "Add the other nodes to the cluster file, or use 'hbctl peer add'.",
 			       "this node has no peers");
-	else if (!count(health->peers, HB_STATE_UP))
+	else if (machine->needs.rings && !n.nodes)
+		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_NO_PEERS, "",
+			       "'journalctl -u hb-ring' says why.",
+			       "no other node is a peer, because hb-ring knows none");
+	else if (!n.up && (n.nodes || n.asked))
 		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_ALONE, "",
 			       "Check the network of this node, and run 'hbctl' on the others.",
 			       "no peer is up, so nobody watches this node");
+	else if (n.nodes && !n.nodes_up)
+		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_ALONE, "",
+			       "Check the network of this node, and run 'hbctl' on the others.",
+			       "no node of the cluster is up, so none watches this node");
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Which peers does this node not hear, and which of them have an excuse? */
 #include "health/symptom.h"
+#include "state/services.h"
 
 /* For this time, an absence that somebody has ordered needs no maintenance. */
 #define GRACE_NS	(600 * NS_PER_SEC)
@@ -41,7 +42,9 @@ static const char *desertion(const struct hb_rec *peer)
 	case HB_REASON_GOODBYE:
 		return "this node is no longer a peer of";
 	case HB_REASON_ADMIN:
-		return "this node is disabled as a peer on";
+		return hb_peer_is_bfd(peer) ?
+		       "BFD with this node is switched off on" :
+		       "this node is disabled as a peer on";
 	}
 	return NULL;
 }
@@ -68,8 +71,17 @@ static void absence_examine(struct hb_health *health, const struct hb_rec *peer)
 	const char *what = left ? desertion(peer) : NULL;
 	char how[2 * HB_ADVICE_SIZE];
 
+	/* The owner knows whether this is planned. */
+	if (hb_peer_is_owned(peer)) {
+		snprintf(how, sizeof(how), "It belongs to %s, so look there.",
+			 HB_ATTR(peer, HB_A_PEER_OWNER));
+		state_add(health, peer, HB_NOTE, HB_PROBLEM_PEER_AWAY, how, "");
+		return;
+	}
 	snprintf(how, sizeof(how),
 		 !left ? "Run 'hbctl peer enable %s'. " EXCUSE :
+		 hb_peer_is_bfd(peer) ?
+		 "Switch the session on again at %s. " EXCUSE :
 		 what ? "Run 'hbctl' on %s. " EXCUSE :
 		 "Start %s, or take it out of the cluster file. " EXCUSE,
 		 name, name);
@@ -87,9 +99,36 @@ static void absence_examine(struct hb_health *health, const struct hb_rec *peer)
 			       HB_SECONDS(since_ns));
 }
 
+/* The router lives, but sends this node no traffic. The advice tells why. */
+static void withdrawal_examine(struct hb_health *health,
+			       const struct hb_rec *peer)
+{
+	const struct hb_rec *node = health->node, *service = NULL;
+	bool planned = hb_maintenance_covers(peer) ||
+		       hb_uint(peer, HB_A_PEER_SINCE_NS) < GRACE_NS;
+
+	if (node) {
+		service = hb_service_find(health->services,
+					  hb_str(node, HB_A_NODE_NAME),
+					  hb_str(peer, HB_A_PEER_SERVICE));
+		planned |= hb_uint(node, HB_A_NODE_MAINTENANCE_US) != 0;
+	}
+	if (service && hb_uint(service, HB_A_SERVICE_STATE) ==
+		       HB_SERVICE_STATE_MAINTENANCE)
+		planned = true;
+	if (service && hb_service_is_down(service))
+		planned = false;
+	state_add(health, peer, planned ? HB_NOTE : HB_WARNING,
+		  HB_PROBLEM_PEER_AWAY,
+		  "'hbctl peer show' says why this node keeps the session down.",
+		  "");
+}
+
 static void peer_examine(struct hb_health *health, const struct hb_rec *peer)
 {
-	const char *how = "See 'hbctl' here, and on a third node.";
+	const char *how = hb_peer_is_bfd(peer) ?
+			  "See 'hbctl' here, and the BFD sessions of the router." :
+			  "See 'hbctl' here, and on a third node.";
 	const struct hb_rec *path = failed_path(peer);
 	char more[HB_FMT_SIZE + 16];
 
@@ -115,7 +154,10 @@ static void peer_examine(struct hb_health *health, const struct hb_rec *peer)
 				  HB_PROBLEM_PEER_DOWN, how, "");
 		break;
 	default:
-		absence_examine(health, peer);
+		if (hb_peer_is_withdrawn(peer))
+			withdrawal_examine(health, peer);
+		else
+			absence_examine(health, peer);
 	}
 	hb_maintenance_examine(health, peer);
 }
@@ -148,7 +190,8 @@ void hb_peers_examine(struct hb_health *health,
 
 	hb_for_each(peer, health->peers->v, health->n_peers) {
 		peer_examine(health, *peer);
-		if (machine->managed)
+		if (machine->managed && !hb_peer_is_bfd(*peer) &&
+		    !hb_peer_is_owned(*peer))
 			pace_examine(health, *peer);
 	}
 }

@@ -11,12 +11,16 @@
 #include "plan/daemons.h"
 #include "plan/plan.h"
 #include "plan/record.h"
+#include "state/peers.h"
 #include "state/port.h"
 
-/* Everything that a plan points to. Without members, @spec has no node. */
+/* Everything that a plan points to. Without members, @spec has no node, except
+ * that @early can stand in for it.
+ */
 struct work {
 	struct hb_cluster cluster;
 	struct hb_roster roster;
+	struct hb_node_section early;
 	struct hb_node_spec spec;
 	struct hb_present now;
 	struct hb_plan plan;
@@ -40,7 +44,10 @@ static int spec_make(struct work *w, const struct hb_roster *roster, bool keys)
 	hb_ring_make(cluster, roster);
 	self = hb_cluster_find(cluster, roster->self) ?:
 	       hb_cluster_self(cluster);
-	code = self ? hb_peers_check(cluster, self) : HB_EXIT_NOSUCH;
+	if (!self)
+		return HB_EXIT_NOSUCH;
+	code = hb_peers_check(cluster, self) ?:
+	       hb_sessions_check(cluster, self);
 	if (code)
 		return code;
 	hb_spec_make(&w->spec, cluster, self);
@@ -60,6 +67,7 @@ static int plan_make(struct work *w, struct hb_conn *conn, unsigned int flags)
 	*plan = (struct hb_plan){
 		&w->spec, &w->now, .resend_keys = !(flags & HB_APPLY_DIFF),
 	};
+	code = code ?: hb_plan_check_rivals(plan);
 	if (code)
 		return code;
 	hb_plan_compare(plan);
@@ -89,7 +97,7 @@ static int restart_advise(const struct work *w)
 }
 
 /* The kernel changes the name and port only while all peers are disabled, as
- * they are after the node has left.
+ * they are after the node has left. Routers know neither of the two.
  */
 static int left_check(const struct work *w)
 {
@@ -97,7 +105,7 @@ static int left_check(const struct work *w)
 
 	hb_for_each(peer, w->now.peers.v, w->now.peers.n)
 		if (hb_uint(*peer, HB_A_PEER_ENABLED) &&
-		    hb_plan_renames(&w->plan))
+		    !hb_peer_is_bfd(*peer) && hb_plan_renames(&w->plan))
 			return restart_advise(w);
 	return 0;
 }
@@ -127,20 +135,73 @@ static int plan_apply(struct work *w, struct hb_conn *conn, unsigned int flags)
 	return code;
 }
 
-/* hb-ring starts later, and does nothing for a node that has left. */
-static int members_await(const struct work *w, struct hb_conn *conn,
+/* Without a name, all peers. */
+static int peer_enable(struct hb_conn *conn, const char *name)
+{
+	hb_request(conn, HB_CMD_PEER_SET);
+	if (name)
+		hb_put_str(conn, HB_A_PEER_NAME, name);
+	else
+		hb_put_flag(conn, HB_A_PEER_ALL);
+	hb_put_uint(conn, HB_A_PEER_ENABLED, 1);
+	return hb_request_send(conn, NULL, "peer enable", name ?: "all");
+}
+
+/* A peer with an owner may be disabled for a reason of that owner. */
+static int peers_enable(struct hb_conn *conn)
+{
+	struct hb_list peers = { };
+	struct hb_rec **peer;
+	bool owned = false;
+	int code;
+
+	code = hb_tolerate(hb_list_read(conn, HB_CMD_PEER_GET, "apply", NULL,
+					&peers));
+	hb_for_each(peer, peers.v, peers.n)
+		owned |= hb_peer_is_owned(*peer);
+	hb_for_each(peer, peers.v, peers.n)
+		if (!code && owned && !hb_peer_is_owned(*peer))
+			code = peer_enable(conn, hb_str(*peer, HB_A_PEER_NAME));
+	hb_list_free(&peers);
+	return code || owned ? code : peer_enable(conn, NULL);
+}
+
+/* The routers cannot wait for the engine, because the way to the engine may
+ * need their sessions. hb-ring corrects the name, which no router knows.
+ */
+static int routers_apply(struct work *w, struct hb_conn *conn,
 			 unsigned int flags)
 {
+	struct hb_cluster *cluster = &w->cluster;
+	char name[HB_NAME_MAX + 1];
+	struct hb_node *node;
+
+	hb_host_name(name);
+	if (!hb_get_node(conn, &node) && *hb_node_name(node))
+		snprintf(name, sizeof(name), "%s", hb_node_name(node));
+	hb_node_free(node);
+	w->early.name = hb_cluster_printf(cluster, "%s", name);
+	w->early.at = cluster->at;
+	hb_node_inherit(cluster, &w->early);
+	w->spec.early = true;
+	hb_spec_make(&w->spec, cluster,
+		     hb_cluster_find(cluster, name) ?: &w->early);
+	hb_needs_of_node(&w->needs, &w->spec);
+	return hb_spec_read_router_keys(&w->spec) ?: plan_apply(w, conn, flags);
+}
+
+/* hb-ring starts later, and does nothing for a node that has left. */
+static int members_await(struct work *w, struct hb_conn *conn,
+			 unsigned int flags)
+{
+	bool diff = flags & HB_APPLY_DIFF;
 	int code;
 
 	hb_warn("no members are known yet; hb-ring applies the file when its engine answers");
-	if (flags & HB_APPLY_DIFF)
-		return 0;
-	hb_request(conn, HB_CMD_PEER_SET);
-	hb_put_flag(conn, HB_A_PEER_ALL);
-	hb_put_uint(conn, HB_A_PEER_ENABLED, 1);
-	code = hb_request_send(conn, NULL, "peer enable", "all");
-	if (!code)
+	code = diff ? 0 : peers_enable(conn);
+	if (!code && w->cluster.n_routers)
+		return routers_apply(w, conn, flags);
+	if (!code && !diff)
 		hb_cluster_doubt(&w->cluster);
 	return code;
 }
@@ -166,7 +227,8 @@ static bool is_running(struct hb_conn *conn)
 	hb_request(conn, HB_CMD_PEER_GET);
 	running = hb_send(conn, &peers) < 0;
 	hb_list_keep(&peers, HB_A_PEER_ENABLED, 1);
-	running |= peers.n > 0;
+	for (size_t i = 0; i < peers.n; i++)
+		running |= !hb_peer_is_owned(peers.v[i]);
 	hb_list_free(&peers);
 	return running;
 }

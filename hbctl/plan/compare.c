@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "plan/plan.h"
+#include "state/peers.h"
 #include "state/way.h"
 
 static bool is_path(const struct hb_rec *path, const struct hb_peer_spec *spec,
@@ -36,7 +37,9 @@ static bool has_paths(const struct hb_rec *peer,
 	return n == spec->paths.n;
 }
 
-/* The kernel has to refuse a setting that it does not know. */
+/* The kernel has to refuse a setting that it does not know. It knows all those
+ * of a BFD peer, but omits some that are 0.
+ */
 bool hb_tunable_differs(const struct hb_peer_change *change,
 			const struct hb_tunable *t)
 {
@@ -44,7 +47,15 @@ bool hb_tunable_differs(const struct hb_peer_change *change,
 
 	return value->set &&
 	       (hb_uint(change->from, t->attr) != value->val ||
-		(hb_tunable_attr(t)->needs && !change->from->tb[t->attr]));
+		(hb_tunable_attr(t)->needs && !change->from->tb[t->attr] &&
+		 !change->to->router));
+}
+
+bool hb_service_differs(const struct hb_peer_change *change)
+{
+	return change->to->service &&
+	       strcmp(hb_str(change->from, HB_A_PEER_SERVICE),
+		      change->to->service) != 0;
 }
 
 static bool keys_differ(const struct hb_plan *plan,
@@ -61,13 +72,37 @@ static void peer_compare(struct hb_plan *plan, const struct hb_rec *from,
 		from, to, to && (!from || !has_paths(from, to)),
 		to && keys_differ(plan, to),
 	};
-	bool differs = !from || !to || change.paths || change.keys;
+	bool differs = !from || !to || change.paths || change.keys ||
+		       hb_service_differs(&change);
 	const struct hb_tunable *t;
 
 	hb_for_each_tunable(t)
 		differs = differs || hb_tunable_differs(&change, t);
 	if (differs)
 		*hb_append(plan->peers, plan->n_peers) = change;
+}
+
+static bool is_foreign(const struct hb_plan *plan, const struct hb_rec *peer)
+{
+	if (hb_peer_is_owned(peer))
+		return !hb_plan_displaces(plan, peer);
+	return plan->spec->early && !hb_peer_is_bfd(peer);
+}
+
+/* One of the two can be NULL. */
+static void name_compare(struct hb_plan *plan, const struct hb_rec *from,
+			 const struct hb_peer_spec *to)
+{
+	if (from && is_foreign(plan, from))
+		return;
+	if (!from || !to || hb_peer_is_bfd(from) == !!to->router) {
+		peer_compare(plan, from, to);
+		return;
+	}
+	peer_compare(plan, from, NULL);
+	*hb_append(plan->peers, plan->n_peers) = (struct hb_peer_change){
+		.to = to, .paths = true, .later = true,
+	};
 }
 
 /* Both lists are in the order of names. */
@@ -82,7 +117,7 @@ static void peers_compare(struct hb_plan *plan)
 		order = i == n ? 1 : j == from->n ? -1 :
 			strverscmp(to[i].node->name,
 				   hb_str(from->v[j], HB_A_PEER_NAME));
-		peer_compare(plan, order >= 0 ? from->v[j++] : NULL,
+		name_compare(plan, order >= 0 ? from->v[j++] : NULL,
 			     order <= 0 ? &to[i++] : NULL);
 	}
 }
@@ -134,6 +169,8 @@ bool hb_plan_renames(const struct hb_plan *plan)
 	const struct hb_node_section *self = plan->spec->self;
 	const struct hb_rec *node = plan->now->node.v[0];
 
+	if (plan->spec->early)
+		return !node->tb[HB_A_NODE_NAME];
 	return strcmp(hb_str(node, HB_A_NODE_NAME), self->name) != 0 ||
 	       hb_uint(node, HB_A_NODE_PORT) != self->own.port.val;
 }
@@ -144,13 +181,13 @@ void hb_plan_compare(struct hb_plan *plan)
 	const struct hb_present *now = plan->now;
 	size_t i;
 
-	plan->node = !now->same_keys || hb_plan_renames(plan);
+	plan->node = (!now->same_keys && !spec->early) || hb_plan_renames(plan);
 	peers_compare(plan);
 	plan->services = spec->n_services != now->services.n;
 	for (i = 0; i < spec->n_services; i++)
 		if (hb_service_sign(now, &spec->services[i]))
 			plan->services = true;
-	plan->groups = spec->n_groups != now->groups.list.n;
+	plan->groups = !spec->early && spec->n_groups != now->groups.list.n;
 	/* With a new name, this node is another member. */
 	for (i = 0; i < spec->n_groups; i++)
 		if (plan->node || hb_group_sign(now, &spec->groups[i]))

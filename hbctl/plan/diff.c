@@ -35,6 +35,10 @@ static void print_peer(const struct hb_peer_change *change)
 	hb_for_each_tunable(t)
 		if (change->from && hb_tunable_differs(change, t))
 			print_tunable(change, t);
+	if (change->from && hb_service_differs(change))
+		printf(" service %s", change->to->router->service ?: "''");
+	if (!change->from && change->to->router)
+		fputs(" protocol bfd", stdout);
 	if (change->keys)
 		fputs(" keys", stdout);
 	if (change->paths)
@@ -110,5 +114,6 @@ void hb_plan_print(const struct hb_plan *plan)
 			printf("- peer %s\n",
 			       HB_ATTR(change->from, HB_A_PEER_NAME));
 	print_services(plan->spec, plan->now);
-	print_groups(plan->spec, plan->now);
+	if (plan->groups)
+		print_groups(plan->spec, plan->now);
 }

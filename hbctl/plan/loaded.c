@@ -91,6 +91,14 @@ static __u64 service_add(struct writer *w, const struct hb_cluster *cluster,
 	return hash;
 }
 
+static __u64 router_add(struct writer *w, const struct hb_node_section *router)
+{
+	if (router->own.act_on_leave.val)
+		line_add(w, 0, "[Router %s] ActOnLeave=yes", router->name);
+	actions_add(w, "Router ", router->name, &router->actions);
+	return addresses_mix(mix(0, router->name, 0), &router->addresses);
+}
+
 static __u64 act_add(struct writer *w, const struct hb_cluster *cluster)
 {
 	__u64 sum = mix(!cluster->n_groups, NULL, cluster->members.engine);
@@ -114,6 +122,8 @@ static __u64 act_add(struct writer *w, const struct hb_cluster *cluster)
 	}
 	hb_for_each(service, cluster->services, cluster->n_services)
 		sum += service_add(w, cluster, service);
+	for (size_t i = 0; i < cluster->n_routers; i++)
+		sum += router_add(w, &cluster->routers[i].node);
 	return sum;
 }
 

@@ -160,6 +160,7 @@ void hb_review_actions(struct hb_review *r, bool on_this_machine)
 		hb_unit_is_changed(UNIT, "ProtectHome"),
 	};
 	const struct hb_service_section *service;
+	const struct hb_router_section *router;
 	const struct hb_node_section *node;
 	const struct hb_action *action;
 
@@ -175,6 +176,11 @@ void hb_review_actions(struct hb_review *r, bool on_this_machine)
 	hb_for_each_node(node, cluster) {
 		p.here = on_this_machine && node != r->spec->self;
 		actions_review(&p, &node->actions);
+	}
+	hb_for_each_router(router, cluster) {
+		p.here = on_this_machine && r->spec->self &&
+			 hb_list_names(&router->nodes, r->spec->self->name);
+		actions_review(&p, &router->node.actions);
 	}
 }
 

@@ -14,7 +14,7 @@
  * @features: of the module
  * @node: a list of one
  * @same_keys: it has exactly the wanted keys, and signs with the first one
- * @other_keys: for each wanted peer, whether it lacks the keys of its pair
+ * @other_keys: for each wanted peer, whether it lacks the keys of its section
  * @keys_unknown: the module cannot tell, so only their number was compared
  * @peers: in the order of names
  * @services: those that the last file gave it
@@ -39,12 +39,15 @@ void hb_present_free(struct hb_present *now);
 const struct hb_rec *hb_present_peer(const struct hb_present *now,
 				     const char *name);
 
-/* A new peer has no @from, and a deleted one has no @to. */
+/* A new peer has no @from, and a deleted one has no @to. A peer that gets
+ * another protocol is deleted, and is new in a second request, @later.
+ */
 struct hb_peer_change {
 	const struct hb_rec *from;
 	const struct hb_peer_spec *to;
 	bool paths;
 	bool keys;
+	bool later;
 };
 
 /* What changes. The kernel takes services and groups as whole lists. */
@@ -64,6 +67,7 @@ void hb_plan_compare(struct hb_plan *plan);
 bool hb_plan_renames(const struct hb_plan *plan);
 bool hb_tunable_differs(const struct hb_peer_change *change,
 			const struct hb_tunable *t);
+bool hb_service_differs(const struct hb_peer_change *change);
 /* As in a diff, or 0 for one that stays */
 char hb_service_sign(const struct hb_present *now,
 		     const struct hb_service_spec *spec);
@@ -74,6 +78,13 @@ char hb_group_sign(const struct hb_present *now,
 void hb_source_choose(struct hb_peer_spec *peer,
 		      const struct hb_node_section *self,
 		      const struct hb_net *net, const struct hb_rec *now);
+
+/* rivals.c: refuse a plan that needs what another program has: the name or the
+ * session of a peer with an owner, or a port of BFD.
+ */
+int hb_plan_check_rivals(const struct hb_plan *plan);
+/* Whether a peer with an owner makes way for a router of the file */
+bool hb_plan_displaces(const struct hb_plan *plan, const struct hb_rec *peer);
 
 /* diff.c */
 void hb_plan_print(const struct hb_plan *plan);

@@ -52,8 +52,31 @@ static int keys_compare(struct hb_conn *conn, const struct hb_rec *owner,
 	return 0;
 }
 
-static int pairs_compare(struct hb_present *now, struct hb_conn *conn,
-			 const struct hb_node_spec *spec)
+/* The kernel shows the ids, and tells whether it has a secret under an id. */
+static int bfd_keys_compare(struct hb_conn *conn, const struct hb_rec *peer,
+			    const struct hb_bfd_keys *keys, bool *other)
+{
+	struct hb_list reply = { };
+	unsigned int n = 0;
+	int code = 0;
+
+	hb_for_each_nested(key, peer, HB_A_PEER_BFD_KEY)
+		n++;
+	*other = n != keys->n;
+	for (unsigned int i = 0; !code && !*other && i < n; i++) {
+		hb_request(conn, HB_CMD_NODE_GET);
+		hb_put_str(conn, HB_A_NODE_KEY_PEER,
+			   hb_str(peer, HB_A_PEER_NAME));
+		hb_put_bfd_key(conn, HB_A_NODE_BFD_KEY, &keys->v[i]);
+		code = hb_request_send(conn, &reply, "apply", NULL);
+		*other = !code && !hb_uint(reply.v[0], HB_A_NODE_KEY_FOUND);
+		hb_list_free(&reply);
+	}
+	return code;
+}
+
+static int peer_keys_compare(struct hb_present *now, struct hb_conn *conn,
+			     const struct hb_node_spec *spec)
 {
 	const struct hb_peer_spec *to;
 	const struct hb_rec *peer;
@@ -63,8 +86,11 @@ static int pairs_compare(struct hb_present *now, struct hb_conn *conn,
 	now->other_keys = hb_need(calloc(spec->n_peers + 1, sizeof(bool)));
 	for (size_t i = 0; !code && i < spec->n_peers; i++) {
 		to = &spec->peers[i];
-		peer = to->n_keys ? hb_present_peer(now, to->node->name) : NULL;
-		if (!peer)
+		peer = hb_present_peer(now, to->node->name);
+		if (peer && to->bfd_keys.n)
+			code = bfd_keys_compare(conn, peer, &to->bfd_keys,
+						&now->other_keys[i]);
+		if (!peer || !to->n_keys || hb_peer_is_bfd(peer))
 			continue;
 		same = hb_uint(peer, HB_A_PEER_KEYS_SET) ==
 		       (1U << to->n_keys) - 1;
@@ -103,7 +129,7 @@ int hb_present_read(struct hb_present *now, struct hb_conn *conn,
 		return code;
 	code = hb_list_read(conn, HB_CMD_PEER_GET, "apply", NULL, &now->peers);
 	code = list_judge(conn, code, strict, "peers", 0) ?:
-	       pairs_compare(now, conn, spec);
+	       peer_keys_compare(now, conn, spec);
 	if (code)
 		return code;
 	code = hb_services_read(conn, "apply", &now->services);

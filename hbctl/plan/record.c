@@ -15,6 +15,7 @@
 #include "plan/loaded.h"
 #include "plan/record.h"
 #include "plan/review.h"
+#include "state/peers.h"
 
 #define FOLDER		"/run/hb"
 #define PREFIX		FOLDER "/applied."
@@ -55,6 +56,15 @@ static __u64 peer_digest(const struct hb_rec *peer)
 			   HB_A_PEER_DEVICE_RETURN_US, HB_A_PEER_AUTH);
 	__u64 sum = 0;
 
+	if (hb_peer_is_owned(peer))
+		return 0;
+	if (hb_peer_is_bfd(peer))
+		own = DIGEST(own, peer, HB_A_PEER_RX_INTERVAL_US,
+			     HB_A_PEER_MIN_TTL, HB_A_PEER_PASSIVE,
+			     HB_A_PEER_C_BIT, HB_A_PEER_SERVICE,
+			     HB_A_PEER_BFD_AUTH, HB_A_PEER_BFD_KEY_SEND);
+	hb_for_each_nested(key, peer, HB_A_PEER_BFD_KEY)
+		sum += DIGEST(own, key, HB_A_BFD_KEY_ID);
 	hb_for_each_path(path, peer)
 		sum += DIGEST(own, path, HB_A_PATH_ADDR4, HB_A_PATH_ADDR6,
 			      HB_A_PATH_PORT, HB_A_PATH_LOCAL4,
@@ -177,8 +187,12 @@ static void parts_note(FILE *fp, __u64 begin_ns)
 static void keys_note(FILE *fp, const struct hb_cluster *cluster,
 		      __u64 begin_ns)
 {
+	const struct hb_router_section *router;
 	const struct hb_pair_section *pair;
 
+	hb_for_each_router(router, cluster)
+		for (unsigned int i = 0; i < router->keys.n; i++)
+			file_note(fp, 'k', router->keys.v[i].path, begin_ns);
 	for (unsigned int i = 0; i < cluster->keys.n; i++)
 		file_note(fp, 'k', cluster->keys.path[i], begin_ns);
 	/* Only the keys of this node's pairs have been looked for. */

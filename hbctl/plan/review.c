@@ -74,10 +74,11 @@ static void self_review(struct hb_review *r)
 
 	hb_review_topic(r, "self", HB_FINDING_ERROR);
 	hb_spec_check_machine(spec->self);
+	hb_sessions_check(r->cluster, spec->self);
 	hb_review_topic(r, "self", HB_FINDING_WARNING);
 	hb_self_doubt(r->cluster, spec->self);
 	hb_review_topic(r, "address", HB_FINDING_WARNING);
-	if (spec->n_peers)
+	if (spec->n_peers > spec->n_routers)
 		addresses_review(spec->self);
 	hb_review_topic(r, "device", HB_FINDING_WARNING);
 	hb_plan_warn_devices(&(struct hb_plan){ spec, &nothing }, r->cluster);

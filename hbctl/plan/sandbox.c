@@ -147,6 +147,16 @@ static void keys_review(const struct hb_cluster *cluster,
 				    is_on_trial(cluster, keys->path[i]));
 }
 
+static void router_review(const struct hb_cluster *cluster,
+			  const struct hb_router_section *router)
+{
+	const struct hb_bfd_key_file *key;
+
+	hb_for_each(key, router->keys.v, router->keys.n)
+		path_review(&key->at, key->path,
+			    is_on_trial(cluster, key->path));
+}
+
 static void parts_review(const struct hb_cluster *cluster)
 {
 	char path[PATH_MAX];
@@ -192,7 +202,10 @@ void hb_review_sandbox(struct hb_review *r)
 	if (hb_cluster_is_default(r->cluster->file))
 		parts_review(r->cluster);
 	keys_review(r->cluster, &r->cluster->keys);
-	hb_for_each(peer, r->spec->peers, r->spec->n_peers)
+	hb_for_each(peer, r->spec->peers, r->spec->n_peers) {
 		if (peer->pair)
 			keys_review(r->cluster, &peer->pair->keys);
+		if (peer->router)
+			router_review(r->cluster, peer->router);
+	}
 }

@@ -11,16 +11,19 @@
 /* A recall lasts for 10 seconds. */
 #define RECALL_WAIT_NS	(8 * NS_PER_SEC)
 #define RECALL_STEP_MS	50
-/* Bytes of a peer with the longest name, two keys and all paths, rounded up */
-#define PEER_BYTES	1024
+/* Bytes of a peer with the longest name, all keys and all paths, rounded up */
+#define PEER_BYTES	1280
 
 static void put_node(struct hb_conn *conn, const struct hb_node_spec *spec)
 {
 	hb_nest_begin(conn, HB_A_CHANGE_NODE);
 	hb_put_str(conn, HB_A_NODE_NAME, spec->self->name);
 	hb_put_uint(conn, HB_A_NODE_PORT, spec->self->own.port.val);
-	hb_put_keys(conn, HB_A_NODE_KEY, spec->keys, spec->n_keys);
-	hb_put_uint(conn, HB_A_NODE_KEY_SEND, 1);
+	/* A file with only routers needs none. */
+	if (spec->n_keys) {
+		hb_put_keys(conn, HB_A_NODE_KEY, spec->keys, spec->n_keys);
+		hb_put_uint(conn, HB_A_NODE_KEY_SEND, 1);
+	}
 	hb_nest_end(conn);
 }
 
@@ -161,13 +164,24 @@ int hb_plan_port_fail(const struct hb_plan *plan)
 			  self->name, self->own.port.val);
 }
 
+/* The peer that the first request wants in its change number @i, or NULL */
+static const struct hb_peer_spec *peer_at(const struct hb_plan *plan, size_t i)
+{
+	const struct hb_peer_change *change;
+
+	hb_for_each(change, plan->peers, plan->n_peers)
+		if (!change->later && !i--)
+			return change->to;
+	return NULL;
+}
+
 /* The kernel names the change that it refused by its number. */
 static int refusal_explain(struct hb_conn *conn, const struct hb_plan *plan,
 			   unsigned int flags)
 {
 	const struct hb_node_section *node = plan->spec->self;
 	const struct hb_error *error = hb_error(conn);
-	size_t i = error->item - plan->node;
+	const struct hb_peer_spec *to = NULL;
 
 	if (is_leased(error))
 		return hb_fail(HB_EXIT_KERNEL,
@@ -181,9 +195,13 @@ static int refusal_explain(struct hb_conn *conn, const struct hb_plan *plan,
 		return hb_plan_port_fail(plan);
 	if (!error->attr)
 		return hb_request_fail(conn, "apply", NULL);
-	if (error->item >= plan->node && i < plan->n_peers && plan->peers[i].to)
-		node = plan->peers[i].to->node;
-	return hb_request_fail_at(&node->at, conn, "node", node->name);
+	if (error->item >= plan->node)
+		to = peer_at(plan, error->item - plan->node);
+	if (to)
+		node = to->node;
+	return hb_request_fail_at(&node->at, conn,
+				  to && to->router ? "router" : "node",
+				  node->name);
 }
 
 static int plan_try(struct hb_conn *conn, const struct hb_plan *plan,
@@ -197,8 +215,9 @@ static int plan_try(struct hb_conn *conn, const struct hb_plan *plan,
 	if (plan->node)
 		put_node(conn, spec);
 	for (i = 0; i < plan->n_peers; i++)
-		put_change(conn, &plan->peers[i],
-			   is_deferred(plan, &plan->peers[i]));
+		if (!plan->peers[i].later)
+			put_change(conn, &plan->peers[i],
+				   is_deferred(plan, &plan->peers[i]));
 	if (plan->services) {
 		hb_nest_begin(conn, HB_A_CHANGE_SERVICES);
 		for (i = 0; i < spec->n_services; i++)
@@ -222,13 +241,13 @@ static int deferred_send(struct hb_conn *conn, const struct hb_plan *plan)
 	size_t n = 0;
 
 	hb_for_each(change, plan->peers, plan->n_peers)
-		n += is_deferred(plan, change);
+		n += change->later || is_deferred(plan, change);
 	if (!n)
 		return 0;
 	hb_request(conn, HB_CMD_CHANGE);
 	hb_request_grow(conn, n * PEER_BYTES);
 	hb_for_each(change, plan->peers, plan->n_peers)
-		if (is_deferred(plan, change))
+		if (change->later || is_deferred(plan, change))
 			put_change(conn, change, false);
 	return hb_request_send(conn, NULL, "apply", NULL);
 }

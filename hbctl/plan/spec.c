@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/file.h"
 #include "base/text.h"
 #include "cluster/key.h"
 #include "plan/plan.h"
@@ -33,6 +34,52 @@ static int keys_take(const struct hb_key_files *files,
 	return code;
 }
 
+static int router_keys_check(const struct hb_router_section *router)
+{
+	const struct hb_bfd_key_file *file;
+	int code = 0;
+
+	hb_for_each(file, router->keys.v, router->keys.n)
+		code = code ?: hb_bfd_key_check(&file->at, file->path);
+	return code;
+}
+
+static int router_keys_read(struct hb_peer_spec *peer)
+{
+	const struct hb_bfd_key_files *files = &peer->router->keys;
+	bool sha1 = peer->tuning.bfd_auth.val >= HB_BFD_AUTH_KEYED_SHA1;
+	const struct hb_bfd_key_file *file;
+	struct hb_bfd_key *key;
+	int code;
+
+	hb_for_each(file, files->v, files->n) {
+		key = &peer->bfd_keys.v[peer->bfd_keys.n++];
+		key->id = file->id;
+		code = hb_bfd_key_read(&file->at, file->path, key);
+		if (code)
+			return code;
+		if (!sha1 && key->len > 16)
+			return hb_file_refuse(&file->at, HB_EXIT_USAGE,
+					      file->path,
+					      "has more than 16 bytes, which only SHA1 allows");
+	}
+	if (files->n)
+		peer->tuning.bfd_key_send =
+			(struct hb_value){ files->v->id, true };
+	return 0;
+}
+
+int hb_spec_read_router_keys(struct hb_node_spec *spec)
+{
+	struct hb_peer_spec *peer;
+	int code = 0;
+
+	hb_for_each(peer, spec->peers, spec->n_peers)
+		if (!code && peer->router)
+			code = router_keys_read(peer);
+	return code;
+}
+
 int hb_spec_check_keys(const struct hb_node_spec *spec,
 		       struct hb_cluster *cluster)
 {
@@ -41,9 +88,12 @@ int hb_spec_check_keys(const struct hb_node_spec *spec,
 
 	hb_spec_locate_keys(spec, cluster);
 	code = keys_take(&cluster->keys, NULL);
-	hb_for_each(peer, spec->peers, spec->n_peers)
+	hb_for_each(peer, spec->peers, spec->n_peers) {
 		if (!code && peer->pair)
 			code = keys_take(&peer->pair->keys, NULL);
+		if (!code && peer->router)
+			code = router_keys_check(peer->router);
+	}
 	return code;
 }
 
@@ -61,7 +111,7 @@ int hb_spec_read_keys(struct hb_node_spec *spec, struct hb_cluster *cluster)
 		peer->n_keys = peer->pair->keys.n;
 		code = keys_take(&peer->pair->keys, peer->keys);
 	}
-	return code;
+	return code ?: hb_spec_read_router_keys(spec);
 }
 
 int hb_spec_check_machine(const struct hb_node_section *self)
@@ -93,6 +143,24 @@ static void peer_make(struct hb_peer_spec *peer,
 		peer->tuning.auth.val = HB_AUTH_PEER_KEY;
 }
 
+static void router_add(struct hb_node_spec *spec,
+		       const struct hb_router_section *router)
+{
+	struct hb_peer_spec *peer = hb_append(spec->peers, spec->n_peers);
+
+	spec->n_routers++;
+	peer->node = &router->node;
+	peer->router = router;
+	peer->paths = router->node.addresses;
+	for (unsigned int i = 0; i < router->local.n; i++) {
+		peer->local[i] = router->local.v[i];
+		peer->local[i].dev[0] = 0;
+	}
+	peer->port = (struct hb_value){ router->node.own.port.val, true };
+	peer->tuning = router->node.own.tuning;
+	peer->service = router->service ?: "";
+}
+
 static int by_name(const void *va, const void *vb)
 {
 	const struct hb_peer_spec *a = va, *b = vb;
@@ -104,11 +172,15 @@ void hb_spec_make(struct hb_node_spec *spec, const struct hb_cluster *cluster,
 		  const struct hb_node_section *self)
 {
 	const struct hb_service_section *service;
+	const struct hb_router_section *router;
 	const struct hb_node_section *node;
 
 	spec->self = self;
+	hb_for_each_router(router, cluster)
+		if (hb_list_names(&router->nodes, self->name))
+			router_add(spec, router);
 	hb_for_each_node(node, cluster)
-		if (hb_pair_is_linked(cluster, self, node))
+		if (!spec->early && hb_pair_is_linked(cluster, self, node))
 			peer_make(hb_append(spec->peers, spec->n_peers),
 				  cluster, self, node);
 	if (spec->n_peers)
@@ -118,7 +190,8 @@ void hb_spec_make(struct hb_node_spec *spec, const struct hb_cluster *cluster,
 		if (hb_list_names(&service->nodes, self->name))
 			*hb_append(spec->services, spec->n_services) =
 				(struct hb_service_spec){ service };
-	spec->n_groups = hb_groups_of(cluster, self, spec->groups);
+	if (!spec->early)
+		spec->n_groups = hb_groups_of(cluster, self, spec->groups);
 }
 
 const char *hb_spec_find_devices(struct hb_peer_spec *peer)
@@ -165,6 +238,11 @@ static int peer_fit(struct hb_peer_spec *peer,
 	const char *missing = hb_spec_find_devices(peer);
 	const struct hb_tunable *t;
 
+	/* A module that knows BFD also knows devices by their names. */
+	if (peer->router) {
+		peer->by_name = true;
+		return 0;
+	}
 	hb_for_each_tunable(t)
 		if (t->scope & HB_OF_NODE &&
 		    hb_tunable_attr(t)->needs & now->features)

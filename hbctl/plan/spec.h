@@ -8,6 +8,7 @@
 /**
  * struct hb_peer_spec - a peer, from the cluster file or from a command
  * @node: its section, if it is from the file
+ * @router: the section that has @node, if the peer speaks BFD; or NULL
  * @paths: addresses with their devices
  * @local: for each of @paths the address to send from, or an empty one
  * @by_name: the kernel gets the names of devices, and not their numbers
@@ -21,6 +22,7 @@
  */
 struct hb_peer_spec {
 	const struct hb_node_section *node;
+	const struct hb_router_section *router;
 	struct hb_addrs paths;
 	struct hb_addr local[HB_PATHS_MAX];
 	bool by_name;
@@ -39,13 +41,17 @@ struct hb_service_spec {
 	__u64 user;
 };
 
-/* The node signs with the first key. The peers are in the order of names. */
+/* The node signs with the first key. The peers are in the order of names, and
+ * @n_routers of them speak BFD. @early: the members of the ring are unknown, so
+ * all but routers and services stays as it is.
+ */
 struct hb_node_spec {
 	const struct hb_node_section *self;
+	bool early;
 	unsigned char keys[HB_KEY_SLOTS][HB_KEY_LEN];
 	unsigned int n_keys;
 	struct hb_peer_spec *peers;
-	size_t n_peers;
+	size_t n_peers, n_routers;
 	struct hb_service_spec *services;
 	size_t n_services;
 	struct hb_group_spec groups[HB_GROUP_SPECS_MAX];
@@ -56,12 +62,15 @@ struct hb_present;
 
 /* These fill a @spec of zeros in three steps: from the cluster file, from the
  * key files, and from the devices, routes and users of this machine. The result
- * is an exit code. The keys of the cluster need no first step.
+ * is an exit code. The keys of the cluster need no first step, and @spec->early
+ * comes before it.
  */
 void hb_spec_make(struct hb_node_spec *spec, const struct hb_cluster *cluster,
 		  const struct hb_node_section *self);
 int hb_spec_read_keys(struct hb_node_spec *spec, struct hb_cluster *cluster);
 int hb_spec_fit(struct hb_node_spec *spec, const struct hb_present *now);
+/* The part of the second step for the routers */
+int hb_spec_read_router_keys(struct hb_node_spec *spec);
 /* Parts of the second step that open no key */
 void hb_spec_locate_keys(const struct hb_node_spec *spec,
 			 struct hb_cluster *cluster);

@@ -25,6 +25,8 @@ static bool has_actions(const struct hb_cluster *cluster)
 
 	hb_for_each_node(node, cluster)
 		has |= node->actions.n > 0;
+	for (size_t i = 0; i < cluster->n_routers; i++)
+		has |= cluster->routers[i].node.actions.n > 0;
 	hb_for_each(service, cluster->services, cluster->n_services)
 		has |= service->actions.n > 0;
 	return has;

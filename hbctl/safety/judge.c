@@ -143,14 +143,19 @@ struct decision judge_death(const struct death *death)
 		return decide(VERDICT_HOLD,
 			      "%u of %u nodes fell silent together, so this machine may be the problem",
 			      n.silent, n.silent + n.up);
-	if (n.up && n.silent > n.heard)
+	if (n.up && n.silent > n.heard && !death->told)
 		return (struct decision){ VERDICT_UNSURE };
 	if (n.acted > limit)
 		return limit_hold(n.acted, limit);
-	if (is_late(death))
+	if (is_late(death) && !death->told)
 		return decide(VERDICT_HOLD,
 			      "this machine itself was %llu ms late",
 			      death->late / NS_PER_MS);
+	/* TCP shows that its processor lives, but not that it forwards. And
+	 * without a session, it has dropped its own routes to this machine.
+	 */
+	if (death->router)
+		return go(&death->history);
 	if (death->tcp_ms == TCP_UNASKED)
 		return (struct decision){ VERDICT_ASK_TCP };
 	if (is_heard_by_tcp(death))

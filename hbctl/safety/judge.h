@@ -40,10 +40,12 @@ struct history {
 /**
  * struct death - the facts about a peer that is down
  * @history: see there
- * @peers: all peers
+ * @peers: all peers; one that is all zeros has no say
  * @n_peers: their number
  * @dead: the one of them that is to be judged
  * @panic: it has announced this
+ * @router: it speaks BFD
+ * @told: it has said that the session is down, so no silence was judged
  * @heard_again: it is down only because of HoldUp
  * @unplugged: this machine has no link to it
  * @isolated_in: one of its groups in which this machine is isolated, or NULL
@@ -58,7 +60,7 @@ struct death {
 	const struct witness *peers;
 	size_t n_peers;
 	const struct witness *dead;
-	bool panic, heard_again, unplugged;
+	bool panic, router, told, heard_again, unplugged;
 	const char *isolated_in;
 	__u64 detect, since, late, port;
 	long long tcp_ms;

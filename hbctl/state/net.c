@@ -191,19 +191,30 @@ const struct hb_own *hb_net_near(const struct hb_net *net,
 }
 
 /* The source that routing chooses, with the device that the packet takes */
+/* @source has the device by which the packet leaves. @via: the gateway is of
+ * the other IP version.
+ */
+struct route {
+	struct hb_addr source, gateway;
+	bool via;
+};
+
 static void route_take(struct nlmsghdr *nlh, void *arg)
 {
 	const int header = sizeof(struct rtmsg);
-	struct hb_addr *route = arg;
+	struct route *route = arg;
 
-	*route = address_of(nlmsg_find_attr(nlh, header, RTA_PREFSRC));
-	route->ifindex = number_of(nlmsg_find_attr(nlh, header, RTA_OIF));
+	route->source = address_of(nlmsg_find_attr(nlh, header, RTA_PREFSRC));
+	route->source.ifindex = number_of(nlmsg_find_attr(nlh, header,
+							  RTA_OIF));
+	route->gateway = address_of(nlmsg_find_attr(nlh, header, RTA_GATEWAY));
+	route->via = nlmsg_find_attr(nlh, header, RTA_VIA);
 }
 
 /* As "ip route get". @dev_attr says whether @dev is the way out or the way in.
  */
 static int route_get(const struct hb_addr *to, const struct hb_addr *from,
-		     int dev_attr, unsigned int dev, struct hb_addr *out)
+		     int dev_attr, unsigned int dev, struct route *out)
 {
 	struct nl_msg *msg = nlmsg_alloc_simple(RTM_GETROUTE, 0);
 	struct rtmsg header = {
@@ -225,18 +236,29 @@ static int route_get(const struct hb_addr *to, const struct hb_addr *from,
 struct hb_addr hb_net_route(const struct hb_addr *to,
 			    const struct hb_addr *from)
 {
-	struct hb_addr route = { }, any = { };
+	struct hb_addr any = { };
+	struct route route = { };
 
 	if (to->len)
 		route_get(to, from ?: &any, RTA_OIF, to->ifindex, &route);
-	return route;
+	return route.source;
+}
+
+bool hb_net_has_gateway(const struct hb_addr *to)
+{
+	struct hb_addr any = { };
+	struct route route = { };
+
+	route_get(to, &any, RTA_OIF, to->ifindex, &route);
+	return route.via ||
+	       (route.gateway.len && !hb_addr_same(&route.gateway, to));
 }
 
 /* Kernels from 6.13 on say EINVAL for every reason to drop a packet. */
 bool hb_net_refuses(const struct hb_addr *from, const struct hb_addr *to,
 		    unsigned int in)
 {
-	struct hb_addr out;
+	struct route out;
 	int err = route_get(to, from, RTA_IIF, in, &out);
 
 	return err == -EXDEV || err == -EINVAL;

@@ -81,6 +81,8 @@ const struct hb_own *hb_net_near(const struct hb_net *net,
  */
 struct hb_addr hb_net_route(const struct hb_addr *to,
 			    const struct hb_addr *from);
+/* Whether the route to @to leads over another machine */
+bool hb_net_has_gateway(const struct hb_addr *to);
 /* Whether IPv4 refuses the source of a packet that arrives on the device @in */
 bool hb_net_refuses(const struct hb_addr *from, const struct hb_addr *to,
 		    unsigned int in);

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Could the module open this UDP port? */
 #include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 #include <netinet/in.h>
 
@@ -23,4 +26,29 @@ bool hb_port_is_taken(unsigned int port)
 		errno == EADDRINUSE;
 	close(fd);
 	return taken;
+}
+
+/* A line begins as in "12: 0100007F:0EC8", with the local address and port. */
+static bool is_in_table(const char *path, unsigned int port)
+{
+	FILE *fp = fopen(path, "re");
+	bool found = false;
+	const char *colon;
+	char line[256];
+
+	if (!fp)
+		return false;
+	while (!found && fgets(line, sizeof(line), fp)) {
+		colon = strchr(line, ':');
+		colon = colon ? strchr(colon + 1, ':') : NULL;
+		found = colon && strtoul(colon + 1, NULL, 16) == port;
+	}
+	fclose(fp);
+	return found;
+}
+
+bool hb_port_is_listed(unsigned int port)
+{
+	return is_in_table("/proc/net/udp", port) ||
+	       is_in_table("/proc/net/udp6", port);
 }

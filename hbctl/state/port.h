@@ -8,5 +8,9 @@
  * the port for a moment.
  */
 bool hb_port_is_taken(unsigned int port);
+/* The same by /proc, because FRR's bfdd ends if it finds its port bound. The
+ * result is false if /proc is hidden.
+ */
+bool hb_port_is_listed(unsigned int port);
 
 #endif

@@ -30,6 +30,14 @@ struct hb_way {
 /* Where a path leads, with the name and the number of its device */
 struct hb_addr hb_path_to(const struct hb_rec *path);
 struct hb_way hb_way_of(const struct hb_rec *path);
+/* The port at which the packets of the peer arrive, if the node has @port */
+static inline unsigned int hb_path_own_port(const struct hb_rec *path,
+					    unsigned int port)
+{
+	return path->tb[HB_A_PATH_BFD_STATE] ? hb_uint(path, HB_A_PATH_PORT) :
+					       port;
+}
+
 /* Connect a UDP socket to a path, and find the address at this end. Returns the
  * socket, or -1 if there is no route.
  */

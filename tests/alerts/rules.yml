@@ -230,3 +230,30 @@ tests:
     promql_expr_test:
       - eval_time: 30m
         expr: count by (peer) (ALERTS{alertname="HbNodeDown", alertstate="firing"})
+
+  - name: a hears its routers, but no node
+    interval: 15s
+    input_series:
+      - { series: 'hb_peer_state{instance="a", peer="b", state="down"}', values: 1x120 }
+      - { series: 'hb_peer_state{instance="a", peer="c", state="down"}', values: 1x120 }
+      - { series: 'hb_peer_state{instance="a", peer="r", state="up"}', values: 1x120 }
+      - { series: 'hb_peer_state{instance="a", peer="s", state="up"}', values: 1x120 }
+      - { series: 'hb_peer_info{instance="a", peer="r", protocol="bfd"}', values: 1x120 }
+      - { series: 'hb_peer_info{instance="a", peer="s", protocol="bfd"}', values: 1x120 }
+    promql_expr_test:
+      - eval_time: 30m
+        expr: count by (alertname, instance) (ALERTS{alertstate="firing", peer=""})
+        exp_samples:
+          - { labels: '{alertname="HbNodeIsolated", instance="a"}', value: 1 }
+
+  - name: a has withdrawn its only session
+    interval: 15s
+    input_series:
+      - { series: 'hb_peer_state{instance="a", peer="r", state="withdrawn"}', values: 1x120 }
+      - series: 'hb_symptoms{instance="a", problem="peer-away", level="warning", subject="r"}'
+        values: 1x120
+    promql_expr_test:
+      - eval_time: 30m
+        expr: count by (alertname, instance, subject) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="HbSessionWithdrawn", instance="a", subject="r"}', value: 1 }

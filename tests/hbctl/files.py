@@ -327,6 +327,68 @@ def test_check_knows_the_sandbox_of_the_units():
     assert "\nReadWritePaths=/run\n" in (ROOT / "hbctl/systemd/hb-act.service").read_text()
 
 
+ROUTER = "[Router r]\nAddress=10.0.0.254\n"
+
+
+def test_routers():
+    says(ROUTER, 0)
+    says(ROUTER, 0, option="--check")
+    says(ROUTER + "Service=s\n[Service s]\n[Node a]\nAddress=10.0.0.1", 0)
+    says(SMALL + ROUTER + "Nodes=a\n[Router q]\nAddress=10.0.0.254\nNodes=b", 0)
+    says(ROUTER + "[Router q]\nAddress=10.0.0.254\nMultihop=yes", 0)
+    says("[Cluster]\nAction=tcp-abort\n" + ROUTER, 0, "only for nodes")
+    says(SMALL.replace("Key=key", "") + ROUTER, 2, "needs a Key")
+    for line, cause in (
+            ("[Router q]", "q needs an Address"), ("Address=fe80::1", "needs a device"),
+            ("Address=10.0.0.9:3784", "fixed ports"), ("Port=3784", "not in [Router]"),
+            ("Detect=adaptive", "not in [Router]"), ("RxInterval=99us", "at least 100us"),
+            ("MinTTL=256", "at most 255"), ("Multihop=maybe", "Multihop 'maybe'"),
+            ("LocalAddress=10.0.0.1 10.0.0.3", "one LocalAddress for each"),
+            ("LocalAddress=fd00::1", "same IP version"), ("Nodes=c", "no node is called"),
+            ("Auth=simple", "needs a Key"), ("Key=/k", "needs the type"),
+            ("Auth=simple\nKey=/k\nKey=1:/l", "another key has this id"),
+            ("Auth=simple\nKey=256:/k", "0 to 255"),
+            ("".join(f"Key={i}:/k\n" for i in range(9)), "at most 8 keys"),
+            ("Service=s", "no [Service s]"),
+            ("Service=s\n[Service s]\nNodes=a", "node b does not run"),
+            ("Service=s\nNodes=b\n[Service s]\nNodes=a", "node b does not run"),
+            ("[Router a]\nAddress=10.0.0.9", "a node is called a too"),
+            ("[Router q]\nAddress=10.0.0.254", "an address of router r too"),
+            ("[Router r]\nAddress=10.0.0.253", "router r is in line 7 too"),
+            ("[Group g]\nNodes=a b r", "r is a router"), ("[Node a]\nWatch=r", "r is a router"),
+            ("[Node a]\nProtocol=bfd", "[Router NAME]"), ("[BFD q]", "[Router NAME]"),
+            ("[Node a]\nMultihop=yes", "belongs in [Router]")):
+        says(SMALL + ROUTER + line, 2, cause)
+
+
+def test_keys_of_routers():
+    def text(auth):
+        return f"{ROUTER}Auth={auth}\nKey=3:{os.getcwd()}/secret\n"
+
+    def judged(secret, auth="keyed-sha1"):
+        write(secret, "secret")
+        write(text(auth))
+        return reader("apply", "--check", "hb.conf")
+
+    for secret in "x" * 20, "a #b;'c\r\n", "hex:" + "0a" * 20 + "\n", "HEX:00:Ff 10":
+        assert judged(secret)[0] == 0, secret
+    assert judged("x" * 16, "keyed-md5")[0] == 0
+    for secret, cause, *auth in (
+            ("\n", "is empty"), ("x" * 21, "more than 20"), ("hex:" + "0a" * 21, "more than 20"),
+            ("x" * 17, "only SHA1", "simple"), ("x" * 17, "only SHA1", "meticulous-md5"),
+            ("hex:abc", "two hexadecimal"), ("hex:0g", "two hexadecimal"), ("hex:", "no digits"),
+            ("a\nb", "more than one line"), ("\ufeffa", "not plain ASCII"), ("a \n", "a blank"),
+            ("$ANSIBLE_VAULT;1.1\n61", "ansible-vault")):
+        code, said = judged(secret, *auth)
+        assert code == 2 and cause in said, (secret, said)
+    Path("secret").chmod(0o644)
+    says(text("simple"), 2, "chmod 600", option="--check")
+    write(ROUTER + "Auth=simple\nKey=1:sesame")
+    for words in ("apply", "--syntax", "hb.conf"), ("peer", "set", "r", "bfd-key", "1:sesame"):
+        code, said = reader(*words)
+        assert code == 2 and "contains the secret" in said and "sesame" not in said, said
+
+
 def nodes(count, more=""):
     return "".join(f"[Node n{i}]\nAddress=10.{i >> 16}.{i >> 8 & 255}.{i & 255}\n{more}"
                    for i in range(count))

@@ -53,6 +53,9 @@ int __real_nl_recvmsgs_default(struct nl_sock *sk);
 int __wrap_hb_netns_enter(const char *name);
 int __wrap_hb_key_read(const struct hb_place *at, const char *path,
 		       unsigned char key[HB_KEY_LEN]);
+int __wrap_hb_bfd_key_read(const struct hb_place *at, const char *path,
+			   struct hb_bfd_key *key);
+int __wrap_hb_bfd_key_check(const struct hb_place *at, const char *path);
 int __wrap_hb_key_generate(struct hb *hb, int argc, char **argv);
 int __wrap_hb_key_check(const struct hb_place *at, const char *path);
 int __wrap_scandir(const char *path, struct dirent ***all, void *filter,
@@ -299,6 +302,21 @@ int __wrap_hb_key_read(const struct hb_place *at, const char *path,
 	(void)path;
 	memset(key, 'k', HB_KEY_LEN);
 	return 0;
+}
+
+/* The name of the file stands for its content. */
+int __wrap_hb_bfd_key_read(const struct hb_place *at, const char *path,
+			   struct hb_bfd_key *key)
+{
+	const char *why = hb_parse_secret(path, strlen(path), key->secret,
+					  &key->len);
+
+	return why ? hb_value_fail_at(at, "the key", path, why) : 0;
+}
+
+int __wrap_hb_bfd_key_check(const struct hb_place *at, const char *path)
+{
+	return __wrap_hb_key_check(at, path);
 }
 
 /* The files of the real machine must not count. tests/files has real ones. */

@@ -31,7 +31,8 @@ def c_type(text):
     if "*" in text:
         return ctypes.c_char_p if re.match(r"const char \*", text) else ctypes.c_void_p
     return {"void": None, "bool": ctypes.c_bool, "uint64_t": ctypes.c_uint64,
-            "uint32_t": ctypes.c_uint32, "size_t": ctypes.c_size_t}.get(text.split()[0], ctypes.c_int)
+            "uint32_t": ctypes.c_uint32,
+            "size_t": ctypes.c_size_t}.get(text.split()[0], ctypes.c_int)
 
 
 class Library:
@@ -459,7 +460,8 @@ def test_bfd(_fleet):
                 hb.peer_config_set_bfd_auth(config, hb.BFD_AUTH_KEYED_SHA1)
                 check("too long", (hb.peer_config_add_bfd_key(config, 1, b"x" * 21, 21),
                                    hb.peer_config_add_bfd_key(config, 256, b"x", 1),
-                                   hb.peer_config_set_owner(config, "x" * 64)), (-errno.EINVAL,) * 3)
+                                   hb.peer_config_set_owner(config, "x" * 64)),
+                      (-errno.EINVAL,) * 3)
                 hb.peer_config_set_owner(config, "me")
                 for one in ids:
                     check("a key", hb.peer_config_add_bfd_key(config, one, b"s\0%d" % one, 3), 0)

@@ -32,8 +32,9 @@ static void path_note(const struct hb_net *net, struct use *uses, bool *used,
 		return;
 	use = &uses[out - net->links];
 	used[out - net->links] = true;
+	/* No device sends a last message to a router. */
 	if (state != HB_STATE_UP || !path->tb[HB_A_PATH_GASP] ||
-	    hb_uint(path, HB_A_PATH_GASP))
+	    hb_uint(path, HB_A_PATH_GASP) || hb_peer_is_bfd(path->parent))
 		return;
 	if (use->n_mute < NAMES_MAX)
 		use->mute[use->n_mute] = path;

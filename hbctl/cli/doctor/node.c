@@ -59,7 +59,7 @@ static const struct hb_rec *check_paths(struct hb_doctor *doc,
 	doc->cause = found == HB_REACH_DROPS_TX ? "firewall" : "firewall-in";
 	hb_remedy(doc,
 		  "Open UDP port %u in the firewall. 'nft list ruleset' shows its rules. 'ip rule' and 'ip xfrm policy' can drop packets too.",
-		  port);
+		  hb_path_own_port(path, port));
 	return path;
 }
 
@@ -74,6 +74,7 @@ static const char *check_of(const char *cause)
 static void advice_print(struct hb_doctor *doc, const struct hb_advice *advice)
 {
 	const char *rest = strstr(advice->text, "; ") ?: "; ";
+	const char *kind = hb_peer_is_bfd(advice->peer) ? "Router" : "Node";
 	bool note = advice->grade == HB_GRADE_NOTE;
 	char name[HB_ADVICE_SIZE];
 
@@ -81,14 +82,14 @@ static void advice_print(struct hb_doctor *doc, const struct hb_advice *advice)
 	    advice->grade != HB_GRADE_WARNING &&
 	    strcmp(advice->cause, "refused") != 0) {
 		hb_problem(doc, check_of(advice->cause),
-			   "Node %s is not up at %s.",
+			   "%s %s is not up at %s.", kind,
 			   HB_ATTR(advice->peer, HB_A_PEER_NAME),
 			   HB_FMT(hb_fmt_path, advice->path));
 		doc->cause = advice->cause;
 		hb_remedy(doc, "%s", advice->text);
 		return;
 	}
-	hb_problem(doc, note ? NULL : "network", "Node %s: %.*s.",
+	hb_problem(doc, note ? NULL : "network", "%s %s: %.*s.", kind,
 		   hb_advice_subject(advice, name, sizeof(name)),
 		   (int)(strlen(advice->text) - (rest[2] ? strlen(rest) : 0)),
 		   advice->text);
@@ -124,6 +125,14 @@ static __u64 strangers_count(struct hb_conn *conn)
 	return n;
 }
 
+static bool has_router(const struct hb_list *peers)
+{
+	for (size_t i = 0; i < peers->n; i++)
+		if (hb_peer_is_bfd(peers->v[i]))
+			return true;
+	return false;
+}
+
 /* Anybody can send such packets, so they are only a note. */
 static void check_strangers(struct hb_doctor *doc)
 {
@@ -135,7 +144,10 @@ static void check_strangers(struct hb_doctor *doc)
 	hb_problem(doc, NULL,
 		   "A node that is no peer here sends heartbeats to this node.");
 	hb_remedy(doc,
-		  "If it is new, copy its cluster file to this node, and run 'hbctl apply'.");
+		  "If it is new, copy its cluster file to this node, and run 'hbctl apply'.%s",
+		  has_router(&doc->hb->peers) ?
+		  " It can also be a router that uses another address than its peer here has; 'tcpdump -n udp port 3784 or udp port 4784' shows it." :
+		  "");
 }
 
 static void patroni_say(void *doc, const char *group, bool note,

@@ -191,11 +191,13 @@ static bool is_silent(const struct hb_rec *path)
 	__u64 state = hb_uint(path, HB_A_PATH_STATE);
 
 	return (state == HB_STATE_INIT || state == HB_STATE_DOWN) &&
+	       !path->tb[HB_A_PATH_REMOTE_BFD_STATE] &&
 	       !hb_uint(path, HB_A_PATH_OBSTACLE);
 }
 
-enum hb_reach hb_reach_examine(const struct hb_list *peers, __u16 port,
-			       const struct hb_rec **path)
+/* Of the paths whose packets arrive at @port */
+static enum hb_reach port_examine(const struct hb_list *peers, __u16 native,
+				  __u16 port, const struct hb_rec **path)
 {
 	struct probe *probes = calloc(peers->n + 1,
 				      HB_PATHS_MAX * sizeof(*probes));
@@ -207,7 +209,8 @@ enum hb_reach hb_reach_examine(const struct hb_list *peers, __u16 port,
 		*path = NULL;
 		while (!found && (*path = hb_nested(peers->v[i], HB_A_PEER_PATH,
 						    *path))) {
-			if (!is_silent(*path))
+			if (!is_silent(*path) ||
+			    hb_path_own_port(*path, native) != port)
 				continue;
 			probes[n].path = *path;
 			if (probe_send(&probes[n++]))
@@ -222,4 +225,12 @@ enum hb_reach hb_reach_examine(const struct hb_list *peers, __u16 port,
 	}
 	free(probes);
 	return found;
+}
+
+enum hb_reach hb_reach_examine(const struct hb_list *peers, __u16 port,
+			       const struct hb_rec **path)
+{
+	return port_examine(peers, port, port, path) ?:
+	       port_examine(peers, port, HB_BFD_PORT, path) ?:
+	       port_examine(peers, port, HB_BFD_MULTIHOP_PORT, path);
 }

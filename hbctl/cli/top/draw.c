@@ -128,11 +128,11 @@ static void put_state(const struct hb_top_row *row, char *buf, size_t size)
 		strcpy(why, "one-way");
 	else if (row->rank == HB_TOP_INIT && path)
 		hb_fmt_attr(path, HB_A_PATH_OBSTACLE, why, sizeof(why));
-	else if (row->rank == HB_TOP_DOWN || row->rank == HB_TOP_LEFT ||
-		 hb_peer_is_withdrawn(row->peer))
+	else if (row->rank == HB_TOP_DOWN || row->rank == HB_TOP_LEFT)
 		hb_fmt_attr(row->peer, HB_A_PEER_REASON, why, sizeof(why));
 	snprintf(buf, size, *why ? "%s, %s" : "%s",
-		 HB_ATTR(row->peer, HB_A_PEER_STATE), why);
+		 hb_peer_is_withdrawn(row->peer) ?
+		 "withdrawn" : HB_ATTR(row->peer, HB_A_PEER_STATE), why);
 }
 
 enum { NAME, STATE, BAR, AGE, LIMIT, RTT, LOSS, SINCE, DOWNS, ADDRESS, CELLS };

@@ -215,6 +215,19 @@ static void tune_peer(struct hb *hb, const struct hb_rec *peer,
 	hb_tune_print(hb, &a);
 }
 
+/* The packets of BFD have neither a number nor a time, so there is no data. */
+static int routers_drop(struct hb_list *peers)
+{
+	size_t all = peers->n;
+
+	hb_list_keep(peers, HB_A_PEER_PROTOCOL, HB_PROTOCOL_NATIVE);
+	if (peers->n == all)
+		return 0;
+	/* It is only a warning if there is advice for others. */
+	return hb_fail(peers->n ? 0 : HB_EXIT_KERNEL,
+		       "there is no advice for routers, because BFD shows neither losses nor delays; 'hbctl stats peers --histogram' has the times between their packets");
+}
+
 /* N/UNIT, as in 1/year */
 static int read_rate(const struct hb_param *param, char *word, void *field)
 {
@@ -277,6 +290,7 @@ int hb_tune(struct hb *hb, int argc, char **argv)
 			       NULL) ?:
 	       hb_read(hb, HB_PEERS, "peer show", named ? argv[0] : NULL) ?:
 	       hb_read(hb, HB_GROUPS, "tune", NULL);
+	code = code ?: routers_drop(&hb->peers);
 	for (i = 0; i < hb->peers.n; i++)
 		needs_events |= hb_tune_needs_events(hb->peers.v[i]);
 	if (!code && needs_events)

@@ -43,6 +43,7 @@ enum wish { WISH_KEEP, WISH_START, WISH_STOP };
  * @host: the node of a service, or else the node itself
  * @section: of the node
  * @member: the same if it comes from the roster, or else NULL
+ * @router: the section that has @section if this is a router, or else NULL
  * @displaced: a living member has the address of this member
  * @service: section of the service, or NULL
  * @state: what hb-act has last done for it
@@ -66,6 +67,7 @@ struct node {
 	struct node *next, *host;
 	const struct hb_node_section *section;
 	struct hb_node_section *member;
+	const struct hb_router_section *router;
 	bool displaced;
 	const struct hb_service_section *service;
 	enum node_state state;
@@ -193,7 +195,7 @@ void marks_event_save(struct act *act);
 
 /* members.c: the roster, which stays the same during a round */
 const struct hb_roster *members_roster(struct act *act);
-/* As table_find(), but a member of the roster enters the table. */
+/* As table_find(), but a router or a member of the roster enters the table. */
 struct node *members_need(struct act *act, const char *name);
 void members_address(const struct hb_listed *listed,
 		     struct hb_node_section *section);

@@ -67,6 +67,15 @@ static struct witness witness_of(const struct act *act,
 	};
 }
 
+/* A router that is up does not show that this machine reaches the nodes behind
+ * it, and the nodes that fall silent with a router do not acquit it.
+ */
+static bool is_witness(const struct hb_rec *peer, const struct hb_rec *dead)
+{
+	return hb_peer_is_bfd(peer) == hb_peer_is_bfd(dead) &&
+	       !hb_peer_is_owned(peer);
+}
+
 static struct history history_of(const struct node *node)
 {
 	return (struct history){
@@ -87,6 +96,9 @@ struct decision facts_judge_peer(const struct node *node,
 		.n_peers = view->peers.n,
 		.dead = &peers[index],
 		.panic = hb_uint(dead, HB_A_PEER_REASON) == HB_REASON_PANIC,
+		.router = hb_peer_is_bfd(dead),
+		.told = hb_uint(dead, HB_A_PEER_REASON) ==
+			HB_REASON_REMOTE_DOWN,
 		.heard_again = hb_uint(dead, HB_A_PEER_HELD_US),
 		.unplugged = is_unplugged(dead),
 		.isolated_in = isolated_in(&view->groups, node->name),
@@ -101,7 +113,8 @@ struct decision facts_judge_peer(const struct node *node,
 	size_t i;
 
 	for (i = 0; i < view->peers.n; i++)
-		peers[i] = witness_of(node->act, view->peers.v[i]);
+		if (is_witness(view->peers.v[i], dead))
+			peers[i] = witness_of(node->act, view->peers.v[i]);
 	decision = judge_death(&death);
 	if (decision.verdict == VERDICT_ASK_TCP) {
 		/* TCP from a shared address can be from the other node. */

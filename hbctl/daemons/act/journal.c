@@ -65,6 +65,9 @@ static void state_log(const struct hb_rec *event)
 	if (down)
 		log_write(&entry, "%s is %s (%s), silent for %s", name, state,
 			  why, TEXT(SILENCE_NS));
+	else if (hb_uint(event, HB_A_EVENT_TO) == HB_STATE_ADMIN_DOWN &&
+		 hb_uint(event, HB_A_EVENT_REASON) == HB_REASON_WITHDRAWN)
+		log_write(&entry, "the session with %s is withdrawn", name);
 	else
 		log_write(&entry, "%s %s %s", name, verb_of(state), state);
 }

@@ -99,7 +99,8 @@ static void node_load(struct node *node)
 
 static void members_recall(struct act *act, const char *folder)
 {
-	DIR *dir = act->cluster.members.engine ? opendir(folder) : NULL;
+	DIR *dir = act->cluster.members.engine || act->cluster.n_routers ?
+		   opendir(folder) : NULL;
 	const struct dirent *entry;
 
 	if (!dir)

@@ -41,9 +41,16 @@ void members_address(const struct hb_listed *listed,
 struct node *members_need(struct act *act, const char *name)
 {
 	struct node *node = table_find(act, name);
+	const struct hb_router_section *router;
 	const struct hb_listed *listed;
 	struct hb_node_section *section;
 
+	/* The routers of other nodes stay out, because they can have the same
+	 * addresses as the routers here.
+	 */
+	router = node ? NULL : hb_router_find(&act->cluster, name);
+	if (router)
+		return table_add(act, &router->node);
 	if (node || !act->cluster.members.engine)
 		return node;
 	listed = hb_roster_find(members_roster(act), name);

@@ -95,7 +95,8 @@ static void returns_take(struct act *act)
 	struct node *node, *each;
 
 	for_each_node(node, act) {
-		if (node->service || node->round == act->round ||
+		if (node->service || node->router ||
+		    node->round == act->round ||
 		    !waits_for_return(node))
 			continue;
 		if (!act->roster_is_watched)
@@ -118,8 +119,8 @@ static void absence_take(struct act *act, const struct hb_listed *listed)
 	bool left = listed->state == HB_ROSTER_LEFT;
 	struct node *node = members_need(act, listed->name);
 
-	if (!node || node->service || node->round == act->round ||
-	    !has_actions(node))
+	if (!node || node->service || node->router ||
+	    node->round == act->round || !has_actions(node))
 		return;
 	node_left(node, left);
 	node->away = left;

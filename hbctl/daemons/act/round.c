@@ -54,7 +54,8 @@ static int peers_take(struct act *act)
 	if (!code && (act->cluster.n_groups || act->cluster.ring.val))
 		code = hb_groups_read(conn, "groups", &view.groups);
 	for (i = 0; !code && i < view.peers.n; i++)
-		peer_take(act, &view, i);
+		if (!hb_peer_is_owned(view.peers.v[i]))
+			peer_take(act, &view, i);
 	hb_list_free(&view.peers);
 	hb_groups_free(&view.groups);
 	return code;

@@ -41,7 +41,8 @@ static struct node *node_add(struct act *act, struct node *after,
 	node->host = service ? after->host : node;
 	snprintf(node->name, sizeof(node->name), service ? "%s:%s" : "%s",
 		 section->name, service ? service->name : "");
-	if (!service)
+	node->router = hb_router_find(&act->cluster, section->name);
+	if (!service && !node->router)
 		jobs_add(node, &act->cluster.actions);
 	jobs_add(node, service ? &service->actions : &section->actions);
 	hb_need(tsearch(node, &act->tree, compare));
@@ -59,6 +60,8 @@ static struct node *host_add(struct act *act,
 	struct node *host = node_add(act, act->last, section, NULL);
 	const struct hb_service_section *service;
 
+	if (host->router)
+		return host;
 	hb_for_each(service, act->cluster.services, act->cluster.n_services)
 		if (!service->nodes.text ||
 		    (all && hb_list_names(&service->nodes, section->name)))

@@ -29,12 +29,17 @@ struct ring {
 
 static bool has_left(const struct hb_list *peers)
 {
-	size_t i;
+	bool left = false;
 
-	for (i = 0; i < peers->n; i++)
+	/* The peers of other programs go on when the node leaves. */
+	for (size_t i = 0; i < peers->n; i++) {
+		if (hb_peer_is_owned(peers->v[i]))
+			continue;
 		if (hb_uint(peers->v[i], HB_A_PEER_ENABLED))
 			return false;
-	return peers->n;
+		left = true;
+	}
+	return left;
 }
 
 static int save(struct nodes *nodes)

@@ -219,3 +219,31 @@ TEST(no_marks_hide_a_return_or_a_death)
 		CHECK(rule_of(marks)->unfinished || !open);
 	}
 }
+
+TEST(tcp_does_not_acquit_a_router)
+{
+	struct death death = death_among(2);
+
+	death.tcp_ms = 0;
+	CHECK(holds(&death, "over TCP"));
+	death.router = true;
+	CHECK(is(&death, VERDICT_GO));
+	death.tcp_ms = TCP_UNASKED;
+	CHECK(is(&death, VERDICT_GO));
+	peers[1] = peers[0];
+	CHECK(holds(&death, "2 of 2 nodes fell silent"));
+}
+
+TEST(a_down_that_a_router_tells_waits_for_no_witness)
+{
+	struct death death = death_among(2);
+
+	death.router = true;
+	peers[0].silence = 0;
+	CHECK(is(&death, VERDICT_UNSURE));
+	death.told = true;
+	death.late = 200 * MS;
+	CHECK(is(&death, VERDICT_GO));
+	peers[1] = peers[0];
+	CHECK(holds(&death, "2 of 2 nodes fell silent"));
+}

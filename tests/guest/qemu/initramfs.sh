@@ -164,7 +164,8 @@ project_part()
 	[[ ! -f $built/kmod/hb.ko ]] ||
 		cp "$built"/{kmod/hb.ko,tests/selftests/modules/hb_{delay,panic,stall}.ko} "$root/hb"
 	for part in tests/{selftests,daemons,lib,compat,demo,bench} kmod hbctl/{libhb/examples,patroni} \
-		    build/selftests Documentation/{netlink,*.rst} hbctl/systemd/hb-*@.target; do
+		    build/selftests Documentation/{netlink,*.rst} \
+		    hbctl/systemd/{hb-*@.target,hb.service,hb-goodbye.service}; do
 		[[ ! -e $part ]] || cp -r --parents "$part" "$root/hb"
 	done
 	[[ ! -d ${RIVALS:-} ]] || cp -a "$RIVALS" "$root/rivals"

@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Why is a BFD session not up? The other end is no hb, so the remedies name
+ * what to compare with its configuration.
+ */
+#include <stdio.h>
+
+#include "advice/advice.h"
+#include "base/clock.h"
+#include "state/services.h"
+
+static const char *const remedies[] = {
+	[HB_OBSTACLE_KEY] =
+		"the router has another secret under the same id; give both ends the same one",
+	[HB_OBSTACLE_UNSIGNED] =
+		"the router sends without authentication; switch it on there, or set 'bfd-auth none' here",
+	[HB_OBSTACLE_SIGNED] =
+		"the router authenticates, but this peer does not; give it the type and the key of the router",
+	[HB_OBSTACLE_AUTH_TYPE] =
+		"the router uses another type of authentication; give both ends the same one, and mind the difference between keyed and meticulous",
+	[HB_OBSTACLE_KEY_ID] =
+		"the router names a key id that this peer lacks; write its id before the file, as in 2:FILE",
+};
+
+static bool is_multihop(const struct hb_rec *path)
+{
+	return hb_uint(path->parent, HB_A_PEER_MULTIHOP);
+}
+
+static bool by_ttl(const struct hb_rec *path, struct hb_advice *advice)
+{
+	__u64 ttl = hb_uint(path->parent, HB_A_PEER_MIN_TTL) ?: 255;
+
+	return hb_advise(advice, "ttl",
+			 "the packets of the router arrive with a TTL below %llu; %s",
+			 ttl, is_multihop(path) ? "lower min-ttl" :
+			 "set multihop on both ends if a gateway is between them, or else lower min-ttl");
+}
+
+/* A single hop ignores gateways. So it has no route, or, with a device, asks in
+ * vain for the address on that link.
+ */
+static bool by_gateway(const struct hb_way *way, struct hb_advice *advice)
+{
+	return !is_multihop(way->path) && hb_net_has_gateway(&way->to) &&
+	       hb_advise(advice, "multihop",
+			 "the router is behind a gateway, and a single hop cannot reach it; set multihop on both ends, or use its address on this link");
+}
+
+bool hb_bfd_by_obstacle(const struct hb_way *way, struct hb_advice *advice)
+{
+	const struct hb_rec *path = way->path;
+	__u64 obstacle = hb_uint(path, HB_A_PATH_OBSTACLE);
+
+	if (!path->tb[HB_A_PATH_OBSTACLE])
+		return false;
+	switch (obstacle) {
+	case HB_OBSTACLE_NO_ROUTE:
+	case HB_OBSTACLE_UNREACHABLE:
+		return by_gateway(way, advice);
+	case HB_OBSTACLE_TTL:
+		return by_ttl(path, advice);
+	case HB_OBSTACLE_HOPS:
+		return hb_advise(advice, "hops",
+				 "the router sends %s BFD, but this peer is %s; set multihop on both ends, or on neither",
+				 is_multihop(path) ? "single-hop" : "multihop",
+				 is_multihop(path) ? "multihop" : "single hop");
+	case HB_OBSTACLE_PORT_CLOSED:
+		return hb_advise(advice, "port-closed",
+				 "nothing listens on UDP port %llu; switch on %s BFD at the router",
+				 hb_uint(path, HB_A_PATH_PORT),
+				 is_multihop(path) ? "multihop" : "single-hop");
+	}
+	return obstacle < ARRAY_SIZE(remedies) && remedies[obstacle] &&
+	       hb_advise(advice, path->set->attrs[HB_A_PATH_OBSTACLE].names
+				 ->v[obstacle], "%s", remedies[obstacle]);
+}
+
+static const char *source_text(const struct hb_way *way, char *buf, size_t size)
+{
+	snprintf(buf, size, "%s",
+		 way->source.len ? HB_ADDR(&way->source) : "this node");
+	return buf;
+}
+
+/* A router that heard this node would answer its Down or Init with a higher
+ * state.
+ */
+bool hb_bfd_by_session(const struct hb_way *way, struct hb_advice *advice)
+{
+	const struct hb_rec *path = way->path;
+
+	if (hb_uint(path, HB_A_PATH_REMOTE_BFD_STATE) != HB_BFD_STATE_DOWN)
+		return false;
+	switch (hb_uint(path, HB_A_PATH_REMOTE_DIAGNOSTIC)) {
+	case HB_BFD_DIAGNOSTIC_FORWARDING_RESET:
+	case HB_BFD_DIAGNOSTIC_PATH_DOWN:
+	case HB_BFD_DIAGNOSTIC_CONCATENATED_DOWN:
+	case HB_BFD_DIAGNOSTIC_REVERSE_CONCATENATED_DOWN:
+		return hb_advise(advice, "remote-down",
+				 "the router keeps the session down, and says %s; look for a failed service or a restart there",
+				 HB_ATTR(path, HB_A_PATH_REMOTE_DIAGNOSTIC));
+	}
+	return hb_advise(advice, "one-way",
+			 "the router is heard, but does not hear this node; see whether it expects %s, %s, and lets UDP port %llu in",
+			 HB_FMT(source_text, way), is_multihop(path) ?
+			 "accepts the TTL after all hops" :
+			 "has the same authentication",
+			 hb_uint(path, HB_A_PATH_PORT));
+}
+
+void hb_bfd_by_silence(const struct hb_way *way, struct hb_advice *advice)
+{
+	if (hb_uint(way->path->parent, HB_A_PEER_PASSIVE))
+		hb_advise(advice, "silence",
+			  "this peer is passive, and the router has sent nothing; does it have an active session for %s, and does a firewall block UDP port %llu?",
+			  HB_FMT(source_text, way),
+			  hb_uint(way->path, HB_A_PATH_PORT));
+	else
+		hb_advise(advice, "silence",
+			  "no answer yet; does the router have a BFD session for %s, which many begin only for a route or a BGP neighbour, and does a firewall block UDP port %llu?",
+			  HB_FMT(source_text, way),
+			  hb_uint(way->path, HB_A_PATH_PORT));
+}
+
+static void by_service(struct hb_exam *exam, const char *name,
+		       struct hb_advice *advice)
+{
+	const struct hb_rec *node = hb_exam_node(exam), *service;
+
+	if (!exam->services.n) {
+		hb_request(exam->conn, HB_CMD_SERVICE_GET);
+		hb_send(exam->conn, &exam->services);
+	}
+	service = hb_service_find(&exam->services,
+				  node ? hb_str(node, HB_A_NODE_NAME) : "",
+				  name);
+	if (!service) {
+		advice->grade = HB_GRADE_WARNING;
+		hb_advise(advice, "withdrawn",
+			  "the session is withdrawn, because this node has no service %s; add the service, or take it from the peer",
+			  HB_TEXT(name));
+		return;
+	}
+	if (hb_uint(service, HB_A_SERVICE_STATE) ==
+	    HB_SERVICE_STATE_MAINTENANCE)
+		advice->grade = HB_GRADE_NOTE;
+	hb_advise(advice, "withdrawn",
+		  "the session is withdrawn, because the service %s has the state %s; it returns when the service is up",
+		  HB_TEXT(name), HB_ATTR(service, HB_A_SERVICE_STATE));
+}
+
+/* Some routers raise their intervals by themselves after a flap. */
+static void by_pace(const struct hb_rec *peer, struct hb_advice *advice)
+{
+	__u64 own_us = hb_peer_rx_interval_us((const struct hb_peer *)peer);
+
+	advice->grade = HB_GRADE_NOTE;
+	hb_for_each_path(path, peer)
+		if (hb_uint(path, HB_A_PATH_STATE) == HB_STATE_UP &&
+		    hb_uint(path, HB_A_PATH_REMOTE_INTERVAL_US) > own_us)
+			hb_advise(advice, "slower",
+				  "the router sends every %s instead of %s, so it is down after %s; shorten its interval if that is too late",
+				  HB_ATTR(path, HB_A_PATH_REMOTE_INTERVAL_US),
+				  HB_DURATION(own_us * NS_PER_US),
+				  HB_ATTR(peer, HB_A_PEER_DETECT_US));
+}
+
+void hb_bfd_find(struct hb_exam *exam, struct hb_advice *advice)
+{
+	const struct hb_rec *peer = advice->peer;
+
+	advice->grade = HB_GRADE_CAUSE;
+	if (!hb_peer_is_withdrawn(peer))
+		by_pace(peer, advice);
+	else if (hb_uint(peer, HB_A_PEER_WITHDRAW))
+		hb_advise(advice, "withdrawn",
+			  "the session is withdrawn by a command; run 'hbctl peer set %s withdraw no' to end this",
+			  HB_ATTR(peer, HB_A_PEER_NAME));
+	else
+		by_service(exam, hb_str(peer, HB_A_PEER_SERVICE), advice);
+}
