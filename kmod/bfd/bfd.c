@@ -95,6 +95,7 @@ static void hb_bfd_goodbye(struct hb_path *path, struct hb_effects *fx,
 		return;
 	if (diag == HB_BFD_DIAGNOSTIC_ADMIN_DOWN)
 		state = HB_BFD_STATE_ADMIN_DOWN;
+	path->cut_off |= reason == HB_REASON_DEVICE && hb_bfd_session_is_up(s);
 	hb_bfd_follow_cfg(path);
 	if (!hb_bfd_session_force(s, state, diag, reason != HB_REASON_DEVICE))
 		return;

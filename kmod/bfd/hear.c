@@ -135,6 +135,7 @@ static void hb_bfd_step_up(struct hb_path *path, struct hb_effects *fx, u64 now)
 
 	/* A new session alone does not show that a verdict was wrong. */
 	path->peer->returned = true;
+	path->cut_off = false;
 	hb_step(path->peer, fx, &fact);
 	hb_verdict_watch(path, now);
 }

@@ -171,7 +171,7 @@ int hb_change_bfd(struct hb_peer_next *next, const struct hb_nl_attrs *attrs)
 	if (cfg->policy.rx_interval_us < HB_INTERVAL_MIN_US)
 		return hb_nl_refuse(attrs->extack,
 				    attrs->tb[HB_A_PEER_RX_INTERVAL_US], -ERANGE,
-				    "an interval is at least 100 us");
+				    "rx-interval is at least 100 us");
 	return hb_nl_copy_name(attrs->tb[HB_A_PEER_SERVICE], attrs->extack,
 			       &cfg->bfd.service) ?:
 	       hb_change_bfd_keys(&cfg->bfd, attrs) ?:

@@ -52,7 +52,8 @@ int hb_nl_copy_name(const struct nlattr *attr, struct netlink_ext_ack *extack,
 	if (!given)
 		return 0;
 	if (*given && hb_nl_parse_name(attr, extack))
-		return -EINVAL;
+		return hb_nl_refuse(extack, attr, -EINVAL,
+				    "an owner or a service has letters, digits and ._-:@ only");
 	*name = *given ? kstrdup(given, GFP_KERNEL_ACCOUNT) : NULL;
 	return *given && !*name ? -ENOMEM : 0;
 }

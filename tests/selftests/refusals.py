@@ -483,7 +483,10 @@ def bfd_peers(a, _b):
            "peer-set", name=name, protocol=protocol)
     no(a, "EINVAL", "detect", "BFD has no adaptive detection, because the peer decides the "
        "detection time", "peer-set", name="r", detect="adaptive")
-    no(a, "ERANGE", "rx-interval-us", "an interval is at least 100 us", "peer-set", name="r",
+    for name in "owner", "service":
+        no(a, "EINVAL", name, "an owner or a service has letters, digits and ._-:@ only",
+           "peer-set", name="r", **{name: "a/b"})
+    no(a, "ERANGE", "rx-interval-us", "rx-interval is at least 100 us", "peer-set", name="r",
        rx_interval_us=99)
     for multihop, port in (0, 4784), (1, 3784):
         no(a, "EINVAL", "path", "BFD has port 3784, or 4784 with multihop", "peer-set", name="r",
@@ -492,7 +495,7 @@ def bfd_peers(a, _b):
     tested.add(why)
     for more in {}, {"ifname": "eth0"}, {"local4": "10.0.0.1"}:
         check_refusal(a, "peer-new", {**new, "name": "s", "path": [{**AT[0], **more}]},
-                      ("EEXIST", None, why))
+                      ("EEXIST", ".path", why))
     # The address is free for multihop, and for a peer that takes the place of the other.
     yes(a, "peer-new", **{**new, "name": "s"}, multihop=1)
     check_refusal(a, "peer-set", {"name": "s", "multihop": 0}, ("EEXIST", None, why))

@@ -7,6 +7,7 @@
 # specification are tested without a change here.
 
 import functools
+import os
 import re
 import struct
 import sys
@@ -23,6 +24,7 @@ REQUESTS = ("node-set", "peer-new", "peer-set")
 # hbctl names some attributes in another way.
 JSON = {"path": "paths", "addr4": "addr", "addr6": "addr"}
 WORDS = {"addr4": "addr", "addr6": "addr"}
+FLAGS = ("multihop", "passive", "c-bit", "withdraw")
 
 
 def merged(attrs, more):
@@ -52,6 +54,10 @@ def words_for(name, value, key_file):
                 for word in words_for(part, one, key_file)]
     if name == "key":
         return ["key-file", key_file, "key-slot", value[0]["slot"]]
+    if name == "bfd-key":
+        return [word for each in value for word in (name, f"{each['id']}:{key_file}.bfd")]
+    if name in FLAGS:
+        return [name, "yes" if value else "no"]
     if name == "enabled":
         return [] if value else ["disabled"]
     if name.endswith("-us"):
@@ -62,7 +68,8 @@ def words_for(name, value, key_file):
 def command(request, attrs, key_file):
     """The request in words of hbctl, or None if hbctl has none for it."""
     kind, name = request[:4], []
-    if {"protocol", "owner"} & set(attrs):
+    # hbctl wants a service that exists, and has only yes and no.
+    if attrs.get("service") or any(attrs.get(flag, 0) > 1 for flag in FLAGS):
         return None
     if kind == "peer":
         attrs = dict(attrs)
@@ -119,8 +126,8 @@ def check_text(text, path, want):
                  if 0 <= want * 1000 - ns < exact + 10 ** 10 * (name == "maintenance-us")]
         assert close, f"{path} in the text: {shown}, not {want} us"
         return
-    want = "no end" if want == NO_END else {"enabled": "yes", "ifindex": "lo"}.get(
-        part or name, str(want))
+    want = "no end" if want == NO_END else {
+        "ifindex": "lo", **dict.fromkeys(("enabled", *FLAGS), "yes")}.get(part or name, str(want))
     assert any(want in line for line in shown), f"{path} in the text: {shown}, not {want}"
 
 
@@ -130,8 +137,7 @@ def check_shown(node, request, path, attrs):
     item = node.json(*words)[0]
     check_value(path.replace("_", "-"), part_of(item, path.replace("-", "_"), JSON), want,
                 "in JSON")
-    if path not in ("protocol", "owner", *OF_BFD):
-        check_text(node.hbctl("-d", *words)[1], path, want)
+    check_text(node.hbctl("-d", *words)[1], path, want)
 
 
 def check_set(node, request, path, attrs):
@@ -239,9 +245,12 @@ def keys(node, _other):
 
 
 def main():
-    with tempfile.NamedTemporaryFile("w") as file:
-        file.write("AQEB" * 10 + "AQE=\n")
-        file.flush()
+    with tempfile.TemporaryDirectory() as folder:
+        key_file = f"{folder}/key"
+        os.umask(0o077)
+        for path, text in (key_file, "AQEB" * 10 + "AQE="), (f"{key_file}.bfd", "secret"):
+            with open(path, "w", encoding="ascii") as file:
+                print(text, file=file)
         Node.load()
         tests = [keys, transaction]
         for request in REQUESTS:
@@ -250,7 +259,7 @@ def main():
             for setting in (*settings(request), *settings(request, bfd=True)):
                 for what in (is_taken, is_refused):
                     tests.append((f"{request}: {setting.path} {what.__name__}",
-                                  functools.partial(what, request, setting, file.name)))
+                                  functools.partial(what, request, setting, key_file)))
         return run_tests(tests)
 
 
