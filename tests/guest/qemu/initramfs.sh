@@ -33,7 +33,7 @@ python="argparse, base64, collections, contextlib, ctypes, encodings.ascii, enum
 	functools, glob, importlib, io, ipaddress, json, os, pty, pyroute2.netlink.generic,
 	pyte, queue, random, re, resource, select, selectors, shutil, signal, socket, struct,
 	subprocess, sys, tarfile, tempfile, termios, textwrap, time, traceback, typing,
-	uuid, yaml"
+	hashlib, statistics, uuid, yaml"
 data=(/etc/iproute2 /usr/share/iproute2 /usr/lib/tc /lib/terminfo /usr/share/terminfo
 	/usr/lib/locale/C.utf8)
 
