@@ -87,7 +87,6 @@ static inline const struct hb_rec *hb_exam_node(struct hb_exam *exam)
 	return exam->node.n ? exam->node.v[0] : NULL;
 }
 
-
 /* Whether a finding of at least this grade leaves a silence unexplained */
 bool hb_exam_is_open(const struct hb_exam *exam, enum hb_grade least);
 #define HB_ADVICE_DEEPER \

@@ -10,7 +10,12 @@
 #include "base/typed.h"
 
 #define HEX		"hex:"
-#define TOO_LONG	"has more than 20 bytes; write " HEX " before digits that are hexadecimal"
+#define TOO_LONG \
+	"has more than 20 bytes; write hex: before digits that are hexadecimal"
+#define NO_BYTE	"needs two hexadecimal digits for each byte after hex:"
+#define NO_ASCII "is not plain ASCII; write other bytes as in hex:c3a4"
+#define BLANK \
+	"begins or ends with a blank; remove it, or write the key as in hex:6120"
 
 static bool begins(const char *text, size_t len, const char *start)
 {
@@ -32,7 +37,7 @@ static const char *hex_parse(const char *at, const char *end,
 		}
 		if (end - at < 2 || !isxdigit((unsigned char)at[0]) ||
 		    !isxdigit((unsigned char)at[1]))
-			return "needs two hexadecimal digits for each byte after " HEX;
+			return NO_BYTE;
 		if (*n == HB_BFD_SECRET_MAX)
 			return "has more than 20 bytes";
 		secret[(*n)++] = nibble(at[0]) << 4 | nibble(at[1]);
@@ -58,9 +63,9 @@ const char *hb_parse_secret(const char *text, size_t len,
 		return hex_parse(text + strlen(HEX), text + len, secret, n);
 	for (size_t i = 0; i < len; i++)
 		if (text[i] < ' ' || text[i] > '~')
-			return "is not plain ASCII; write other bytes as in " HEX "c3a4";
+			return NO_ASCII;
 	if (*text == ' ' || text[len - 1] == ' ')
-		return "begins or ends with a blank; remove it, or write the key as in " HEX "6120";
+		return BLANK;
 	if (len > HB_BFD_SECRET_MAX)
 		return TOO_LONG;
 	memcpy(secret, text, len);

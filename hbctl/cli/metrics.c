@@ -158,7 +158,7 @@ static void info_print(const struct hb_list *peers)
 {
 	struct hb_rec **peer;
 
-	puts("# HELP hb_peer_info A router, or a peer with an owner; always 1.");
+	puts("# HELP hb_peer_info A router or a peer with an owner; always 1.");
 	puts("# TYPE hb_peer_info gauge");
 	hb_for_each(peer, peers->v, peers->n) {
 		if (!hb_peer_is_bfd(*peer) && !hb_peer_is_owned(*peer))

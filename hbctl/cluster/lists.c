@@ -136,6 +136,13 @@ const struct hb_type hb_type_keys = {
 	parse_keys, sizeof(struct hb_key_files), true,
 };
 
+#define NO_PATH \
+	"write the id and the whole path of a file that contains the secret, as in Key=1:/etc/hb/router.key"
+#define SAME_ID \
+	"another key has this id; write the ids of the router, as in Key=2:/etc/hb/router.key"
+#define TOO_MANY \
+	"a router has at most 8 keys; an empty Key= drops the earlier ones"
+
 /* [ID:]FILE. No error repeats the value, because it may be the secret. */
 static int parse_bfd_keys(const struct hb_line *line, void *field)
 {
@@ -145,17 +152,17 @@ static int parse_bfd_keys(const struct hb_line *line, void *field)
 	const struct hb_bfd_key_file *old;
 
 	if (!why && *key.path != '/')
-		why = "write the id and the whole path of a file that contains the secret, as in Key=1:/etc/hb/router.key";
+		why = NO_PATH;
 	hb_for_each(old, keys->v, keys->n) {
 		if (why || old->id != key.id)
 			continue;
 		if (!strcmp(old->path, key.path) &&
 		    is_of_earlier_block(line, &old->at))
 			return 0;
-		why = "another key has this id; write the ids of the router, as in Key=2:/etc/hb/router.key";
+		why = SAME_ID;
 	}
 	if (!why && keys->n == HB_BFD_KEYS_MAX)
-		why = "a router has at most 8 keys; an empty Key= drops the earlier ones";
+		why = TOO_MANY;
 	if (why)
 		return hb_fail_at(&line->at, HB_EXIT_USAGE, "%s", why);
 	keys->v[keys->n++] = key;

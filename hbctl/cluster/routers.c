@@ -90,7 +90,7 @@ static int settings_check(const struct hb_router_section *router)
 	else if (tuning->bfd_auth.val && !router->keys.n)
 		why = "Auth needs a Key, as in Key=1:/etc/hb/router.key";
 	else if (!tuning->bfd_auth.val && router->keys.n)
-		why = "a Key needs the type that the router has, as in Auth=meticulous-sha1";
+		why = "a Key needs the type, as in Auth=meticulous-sha1";
 	return why ? refuse(&router->node.at, "router %s: %s",
 			    router->node.name, why) : 0;
 }
@@ -185,7 +185,7 @@ int hb_sessions_check(const struct hb_cluster *cluster,
 
 	hb_for_each_router(router, cluster) {
 		if (node ? !hb_list_names(&router->nodes, node->name) :
-			   router->nodes.text != NULL)
+			   !!router->nodes.text)
 			continue;
 		for (i = 0; i < router->node.addresses.n; i++)
 			*hb_append(all, n) = (struct session){

@@ -127,7 +127,7 @@ static void withdrawal_examine(struct hb_health *health,
 static void peer_examine(struct hb_health *health, const struct hb_rec *peer)
 {
 	const char *how = hb_peer_is_bfd(peer) ?
-			  "See 'hbctl' here, and the BFD sessions of the router." :
+			  "See 'hbctl' here, and BFD at the router." :
 			  "See 'hbctl' here, and on a third node.";
 	const struct hb_rec *path = failed_path(peer);
 	char more[HB_FMT_SIZE + 16];

@@ -274,7 +274,8 @@ static const struct hb_set path_set = {
 	  .needs = HB_FEATURE_BFD },
 	{ "remote-bfd-state", HB_KIND_ENUM, 4, .names = &bfd_state_names,
 	  .needs = HB_FEATURE_BFD },
-	{ "remote-diagnostic", HB_KIND_ENUM, 4, .names = &bfd_diagnostic_names,
+	{ "remote-diagnostic", HB_KIND_ENUM, 4,
+	  .names = &bfd_diagnostic_names,
 	  .needs = HB_FEATURE_BFD },
 	{ "remote-rx-interval-us", HB_KIND_US,
 	  .needs = HB_FEATURE_BFD },
@@ -503,7 +504,8 @@ static const struct hb_set event_set = {
 	{ "dry-run", HB_KIND_BOOL, 4 },
 	{ "processes", HB_KIND_UINT },
 	{ "ifname", HB_KIND_STRING },
-	{ "remote-diagnostic", HB_KIND_ENUM, 4, .names = &bfd_diagnostic_names },
+	{ "remote-diagnostic", HB_KIND_ENUM, 4,
+	  .names = &bfd_diagnostic_names },
 } };
 
 static const struct hb_set events_set = {

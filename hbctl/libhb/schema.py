@@ -77,7 +77,8 @@ def print_set(name):
         if attr["type"] in SIZES:
             line += f', {SIZES[attr["type"]]}'
         if "enum" in attr:
-            line += f', .names = &{c_name(attr["enum"])}_names'
+            names = f'.names = &{c_name(attr["enum"])}_names'
+            line += (",\n\t  " if len(line + names) > 65 else ", ") + names
         if needs(attr):
             line += f",\n\t  .needs = {needs(attr)}"
         checks = attr.get("checks", {})

@@ -186,7 +186,7 @@ static __always_inline void hb_bfd_live(struct hb_path *path,
 		});
 	hb_life_take(path, fx, in->now);
 	hb_drain_note(&path->drain, in->skb);
-	/* A peer that is up hears this node, so the neighbour needs no probe. */
+	/* A peer that is up hears us, so the neighbour needs no probe. */
 	path->reached = true;
 }
 
@@ -214,13 +214,13 @@ static bool hb_bfd_answers_polls(const struct hb_path *path, u64 now)
 
 	if (s->state == HB_BFD_STATE_ADMIN_DOWN)
 		return false;
-	return !s->held ||
-	       now - path->peer->since_ns >= (u64)HB_BFD_SLOW_US * NSEC_PER_USEC;
+	return !s->held || now - path->peer->since_ns >=
+			   (u64)HB_BFD_SLOW_US * NSEC_PER_USEC;
 }
 
 /* A Poll gets its Final at once, and so does the peer get a change. */
 static void hb_bfd_answer(struct hb_path *path, struct hb_effects *fx,
-				   const struct hb_bfd_arrival *in, bool changed)
+			  const struct hb_bfd_arrival *in, bool changed)
 {
 	struct hb_bfd_path *bfd = &path->bfd;
 	bool final = in->pdu.flags & HB_BFD_F_POLL &&
@@ -234,7 +234,7 @@ static void hb_bfd_answer(struct hb_path *path, struct hb_effects *fx,
 		path->stats.tx++;
 		hb_stats_add(path->hn->counters, HB_A_STATS_TX_ANSWERS);
 	}
-	/* Each new plan is a new draw, and the earliest of many is too early. */
+	/* Each plan is a new draw, and the first of many is too early. */
 	if (bfd->next_ns && (changed || interval_ns != path->tx_interval_ns))
 		hb_bfd_plan(path, in->now);
 }

@@ -159,19 +159,18 @@ struct hb_path *hb_bfd_find(struct hb_net *hn, u32 mine)
 }
 
 /* How well does a packet from its peer fit a path? 0 if it does not. Multihop
- * knows a session by both addresses, and a single hop by the device. A request
- * may move the path meanwhile, which costs one packet of a handshake.
+ * knows a session by both addresses, and a single hop by the device.
  */
 static int hb_bfd_fit(const struct hb_path *path, const struct sk_buff *skb)
 {
-	int ifindex = data_race(path->route.to.ifindex);
-	bool to_local = data_race(hb_rx_is_to(skb, &path->route.local));
+	int ifindex = path->route.to.ifindex;
+	bool to_local = hb_rx_is_to(skb, &path->route.local);
 
 	if (ifindex ? !hb_rx_came_over(skb, ifindex) :
 		      netif_is_l3_master(skb->dev))
 		return 0;
 	if (!path->route.on_link && !to_local &&
-	    !data_race(ipv6_addr_any(&path->route.local.v6)))
+	    !ipv6_addr_any(&path->route.local.v6))
 		return 0;
 	return 1 + to_local + 2 * !!ifindex;
 }
@@ -186,8 +185,10 @@ struct hb_path *hb_bfd_find_sender(struct hb_net *hn, const struct sk_buff *skb,
 
 	list = rhltable_lookup(&hn->bfd->by_addr, &from, hb_bfd_addr_params);
 	rhl_for_each_entry_rcu(path, pos, list, bfd.by_addr) {
-		fit = path->protocol->listener == listener ?
-		      hb_bfd_fit(path, skb) : 0;
+		if (path->protocol->listener != listener)
+			continue;
+		/* A request may move the path, which costs one packet. */
+		fit = data_race(hb_bfd_fit(path, skb));
 		if (fit > most) {
 			most = fit;
 			best = path;
@@ -200,7 +201,7 @@ static bool hb_bfd_is_on_link(const struct hb_path *path,
 			      const struct sk_buff *skb)
 {
 	return path->protocol->listener == HB_LISTENER_BFD &&
-	       data_race(path->route.to.ifindex) == hb_rx_device(skb) &&
+	       path->route.to.ifindex == hb_rx_device(skb) &&
 	       ipv6_addr_v4mapped(&path->bfd.addr) ==
 	       (ip_hdr(skb)->version == 4);
 }
@@ -211,6 +212,7 @@ static bool hb_bfd_is_on_link(const struct hb_path *path,
  */
 struct hb_path *hb_bfd_find_link(struct hb_net *hn, const struct sk_buff *skb)
 {
+	unsigned long now = jiffies;
 	struct net_device *dev;
 	struct hb_peer *peer;
 	struct hb_path *path;
@@ -218,12 +220,13 @@ struct hb_path *hb_bfd_find_link(struct hb_net *hn, const struct sk_buff *skb)
 
 	dev = dev_get_by_index_rcu(hn->net, hb_rx_device(skb));
 	if (!dev || !(dev->flags & IFF_POINTOPOINT) ||
-	    READ_ONCE(hn->bfd->searched) == jiffies)
+	    READ_ONCE(hn->bfd->searched) == now)
 		return NULL;
-	WRITE_ONCE(hn->bfd->searched, jiffies);
+	WRITE_ONCE(hn->bfd->searched, now);
 	xa_for_each(&hn->index, i, peer) {
 		list_for_each_entry_rcu(path, &peer->paths, list) {
-			if (hb_bfd_is_on_link(path, skb))
+			/* As in hb_bfd_find_sender() */
+			if (data_race(hb_bfd_is_on_link(path, skb)))
 				return path;
 		}
 	}

@@ -170,8 +170,8 @@ int hb_change_bfd(struct hb_peer_next *next, const struct hb_nl_attrs *attrs)
 				     cfg->policy.interval_us;
 	if (cfg->policy.rx_interval_us < HB_INTERVAL_MIN_US)
 		return hb_nl_refuse(attrs->extack,
-				    attrs->tb[HB_A_PEER_RX_INTERVAL_US], -ERANGE,
-				    "rx-interval is at least 100 us");
+				    attrs->tb[HB_A_PEER_RX_INTERVAL_US],
+				    -ERANGE, "rx-interval is at least 100 us");
 	return hb_nl_copy_name(attrs->tb[HB_A_PEER_SERVICE], attrs->extack,
 			       &cfg->bfd.service) ?:
 	       hb_change_bfd_keys(&cfg->bfd, attrs) ?:
@@ -260,7 +260,8 @@ static int hb_change_check_groups(const struct hb_change *c,
 	list_for_each_entry(group, &c->groups, list)
 		has |= hb_change_has_bfd_member(group);
 	list_for_each_entry(group, &c->hn->groups, list) {
-		if (!c->has_groups || (c->group && strcmp(c->group, group->name)))
+		if (!c->has_groups ||
+		    (c->group && strcmp(c->group, group->name)))
 			has |= hb_change_has_bfd_member(group);
 	}
 	if (!has)

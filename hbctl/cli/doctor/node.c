@@ -12,6 +12,8 @@
 
 /* A node that hears nothing sends a packet each second. */
 #define STRANGER_MS	1500
+#define STRANGE_ROUTER \
+	" It can also be a router that uses another address than its peer here has; 'tcpdump -n udp port 3784 or udp port 4784' shows it."
 
 /* A node that has not started yet needs a free port. */
 static void check_port(struct hb_doctor *doc, const struct hb_rec *node)
@@ -145,9 +147,7 @@ static void check_strangers(struct hb_doctor *doc)
 		   "A node that is no peer here sends heartbeats to this node.");
 	hb_remedy(doc,
 		  "If it is new, copy its cluster file to this node, and run 'hbctl apply'.%s",
-		  has_router(&doc->hb->peers) ?
-		  " It can also be a router that uses another address than its peer here has; 'tcpdump -n udp port 3784 or udp port 4784' shows it." :
-		  "");
+		  has_router(&doc->hb->peers) ? STRANGE_ROUTER : "");
 }
 
 static void patroni_say(void *doc, const char *group, bool note,
