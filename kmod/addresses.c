@@ -20,12 +20,25 @@ struct hb_gone {
 	bool last;
 };
 
+/* Each link can have the same link-local address. */
+static bool hb_addresses_is_elsewhere(const struct hb_path *path,
+				      const struct net_device *dev,
+				      const struct hb_addr *addr)
+{
+	/* A request may move the path meanwhile, and then it looks again. */
+	int ifindex = data_race(path->route.to.ifindex);
+
+	return addr->family == AF_INET6 && ifindex && ifindex != dev->ifindex &&
+	       ipv6_addr_type(&addr->v6) & IPV6_ADDR_LINKLOCAL;
+}
+
 static void hb_addresses_tell_path(struct hb_path *path, struct net_device *dev,
 				   const void *what)
 {
 	const struct hb_gone *gone = what;
 
-	if (!hb_route_part(&path->route, &gone->addr, gone->last))
+	if (hb_addresses_is_elsewhere(path, dev, &gone->addr) ||
+	    !hb_route_part(&path->route, &gone->addr, gone->last))
 		return;
 	hb_engine_lose_address(path);
 	hb_route_doubt(&path->route);

@@ -40,6 +40,20 @@ def test_secondary_address(a, b):
     both_up(a, b)
 
 
+def test_link_local_address_of_another_link(a, b):
+    plug(a, b, "eth1", 1)
+    for dev in "eth0", "eth1":
+        a.ip(f"addr add fe80::1/64 dev {dev} nodad")
+    b.ip("addr add fe80::2/64 dev eth0 nodad")
+    watch(a, b, {"addr6": "fe80::2", "ifname": "eth0", "local6": "fe80::1"})
+    watch(b, a, {"addr6": "fe80::1", "ifname": "eth0", "local6": "fe80::2"})
+    both_up(a, b)
+    seen = len(b.events())
+    a.ip("addr del fe80::1/64 dev eth1")
+    check_no_death(a, b)
+    check("events", b.events()[seen:], [])
+
+
 def test_loopback_address_with_its_own_routes(a, b):
     """Only the table for this source has a route to the peer."""
     for family, local, remote, gateway in ((4, "10.9.0.1", "10.9.0.2", "10.0.0.{}"),
