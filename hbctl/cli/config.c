@@ -109,7 +109,7 @@ static void print_words(const struct hb_list *peers, const struct hb_rec *peer,
 		t = i ? &hb_tunables[i - 1] : &first_port;
 		if (t->key && t->scope & HB_OF_NODE && which & 1U << i &&
 		    (peer ? !is_default(peer, t) :
-			    !is_default_for_all(peers, t)))
+			    peers->n && !is_default_for_all(peers, t)))
 			print_word(t, word_of(peer ?: peers->v[0], t));
 	}
 }

@@ -38,7 +38,8 @@ def bfd_line_card(figures):
         sent = sessions * per_interval * 1000 / interval_ms
         instructions = sent * record["per_beat"]
         rows.append((f"{sessions:,} at {interval_ms} ms", int(round(sent, -3)),
-                     f"{instructions / 1e9:.2f}", f"{100 * instructions / INSTRUCTIONS_PER_S:.0f} %"))
+                     f"{instructions / 1e9:.2f}",
+                     f"{100 * instructions / INSTRUCTIONS_PER_S:.0f} %"))
     yield table(("sessions", "packets a second,\neach way", "billions of instructions\na second",
                  "of a core that\nexecutes 2 billion"), rows)
 
@@ -53,11 +54,12 @@ def bfd_capacity(figures):
     for detector, name in SPEAKERS.items():
         records = figures.records("bfd-capacity", detector=detector)
         most[name] = max((record["sessions"] for record in records if holds(record)), default=0)
-        rows += [(name, record["sessions"], record["up"], record["flaps"], f"{record['gap_ms']:.0f}")
-                 for record in records]
+        rows += [(name, record["sessions"], record["up"], record["flaps"],
+                  f"{record['gap_ms']:.0f}") for record in records]
     yield table(("speaker", "sessions", "up", "flaps", "mean gap between\ntwo packets, ms"), rows)
     if best := max(most["BIRD"], most["FRR"]):
-        yield paragraph(f"hb holds {most['hb'] / best:.0f} times as many sessions as the better rival.")
+        yield paragraph(f"hb holds {most['hb'] / best:.0f} times as many sessions "
+                        "as the better rival.")
 
 
 @in_page
@@ -80,4 +82,5 @@ def bfd_latency(figures):
     names = {"hb": "hb's own protocol", "hb-bfd": "BFD"}
     yield table(("protocol", "module", "deaths", "median, us"),
                 [(names[record["detector"]], record["module"], record["deaths"],
-                  f"{record['median_ns'] / 1000:.1f}") for record in figures.records("bfd-latency")])
+                  f"{record['median_ns'] / 1000:.1f}")
+                 for record in figures.records("bfd-latency")])

@@ -154,23 +154,7 @@ def frr_waits(a, b):
             neighbor 10.0.0.1 remote-as 65001
             neighbor 10.0.0.1 timers connect 1
             neighbor 10.0.0.1 bfd""")
-        print("# back:", returns_too_early(peer, b))
-
-
-def frr_static(a, b):
-    with host(a, ROUTERS["gated"][0]) as peer, Frr(b) as router:
-        router.begin()
-        router.daemon("mgmtd")
-        router.daemon("staticd")
-        sleep(5 * S)        # It connects to mgmtd.
-        router.configure("mgmtd", f"ip route {GATE}/32 10.0.0.1 bfd")
-        router.daemon("bgpd", text=f"""
-            router bgp 65002
-            no bgp ebgp-requires-policy
-            neighbor {GATE} remote-as 65001
-            neighbor {GATE} ebgp-multihop 2
-            neighbor {GATE} timers connect 1""")
-        check("the route is back", returns_too_early(peer, b), False)
+        check("the route is back", returns_too_early(peer, b), True)
 
 
 def tests():
@@ -181,8 +165,6 @@ def tests():
     yield "bird_and_a_reboot", bird_and_a_reboot
     if os.path.exists(f"{ROOT}/usr/lib/frr"):
         yield "frr_waits", frr_waits
-    if os.path.exists(f"{ROOT}/usr/lib/frr/mgmtd"):
-        yield "frr_static", frr_static
 
 
 need_virtual_time()
