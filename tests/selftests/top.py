@@ -111,9 +111,11 @@ def loss_counts_on_all_paths(a, b):
     for node, name, number in (a, "b", 2), (b, "a", 1):
         node.do("path-new", {"name": name, "path": [{"addr4": f"10.1.0.{number}"}]})
     with top(a) as terminal:
-        for loss, shown in (0, " 0% "), (40, r"[1-9][\d.]*% "):
-            with b.silent("eth0", f"loss {loss}%"):
-                terminal.wait_for(shown, lambda lines: re.search(shown, "".join(lines[2:6])))
+        # A device drops packets while it gets a queue, even one that loses nothing.
+        terminal.wait_for("no loss", lambda lines: " 0% " in "".join(lines[2:6]))
+        with b.silent("eth0", "loss 40%"):
+            terminal.wait_for("loss", lambda lines: re.search(r"[1-9][\d.]*% ",
+                                                              "".join(lines[2:6])))
 
 
 def broken_services_come_first(a, b):

@@ -98,7 +98,7 @@ static void hb_bfd_state_table(struct kunit *test)
 		[UP]	= { 3, 3, 0, 0 },
 	};
 	struct hb_bfd_session s;
-	u8 ours, theirs;
+	int ours, theirs;
 
 	for (ours = ADMIN; ours <= UP; ours++) {
 		for (theirs = ADMIN; theirs <= UP; theirs++) {
@@ -116,7 +116,7 @@ static void hb_bfd_silence_in_each_state(struct kunit *test)
 {
 	static const u8 diag[] = { [ADMIN] = 7, [INIT] = 1, [UP] = 1 };
 	struct hb_bfd_session s;
-	u8 state;
+	int state;
 
 	for (state = ADMIN; state <= UP; state++) {
 		s = hb_bfd_in(state);
@@ -189,7 +189,7 @@ static void hb_bfd_down_waits_for_no_final(struct kunit *test)
 static void hb_bfd_held_down(struct kunit *test)
 {
 	struct hb_bfd_session s = hb_bfd_in(UP);
-	u8 theirs;
+	int theirs;
 
 	KUNIT_EXPECT_TRUE(test, hb_bfd_session_force(&s, DOWN, 5, true));
 	KUNIT_EXPECT_FALSE(test, hb_bfd_session_force(&s, DOWN, 5, true));

@@ -45,6 +45,7 @@ static const void *_name##_gen_params(struct kunit *test,		\
 {									\
 	typeof(&(_array)[0]) next = prev;				\
 									\
+	(void)test;							\
 	next = next ? next + 1 : (_array);				\
 	if (next == (_array) + ARRAY_SIZE(_array))			\
 		return NULL;						\
