@@ -13,6 +13,27 @@ static const struct hb_names reason_names = {
 	"path-deleted", "carrier", "remote-defect", "admin", "leave", "unload",
 	"namespace", "device", "shutdown", "suspend", "maintenance", "overdue",
 	"remote-down", "withdrawn"
+}, (const __u64[]){
+	0,
+	0,
+	0,
+	0,
+	0,
+	0,
+	0,
+	0,
+	0,
+	0,
+	0,
+	0,
+	0,
+	0,
+	0,
+	0,
+	0,
+	0,
+	HB_FEATURE_BFD,
+	HB_FEATURE_BFD,
 } };
 
 static const struct hb_names obstacle_names = {

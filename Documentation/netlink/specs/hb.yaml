@@ -248,13 +248,14 @@ definitions:
           device went down.
       -
         name: remote-down
-        doc: The BFD peer said that the session is down.
+        doc: The BFD peer said that the session is down. Needs the feature bfd.
       -
         name: withdrawn
         doc: |
           This node keeps the BFD session down, because its service does not
           work or because of the attribute withdraw. The peer is admin-down
           meanwhile.
+          Needs the feature bfd.
   -
     type: enum
     name: obstacle

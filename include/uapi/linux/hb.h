@@ -79,10 +79,11 @@ enum hb_state {
  * @HB_REASON_MAINTENANCE: Fell silent during an announced maintenance.
  * @HB_REASON_OVERDUE: Did not return in time from a reboot or a maintenance,
  *   or after its device went down.
- * @HB_REASON_REMOTE_DOWN: The BFD peer said that the session is down.
+ * @HB_REASON_REMOTE_DOWN: The BFD peer said that the session is down. Needs
+ *   the feature bfd.
  * @HB_REASON_WITHDRAWN: This node keeps the BFD session down, because its
  *   service does not work or because of the attribute withdraw. The peer is
- *   admin-down meanwhile.
+ *   admin-down meanwhile. Needs the feature bfd.
  */
 enum hb_reason {
 	HB_REASON_NONE,
