@@ -73,7 +73,9 @@ def sent(node):
 
 
 def a_container_with_a_large_firewall(a, b):
-    with undisturbed(a, b, 1.5), box() as node:
+    """A slice ends with the heartbeat that exceeds it, so it takes about 1 ms here. A timer can
+    wait for two: the running one, and one for the container's older deadlines."""
+    with undisturbed(a, b, 2.5), box() as node:
         add_peers(node, 100, 10000)
         firewall(node, "output", 0.3)
         time.sleep(0.4)
