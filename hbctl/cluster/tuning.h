@@ -55,7 +55,7 @@ enum hb_scope {
  * @of_pair: both nodes of a pair must have the same value
  */
 struct hb_tunable {
-	unsigned int offset;
+	size_t offset;
 	unsigned int attr;
 	unsigned int scope;
 	const char *word;
