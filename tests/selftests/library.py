@@ -377,7 +377,10 @@ def test_groups_and_leases(fleet):
     hb.group_config_set_dry_run(config, True)
     hb.group_config_set_overrun(config, hb.OVERRUN_RESET)
     check("one member", hb.set_group(conns[0], config), 0)
-    wait_for("the difference", lambda: groups.group(nodes[0]).get("changing"))
+    # The members answer one after the other, and the comparison needs a group at rest.
+    wait_for("both differences", lambda: all(
+        member["state"] == "up" and member["difference"] not in ("none", "never-heard")
+        for member in nodes[0].ynl.dump("member-get", {})[1:]))
     group = group_agrees(nodes[0])
     check("settings", (hb.group_changing(group), hb.group_fence_acts(group),
                        hb.group_overrun_id(group), hb.group_fence_time_us(group),
