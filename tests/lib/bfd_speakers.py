@@ -15,6 +15,8 @@ import subprocess
 from nodes import run, skip, wait_for
 
 ROOT = os.environ.get("RIVALS", "/rivals")
+# FRR 8.4 has none.
+HAS_MGMTD = os.path.exists(f"{ROOT}/usr/lib/frr/mgmtd")
 ANYCAST = "192.0.2.53/32"
 
 
@@ -121,6 +123,14 @@ class Bird(Speaker):
 
 
 class Frr(Speaker):
+    def words(self, *words):
+        """FRR spins through the last millisecond of each timer, which takes thousands of system
+        calls in the virtual time of User-Mode Linux. With this slack, it sleeps through it."""
+        if not os.environ.get("HB_VEHICLE", "").startswith("uml"):
+            return super().words(*words)
+        return ("bash", "-c", 'echo 1000000 > /proc/self/timerslack_ns && exec "$@"', "-",
+                *super().words(*words))
+
     def ask(self, daemon, *commands):
         return converse(f"{self.folder}/{daemon}.vty",
                         [f"{each}\0" for each in ("enable", *commands)],
@@ -146,6 +156,9 @@ class Frr(Speaker):
         for folder in "/run/frr", "/var/tmp/frr", "/var/lib/frr", "/etc/frr":
             os.makedirs(ROOT + folder, exist_ok=True)
             os.chown(ROOT + folder, 100, 100)
+        # Without it, zebra tries to connect every 10 ms.
+        if HAS_MGMTD:
+            self.daemon("mgmtd")
         self.daemon("zebra")
         self.daemon("bfdd")
 
