@@ -2,6 +2,8 @@
 #
 # The tables about BFD. bfd.py measures.
 
+import json
+
 from layout import in_page, paragraph, table
 
 SPEAKERS = {"hb-bfd": "hb", "bird": "BIRD", "frr": "FRR"}
@@ -58,8 +60,18 @@ def bfd_capacity(figures):
                   f"{record['gap_ms']:.0f}") for record in records]
     yield table(("speaker", "sessions", "up", "flaps", "mean gap between\ntwo packets, ms"), rows)
     if best := max(most["BIRD"], most["FRR"]):
-        yield paragraph(f"hb holds {most['hb'] / best:.0f} times as many sessions "
+        yield paragraph(f"hb holds {most['hb'] / best:.1f} times as many sessions "
                         "as the better rival.")
+
+
+@in_page
+def bfd_anycast(figures):
+    records = map(json.loads, figures.matches("bfd-anycast", r'(\{"router".*)'))
+    parts = "hb_median", "bird_median", "total_median", "total_max"
+    yield table(("the service is", "deaths", "until hb's Down,\nmedian, ms",
+                 "then BIRD,\nmedian, ms", "together,\nmedian, ms", "together,\nlongest, ms"),
+                [(record["death"], record["deaths"],
+                  *(f"{record[f'{part}_ms']:.2f}" for part in parts)) for record in records])
 
 
 @in_page
