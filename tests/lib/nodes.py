@@ -322,7 +322,7 @@ def run_tests(tests, prepare=None):
         prepare()
     Node.load()
     tests = [test if isinstance(test, tuple) else (test.__name__, test) for test in tests]
-    if wanted := os.environ.get("TESTS", "").replace(",", " ").split():
+    if wanted := os.environ.get("TESTS", "").split():
         tests = [(name, test) for name, test in tests if name in wanted or hasattr(test, "sets_up")]
     nodes, bad = [], 0
     try:
