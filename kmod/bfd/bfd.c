@@ -7,6 +7,7 @@
 #include "bfd/bfd.h"
 #include "bfd/hear.h"
 #include "bfd/say.h"
+#include "bfd/stall.h"
 #include "bfd/table.h"
 #include "path/beat.h"
 #include "peer/sock.h"
@@ -138,6 +139,7 @@ static void hb_bfd_end(struct hb_path *path, u64 now)
 	.retime = hb_bfd_retime,		\
 	.wake = hb_bfd_wake,			\
 	.goodbye = hb_bfd_goodbye,		\
+	.spare = hb_bfd_spare,			\
 	.end = hb_bfd_end,			\
 	.write = hb_bfd_write,			\
 }

@@ -6,6 +6,7 @@
 
 #include "bfd/hear.h"
 #include "bfd/say.h"
+#include "bfd/stall.h"
 #include "bfd/table.h"
 #include "node/trace.h"
 #include "peer/life.h"
@@ -15,6 +16,8 @@
 
 /* A packet from another link has lost some of this (RFC 5881, section 5). */
 #define HB_BFD_TTL	255
+/* No router boots faster. */
+#define HB_BFD_BOOT_NS	(30ULL * NSEC_PER_SEC)
 
 /**
  * struct hb_bfd_arrival - a packet that is well formed
@@ -101,16 +104,26 @@ static int hb_bfd_admit(struct hb_path *path, const struct hb_bfd_arrival *in)
 	return hb_bfd_authenticate(path, in);
 }
 
+static bool hb_bfd_has_lost_us(const struct hb_bfd_pdu *pdu)
+{
+	return pdu->diag == HB_BFD_DIAGNOSTIC_EXPIRED ||
+	       pdu->diag == HB_BFD_DIAGNOSTIC_NEIGHBOR_DOWN;
+}
+
 /* BFD has no incarnations. But a peer that has restarted is not up, and has no
- * reason to be down.
+ * reason to be down. BIRD forgets this reason in Init. Then the discriminator
+ * has to tell: a daemon draws a new one when it starts, and a router that
+ * numbers its sessions has to boot first.
  */
 static bool hb_bfd_had_lived(const struct hb_path *path,
-			     const struct hb_bfd_pdu *pdu)
+			     const struct hb_bfd_arrival *in)
 {
+	const struct hb_bfd_pdu *pdu = &in->pdu;
+
 	return pdu->mine == path->bfd.suspected &&
-	       (pdu->state == HB_BFD_STATE_UP ||
-		pdu->diag == HB_BFD_DIAGNOSTIC_EXPIRED ||
-		pdu->diag == HB_BFD_DIAGNOSTIC_NEIGHBOR_DOWN);
+	       (pdu->state == HB_BFD_STATE_UP || hb_bfd_has_lost_us(pdu) ||
+		(pdu->state == HB_BFD_STATE_INIT &&
+		 in->now - path->rx_ns < HB_BFD_BOOT_NS));
 }
 
 /* The first packet after a timeout */
@@ -122,7 +135,7 @@ static void hb_bfd_step_return(struct hb_path *path, struct hb_effects *fx,
 	};
 
 	hb_clues_blame(path, &fact.ev.blame);
-	if (hb_bfd_had_lived(path, &in->pdu))
+	if (hb_bfd_had_lived(path, in))
 		hb_step(path->peer, fx, &fact);
 	path->bfd.suspected = 0;
 }
@@ -136,11 +149,21 @@ static void hb_bfd_step_up(struct hb_path *path, struct hb_effects *fx, u64 now)
 	/* A new session alone does not show that a verdict was wrong. */
 	path->peer->returned = true;
 	path->cut_off = false;
+	path->bfd.spared_ns = 0;
 	hb_step(path->peer, fx, &fact);
 	hb_verdict_watch(path, now);
 }
 
-/* The peer has ended the session, or says AdminDown for the first time. */
+/* Does the peer keep the session down for a reason that no stall here explains?
+ */
+static bool hb_bfd_has_own_reason(const struct hb_bfd_pdu *pdu)
+{
+	return pdu->state == HB_BFD_STATE_ADMIN_DOWN ||
+	       (pdu->state == HB_BFD_STATE_DOWN && pdu->diag &&
+		!hb_bfd_has_lost_us(pdu));
+}
+
+/* The peer has ended the session, or gives a reason of its own against one. */
 static void hb_bfd_step_down(struct hb_path *path, struct hb_effects *fx,
 			     const struct hb_bfd_arrival *in)
 {
@@ -153,6 +176,9 @@ static void hb_bfd_step_down(struct hb_path *path, struct hb_effects *fx,
 		.ev.diagnostic = 1 + hb_bfd_diagnostic(in->pdu.diag),
 	};
 
+	if (!hb_bfd_has_own_reason(&in->pdu) &&
+	    hb_bfd_stall_excuses(path, fx, &fact))
+		return;
 	hb_path_end(path, in->now);
 	if (!hb_peer_is_heard(path->peer))
 		hb_maintenance_excuse(path->peer, &fact);
@@ -171,7 +197,9 @@ static void hb_bfd_step(struct hb_path *path, struct hb_effects *fx,
 	if (hb_bfd_session_is_up(&path->bfd.session))
 		hb_bfd_step_up(path, fx, in->now);
 	else if (was_up || (in->pdu.state == HB_BFD_STATE_ADMIN_DOWN &&
-			    remote_was != HB_BFD_STATE_ADMIN_DOWN))
+			    remote_was != HB_BFD_STATE_ADMIN_DOWN) ||
+		 (path->bfd.spared_ns && path->watched &&
+		  hb_bfd_has_own_reason(&in->pdu)))
 		hb_bfd_step_down(path, fx, in);
 }
 

@@ -59,13 +59,26 @@ bool hb_bfd_age(struct hb_path *path, u64 now)
 }
 
 /* The RFC wants 75 to 100 % of the interval, and at most 90 % with a multiplier
- * of 1. The rest up to 100 % is for the timer and the batch. A packet that was
- * @late does not make the next one late, nor earlier than allowed.
+ * of 1. The rest up to 100 % is for the timer and the batch.
+ */
+static u64 hb_bfd_most_percent(const struct hb_path *path)
+{
+	return path->policy->multiplier == 1 ? 86 : 96;
+}
+
+u64 hb_bfd_slack_ns(const struct hb_path *path)
+{
+	return div_u64(path->tx_interval_ns, 100) *
+	       (100 * path->policy->multiplier - hb_bfd_most_percent(path));
+}
+
+/* A packet that was @late does not make the next one late, nor earlier than
+ * allowed.
  */
 static struct hb_window hb_bfd_window(const struct hb_path *path, u64 late)
 {
 	u64 percent = div_u64(path->tx_interval_ns, 100);
-	u64 most = path->policy->multiplier == 1 ? 86 : 96;
+	u64 most = hb_bfd_most_percent(path);
 	u64 sent = path->bfd.sent_ns;
 
 	return (struct hb_window) {

@@ -33,6 +33,14 @@ void hb_bfd_plan(struct hb_path *path, u64 now);
 void hb_bfd_soon(struct hb_path *path, u64 now);
 
 /**
+ * hb_bfd_slack_ns() - how late may any packet be before the peer gives up?
+ * @path: the path
+ *
+ * Return: ns.
+ */
+u64 hb_bfd_slack_ns(const struct hb_path *path);
+
+/**
  * hb_bfd_age() - forget a silent peer, unless the session is up
  * @path: the path. While it is up, only a verdict ends the session.
  * @now: the time

@@ -132,6 +132,8 @@ struct hb_told {
  * @heard_ns: when the last packet was accepted, in any state
  * @sent_ns: when the last packet left, not counting Finals
  * @next_ns: when the next periodic packet is due
+ * @spared_ns: a stall of this node has cost the last session, and the next one
+ *	has at least until this time; else 0
  */
 struct hb_bfd_path {
 	struct rhash_head by_id;
@@ -145,6 +147,7 @@ struct hb_bfd_path {
 	u64 heard_ns;
 	u64 sent_ns;
 	u64 next_ns;
+	u64 spared_ns;
 };
 
 /**

@@ -8,6 +8,7 @@
 #include "path/path.h"
 #include "wire/packet.h"
 
+struct hb_fact;
 struct hb_letter;
 struct sk_buff;
 
@@ -63,6 +64,8 @@ static inline void hb_effects_init(struct hb_effects *fx)
  * @retime: the settings have changed, perhaps to a @shorter interval
  * @wake: the carrier is back, so the peer may be too
  * @goodbye: ends the session, and notes a goodbye with an enum hb_reason in @fx
+ * @spare: the path is silent. Returns true if a stall of this node explains
+ *	that, and the path is watched further. Optional.
  * @end: ends the session, if it is live, because the path has failed
  * @forget: late packets must not revive the session that has ended. Optional.
  * @write: returns the packet that @fx notes, or NULL without memory. Under RCU
@@ -86,6 +89,8 @@ struct hb_protocol_ops {
 	void (*wake)(struct hb_path *path, u64 now);
 	void (*goodbye)(struct hb_path *path, struct hb_effects *fx, u8 reason,
 			u64 now);
+	bool (*spare)(struct hb_path *path, struct hb_effects *fx,
+		      const struct hb_fact *fact);
 	void (*end)(struct hb_path *path, u64 now);
 	void (*forget)(struct hb_path *path);
 	struct sk_buff *(*write)(struct hb_effects *fx);

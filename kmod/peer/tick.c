@@ -144,6 +144,8 @@ static void hb_tick_silent(struct hb_path *path, struct hb_effects *fx,
 	struct hb_peer *peer = path->peer;
 	u64 silence;
 
+	if (path->protocol->spare && path->protocol->spare(path, fx, fact))
+		return;
 	if (trace_hb_miss_enabled()) {
 		silence = fact->now - hb_peer_last(peer)->rx_ns;
 		trace_hb_miss(peer->id, hb_report_missed(path, silence),

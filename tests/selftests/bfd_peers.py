@@ -74,6 +74,19 @@ def test_mistakes(_a, r):
     has(r.peer(), mistakes=2)
 
 
+def test_mistakes_without_a_diagnostic(_a, r):
+    """BIRD clears it in Init. But a router may have its old discriminator after a boot."""
+    r.add()
+    for outage, mine, mistake in (0, 4711, 1), (0, 5, 0), (30 * S, 4711, 0):
+        r.meet()
+        falls_silent(r)
+        sleep(outage)
+        r.say(state=INIT, mine=mine)
+        r.say(state=ADMIN_DOWN)
+        sleep(AT_ONCE)
+        r.tells("up", "down timeout", *mistake * ["mistake"], "up", "left admin")
+
+
 def test_hold_up(_a, r):
     """3.1: the session comes up at once, and only the report waits."""
     r.up(hold_up_us=2000000)

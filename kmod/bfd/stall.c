@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: GPL-2.0
+/* BFD cannot tell the peer that this node stood still. So the peer ends the
+ * session, says Down, and then sends only once a second. Neither this Down nor
+ * the silence after it is a failure of the peer.
+ */
+#include "bfd/say.h"
+#include "bfd/stall.h"
+#include "cpu/stall.h"
+#include "path/detect.h"
+
+/* A peer that is not up may answer only with its next packet, and one packet
+ * may get lost.
+ */
+#define HB_BFD_HANDSHAKE_NS	(2ULL * HB_BFD_SLOW_US * NSEC_PER_USEC)
+
+/* Has this node sent nothing for the detection time of the peer? Packets that
+ * had left the peer before it gave up can arrive after the stall.
+ */
+static bool hb_bfd_was_mute(const struct hb_path *path, u64 now)
+{
+	u64 since = path->rx_ns - min(path->rx_ns, hb_detect_fixed_ns(path));
+	u64 slack = hb_bfd_slack_ns(path);
+	struct hb_stall stall;
+
+	/* Queued packets can be read before a timer has noted the stall. */
+	if (path->bfd.next_ns && now > path->bfd.next_ns + slack)
+		return true;
+	return hb_stall_since(path->rx_cpu, since, slack, &stall);
+}
+
+bool hb_bfd_stall_excuses(struct hb_path *path, struct hb_effects *fx,
+			  const struct hb_fact *fact)
+{
+	if (!hb_bfd_was_mute(path, fact->now))
+		return false;
+	path->stats.stalls++;
+	hb_stats_add(path->hn->counters, HB_A_STATS_STALLS);
+	path->bfd.spared_ns = fact->now + HB_BFD_HANDSHAKE_NS;
+	path->protocol->end(path, fact->now);
+	hb_step_path(path->peer, fx, fact, HB_STATE_DOWN);
+	hb_verdict_watch(path, fact->now);
+	return true;
+}
+
+bool hb_bfd_spare(struct hb_path *path, struct hb_effects *fx,
+		  const struct hb_fact *fact)
+{
+	if (hb_bfd_session_is_up(&path->bfd.session))
+		return hb_bfd_stall_excuses(path, fx, fact);
+	if (fact->now >= path->bfd.spared_ns)
+		return false;
+	hb_verdict_watch(path, fact->now);
+	return true;
+}
