@@ -2,6 +2,7 @@
 /* BFD packets in: RFC 5880, section 6.8.6. A packet that fails a check changes
  * only a counter, and the hint for the operator.
  */
+#include <net/dst.h>
 #include <net/inet_sock.h>
 
 #include "bfd/hear.h"
@@ -267,6 +268,41 @@ static void hb_bfd_answer(struct hb_path *path, struct hb_effects *fx,
 		hb_bfd_plan(path, in->now);
 }
 
+/* Does a packet go the way of ours, backwards? */
+static bool hb_bfd_mirrors(struct hb_path *path, const struct sk_buff *skb)
+{
+	struct hb_way way;
+
+	if (!hb_rx_is_from(skb, &path->route.to) ||
+	    hb_path_find_way(path, &way))
+		return false;
+	dst_release(way.dst);
+	return hb_rx_is_to(skb, &(struct hb_local) { .v6 = way.saddr6 });
+}
+
+/* This node hears itself while it has the address of the peer. And a router may
+ * try a second session, for example to a floating address. Its Down would end
+ * the first one every second. A restart keeps both addresses.
+ */
+static noinline bool hb_bfd_is_foreign(struct hb_path *path,
+				       const struct hb_bfd_arrival *in)
+{
+	const struct hb_local peer = { .v6 = path->route.to.v6 };
+	const struct hb_bfd_session *s = &path->bfd.session;
+
+	if (in->pdu.mine == s->mine && hb_rx_is_to(in->skb, &peer))
+		return true;
+	return hb_bfd_session_is_up(s) && in->pdu.mine != s->remote.mine &&
+	       !hb_bfd_mirrors(path, in->skb);
+}
+
+static __always_inline void hb_bfd_accept(struct hb_path *path,
+					  const struct hb_bfd_arrival *in)
+{
+	trace_hb_rx(path->peer_id, 0, in->pdu.mine, in->pdu.yours);
+	path->rx_ifindex = hb_rx_device(in->skb);
+}
+
 static noinline void hb_bfd_hear_news(struct hb_path *path,
 				      struct hb_effects *fx,
 				      const struct hb_bfd_arrival *in)
@@ -275,6 +311,7 @@ static noinline void hb_bfd_hear_news(struct hb_path *path,
 	bool was_up = hb_bfd_session_is_up(s), changed, sooner;
 	u8 remote_was;
 
+	hb_bfd_accept(path, in);
 	changed = hb_bfd_age(path, in->now);
 	remote_was = s->remote.state;
 	changed |= hb_bfd_session_hear(s, &in->pdu);
@@ -296,19 +333,23 @@ static noinline void hb_bfd_hear_news(struct hb_path *path,
 		hb_verdict_schedule(path, in->now);
 }
 
-/* Nearly all packets repeat the one before, and are only a sign of life. */
-static void hb_bfd_hear(struct hb_path *path, struct hb_effects *fx,
-			const struct hb_bfd_arrival *in)
+/* Nearly all packets repeat the one before, and are only a sign of life.
+ * Returns the counter of a drop, or 0.
+ */
+static int hb_bfd_hear(struct hb_path *path, struct hb_effects *fx,
+		       const struct hb_bfd_arrival *in)
 {
-	trace_hb_rx(path->peer_id, 0, in->pdu.mine, in->pdu.yours);
-	path->rx_ifindex = hb_rx_device(in->skb);
 	if (unlikely(!hb_bfd_session_repeats(&path->bfd.session, &in->pdu))) {
+		if (hb_bfd_is_foreign(path, in))
+			return HB_A_STATS_RX_DROP_ADDRESS;
 		hb_bfd_hear_news(path, fx, in);
-		return;
+		return 0;
 	}
+	hb_bfd_accept(path, in);
 	path->bfd.heard_ns = in->now;
 	hb_hist_add(&path->stats.gap, in->now - path->rx_ns);
 	hb_bfd_live(path, fx, in);
+	return 0;
 }
 
 /* The session of a packet without our discriminator */
@@ -343,10 +384,9 @@ static int hb_bfd_deliver(struct hb_net *hn, struct hb_bfd_arrival *in,
 	drop = path->protocol->listener == listener ? hb_bfd_admit(path, in) :
 	       hb_bfd_refuse(path, HB_OBSTACLE_HOPS,
 			     HB_A_STATS_RX_DROP_ADDRESS);
+	drop = drop ?: hb_bfd_hear(path, &fx, in);
 	if (drop)
 		path->stats.dropped++;
-	else
-		hb_bfd_hear(path, &fx, in);
 	spin_unlock(&path->peer->lock);
 	hb_step_apply(path->peer, &fx);
 	return drop;

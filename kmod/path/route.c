@@ -159,14 +159,19 @@ static void hb_route_keep(struct hb_route *route, const struct hb_way *way,
 	dst_release(old);
 }
 
-static int hb_route_ask4(const struct hb_route *route, struct hb_way *way,
-			 __be32 saddr)
+static bool hb_route_has_gateway4(const struct rtable *rt, __be32 to)
+{
+	return rt->rt_uses_gateway &&
+	       (rt->rt_gw_family != AF_INET || rt->rt_gw4 != to);
+}
+
+static int hb_route_ask4_in(const struct hb_route *route, struct hb_way *way,
+			    __be32 saddr, u8 scope)
 {
 	struct flowi4 fl4 = {
 		.flowi4_oif = way->to.ifindex,
 		.flowi4_proto = IPPROTO_UDP,
-		.flowi4_scope = route->on_link ? RT_SCOPE_LINK :
-						 RT_SCOPE_UNIVERSE,
+		.flowi4_scope = scope,
 		.saddr = saddr,
 		.daddr = way->to.v4,
 		.fl4_dport = way->to.port,
@@ -177,9 +182,23 @@ static int hb_route_ask4(const struct hb_route *route, struct hb_way *way,
 	rt = ip_route_output_flow(sock_net(way->sk), &fl4, way->sk);
 	if (IS_ERR(rt))
 		return PTR_ERR(rt);
+	if (route->on_link && hb_route_has_gateway4(rt, way->to.v4)) {
+		ip_rt_put(rt);
+		return -ENETUNREACH;
+	}
 	way->dst = &rt->dst;
 	way->saddr4 = fl4.saddr;
 	return 0;
+}
+
+/* The route of a routing daemon to a neighbour may lack the scope of a link. */
+static int hb_route_ask4(const struct hb_route *route, struct hb_way *way,
+			 __be32 saddr)
+{
+	if (route->on_link &&
+	    !hb_route_ask4_in(route, way, saddr, RT_SCOPE_LINK))
+		return 0;
+	return hb_route_ask4_in(route, way, saddr, RT_SCOPE_UNIVERSE);
 }
 
 /* IPv4 has no route from an address that this machine lacks. */
