@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Read the setting Action of the cluster file. */
 #include <ctype.h>
+#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -39,6 +40,33 @@ static void nftables_tidy(struct hb_action *action, char *family)
 	action->arg[2] += action->arg[2][0] == '@' && action->arg[2][1];
 }
 
+static int group_check(const struct hb_place *at, const char *word)
+{
+	__u64 id;
+
+	if (!hb_parse_uint(word, &id) && id && id <= UINT32_MAX)
+		return 0;
+	return hb_value_fail_at(at, "group", word,
+				"must be its id, as 'ip nexthop show groups' prints it");
+}
+
+/* The name stands in quotes in a command, where * and ? would match others. */
+static int protocol_check(const struct hb_place *at, const char *word)
+{
+	bool node = false;
+
+	for (const char *c = word; *c; c++) {
+		if (!node && !strncmp(c, "%n", 2))
+			node = true;
+		else if (!isalnum((unsigned char)*c) && !strchr("_.:-", *c))
+			return hb_value_fail_at(at, "protocol", word,
+						"must be a name from 'birdc show protocols', in which one %n can stand for the node");
+	}
+	return strlen(word) <= HB_BIRD_NAME_MAX ? 0 :
+	       hb_value_fail_at(at, "protocol", word,
+				"must have at most 64 bytes");
+}
+
 int hb_action_parse(const struct hb_place *at, struct hb_action *action,
 		    char *val, bool quotes)
 {
@@ -70,6 +98,10 @@ int hb_action_parse(const struct hb_place *at, struct hb_action *action,
 				  "; each action needs a line of its own" : "");
 	if (first && !strcmp(kind->name, "nftables"))
 		nftables_tidy(action, first);
+	if (first && !strcmp(kind->name, "nexthop"))
+		return group_check(at, first);
+	if (action->arg[1] && !strcmp(kind->name, "bird"))
+		return protocol_check(at, action->arg[1]);
 	return 0;
 }
 

@@ -13,6 +13,8 @@
 
 #define HB_ACTIONS_MAX	8
 #define HB_ACTION_ARGS	3
+/* The longest name of a protocol in BIRD */
+#define HB_BIRD_NAME_MAX 64
 /* Deaths within a minute for which actions run, unless the file has a limit */
 #define HB_ACTION_LIMIT	3
 
@@ -23,7 +25,9 @@
 	X(tcp_abort, "tcp-abort", "", .by_address = true),		\
 	X(haproxy, "haproxy", " SOCKET", .by_address = true),		\
 	X(track_file, "track-file", " FILE", .file = true),		\
-	X(nftables, "nftables", " FAMILY TABLE SET", .by_address = true)
+	X(nftables, "nftables", " FAMILY TABLE SET", .by_address = true), \
+	X(nexthop, "nexthop", " GROUP"),				\
+	X(bird, "bird", " SOCKET PROTOCOL")
 
 /**
  * struct hb_action_kind - how an action is written

@@ -61,8 +61,9 @@ static const char *relative_refuse(const char *path)
 	       "its path is relative; write the whole path";
 }
 
-static void haproxy_review(const struct probe *p,
-			   const struct hb_action *action)
+/* @sign: a file that exists while the program runs. @hint: names its socket. */
+static void socket_review(const struct probe *p, const struct hb_action *action,
+			  const char *sign, const char *hint)
 {
 	struct hb_socket sock;
 	const char *why = hb_socket_parse(action->arg[0], &sock);
@@ -83,11 +84,12 @@ static void haproxy_review(const struct probe *p,
 		never(p, action,
 		      "systemd hides this folder from hb-act.service; put the socket below /run");
 	} else if (p->here && is_missing(sock.path)) {
-		not_here(p, action, !access("/run/haproxy.pid", F_OK),
-			 "there is no such socket; see 'stats socket' in haproxy.cfg");
+		snprintf(text, sizeof(text), "there is no such socket; %s",
+			 hint);
+		not_here(p, action, !access(sign, F_OK), text);
 	} else if (p->here && !stat(sock.path, &st) && !S_ISSOCK(st.st_mode)) {
-		not_here(p, action, true,
-			 "this is no socket; see 'stats socket' in haproxy.cfg");
+		snprintf(text, sizeof(text), "this is no socket; %s", hint);
+		not_here(p, action, true, text);
 	}
 }
 
@@ -144,7 +146,11 @@ static void actions_review(const struct probe *p, const struct hb_actions *all)
 		if (!p->r->cluster->action_limit.val)
 			never(p, action, HB_NO_ACTION_ALLOWED);
 		else if (!strcmp(name, "haproxy"))
-			haproxy_review(p, action);
+			socket_review(p, action, "/run/haproxy.pid",
+				      "see 'stats socket' in haproxy.cfg");
+		else if (!strcmp(name, "bird"))
+			socket_review(p, action, "/run/bird/bird.ctl",
+				      "Debian's BIRD has /run/bird/bird.ctl");
 		else if (!strcmp(name, "track-file"))
 			track_file_review(p, action);
 		else if (!strcmp(name, "nftables"))

@@ -302,6 +302,7 @@ def test_a_relative_key_is_beside_the_file():
 
 def test_actions_that_can_never_work():
     for action, cause in (("nftables hb inet dead", "hb is no nftables family"),
+                          ("bird a/b bgp", "relative"),
                           ("track-file dead-%n", "relative"), ('haproxy "/run/a', "its quote"),
                           ("track-file /var/lib/keepalived/%n", "only below /run"),
                           ("track-file /run%n", "only below /run"),
@@ -310,8 +311,12 @@ def test_actions_that_can_never_work():
         says(f"{SMALL}Action={action}", 0, "hb.conf:7:8: ", "can never work", cause)
     says(SMALL.replace("=key", "=key\nActionLimit=0\nAction=tcp-abort"), 0, "can never work",
          "ActionLimit=0")
-    for action in "haproxy 127.0.0.1:9999", "track-file /run/a/%n", "nftables ip6 t s":
+    for action in ("haproxy 127.0.0.1:9999", "track-file /run/a/%n", "nftables ip6 t s",
+                   "nexthop 10"):
         says(f"{SMALL}Action={action}", 0)
+    for action, cause in (("nexthop default", "must be its id"), ("nexthop 0", "must be its id"),
+                          ("bird /run/a bgp*", "must be a name")):
+        says(f"{SMALL}Action={action}", 2, cause)
 
 
 def test_check_knows_the_sandbox_of_the_units():

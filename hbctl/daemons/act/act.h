@@ -20,13 +20,14 @@
  * @in_force: it has acted, and has not undone that yet
  * @runs: it waits for another program
  * @tries: a trial waits for another program
+ * @routed: routes.c has decided on it since hb-act began
  * @retry_ns: when to repeat a failed action, or 0
  * @faults: the reason for each kind of fault, or NULL
  */
 struct job {
 	const struct hb_action *action;
 	struct node *node;
-	bool down, in_force, runs, tries;
+	bool down, in_force, runs, tries, routed;
 	__u64 retry_ns;
 	char *faults[HB_FAULT_KINDS];
 };
@@ -55,6 +56,8 @@ enum wish { WISH_KEEP, WISH_START, WISH_STOP };
  * @late_ns: how late the kernel was when it last judged the node
  * @round: the last one in which the kernel listed it
  * @up_round: the last one in which it was a peer that is up
+ * @routes_round: the last one in which routes.c has seen it
+ * @routes_cause: what it was then, as in "down"
  * @unknown_ns: since when such a host tells nothing of this service, or 0
  * @jobs: its actions
  * @n_jobs: number of @jobs
@@ -74,6 +77,8 @@ struct node {
 	int left;
 	bool away, withheld;
 	__u64 held_ns, acted_ns, late_ns, round, up_round, unknown_ns;
+	__u64 routes_round;
+	const char *routes_cause;
 	struct job *jobs;
 	size_t n_jobs;
 	enum wish wish[TARGETS];
@@ -160,8 +165,15 @@ bool node_see(struct node *node, enum sight sight);
 void node_sentence(struct node *node, struct decision decision);
 void node_left(struct node *node, bool left);
 
+/* routes.c: do or undo the actions on routes, which need no judge. */
+void routes_see(struct node *node, const struct hb_rec *peer);
+
 /* job.c: do or undo the actions of a node, as its state asks. */
 void jobs_run(struct node *node);
+void job_start(struct job *job, bool down);
+const struct action_ops *job_kind(const struct job *job);
+/* Does routes.c decide on it, instead of the state of its node? */
+bool job_is_routed(const struct job *job);
 /* Undo the actions on its addresses, although the node is still gone. */
 void jobs_release(struct node *node);
 /* Repeat what has failed or has been erased, and try all actions, when due. */

@@ -16,6 +16,18 @@
 #define ACTION_OPS(id, ...)	(&id##_action)
 static const struct action_ops *const kinds[] = { HB_ACTIONS(ACTION_OPS) };
 
+const struct action_ops *job_kind(const struct job *job)
+{
+	return kinds[job->action->kind];
+}
+
+bool job_is_routed(const struct job *job)
+{
+	return job_kind(job)->trigger != TRIGGER_JUDGED &&
+	       job->node->routes_round == job->node->act->round &&
+	       job->node->routes_cause;
+}
+
 static const char *action_text(const struct job *job, char *buf, size_t size)
 {
 	hb_action_text(job->action, buf, size);
@@ -28,6 +40,8 @@ static const char *job_cause(const struct job *job)
 {
 	const struct node *node = job->node;
 
+	if (job_is_routed(job))
+		return node->routes_cause;
 	if (!job->down)
 		return node_is_gone(node) ? "no longer at this address" : "up";
 	return state_rules[node->state].dead ? "down" : "away";
@@ -57,7 +71,10 @@ static void job_end(const struct task *task, enum outcome outcome)
 		job->in_force = job->down;
 		fault_set(job, HB_FAULT_FAILED, NULL);
 	}
-	if (outcome == OUTCOME_DONE)
+	if (outcome == OUTCOME_DONE && task->down && !job->down)
+		journal_say(JOURNAL_ACTION, name,
+			    "%s: done because %s was down", TEXT(job), name);
+	else if (outcome == OUTCOME_DONE)
 		journal_say(JOURNAL_ACTION, name, "%s: %s because %s is %s",
 			    TEXT(job), job->down ? "done" : "undone", name,
 			    job_cause(job));
@@ -143,7 +160,7 @@ static void task_run(struct task *task)
 			    kind->run[task->purpose](task) : OUTCOME_NONE);
 }
 
-static void job_start(struct job *job, bool down)
+void job_start(struct job *job, bool down)
 {
 	struct act *act = job->node->act;
 	const char *name = job->node->name;
@@ -151,6 +168,11 @@ static void job_start(struct job *job, bool down)
 
 	job->retry_ns = 0;
 	job->down = down;
+	if (!down && job_kind(job)->once) {
+		job->in_force = false;
+		fault_set(job, HB_FAULT_FAILED, NULL);
+		return;
+	}
 	task = task_of(job, PURPOSE_ACT);
 	if (task.aim.spared && down)
 		journal_say(JOURNAL_WITHHELD, name,
@@ -178,7 +200,8 @@ void jobs_run(struct node *node)
 	/* A reload repeats the steps of thousands of nodes in one round. */
 	daemon_progress(node->act->daemon);
 	for_each_job(job, node)
-		job_start(job, node->state != NODE_ALIVE);
+		if (!job_is_routed(job))
+			job_start(job, node->state != NODE_ALIVE);
 }
 
 void jobs_release(struct node *node)
@@ -196,7 +219,7 @@ static bool job_is_kept(const struct job *job)
 	const struct action_ops *kind = kinds[job->action->kind];
 
 	return job->down && job->in_force && !job->node->act->dry_run &&
-	       (kind->submit || kind->run[PURPOSE_KEEP]);
+	       !kind->once && (kind->submit || kind->run[PURPOSE_KEEP]);
 }
 
 static void job_keep(struct job *job)

@@ -64,6 +64,16 @@ bool node_see(struct node *node, enum sight sight)
 	return false;
 }
 
+static bool has_changed_routes(const struct node *node)
+{
+	const struct job *job;
+
+	for_each_job(job, node)
+		if (job_is_routed(job) && job->down)
+			return true;
+	return false;
+}
+
 void node_sentence(struct node *node, struct decision decision)
 {
 	struct daemon *daemon = node->act->daemon;
@@ -84,7 +94,9 @@ void node_sentence(struct node *node, struct decision decision)
 	}
 	if (!node->withheld)
 		journal_say(JOURNAL_WITHHELD, node->name,
-			    "no actions for %s: %s", node->name, decision.why);
+			    "no %sactions for %s: %s",
+			    has_changed_routes(node) ? "other " : "",
+			    node->name, decision.why);
 	node->withheld = true;
 	daemon_wake_at(daemon, hb_deadline(WITHHELD_NS));
 }

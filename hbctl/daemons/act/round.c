@@ -33,6 +33,7 @@ static void peer_take(struct act *act, const struct view *view, size_t index)
 	if (act->cluster.ring.val &&
 	    hb_uint(peer, HB_A_PEER_REASON) == HB_REASON_GOODBYE)
 		return;
+	routes_see(node, peer);
 	node_left(node, state == HB_STATE_LEFT);
 	node->away = node->left || excused;
 	if (node_see(node, sight_of(node, state == HB_STATE_UP,

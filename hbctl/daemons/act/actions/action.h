@@ -5,6 +5,8 @@
 #ifndef HB_ACT_ACTION_H
 #define HB_ACT_ACTION_H
 
+#include <string.h>
+
 #include "base/address.h"
 #include "base/message.h"
 #include "base/text.h"
@@ -32,6 +34,13 @@ struct aim {
 	const struct hb_addr *spared;
 	unsigned int port;
 	__u64 round;
+};
+
+/* When an action runs for a peer; routes.c has the reasons. */
+enum trigger {
+	TRIGGER_JUDGED,		/* it is dead, and the judge agrees */
+	TRIGGER_SILENT,		/* it is dead, or will be silent */
+	TRIGGER_NOT_UP,		/* nothing shows that it works */
 };
 
 enum purpose {
@@ -89,13 +98,31 @@ struct task {
  *	been submitted.
  * @down: the addresses for which it is done
  * @up: the addresses for which it is undone
+ * @trigger: see there
+ * @once: it leaves nothing to keep or to undo
  */
 struct action_ops {
 	enum outcome (*run[PURPOSES])(struct task *task);
 	void (*submit)(struct daemon *daemon, const struct task *task);
 	void (*resume)(struct daemon *daemon);
 	enum scope down, up;
+	enum trigger trigger;
+	bool once;
 };
+
+/* A word of an action, with the name of the node for %n. Returns @buf. */
+static inline char *task_word(const struct task *task, unsigned int index,
+			      char *buf, size_t size)
+{
+	const char *word = task->arg[index], *at = strstr(word, "%n");
+
+	if (at)
+		snprintf(buf, size, "%.*s%s%s", (int)(at - word), word,
+			 task->node, at + 2);
+	else
+		snprintf(buf, size, "%s", word);
+	return buf;
+}
 
 /* tcp-abort.c: milliseconds since anything came from there over TCP, or -1 */
 long long tcp_silence(const struct aim *aim);

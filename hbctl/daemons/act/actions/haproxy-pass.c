@@ -89,7 +89,7 @@ static void socket_fail(struct pass *pass, int err)
 
 	if (err == ETIME)
 		snprintf(why, sizeof(why), "HAProxy: no end after %d s",
-			 HAPROXY_PATIENCE_S);
+			 INQUIRY_PATIENCE_S);
 	else
 		snprintf(why, sizeof(why), "%s: %s", pass->notes.socket,
 			 strerror(err));
@@ -140,8 +140,8 @@ static void orders_make(struct pass *pass)
 	notes_keep(pass);
 }
 
-static void on_list(struct haproxy *haproxy, char *reply, int err);
-static void on_answers(struct haproxy *haproxy, char *reply, int err);
+static void on_list(struct inquiry *haproxy, char *reply, int err);
+static void on_answers(struct inquiry *haproxy, char *reply, int err);
 
 /* Send the next orders, or else ask for the list. */
 static void next_ask(struct pass *pass)
@@ -159,10 +159,10 @@ static void next_ask(struct pass *pass)
 	if (len)
 		pass->line[len - 1] = '\n';
 	pass->haproxy.answered = len ? on_answers : on_list;
-	haproxy_ask(&pass->haproxy, len ? pass->line : HAPROXY_LIST);
+	inquiry_ask(&pass->haproxy, len ? pass->line : HAPROXY_LIST);
 }
 
-static void on_list(struct haproxy *haproxy, char *reply, int err)
+static void on_list(struct inquiry *haproxy, char *reply, int err)
 {
 	struct pass *pass = (struct pass *)haproxy;
 	const char *wrong;
@@ -215,7 +215,7 @@ static const char *answers_take(struct pass *pass, char *rest)
 	return NULL;
 }
 
-static void on_answers(struct haproxy *haproxy, char *reply, int err)
+static void on_answers(struct inquiry *haproxy, char *reply, int err)
 {
 	struct pass *pass = (struct pass *)haproxy;
 	const char *refusal = err ? NULL : answers_take(pass, reply);

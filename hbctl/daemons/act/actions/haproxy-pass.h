@@ -3,9 +3,12 @@
 #ifndef HB_ACT_HAPROXY_PASS_H
 #define HB_ACT_HAPROXY_PASS_H
 
-#include "clients/haproxy.h"
+#include "clients/inquiry.h"
 #include "daemons/act/actions/haproxy-notes.h"
 #include "daemons/act/actions/haproxy-rules.h"
+
+/* Since 3.2, a line has to fit into HAProxy's buffer, by default of 16 KiB. */
+#define HAPROXY_LINE_MAX	4000
 
 /**
  * struct pass - lists the servers and sends orders, until no order is missing
@@ -27,7 +30,7 @@
  * @line: the orders in between
  */
 struct pass {
-	struct haproxy haproxy;
+	struct inquiry haproxy;
 	struct notes notes;
 	void (*wish)(struct pass *pass);
 	void (*ended)(struct pass *pass, const char *why);

@@ -14,14 +14,7 @@
 
 static char *path_of(const struct task *task, char file[PATH_MAX])
 {
-	const char *pattern = task->arg[0], *at = strstr(pattern, "%n");
-
-	if (at)
-		snprintf(file, PATH_MAX, "%.*s%s%s", (int)(at - pattern),
-			 pattern, task->node, at + 2);
-	else
-		snprintf(file, PATH_MAX, "%s", pattern);
-	return file;
+	return task_word(task, 0, file, PATH_MAX);
 }
 
 /* The file system is usually writable for everybody else. */

@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Send a line, and collect the reply. */
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+
+#include "base/array.h"
+#include "clients/inquiry.h"
+
+#define CHUNK		(64 << 10)
+/* Enough for half a million servers */
+#define REPLY_MAX	(64 << 20)
+
+static void finish(struct inquiry *inquiry, int err)
+{
+	char *reply = inquiry->reply;
+
+	inquiry->io = sd_event_source_disable_unref(inquiry->io);
+	inquiry->timer = sd_event_source_disable_unref(inquiry->timer);
+	inquiry->reply = NULL;
+	if (err) {
+		free(reply);
+		reply = NULL;
+	}
+	inquiry->answered(inquiry, reply, err);
+}
+
+/* These return 0 or -errno, which is -EAGAIN if there is more to do. */
+static int line_send(struct inquiry *inquiry, int fd)
+{
+	ssize_t sent = send(fd, inquiry->line, strlen(inquiry->line),
+			    MSG_NOSIGNAL);
+
+	if (sent < 0)
+		return -errno;
+	inquiry->line += sent;
+	if (!*inquiry->line) {
+		inquiry->line = NULL;
+		daemon_must(sd_event_source_set_io_events(inquiry->io,
+							  EPOLLIN));
+	}
+	return -EAGAIN;
+}
+
+static int reply_receive(struct inquiry *inquiry, int fd)
+{
+	ssize_t got;
+
+	if (inquiry->len > REPLY_MAX)
+		return -EMSGSIZE;
+	inquiry->reply = hb_need(realloc(inquiry->reply,
+					 inquiry->len + CHUNK + 1));
+	got = recv(fd, inquiry->reply + inquiry->len, CHUNK, 0);
+	if (got > 0)
+		inquiry->len += got;
+	inquiry->reply[inquiry->len] = 0;
+	if (got < 0)
+		return errno == ECONNRESET && inquiry->len ? 0 : -errno;
+	if (inquiry->is_whole && inquiry->is_whole(inquiry->reply))
+		return 0;
+	return got ? -EAGAIN : 0;
+}
+
+static int on_io(sd_event_source *source, int fd, uint32_t what, void *data)
+{
+	struct inquiry *inquiry = data;
+	int err = inquiry->line ? line_send(inquiry, fd) :
+				  reply_receive(inquiry, fd);
+
+	(void)source;
+	(void)what;
+	if (err != -EAGAIN)
+		finish(inquiry, -err);
+	return 0;
+}
+
+static int on_timer(sd_event_source *source, uint64_t us, void *data)
+{
+	struct inquiry *inquiry = data;
+
+	(void)source;
+	(void)us;
+	finish(inquiry, inquiry->err == EAGAIN ? ETIME : inquiry->err);
+	return 0;
+}
+
+static int connection_open(struct inquiry *inquiry)
+{
+	const struct hb_socket *to = &inquiry->socket;
+	int fd = socket(to->any.sa_family,
+			SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0), err;
+
+	if (fd < 0)
+		return -errno;
+	err = connect(fd, &to->any, to->len) ? errno : 0;
+	daemon_must(sd_event_add_io(inquiry->daemon->loop, &inquiry->io, fd,
+				    EPOLLOUT, on_io, inquiry));
+	daemon_must(sd_event_source_set_io_fd_own(inquiry->io, true));
+	if (!err || err == EINPROGRESS)
+		return line_send(inquiry, fd);
+	/* A local socket with a full queue does not connect later. */
+	return err == EAGAIN ? -EBUSY : -err;
+}
+
+void inquiry_ask(struct inquiry *inquiry, const char *line)
+{
+	__u64 at_ns = hb_deadline(INQUIRY_PATIENCE_S * NS_PER_SEC);
+
+	inquiry->line = line;
+	inquiry->len = 0;
+	inquiry->err = -connection_open(inquiry);
+	if (inquiry->err != EAGAIN) {
+		inquiry->io = sd_event_source_disable_unref(inquiry->io);
+		at_ns = 0;
+	}
+	daemon_timer(inquiry->daemon, &inquiry->timer, at_ns, on_timer,
+		     inquiry);
+}

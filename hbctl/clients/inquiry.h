@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* The control socket of HAProxy or BIRD, in an event loop. Each line of
+ * commands has its own connection.
+ */
+#ifndef HB_CLIENTS_INQUIRY_H
+#define HB_CLIENTS_INQUIRY_H
+
+#include "base/socket.h"
+#include "runtime/daemon.h"
+
+#define INQUIRY_PATIENCE_S	10
+
+/**
+ * struct inquiry - a socket; the caller fills in the first four fields
+ * @daemon: the runtime
+ * @socket: its address
+ * @answered: gets the reply and frees it, or else gets NULL and an errno. It is
+ *	never called from inside inquiry_ask().
+ * @is_whole: tells whether the reply is complete. Without it, the program has
+ *	to close the connection.
+ * @line: what is still to be sent, or NULL
+ * @reply: what has come
+ * @len: its length
+ * @err: what has happened
+ * @io: the connection
+ * @timer: ends the wait
+ */
+struct inquiry {
+	struct daemon *daemon;
+	struct hb_socket socket;
+	void (*answered)(struct inquiry *inquiry, char *reply, int err);
+	bool (*is_whole)(const char *reply);
+	const char *line;
+	char *reply;
+	size_t len;
+	int err;
+	sd_event_source *io, *timer;
+};
+
+/* Ask one question at a time. @line has to last until the answer. */
+void inquiry_ask(struct inquiry *inquiry, const char *line);
+
+#endif

@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Nexthops and their groups in the kernel, see ip-nexthop(8). The functions
+ * return 0 or -errno.
+ */
+#ifndef HB_ACT_NEXTHOP_GROUP_H
+#define HB_ACT_NEXTHOP_GROUP_H
+
+#include "base/address.h"
+
+/* struct nexthop_grp. Headers before Linux 6.12 lack @weight_high. */
+struct member {
+	__u32 id;
+	__u8 weight, weight_high;
+	__u16 reserved;
+};
+
+/**
+ * struct nexthop - a nexthop or a group
+ * @id: its number
+ * @protocol: RTPROT_..., which tells who has made it
+ * @gateway: with the number of its device. Its length is 0 if there is none.
+ * @members: of a group; they need free()
+ * @n: their number, or 0 if this is no group
+ * @type: of a group
+ * @fdb: it belongs to a bridge
+ * @counted: its hardware keeps statistics
+ */
+struct nexthop {
+	__u32 id;
+	__u8 protocol;
+	struct hb_addr gateway;
+	struct member *members;
+	size_t n;
+	__u16 type;
+	bool fdb, counted;
+};
+
+int nexthop_read(__u32 id, struct nexthop *nexthop);
+/* Give the group other members in one step. Its routes and settings stay. */
+int nexthop_replace(const struct nexthop *group, const struct member *members,
+		    size_t n);
+
+#endif

@@ -1,0 +1,267 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Take a gateway out of a group of nexthops, and put it back. The group is
+ * replaced and never empty, because its routes would go with its last member.
+ */
+#include <errno.h>
+#include <stdlib.h>
+#include <linux/rtnetlink.h>
+
+#include "base/array.h"
+#include "daemons/act/actions/action.h"
+#include "daemons/act/actions/nexthop-notes.h"
+#include "runtime/daemon.h"
+
+/* By then, each action has had its first trial. */
+#define CLAIM_NS	(5 * NS_PER_SEC)
+
+static struct absences absences;
+
+#define for_each_absence(one) \
+	hb_for_each(one, absences.v, absences.n)
+
+static __u32 group_of(const struct task *task)
+{
+	__u64 id = 0;
+
+	hb_parse_uint(task->arg[0], &id);
+	return id;
+}
+
+static bool is_for(const struct absence *one, const struct task *task)
+{
+	return one->group == group_of(task) && !strcmp(one->name, task->name);
+}
+
+/* The members stay out, and this hb-act still knows their weights. */
+static void notes_save(void)
+{
+	int err = absences_save(&absences);
+
+	if (err)
+		hb_warn("cannot save the weights of nexthops in /run/hb: %s",
+			strerror(err));
+}
+
+/* Routers on several links can have one link-local address. */
+static bool leads_to(__u32 id, const struct hb_addrs *addresses)
+{
+	const struct hb_addr *addr;
+	struct nexthop nexthop;
+
+	if (nexthop_read(id, &nexthop))
+		return false;
+	free(nexthop.members);
+	for (addr = addresses->v; addr < addresses->v + addresses->n; addr++)
+		if (hb_addr_same(addr, &nexthop.gateway) &&
+		    (!*addr->dev ||
+		     if_nametoindex(addr->dev) == nexthop.gateway.ifindex))
+			return true;
+	return false;
+}
+
+static struct member *room_for(const struct nexthop *group)
+{
+	return hb_need(calloc(group->n + absences.n, sizeof(struct member)));
+}
+
+/* Returns whether this is news. Somebody may have set the group anew. */
+static bool absence_note(const struct task *task, struct member member,
+			 size_t place)
+{
+	struct absence *one;
+	bool same;
+
+	for_each_absence(one) {
+		if (!is_for(one, task) || one->member.id != member.id)
+			continue;
+		same = !memcmp(&one->member, &member, sizeof(member));
+		one->member = member;
+		one->over = false;
+		return !same;
+	}
+	one = hb_append(absences.v, absences.n);
+	*one = (struct absence){ group_of(task), member, place };
+	one->claimed = true;
+	snprintf(one->name, sizeof(one->name), "%s", task->name);
+	return true;
+}
+
+/* Returns whether the group has the node, be it in or out. */
+static bool gateway_find(const struct task *task, const struct nexthop *group)
+{
+	struct member *members = room_for(group);
+	size_t n = absences_undo(&absences, group, members);
+	bool found = false, news = false;
+
+	for (size_t i = 0; i < n; i++) {
+		if (!leads_to(members[i].id, &task->aim.addresses))
+			continue;
+		found = true;
+		if (task->purpose != PURPOSE_TRY)
+			news |= absence_note(task, members[i], i);
+	}
+	free(members);
+	if (news)
+		notes_save();
+	return found;
+}
+
+/* The kernel deletes a nexthop whose device goes down or loses its carrier. */
+static void lost_forget(__u32 group)
+{
+	struct absence *one;
+	struct nexthop nexthop;
+
+	for_each_absence(one) {
+		if (one->group != group || !one->over)
+			continue;
+		if (nexthop_read(one->member.id, &nexthop) == -ENOENT ||
+		    nexthop.n) {
+			hb_warn("nexthop %u of %s no longer exists, so it cannot return to group %u",
+				one->member.id, one->name, group);
+			one->group = 0;
+		}
+		free(nexthop.members);
+	}
+}
+
+static enum outcome group_fail(struct task *task, __u32 id, int err)
+{
+	return task_fail(task, "nexthop group %u: %s", id, strerror(-err));
+}
+
+/* A member that had to stay as the last one leaves when another returns. */
+static enum outcome group_update(struct task *task, const struct nexthop *group)
+{
+	struct member *members = room_for(group);
+	enum outcome outcome = OUTCOME_NONE;
+	size_t n;
+	int err;
+
+	lost_forget(group->id);
+	n = absences_apply(&absences, group, members);
+	if (!n) {
+		outcome = task_end(task, OUTCOME_IDLE,
+				   "it stays in nexthop group %u, which has no other member that works",
+				   group->id);
+	} else if (n != group->n ||
+		   memcmp(members, group->members, n * sizeof(*members)) != 0) {
+		err = nexthop_replace(group, members, n);
+		outcome = err ? group_fail(task, group->id, err) : OUTCOME_DONE;
+	}
+	free(members);
+	return outcome;
+}
+
+/* OUTCOME_NONE means that the group is fit. Its members need free(). */
+static enum outcome group_open(struct task *task, __u32 id,
+			       struct nexthop *group)
+{
+	int err = nexthop_read(id, group);
+
+	if (err == -ENOENT)
+		return task_end(task, OUTCOME_IDLE,
+				"there is no nexthop group %u here", id);
+	if (err)
+		return group_fail(task, id, err);
+	if (!group->n)
+		return task_fail(task,
+				 "nexthop %u is no group; see 'ip nexthop show groups'",
+				 id);
+	if (group->protocol == RTPROT_ZEBRA)
+		return task_fail(task,
+				 "nexthop group %u belongs to FRR, which would restore it; use hb-frr instead",
+				 id);
+	return OUTCOME_NONE;
+}
+
+static enum outcome gateway_take_out(struct task *task)
+{
+	struct nexthop group;
+	enum outcome outcome = group_open(task, group_of(task), &group);
+
+	if (outcome == OUTCOME_NONE && !gateway_find(task, &group))
+		outcome = task_end(task, OUTCOME_IDLE,
+				   "no member of nexthop group %u has an address of %s as its gateway",
+				   group.id, task->node);
+	if (outcome == OUTCOME_NONE && task->purpose != PURPOSE_TRY)
+		outcome = group_update(task, &group);
+	free(group.members);
+	return outcome;
+}
+
+/* After a failure, the notes stay for the next try. */
+static enum outcome gateway_put_back(struct task *task, __u32 id)
+{
+	enum outcome outcome = OUTCOME_NONE;
+	struct nexthop group;
+	struct absence *one;
+	bool any = false;
+
+	for_each_absence(one) {
+		one->over = one->group == id && !strcmp(one->name, task->name);
+		any |= one->over;
+	}
+	if (!any)
+		return OUTCOME_NONE;
+	if (group_open(task, id, &group) == OUTCOME_NONE)
+		outcome = group_update(task, &group);
+	free(group.members);
+	for_each_absence(one)
+		one->over &= outcome != OUTCOME_FAILED || !one->group;
+	notes_save();
+	return outcome;
+}
+
+static enum outcome nexthop_run(struct task *task)
+{
+	struct absence *one;
+
+	for_each_absence(one)
+		one->claimed |= is_for(one, task);
+	if (task->down || task->purpose == PURPOSE_TRY)
+		return gateway_take_out(task);
+	return gateway_put_back(task, group_of(task));
+}
+
+/* The file has lost an action or a node whose gateway is out. */
+static int on_unclaimed(sd_event_source *source, uint64_t us, void *data)
+{
+	(void)source;
+	(void)us;
+	(void)data;
+	for (size_t i = 0; i < absences.n;) {
+		struct absence one = absences.v[i++];
+		struct task task = { .name = one.name };
+
+		if (one.claimed)
+			continue;
+		absences.v[i - 1].claimed = true;
+		hb_warn("%s returns to nexthop group %u, because no action keeps it out",
+			one.name, one.group);
+		if (gateway_put_back(&task, one.group) == OUTCOME_FAILED)
+			hb_warn("%s", task.why);
+		i = 0;
+	}
+	return 0;
+}
+
+static void nexthop_resume(struct daemon *daemon)
+{
+	static sd_event_source *timer;
+
+	absences_load(&absences);
+	if (absences.n)
+		daemon_timer(daemon, &timer, hb_deadline(CLAIM_NS),
+			     on_unclaimed, NULL);
+}
+
+const struct action_ops nexthop_action = {
+	.run = {
+		[PURPOSE_ACT] = nexthop_run,
+		[PURPOSE_KEEP] = nexthop_run,
+		[PURPOSE_TRY] = nexthop_run,
+	},
+	.resume = nexthop_resume,
+	.trigger = TRIGGER_NOT_UP,
+};
