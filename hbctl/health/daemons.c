@@ -182,6 +182,19 @@ static void etcd_examine(struct hb_health *health,
 	duty_examine(health, machine, &etcd);
 }
 
+static void frr_examine(struct hb_health *health,
+			const struct hb_machine *machine)
+{
+	const struct duty frr = {
+		"hb-frr", NULL,
+		hb_list_find(health->peers, HB_A_PEER_OWNER, HB_FRR_OWNER) ||
+		(machine->systemd && hb_unit_starts_at_boot("hb-frr.service")),
+		.loss = "FRR learns of no failure",
+	};
+
+	duty_examine(health, machine, &frr);
+}
+
 /* A daemon that cannot write its status looks like one without faults. */
 static void room_examine(struct hb_health *health)
 {
@@ -217,6 +230,7 @@ void hb_daemons_examine(struct hb_health *health,
 		hb_targets_examine(health);
 	if (has_units(health->services))
 		duty_examine(health, machine, &units);
+	frr_examine(health, machine);
 	if (machine->needs.rings)
 		ring_examine(health, machine);
 	hb_for_each(group, groups->v, groups->n)

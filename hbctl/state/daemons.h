@@ -16,6 +16,9 @@
 /* The loop of a daemon renews the status three times in this time. */
 #define HB_DAEMON_HANGS_S	30
 
+/* The owner of the peers that hb-frr makes */
+#define HB_FRR_OWNER		"frr"
+
 enum hb_fault_kind {
 	HB_FAULT_FAILED,	/* it was needed, and has failed */
 	HB_FAULT_UNFIT,		/* a trial shows that it would fail */

@@ -434,6 +434,22 @@ def act_hangs():
 
 
 @breaks
+def frr_missing():
+    """``hb-frr`` is enabled, but does not run"""
+    do("systemctl --no-reload enable hb-frr")
+    yield
+    do("systemctl --no-reload disable hb-frr")
+
+
+@breaks
+def bfdd_missing():
+    """``hb-frr`` runs, but bfdd lacks its option"""
+    do("systemctl start hb-frr")
+    yield
+    do("systemctl stop hb-frr")
+
+
+@breaks
 def units_stopped():
     """``systemctl stop hb-units``, with a ``Unit``"""
     apply(more="[Service bus]\nUnit=dbus.service\nNodes=web-1\n")

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Publish what does not work, for "hbctl check" and "hbctl doctor". */
+#include <errno.h>
+#include <string.h>
+
+#include "daemons/frr/frr.h"
+#include "runtime/log.h"
+#include "runtime/status.h"
+
+#define HANGS_NS	(HB_DAEMON_HANGS_S * NS_PER_SEC)
+#define WHY_SIZE	(3UL * HB_FMT_SIZE)
+
+/* These describe a fault in @why, or leave it empty. */
+static void setting_examine(const struct frr *frr, char *why)
+{
+	snprintf(why, WHY_SIZE, "%s", frr->wrong);
+}
+
+static void bfdd_examine(const struct frr *frr, char *why)
+{
+	const struct links *links = &frr->links;
+	bool absent = links->err == ENOENT || links->err == ECONNREFUSED;
+	const char *path = HB_TEXT(links->socket.path);
+
+	if (absent && !links->first && frr->sessions)
+		snprintf(why, WHY_SIZE,
+			 "bfdd is gone, and its sessions are held for %s",
+			 HB_DURATION(frr->hold_ns));
+	else if (absent && !links->first)
+		snprintf(why, WHY_SIZE,
+			 "no bfdd runs with '--dplaneaddr unix:%s'", path);
+	else if (links->err)
+		snprintf(why, WHY_SIZE, "cannot connect to %s: %s", path,
+			 strerror(links->err));
+	else if (links->read_ns + HANGS_NS < frr->daemon->now_ns)
+		snprintf(why, WHY_SIZE,
+			 "bfdd has read nothing for %d s, so FRR learns of no failure",
+			 HB_DAEMON_HANGS_S);
+}
+
+static void orders_examine(const struct frr *frr, char *why)
+{
+	const struct order *first = NULL;
+	const char *reason = NULL;
+	size_t n = 0;
+
+	for_each_order(order, frr) {
+		if (!order->unfit &&
+		    !(order->session && order->session->refused))
+			continue;
+		first = order;
+		reason = order->unfit ?: order->session->refused;
+		n++;
+	}
+	if (frr->overflow)
+		snprintf(why, WHY_SIZE, "FRR has more than %zu sessions",
+			 ORDERS_MAX);
+	else if (first)
+		snprintf(why, WHY_SIZE,
+			 "cannot serve %zu of FRR's sessions, such as that with %s: %s",
+			 n, HB_FMT(way_text, &first->terms.way), reason);
+}
+
+static void presence_log(struct frr *frr)
+{
+	bool connected = frr->links.voice ||
+			 (frr->connected && frr->links.first);
+
+	if (connected && !frr->connected)
+		log_write(NULL, "connected to bfdd");
+	if (!connected && frr->connected)
+		log_write(NULL, "bfdd is gone; its sessions are held for %s",
+			  HB_DURATION(frr->hold_ns));
+	frr->connected = connected;
+}
+
+void faults_publish(struct frr *frr)
+{
+	static const struct {
+		const char *subject;
+		void (*examine)(const struct frr *frr, char *why);
+	} parts[] = {
+		{ "settings", setting_examine },
+		{ "bfdd", bfdd_examine },
+		{ "sessions", orders_examine },
+	};
+	struct hb_fault faults[ARRAY_SIZE(parts)];
+	char why[ARRAY_SIZE(parts)][WHY_SIZE];
+	size_t n = 0;
+
+	presence_log(frr);
+	for (size_t i = 0; i < ARRAY_SIZE(parts); i++) {
+		*why[i] = 0;
+		parts[i].examine(frr, why[i]);
+		if (*why[i])
+			faults[n++] = (struct hb_fault){
+				HB_FAULT_FAILED, parts[i].subject, why[i],
+			};
+	}
+	status_faults(faults, n);
+	/* Without sessions, nothing else would notice that bfdd hangs. */
+	daemon_wake_at(frr->daemon, frr->daemon->now_ns + HANGS_NS / 3);
+}

@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: GPL-2.0
+/* hb-frr: be the data plane of FRR's bfdd. The sessions live in the kernel and
+ * the connections in systemd, so this process may end at any time.
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "daemons/frr/frr.h"
+
+#define SOCKET		"/run/frr/hb.sock"
+#define HOLD_NS		(10 * NS_PER_SEC)
+/* A held session hides a dead FRR from the router. */
+#define HOLD_MAX_NS	(120 * NS_PER_SEC)
+
+/* An exit would leave the sessions without a daemon, so the default holds. */
+static void setting_refuse(struct frr *frr, const char *name, const char *why)
+{
+	snprintf(frr->wrong, sizeof(frr->wrong),
+		 "%s '%s' %s, so the default holds", name,
+		 HB_TEXT(getenv(name) ?: ""), why);
+	hb_warn("%s", frr->wrong);
+}
+
+static void settings_read(struct frr *frr)
+{
+	const char *hold = getenv("HB_FRR_HOLD");
+	const char *path = getenv("HB_FRR_SOCKET");
+	struct hb_socket *socket = &frr->links.socket;
+	const char *why = NULL;
+
+	if (hold)
+		why = hb_parse_duration(hold, &frr->hold_ns);
+	if (!why && frr->hold_ns > HOLD_MAX_NS)
+		why = "must be at most 2min";
+	if (why)
+		setting_refuse(frr, "HB_FRR_HOLD", why);
+	if (why || !hold)
+		frr->hold_ns = HOLD_NS;
+
+	why = hb_socket_parse(path ?: SOCKET, socket);
+	if (!why && !socket->path)
+		why = "must be the path of a file";
+	if (why) {
+		setting_refuse(frr, "HB_FRR_SOCKET", why);
+		hb_socket_parse(SOCKET, socket);
+	}
+}
+
+static int frr_start(struct daemon *daemon)
+{
+	struct frr *frr = daemon->data;
+
+	frr->daemon = daemon;
+	frr->links = (struct links){
+		.daemon = daemon, .take = orders_take, .ended = orders_unlink,
+		.read_ns = daemon->now_ns,
+	};
+	if (daemon->option)
+		return 0;
+	settings_read(frr);
+	links_inherit(&frr->links);
+	/* hbctl looks at the daemons only on a node with a name. An error comes
+	 * again with the first session.
+	 */
+	peers_name_node(daemon->conn);
+	return 0;
+}
+
+static void frr_event(struct daemon *daemon, const struct hb_event *event)
+{
+	sessions_note(daemon->data, event);
+}
+
+/* Nobody would end the sessions when FRR dies, so they end now. */
+static int stopped_round(struct frr *frr)
+{
+	int code = sessions_tend(frr);
+
+	if (!frr->sessions)
+		daemon_exit(frr->daemon, 0);
+	return code;
+}
+
+static int frr_round(struct daemon *daemon)
+{
+	struct frr *frr = daemon->data;
+	int code = frr->adopted ? 0 : sessions_adopt(frr);
+
+	if (code || daemon->option)
+		return code ?: stopped_round(frr);
+	/* A verdict goes first. */
+	states_tell(frr);
+	links_tend(&frr->links, frr->n_orders + frr->n_held);
+	orders_tend(frr);
+	code = sessions_tend(frr);
+	states_tell(frr);
+	faults_publish(frr);
+	return code;
+}
+
+/* A second hb-frr would end the sessions of the first. */
+static bool is_second(void)
+{
+	struct hb_daemon other;
+	bool runs;
+
+	hb_daemon_read(&other, "hb-frr", NULL);
+	runs = other.reports || other.mute;
+	hb_daemon_free(&other);
+	return runs;
+}
+
+int main(int argc, char **argv)
+{
+	static const struct daemon_ops ops = {
+		.name = "hb-frr",
+		.usage = "[--stopped]",
+		.option = "--stopped",
+		.start = frr_start,
+		.event = frr_event,
+		.round = frr_round,
+	};
+	static struct frr frr;
+	int code;
+
+	if ((argc < 2 || !strcmp(argv[1], ops.option)) && is_second())
+		return hb_fail(HB_EXIT_KERNEL,
+			       "another hb-frr runs in this network namespace");
+	code = daemon_main(&ops, &frr, argc, argv);
+	/* The sessions are lost, and bfdd must not wait for an answer. */
+	if (code == HB_EXIT_ABSENT) {
+		states_revoke(&frr);
+		links_end(&frr.links);
+	}
+	return code;
+}

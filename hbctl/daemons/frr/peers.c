@@ -1,0 +1,361 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The peer of a session in the kernel */
+#include <ctype.h>
+#include <errno.h>
+#include <string.h>
+
+#include "cluster/cluster.h"
+#include "daemons/frr/frr.h"
+
+static struct way way_of(struct frr *frr, const struct hb_rec *peer,
+			 const struct hb_rec *path)
+{
+	struct way way = {
+		.to = hb_addr_of(path, HB_A_PATH_ADDR4, HB_A_PATH_ADDR6),
+		.from = hb_addr_of(path, HB_A_PATH_LOCAL4, HB_A_PATH_LOCAL6),
+		.multihop = hb_uint(peer, HB_A_PEER_MULTIHOP),
+	};
+
+	snprintf(way.dev, sizeof(way.dev), "%s",
+		 hb_str(path, HB_A_PATH_IFNAME));
+	if (frr && *way.dev)
+		vrf_place(frr, &way);
+	return way;
+}
+
+/* A session without a device names its VRF instead. */
+static const char *device_of(const struct way *way)
+{
+	return *way->dev ? way->dev : way->vrf;
+}
+
+/* The way of a path that is expected to be @like, which saves reading the
+ * devices of the machine every second
+ */
+static struct way way_like(struct frr *frr, const struct hb_rec *peer,
+			   const struct hb_rec *path, const struct way *like)
+{
+	struct way way = way_of(NULL, peer, path);
+
+	if (!hb_addr_same(&way.to, &like->to))
+		return way;
+	if (strcmp(way.dev, device_of(like)) != 0)
+		return way_of(frr, peer, path);
+	memcpy(way.dev, like->dev, sizeof(way.dev));
+	memcpy(way.vrf, like->vrf, sizeof(way.vrf));
+	return way;
+}
+
+static struct terms terms_of(const struct hb_rec *peer, struct way way)
+{
+	__u32 interval_us = hb_uint(peer, HB_A_PEER_INTERVAL_US);
+
+	return (struct terms){
+		.way = way,
+		.interval_us = interval_us,
+		.rx_interval_us = hb_uint(peer, HB_A_PEER_RX_INTERVAL_US) ?:
+				  interval_us,
+		.multiplier = hb_uint(peer, HB_A_PEER_MULTIPLIER),
+		.min_ttl = hb_uint(peer, HB_A_PEER_MIN_TTL),
+		.passive = hb_uint(peer, HB_A_PEER_PASSIVE),
+		.c_bit = hb_uint(peer, HB_A_PEER_C_BIT),
+		.enabled = hb_uint(peer, HB_A_PEER_ENABLED),
+	};
+}
+
+/* As bfdd does, keep what a router has said that has fallen silent. bgpd needs
+ * its C bit to tell a failure from a graceful restart.
+ */
+static void state_take(struct session *session, const struct hb_rec *path)
+{
+	struct dplane_state *state = &session->state;
+
+	session->known = true;
+	session->path = hb_uint(path, HB_A_PATH_INDEX);
+	session->fresh = hb_uint(path, HB_A_PATH_STATE) == HB_STATE_INIT;
+	state->state = rules_state(hb_uint(path, HB_A_PATH_BFD_STATE),
+				   hb_uint(path, HB_A_PATH_STATE),
+				   hb_uint(path, HB_A_PATH_REASON));
+	state->discriminator = hb_uint(path, HB_A_PATH_REMOTE_SESSION);
+	if (!path->tb[HB_A_PATH_REMOTE_BFD_STATE])
+		return;
+	state->diagnostic = hb_uint(path, HB_A_PATH_REMOTE_DIAGNOSTIC);
+	state->multiplier = hb_uint(path, HB_A_PATH_REMOTE_MULTIPLIER);
+	state->interval_us = hb_uint(path, HB_A_PATH_REMOTE_INTERVAL_US);
+	state->rx_interval_us = hb_uint(path, HB_A_PATH_REMOTE_RX_INTERVAL_US);
+	state->echo_us = hb_uint(path, HB_A_PATH_REMOTE_ECHO_US);
+	state->c_bit = hb_uint(path, HB_A_PATH_REMOTE_C_BIT);
+	state->demand = hb_uint(path, HB_A_PATH_REMOTE_DEMAND);
+}
+
+void peer_adopt(struct frr *frr, struct session *session,
+		const struct hb_rec *peer)
+{
+	const struct hb_rec *path = hb_nested(peer, HB_A_PEER_PATH, NULL);
+
+	snprintf(session->name, sizeof(session->name), "%s",
+		 hb_str(peer, HB_A_PEER_NAME));
+	session->terms = terms_of(peer, way_of(frr, peer, path));
+	state_take(session, path);
+}
+
+static void address_put(struct hb_conn *conn, const struct hb_addr *addr,
+			unsigned int attr4, unsigned int attr6)
+{
+	if (addr->len)
+		hb_put_data(conn, addr->len == 4 ? attr4 : attr6, addr->bytes,
+			    addr->len);
+}
+
+static int terms_send(struct hb_conn *conn, unsigned int cmd, const char *name,
+		      const struct terms *terms)
+{
+	const struct way *way = &terms->way;
+
+	hb_request(conn, cmd);
+	hb_put_str(conn, HB_A_PEER_NAME, name);
+	hb_put_uint(conn, HB_A_PEER_PROTOCOL, HB_PROTOCOL_BFD);
+	hb_put_str(conn, HB_A_PEER_OWNER, HB_FRR_OWNER);
+	hb_put_uint(conn, HB_A_PEER_INTERVAL_US, terms->interval_us);
+	hb_put_uint(conn, HB_A_PEER_RX_INTERVAL_US, terms->rx_interval_us);
+	hb_put_uint(conn, HB_A_PEER_MULTIPLIER, terms->multiplier);
+	hb_put_uint(conn, HB_A_PEER_MULTIHOP, way->multihop);
+	hb_put_uint(conn, HB_A_PEER_MIN_TTL, terms->min_ttl);
+	hb_put_uint(conn, HB_A_PEER_PASSIVE, terms->passive);
+	hb_put_uint(conn, HB_A_PEER_C_BIT, terms->c_bit);
+	hb_put_uint(conn, HB_A_PEER_ENABLED, terms->enabled);
+	hb_put_uint(conn, HB_A_PEER_WITHDRAW, false);
+	hb_nest_begin(conn, HB_A_PEER_PATH);
+	hb_put_uint(conn, HB_A_PATH_INDEX, 0);
+	address_put(conn, &way->to, HB_A_PATH_ADDR4, HB_A_PATH_ADDR6);
+	address_put(conn, &way->from, HB_A_PATH_LOCAL4, HB_A_PATH_LOCAL6);
+	if (*device_of(way))
+		hb_put_str(conn, HB_A_PATH_IFNAME, device_of(way));
+	hb_nest_end(conn);
+	return hb_send(conn, NULL);
+}
+
+/* All peers if @name is NULL. A list that may be incomplete is good enough,
+ * because the next look comes in a second.
+ */
+static int peers_get(struct hb_conn *conn, unsigned int cmd, const char *name,
+		     struct hb_list *list)
+{
+	int err;
+
+	hb_request(conn, cmd);
+	if (name)
+		hb_put_str(conn, cmd == HB_CMD_PEER_GET ? HB_A_PEER_NAME :
+			   HB_A_PATH_STATS_PEER, name);
+	err = hb_send(conn, list);
+	if (err < 0)
+		return err;
+	return list->n ? 0 : -ENOENT;
+}
+
+/* BFD does not use the name of the node, but the kernel wants one. */
+int peers_name_node(struct hb_conn *conn)
+{
+	struct hb_list node = { };
+	char host[HB_NAME_MAX + 1];
+	bool named;
+	int err;
+
+	hb_request(conn, HB_CMD_NODE_GET);
+	err = hb_send(conn, &node);
+	named = !err && node.v[0]->tb[HB_A_NODE_NAME];
+	hb_list_free(&node);
+	if (err || named)
+		return err;
+	hb_host_name(host);
+	hb_request(conn, HB_CMD_NODE_SET);
+	hb_put_str(conn, HB_A_NODE_NAME, host);
+	return hb_send(conn, NULL);
+}
+
+/* The name stays while the device changes, unless the address needs one. */
+static int name_choose(struct hb_conn *conn, const struct way *way,
+		       char name[HB_NAME_MAX + 1])
+{
+	bool local = hb_addr_is_link_local(&way->to) && *way->dev;
+	struct hb_list peers = { };
+	int len, err;
+
+	len = snprintf(name, HB_NAME_MAX + 1, HB_FRR_OWNER "-%.39s%s%.12s",
+		       HB_ADDR(&way->to), local ? "@" : "",
+		       local ? way->dev : "");
+	for (char *at = name; *at; at++)
+		if (!isalnum((unsigned char)*at) && !strchr(".-:@", *at))
+			*at = '_';
+	for (int n = 2; !(err = peers_get(conn, HB_CMD_PEER_GET, name, &peers));
+	     n++) {
+		hb_list_free(&peers);
+		snprintf(name + len, HB_NAME_MAX + 1 - len, "-%d", n);
+	}
+	return err == -ENOENT ? 0 : err;
+}
+
+static bool is_ours(const struct hb_rec *peer)
+{
+	return !strcmp(hb_str(peer, HB_A_PEER_OWNER), HB_FRR_OWNER);
+}
+
+/* The path of somebody else's peer that is this session, or NULL */
+static const struct hb_rec *path_find(struct frr *frr,
+				      const struct hb_rec *peer,
+				      const struct way *wanted)
+{
+	struct way way;
+
+	if (is_ours(peer) ||
+	    hb_uint(peer, HB_A_PEER_PROTOCOL) != HB_PROTOCOL_BFD)
+		return NULL;
+	hb_for_each_path(path, peer) {
+		way = way_like(frr, peer, path, wanted);
+		if (way_overlaps(&way, wanted))
+			return path;
+	}
+	return NULL;
+}
+
+/* All clients share the session with a router (RFC 5882, section 4.4). */
+static bool peer_share(struct frr *frr, struct session *session)
+{
+	struct hb_list peers = { };
+
+	peers_get(frr->daemon->conn, HB_CMD_PEER_GET, NULL, &peers);
+	for (size_t i = 0; i < peers.n && !*session->name; i++)
+		if (path_find(frr, peers.v[i], &session->terms.way))
+			snprintf(session->name, sizeof(session->name), "%s",
+				 hb_str(peers.v[i], HB_A_PEER_NAME));
+	hb_list_free(&peers);
+	session->shared = *session->name;
+	if (session->shared)
+		journal_say(JOURNAL_NEWS, &session->terms.way,
+			    "is that of the peer %s, whose settings hold instead of FRR's",
+			    session->name);
+	return session->shared;
+}
+
+static int peer_make(struct frr *frr, struct session *session)
+{
+	struct hb_conn *conn = frr->daemon->conn;
+	char name[sizeof(session->name)];
+	int err;
+
+	err = peers_name_node(conn) ?:
+	      name_choose(conn, &session->terms.way, name) ?:
+	      terms_send(conn, HB_CMD_PEER_NEW, name, &session->terms);
+	if (err == -EEXIST && peer_share(frr, session))
+		return 0;
+	/* The search has replaced the kernel's explanation. */
+	if (err == -EEXIST)
+		err = terms_send(conn, HB_CMD_PEER_NEW, name, &session->terms);
+	if (!err)
+		memcpy(session->name, name, sizeof(name));
+	return err;
+}
+
+/* A machine that is going down has said goodbye for good. */
+static bool is_outdated(struct frr *frr, const struct hb_rec *peer,
+			const struct hb_rec *path, const struct terms *wanted)
+{
+	struct terms terms = terms_of(peer, way_like(frr, peer, path,
+						     &wanted->way));
+	__u64 reason = hb_uint(peer, HB_A_PEER_REASON);
+
+	if (hb_uint(peer, HB_A_PEER_STATE) == HB_STATE_ADMIN_DOWN &&
+	    (reason == HB_REASON_REBOOT || reason == HB_REASON_SHUTDOWN))
+		return false;
+	return !terms_same(&terms, wanted) || hb_uint(peer, HB_A_PEER_WITHDRAW);
+}
+
+/* Returns -ENOENT if the name no longer stands for this session. */
+static int peer_read(struct frr *frr, struct session *session, bool *outdated)
+{
+	const struct hb_rec *peer, *path = NULL;
+	struct hb_list peers = { };
+	int err;
+
+	err = peers_get(frr->daemon->conn, HB_CMD_PEER_GET, session->name,
+			&peers);
+	if (err)
+		return err;
+	peer = peers.v[0];
+	if (session->shared)
+		path = path_find(frr, peer, &session->terms.way);
+	else if (is_ours(peer))
+		path = hb_nested(peer, HB_A_PEER_PATH, NULL);
+	if (path)
+		state_take(session, path);
+	*outdated = path && !session->shared &&
+		    is_outdated(frr, peer, path, &session->terms);
+	hb_list_free(&peers);
+	return path ? 0 : -ENOENT;
+}
+
+int peer_update(struct frr *frr, struct session *session)
+{
+	bool outdated = false;
+	int err = *session->name ? peer_read(frr, session, &outdated) : -ENOENT;
+
+	if (err == -ENOENT) {
+		*session->name = 0;
+		session->shared = false;
+		session->known = true;
+		session->fresh = true;
+		session->state.state = HB_BFD_STATE_DOWN;
+		session->state.discriminator = 0;
+		err = peer_make(frr, session);
+	} else if (outdated) {
+		err = terms_send(frr->daemon->conn, HB_CMD_PEER_SET,
+				 session->name, &session->terms);
+	} else {
+		return err;
+	}
+	return err ?: peer_read(frr, session, &outdated);
+}
+
+/* A deletion alone says AdminDown, after which a router keeps its routes. */
+int peer_end(struct frr *frr, const struct session *session)
+{
+	struct hb_conn *conn = frr->daemon->conn;
+	struct hb_list peers = { };
+	bool ours;
+	int err;
+
+	if (!*session->name)
+		return 0;
+	err = peers_get(conn, HB_CMD_PEER_GET, session->name, &peers);
+	ours = !err && is_ours(peers.v[0]);
+	hb_list_free(&peers);
+	if (ours) {
+		hb_request(conn, HB_CMD_PEER_SET);
+		hb_put_str(conn, HB_A_PEER_NAME, session->name);
+		hb_put_uint(conn, HB_A_PEER_WITHDRAW, true);
+		err = hb_send(conn, NULL);
+	}
+	if (ours && !err) {
+		hb_request(conn, HB_CMD_PEER_DEL);
+		hb_put_str(conn, HB_A_PEER_NAME, session->name);
+		err = hb_send(conn, NULL);
+	}
+	return err == -ENOENT ? 0 : err;
+}
+
+void peer_count(struct frr *frr, const struct session *session, __u64 *received,
+		__u64 *sent)
+{
+	struct hb_list paths = { };
+
+	if (*session->name)
+		peers_get(frr->daemon->conn, HB_CMD_PATH_STATS_GET,
+			  session->name, &paths);
+	for (size_t i = 0; i < paths.n; i++) {
+		if (hb_uint(paths.v[i], HB_A_PATH_STATS_INDEX) != session->path)
+			continue;
+		*received = hb_uint(paths.v[i], HB_A_PATH_STATS_RX_BEATS);
+		*sent = hb_uint(paths.v[i], HB_A_PATH_STATS_TX_BEATS);
+	}
+	hb_list_free(&paths);
+}

@@ -1,0 +1,270 @@
+// SPDX-License-Identifier: GPL-2.0
+/* A session serves all orders for its router, and outlives the last of them by
+ * the hold time. So the router notices nothing when FRR replaces an order, or
+ * restarts.
+ */
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/array.h"
+#include "daemons/frr/frr.h"
+#include "state/peers.h"
+
+/* No event tells of the router's intervals. They change soon after Up. */
+#define LOOK_NS		NS_PER_SEC
+#define SETTLE_NS	(100 * NS_PER_MS)
+/* bgpd connects in this time, unless the router lets it wait. */
+#define DRAFT_NS	(3 * NS_PER_SEC)
+/* A verdict waits for at most this number of other sessions. */
+#define BATCH		8
+
+static struct session *session_add(struct frr *frr)
+{
+	struct session *session = hb_need(calloc(1, sizeof(*session)));
+
+	/* What bfdd shows for a router that it has never heard */
+	session->state = (struct dplane_state){
+		.state = HB_BFD_STATE_DOWN, .multiplier = 3,
+		.interval_us = 1000000, .rx_interval_us = 1000000,
+	};
+	session->next = frr->sessions;
+	frr->sessions = session;
+	frr->n_held++;
+	return session;
+}
+
+static struct session *session_find(struct frr *frr, const struct way *way)
+{
+	struct session *found = NULL;
+
+	for_each_session(session, frr) {
+		if (way_same(&session->terms.way, way))
+			return session;
+		if (way_overlaps(&session->terms.way, way))
+			found = session;
+	}
+	return found;
+}
+
+/* bgpd replaces its first order when it has connected, and bfdd reports the new
+ * one as Down. If the first one was Up, bgpd then resets the connection, which
+ * also ends a graceful restart. So an order that may be replaced waits, and
+ * longer if its last one was.
+ */
+static __u64 draft_end_ns(const struct frr *frr, const struct session *session,
+			  const struct way *way)
+{
+	if (frr->links.inherited || !way_is_draft(way))
+		return 0;
+	return hb_deadline(way_is_draft(&session->terms.way) ? DRAFT_NS :
+			   MAX(DRAFT_NS, frr->hold_ns));
+}
+
+void session_join(struct frr *frr, struct order *order)
+{
+	const struct way *way = &order->terms.way;
+	struct session *session = session_find(frr, way);
+
+	if (!session) {
+		session = session_add(frr);
+		session->terms = order->terms;
+	}
+	order->draft_ns = draft_end_ns(frr, session, way);
+	way_complete(&session->terms.way, way);
+	frr->n_held -= !session->orders;
+	order->session = session;
+	order->sibling = session->orders;
+	session->orders = order;
+	session->known = false;
+	session->due_ns = 0;
+}
+
+void session_leave(struct frr *frr, struct order *order, __u64 hold_ns)
+{
+	struct session *session = order->session;
+	struct order **at;
+
+	if (!session)
+		return;
+	for (at = &session->orders; *at != order; at = &(*at)->sibling)
+		;
+	*at = order->sibling;
+	order->session = NULL;
+	session->due_ns = 0;
+	session->end_ns = hb_deadline(hold_ns);
+	frr->n_held += !session->orders;
+}
+
+/* Without its device or local address, would it collide with another? */
+static bool is_crowded(struct frr *frr, const struct session *session,
+		       const struct way *way)
+{
+	for_each_session(other, frr)
+		if (other != session && way_overlaps(&other->terms.way, way))
+			return true;
+	return false;
+}
+
+static void terms_gather(struct frr *frr, struct session *session)
+{
+	struct terms terms = session->orders->terms;
+	bool draft = false;
+
+	for_each_order_of(order, session) {
+		terms_merge(&terms, &order->terms);
+		if (order->draft_ns <= frr->daemon->now_ns)
+			order->draft_ns = 0;
+		draft |= order->draft_ns != 0;
+	}
+	if (!way_same(&terms.way, &session->terms.way) &&
+	    (draft || is_crowded(frr, session, &terms.way)))
+		way_complete(&terms.way, &session->terms.way);
+	session->terms = terms;
+}
+
+/* @why is NULL after a success. */
+static void refusal_note(struct session *session, const char *why)
+{
+	if (!strcmp(why ?: "", session->refused ?: ""))
+		return;
+	free(session->refused);
+	session->refused = why ? hb_need(strdup(why)) : NULL;
+	if (why)
+		journal_say(JOURNAL_REFUSAL, &session->terms.way, "%s: %s",
+			    *session->name ? "keeps its old settings" :
+					     "stays down", why);
+}
+
+static int session_update(struct frr *frr, struct session *session, bool repeat)
+{
+	struct daemon *daemon = frr->daemon;
+	bool was_up = session->state.state == HB_BFD_STATE_UP, is_up;
+	int err;
+
+	terms_gather(frr, session);
+	err = peer_update(frr, session);
+	if (err == -ENOPKG)
+		return daemon_fail(daemon, err, "peers");
+	refusal_note(session, err ? HB_TEXT(hb_strerror(daemon->conn)) : NULL);
+	is_up = session->state.state == HB_BFD_STATE_UP;
+	session->due_ns = daemon->now_ns + SETTLE_NS;
+	/* Sessions that are due together need fewer rounds. */
+	if (was_up || !is_up)
+		session->due_ns = daemon->now_ns + LOOK_NS -
+				  daemon->now_ns % SETTLE_NS;
+	if (is_up != was_up)
+		journal_say(is_up ? JOURNAL_NEWS : JOURNAL_LOSS,
+			    &session->terms.way, "is %s",
+			    is_up ? "up" : "down");
+	/* bfdd silently sets a session Down whenever a client lets go of it. */
+	for_each_order_of(order, session)
+		order->due |= repeat &&
+			      session->state.state != HB_BFD_STATE_DOWN;
+	return 0;
+}
+
+static int session_end(struct frr *frr, struct session **at)
+{
+	struct session *session = *at;
+	int err = peer_end(frr, session);
+
+	if (err)
+		return daemon_fail(frr->daemon, err, "peers");
+	if (*session->name && !session->shared)
+		journal_say(JOURNAL_NEWS, &session->terms.way,
+			    "has ended, because FRR no longer asks for it");
+	*at = session->next;
+	frr->n_held--;
+	free(session->refused);
+	free(session);
+	return 0;
+}
+
+/* The hold time of an adopted session begins when bfdd has had its say. */
+static __u64 session_due_ns(struct frr *frr, struct session *session)
+{
+	if (session->orders)
+		return session->due_ns;
+	if (session->end_ns == NEVER && !frr->links.inherited)
+		session->end_ns = frr->daemon->now_ns + frr->hold_ns;
+	return session->end_ns;
+}
+
+int sessions_tend(struct frr *frr)
+{
+	bool idle = links_are_idle(&frr->links);
+	struct session **at = &frr->sessions;
+	unsigned int budget = BATCH;
+	__u64 next_ns = NEVER;
+	int code = 0;
+
+	while (*at && !code) {
+		struct session *session = *at;
+
+		if (budget &&
+		    session_due_ns(frr, session) <= frr->daemon->now_ns) {
+			budget--;
+			if (!session->orders) {
+				code = session_end(frr, at);
+				continue;
+			}
+			code = session_update(frr, session, idle);
+		}
+		next_ns = MIN(next_ns, session_due_ns(frr, session));
+		at = &session->next;
+	}
+	daemon_wake_at(frr->daemon, next_ns);
+	return code;
+}
+
+/* A peer with several paths can lose one and stay up. */
+static bool has_fallen(const struct session *session,
+		       const struct hb_rec *event)
+{
+	__u64 type = hb_uint(event, HB_A_EVENT_TYPE);
+
+	return hb_uint(event, HB_A_EVENT_FROM) == HB_STATE_UP &&
+	       hb_uint(event, HB_A_EVENT_TO) == HB_STATE_DOWN &&
+	       (type == HB_EVENT_TYPE_STATE ||
+		(type == HB_EVENT_TYPE_PATH &&
+		 hb_uint(event, HB_A_EVENT_PATH) == session->path));
+}
+
+void sessions_note(struct frr *frr, const struct hb_event *event)
+{
+	const char *name = event ? hb_event_peer(event) : NULL;
+
+	for_each_session(session, frr) {
+		if (event && strcmp(name, session->name) != 0)
+			continue;
+		session->due_ns = 0;
+		if (!event || !has_fallen(session, hb_event_rec(event)))
+			continue;
+		session->known = false;
+		for_each_order_of(order, session)
+			order->fell |= order->told.state == HB_BFD_STATE_UP;
+	}
+}
+
+int sessions_adopt(struct frr *frr)
+{
+	struct hb_list peers = { };
+	struct session *session;
+	int code;
+
+	code = hb_list_read(frr->daemon->conn, HB_CMD_PEER_GET, "peers", NULL,
+			    &peers);
+	for (size_t i = 0; !code && i < peers.n; i++) {
+		if (strcmp(hb_str(peers.v[i], HB_A_PEER_OWNER),
+			   HB_FRR_OWNER) != 0)
+			continue;
+		session = session_add(frr);
+		session->end_ns = NEVER;
+		peer_adopt(frr, session, peers.v[i]);
+	}
+	hb_list_free(&peers);
+	frr->adopted = !code;
+	return code;
+}

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: GPL-2.0
+/* bfdd does not name the VRF of a session, but its device or its local address
+ * belongs to one.
+ */
+#include <string.h>
+
+#include "base/array.h"
+#include "daemons/frr/frr.h"
+
+/* Sessions come by the hundred, and a router has many devices to read. */
+#define FRESH_NS	(100 * NS_PER_MS)
+
+static bool is_vrf(const struct hb_link *link)
+{
+	return !strcmp(link->kind, "vrf");
+}
+
+/* Its name is empty for a device outside of VRFs. */
+static const struct hb_link *vrf_of(const struct hb_net *net,
+				    const struct hb_link *link)
+{
+	const struct hb_link *master = hb_net_link(net, link->master);
+
+	if (is_vrf(link))
+		return link;
+	return is_vrf(master) ? master : hb_net_link(net, 0);
+}
+
+static const struct hb_link *by_device(const struct hb_net *net,
+				       const char *dev)
+{
+	const struct hb_link *link;
+
+	hb_for_each(link, net->links, net->n_links)
+		if (!strcmp(link->name, dev))
+			return vrf_of(net, link);
+	return NULL;
+}
+
+/* An address that several VRFs have tells nothing. */
+static const struct hb_link *by_address(const struct hb_net *net,
+					const struct hb_addr *addr)
+{
+	const struct hb_link *found = NULL, *vrf;
+	const struct hb_own *own;
+
+	hb_for_each(own, net->own, net->n_own) {
+		if (!hb_addr_same(&own->addr, addr))
+			continue;
+		vrf = vrf_of(net, hb_net_link(net, own->addr.ifindex));
+		if (found && found->index != vrf->index)
+			return hb_net_link(net, 0);
+		found = vrf;
+	}
+	return found;
+}
+
+bool vrf_place(struct frr *frr, struct way *way)
+{
+	const struct hb_link *vrf;
+
+	if (!*way->dev && !way->from.len)
+		return true;
+	if (!frr->net_ns || frr->net_ns + FRESH_NS < frr->daemon->now_ns) {
+		hb_net_free(&frr->net);
+		hb_net_read(&frr->net);
+		frr->net_ns = hb_clock_ns(CLOCK_MONOTONIC);
+	}
+	vrf = *way->dev ? by_device(&frr->net, way->dev) :
+			  by_address(&frr->net, &way->from);
+	if (!vrf)
+		return false;
+	memcpy(way->vrf, vrf->name, sizeof(way->vrf));
+	if (!strcmp(way->dev, way->vrf))
+		*way->dev = 0;
+	return true;
+}
