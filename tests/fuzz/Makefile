@@ -41,9 +41,10 @@ $(O)/ctl_parse.o $(O)/ctl_main.o $(O)/played_kernel.o $(TOOL): FLAGS += $(TOOL_F
 $(CORE:=.o) $(O)/world.o $(O)/core.o: FLAGS += -I../unit $(KERNEL_FLAGS)
 
 # The readers of the daemons. Each takes from the archive only the files that it needs.
-DAEMONS	:= $(addprefix $(O)/daemon_,etcd serf environment haproxy)
+DAEMONS	:= $(addprefix $(O)/daemon_,etcd frr serf environment haproxy)
 READERS	:= $(patsubst %,$(O)/tool/%.o,runtime/environment runtime/log \
 	$(addprefix clients/,etcd etcdctl haproxy-replies http outcome) \
+	clients/bird daemons/frr/dplane daemons/frr/rules \
 	daemons/etcd/key daemons/etcd/patroni \
 	$(addprefix daemons/ring/,etcd_keys journal nodes rules serf_reply))
 MSGPACK	:= $(shell pkg-config --exists msgpack-c && echo msgpack-c || echo msgpack)

@@ -337,6 +337,8 @@ finish()
 
 first_boot()
 {
+	# shellcheck source=tests/packages/frr.sh
+	[[ $(< /drill/length) != frr ]] || { . /drill/frr.sh; finish; }
 	[[ $(< /drill/length) == patroni ]] || readme
 	cluster
 	# shellcheck source=tests/packages/patroni.sh

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-# Builds the four daemons with ASan and UBSan into build/sanitized, for guests only: they
+# Builds the daemons with ASan and UBSan into build/sanitized, for guests only: they
 # report to the kernel's log. hbctl there is the usual one, because tests start it too often;
 # tests/hbctl and tests/fuzz run it with sanitizers.
 

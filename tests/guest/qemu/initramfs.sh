@@ -172,9 +172,9 @@ project_part()
 	# the same path as here, which the job knows
 	[[ ! -d ${YNL:-} ]] || cp -r --parents "$YNL" "$root"
 	if [[ -x build/hbctl/hbctl ]]; then
-		copy_programs "$root" build/hbctl/{hbctl,hb-act,hb-units}
+		copy_programs "$root" build/hbctl/{hbctl,hb-act,hb-frr,hb-units}
 		mkdir -p "$root/hb/build/hbctl"
-		mv "$root"/usr/bin/{hbctl,hb-act,hb-units} "$root/hb/build/hbctl"
+		mv "$root"/usr/bin/{hbctl,hb-act,hb-frr,hb-units} "$root/hb/build/hbctl"
 	fi
 	[[ ! ${HB_FILES:-} ]] || copy_files "$root"
 	# The last file of the archive, see tests/guest/init

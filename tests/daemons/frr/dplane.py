@@ -1,0 +1,127 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: GPL-2.0
+#
+# hb-frr on node a with a bfdd that the test plays, for what the real one does not say or do.
+# frr.py has the real one.
+
+import signal
+import socket
+import struct
+import subprocess
+import sys
+import time
+
+from nodes import check, enter, run_tests, wait_for
+from played_bfdd import (ADD, ADMIN_DOWN, ASK, COUNTERS, DELETE, DOWN, HB_FRR, UP, log, message,
+                         order, running)
+from statuses import faults
+
+
+def what_hb_cannot_serve_stays_down(a, b):
+    with running(a, b) as bfdd:
+        bfdd.say(order(1))
+        for lid, (words, why) in enumerate((
+                ({"flags": 128}, "such as authentication"), ({"us": 1}, "from 100 us"),
+                ({"dev": 16 * b"x"}, "more than 15 bytes"), ({"to": "0.0.0.0"}, "no address"),
+                ({"to": "fe80::2", "dev": b""}, "link-local")), 2):
+            bfdd.say(order(lid, **words))
+            wait_for(why, lambda why=why: any("stays down" in line and why in line
+                                              for line in log().splitlines()))
+            bfdd.hears(lid, DOWN)
+        bfdd.hears(1, UP)
+        wait_for("the fault", lambda: "cannot serve 5 of" in a.hbctl("check")[1])
+        check("states", {state for lid in range(2, 7) for state in bfdd.states(lid)}, {DOWN})
+        bfdd.say(b"".join(order(lid, DELETE) for lid in range(2, 7)))
+        wait_for("the end of the fault", lambda: not faults(a, "hb-frr"))
+
+
+def a_port_that_is_taken(a, b):
+    enter(f"/run/netns/{a.space}")
+    with socket.socket(type=socket.SOCK_DGRAM) as other:
+        enter("/proc/1/ns/net")
+        other.bind(("", 3784))
+        with running(a, b) as bfdd:
+            bfdd.say(order(1))
+            wait_for("the reason", lambda: "stays down: UDP port 3784 is in use" in log())
+            other.close()
+            bfdd.hears(1, UP)
+
+
+def bad_messages_do_no_harm(a, b):
+    with running(a, b) as bfdd:
+        bfdd.say(message(7, bytes(60000)) + message(ADD, b"short") + order(9, DELETE))
+        for byte in order(1):
+            bfdd.say(bytes([byte]))
+        bfdd.hears(1, UP)
+        bfdd.say(message(ASK, struct.pack("!I", 4711), 5))
+        wait_for("an answer", lambda: (COUNTERS, 5, struct.pack("!I68x", 4711)) in bfdd.heard)
+        bfdd.say(b"GET / HTTP/1.1\r\n")
+        wait_for("the warning", lambda: "no message of bfdd" in log())
+        time.sleep(2)
+        bfdd.say(order(2))
+        bfdd.hears(2, UP)
+        check("the router", (b.peer("a")["ups"], b.peer("a")["downs"]), (1, 0))
+
+
+def a_failure_is_told_even_if_it_is_over(a, b):
+    with running(a, b) as bfdd:
+        bfdd.say(order(1))
+        bfdd.hears(1, UP)
+        bfdd.daemon_process.send_signal(signal.SIGSTOP)
+        before = len(bfdd.states(1))
+        with b.silent():
+            wait_for("the verdict", lambda: a.peer("frr-10.0.0.2")["state"] == "down")
+        wait_for("the return", lambda: a.peer("frr-10.0.0.2")["state"] == "up")
+        bfdd.daemon_process.send_signal(signal.SIGCONT)
+        wait_for("Down", lambda: DOWN in bfdd.states(1)[before:])
+        bfdd.hears(1, UP)
+
+
+def a_bfdd_that_hangs_keeps_its_sessions(a, b):
+    with running(a, b) as bfdd:
+        bfdd.say(order(1, us=1000000))
+        bfdd.hears(1, UP)
+        with bfdd.lock:
+            time.sleep(30)
+            wait_for("the fault", lambda: "has read nothing" in faults(a, "hb-frr"))
+        wait_for("its end", lambda: not faults(a, "hb-frr"))
+        check("deaths", b.peer("a")["downs"], 0)
+
+
+def changes_by_hand_are_undone(a, b):
+    name = "frr-10.0.0.2"
+    with running(a, b) as bfdd:
+        bfdd.say(order(1))
+        bfdd.hears(1, UP)
+        before = len(bfdd.states(1))
+        a.do("peer-set", {"name": name, "multiplier": 9})
+        wait_for("the multiplier", lambda: a.peer(name)["multiplier"] == 3)
+        a.do("peer-del", {"name": name})
+        wait_for("a new peer", lambda: set(bfdd.states(1)[before:]) != {UP} and
+                 [peer["state"] for peer in a.peers()] == ["up"])
+        check("no failure", next(state for state in bfdd.states(1)[before:] if state != UP),
+              ADMIN_DOWN)
+        ups = a.peer(name)["ups"]
+        a.do("node-set", {"leave": True})
+        time.sleep(2)
+        check("a stop of hb.service", (a.peer(name)["state"], a.peer(name)["ups"]), ("up", ups))
+        a.do("node-set", {"leave-reason": "reboot"})
+        time.sleep(3)
+        check("a reboot stays", (a.peer(name)["state"], b.peer("a")["state"]),
+              ("admin-down", "down"))
+
+
+def a_wrong_setting_and_a_second_daemon(a, b):
+    with running(a, b, HB_FRR_HOLD="1h"):
+        wait_for("the fault", lambda: "must be at most 2min" in faults(a, "hb-frr"))
+        for words in (), ("--stopped",):
+            done = subprocess.run(("ip", "netns", "exec", a.space, HB_FRR, *words), check=False,
+                                  capture_output=True, text=True)
+            check(done.stderr, (done.returncode, "another hb-frr" in done.stderr), (1, True))
+
+
+if __name__ == "__main__":
+    sys.exit(run_tests([
+        what_hb_cannot_serve_stays_down, a_port_that_is_taken, bad_messages_do_no_harm,
+        a_failure_is_told_even_if_it_is_over, a_bfdd_that_hangs_keeps_its_sessions,
+        changes_by_hand_are_undone, a_wrong_setting_and_a_second_daemon]))

@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The messages and the rules of hb-frr */
+// Links: daemons/frr/dplane.c daemons/frr/rules.c base/address.c base/text.c
+// Links: base/typed.c
+// Links: libhb/rec.c libhb/schema.c -lnl-3 -lnl-genl-3
+#include <string.h>
+
+#include "daemons/frr/rules.h"
+#include "tests/daemons/check.h"
+
+/* A multihop session from 10.0.0.1 to 10.0.0.2, with 8 bytes of a later FRR */
+static const unsigned char add[148] = {
+	1, 0, 0, 2, 0, 0, 0, 148, [11] = 1 | 4 | 32, [12] = 10, 0, 0, 1,
+	[28] = 10, 0, 0, 2, [44] = 1, 2, 3, 4, 0, 0, 0x27, 0x10, 0, 0, 0x4e, 0x20,
+	[68] = 254, 5, [76] = 'e', 't', 'h', '0',
+};
+
+static struct way way(unsigned char from, const char *dev)
+{
+	struct way way = { { 4, 0, { 10, 0, 0, 2 } } };
+
+	if (from)
+		way.from = (struct hb_addr){ 4, 0, { 10, 0, 0, from } };
+	snprintf(way.dev, sizeof(way.dev), "%s", dev);
+	return way;
+}
+
+TEST(a_message_can_come_in_any_two_parts)
+{
+	for (size_t cut = 0; cut < sizeof(add); cut++) {
+		const struct terms wanted = {
+			way(1, "eth0"), 10000, 20000, 5, 254, true, true, true,
+		};
+		struct dplane_reader reader = { };
+		struct dplane_message got;
+		const unsigned char *at = add;
+
+		CHECK(dplane_read(&reader, &at, add + cut, &got) == DPLANE_MORE);
+		CHECK(dplane_read(&reader, &at, add + sizeof(add), &got) ==
+		      DPLANE_WHOLE);
+		CHECK(at == add + sizeof(add) && !reader.have);
+		CHECK(got.type == DPLANE_ADD && got.lid == 0x01020304);
+		CHECK(!got.unfit && got.terms.way.multihop);
+		got.terms.way.multihop = false;
+		CHECK(terms_same(&got.terms, &wanted));
+	}
+}
+
+TEST(a_wrong_header_ends_the_stream)
+{
+	static const unsigned char wrong[][8] = {
+		{ 2, 0, 0, 2, 0, 0, 0, 8 }, { 1, 0, 0, 2, 0, 0, 0, 7 },
+	};
+	struct dplane_message got;
+
+	for (size_t i = 0; i < ARRAY_SIZE(wrong); i++) {
+		const unsigned char *at = wrong[i];
+
+		CHECK(dplane_read(&(struct dplane_reader){ }, &at, at + 8,
+				  &got) == DPLANE_BROKEN);
+	}
+}
+
+TEST(a_state_has_the_layout_of_bfdd)
+{
+	static const unsigned char wanted[DPLANE_STATE_LEN] = {
+		1, 0, 0, 4, 0, 0, 0, 36, [11] = 9, [15] = 1, [19] = 3, [23] = 2,
+		[27] = 3, [31] = 4, 3, 7, 5,
+	};
+	unsigned char got[DPLANE_STATE_LEN];
+
+	dplane_write_state(got, 9, &(struct dplane_state){
+		1, 2, 3, 4, HB_BFD_STATE_UP, 7, 5, true, true,
+	});
+	CHECK(!memcmp(got, wanted, sizeof(got)));
+}
+
+TEST(which_clients_share_a_session)
+{
+	struct way any = way(0, ""), one = way(1, "eth0"), other = way(1, "eth1");
+
+	CHECK(way_overlaps(&any, &one) && !way_same(&any, &one));
+	CHECK(!way_overlaps(&one, &other));
+	other = way(3, "eth0");
+	CHECK(!way_overlaps(&one, &other));
+	other = any;
+	other.multihop = true;
+	CHECK(!way_overlaps(&any, &other));
+	*one.vrf = 'r';
+	CHECK(!way_overlaps(&any, &one));
+}
+
+TEST(only_the_first_order_of_bgpd_is_a_draft)
+{
+	struct way bgp = way(1, ""), ospf = way(0, "eth0");
+
+	CHECK(way_is_draft(&bgp) && !way_is_draft(&ospf));
+	bgp.multihop = true;
+	CHECK(!way_is_draft(&bgp));
+	bgp.from.len = 0;
+	CHECK(way_is_draft(&bgp));
+}
+
+TEST(the_most_demanding_client_wins)
+{
+	const struct terms off = { way(0, ""), 100, 100, 1, 1 };
+	const struct terms a = { way(1, ""), 300, 500, 3, 255, true, false, true };
+	const struct terms b = { way(0, "x"), 400, 200, 5, 250, false, true, true };
+	const struct terms both = { way(1, "x"), 300, 200, 3, 250, false, true, true };
+	const struct terms *order[] = { &off, &a, &b, &off, &a };
+
+	for (size_t first = 0; first < 3; first++) {
+		struct terms got = *order[first];
+
+		terms_merge(&got, order[first + 1]);
+		terms_merge(&got, order[first + 2]);
+		CHECK(terms_same(&got, &both));
+	}
+}
+
+TEST(only_admin_down_is_no_failure)
+{
+	CHECK(rules_state(HB_BFD_STATE_DOWN, HB_STATE_LEFT, HB_REASON_ADMIN) ==
+	      HB_BFD_STATE_ADMIN_DOWN);
+	CHECK(rules_state(HB_BFD_STATE_DOWN, HB_STATE_LEFT,
+			  HB_REASON_MAINTENANCE) == HB_BFD_STATE_DOWN);
+	CHECK(rules_state(HB_BFD_STATE_DOWN, HB_STATE_ADMIN_DOWN,
+			  HB_REASON_WITHDRAWN) == HB_BFD_STATE_DOWN);
+}

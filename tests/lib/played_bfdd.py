@@ -1,0 +1,114 @@
+# SPDX-License-Identifier: GPL-2.0
+#
+# hb-frr on node a, and a bfdd that the test plays. hb on node b is the router.
+
+import contextlib
+import os
+import select
+import socket
+import struct
+import subprocess
+import threading
+
+from nodes import HBCTL, check, wait_for
+
+HB_FRR = os.path.join(os.path.dirname(HBCTL), "hb-frr")
+SOCKET, LOG = "/run/bfdd.sock", "/run/hb-frr.log"
+ECHO, ECHOED, ADD, DELETE, STATE, ASK, COUNTERS = range(7)
+ADMIN_DOWN, DOWN, INIT, UP = range(4)
+
+
+def message(kind, body, number=0):
+    return struct.pack("!BxHHH", 1, kind, number, 8 + len(body)) + body
+
+
+def order(lid, kind=ADD, to="10.0.0.2", flags=0, us=100000, dev=b"eth0"):
+    address = socket.inet_pton(socket.AF_INET6 if ":" in to else socket.AF_INET, to)
+    return message(kind, struct.pack("!I16x16s3I12xBB6x64s", flags | 16 * (":" in to), address, lid,
+                                     us, us, 255, 3, dev))
+
+
+class Played(threading.Thread):
+    """It answers echoes, and keeps all else that it hears."""
+
+    def __init__(self):
+        super().__init__(daemon=True)
+        with contextlib.suppress(FileNotFoundError):
+            os.remove(SOCKET)
+        self.listener = socket.create_server(SOCKET, family=socket.AF_UNIX)
+        self.links, self.listed, self.heard, self.ended = {}, set(), [], False
+        self.lock = threading.Lock()        # for the links, and for reading them
+        self.start()
+
+    def run(self):
+        while not self.ended:
+            ready = select.select([self.listener, *self.links], [], [], 0.5)[0]
+            with self.lock:
+                for link in ready:
+                    if link is self.listener:
+                        self.links[link.accept()[0]] = b""
+                    else:
+                        self.read(link)
+        for link in self.listener, *self.links:
+            link.close()
+
+    def read(self, link):
+        try:
+            data = self.links[link] + (more := link.recv(65536))
+            while len(data) >= 8 and len(data) >= (size := int.from_bytes(data[6:8], "big")):
+                kind, number = struct.unpack("!HH", data[2:6])
+                if kind == ECHO:
+                    link.sendall(message(ECHOED, data[8:size]))
+                    self.listed.add(link)
+                self.heard.append((kind, number, data[8:size]))
+                data = data[size:]
+            self.links[link] = data
+        except OSError:
+            more = b""
+        if not more:
+            del self.links[link]
+            link.close()
+
+    def say(self, data):
+        def first():
+            with self.lock:
+                return next((link for link in self.links if link in self.listed), None)
+        wait_for("a connection", first)
+        first().sendall(data)
+
+    def states(self, lid):
+        return [body[24] for kind, _, body in self.heard[:]
+                if kind == STATE and int.from_bytes(body[:4], "big") == lid]
+
+    def hears(self, lid, state):
+        wait_for(f"state {state}", lambda: self.states(lid)[-1:] == [state])
+
+
+def log():
+    with open(LOG, encoding="utf-8") as file:
+        return file.read()
+
+
+@contextlib.contextmanager
+def running(a, b, **variables):
+    b.do("node-set", {"name": "b"})
+    b.do("peer-new", {"name": "a", "protocol": "bfd", "path": [{"addr4": "10.0.0.1"}]})
+    bfdd = Played()
+    with open(LOG, "w", encoding="utf-8") as file:
+        bfdd.daemon_process = process = subprocess.Popen(
+            ("ip", "netns", "exec", a.space, HB_FRR), stderr=file,
+            env={**os.environ, "HB_FRR_SOCKET": SOCKET, **variables})
+    try:
+        wait_for("hb-frr", lambda: "connected" in log())
+        yield bfdd
+        check("the exit code", process.poll(), None)
+    except Exception:
+        print("#", "\n# ".join(log().splitlines()[-20:]))
+        raise
+    finally:
+        process.kill()
+        process.wait()
+        bfdd.ended = True
+        bfdd.join()
+        for node in a, b:
+            node.do("peer-del", {"all": True})
