@@ -16,7 +16,7 @@ from attributes import bfd_key
 from bfd import MULTIHOP_PORT, PORT, TYPES, Key, P, Peer, Router, decode, has
 from bfd_speakers import ROOT, Bird, Frr, Keepalived, OpenVswitch, prepare
 from cables import with_new_nodes
-from nodes import check, enter, run_tests, wait_for
+from nodes import check, enter, run_tests, stalls, wait_for
 from promptly import S, need_virtual_time, sleep
 
 
@@ -60,14 +60,17 @@ def life(kind, a, b):
             settles(peer, speaker, ms)
         peer.tells()
 
+        known = peer.path()["remote-session"]
         with b.silent():
             sleep(S)
             has(peer.tells("down timeout")[0], detect_ns=300 * 10 ** 6)
             notices(speaker)
         settles(peer, speaker, 100)
-        # Some forget in Init why they were down. Then nothing shows the mistake.
-        check("changes", [event["to"] for event in peer.events() if event["type"] == "state"],
-              ["up"])
+        # keepalived draws a new discriminator when it leaves Up, and clears its diagnostic in
+        # Init. So its packets are those of a restart.
+        check("the same discriminator", peer.path()["remote-session"] == known,
+              kind is not Keepalived)
+        peer.tells(*["mistake"] * (kind is not Keepalived), "up")
 
         with a.silent():
             notices(speaker)
@@ -75,6 +78,14 @@ def life(kind, a, b):
             has(peer.tells("down remote-down")[0], remote_diagnostic="expired")
         settles(peer, speaker, 100)
         peer.tells("up")
+
+        # The stall stops the speaker too, so node a has to stay silent until it has noticed.
+        with stalls() as stall, a.silent():
+            stall("all", 500)
+            notices(speaker)
+        settles(peer, speaker, 100)
+        check("changes", [(event["type"], event["to"]) for event in peer.events()
+                          if event["type"] != "stall"], [("path", "down"), ("path", "up")])
 
         for attr, off, reason in ("enabled", 0, "admin"), ("withdraw", 1, "withdrawn"):
             peer.set(**{attr: off})
@@ -98,7 +109,7 @@ def life(kind, a, b):
 
 
 def authentication(kind, a, b):
-    """With a change of the key. A wrong key ends the session."""
+    """With a change of the key, and new sequence numbers. A wrong key ends the session."""
     def keys(*numbers):
         return f"authentication {kind.replace('-', ' ').replace('ous', 'ous keyed')}; " + \
             "".join(f'password "secret-{number}" {{ id {number}; }}; ' for number in numbers)
@@ -114,6 +125,9 @@ def authentication(kind, a, b):
         peer.tells("up")
         check("drops", {name: count for name, count in a.do("stats-get").items()
                         if name.startswith("rx-drop") and count}, {})
+        a.do("peer-del", {"name": "r"})
+        peer = add(a, **{"bfd-auth": kind, "bfd-key": ours[1:]})
+        settles(peer, bird, 100)
         peer.set(bfd_key=[bfd_key(2, b"wrong")])
         notices(bird)
         wait_for("the reason", lambda: peer.path().get("obstacle") == "key")
