@@ -312,6 +312,10 @@ static noinline void hb_bfd_hear_news(struct hb_path *path,
 	u8 remote_was;
 
 	hb_bfd_accept(path, in);
+	/* FRR drops the packets of a session that come from another address. */
+	if (!was_up)
+		hb_route_hold_source(&path->route,
+				     hb_bfd_mirrors(path, in->skb));
 	changed = hb_bfd_age(path, in->now);
 	remote_was = s->remote.state;
 	changed |= hb_bfd_session_hear(s, &in->pdu);

@@ -16,6 +16,7 @@ void hb_route_init(struct hb_route *route, const struct hb_addr *to,
 	spin_lock_init(&route->lock);
 	route->to = *to;
 	route->local = *local;
+	route->from = local->v6;
 }
 
 void hb_route_drop(struct hb_route *route)
@@ -44,7 +45,7 @@ bool hb_route_part(struct hb_route *route, const struct hb_addr *gone,
 	spin_lock(&route->lock);
 	did = route->to.family == gone->family &&
 	      ipv6_addr_equal(&route->saddr6, &gone->v6) &&
-	      (last || ipv6_addr_equal(&route->local.v6, &gone->v6));
+	      (last || ipv6_addr_equal(&route->from, &gone->v6));
 	/* IPv6 has outdated all routes already, but has not removed any. */
 	if (did && gone->family == AF_INET6 && route->dst)
 		route->cookie = hb_route_cookie6(route->dst);
@@ -57,8 +58,22 @@ void hb_route_lead(struct hb_route *route, const struct hb_addr *to,
 {
 	spin_lock(&route->lock);
 	hb_route_drop(route);
+	if (!hb_addr_equal(&route->to, to) ||
+	    !ipv6_addr_equal(&route->local.v6, &local->v6))
+		route->from = local->v6;
 	route->to = *to;
 	route->local = *local;
+	spin_unlock(&route->lock);
+}
+
+void hb_route_hold_source(struct hb_route *route, bool hold)
+{
+	if (!ipv6_addr_any(&route->local.v6))
+		return;
+	spin_lock(&route->lock);
+	if (!hold && !ipv6_addr_any(&route->from))
+		hb_route_drop(route);
+	route->from = hold ? route->saddr6 : in6addr_any;
 	spin_unlock(&route->lock);
 }
 
@@ -123,13 +138,13 @@ static bool hb_route_is_stale(const struct hb_route *route)
 	if (READ_ONCE(dst->obsolete) && !dst->ops->check(dst, route->cookie))
 		return true;
 	return route->to.family == AF_INET6 &&
-	       !ipv6_addr_equal(&route->saddr6, &route->local.v6) &&
-	       !ipv6_addr_any(&route->local.v6) &&
-	       hb_route_has6(dev_net(dst->dev), &route->local.v6,
+	       !ipv6_addr_equal(&route->saddr6, &route->from) &&
+	       !ipv6_addr_any(&route->from) &&
+	       hb_route_has6(dev_net(dst->dev), &route->from,
 			     route->to.ifindex);
 }
 
-/* Without a cached route, the source of @way is the local address. */
+/* Without a cached route, the source of @way is the preferred one. */
 static void hb_route_get(struct hb_route *route, struct hb_way *way)
 {
 	spin_lock(&route->lock);
@@ -137,7 +152,7 @@ static void hb_route_get(struct hb_route *route, struct hb_way *way)
 		hb_route_drop(route);
 	way->to = route->to;
 	way->dst = dst_clone(route->dst);
-	way->saddr6 = route->dst ? route->saddr6 : route->local.v6;
+	way->saddr6 = route->dst ? route->saddr6 : route->from;
 	spin_unlock(&route->lock);
 }
 
@@ -149,7 +164,7 @@ static void hb_route_keep(struct hb_route *route, const struct hb_way *way,
 
 	spin_lock(&route->lock);
 	if (hb_addr_equal(&route->to, &way->to) &&
-	    ipv6_addr_equal(&route->local.v6, local)) {
+	    ipv6_addr_equal(&route->from, local)) {
 		old = route->dst;
 		route->dst = dst_clone(way->dst);
 		route->saddr6 = way->saddr6;

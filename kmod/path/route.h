@@ -57,6 +57,7 @@ struct hb_way {
  * @on_link: no gateway may carry the packets; constant
  * @lock: protects all that follows; taken in softirq, under a peer's lock
  * @cookie: tells whether an IPv6 route is still valid
+ * @from: preferred source: that of @local, or one that is held, or all zeros
  * @dst: cached route with a reference, or NULL
  * @saddr4: source address for IPv4
  * @saddr6: source address for IPv6
@@ -72,6 +73,7 @@ struct hb_route {
 	bool on_link;
 	spinlock_t lock;	/* protects all that follows */
 	u32 cookie;
+	struct in6_addr from;
 	struct dst_entry *dst;
 	union {
 		__be32 saddr4;
@@ -100,6 +102,15 @@ void hb_route_init(struct hb_route *route, const struct hb_addr *to,
  */
 void hb_route_lead(struct hb_route *route, const struct hb_addr *to,
 		   const struct hb_local *local);
+
+/**
+ * hb_route_hold_source() - keep the last source, whatever routing prefers later
+ * @route: the route; nothing is done if it has a local address
+ * @hold: false lets routing choose again
+ *
+ * Context: BH disabled, under the peer's lock.
+ */
+void hb_route_hold_source(struct hb_route *route, bool hold);
 
 /**
  * hb_route_follow() - use the device that has the name now
@@ -131,8 +142,8 @@ void hb_route_doubt(struct hb_route *route);
  * If so, packets still leave from this address until hb_route_doubt().
  *
  * Context: BH disabled.
- * Return: true if the last packet left from it, and if it is the local address
- * or @last. Any other source is only what routing has chosen.
+ * Return: true if the last packet left from it, and if it is the local
+ * address, held or @last. Any other source is only what routing has chosen.
  */
 bool hb_route_part(struct hb_route *route, const struct hb_addr *gone,
 		   bool last);

@@ -83,6 +83,23 @@ def test_secondary_address(a, r):
     r.tells("path down device", "path up")
 
 
+def test_routing_prefers_a_new_address(a, r):
+    """The source stays, also for the next session, until the router asks for another one."""
+    routers = {"10.0.0.5": r, "fd00::5": Router(a, r.b, "fd00::2", name="r6")}
+    for new, r in routers.items():
+        r.up()
+        a.ip(f"addr add {new} dev eth0" + " nodad" * (":" in new))
+        sleep(PROGRAM)      # Even then, a worker has to confirm an address of IPv6.
+        a.ip(f"route add {r.address} dev eth0 src {new}")
+        r.set(path=[r.way()], multiplier=4)
+        r.say(multiplier=1)
+        check("sources", {each.source[0] for each in r.heard(5 * S)}, {r.to})
+        r.to = new
+        r.meet(mine=5)
+        check("source", r.next().source[0], new)
+        r.tells("down timeout", "up")
+
+
 def test_unnumbered_link(a, r):
     """The addresses are on lo. Routing daemons make routes without the scope of a link."""
     for number, node in enumerate((a, r.b), 1):

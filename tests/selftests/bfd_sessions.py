@@ -60,6 +60,13 @@ def life(kind, a, b):
             settles(peer, speaker, ms)
         peer.tells()
 
+        # Routing can prefer another source at any time, and FRR would drop packets from it.
+        a.ip("addr add 10.0.0.5/24 dev eth0")
+        a.ip("route add 10.0.0.2 dev eth0 src 10.0.0.5")
+        sleep(S)
+        peer.tells()
+        a.ip("route del 10.0.0.2")
+
         known = peer.path()["remote-session"]
         with b.silent():
             sleep(S)
