@@ -68,9 +68,13 @@ bool hb_bfd_session_set(struct hb_bfd_session *s,
 {
 	bool other = terms->multiplier != s->terms.multiplier ||
 		     terms->independent != s->terms.independent;
+	bool changed;
 
 	s->terms = *terms;
-	return hb_bfd_session_catch_up(s) || other;
+	changed = hb_bfd_session_catch_up(s);
+	/* No periodic packet would make up for a lost one (section 6.6). */
+	s->polling |= other && hb_bfd_session_in_demand(s);
+	return changed || other;
 }
 
 static u8 hb_bfd_session_next(u8 ours, u8 theirs)

@@ -149,12 +149,17 @@ static inline bool hb_bfd_session_may_send(const struct hb_bfd_session *s)
 	return s->remote.mine || !s->terms.passive;
 }
 
+/* Is the demand mode of the peer active? */
+static inline bool hb_bfd_session_in_demand(const struct hb_bfd_session *s)
+{
+	return s->remote.flags & HB_BFD_F_DEMAND && hb_bfd_session_is_up(s) &&
+	       s->remote.state == HB_BFD_STATE_UP;
+}
+
 /* Does the peer want periodic packets? In demand mode, only for a Poll. */
 static inline bool hb_bfd_session_is_periodic(const struct hb_bfd_session *s)
 {
-	return s->remote.rx_us &&
-	       !(s->remote.flags & HB_BFD_F_DEMAND && !s->polling &&
-		 hb_bfd_session_is_up(s) && s->remote.state == HB_BFD_STATE_UP);
+	return s->remote.rx_us && (!hb_bfd_session_in_demand(s) || s->polling);
 }
 
 /* Longest time between two periodic packets of this node */

@@ -305,6 +305,18 @@ def test_peer_in_demand_mode(_a, r):
     check_gaps(packets, S)
 
 
+def test_each_change_polls_in_demand_mode(_a, r):
+    """6.6: else the peer would never learn of a change whose packet is lost"""
+    r.up()
+    r.say(flags=D)
+    for attrs, flags in ({"multiplier": 9}, P | C), ({"c_bit": 0}, P):
+        check("packets", r.listen(S), [])
+        r.set(**attrs)
+        check_gaps([has(each, multiplier=9, flags=flags) for each in r.heard(S)], 300 * MS)
+        r.say(flags=D | F)
+        r.say(flags=D)
+
+
 def test_passive(_a, r):
     """6.1, 6.8.7: nothing is sent without the peer's discriminator"""
     r.add(passive=1)
