@@ -107,11 +107,15 @@ struct hb_refusal {
  * struct hb_refusals - the last refused packets
  * @lock: protects all that follows; taken in softirq
  * @last: jiffies of the last one
+ * @full: the last jiffy in which no more were taken; read without the lock
+ * @n: how many were taken in the jiffy @last
  * @by: one for each address
  */
 struct hb_refusals {
 	spinlock_t lock;	/* protects all that follows */
 	unsigned long last;
+	unsigned long full;
+	unsigned int n;
 	struct hb_refusal by[HB_REFUSALS];
 };
 

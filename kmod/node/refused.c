@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Why were packets from an address refused lately? The last few addresses are
- * enough: a node that is refused tries again and again. In a flood, one packet
- * in a jiffy is remembered, and nobody waits for the lock.
+ * enough: a node that is refused tries again and again. In a flood, only the
+ * first packets of a jiffy are remembered, and nobody waits for the lock.
  */
 #include <linux/jiffies.h>
 #include <linux/timekeeping.h>
@@ -22,7 +22,7 @@ void hb_refused(struct hb_net *hn, const struct in6_addr *addr, __be16 port,
 	unsigned long now = jiffies;
 	unsigned int i, at = 0;
 
-	if (READ_ONCE(r->last) == now || !spin_trylock(&r->lock))
+	if (READ_ONCE(r->full) == now || !spin_trylock(&r->lock))
 		return;
 	for (i = 0; i < HB_REFUSALS; i++) {
 		if (hb_refused_is_by(&r->by[i], addr, port)) {
@@ -38,7 +38,11 @@ void hb_refused(struct hb_net *hn, const struct in6_addr *addr, __be16 port,
 		.obstacle = obstacle,
 		.when_ns = ktime_get_ns(),
 	};
-	WRITE_ONCE(r->last, now);
+	/* The answers to a batch of heartbeats all come in one jiffy. */
+	r->n = r->last == now ? r->n + 1 : 1;
+	r->last = now;
+	if (r->n == HB_REFUSALS)
+		WRITE_ONCE(r->full, now);
 	spin_unlock(&r->lock);
 }
 

@@ -162,7 +162,6 @@ def test_obstacles(a, r):
     r.say()
     sleep(PROGRAM)
     has(r.path(), obstacle="ttl")
-    # Node a remembers one refusal in a jiffy, so nothing else may be refused meanwhile.
     multi = Router(a, r.b, "fd00::2", port=MULTIHOP_PORT, name="x")
     multi.add()
     r.send(r.packet(), port=MULTIHOP_PORT)
@@ -172,6 +171,20 @@ def test_obstacles(a, r):
         router.rx.close()
         wait_for("the closed port", lambda it=router: it.path().get("obstacle") == "port-closed")
         a.do("peer-del", {"name": router.name})
+
+
+def test_obstacles_of_a_batch(a, r):
+    """The first packets leave together, so their errors come within a jiffy."""
+    r.rx.close()
+    # Each address stands for a machine, with a limit of its own for errors.
+    inside(r.b, "sh", "-c", "echo 0 > /proc/sys/net/ipv4/icmp_ratemask")
+    addresses = [f"10.0.0.{number}" for number in range(16, 32)]
+    r.b.ip("route add local 10.0.0.16/28 dev eth0")
+    a.do("change", {"peer-new": [{"name": address, "protocol": "bfd", "path": [{"addr4": address}]}
+                                 for address in addresses]})
+    sleep(100 * MS)
+    check("obstacles", [peer["path"][0].get("obstacle") for peer in a.peers()],
+          len(addresses) * ["port-closed"])
 
 
 def test_firewall(a, r):
