@@ -94,6 +94,11 @@ static void hb_bfd_goodbye(struct hb_path *path, struct hb_effects *fx,
 	/* A deletion does not take back the Down of a reboot or a service. */
 	if (s->held && reason != path->peer->reason)
 		return;
+	/* Nor does an end of BFD give a dead service its routes back. */
+	if (diag == HB_BFD_DIAGNOSTIC_ADMIN_DOWN &&
+	    s->state != HB_BFD_STATE_ADMIN_DOWN &&
+	    hb_peer_is_withdrawn(path->peer))
+		diag = HB_BFD_DIAGNOSTIC_PATH_DOWN;
 	if (diag == HB_BFD_DIAGNOSTIC_ADMIN_DOWN)
 		state = HB_BFD_STATE_ADMIN_DOWN;
 	path->cut_off |= reason == HB_REASON_DEVICE && hb_bfd_session_is_up(s);

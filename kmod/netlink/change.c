@@ -7,6 +7,7 @@
 #include "netlink/change.h"
 #include "peer/gasp.h"
 #include "peer/native.h"
+#include "peer/services.h"
 
 void hb_change_begin(struct hb_change *c, struct hb_net *hn)
 {
@@ -55,6 +56,9 @@ static void hb_change_use(struct hb_change *c)
 		kfree(next);
 		cond_resched();
 	}
+	/* After the peers, because a session may have given up its service. */
+	if (c->services)
+		hb_news_spread(c->hn);
 	c->hn->generation++;
 	hb_gasp_stale(c->hn);
 	if (c->loses_member)

@@ -236,6 +236,8 @@ int hb_change_services(struct hb_change *c, const struct nlattr *list,
  * hb_change_use_services() - the part of hb_change_end() for services
  * @c: the change, after hb_change_services()
  *
+ * Follow up with hb_news_spread().
+ *
  * Context: process.
  */
 void hb_change_use_services(struct hb_change *c);

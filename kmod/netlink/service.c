@@ -365,5 +365,4 @@ void hb_change_use_services(struct hb_change *c)
 		else
 			hb_change_use_service(hn, slot, &next->served[i]);
 	}
-	hb_news_spread(hn);
 }

@@ -32,7 +32,7 @@ static bool hb_engine_is_withdrawn(struct hb_peer *peer)
 		state = hb_services_state(peer->hn, bfd->service);
 	if (state != HB_SERVICE_STATE_UNKNOWN)
 		peer->serves = state == HB_SERVICE_STATE_UP;
-	return bfd->withdraw || !peer->serves;
+	return hb_peer_is_withdrawn(peer);
 }
 
 /* What the operator decides while the machine goes to sleep holds when it is
@@ -143,7 +143,8 @@ void hb_engine_follow_service(struct hb_peer *peer)
 
 	local_bh_disable();
 	spin_lock(&peer->lock);
-	if (peer->cfg.bfd.service && !peer->dead && hb_engine_is_enabled(peer))
+	if (peer->cfg.bfd.service && !peer->dead &&
+	    !READ_ONCE(peer->hn->asleep))
 		on = hb_engine_switch(peer, &fx, HB_REASON_WITHDRAWN);
 	spin_unlock(&peer->lock);
 	if (!on)

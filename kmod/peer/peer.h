@@ -154,6 +154,12 @@ static inline bool hb_peer_is_bfd(const struct hb_peer *peer)
 	return peer->protocol == HB_PROTOCOL_BFD;
 }
 
+/* As of the last look at its service; under its lock */
+static inline bool hb_peer_is_withdrawn(const struct hb_peer *peer)
+{
+	return peer->cfg.bfd.withdraw || !peer->serves;
+}
+
 /**
  * hb_peer_is_heard() - does the silence of any path still count?
  * @peer: its lock is held

@@ -198,6 +198,43 @@ def test_a_disabled_peer_ignores_its_service(a, r):
     has(r.peer(), state="admin-down", reason="withdrawn")
 
 
+def test_an_end_keeps_a_session_withdrawn(a, r):
+    """AdminDown would let the router take the routes back, so it waits for the service."""
+    a.do("service-new", {"name": "dns", "state": "up"})
+    r.add(service="dns")
+    for end in ("node-set", {"leave": True}), ("peer-set", {"name": "r", "enabled": 0}):
+        r.meet()
+        with r.causes(state=DOWN, diag=PATH_DOWN):
+            a.do("service-set", {"name": "dns", "state": "failed"})
+        a.do(*end)
+        check("packets", {(each.state, each.diag) for each in r.heard(3 * S)}, {(DOWN, PATH_DOWN)})
+        r.say(state=INIT)
+        with r.causes(state=ADMIN_DOWN, diag=ADMINISTRATIVE):
+            a.do("service-set", {"name": "dns", "state": "up"})
+        with r.causes(state=DOWN, diag=0):
+            r.set(enabled=1)
+    r.meet()
+    with r.causes(state=DOWN, diag=PATH_DOWN):
+        r.set(withdraw=1, enabled=0)
+
+
+def test_a_service_goes_with_its_use(a, r):
+    """One request replaces the service of a session, and then removes it. Neither is a failure."""
+    def change(name):
+        a.do("change", {"peer-set": [{"name": "r", "service": name}], "services": {
+            "service": [{"name": name, "unit": "dns.service"}] if name else []}})
+
+    r.add()
+    change("dns")
+    a.do("service-set", {"name": "dns", "unit": "dns.service", "state": "up"})
+    r.meet()
+    r.events()
+    for name in "resolver", "":
+        change(name)
+        check("states", {each.state for each in r.heard(S)}, {UP})
+    r.tells()
+
+
 def test_a_unit_that_nobody_follows(a, r):
     """It counts as what it was before, and as dead at first."""
     unit = {"name": "dns", "unit": "dns.service"}
