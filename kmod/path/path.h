@@ -134,6 +134,8 @@ struct hb_told {
  * @next_ns: when the next periodic packet is due
  * @spared_ns: a stall of this node has cost the last session, and the next one
  *	has at least until this time; else 0
+ * @detour_ns: when the session last lost its device, or U64_MAX while this goes
+ *	down; see peer/detour.h
  */
 struct hb_bfd_path {
 	struct rhash_head by_id;
@@ -148,6 +150,7 @@ struct hb_bfd_path {
 	u64 sent_ns;
 	u64 next_ns;
 	u64 spared_ns;
+	u64 detour_ns;
 };
 
 /**

@@ -7,6 +7,7 @@
 #include "node/services.h"
 #include "path/clues.h"
 #include "path/detect.h"
+#include "peer/detour.h"
 #include "peer/engine.h"
 #include "peer/gasp.h"
 #include "peer/maintenance.h"
@@ -319,17 +320,10 @@ static void hb_engine_fail_path(struct hb_path *path, struct hb_effects *fx,
 static void hb_engine_cut_path(struct hb_path *path, struct hb_effects *fx,
 			       int ifindex, u64 now)
 {
-	bool watched = path->watched;
-
-	if (!hb_engine_is_used(path))
+	if (!hb_engine_is_used(path) || (ifindex && hb_detour_begin(path)))
 		return;
-	path->protocol->goodbye(path, fx, HB_REASON_DEVICE, now);
-	hb_engine_fail_path(path, fx, HB_REASON_DEVICE, now);
-	hb_step_pass_on(path);
+	hb_step_cut(path, fx, now);
 	path->hushed = ifindex ?: path->hushed;
-	/* Only the last path still answers for the peer's silence. */
-	path->watched = false;
-	path->watched = watched && !hb_peer_is_heard(path->peer);
 }
 
 void hb_engine_hush(struct hb_path *path, int ifindex)
@@ -345,6 +339,7 @@ void hb_engine_lose_address(struct hb_path *path)
 static void hb_engine_unhush_path(struct hb_path *path, struct hb_effects *fx,
 				  int ifindex, u64 now)
 {
+	hb_detour_watch(path, now);
 	if (path->hushed != ifindex)
 		return;
 	path->hushed = 0;

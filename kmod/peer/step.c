@@ -202,6 +202,22 @@ void hb_step_lost(struct hb_peer *peer, struct hb_effects *fx,
 	hb_step_path(peer, fx, fact, HB_STATE_DOWN);
 }
 
+void hb_step_cut(struct hb_path *path, struct hb_effects *fx, u64 now)
+{
+	const struct hb_fact fact = {
+		.reason = HB_REASON_DEVICE, .now = now, .path = path,
+	};
+	bool watched = path->watched;
+
+	path->protocol->goodbye(path, fx, HB_REASON_DEVICE, now);
+	if (path->state == HB_STATE_UP)
+		hb_step_path(path->peer, fx, &fact, HB_STATE_DOWN);
+	hb_step_pass_on(path);
+	/* Only the last path still answers for the peer's silence. */
+	path->watched = false;
+	path->watched = watched && !hb_peer_is_heard(path->peer);
+}
+
 void hb_step_pass_on(const struct hb_path *path)
 {
 	struct hb_path *other;

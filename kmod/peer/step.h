@@ -44,6 +44,16 @@ void hb_step_lost(struct hb_peer *peer, struct hb_effects *fx,
 		  const struct hb_fact *fact);
 
 /**
+ * hb_step_cut() - a path has lost its device or its address on this node
+ * @path: the path of an enabled peer
+ * @fx: the goodbye is noted here
+ * @now: CLOCK_MONOTONIC in ns
+ *
+ * Context: as hb_step().
+ */
+void hb_step_cut(struct hb_path *path, struct hb_effects *fx, u64 now);
+
+/**
  * hb_step_held_ns() - for how much longer is a peer held down?
  * @peer: the peer
  * @now: CLOCK_MONOTONIC in ns

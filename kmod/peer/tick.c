@@ -8,6 +8,7 @@
 #include "path/clues.h"
 #include "path/detect.h"
 #include "path/tx.h"
+#include "peer/detour.h"
 #include "peer/maintenance.h"
 #include "peer/step.h"
 #include "peer/tick.h"
@@ -144,6 +145,11 @@ static void hb_tick_silent(struct hb_path *path, struct hb_effects *fx,
 	struct hb_peer *peer = path->peer;
 	u64 silence;
 
+	if (hb_detour_has_failed(path)) {
+		hb_step_cut(path, fx, fact->now);
+		hb_verdict_schedule(path, fact->now);
+		return;
+	}
 	if (path->protocol->spare && path->protocol->spare(path, fx, fact))
 		return;
 	if (trace_hb_miss_enabled()) {

@@ -301,4 +301,28 @@ def test_device_goes_down(a, r):
     r.tells("path down device", "down timeout")
 
 
+def test_multihop_takes_another_route(a, r):
+    """The router hears no Down for a device. Without another route, it is not blamed either."""
+    second_cable(a, r)
+    far = far_away(a, r, port=MULTIHOP_PORT)
+    far.to = "10.9.0.1"
+    a.ip(f"addr add {far.to} dev lo")
+    a.ip(f"route add {far.address} via 10.1.0.2 metric 1")
+    r.b.ip(f"route add {far.to} via 10.1.0.1")
+    far.up(path=[far.way(local4=far.to)], device_return_us=10000000)
+    far.keep(multiplier=3)
+    far.heard()
+    a.ip("link set eth0 down")
+    last = far.beat(4 * S)
+    check("states", {each.state for each in far.heard()}, {UP})
+    sleep(4 * S)
+    after("a later death", far.tells("down timeout")[0]["realtime-ns"], last, 3 * S)
+    far.meet()
+    a.ip("link set eth1 down")
+    sleep(9 * S)
+    far.tells("up", "path down device")
+    sleep(5 * S)
+    far.tells("down timeout")
+
+
 sys.exit(main(globals(), new_nodes=True))
