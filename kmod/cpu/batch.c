@@ -35,11 +35,14 @@
  */
 struct hb_batch {
 	u64 at;
-	u8 room;
+	s8 room;
 	u8 share;
 };
 
-/* Only their CPU uses them, with BH disabled. */
+/* Only their CPU uses them, and without a lock. With PREEMPT_RT, disabling BH
+ * need not keep other tasks away. That can make one batch too large, but must
+ * not give a heartbeat a time outside of its window. So @at is read only once.
+ */
 static DEFINE_PER_CPU(struct hb_batch, hb_batches[1 << HB_BATCH_KIND_BITS]);
 static atomic_t hb_batch_senders;
 
@@ -48,12 +51,11 @@ void hb_batch_count(int more)
 	atomic_add(more, &hb_batch_senders);
 }
 
-static bool hb_batch_takes(const struct hb_batch *batch,
+static bool hb_batch_takes(const struct hb_batch *batch, u64 at,
 			   const struct hb_timer *timer,
 			   struct hb_window window)
 {
-	return batch->room && batch->at >= window.from &&
-	       batch->at <= window.until &&
+	return batch->room > 0 && at >= window.from && at <= window.until &&
 	       (batch->share == timer->share ||
 		atomic_read(&hb_batch_senders) >= HB_BATCH_CROWD);
 }
@@ -63,17 +65,19 @@ u64 hb_batch_time(const struct hb_timer *timer, struct hb_window window,
 {
 	u32 kind = hash_64(timer->grace_ns, HB_BATCH_KIND_BITS);
 	struct hb_batch *batch = this_cpu_ptr(&hb_batches[kind]);
+	u64 at = READ_ONCE(batch->at);
 
 	/* Such a share rests after each timer, so a batch would be late. */
 	if (unlikely(hb_share_is_limited(timer->share)))
 		return hb_window_draw(window, seed);
-	if (hb_batch_takes(batch, timer, window)) {
+	if (hb_batch_takes(batch, at, timer, window)) {
 		batch->room--;
-		return batch->at;
+		return at;
 	}
-	batch->at = hb_window_draw(window, seed);
+	at = hb_window_draw(window, seed);
+	WRITE_ONCE(batch->at, at);
 	batch->room = clamp_t(u64, div_u64(timer->grace_ns, HB_BATCH_GRACE_NS),
 			      1, HB_BATCH_MAX) - 1;
 	batch->share = timer->share;
-	return batch->at;
+	return at;
 }

@@ -50,10 +50,10 @@ def asking(b, nodes, peers, interval_us):
                 node.do("peer-del", {"all": True})
 
 
-def sizes_of_batches(paths):
+def sizes_of_batches(paths, close_us=CLOSE_US):
     sizes = [1]
     for one, two in itertools.pairwise(sorted(itertools.chain(*paths))):
-        if two - one < CLOSE_US:
+        if two - one < close_us:
             sizes[-1] += 1
         else:
             sizes.append(1)
@@ -85,6 +85,19 @@ def test_a_batch_is_short(a, b):
         time.sleep(0.5)
         sizes = sizes_of_batches(listen(10))
     assert sizes[len(sizes) // 2] == MOST, sizes
+
+
+def test_a_short_interval_has_smaller_batches(a, b):
+    """It takes one heartbeat for each 128 us, so the fourth path wanders on its own. It is near
+    the others for a third of the time, and needs a tenth of a second to get away."""
+    def is_apart():
+        time.sleep(0.05)
+        sizes = collections.Counter(sizes_of_batches(listen(20), close_us=40))
+        return {size for size, _ in sizes.most_common(2)} == {1, 3} and sizes[3] >= 15
+
+    with asking(b, [a], 4, 3 * 128) as listen:
+        time.sleep(1)
+        assert any(is_apart() for _ in range(100)), "no batch of three beside a single heartbeat"
 
 
 def test_nodes_fall_out_of_step(a, b):
