@@ -91,26 +91,8 @@ static struct pernet_operations hb_net_ops = {
 	.size = sizeof(struct hb_net),
 };
 
-static void hb_end(void)
-{
-	hb_event_shutdown();
-	genl_unregister_family(&hb_nl_family);
-	hb_filtered_exit();
-	hb_addresses_exit();
-	hb_machine_exit();
-	hb_gasp_exit();
-	hb_net_end_reason = HB_REASON_UNLOAD;
-	/* Waits for the callbacks that free peers, paths, keys and gasps. */
-	unregister_pernet_subsys(&hb_net_ops);
-	hb_strikers_exit();
-	hb_cgroup_exit();
-	hb_drain_exit();
-	hb_crowd_exit();
-	hb_timers_exit();
-	hb_peer_cache_exit();
-}
-
-static int __init hb_init(void)
+/* What all namespaces share */
+static int __init hb_common_init(void)
 {
 	int err;
 
@@ -127,9 +109,51 @@ static int __init hb_init(void)
 	err = hb_strikers_init();
 	if (err)
 		goto err_cache;
+	return 0;
+
+err_cache:
+	hb_peer_cache_exit();
+err_crowd:
+	hb_crowd_exit();
+err_timers:
+	hb_timers_exit();
+	return err;
+}
+
+static void hb_common_exit(void)
+{
+	hb_strikers_exit();
+	hb_cgroup_exit();
+	hb_drain_exit();
+	hb_crowd_exit();
+	hb_timers_exit();
+	hb_peer_cache_exit();
+}
+
+static void hb_end(void)
+{
+	hb_event_shutdown();
+	genl_unregister_family(&hb_nl_family);
+	hb_filtered_exit();
+	hb_addresses_exit();
+	hb_machine_exit();
+	hb_gasp_exit();
+	hb_net_end_reason = HB_REASON_UNLOAD;
+	/* Waits for the callbacks that free peers, paths, keys and gasps. */
+	unregister_pernet_subsys(&hb_net_ops);
+	hb_common_exit();
+}
+
+static int __init hb_init(void)
+{
+	int err;
+
+	err = hb_common_init();
+	if (err)
+		return err;
 	err = register_pernet_subsys(&hb_net_ops);
 	if (err)
-		goto err_strikers;
+		goto err_common;
 	err = hb_gasp_init();
 	if (err)
 		goto err_unregister_net;
@@ -162,14 +186,8 @@ err_gasp:
 err_unregister_net:
 	unregister_pernet_subsys(&hb_net_ops);
 	/* Nothing was freed by RCU: there was no peer yet. */
-err_strikers:
-	hb_strikers_exit();
-err_cache:
-	hb_peer_cache_exit();
-err_crowd:
-	hb_crowd_exit();
-err_timers:
-	hb_timers_exit();
+err_common:
+	hb_common_exit();
 	return err;
 }
 

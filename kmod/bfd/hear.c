@@ -13,6 +13,7 @@
 #include "peer/life.h"
 #include "peer/maintenance.h"
 #include "peer/origin.h"
+#include "peer/sock.h"
 #include "rules/fsm.h"
 
 /* A packet from another link has lost some of this (RFC 5881, section 5). */
@@ -418,13 +419,7 @@ int hb_bfd_receive(struct sock *sk, struct sk_buff *skb)
 	struct hb_net *hn = rcu_dereference_sk_user_data(sk);
 	u8 listener = inet_sk(sk)->inet_num == HB_BFD_PORT ?
 		      HB_LISTENER_BFD : HB_LISTENER_BFD_MULTIHOP;
-	int drop = hn ? hb_bfd_read(hn, skb, listener) : 0;
 
-	if (drop)
-		hb_stats_add(hn->counters, drop);
-	if (hn && !drop)
-		napi_consume_skb(skb, 1);
-	else
-		kfree_skb(skb);
-	return 0;
+	return hb_sock_consume(hn, skb,
+			       hn ? hb_bfd_read(hn, skb, listener) : 0);
 }

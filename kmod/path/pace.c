@@ -141,15 +141,16 @@ static u64 hb_pace_next(struct hb_path *path, u64 now, u64 late)
 {
 	bool slow = !hb_session_live(&path->session) &&
 		    now - path->asking_ns >= HB_PACE_EAGER_NS;
+	bool unusual = unlikely(path->begins || slow || path->repeats);
 	struct hb_window gap = hb_pace_jitter(path);
 	u64 seed = path->session.mine + path->tx_seq;
 
-	if (unlikely(path->begins || slow || path->repeats)) {
+	if (unusual)
 		gap.from = hb_pace_unusual_gap(path, hb_window_draw(gap, seed),
 					       slow);
-		return now + gap.from - (late < gap.from ? late : 0);
-	}
 	now -= late < gap.from ? late : 0;
+	if (unusual)
+		return now + gap.from;
 	return hb_batch_time(&path->tx_timer, (struct hb_window) {
 		now + gap.from, now + gap.until
 	}, seed);

@@ -14,6 +14,7 @@
 #include "peer/guess.h"
 #include "peer/origin.h"
 #include "peer/rx.h"
+#include "peer/sock.h"
 
 /* Which path did a packet come on? A discriminator of ours says so. */
 static struct hb_path *hb_rx_path(struct hb_peer *peer,
@@ -169,13 +170,7 @@ int hb_rx(struct sock *sk, struct sk_buff *skb)
 	struct hb_net *hn = rcu_dereference_sk_user_data(sk);
 	int drop = hn ? hb_rx_packet(hn, skb) : 0;
 
-	if (drop) {
-		hb_stats_add(hn->counters, drop);
+	if (drop)
 		hb_rx_explain(hn, skb, drop);
-	}
-	if (hn && !drop)
-		napi_consume_skb(skb, 1);
-	else
-		kfree_skb(skb);
-	return 0;
+	return hb_sock_consume(hn, skb, drop);
 }

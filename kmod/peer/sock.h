@@ -3,6 +3,8 @@
 #ifndef _HB_SOCK_H
 #define _HB_SOCK_H
 
+#include <linux/skbuff.h>
+
 #include "node/node.h"
 
 struct hb_protocol_ops;
@@ -16,6 +18,27 @@ struct hb_socks {
 	struct sock *sk4;
 	struct sock *sk6;
 };
+
+/**
+ * hb_sock_consume() - a protocol is done with a received packet
+ * @hn: the namespace, or NULL if its socket is muted
+ * @skb: the packet; freed here
+ * @drop: the counter that says why the packet was dropped, or 0
+ *
+ * Context: softirq.
+ * Return: 0, which tells UDP that the packet is gone.
+ */
+static __always_inline int hb_sock_consume(struct hb_net *hn,
+					   struct sk_buff *skb, int drop)
+{
+	if (drop)
+		hb_stats_add(hn->counters, drop);
+	if (hn && !drop)
+		napi_consume_skb(skb, 1);
+	else
+		kfree_skb(skb);
+	return 0;
+}
 
 /**
  * hb_sock_open() - listen on a port over IPv4 and IPv6
