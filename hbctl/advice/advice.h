@@ -116,6 +116,7 @@ bool hb_is_fresh(const struct hb_rec *peer, const struct hb_rec *rec,
 const char *hb_path_from(const struct hb_rec *path, char *buf, size_t size);
 
 /* bfd.c: the parts of hb_cause_find() that differ for a router */
+bool hb_bfd_by_hops(const struct hb_rec *path, struct hb_advice *advice);
 bool hb_bfd_by_obstacle(const struct hb_way *way, struct hb_advice *advice);
 bool hb_bfd_by_session(const struct hb_way *way, struct hb_advice *advice);
 void hb_bfd_by_silence(const struct hb_way *way, struct hb_advice *advice);

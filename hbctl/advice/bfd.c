@@ -46,6 +46,14 @@ static bool by_gateway(const struct hb_way *way, struct hb_advice *advice)
 			 "the router is behind a gateway, and a single hop cannot reach it; set multihop on both ends, or use its address on this link");
 }
 
+bool hb_bfd_by_hops(const struct hb_rec *path, struct hb_advice *advice)
+{
+	return hb_advise(advice, "hops",
+			 "the router sends %s BFD, but this peer is %s; set multihop on both ends, or on neither",
+			 is_multihop(path) ? "single-hop" : "multihop",
+			 is_multihop(path) ? "multihop" : "single hop");
+}
+
 bool hb_bfd_by_obstacle(const struct hb_way *way, struct hb_advice *advice)
 {
 	const struct hb_rec *path = way->path;
@@ -60,10 +68,7 @@ bool hb_bfd_by_obstacle(const struct hb_way *way, struct hb_advice *advice)
 	case HB_OBSTACLE_TTL:
 		return by_ttl(path, advice);
 	case HB_OBSTACLE_HOPS:
-		return hb_advise(advice, "hops",
-				 "the router sends %s BFD, but this peer is %s; set multihop on both ends, or on neither",
-				 is_multihop(path) ? "single-hop" : "multihop",
-				 is_multihop(path) ? "multihop" : "single hop");
+		return hb_bfd_by_hops(path, advice);
 	case HB_OBSTACLE_PORT_CLOSED:
 		return hb_advise(advice, "port-closed",
 				 "nothing listens on UDP port %llu; switch on %s BFD at the router",
@@ -117,7 +122,8 @@ void hb_bfd_by_silence(const struct hb_way *way, struct hb_advice *advice)
 			  hb_uint(way->path, HB_A_PATH_PORT));
 	else
 		hb_advise(advice, "silence",
-			  "no answer yet; does the router have a BFD session for %s, which many begin only for a route or a BGP neighbour, and does a firewall block UDP port %llu?",
+			  "no answer yet; does the router have a %s BFD session for %s, which many begin only for a route or a BGP neighbour, and does a firewall block UDP port %llu?",
+			  is_multihop(way->path) ? "multihop" : "single-hop",
 			  HB_FMT(source_text, way),
 			  hb_uint(way->path, HB_A_PATH_PORT));
 }

@@ -89,12 +89,12 @@ static bool by_device(const struct hb_net *net, const struct hb_way *way,
 {
 	const struct hb_link *link = meant_link(net, way);
 	const struct hb_link *master = hb_net_link(net, link->master);
-	const char *name = HB_TEXT(link->index ? link->name : way->to.dev);
+	const char *name = HB_TEXT(link->name);
 
 	if (*way->to.dev && !way->to.ifindex)
 		return hb_advise(advice, "no-device",
 				 "the device %s is missing on this machine; the path waits for it, so create it or correct the name",
-				 name);
+				 HB_TEXT(way->to.dev));
 	/* The module 0.2.0 knows only the number of a device. */
 	if (way->to.ifindex && net->n_links && !link->index)
 		return hb_advise(advice, "no-device",

@@ -120,8 +120,8 @@ const struct hb_node_section *hb_cluster_host(const struct hb_cluster *cluster,
 /* Warn if this machine is @self, but has the host name of another node. */
 void hb_self_doubt(const struct hb_cluster *cluster,
 		   const struct hb_node_section *self);
-/* A bit for each address of the node that this machine is known to lack */
-unsigned int hb_node_lacks(const struct hb_node_section *node);
+/* A bit for each of the addresses that this machine is known to lack */
+unsigned int hb_machine_lacks(const struct hb_addrs *addrs);
 /* Whether this machine is known to have no address of the node */
 bool hb_node_is_elsewhere(const struct hb_node_section *node);
 

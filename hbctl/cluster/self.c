@@ -249,14 +249,14 @@ void hb_self_doubt(const struct hb_cluster *cluster,
 			   self->name, named.v->name);
 }
 
-unsigned int hb_node_lacks(const struct hb_node_section *node)
+unsigned int hb_machine_lacks(const struct hb_addrs *addrs)
 {
 	struct locals all = { };
 	unsigned int lacks = 0;
 
 	if (locals_read(&all))
-		for (unsigned int i = 0; i < node->addresses.n; i++)
-			if (!local_find(&all, &node->addresses.v[i]))
+		for (unsigned int i = 0; i < addrs->n; i++)
+			if (!local_find(&all, &addrs->v[i]))
 				lacks |= 1U << i;
 	free(all.v);
 	return lacks;
@@ -264,5 +264,6 @@ unsigned int hb_node_lacks(const struct hb_node_section *node)
 
 bool hb_node_is_elsewhere(const struct hb_node_section *node)
 {
-	return hb_node_lacks(node) == (1U << node->addresses.n) - 1;
+	return hb_machine_lacks(&node->addresses) ==
+	       (1U << node->addresses.n) - 1;
 }

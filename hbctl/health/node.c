@@ -101,7 +101,9 @@ void hb_node_examine(struct hb_health *health, const struct hb_machine *machine)
 			       "no other node is a peer, because hb-ring knows none");
 	else if (!n.up && (n.nodes || n.asked))
 		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_ALONE, "",
-			       "Check the network of this node, and run 'hbctl' on the others.",
+			       n.nodes ?
+			       "Check the network of this node, and run 'hbctl' on the others." :
+			       "Check the network of this node, and the BFD sessions at its routers.",
 			       "no peer is up, so nobody watches this node");
 	else if (n.nodes && !n.nodes_up)
 		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_ALONE, "",

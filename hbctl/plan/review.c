@@ -40,7 +40,7 @@ static void take(void *arg, int code, const struct hb_place *at,
 
 static void addresses_review(const struct hb_node_section *self)
 {
-	unsigned int lacks = hb_node_lacks(self);
+	unsigned int lacks = hb_machine_lacks(&self->addresses);
 	const struct hb_addr *addr;
 
 	hb_for_each(addr, self->addresses.v, self->addresses.n)
@@ -48,6 +48,18 @@ static void addresses_review(const struct hb_node_section *self)
 			hb_warn_at(&addr->at,
 				   "node %s has the address %s, but this machine does not; correct the Address, unless NAT translates it or it comes later",
 				   self->name, HB_ADDR(addr));
+}
+
+static void router_review(const struct hb_router_section *router)
+{
+	unsigned int lacks = hb_machine_lacks(&router->local);
+	const struct hb_addr *addr;
+
+	hb_for_each(addr, router->local.v, router->local.n)
+		if (lacks & 1U << (addr - router->local.v))
+			hb_warn_at(&addr->at,
+				   "router %s has the LocalAddress %s, but this machine does not, so routing chooses the source; correct it, unless it comes later",
+				   router->node.name, HB_ADDR(addr));
 }
 
 static void user_review(const struct hb_service_section *service)
@@ -71,6 +83,7 @@ static void self_review(struct hb_review *r)
 	const struct hb_node_spec *spec = r->spec;
 	const struct hb_service_spec *service;
 	const struct hb_present nothing = { };
+	const struct hb_peer_spec *peer;
 
 	hb_review_topic(r, "self", HB_FINDING_ERROR);
 	hb_spec_check_machine(spec->self);
@@ -80,6 +93,9 @@ static void self_review(struct hb_review *r)
 	hb_review_topic(r, "address", HB_FINDING_WARNING);
 	if (spec->n_peers > spec->n_routers)
 		addresses_review(spec->self);
+	hb_for_each(peer, spec->peers, spec->n_peers)
+		if (peer->router && peer->router->local.n)
+			router_review(peer->router);
 	hb_review_topic(r, "device", HB_FINDING_WARNING);
 	hb_plan_warn_devices(&(struct hb_plan){ spec, &nothing }, r->cluster);
 	hb_review_topic(r, "user", HB_FINDING_WARNING);

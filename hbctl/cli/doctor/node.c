@@ -43,28 +43,6 @@ static bool is_explained(const struct hb_exam *exam, const struct hb_rec *path)
 	return false;
 }
 
-/* Returns the path whose packets this machine drops, or NULL. */
-static const struct hb_rec *check_paths(struct hb_doctor *doc,
-					unsigned int port,
-					const struct hb_list *peers,
-					const struct hb_exam *exam)
-{
-	const struct hb_rec *path;
-	enum hb_reach found = hb_reach_examine(peers, port, &path);
-
-	if (!found || (found == HB_REACH_DROPS_RX && is_explained(exam, path)))
-		return NULL;
-	hb_problem(doc, "firewall", found == HB_REACH_DROPS_TX ?
-		   "This machine drops its own heartbeats to %s." :
-		   "This machine receives heartbeats of %s, but drops them.",
-		   HB_ATTR(path->parent, HB_A_PEER_NAME));
-	doc->cause = found == HB_REACH_DROPS_TX ? "firewall" : "firewall-in";
-	hb_remedy(doc,
-		  "Open UDP port %u in the firewall. 'nft list ruleset' shows its rules. 'ip rule' and 'ip xfrm policy' can drop packets too.",
-		  hb_path_own_port(path, port));
-	return path;
-}
-
 static const char *check_of(const char *cause)
 {
 	if (!strncmp(cause, "firewall", strlen("firewall")))
@@ -100,16 +78,66 @@ static void advice_print(struct hb_doctor *doc, const struct hb_advice *advice)
 	hb_remedy(doc, "%c%s", toupper((unsigned char)*name), name + 1);
 }
 
+static void drop_print(struct hb_doctor *doc, const struct hb_rec *path,
+		       bool own, unsigned int port)
+{
+	hb_problem(doc, "firewall", own ?
+		   "This machine drops its own heartbeats to %s." :
+		   "This machine receives heartbeats of %s, but drops them.",
+		   HB_ATTR(path->parent, HB_A_PEER_NAME));
+	doc->cause = own ? "firewall" : "firewall-in";
+	hb_remedy(doc,
+		  "Open UDP port %u in the firewall. 'nft list ruleset' shows its rules. 'ip rule' and 'ip xfrm policy' can drop packets too.",
+		  hb_path_own_port(path, port));
+}
+
+static void mismatch_print(struct hb_doctor *doc, const struct hb_net *net,
+			   const struct hb_reach_result *reach)
+{
+	struct hb_advice advice = {
+		.peer = reach->path->parent, .path = reach->path,
+		.grade = HB_GRADE_CAUSE,
+	};
+
+	if (reach->found == HB_REACH_HOPS)
+		hb_bfd_by_hops(reach->path, &advice);
+	else
+		hb_advise(&advice, "other-device",
+			  "the packets of the router arrive on %s; write this device after its address",
+			  HB_DEVICE(net, reach->device));
+	advice_print(doc, &advice);
+}
+
+/* Returns the path whose silence the packets explain, or NULL. */
+static const struct hb_rec *check_paths(struct hb_doctor *doc,
+					unsigned int port,
+					const struct hb_list *peers,
+					const struct hb_exam *exam)
+{
+	struct hb_reach_result reach = hb_reach_examine(peers, port,
+							&exam->net);
+
+	if (!reach.found || (reach.found == HB_REACH_DROPS_RX &&
+			     is_explained(exam, reach.path)))
+		return NULL;
+	if (reach.found == HB_REACH_HOPS || reach.found == HB_REACH_DEVICE)
+		mismatch_print(doc, &exam->net, &reach);
+	else
+		drop_print(doc, reach.path, reach.found == HB_REACH_DROPS_TX,
+			   port);
+	return reach.path;
+}
+
 static void check_peers(struct hb_doctor *doc, const struct hb_health *health)
 {
 	const struct hb_exam *exam = &health->exam;
 	const struct hb_advice *advice;
-	const struct hb_rec *dropped;
+	const struct hb_rec *explained;
 
-	dropped = check_paths(doc, hb_uint(health->node, HB_A_NODE_PORT),
-			      health->peers, exam);
+	explained = check_paths(doc, hb_uint(health->node, HB_A_NODE_PORT),
+				health->peers, exam);
 	hb_for_each(advice, exam->v, exam->n)
-		if (advice->path != dropped ||
+		if (advice->path != explained ||
 		    strcmp(advice->cause, "silence") != 0)
 			advice_print(doc, advice);
 	hb_doctor_devices(doc, &exam->net, health->peers);

@@ -6,6 +6,9 @@
  * Rules of a firewall do not tell this: sets, connection tracking and other
  * tables decide, too. So compare the packets that arrive at the devices with
  * those that reach a raw socket, which are behind the firewall.
+ *
+ * The packets at the devices also show a router that sends to the other port of
+ * BFD, which the module has not opened, or over another device.
  */
 #include <errno.h>
 #include <poll.h>
@@ -21,6 +24,7 @@
 #include "base/clock.h"
 #include "base/parse.h"
 #include "cli/doctor/reach.h"
+#include "state/peers.h"
 #include "state/way.h"
 
 /* A silent peer sends a packet per second, or fewer if its interval is longer.
@@ -32,15 +36,37 @@
  * @path: the path
  * @peer: address of the peer; an IPv4 address is mapped
  * @self: address at this end
+ * @port: at this end
  * @arrived: packets of the peer at the devices
  * @passed: packets of the peer behind the firewall
+ * @crossed: a packet of the router has come to the other port of BFD
+ * @stray: the device of a packet that cannot match the path, or 0
  */
 struct probe {
 	const struct hb_rec *path;
 	struct in6_addr peer;
 	struct in6_addr self;
+	__u16 port;
 	unsigned int arrived;
 	unsigned int passed;
+	bool crossed;
+	unsigned int stray;
+};
+
+/**
+ * struct packet - what a tap has seen
+ * @from: the sender
+ * @to: the destination, if @device is set
+ * @port: of the destination
+ * @device: at which it has arrived, or 0 behind the firewall
+ * @for_host: it has the hardware address of that device
+ */
+struct packet {
+	struct in6_addr from;
+	struct in6_addr to;
+	__u16 port;
+	unsigned int device;
+	bool for_host;
 };
 
 static struct in6_addr mapped(const void *addr4)
@@ -83,8 +109,8 @@ static bool probe_send(struct probe *probe)
 /* Sockets that see a packet of the peer, in pairs of IPv4 and IPv6 */
 enum { ARRIVED4, ARRIVED6, PASSED4, PASSED6, SOCKETS };
 
-/* Open a socket that receives UDP packets to a port. The filter is there before
- * the first packet.
+/* Open a socket that receives UDP packets to @port and to those of BFD. The
+ * filter is there before the first packet.
  */
 static int tap_open(unsigned int which, __u16 port)
 {
@@ -92,9 +118,11 @@ static int tap_open(unsigned int which, __u16 port)
 	bool early = which == ARRIVED4 || which == ARRIVED6;
 	struct sock_filter code[] = {
 		BPF_STMT(BPF_LD | BPF_B | BPF_ABS, SKF_NET_OFF + (ip4 ? 9 : 6)),
-		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, IPPROTO_UDP, 0, 3),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, IPPROTO_UDP, 0, 5),
 		BPF_STMT(BPF_LD | BPF_H | BPF_ABS,
 			 SKF_NET_OFF + (ip4 ? 20 : 40) + 2),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, HB_BFD_PORT, 2, 0),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, HB_BFD_MULTIHOP_PORT, 1, 0),
 		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, port, 0, 1),
 		BPF_STMT(BPF_RET | BPF_K, 64),
 		BPF_STMT(BPF_RET | BPF_K, 0),
@@ -119,35 +147,91 @@ static int tap_open(unsigned int which, __u16 port)
 	return fd;
 }
 
-/* Count a packet. A router also sees packets for other machines. */
-static void tap_read(int fd, unsigned int which, struct probe *probes, size_t n)
+/* Only the raw socket of IPv6 gets no IP header. */
+static bool tap_read(int fd, unsigned int which, struct packet *packet)
 {
+	static const size_t udp[] = {
+		[ARRIVED4] = 20, [ARRIVED6] = 40, [PASSED4] = 20, [PASSED6] = 0,
+	};
+	union {
+		struct sockaddr_in6 in;
+		struct sockaddr_ll ll;
+	} sa = { };
 	unsigned char head[64] = "";
-	struct in6_addr from, to;
-	struct sockaddr_in6 sa;
 	socklen_t len = sizeof(sa);
-	size_t i;
 
 	if (recvfrom(fd, head, sizeof(head), MSG_DONTWAIT, (void *)&sa, &len) <
 	    0)
-		return;
+		return false;
+	*packet = (struct packet){
+		.port = head[udp[which] + 2] << 8 | head[udp[which] + 3],
+	};
 	if (which == ARRIVED4) {
-		from = mapped(head + 12);
-		to = mapped(head + 16);
+		packet->from = mapped(head + 12);
+		packet->to = mapped(head + 16);
 	} else if (which == ARRIVED6) {
-		memcpy(&from, head + 8, sizeof(from));
-		memcpy(&to, head + 24, sizeof(to));
+		memcpy(&packet->from, head + 8, sizeof(packet->from));
+		memcpy(&packet->to, head + 24, sizeof(packet->to));
 	} else {
-		from = address_of(&sa);
+		packet->from = address_of(&sa.in);
+		return true;
 	}
-	for (i = 0; i < n; i++) {
-		if (!IN6_ARE_ADDR_EQUAL(&from, &probes[i].peer))
-			continue;
-		if (which == PASSED4 || which == PASSED6)
-			probes[i].passed++;
-		else if (IN6_ARE_ADDR_EQUAL(&to, &probes[i].self))
-			probes[i].arrived++;
+	packet->device = sa.ll.sll_ifindex;
+	packet->for_host = sa.ll.sll_pkttype == PACKET_HOST;
+	return true;
+}
+
+/* A single hop belongs to its device, or to all devices of its VRF. The path
+ * then has a wrong source too, so the destination tells nothing.
+ */
+static bool is_stray(const struct probe *probe, const struct packet *packet,
+		     const struct hb_net *net)
+{
+	unsigned int own = hb_uint(probe->path, HB_A_PATH_IFINDEX);
+
+	return probe->port == HB_BFD_PORT && packet->port == HB_BFD_PORT &&
+	       packet->for_host && own && packet->device != own &&
+	       (hb_net_link(net, packet->device)->master != own ||
+		strcmp(hb_net_link(net, own)->kind, "vrf") != 0);
+}
+
+/* A machine that forwards also sees packets for other machines. */
+static void probe_count(struct probe *probe, const struct packet *packet,
+			const struct hb_net *net)
+{
+	if (!IN6_ARE_ADDR_EQUAL(&packet->from, &probe->peer))
+		return;
+	if (!packet->device)
+		probe->passed += packet->port == probe->port;
+	else if (is_stray(probe, packet, net))
+		probe->stray = packet->device;
+	else if (!IN6_ARE_ADDR_EQUAL(&packet->to, &probe->self))
+		return;
+	else if (packet->port == probe->port)
+		probe->arrived++;
+	else if (packet->port == HB_BFD_PORT ||
+		 packet->port == HB_BFD_MULTIHOP_PORT)
+		probe->crossed = true;
+}
+
+/* Otherwise, the packets of the router may be meant for another path. */
+static bool is_only_session(const struct hb_list *peers,
+			    const struct hb_rec *path)
+{
+	struct hb_addr to = hb_path_to(path), its;
+
+	if (!hb_peer_is_bfd(path->parent))
+		return false;
+	for (size_t i = 0; i < peers->n; i++) {
+		hb_for_each_path(other, peers->v[i]) {
+			its = hb_addr_of(other, HB_A_PATH_ADDR4,
+					 HB_A_PATH_ADDR6);
+			if (other != path && hb_peer_is_bfd(peers->v[i]) &&
+			    hb_addr_same(&its, &to))
+				return false;
+		}
 	}
+	return true;
 }
 
 /* Two packets, because the first one may still be on its way to the raw socket
@@ -162,27 +246,49 @@ static const struct probe *find_dropped(const struct probe *probes, size_t n)
 	return NULL;
 }
 
-static const struct probe *listen_to(struct probe *probes, size_t n, __u16 port)
+/* A router can have a second session, with another program. So a packet in the
+ * wrong place counts only if none has come to the right one.
+ */
+static struct hb_reach_result judge(const struct probe *probes, size_t n,
+				    const struct hb_list *peers)
+{
+	const struct probe *probe = find_dropped(probes, n);
+
+	if (probe)
+		return (struct hb_reach_result){
+			HB_REACH_DROPS_RX, probe->path,
+		};
+	for (probe = probes; probe < probes + n; probe++)
+		if ((probe->stray || probe->crossed) && !probe->arrived &&
+		    is_only_session(peers, probe->path))
+			return (struct hb_reach_result){
+				probe->stray ? HB_REACH_DEVICE : HB_REACH_HOPS,
+				probe->path, probe->stray,
+			};
+	return (struct hb_reach_result){ };
+}
+
+static void listen_to(struct probe *probes, size_t n, __u16 port,
+		      const struct hb_net *net)
 {
 	const __u64 end = hb_deadline(LISTEN_NS);
-	const struct probe *found = NULL;
 	struct pollfd taps[SOCKETS];
+	struct packet packet;
 	unsigned int i;
 	int left;
 
 	for (i = 0; i < SOCKETS; i++)
 		taps[i] = (struct pollfd){ tap_open(i, port), POLLIN };
-	while (!found && (left = hb_time_left(end))) {
+	while (!find_dropped(probes, n) && (left = hb_time_left(end))) {
 		poll(taps, SOCKETS, left);
 		for (i = 0; i < SOCKETS; i++)
-			if (taps[i].revents)
-				tap_read(taps[i].fd, i, probes, n);
-		found = find_dropped(probes, n);
+			if (taps[i].revents && tap_read(taps[i].fd, i, &packet))
+				for (size_t j = 0; j < n; j++)
+					probe_count(&probes[j], &packet, net);
 	}
 	for (i = 0; i < SOCKETS; i++)
 		if (taps[i].fd >= 0)
 			close(taps[i].fd);
-	return found;
 }
 
 /* Whether nothing is heard on a path, and the kernel does not know why */
@@ -195,42 +301,30 @@ static bool is_silent(const struct hb_rec *path)
 	       !hb_uint(path, HB_A_PATH_OBSTACLE);
 }
 
-/* Of the paths whose packets arrive at @port */
-static enum hb_reach port_examine(const struct hb_list *peers, __u16 native,
-				  __u16 port, const struct hb_rec **path)
+struct hb_reach_result hb_reach_examine(const struct hb_list *peers, __u16 port,
+					const struct hb_net *net)
 {
 	struct probe *probes = calloc(peers->n + 1,
 				      HB_PATHS_MAX * sizeof(*probes));
-	enum hb_reach found = HB_REACH_UNKNOWN;
-	const struct probe *dropped = NULL;
-	size_t i, n = 0;
+	struct hb_reach_result result = { };
+	size_t n = 0;
 
-	for (i = 0; probes && !found && i < peers->n; i++) {
-		*path = NULL;
-		while (!found && (*path = hb_nested(peers->v[i], HB_A_PEER_PATH,
-						    *path))) {
-			if (!is_silent(*path) ||
-			    hb_path_own_port(*path, native) != port)
+	for (size_t i = 0; probes && !result.found && i < peers->n; i++) {
+		hb_for_each_path(path, peers->v[i]) {
+			if (result.found || !is_silent(path))
 				continue;
-			probes[n].path = *path;
+			probes[n].path = path;
+			probes[n].port = hb_path_own_port(path, port);
 			if (probe_send(&probes[n++]))
-				found = HB_REACH_DROPS_TX;
+				result = (struct hb_reach_result){
+					HB_REACH_DROPS_TX, path,
+				};
 		}
 	}
-	if (!found && n)
-		dropped = listen_to(probes, n, port);
-	if (dropped) {
-		*path = dropped->path;
-		found = HB_REACH_DROPS_RX;
+	if (!result.found && n) {
+		listen_to(probes, n, port, net);
+		result = judge(probes, n, peers);
 	}
 	free(probes);
-	return found;
-}
-
-enum hb_reach hb_reach_examine(const struct hb_list *peers, __u16 port,
-			       const struct hb_rec **path)
-{
-	return port_examine(peers, port, port, path) ?:
-	       port_examine(peers, port, HB_BFD_PORT, path) ?:
-	       port_examine(peers, port, HB_BFD_MULTIHOP_PORT, path);
+	return result;
 }
