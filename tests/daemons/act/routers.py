@@ -6,6 +6,7 @@
 
 import contextlib
 import functools
+import json
 import os
 import re
 import socket
@@ -187,6 +188,7 @@ ADVICE = {
     "gateway": advice_test("addr 192.0.2.1", "", "behind a gateway", prepare=gateway),
     "gateway_6": advice_test("addr 2001:db8::1", "", "behind a gateway", prepare=gateway),
     "gateway_device": advice_test("addr 192.0.2.1%eth0", "", "behind a gateway", prepare=gateway),
+    "no_device": advice_test("addr 10.0.0.2%eth9 wait-dev", "", "the device eth9 is missing"),
     "no_route": advice_test("addr 192.0.2.1", "", "has no route"),
     "ttl": advice_test(TO, " ", "TTL below 255", prepare=lower_ttl),
     "secret": advice_test(TO + SHA1 + "{one}", SHA1 + "{two}", "another secret"),
@@ -208,6 +210,65 @@ ADVICE = {
         does(x, "peer add far addr fd00::2 protocol bfd multihop"),
         does(y, "peer add near addr fd00::1 protocol bfd"))),
 }
+
+
+def probe_test(mine, its, cause, text, prepare):
+    """The module cannot tell why the router is silent, but doctor sees its packets."""
+    @fresh
+    def test(x, y):
+        # Like BIRD, y has both ports open, so that it sends no ICMP error.
+        for hops in "yes", "no":
+            does(y, f"peer add idle-{hops} protocol bfd addr 10.0.0.9 passive multihop {hops}")
+        prepare(x)
+        does(y, "peer add r protocol bfd " + its)
+        does(x, "peer add r protocol bfd " + mine)
+        assert "no answer yet" in (said := does(x, "peer show")), said
+        found = [item for item in json.loads(does(x, "-j doctor", 3)) if "cause" in item]
+        check(f"the causes in {found}", [item["cause"] for item in found], [cause])
+        assert text in str(found), found
+    return test
+
+
+def blackhole(x):
+    """A drop outside of netfilter. It spares the neighbour discovery."""
+    for family in "-4", "-6":
+        for rule in "add pref 9 lookup local", "del pref 0", "add pref 5 iif eth0 ipproto 17 blackhole":
+            x.ip(f"{family} rule {rule}")
+
+
+def other_link(x):
+    x.ip("link add eth1 up type dummy")
+    x.ip("addr add 10.5.0.1/24 dev eth1")
+    x.ip("addr add fd00:5::1/64 dev eth1 nodad")
+
+
+def other_session(x):
+    """The packets of y belong to this one."""
+    other_link(x)
+    does(x, "peer add good protocol bfd addr 10.0.0.2%eth0")
+
+
+BACK, TO_6, BACK_6 = "addr 10.0.0.1 ", "addr fd00::2 ", "addr fd00::1 "
+PROBES = {
+    "drop": probe_test(TO, BACK, "firewall-in", "Open UDP port 3784", blackhole),
+    "drop_multihop_6": probe_test(TO_6 + "multihop", BACK_6 + "multihop", "firewall-in",
+                                  "Open UDP port 4784", blackhole),
+    "multihop_here": probe_test(TO + "multihop", BACK, "hops", "sends single-hop BFD", other_link),
+    "multihop_there_6": probe_test(TO_6, BACK_6 + "multihop", "hops", "sends multihop BFD",
+                                   other_link),
+    "device": probe_test("addr 10.0.0.2%eth1", BACK, "other-device", "arrive on eth0", other_link),
+    "other_session": probe_test(TO + "multihop", BACK, "silence", "a multihop BFD session",
+                                other_session),
+}
+
+
+@fresh
+def a_local_address_is_missing(x, _):
+    assert "LocalAddress" not in apply(x, ROUTER + "LocalAddress=10.0.0.1", "--check")
+    said = apply(x, ROUTER + "LocalAddress=10.0.0.8", "--check")
+    assert "hb.conf:3" in said and "LocalAddress 10.0.0.8, but this machine does not" in said, said
+    apply(x, ROUTER)
+    assert "the BFD sessions at its routers" in (said := does(x, "")), said
 
 
 @fresh
@@ -269,7 +330,9 @@ def units(*_):
                 becomes(node, name, "up")
         return y.events()[-1]["seq"] + 1
 
-    # The private socket of this systemd, which is in another PID namespace, drops some clients.
+    # systemd closes each connection to its private socket from outside its PID namespace, because
+    # the client has no PID there. systemctl goes on with D-Bus only if that happens before its
+    # first write, and fails otherwise. So it must not try that socket.
     os.environ["SYSTEMCTL_FORCE_BUS"] = "1"
     manager = Manager()
     for name in "hb.service", "hb-goodbye.service":
@@ -321,4 +384,6 @@ if __name__ == "__main__":
     sys.exit(run_tests([
         commands_and_config, keys_change_without_a_flap, the_file_changes_a_protocol,
         the_file_takes_a_session_only_from_frr, a_port_is_taken,
-        *((f"advice_{name}", test) for name, test in ADVICE.items()), actions, units], prepare))
+        *((f"advice_{name}", test) for name, test in ADVICE.items()),
+        *((f"probe_{name}", test) for name, test in PROBES.items()),
+        a_local_address_is_missing, actions, units], prepare))
