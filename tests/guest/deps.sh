@@ -29,6 +29,7 @@ declare -A groups=(
 	[unit]="gcc make libc6-dev pkg-config libb2-dev libsodium-dev"
 	[fuzz]="clang libclang-rt-dev make libc6-dev pkg-config libnl-3-dev
 		libnl-genl-3-dev libncurses-dev libb2-dev libsodium-dev libjansson-dev"
+	[speakers]="jq"
 	[recipes]="haproxy keepalived nftables"
 	[patroni]="etcd-server etcd-client openssl patroni postgresql python3-etcd python3-psycopg2"
 	[engines]="etcd-server etcd-client serf"

@@ -1,0 +1,193 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: GPL-2.0
+#
+# The examples of Documentation/bfd.rst as they are printed, for both ends. Node b is the router at
+# 10.0.0.254, with BIRD, or with FRR if RIVALS has it.
+
+import contextlib
+import functools
+import os
+import re
+import signal
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+from bfd_speakers import ANYCAST, HAS_MGMTD, ROOT, Bird, Frr, prepare
+from cables import with_new_nodes
+from nodes import HBCTL, check, run, run_tests, wait_for
+from nodes import ROOT as PROJECT
+from pages import blocks
+from promptly import S, need_virtual_time, sleep
+
+FOLDER = Path(tempfile.mkdtemp())
+KERNEL = "protocol kernel { ipv4 { export all; }; }\n"
+# BGP would wait for a minute or two after a failure.
+EAGER = "connect delay time 1; connect retry time 1; error wait time 1, 2;"
+
+
+def example(words):
+    return next(block for block in blocks("bfd") if words in block)
+
+
+def shell(node, script):
+    return ("nsenter", f"--net=/run/netns/{node.space}", "env",
+            f"PATH={os.path.dirname(HBCTL)}:{os.environ['PATH']}", "sh", "-ec", script)
+
+
+def does(node, command):
+    code, said = node.hbctl(*command.split())
+    check(f"hbctl {command}: {said}", code, 0)
+    return said
+
+
+def apply(node, text):
+    (FOLDER / "hb.conf").write_text(text.replace("/etc/hb", str(FOLDER)))
+    return does(node, f"apply {FOLDER}/hb.conf")
+
+
+def is_routed(b):
+    return "via 10.0.0.1" in subprocess.getoutput(f"ip -n {b.space} route show {ANYCAST}")
+
+
+def works(a, b):
+    wait_for("the route", lambda: a.peer("tor-1")["state"] == "up" and is_routed(b))
+
+
+def serve(a):
+    """The test tells the state of the service, in the place of systemd."""
+    apply(a, re.sub("Unit=.*", "", example("[Service dns]")))
+    does(a, "service set dns state up")
+
+
+def the_route_follows(a, b, meanwhile=lambda: None):
+    for end, back in (("service set dns state exited", "service set dns state up"),
+                      ("peer set tor-1 withdraw yes", "peer set tor-1 withdraw no")):
+        works(a, b)
+        does(a, end)
+        wait_for("the end of the route", lambda: not is_routed(b))
+        meanwhile()
+        sleep(3 * S)
+        check("the route is back", is_routed(b), False)
+        does(a, back)
+    works(a, b)
+
+
+def first_session(a, b):
+    with Bird(b) as router:
+        router.configure(KERNEL + example("protocol static"))
+        run(*shell(a, example("hbctl peer add")))
+        assert "tor-1" not in (changes := apply(a, example("[Router tor-1]"))), changes
+        serve(a)
+        the_route_follows(a, b)
+
+
+def keys(a, b):
+    """Each of the three steps on one end after the other"""
+    def configure(*ids):
+        passwords = "".join(password.replace("SECRET", f"secret {i}").replace("id 1", f"id {i}")
+                            for i in ids)
+        router.configure(KERNEL + example("protocol static").replace(
+            "multiplier 3;", f"multiplier 3; {kind} {passwords}"))
+
+    page = Path(PROJECT, "Documentation/bfd.rst").read_text(encoding="utf-8")
+    kind, password = re.search("``(authentication .*?;) (password .*?)``", page).groups()
+    auth, old = example("Auth=").split()
+    lines = {1: old, 2: re.search("``(Key=2:.*?)``", page)[1]}
+    for number, line in lines.items():
+        (file := FOLDER / os.path.basename(line)).write_text(f"secret {number}\n")
+        file.chmod(0o600)
+    with Bird(b) as router:
+        for ids in (1,), (1, 2), (2, 1), (2,):
+            apply(a, "\n".join((example("[Router tor-1]"), auth, *map(lines.get, ids))))
+            sleep(2 * S)
+            configure(*ids)
+            works(a, b)
+            sleep(2 * S)
+        check("ups and downs", (a.peer("tor-1")["ups"], a.peer("tor-1")["downs"]), (1, 0))
+
+
+def frr_static(a, b):
+    with Frr(b) as router:
+        router.begin()
+        router.configure("bfdd", *example("detect-multiplier").strip().splitlines())
+        router.daemon("staticd")
+        # mgmtd keeps the route until staticd has connected to it.
+        router.configure("mgmtd", example("10.0.0.1 bfd profile").strip())
+        serve(a)
+        the_route_follows(a, b)
+
+
+@contextlib.contextmanager
+def bird_router(b):
+    with Bird(b) as router:
+        router.configure(f"""{KERNEL} protocol bfd {{ }}
+            protocol bgp {{
+                local 10.0.0.254 as 65002; neighbor 10.0.0.1 as 65001; bfd on; {EAGER}
+                ipv4 {{ import all; export none; }};
+            }}""")
+        yield
+
+
+@contextlib.contextmanager
+def frr_router(b):
+    with Frr(b) as router:
+        router.begin()
+        router.configure("bfdd", *example("detect-multiplier").strip().splitlines())
+        router.daemon("bgpd", text=example("router bgp"))
+        yield
+
+
+@contextlib.contextmanager
+def script(a):
+    with subprocess.Popen(shell(a, example("#!/bin/sh")), start_new_session=True) as process:
+        try:
+            yield
+        finally:
+            os.killpg(process.pid, signal.SIGKILL)
+
+
+def the_node_stops_announcing(router, a, b):
+    def is_connected():
+        return "Established" in bird.ask("show protocols")
+
+    def bgp_returns():
+        """FRR 10.3 stays away by itself."""
+        sleep(2 * S)
+        if router is bird_router or not HAS_MGMTD:
+            wait_for("BGP", is_connected)
+
+    run(*shell(a, example("type dummy")))
+    serve(a)
+    with router(b), Bird(a) as bird:
+        bird.configure(example("protocol direct").replace("neighbor", f"{EAGER} neighbor"))
+        with script(a):
+            the_route_follows(a, b, bgp_returns)
+        # A script that starts late gets the state from the snapshot.
+        does(a, "service set dns state exited")
+        with script(a):
+            bgp_returns()
+            sleep(3 * S)
+            check("the route is back", is_routed(b), False)
+
+
+def at_254(test, a, b):
+    b.ip("addr del 10.0.0.2/24 dev eth0")
+    b.ip("addr add 10.0.0.254/24 dev eth0")
+    test(a, b)
+
+
+def tests():
+    yield "first_session", first_session
+    yield "keys", keys
+    yield "bgp_with_bird", functools.partial(the_node_stops_announcing, bird_router)
+    if os.path.exists(f"{ROOT}/usr/lib/frr"):
+        yield "bgp_with_frr", functools.partial(the_node_stops_announcing, frr_router)
+    if HAS_MGMTD:
+        yield "frr_static", frr_static
+
+
+need_virtual_time()
+sys.exit(run_tests([(name, functools.partial(with_new_nodes, functools.partial(at_254, test)))
+                    for name, test in tests()], prepare))
