@@ -16,6 +16,8 @@
 static int hb_bfd_init(struct hb_path *path)
 {
 	path->route.on_link = path->protocol == &hb_bfd;
+	/* With another source, a packet belongs to another multihop session. */
+	path->route.only_local = !path->route.on_link;
 	path->bfd.seqs.tx = get_random_u32();
 	return hb_bfd_table_add(path);
 }

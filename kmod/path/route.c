@@ -174,6 +174,19 @@ static void hb_route_keep(struct hb_route *route, const struct hb_way *way,
 	dst_release(old);
 }
 
+/* A source that is only held can go for good, so routing may replace it. */
+static bool hb_route_may_stand_in(struct hb_route *route)
+{
+	bool may;
+
+	if (!route->only_local)
+		return true;
+	spin_lock(&route->lock);
+	may = ipv6_addr_any(&route->local.v6);
+	spin_unlock(&route->lock);
+	return may;
+}
+
 static bool hb_route_has_gateway4(const struct rtable *rt, __be32 to)
 {
 	return rt->rt_uses_gateway &&
@@ -223,7 +236,7 @@ static noinline int hb_route_look4(struct hb_route *route, struct hb_way *way)
 	int err;
 
 	err = hb_route_ask4(route, way, way->saddr4);
-	if (err && way->saddr4)
+	if (err && way->saddr4 && hb_route_may_stand_in(route))
 		err = hb_route_ask4(route, way, 0);
 	if (!err)
 		hb_route_keep(route, way, &local, 0);
@@ -273,9 +286,12 @@ static noinline int hb_route_look6(struct hb_route *route, struct hb_way *way)
 		return -EAFNOSUPPORT;
 	if (hb_route_has6(net, &local, way->to.ifindex))
 		fl6.saddr = local;
+	else if (!hb_route_may_stand_in(route))
+		return -ENETUNREACH;
 	dst = hb_route_ask6(net, way->sk, &fl6);
 	/* Routes can be for certain sources only. */
-	if (IS_ERR(dst) && ipv6_addr_equal(&fl6.saddr, &local)) {
+	if (IS_ERR(dst) && ipv6_addr_equal(&fl6.saddr, &local) &&
+	    hb_route_may_stand_in(route)) {
 		fl6.saddr = in6addr_any;
 		dst = hb_route_ask6(net, way->sk, &fl6);
 	}

@@ -55,6 +55,7 @@ struct hb_way {
  * @local: where the path begins; like @to
  * @sport: UDP port to send from, or 0 for that of the socket; constant
  * @on_link: no gateway may carry the packets; constant
+ * @only_local: no other source may stand in for that of @local; constant
  * @lock: protects all that follows; taken in softirq, under a peer's lock
  * @cookie: tells whether an IPv6 route is still valid
  * @from: preferred source: that of @local, or one that is held, or all zeros
@@ -71,6 +72,7 @@ struct hb_route {
 	struct hb_local local;
 	__be16 sport;
 	bool on_link;
+	bool only_local;
 	spinlock_t lock;	/* protects all that follows */
 	u32 cookie;
 	struct in6_addr from;

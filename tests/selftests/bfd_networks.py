@@ -138,6 +138,23 @@ def test_multihop_knows_the_pair_of_addresses(a, r):
     check("states", [peer["state"] for peer in a.peers()], ["init", "up"])
 
 
+def test_multihop_without_its_source(a, r):
+    """No other address stands in for a local address, but for one that routing has chosen."""
+    for version, bits, first in (4, 32, "10.0.0.1"), (6, 128, "fd00::1"):
+        near = first[:-1] + "5"
+        r = Router(a, r.b, first[:-1] + "2", near, MULTIHOP_PORT, name=f"r{version}")
+        r.add(path=[r.way(**{f"local{version}": near})])
+        check("packets", r.heard(3 * S), [])
+        a.ip(f"addr add {near}/{bits} dev eth0" + " nodad" * (version == 6))
+        check("source", r.hear().source[0], near)
+        a.ip(f"route add {r.address} dev eth0 src {near}")
+        r.set(path=[r.way()])
+        r.meet()
+        a.ip(f"addr del {near}/{bits} dev eth0")
+        sleep(S)
+        check("sources", {each.source[0] for each in r.listen(3 * S)}, {first})
+
+
 def test_one_way_link(a, r):
     """5883: 4.3. The receiver is passive, and answers over another link."""
     second_cable(a, r)

@@ -263,6 +263,23 @@ def multihop_in_a_vrf(a, b):
         a.ip(f"link del {device}")
 
 
+def a_source_that_is_missing(a, b):
+    """The router would answer packets from the first address."""
+    for version, near, far, wrong in ((4, "10.0.0.1", "10.0.0.2", "10.0.0.5"),
+                                      (6, "fd00::1", "fd00::2", "fd00::5")):
+        with frr_on(a, b) as frr:
+            answer(b, path={f"addr{version}": near}, multihop=1)
+            frr.begin()
+            frr.set("bfdd", f"bfd\npeer {far} multihop local-address {wrong}")
+            wait_for("the session", lambda: sessions(a))
+            time.sleep(5)
+            check("both ends", (frr.states(), b.peer("a")["state"]), (["down"], "init"))
+            answer(b, "second", {f"addr{version}": wrong}, multihop=1)
+            a.ip(f"addr add {wrong}/24 dev eth0")
+            becomes(frr, "up")
+            a.ip(f"addr del {wrong}/24 dev eth0")
+
+
 def a_router_of_the_cluster_file(a, b):
     """FRR comes first, and the file takes the session over."""
     with frr_on(a, b) as frr:
@@ -338,6 +355,7 @@ if __name__ == "__main__":
         a_graceful_restart_keeps_the_routes, a_restart_of_bfdd_keeps_the_session,
         the_hold_time_ends_with_down,
         admin_down_resets_nothing, a_client_lets_go, ospf_and_isis_share_a_session,
-        link_local_on_two_devices, multihop_in_a_vrf, a_router_of_the_cluster_file,
-        more_than_a_buffer_holds, *[a_static_route] * HAS_STATIC, a_new_module],
+        link_local_on_two_devices, multihop_in_a_vrf, a_source_that_is_missing,
+        a_router_of_the_cluster_file, more_than_a_buffer_holds,
+        *[a_static_route] * HAS_STATIC, a_new_module],
         routing_daemons.prepare))
