@@ -171,7 +171,8 @@ def outages(cluster, node):
     # Too few observers are left for some of these nodes.
     with crowd.dead(cluster.nodes[-5:]), cluster.journal() as lines:
         time.sleep(3)
-    check(f"a large rack: {lines}", [len(re.findall(r" n\d+", line)) for line in lines], [5])
+    assert [len(re.findall(r" n\d+", line)) for line in lines] == [5], \
+        f"a large rack: {lines}, after the news {list(map(cluster.news, cluster.nodes[-5:]))}"
     assert "suspect" in lines[0], lines
     cluster.settle()
     assert "token" not in str(list(map(cluster.log, cluster.nodes)))
