@@ -95,6 +95,6 @@ say "8. Take n3 out of service. The node says goodbye, so hb raises no alarm:"
 run hbctl -n n3 peer del all
 wait_for 'LEFT +n3'
 
-say "9. The state at the end:"
+say "9. The state at the end. hbctl warns, because n3 no longer watches this node:"
 run hbctl -n watch
 say "This was the demo. \`make shell\` opens a shell in such a virtual machine."
