@@ -22,13 +22,15 @@ import cluster_tables
 import fence_tables
 import layout
 import release_tables
+import route_tables
 import tables
 from figures import Figures, Missing
 
 TOP = pathlib.Path(__file__).resolve().parents[2]
 FIGURES = TOP / "tests/bench/figures"
 ALL = {name: function
-       for module in (tables, cluster_tables, release_tables, fence_tables, bfd_tables)
+       for module in (tables, cluster_tables, release_tables, fence_tables, bfd_tables,
+                      route_tables)
        for name, function in vars(module).items() if hasattr(function, "in_page")}
 IN_PAGE = re.compile(r"^(\.\. figures (\w+): make bench writes this part\n).*?"
                      r"^(\.\. end of figures)$", re.M | re.S)

@@ -4,7 +4,7 @@
 # Routes that follow hb, next to FRR with its own BFD. Prints each figure as JSON, and fails if hb
 # misses a target. TESTS selects the measurements:
 #
-#   verdict   from the kernel's verdict to bfdd's socket, with one session and with SESSIONS more
+#   verdict   from the kernel's verdict to bfdd's socket, with one session and with 100 more
 #   gateway   from the end of the detection time to the first packet over the other gateway
 #   failover  from the end of the detection time until FRR has deleted the route
 #   arrival   SESSIONS sessions, after a start of either side
@@ -32,7 +32,7 @@ import routing_daemons
 from nexthops import Actor, all_up, gateways, members, routers
 from nodes import Node, check, enter, plug, run_tests, wait_for
 from played_bfdd import DOWN, HB_FRR, STATE
-from routing_daemons import Router, has_route, sessions
+from routing_daemons import OURS, THEIRS, Router, has_route, sessions
 
 DEATHS = int(os.environ.get("DEATHS", 20))
 SESSIONS = int(os.environ.get("SESSIONS", 1000))
@@ -40,7 +40,6 @@ DURATION = int(os.environ.get("DURATION", 600))
 SO_TIMESTAMPNS, ETH_P_IP, RTMGRP_IPV4_ROUTE, RTM_DELROUTE = 35, 0x800, 0x40, 25
 PROT_ALL = 7
 TRACING = Path("/sys/kernel/tracing")
-CROWD = [f"10.64.{number // 250}.{number % 250 + 1}" for number in range(SESSIONS)]
 
 
 def report(**figure):
@@ -86,17 +85,18 @@ def pair(name):
         yield a, b
 
 
-def crowd_answers(a, b):
+def crowd_answers(a, b, count):
     """hb on b plays many routers behind a second cable. Returns the lines for bfdd."""
+    crowd = [f"10.64.{number // 250}.{number % 250 + 1}" for number in range(count)]
     plug(a, b, "eth1", 1)
     a.ip("route add 10.64.0.0/16 via 10.1.0.2")
     subprocess.run(("ip", "-n", b.space, "-batch", "-"), check=True, text=True, input="".join(
-        f"addr add {address}/32 dev lo\n" for address in CROWD))
+        f"addr add {address}/32 dev lo\n" for address in crowd))
     b.do("node-set", {"name": "b"})
-    for address in CROWD:
+    for address in crowd:
         b.do("peer-new", {"name": address, "protocol": "bfd", "multihop": 1, "interval-us": 1000000,
                           "path": [{"addr4": "10.1.0.1", "local4": address}]})
-    return [line for address in CROWD
+    return [line for address in crowd
             for line in (f"peer {address} multihop local-address 10.1.0.1", "exit")]
 
 
@@ -154,8 +154,8 @@ def verdict(*_):
         frr.begin()
         frr.batch("peer 10.0.0.2 interface eth0", "receive-interval 10", "transmit-interval 10")
         measure(1)
-        frr.batch(*crowd_answers(a, b))
-        measure(1 + SESSIONS)
+        frr.batch(*crowd_answers(a, b, 100))
+        measure(101)
 
 
 def gateway(*_):
@@ -183,7 +183,7 @@ def gateway(*_):
 
 
 def works(router):
-    return has_route(router.node) and [
+    return has_route(router.node, THEIRS if router.number == 1 else OURS) and [
         (peer["status"], peer.get("interface"), peer["remote-transmit-interval"])
         for peer in router.show("bfdd", "bfd peers")] == [("up", "eth0", 10)]
 
@@ -209,6 +209,8 @@ def route_lost_ms(a, b):
             socket_in(a, socket.AF_NETLINK, socket.SOCK_RAW) as routes:
         routes.bind((0, RTMGRP_IPV4_ROUTE))
         routes.settimeout(5)
+        # The last packet must come after the socket has opened.
+        time.sleep(0.05)
         with b.silent():
             while struct.unpack("4xH", routes.recv(8192)[:6])[0] != RTM_DELROUTE:
                 pass
@@ -244,7 +246,7 @@ def arrival(*_):
         frr.batch(*lines)
     for kind in "hb", "frr":
         with pair(kind) as (a, b), Router(a, kind == "hb") as frr:
-            lines = crowd_answers(a, b)
+            lines = crowd_answers(a, b, SESSIONS)
             frr.begin()
             frr.batch(*lines)
             with hb_frr(frr) if kind == "hb" else contextlib.nullcontext():

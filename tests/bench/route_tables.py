@@ -1,0 +1,56 @@
+# SPDX-License-Identifier: GPL-2.0
+#
+# The tables about routes. routes.py measures.
+
+import json
+import statistics
+
+from layout import in_page, paragraph, table
+
+BFD = {"hb": "hb-frr", "frr": "FRR's own"}
+
+
+def records(figures, part, what):
+    """The stage prints them as comments."""
+    every = map(json.loads, figures.matches(part, r"^# (\{.*)"))
+    return [record for record in every if record["what"] == what]
+
+
+def times(record, digits):
+    return (len(record["ms"]), f"{statistics.median(record['ms']):.{digits}f}",
+            f"{max(record['ms']):.{digits}f}")
+
+
+@in_page
+def route_hogs(figures):
+    found = records(figures, "route-hogs", "hogs")
+    yield table(("BFD", "seconds", "failures of BFD", "resets of BGP"),
+                [(BFD[each["bfd"]], each["seconds"], each["downs"], each["resets"])
+                 for each in found])
+    yield paragraph(f"Each of the {found[0]['cpus']} loops had {100 * found[0]['share']:.0f} % "
+                    "of its CPU.")
+
+
+@in_page
+def route_verdict(figures):
+    yield table(("sessions", "deaths", "median, ms", "longest, ms", "CPU time of hb-frr"),
+                [(each["sessions"], *times(each, 2), f"{100 * each['cpu']:.1f} %")
+                 for each in records(figures, "route-times", "verdict")])
+
+
+@in_page
+def route_failover(figures):
+    gateway, = records(figures, "route-times", "gateway")
+    yield table(("the route follows", "deaths", "median, ms", "longest, ms"),
+                [("the action nexthop", *times(gateway, 1)),
+                 *((f"BGP in FRR, with {BFD[each['bfd']]} BFD".replace("-frr BFD", "-frr"),
+                    *times(each, 1)) for each in records(figures, "route-times", "failover"))])
+
+
+@in_page
+def route_arrival(figures):
+    after = {"hb-frr": "hb-frr starts after bfdd", "start": "bfdd starts", "bfdd": "bfdd restarts"}
+    yield table(("FRR", "BFD", "event", "sessions up", "failures that\nthe routers saw"),
+                [(each["frr"], BFD[each["bfd"]], after[each["after"]], each["up"], each["deaths"])
+                 for part in ("arrival", "arrival-trixie")
+                 for each in records(figures, part, "arrival")])
