@@ -25,7 +25,7 @@ struct http_running {
 	struct http *http;
 	struct http_request request;
 	CURL *easy;
-	struct curl_slist *header;
+	struct curl_slist *header, *place;
 	sd_event_source *deliver;
 	char *text;
 	size_t len, taken;
@@ -48,6 +48,7 @@ static void running_free(struct http_running *run)
 	curl_multi_remove_handle(run->http->multi, run->easy);
 	curl_easy_cleanup(run->easy);
 	curl_slist_free_all(run->header);
+	curl_slist_free_all(run->place);
 	sd_event_source_disable_unref(run->deliver);
 	free(run->text);
 	free(run);
@@ -94,8 +95,11 @@ static void finish(struct http_transfer *transfer)
 	struct http_running *run = transfer->running;
 	const char *error = *run->error ? run->error :
 					  curl_easy_strerror(run->result);
+	curl_off_t retry_s = 0;
 	char *address = NULL;
 
+	curl_easy_getinfo(run->easy, CURLINFO_RETRY_AFTER, &retry_s);
+	transfer->retry_s = retry_s;
 	curl_easy_getinfo(run->easy, CURLINFO_RESPONSE_CODE, &transfer->status);
 	curl_easy_getinfo(run->easy, CURLINFO_LOCAL_IP, &address);
 	snprintf(transfer->own_address, sizeof(transfer->own_address), "%s",
@@ -119,6 +123,8 @@ static int deliver(sd_event_source *source, void *data)
 		end = memchr(line, '\n', run->len - run->taken);
 	if (end) {
 		*end = 0;
+		curl_easy_getinfo(run->easy, CURLINFO_RESPONSE_CODE,
+				  &transfer->status);
 		run->taken = end + 1 - run->text;
 		sd_event_source_set_enabled(source, SD_EVENT_ONESHOT);
 		run->request.line(run->request.data, line);
@@ -241,13 +247,26 @@ static int socket_prepare(void *stream, curl_socket_t fd, curlsocktype type)
 	return CURL_SOCKOPT_OK;
 }
 
+static void configure_pem(CURL *easy, CURLoption option, const char *pem)
+{
+	struct curl_blob blob = {
+		(void *)pem, pem ? strlen(pem) : 0, CURL_BLOB_COPY
+	};
+
+	if (pem)
+		curl_easy_setopt(easy, option, &blob);
+}
+
 static void configure_tls(CURL *easy, const struct http_tls *tls)
 {
 	curl_easy_setopt(easy, CURLOPT_SSLCERT, tls->cert);
 	curl_easy_setopt(easy, CURLOPT_SSLKEY, tls->key);
 	/* Otherwise OpenSSL would ask for the password on the terminal. */
 	curl_easy_setopt(easy, CURLOPT_KEYPASSWD, "");
-	if (tls->ca) {
+	configure_pem(easy, CURLOPT_SSLCERT_BLOB, tls->cert_pem);
+	configure_pem(easy, CURLOPT_SSLKEY_BLOB, tls->key_pem);
+	configure_pem(easy, CURLOPT_CAINFO_BLOB, tls->ca_pem);
+	if (tls->ca || tls->ca_pem) {
 		curl_easy_setopt(easy, CURLOPT_CAINFO, tls->ca);
 		/* libcurl can have the system's folder built in. */
 		curl_easy_setopt(easy, CURLOPT_CAPATH, NULL);
@@ -274,6 +293,8 @@ static void configure(struct http_running *run, const struct http_request *req)
 	curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, req->timeout_ms);
 	curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, req->connect_ms);
 	curl_easy_setopt(easy, CURLOPT_HTTPHEADER, run->header);
+	curl_easy_setopt(easy, CURLOPT_CONNECT_TO, run->place);
+	curl_easy_setopt(easy, CURLOPT_CUSTOMREQUEST, req->method);
 	/* HTTP/2 would keep the connection of a canceled request. */
 	curl_easy_setopt(easy, CURLOPT_HTTP_VERSION,
 			 (long)CURL_HTTP_VERSION_1_1);
@@ -296,6 +317,21 @@ static void configure(struct http_running *run, const struct http_request *req)
 				       req->body));
 }
 
+static void lists_make(struct http_running *run, const struct http_request *req)
+{
+	char *place;
+
+	if (req->header)
+		run->header = hb_need(curl_slist_append(NULL, req->header));
+	for (const char *const *line = req->headers; line && *line; line++)
+		run->header = hb_need(curl_slist_append(run->header, *line));
+	if (!req->place)
+		return;
+	must(asprintf(&place, "::%s", req->place) >= 0);
+	run->place = hb_need(curl_slist_append(NULL, place));
+	free(place);
+}
+
 void http_start(struct http *http, struct http_transfer *transfer,
 		const struct http_request *request)
 {
@@ -305,8 +341,7 @@ void http_start(struct http *http, struct http_transfer *transfer,
 	transfer->running = run;
 	*run = (struct http_running){ http, *request };
 	run->easy = hb_need(curl_easy_init());
-	if (request->header)
-		run->header = hb_need(curl_slist_append(NULL, request->header));
+	lists_make(run, request);
 	configure(run, request);
 	must(sd_event_add_defer(http->loop, &run->deliver, deliver,
 				transfer) >= 0);

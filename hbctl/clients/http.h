@@ -19,10 +19,14 @@ struct http;
  * @cert: who this end is
  * @key: ... and its proof
  * @trust_all: accept any certificate
+ * @ca_pem: the text of @ca instead of its file, or NULL
+ * @cert_pem: the same for @cert
+ * @key_pem: the same for @key
  */
 struct http_tls {
 	const char *ca, *cert, *key;
 	bool trust_all;
+	const char *ca_pem, *cert_pem, *key_pem;
 };
 
 enum http_failure {
@@ -53,6 +57,9 @@ enum http_failure {
  * @done: the transfer has ended. @error is NULL if the server has answered with
  *	any status, and then @body is its answer.
  * @data: for both callbacks
+ * @method: instead of GET or POST, or NULL
+ * @headers: further lines of the header and then NULL, or NULL
+ * @place: HOST:PORT to connect to instead of that in @url, or NULL
  */
 struct http_request {
 	const char *url, *socket, *body, *header;
@@ -61,20 +68,23 @@ struct http_request {
 	void (*line)(void *data, const char *line);
 	void (*done)(void *data, const char *error, const char *body);
 	void *data;
+	const char *method, *const *headers, *place;
 };
 
 /**
  * struct http_transfer - one transfer after the other; all zeros at first
  * @failure: the kind of the last error
- * @status: of the last reply, such as 200
+ * @status: of the last reply or the present stream, such as 200
  * @own_address: this end of the last connection
  * @running: NULL unless a transfer runs
+ * @retry_s: the Retry-After of the last reply, or 0
  */
 struct http_transfer {
 	enum http_failure failure;
 	long status;
 	char own_address[INET6_ADDRSTRLEN];
 	struct http_running *running;
+	long long retry_s;
 };
 
 struct http *http_new(sd_event *loop);

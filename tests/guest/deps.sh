@@ -10,7 +10,7 @@ set -eu
 declare -A groups=(
 	[build]="gcc make libc6-dev pkg-config libnl-3-dev libnl-genl-3-dev
 		libncurses-dev libnftables-dev libsystemd-dev libcurl4-openssl-dev libjansson-dev
-		libmsgpack-dev kmod rsync"
+		libmsgpack-dev libyaml-dev kmod rsync"
 	[tool]="python3 python3-jsonschema"
 	[uml]="gcc make libc6-dev patch bc bison flex xz-utils rsync kmod iproute2
 		busybox-static debian-archive-keyring"
@@ -33,6 +33,7 @@ declare -A groups=(
 	[recipes]="haproxy keepalived nftables"
 	[patroni]="etcd-server etcd-client openssl patroni postgresql python3-etcd python3-psycopg2"
 	[engines]="etcd-server etcd-client serf"
+	[kubernetes]="etcd-server openssl systemd dbus-daemon"
 	[units]="systemd dbus-daemon"
 	[actions]="systemd dbus-daemon haproxy socat postgresql"
 	[services]="systemd dbus-daemon haproxy default-jre-headless libzookeeper-java

@@ -1,0 +1,244 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <arpa/inet.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/array.h"
+#include "base/parse.h"
+#include "clients/kube-replies.h"
+
+#define WORD_CHARS \
+	"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.:@"
+/* Pods reach every API server under this name, so each certificate has it. */
+#define COMMON_URL	"https://kubernetes.default.svc"
+#define SERVERS_MAX	16
+#define ROLE		"node-role.kubernetes.io/"
+
+const char *const kube_marks[] = { "", "marking", "marked", "fenced" };
+
+const json_t *kube_dig(const json_t *object, const char *const *keys)
+{
+	for (; *keys; keys++)
+		object = json_object_get(object, *keys);
+	return object;
+}
+
+bool kube_word(char *buf, size_t size, const char *text)
+{
+	size_t len = strspn(text, WORD_CHARS);
+	bool fits = len && len < size && !text[len] && *text != '.';
+
+	snprintf(buf, size, "%s", fits ? text : "");
+	return fits;
+}
+
+static struct kube_reply failure(enum kube_result result, const char *error,
+				 const char *remedy)
+{
+	struct kube_reply reply = { result };
+	char line[200], safe[sizeof(line)];
+
+	snprintf(line, sizeof(line), "%s", error);
+	line[strcspn(line, "\r\n")] = 0;
+	snprintf(reply.why, sizeof(reply.why), "%s%s%s",
+		 hb_fmt_text(line, safe, sizeof(safe)), remedy ? "; " : "",
+		 remedy ?: "");
+	return reply;
+}
+
+/* An API server explains each error with an object of the kind Status. */
+static struct kube_reply status_of(long code, const json_t *status)
+{
+	const char *message = KUBE_TEXT(status, "message");
+	char text[32];
+
+	snprintf(text, sizeof(text), "HTTP status %ld", code);
+	message = strcspn(message, "\r\n") ? message : text;
+	if (code == 429)
+		return failure(KUBE_THROTTLED, message, NULL);
+	if (code >= 500 || code == 408)
+		return failure(KUBE_FAILED, message, NULL);
+	if (strcmp(KUBE_TEXT(status, "kind"), "Status") != 0 || code < 400)
+		return failure(KUBE_FAILED, text,
+			       "this is no answer of an API server");
+	if (code == 401)
+		return failure(KUBE_UNKNOWN_USER, message,
+			       "the token or the certificate of the kubeconfig is wrong or has expired");
+	if (code == 403)
+		return failure(KUBE_REFUSED, message,
+			       "see the rules in 'man hb-kube'");
+	return failure(code == 404 ? KUBE_MISSING :
+		       code == 409 ? KUBE_CONFLICT :
+		       code == 410 ? KUBE_EXPIRED : KUBE_REFUSED,
+		       message, NULL);
+}
+
+static const char *remedy_of(enum http_failure failure)
+{
+	static const char *const remedies[HTTP_TOO_LONG + 1] = {
+		[HTTP_BAD_CA] = "check certificate-authority in the kubeconfig",
+		[HTTP_BAD_CERT] =
+			"check client-certificate and client-key in the kubeconfig",
+		[HTTP_UNTRUSTED] =
+			"its certificate must name this host, and come from the authority of the kubeconfig",
+	};
+
+	return remedies[failure];
+}
+
+/* Any user can put a byte 0 into a text of a pod. */
+static json_t *load(const char *text)
+{
+	return json_loads(text, JSON_ALLOW_NUL, NULL);
+}
+
+struct kube_reply kube_reply_of(const struct http_transfer *transfer,
+				const char *error, const char *body)
+{
+	struct kube_reply reply;
+	json_t *object;
+
+	if (error)
+		return failure(KUBE_FAILED, error,
+			       remedy_of(transfer->failure));
+	object = load(body);
+	if (transfer->status / 100 == 2 && *KUBE_TEXT(object, "kind"))
+		return (struct kube_reply){ KUBE_OK, object };
+	reply = status_of(transfer->status, object);
+	json_decref(object);
+	return reply;
+}
+
+struct kube_reply kube_line_of(const char *line, enum kube_change *change)
+{
+	json_t *event = load(line), *object = json_object_get(event, "object");
+	const char *type = KUBE_TEXT(event, "type");
+	json_int_t code = json_integer_value(json_object_get(object, "code"));
+	struct kube_reply reply;
+
+	*change = !strcmp(type, "DELETED") ? KUBE_DELETED :
+		  !strcmp(type, "BOOKMARK") ? KUBE_BOOKMARK : KUBE_CHANGED;
+	if (*type && strcmp(type, "ERROR") != 0 && json_is_object(object))
+		reply = (struct kube_reply){ KUBE_OK, json_incref(object) };
+	else if (code <= 0 || code > 999)
+		reply = failure(KUBE_FAILED, "a line of the watch is no event",
+				NULL);
+	else
+		reply = status_of((long)code, object);
+	/* After etcd was restored, the server never reaches our version. */
+	if (code == 504)
+		reply.result = reply.body ? KUBE_OK : KUBE_EXPIRED;
+	json_decref(event);
+	return reply;
+}
+
+static const json_t *of_type(const json_t *list, const char *type)
+{
+	for (size_t i = 0; i < json_array_size(list); i++)
+		if (!strcmp(KUBE_TEXT(json_array_get(list, i), "type"), type))
+			return json_array_get(list, i);
+	return NULL;
+}
+
+const json_t *kube_condition(const json_t *object, const char *type)
+{
+	return of_type(KUBE_GET(object, "status", "conditions"), type);
+}
+
+/* No sum or difference of such numbers overflows. */
+static __u64 number_of(const json_t *notes, const char *key)
+{
+	const char *text = KUBE_TEXT(notes, key);
+	size_t len = strspn(text, "0123456789");
+
+	return text[len] || len > 18 ? 0 : strtoull(text, NULL, 10);
+}
+
+bool kube_taint_is_ours(const json_t *taint)
+{
+	const char *key = KUBE_TEXT(taint, "key");
+
+	return !strcmp(key, KUBE_DOWN) ||
+	       (!strcmp(key, KUBE_OUT_OF_SERVICE) &&
+		!strcmp(KUBE_TEXT(taint, "value"), "hb"));
+}
+
+static void marks_read(const json_t *object, struct kube_node *node)
+{
+	const json_t *notes = KUBE_GET(object, "metadata", "annotations");
+	const json_t *label = KUBE_GET(object, "metadata", "labels", KUBE_DOWN);
+	const json_t *taints = KUBE_GET(object, "spec", "taints"), *taint;
+
+	node->mark = label ? KUBE_MARKED : KUBE_UNMARKED;
+	for (unsigned int i = KUBE_MARKING; i <= KUBE_FENCED; i++)
+		if (!strcmp(json_string_value(label) ?: "", kube_marks[i]))
+			node->mark = i;
+	for (size_t i = 0; (taint = json_array_get(taints, i)); i++) {
+		if (!kube_taint_is_ours(taint))
+			continue;
+		node->mark = node->mark ?: KUBE_MARKED;
+		node->out_of_service |= !strcmp(KUBE_TEXT(taint, "key"),
+						KUBE_OUT_OF_SERVICE);
+	}
+	if (node->out_of_service)
+		node->mark = KUBE_FENCED;
+	node->down_ms = number_of(notes, KUBE_DOWN_AT);
+	node->back_ms = number_of(notes, KUBE_BACK_AT);
+	node->lease = number_of(notes, KUBE_LEASE);
+	kube_word(node->down_by, sizeof(node->down_by),
+		  KUBE_TEXT(notes, KUBE_DOWN_BY));
+	kube_word(node->down_boot, sizeof(node->down_boot),
+		  KUBE_TEXT(notes, KUBE_DOWN_BOOT));
+}
+
+bool kube_node_of(const json_t *object, struct kube_node *node)
+{
+	const json_t *condition = kube_condition(object, "Ready");
+	const char *ready = KUBE_TEXT(condition, "status");
+	const json_t *addresses = KUBE_GET(object, "status", "addresses");
+	const json_t *labels = KUBE_GET(object, "metadata", "labels");
+
+	*node = (struct kube_node){
+		.ready = !strcmp(ready, "True"),
+		.missed = !strcmp(ready, "Unknown"),
+		.control_plane = KUBE_GET(labels, ROLE "master") ||
+				 KUBE_GET(labels, ROLE "control-plane"),
+	};
+	kube_word(node->address, sizeof(node->address),
+		  KUBE_TEXT(of_type(addresses, "InternalIP"), "address"));
+	kube_word(node->boot, sizeof(node->boot),
+		  KUBE_TEXT(object, "status", "nodeInfo", "bootID"));
+	marks_read(object, node);
+	return kube_word(node->name, sizeof(node->name),
+			 KUBE_TEXT(object, "metadata", "name")) &&
+	       kube_word(node->version, sizeof(node->version),
+			 KUBE_TEXT(object, "metadata", "resourceVersion"));
+}
+
+size_t kube_servers_of(const json_t *slice, struct kube_server **servers)
+{
+	const json_t *first = json_array_get(KUBE_GET(slice, "ports"), 0);
+	json_int_t port = json_integer_value(KUBE_GET(first, "port"));
+	const json_t *all = KUBE_GET(slice, "endpoints"), *one;
+	struct kube_server *server;
+	struct in6_addr bytes;
+	const char *address;
+	size_t n = 0;
+	bool v6;
+
+	*servers = NULL;
+	for (size_t i = 0; n < SERVERS_MAX && (one = json_array_get(all, i));
+	     i++) {
+		one = json_array_get(KUBE_GET(one, "addresses"), 0);
+		address = json_string_value(one) ?: "";
+		v6 = strchr(address, ':');
+		if (port < 1 || port > 65535 ||
+		    inet_pton(v6 ? AF_INET6 : AF_INET, address, &bytes) != 1)
+			continue;
+		server = hb_append(*servers, n);
+		snprintf(server->url, sizeof(server->url), COMMON_URL);
+		snprintf(server->place, sizeof(server->place),
+			 v6 ? "[%s]:%d" : "%s:%d", address, (int)port);
+	}
+	return n;
+}

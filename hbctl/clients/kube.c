@@ -1,0 +1,344 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Servers, credentials, pages and pauses */
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+#include <sys/random.h>
+
+#include "base/array.h"
+#include "base/clock.h"
+#include "base/file.h"
+#include "clients/kube.h"
+
+/* A server that has died with a node must not delay the report of that death.
+ * If all servers are too slow for this limit, it doubles for a while.
+ */
+#define TIMEOUT_MS	1000L
+#define SLOW_MAX	4
+#define SLOW_NS		(60 * NS_PER_SEC)
+/* The same for a page of a list */
+#define LIST_MS		3000L
+#define PAUSES_MAX	10
+#define PAUSE_MAX_S	60
+#define SERVERS \
+	"/apis/discovery.k8s.io/v1/namespaces/default/endpointslices/kubernetes"
+
+#define PRINTED(...) ({							\
+	char *printed;							\
+									\
+	(char *)hb_need(asprintf(&printed, __VA_ARGS__) < 0 ? NULL : printed); \
+})
+
+void kube_init(struct kube *kube, sd_event *loop, const char *file)
+{
+	*kube = (struct kube){ loop, http_new(loop), file };
+}
+
+__u64 kube_random(__u64 limit)
+{
+	__u64 number = hb_clock_ns(CLOCK_REALTIME);
+
+	if (getrandom(&number, sizeof(number), GRND_NONBLOCK) < 0)
+		number /= NS_PER_US;
+	return number % limit;
+}
+
+void kube_timer(struct kube *kube, sd_event_source **timer, __u64 at_ns,
+		sd_event_time_handler_t handler, void *data)
+{
+	*timer = sd_event_source_disable_unref(*timer);
+	if (sd_event_add_time(kube->loop, timer, CLOCK_MONOTONIC,
+			      at_ns / NS_PER_US + 1, 1, handler, data) < 0)
+		hb_need(NULL);
+}
+
+static size_t servers_count(const struct kube *kube)
+{
+	return MAX(kube->config.n + kube->n_found, 1);
+}
+
+/* NULL without a kubeconfig */
+static const struct kube_server *server_at(const struct kube *kube, size_t at)
+{
+	if (!kube->config.n)
+		return NULL;
+	at %= servers_count(kube);
+	return at < kube->config.n ? &kube->config.servers[at] :
+				     &kube->found[at - kube->config.n];
+}
+
+static void config_renew(struct kube *kube)
+{
+	const struct stat *old = &kube->stamp;
+	struct stat st = { };
+
+	if (!stat(kube->file, &st) && kube->config.n &&
+	    st.st_ino == old->st_ino && st.st_size == old->st_size &&
+	    st.st_ctim.tv_sec == old->st_ctim.tv_sec &&
+	    st.st_ctim.tv_nsec == old->st_ctim.tv_nsec)
+		return;
+	kube->stamp = st;
+	kube->at = 0;
+	kube->n_found = 0;
+	kubeconfig_free(&kube->config);
+	kubeconfig_read(&kube->config, kube->file, kube->flaw);
+}
+
+/* As with kubectl, no token travels without TLS. False is an error. */
+static bool token_line(struct kube *kube, const char *url, char **line)
+{
+	const char *token = kube->config.token, *file = kube->config.token_file;
+	char text[16384];
+
+	if (strncmp(url, "https:", 6) != 0 || (!token && !file))
+		return true;
+	token = token ?: hb_file_line(file, text, sizeof(text));
+	if (!kubeconfig_is_token(token)) {
+		snprintf(kube->flaw, sizeof(kube->flaw),
+			 "the tokenFile %.200s is missing, or has no token",
+			 HB_TEXT(file));
+		return false;
+	}
+	*line = PRINTED("Authorization: Bearer %s", token);
+	return true;
+}
+
+const char *kube_send(struct kube *kube, struct http_transfer *transfer,
+		      const char *path, const char *type,
+		      struct http_request how)
+{
+	char content[96], *token = NULL, *url;
+	const char *const headers[] = {
+		"User-Agent: hb/" HB_VERSION, "Accept: application/json",
+		how.body ? content : NULL, NULL
+	};
+	const struct kube_server *server;
+
+	config_renew(kube);
+	server = server_at(kube, kube->at);
+	if (!server || !token_line(kube, server->url, &token))
+		return kube->flaw;
+	snprintf(content, sizeof(content), "Content-Type: %s",
+		 type ?: "application/json");
+	if (!hb_time_left(kube->slow_ns))
+		kube->slow = 0;
+	url = PRINTED("%s%s", server->url, path);
+	how.url = url;
+	how.place = server->place;
+	how.header = token;
+	how.headers = headers;
+	how.tls = kube->config.tls;
+	how.connect_ms = TIMEOUT_MS << kube->slow;
+	if (!how.line)
+		how.timeout_ms <<= kube->slow;
+	http_start(kube->http, transfer, &how);
+	free(url);
+	free(token);
+	return NULL;
+}
+
+static void server_skip(struct kube *kube)
+{
+	kube->at = (kube->at + 1) % servers_count(kube);
+}
+
+void kube_note(struct kube *kube, size_t at,
+	       const struct http_transfer *transfer, struct kube_reply *reply)
+{
+	const struct kube_server *server = server_at(kube, at);
+	char *why = PRINTED("Kubernetes at %s: %s",
+			    server ? server->place : "?", reply->why);
+	__u64 pause_s = MIN(MAX(transfer->retry_s, 1), PAUSE_MAX_S);
+
+	hb_fmt_text(why, reply->why, sizeof(reply->why));
+	free(why);
+	if (reply->result == KUBE_THROTTLED)
+		kube->resume_ns = hb_deadline(pause_s * NS_PER_SEC);
+	/* A proxy can know other users than the servers behind it. */
+	if (reply->result == KUBE_UNKNOWN_USER)
+		kube->at = 0;
+	/* Many requests fail together, and the first has moved on already. */
+	if (reply->result == KUBE_FAILED && at == kube->at)
+		server_skip(kube);
+}
+
+void kube_avoid(struct kube *kube, const char *address)
+{
+	char start[KUBE_PLACE_SIZE];
+
+	snprintf(start, sizeof(start), strchr(address, ':') ? "[%s]:" : "%s:",
+		 address);
+	for (size_t i = 0; kube->config.n && i < servers_count(kube); i++)
+		if (!strncmp(server_at(kube, kube->at)->place, start,
+			     strlen(start)))
+			server_skip(kube);
+}
+
+void kube_cancel(struct kube_call *call)
+{
+	http_cancel(&call->transfer);
+	sd_event_source_disable_unref(call->timer);
+	free(call->path);
+	free(call->page);
+	free(call->body);
+	*call = (struct kube_call){ };
+}
+
+static void call_end(struct kube_call *call, struct kube_reply *reply)
+{
+	struct kube_request request = call->request;
+
+	reply->unsure = call->unsure;
+	kube_cancel(call);
+	request.done(request.data, reply);
+	json_decref(reply->body);
+}
+
+static int on_due(sd_event_source *source, uint64_t us, void *data);
+
+static void try_plan(struct kube_call *call)
+{
+	kube_timer(call->kube, &call->timer, call->kube->resume_ns, on_due,
+		   call);
+}
+
+static char *page_query(const char *token)
+{
+	char *query = hb_need(malloc(3 * strlen(token) + 16)), *end = query;
+
+	end += sprintf(end, "&continue=");
+	for (const unsigned char *c = (const void *)token; *c; c++)
+		end += sprintf(end, isalnum(*c) ? "%c" : "%%%02X", *c);
+	return query;
+}
+
+/* Returns whether another page follows. */
+static bool page_take(struct kube_call *call, const json_t *page)
+{
+	const char *token = KUBE_TEXT(page, "metadata", "continue");
+	const json_t *items = KUBE_GET(page, "items");
+
+	for (size_t i = 0; i < json_array_size(items); i++)
+		call->request.item(call->request.data,
+				   json_array_get(items, i));
+	free(call->page);
+	call->page = *token ? page_query(token) : NULL;
+	call->failures = 0;
+	call->pauses = 0;
+	return call->page;
+}
+
+/* Returns whether to try again. The first server is the one that the operator
+ * knows, so its failure is told.
+ */
+static bool failure_take(struct kube_call *call, struct kube_reply *reply)
+{
+	struct kube *kube = call->kube;
+
+	kube_note(kube, call->at, &call->transfer, reply);
+	if (reply->result == KUBE_THROTTLED)
+		return ++call->pauses < PAUSES_MAX;
+	if (reply->result != KUBE_FAILED)
+		return false;
+	if (!call->failures++ || !call->at)
+		memcpy(call->why, reply->why, sizeof(call->why));
+	if (call->failures < servers_count(kube))
+		return true;
+	memcpy(reply->why, call->why, sizeof(reply->why));
+	if (call->transfer.retry_s > 0)
+		kube->resume_ns = hb_deadline(NS_PER_SEC *
+					      MIN(call->transfer.retry_s,
+						  PAUSE_MAX_S));
+	if (call->transfer.failure == HTTP_LATE) {
+		kube->slow = MIN(kube->slow + 1, SLOW_MAX);
+		kube->slow_ns = hb_deadline(SLOW_NS);
+	}
+	return false;
+}
+
+static void try_end(void *data, const char *error, const char *body)
+{
+	struct kube_call *call = data;
+	struct kube_reply reply = kube_reply_of(&call->transfer, error, body);
+
+	call->unsure |= !!error;
+	if (reply.result ? failure_take(call, &reply) :
+			   call->request.item && page_take(call, reply.body)) {
+		json_decref(reply.body);
+		try_plan(call);
+	} else {
+		call_end(call, &reply);
+	}
+}
+
+static int on_due(sd_event_source *source, uint64_t us, void *data)
+{
+	struct kube_call *call = data;
+	const struct kube_request *request = &call->request;
+	struct kube_reply reply = { KUBE_REFUSED };
+	char *path = PRINTED("%s%s", call->path, call->page ?:
+			     request->cached ? "&resourceVersion=0" : "");
+	const char *flaw;
+
+	(void)source;
+	(void)us;
+	flaw = kube_send(call->kube, &call->transfer, path, request->type,
+			 (struct http_request){
+		.method = request->method, .body = call->body,
+		.timeout_ms = request->item ? LIST_MS : TIMEOUT_MS,
+		.done = try_end, .data = call,
+	});
+	free(path);
+	call->at = call->kube->at;
+	if (flaw) {
+		snprintf(reply.why, sizeof(reply.why), "%s", flaw);
+		call_end(call, &reply);
+	}
+	return 0;
+}
+
+void kube_call(struct kube *kube, struct kube_call *call,
+	       const struct kube_request *request)
+{
+	kube_cancel(call);
+	call->kube = kube;
+	call->request = *request;
+	call->path = hb_need(strdup(request->path));
+	if (request->body)
+		call->body = hb_need(json_dumps(request->body, JSON_COMPACT));
+	json_decref(request->body);
+	try_plan(call);
+}
+
+/* Each node begins with another server, so that they share the load. */
+static void on_found(void *data, const struct kube_reply *reply)
+{
+	struct kube *kube = data;
+	const struct kube_server *used = server_at(kube, kube->at);
+	struct kube_server *v, *mixed;
+	size_t n = kube_servers_of(reply->body, &v), first;
+
+	if (n && used) {
+		mixed = hb_need(calloc(n, sizeof(*v)));
+		first = kube_random(n);
+		for (size_t i = 0; i < n; i++)
+			if (!strcmp(v[i].place, used->place) &&
+			    kube->at >= kube->config.n)
+				first = i;
+		for (size_t i = 0; i < n; i++)
+			mixed[i] = v[(first + i) % n];
+		free(kube->found);
+		kube->found = mixed;
+		kube->n_found = n;
+		kube->at = MIN(kube->at, kube->config.n);
+	}
+	free(v);
+}
+
+void kube_search(struct kube *kube)
+{
+	kube_call(kube, &kube->search, &(struct kube_request){
+		.path = SERVERS, .done = on_found, .data = kube,
+	});
+}
