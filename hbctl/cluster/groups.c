@@ -56,6 +56,12 @@ __u64 hb_lease_default_us(__u64 interval_us, __u64 multiplier)
 		   HB_GROUP_TIME_MAX_US);
 }
 
+/* A fence for pods can stop a whole cluster, so it must be asked for twice. */
+bool hb_group_is_dry(const struct hb_group_section *group)
+{
+	return group->dry_run.set ? group->dry_run.val : !!group->move_pods;
+}
+
 /* Returns the longest interval. @spec->n can be too large. */
 static __u64 spec_make(const struct hb_cluster *cluster,
 		       const struct hb_group_section *group,
@@ -78,7 +84,7 @@ static __u64 spec_make(const struct hb_cluster *cluster,
 	val[HB_A_GROUP_FENCE] = group->fence.method;
 	val[HB_A_GROUP_FENCE_TIME_US] =
 		group->fence_time.val ?: fence_us[group->fence.method];
-	val[HB_A_GROUP_DRY_RUN] = group->dry_run.val;
+	val[HB_A_GROUP_DRY_RUN] = hb_group_is_dry(group);
 	val[HB_A_GROUP_OVERRUN] = group->overrun.val;
 	return longest;
 }
@@ -170,6 +176,44 @@ static int patroni_check(const struct hb_group_section *group)
 	return 0;
 }
 
+static bool shares_a_node(const struct hb_group_section *a,
+			  const struct hb_group_section *b)
+{
+	for (size_t i = 0; i < a->nodes.n; i++)
+		if (hb_list_names(&b->nodes, a->nodes.v[i]))
+			return true;
+	return false;
+}
+
+static int pods_check(const struct hb_cluster *cluster,
+		      const struct hb_group_section *group)
+{
+	const struct hb_group_section *other;
+
+	if (!group->move_pods)
+		return 0;
+	if (cluster->members.engine != HB_ENGINE_KUBERNETES)
+		return group_refuse(group, "MovePods needs Members=kubernetes");
+	if (group->patroni)
+		return group_refuse(group,
+				    "MovePods and Patroni each need a group of their own");
+	if (!group->fence.method)
+		return group_refuse(group,
+				    "MovePods needs a Fence, such as Fence=reboot");
+	if (group->fence.method == HB_FENCE_CGROUP &&
+	    !strstr(group->fence.target, "kubepods"))
+		return group_refuse(group,
+				    "MovePods needs the cgroup of all pods, such as Fence=cgroup kubepods.slice");
+	if (!group->lease_time.set)
+		return group_refuse(group,
+				    "MovePods needs a LeaseTime, such as 10s, because a longer outage of the network fences every member");
+	for (other = cluster->groups; other < group; other++)
+		if (other->move_pods && shares_a_node(group, other))
+			return group_refuse(group,
+					    "a node can be in only one group with MovePods");
+	return 0;
+}
+
 /* The group @NAME: a node and its observers */
 static void spec_around(const struct hb_cluster *cluster,
 			const struct hb_node_section *v,
@@ -239,7 +283,8 @@ int hb_groups_check(struct hb_cluster *cluster)
 
 	for (i = 0; !code && i < cluster->n_groups; i++) {
 		code = spec_check(cluster, &cluster->groups[i]) ?:
-		       patroni_check(&cluster->groups[i]);
+		       patroni_check(&cluster->groups[i]) ?:
+		       pods_check(cluster, &cluster->groups[i]);
 		members_tell(cluster, i);
 	}
 	for (i = 0; !code && cluster->n_groups && i < cluster->n_nodes; i++)

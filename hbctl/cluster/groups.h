@@ -38,6 +38,8 @@ extern const unsigned int hb_group_integers[];
 
 /* The LeaseTime of a group that names none, if all members have this timing */
 __u64 hb_lease_default_us(__u64 interval_us, __u64 multiplier);
+/* DryRun, or its default */
+bool hb_group_is_dry(const struct hb_group_section *group);
 /* Also tells each node its groups. Returns an exit code, and prints what is
  * wrong.
  */

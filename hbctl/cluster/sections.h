@@ -23,9 +23,12 @@ enum hb_section_kind {
 };
 
 /* Programs that know the members of a ring, each with its default place */
-#define HB_ENGINES(X)	X(serf, "127.0.0.1:7373") X(etcd, "/hb")
+#define HB_ENGINES(X) \
+	X(serf, "127.0.0.1:7373") X(etcd, "/hb") \
+	X(kubernetes, "/etc/hb/kubeconfig")
 /* The engines follow, in the order of their list. */
-#define HB_ENGINE_FILE	0
+#define HB_ENGINE_FILE		0
+#define HB_ENGINE_KUBERNETES	3
 
 /* More groups do not fit into a heartbeat. */
 #define HB_NODE_GROUPS	6
@@ -108,6 +111,7 @@ struct hb_group_section {
 	struct hb_value overrun;
 	struct hb_value dry_run;
 	const char *patroni, *leader_key, *etcd;
+	const char *move_pods;
 };
 
 /* @literal: the path as version 0.2.0 read it, if that can differ.

@@ -107,6 +107,7 @@ static const struct setting settings[] = {
 	{ "Patroni", &hb_type_unit, { 0, 0, 0, GROUP(patroni) } },
 	{ "LeaderKey", &hb_type_leader_key, { 0, 0, 0, GROUP(leader_key) } },
 	{ "Etcd", &hb_type_plain, { 0, 0, 0, GROUP(etcd) } },
+	{ "MovePods", &hb_type_unit, { 0, 0, 0, GROUP(move_pods) } },
 	{ "LocalAddress", &hb_type_addresses, { ROUTER(local) } },
 	{ "Service", &hb_type_text, { ROUTER(service) } },
 	{ "Key", &hb_type_bfd_keys, { ROUTER(keys) } },

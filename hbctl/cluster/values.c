@@ -199,6 +199,9 @@ static int parse_members(const struct hb_line *line, void *field)
 	if (code)
 		return code;
 	to->place = *rest ? rest : places[to->engine];
+	if (to->engine == HB_ENGINE_KUBERNETES)
+		return refuse(line, to->place, *to->place == '/' ? NULL :
+			      "is not the whole path of a kubeconfig");
 	if (is_other_prefix(line->literal, to->place) ||
 	    (*rest &&
 	     (!to->engine || strpbrk(rest, HB_BLANKS) || strlen(rest) > 200)))

@@ -9,6 +9,7 @@
 #include "cluster/roster.h"
 #include "health/patroni.h"
 #include "health/symptom.h"
+#include "plan/unit.h"
 #include "state/daemons.h"
 
 /**
@@ -98,6 +99,11 @@ static void status_examine(struct hb_health *health, const struct duty *duty,
 		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_DAEMON, name,
 			       "'journalctl -u hb-ring' says whether its engine answers.",
 			       "hb-ring knows no members yet");
+	if (daemon->reports && !daemon->ready && !daemon->n_faults &&
+	    !strcmp(duty->name, "hb-kube"))
+		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_DAEMON, name,
+			       "'journalctl -u hb-kube' says whether the API answers.",
+			       "hb-kube has not reached Kubernetes yet");
 	if (*daemon->exposed)
 		hb_symptom_add(health, HB_REMARK, HB_PROBLEM_DAEMON, name,
 			       "The unit of the package allows this, but a container may not.",
@@ -163,6 +169,23 @@ static void ring_examine(struct hb_health *health,
 		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_DAEMON, ring.name,
 			       "'journalctl -u hb-ring' says whether its engine answers.",
 			       "the list of members of hb-ring is outdated");
+}
+
+static void kube_examine(struct hb_health *health,
+			 const struct hb_machine *machine)
+{
+	const struct duty kube = {
+		"hb-kube", NULL, *machine->needs.kube, machine->needs.kube,
+		"Kubernetes does not learn of a death from this node",
+	};
+
+	if (kube.needed && machine->systemd &&
+	    !hb_unit_is_installed("hb-kube.service"))
+		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_DAEMON, kube.name,
+			       "Install the package hb-kube.",
+			       "hb-kube is not installed, so %s", kube.loss);
+	else
+		duty_examine(health, machine, &kube);
 }
 
 /* The check of Patroni says by itself that hb-etcd does not run. */
@@ -233,6 +256,7 @@ void hb_daemons_examine(struct hb_health *health,
 	frr_examine(health, machine);
 	if (machine->needs.rings)
 		ring_examine(health, machine);
+	kube_examine(health, machine);
 	hb_for_each(group, groups->v, groups->n)
 		if (!(*group)->tb[HB_A_GROUP_SUBJECT])
 			etcd_examine(health, machine,

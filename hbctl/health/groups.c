@@ -87,7 +87,7 @@ static void group_examine(struct hb_health *health, const struct hb_rec *group)
 		words_add(health, group, NULL);
 	if (hb_uint(group, HB_A_GROUP_DRY_RUN))
 		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_DRY_RUN, name,
-			       "After the trial, remove DryRun from the group.",
+			       "After the trial, write DryRun=no in the group.",
 			       "group %s has DryRun=yes, so its fence does nothing",
 			       name);
 }

@@ -216,8 +216,10 @@ static int reported_reload(const struct hb_cluster *cluster, const char *name,
 	    (strcmp(name, "hb-act") != 0 || daemon->hangs || !daemon->pid ||
 	     kill(daemon->pid, 0)))
 		return 0;
-	/* Without an engine, hb-ring ends. */
-	if (!strcmp(name, "hb-ring") && !cluster->members.engine)
+	/* Without its engine, such a daemon ends. */
+	if ((!strcmp(name, "hb-ring") && !cluster->members.engine) ||
+	    (!strcmp(name, "hb-kube") &&
+	     cluster->members.engine != HB_ENGINE_KUBERNETES))
 		return hup(name, daemon->pid);
 	return hup(name, daemon->pid) ?:
 	       reload_await(name, daemon, wanted.digest);
@@ -241,7 +243,7 @@ static int own_file_reload(const char *name, const struct hb_daemon *daemon)
 	       unreported_reload(name, daemon->pid);
 }
 
-static const char *const names[] = { "hb-act", "hb-ring" };
+static const char *const names[] = { "hb-act", "hb-ring", "hb-kube" };
 
 int hb_daemons_reload(const struct hb_cluster *cluster)
 {

@@ -99,6 +99,15 @@ static __u64 router_add(struct writer *w, const struct hb_node_section *router)
 	return addresses_mix(mix(0, router->name, 0), &router->addresses);
 }
 
+static void rules_add(struct writer *w, const struct hb_cluster *cluster)
+{
+	if (cluster->dry_run.val)
+		line_add(w, 0, "[Cluster] DryRun=yes");
+	if (cluster->action_limit.val != HB_ACTION_LIMIT)
+		line_add(w, 0, "[Cluster] ActionLimit=%llu",
+			 cluster->action_limit.val);
+}
+
 static __u64 act_add(struct writer *w, const struct hb_cluster *cluster)
 {
 	__u64 sum = mix(!cluster->n_groups, NULL, cluster->members.engine);
@@ -106,11 +115,7 @@ static __u64 act_add(struct writer *w, const struct hb_cluster *cluster)
 	const struct hb_service_section *service;
 	const struct hb_node_section *node;
 
-	if (cluster->dry_run.val)
-		line_add(w, 0, "[Cluster] DryRun=yes");
-	if (cluster->action_limit.val != HB_ACTION_LIMIT)
-		line_add(w, 0, "[Cluster] ActionLimit=%llu",
-			 cluster->action_limit.val);
+	rules_add(w, cluster);
 	if (on_leave)
 		line_add(w, 0, "[Cluster] ActOnLeave=yes");
 	actions_add(w, "Cluster", "", &cluster->actions);
@@ -141,6 +146,19 @@ static void ring_add(struct writer *w, const struct hb_cluster *cluster)
 			 cluster->members.place);
 }
 
+/* The kernel tells hb-kube the nodes, and all else about a group. */
+static void kube_add(struct writer *w, const struct hb_cluster *cluster)
+{
+	const struct hb_group_section *group;
+
+	ring_add(w, cluster);
+	rules_add(w, cluster);
+	hb_for_each(group, cluster->groups, cluster->n_groups)
+		if (group->move_pods)
+			line_add(w, 0, "[Group %s] MovePods=%s", group->name,
+				 group->move_pods);
+}
+
 struct hb_loaded hb_loaded_make(const struct hb_cluster *cluster,
 				const char *name)
 {
@@ -149,10 +167,14 @@ struct hb_loaded hb_loaded_make(const struct hb_cluster *cluster,
 	size_t size;
 	struct writer w = { hb_need(open_memstream(&loaded.text, &size)) };
 
-	if (!strcmp(name, "hb-act"))
+	if (!strcmp(name, "hb-act")) {
 		sum += act_add(&w, cluster);
-	else
+	} else if (!strcmp(name, "hb-kube")) {
+		kube_add(&w, cluster);
+		sum = 0;
+	} else {
 		ring_add(&w, cluster);
+	}
 	line_add(&w, 0, HB_LOADED_NODES "%016llx", sum);
 	fclose(w.fp);
 	hb_need(loaded.text);

@@ -22,7 +22,7 @@ struct hb_loaded {
 
 #define HB_LOADED_NODES	"nodes "
 
-/* @name is "hb-act" or "hb-ring". */
+/* @name is "hb-act", "hb-ring" or "hb-kube". */
 struct hb_loaded hb_loaded_make(const struct hb_cluster *cluster,
 				const char *name);
 /* Whether the daemon is known to work with other settings than @cluster has */

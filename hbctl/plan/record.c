@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The record as a file. Its first line is "KERNEL ACTS RINGS ACT RING". Each
- * other line is "KIND STAMP PATH". KIND is c for the cluster file, k for a key.
+/* The record as a file. Its first line is "KERNEL ACTS RINGS ACT RING [KUBE]".
+ * Each other line is "KIND STAMP PATH". KIND is c for the cluster file, and k
+ * for a key.
  */
 #include <errno.h>
 #include <glob.h>
@@ -222,6 +223,8 @@ void hb_needs_of_file(struct hb_needs *needs, const struct hb_cluster *cluster)
 		needs->acts |= service->actions.n > 0;
 	if (!hb_cluster_is_default(cluster->file))
 		return;
+	if (cluster->members.engine == HB_ENGINE_KUBERNETES)
+		digest_make(needs->kube, cluster, "hb-kube");
 	digest_make(needs->act, cluster, "hb-act");
 	if (needs->rings)
 		digest_make(needs->ring, cluster, "hb-ring");
@@ -254,8 +257,8 @@ void hb_record_write(struct hb_conn *conn, const struct hb_cluster *cluster,
 		return;
 	fchmod(fd, 0644);
 	fp = hb_need(fdopen(fd, "w"));
-	fprintf(fp, "%llx %d %d %s %s\n", kernel, needs->acts, needs->rings,
-		needs->act, needs->ring);
+	fprintf(fp, "%llx %d %d %s %s %s\n", kernel, needs->acts, needs->rings,
+		needs->act, needs->ring, needs->kube);
 	parts_note(fp, begin_ns);
 	keys_note(fp, cluster, begin_ns);
 	record_path(path);
@@ -300,8 +303,8 @@ void hb_record_read(struct hb_record *record)
 		record->kernel = strtoull(line, &rest, 16);
 		needs->acts = strtoul(rest, &rest, 10);
 		needs->rings = strtoul(rest, &rest, 10);
-		record->exists = sscanf(rest, "%16s %16s", needs->act,
-					needs->ring) == 2;
+		record->exists = sscanf(rest, "%16s %16s %16s", needs->act,
+					needs->ring, needs->kube) >= 2;
 	}
 	while (fgets(line, sizeof(line), fp))
 		if (*line)

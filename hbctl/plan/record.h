@@ -17,10 +17,11 @@
  * @rings: an engine names the members
  * @act: the digest of plan/loaded.h for hb-act, or "-" if it is unknown
  * @ring: the same for hb-ring
+ * @kube: the same for hb-kube, or "" unless the engine is Kubernetes
  */
 struct hb_needs {
 	bool acts, rings;
-	char act[17], ring[17];
+	char act[17], ring[17], kube[17];
 };
 
 /* Call the first before hb_ring_make(), and the second after hb_spec_make(). */

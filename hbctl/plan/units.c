@@ -53,7 +53,13 @@ int hb_units_start(const struct hb_cluster *cluster)
 		       enabled_start("hb-act.service");
 	if (!inside && has_actions(cluster) && !runs("hb-act"))
 		hb_warn("hb-act does not run, so no action will; start it with 'systemctl start hb-act'");
-	if (cluster->members.engine && !runs("hb-ring"))
-		return enabled_start("hb-ring.service");
+	if (cluster->members.engine && !runs("hb-ring")) {
+		int code = enabled_start("hb-ring.service");
+
+		if (code)
+			return code;
+	}
+	if (cluster->members.engine == HB_ENGINE_KUBERNETES && !runs("hb-kube"))
+		return enabled_start("hb-kube.service");
 	return 0;
 }

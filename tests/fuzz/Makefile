@@ -41,18 +41,19 @@ $(O)/ctl_parse.o $(O)/ctl_main.o $(O)/played_kernel.o $(TOOL): FLAGS += $(TOOL_F
 $(CORE:=.o) $(O)/world.o $(O)/core.o: FLAGS += -I../unit $(KERNEL_FLAGS)
 
 # The readers of the daemons. Each takes from the archive only the files that it needs.
-DAEMONS	:= $(addprefix $(O)/daemon_,etcd frr serf environment haproxy)
+DAEMONS	:= $(addprefix $(O)/daemon_,etcd frr serf environment haproxy kube)
 READERS	:= $(patsubst %,$(O)/tool/%.o,runtime/environment runtime/log \
 	$(addprefix clients/,etcd etcdctl haproxy-replies http outcome) \
 	clients/bird daemons/frr/dplane daemons/frr/rules \
 	daemons/etcd/key daemons/etcd/patroni \
+	clients/kubeconfig clients/kube-replies daemons/kube/objects daemons/kube/rules \
 	$(addprefix daemons/ring/,etcd_keys journal nodes rules serf_reply))
 MSGPACK	:= $(shell pkg-config --exists msgpack-c && echo msgpack-c || echo msgpack)
 
 all: $(DAEMONS)
 $(DAEMONS): %: %.o $(O)/readers.a
 	@$(CC) $(SANITIZE) -o $@ $^ $(LIBS) -lresolv -lm \
-		$(shell pkg-config --libs $(LIBNL) libcurl libsystemd $(MSGPACK))
+		$(shell pkg-config --libs $(LIBNL) libcurl libsystemd yaml-0.1 $(MSGPACK))
 $(O)/readers.a: $(READERS) $(filter-out $(O)/tool/cli/%,$(TOOL))
 	@rm -f $@ && ar qcs $@ $^
 $(DAEMONS:=.o) $(READERS): FLAGS += $(TOOL_FLAGS)

@@ -98,6 +98,7 @@ static void group_print(const struct hb_group_section *group)
 	text("Patroni", group->patroni);
 	text("LeaderKey", group->leader_key);
 	text("Etcd", group->etcd);
+	text("MovePods", group->move_pods);
 }
 
 static void cluster_print(struct hb_cluster *cluster)

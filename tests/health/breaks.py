@@ -6,7 +6,6 @@
 # names its row in Documentation/monitoring.rst, which says what the commands have to print. The
 # metrics go to stdout, where the script `run` gives them to the alert rules.
 
-import glob
 import json
 import os
 import shutil
@@ -16,8 +15,8 @@ import subprocess
 import sys
 import time
 
-from manager import SOCKET, Manager
-from nodes import HBCTL, ROOT, check, run, run_tests, sets_up, skip, wait_for
+from manager import SOCKET, Manager, install_hb
+from nodes import ROOT, check, run, run_tests, sets_up, skip, wait_for
 from table import rows
 from terminal import Terminal
 
@@ -469,6 +468,19 @@ def ring_stopped():
 
 
 @breaks
+def kube_stopped():
+    """``systemctl stop hb-kube``, with ``Members=kubernetes``"""
+    apply(f"{ACTION}\nWatch=ring 4\nMembers=kubernetes")
+    await_check("WARNING", "hb-kube: ")
+    do("systemctl stop hb-kube")
+    yield
+    shutil.move(f"{UNITS}/hb-kube.service", "/run/hb-kube.service")
+    await_check("WARNING", "hb-kube is not installed")
+    shutil.move("/run/hb-kube.service", UNITS)
+    apply()
+
+
+@breaks
 def etcd_missing():
     """``hb-etcd@db`` is enabled, but does not run"""
     apply(more=GROUP)
@@ -740,18 +752,7 @@ def other_namespace(_a, _b):
 
 @sets_up
 def never_configured(a, b):
-    for folder in ("/etc/hb", "/etc/systemd/system", UNITS, f"{UNITS}-generators", "/var/lib",
-                   "/boot", "/lib/modules"):
-        os.makedirs(folder, exist_ok=True)
-        run("mount", "-t", "tmpfs", "-o", "mode=755,strictatime", "none", folder)
-    for program in glob.glob(f"{os.path.dirname(HBCTL)}/hb[c-]*"):
-        shutil.copy(program, "/usr/sbin")
-    for unit in glob.glob(f"{ROOT}/hbctl/systemd/*.*"):
-        shutil.copy(unit, UNITS)
-    write(f"{MODULES}/modules.dep", "extra/hb.ko:\n")
-    os.makedirs(os.path.dirname(MODULE))
-    shutil.copy(os.environ["HB_KO"], MODULE)
-    os.makedirs("/run/hb")
+    install_hb()
     subprocess.run(("ip", "link", "del", "br0"), check=False, stderr=subprocess.DEVNULL)
     run("ip", "link", "add", "br0", "up", "type", "bridge")
     run("ip", "addr", "add", "10.9.0.1/24", "dev", "br0")
@@ -769,7 +770,7 @@ def never_configured(a, b):
     shutil.copy(KEY, "/run/peers.key")
     write(CONF, conf())
     await_check("CRITICAL", "hb is stopped on this node")
-    do("systemctl enable hb hb-act hb-units hb-ring")
+    do("systemctl enable hb hb-act hb-units hb-ring hb-kube")
     do("systemctl start hb")
     apply_on_peers()
     is_well()

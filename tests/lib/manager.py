@@ -10,7 +10,7 @@ import os
 import shutil
 import subprocess
 
-from nodes import ROOT, run, skip, wait_for
+from nodes import HBCTL, ROOT, run, skip, wait_for
 
 UNITS = "/run/systemd/system"
 SOCKET = "/run/dbus/system_bus_socket"
@@ -30,6 +30,24 @@ CONFIG = """<busconfig><type>system</type><listen>systemd:</listen>
 <limit name="max_replies_per_connection">16</limit><policy context="default">
 <allow user="*"/><allow own="*"/><allow send_destination="*"/><allow eavesdrop="true"/>
 </policy></busconfig>"""
+
+
+def install_hb():
+    """For User-Mode Linux: replace the units and modules of the host with those of hb."""
+    units, modules = "/usr/lib/systemd/system", f"/lib/modules/{os.uname().release}"
+    for folder in ("/etc/hb", "/etc/systemd/system", units, f"{units}-generators", "/var/lib",
+                   "/boot", "/lib/modules"):
+        os.makedirs(folder, exist_ok=True)
+        run("mount", "-t", "tmpfs", "-o", "mode=755,strictatime", "none", folder)
+    for program in glob.glob(f"{os.path.dirname(HBCTL)}/hb[c-]*"):
+        shutil.copy(program, "/usr/sbin")
+    for unit in glob.glob(f"{ROOT}/hbctl/systemd/*.*"):
+        shutil.copy(unit, units)
+    os.makedirs(f"{modules}/extra")
+    shutil.copy(os.environ["HB_KO"], f"{modules}/extra/hb.ko")
+    with open(f"{modules}/modules.dep", "w", encoding="ascii") as file:
+        file.write("extra/hb.ko:\n")
+    os.makedirs("/run/hb")
 
 
 class Manager:

@@ -15,6 +15,8 @@ LARGEST_CIRCLE = 3
 PUBLIC_HEADER = "libhb/libhb.h"
 # This daemon proves that the public library is enough for a cluster manager.
 PUBLIC_ONLY = "daemons/etcd/"
+# This one reads the cluster file too, so only its own calls of libhb are checked.
+PUBLIC_CALLS = "daemons/kube/"
 ROWS = re.findall(r"^\| `([\w/]+/)` \| ([^|]*\?) \|", (TOP / "README.md").read_text(), re.M)
 FOLDERS = [folder for folder, _ in ROWS]
 
@@ -64,6 +66,20 @@ def calls_of(sources, objects):
             for file, names in needed.items()}
 
 
+def private_calls(sources, objects):
+    public = set(re.findall(r"\w+", (TOP / "libhb/libhb.map").read_text()))
+    private = symbols_of(objects / "libhb.a", "--defined-only") - public
+    for file in sources:
+        if file.startswith(PUBLIC_CALLS):
+            for name in sorted(symbols_of(objects / Path(file).with_suffix(".o"), "-u") & private):
+                yield f"{file} calls the private function {name}"
+
+
+def symbols_of(file, which):
+    return set(subprocess.run(("nm", "-gj", which, file), check=True, stdout=subprocess.PIPE,
+                              text=True).stdout.split())
+
+
 def reach(graph, start):
     seen, todo = set(), [start]
     while todo:
@@ -109,7 +125,7 @@ def main():
         print(f"# hbctl/{folder}\t{question}")
     for circle in circles(calls):
         print(f"# a circle of {len(circle)} files: {' '.join(circle)}")
-    found = list(faults(files, includes, calls))
+    found = [*faults(files, includes, calls), *private_calls(calls, Path(sys.argv[1]))]
     for fault in found:
         print(fault)
     return bool(found)

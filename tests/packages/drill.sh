@@ -156,6 +156,9 @@ readme()
 	ok "README.md: hbctl monitor" prints "exec $(block README.md "hbctl monitor")" "$sample"
 	ok "every block of the README was used" all_used README.md
 	ok "rmmod" rmmod hb
+	printf '[Cluster]\nKey=/etc/hb/key\nWatch=ring 8\nMembers=kubernetes\n' > /drill/kube.conf
+	ok "a kubelet without a lease needs no module" \
+		sh -c 'hb-kube --wait /drill/kube.conf && [ ! -d /sys/module/hb ]'
 }
 
 # The first start of the packages' units. tests/packages/disk has run the block's `apt`.
@@ -197,6 +200,18 @@ daemons()
 	ok "hb-act reloads without the program kill" systemctl reload hb-act
 	[[ ! -e /bin/kill.away ]] || mv /bin/kill.away /bin/kill
 	ok "and has the file then" timeout 60 sh -c 'until hbctl apply --diff; do sleep 0.1; done'
+}
+
+# tests/daemons/kube runs this unit against a real control plane.
+kubernetes()
+{
+	local gate=/etc/systemd/system/kubelet.service.d
+	ok "hb-kube is enabled" systemctl is-enabled hb-kube
+	ok "and ends without Kubernetes" soon "systemctl show hb-kube | grep -x ExecMainCode=1"
+	ok "its script is there" test -x /usr/share/hb/kubernetes/kubeconfig
+	run kubernetes.rst "install -D"
+	ok "hb-kube stays while a kubelet waits for it" sh -c '! dpkg --remove hb-kube'
+	rm -r $gate
 }
 
 upgrade()
@@ -343,6 +358,7 @@ first_boot()
 	cluster
 	# shellcheck source=tests/packages/patroni.sh
 	[[ $(< /drill/length) != patroni ]] || . /drill/patroni.sh
+	[[ $(< /drill/length) == patroni ]] || kubernetes
 	[[ $(< /drill/length) == long ]] || finish
 	upgrade
 	operations
@@ -420,7 +436,7 @@ second_boot()
 	systemctl stop others
 	ip netns del web-2
 	ip netns del web-3
-	ok "purge" apt-get purge -qy hbctl hb-dkms
+	ok "purge" apt-get purge -qy hbctl hb-dkms hb-kube
 	ok "nothing is left" leftovers
 	ok "nothing runs" sh -c '! systemctl is-active hb hb-act hb-units hb-ring'
 	finish

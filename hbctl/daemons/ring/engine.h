@@ -33,7 +33,7 @@ struct engine {
  * @name: of the engine
  * @size: of its memory, which is all zeros at first
  * @open: name this node, report all members, and then set nodes.complete
- * @tend: called every ENGINE_TEND_S seconds after that
+ * @tend: called every ENGINE_TEND_S seconds after that, unless it is NULL
  * @publish: tell all nodes the state of a node. Returns false if the news would
  *	have to wait, because it could be outdated when it leaves. Then a round
  *	follows as soon as the engine is heard.

@@ -58,10 +58,26 @@ static const unsigned char *bytes_of(const struct sockaddr *sa, int family)
 				   (const void *)&sin6->sin6_addr;
 }
 
+bool identity_is_own(const struct ifaddrs *all, const char *address)
+{
+	const unsigned char *bytes;
+	struct hb_addr addr;
+
+	if (hb_parse_addr(address, &addr))
+		return false;
+	for (; all; all = all->ifa_next) {
+		bytes = bytes_of(all->ifa_addr,
+				 addr.len == 4 ? AF_INET : AF_INET6);
+		if (bytes && !memcmp(bytes, addr.bytes, addr.len))
+			return true;
+	}
+	return false;
+}
+
 bool identity_is_a_neighbour(const char *address)
 {
 	const unsigned char *bytes, *mask;
-	bool near = false, own = false;
+	bool near = false;
 	struct ifaddrs *all, *one;
 	struct hb_addr addr;
 	unsigned int i;
@@ -79,8 +95,8 @@ bool identity_is_a_neighbour(const char *address)
 			if ((bytes[i] ^ addr.bytes[i]) & mask[i])
 				break;
 		near |= i == addr.len;
-		own |= !memcmp(bytes, addr.bytes, addr.len);
 	}
+	near = near && !identity_is_own(all, address);
 	freeifaddrs(all);
-	return near && !own;
+	return near;
 }

@@ -90,7 +90,8 @@ static int catch_up(struct ring *ring, struct daemon *daemon, bool left)
 
 static void tend(struct ring *ring, struct daemon *daemon)
 {
-	if (ring->tend_ns && ring->tend_ns <= daemon->now_ns)
+	if (ring->engine.ops->tend && ring->tend_ns &&
+	    ring->tend_ns <= daemon->now_ns)
 		ring->engine.ops->tend(&ring->engine);
 	if (ring->tend_ns <= daemon->now_ns)
 		ring->tend_ns = daemon->now_ns + ENGINE_TEND_S * NS_PER_SEC;

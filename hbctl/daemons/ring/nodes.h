@@ -13,6 +13,7 @@
  * @said: what the engine and its observers say
  * @logged: its state in the journal, or NO_NEWS
  * @speech: what this machine will say about it
+ * @marked: Kubernetes has the marks of its death
  */
 struct node {
 	struct hb_listed listed;
@@ -20,6 +21,7 @@ struct node {
 	struct hearsay said;
 	enum hb_roster_state logged;
 	struct speech speech;
+	bool marked;
 };
 
 /**

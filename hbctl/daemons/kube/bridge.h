@@ -1,0 +1,217 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* hb-kube tells Kubernetes what the kernel knows. Each file calls only the
+ * files that follow it here, job.c, and the rules.
+ */
+#ifndef HB_KUBE_BRIDGE_H
+#define HB_KUBE_BRIDGE_H
+
+#include "clients/kube-watch.h"
+#include "cluster/cluster.h"
+#include "daemons/kube/job.h"
+#include "daemons/kube/rules.h"
+#include "runtime/daemon.h"
+
+/**
+ * struct subject - a peer; times with _ns are of CLOCK_MONOTONIC
+ * @next: in the list of all
+ * @name: of the peer and of its Node
+ * @turn: how many others write about it before this node
+ * @down: its death is known here, and the next fields are about that death
+ * @silence: ... when it began
+ * @judged: ... the safety rules allow its marks
+ * @withheld: ... or else the journal has been told why not
+ * @due_ns: ... since when it is confirmed too, or 0
+ * @over: ... nothing is left to write
+ * @writer: ... the other node that has begun to write
+ * @writer_ns: ... and since when this is known
+ * @crowd: ... the deaths of the whole cluster that count for ActionLimit
+ * @held_ns: when the safety rules last held its marks back
+ * @acted_ns: when they last allowed them
+ * @lease: in a dry run, the number of its last lease, or 0
+ * @ended: the number of its last lease that has ended, or 0
+ * @ended_ns: ... since when this is known
+ * @reset: ... its fence has ended the whole machine
+ * @dry: ... or has only reported
+ * @moved: the last such lease whose pods are gone
+ * @swept_ms: the marks that the next fields are about
+ * @swept_ns: ... since when they are known
+ * @renewal: ... the first time seen in the kubelet's Lease, or ""
+ * @lives: ... it has changed since
+ * @marks: takes the pods out of their Services
+ * @takeover: deletes them
+ * @sweep: takes the marks back if the kubelet lives
+ */
+struct subject {
+	struct subject *next;
+	char name[HB_NAME_MAX + 1];
+	unsigned int turn, crowd;
+	bool down, judged, withheld, over;
+	bool reset, dry, lives;
+	struct silence silence;
+	char writer[HB_NAME_MAX + 1], renewal[64];
+	__u64 due_ns, writer_ns, held_ns, acted_ns;
+	__u64 lease, ended, ended_ns, moved, swept_ms, swept_ns;
+	struct job marks, takeover, sweep;
+};
+
+/**
+ * struct own - this node
+ * @is: what it knows of itself
+ * @section: of its group with MovePods, or NULL
+ * @group: the name of the group of its lease, or ""
+ * @due: its Node must be read
+ * @stale: ... once more, because something has happened during the job
+ * @job: does this, and all that follows
+ * @written: the last number that it has written
+ * @cgroup_ns: until when the cgroup of the fence may be missing
+ * @second_ns: when to look for marks on pods that have come late, or 0
+ * @restarted: systemd has been asked to restart the kubelet
+ * @obstacle: why it holds no lease, or ""
+ */
+struct own {
+	struct standing is;
+	const struct hb_group_section *section;
+	char group[HB_NAME_MAX + 1];
+	bool due, stale;
+	struct job job;
+	__u64 written, cgroup_ns, second_ns;
+	bool restarted;
+	char obstacle[KUBE_WHY_SIZE];
+};
+
+/**
+ * struct trial - whether the API would take all requests
+ * @call: asks for one right
+ * @next: ... this one
+ * @at_ns: when
+ * @ended: there has been a result
+ * @fault: ... and this is wrong, or ""
+ */
+struct trial {
+	struct kube_call call;
+	size_t next;
+	__u64 at_ns;
+	bool ended;
+	char fault[KUBE_WHY_SIZE];
+};
+
+/**
+ * struct outbox - the Events that the API has not taken yet
+ * @queue: their bodies
+ * @call: sends the first
+ * @failures: ... which has failed so often
+ * @retry_ns: ... and when to try again
+ */
+struct outbox {
+	json_t *queue;
+	struct kube_call call;
+	unsigned int failures;
+	__u64 retry_ns;
+};
+
+/**
+ * struct bridge - the daemon
+ * @daemon: its runtime
+ * @cluster: the file
+ * @kube: its client
+ * @self: the name of this node
+ * @peers: as the kernel has them in this round
+ * @n_nodes: ... those of them that are nodes
+ * @groups: as the kernel has them in this round
+ * @watch: of the Nodes with hb's marks
+ * @marked: ... these Nodes
+ * @n_marked: ... their number
+ * @trouble: ... why it fails, or ""
+ * @subjects: the first one
+ * @own: see there
+ * @trial: see there
+ * @outbox: see there
+ * @stop_ns: when to end at the latest, or 0
+ * @reloads: it starts again instead
+ */
+struct bridge {
+	struct daemon *daemon;
+	struct hb_cluster cluster;
+	struct kube kube;
+	char self[HB_NAME_MAX + 1];
+	struct hb_peer_list *peers;
+	size_t n_nodes;
+	struct hb_group_list *groups;
+	struct kube_watch watch;
+	struct kube_node *marked;
+	size_t n_marked;
+	char trouble[KUBE_WHY_SIZE];
+	struct subject *subjects;
+	struct own own;
+	struct trial trial;
+	struct outbox outbox;
+	__u64 stop_ns;
+	bool reloads;
+};
+
+#define for_each_subject(subject, bridge) \
+	for ((subject) = (bridge)->subjects; (subject); \
+	     (subject) = (subject)->next)
+
+static inline __u64 clock_ms(void)
+{
+	return hb_clock_ns(CLOCK_REALTIME) / NS_PER_MS;
+}
+
+/* Routers and the sessions of other programs are no Nodes, and have no say. */
+static inline bool peer_is_node(const struct hb_peer *peer)
+{
+	return hb_peer_protocol_id(peer) != HB_PROTOCOL_BFD &&
+	       !*hb_peer_owner(peer);
+}
+
+/* faults.c: tell the journal and hbctl what keeps the daemon from its work. */
+void faults_publish(const struct bridge *bridge);
+
+/* subjects.c: decide for each peer which of its jobs may run. */
+void subjects_tend(struct bridge *bridge);
+/* The state of this peer has changed, or of any for NULL. */
+void subjects_touch(struct bridge *bridge, const char *name);
+
+/* own.c: this node's return, and its lease */
+void own_tend(struct bridge *bridge);
+/* Whether the daemon can end without leaving a fence armed */
+bool own_is_free(const struct bridge *bridge);
+
+/* duties.c: the steps of the jobs of a subject */
+extern const step_t marks_steps[], takeover_steps[];
+extern const step_t sweep_steps[];
+
+/* marked.c: follow the Nodes with hb's marks. */
+void marked_open(struct bridge *bridge);
+const struct kube_node *marked_find(const struct bridge *bridge,
+				    const char *name);
+/* Read this node's own Node soon. */
+static inline void own_touch(struct bridge *bridge)
+{
+	bridge->own.due = true;
+	bridge->own.stale = bridge->own.job.step;
+}
+
+/* trial.c */
+void trial_tend(struct bridge *bridge);
+
+/* gate.c: the kubelet of a member starts only with a lease. */
+const struct hb_group_section *gate_group(const struct bridge *bridge);
+/* Whether "hb-kube --wait" has no need to ask the kernel */
+bool gate_is_idle(const struct hb_cluster *cluster);
+/* A round of "hb-kube --wait". Returns an exit code. */
+int gate_round(struct bridge *bridge);
+bool gate_is_installed(const char *unit);
+bool gate_waits(void);
+/* Returns 0 or a negative errno, and does not wait. */
+int gate_restart(struct daemon *daemon, const char *unit);
+
+/* events.c: a line in the journal, and the same as an Event of the Node */
+void __printf(2, 3) events_log(const char *node, const char *fmt, ...);
+void __printf(4, 5) events_post(struct bridge *bridge, const char *node,
+				const char *reason, const char *fmt, ...);
+/* Returns whether Events are under way. */
+bool events_tend(struct bridge *bridge);
+
+#endif

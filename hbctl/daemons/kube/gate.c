@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The unit of the kubelet runs "hb-kube --wait" before each start. While that
+ * waits, it locks a file. The daemon then knows that no kubelet runs that
+ * remembers pods from before a fence.
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "clients/systemd.h"
+#include "cluster/groups.h"
+#include "daemons/kube/bridge.h"
+#include "state/daemons.h"
+
+#define RETRY_NS	(200 * NS_PER_MS)
+
+const struct hb_group_section *gate_group(const struct bridge *bridge)
+{
+	const struct hb_cluster *cluster = &bridge->cluster;
+	const struct hb_group_section *group;
+
+	hb_for_each(group, cluster->groups, cluster->n_groups)
+		if (group->move_pods &&
+		    hb_list_names(&group->nodes, bridge->self))
+			return group;
+	return NULL;
+}
+
+bool gate_is_installed(const char *unit)
+{
+	char path[PATH_MAX];
+
+	snprintf(path, sizeof(path), "/etc/systemd/system/%s.d/hb-kube.conf",
+		 unit);
+	return !access(path, F_OK);
+}
+
+static int file_open(int flags)
+{
+	char *path = hb_daemon_path("hb-kube", NULL, ".gate");
+	int fd = open(path, flags | O_CLOEXEC, 0600);
+
+	free(path);
+	return fd;
+}
+
+bool gate_waits(void)
+{
+	struct flock lock = { .l_type = F_RDLCK };
+	int fd = file_open(O_RDONLY);
+	bool locked;
+
+	if (fd < 0)
+		return false;
+	locked = !fcntl(fd, F_GETLK, &lock) && lock.l_type != F_UNLCK;
+	close(fd);
+	return locked;
+}
+
+/* The daemon makes the folder. */
+static void lock_take(struct daemon *daemon)
+{
+	struct flock lock = { .l_type = F_WRLCK };
+	static bool locked;
+	int fd;
+
+	if (locked)
+		return;
+	fd = file_open(O_WRONLY | O_CREAT);
+	locked = fd >= 0 && !fcntl(fd, F_SETLK, &lock);
+	if (locked)
+		return;
+	if (fd >= 0)
+		close(fd);
+	daemon_wake_at(daemon, hb_deadline(RETRY_NS));
+}
+
+static bool is_armed(const struct hb_cluster *cluster,
+		     const struct hb_group_section *group)
+{
+	return group && group->move_pods && !hb_group_is_dry(group) &&
+	       !cluster->dry_run.val;
+}
+
+static bool any_is_armed(const struct hb_cluster *cluster)
+{
+	const struct hb_group_section *section;
+
+	hb_for_each(section, cluster->groups, cluster->n_groups)
+		if (is_armed(cluster, section))
+			return true;
+	return false;
+}
+
+/* In a dry run, a new kernel without the module must not stop the kubelet. */
+bool gate_is_idle(const struct hb_cluster *cluster)
+{
+	return !any_is_armed(cluster) && access("/sys/module/hb", F_OK);
+}
+
+/* A node knows its name only when hb-ring has given it its groups. */
+static bool must_wait(const struct bridge *bridge)
+{
+	const struct hb_cluster *cluster = &bridge->cluster;
+	const struct hb_group_section *section;
+	const struct hb_group *group;
+
+	if (!hb_group_list_size(bridge->groups))
+		return any_is_armed(cluster);
+	section = gate_group(bridge);
+	group = section ? hb_group_list_find(bridge->groups, section->name) :
+			  NULL;
+	if (group && hb_group_fence_acts(group) &&
+	    hb_group_lease_state_id(group) > HB_LEASE_STATE_VALID)
+		return true;
+	return is_armed(cluster, section) &&
+	       (!group || !hb_group_fence_acts(group) ||
+		hb_group_lease_state_id(group) != HB_LEASE_STATE_VALID);
+}
+
+int gate_round(struct bridge *bridge)
+{
+	static bool told;
+
+	if (!must_wait(bridge)) {
+		daemon_exit(bridge->daemon, 0);
+		return 0;
+	}
+	if (!told)
+		hb_warn("the kubelet waits until this node holds a lease; 'hbctl check' says why it has none");
+	told = true;
+	lock_take(bridge->daemon);
+	/* No event tells of a new group. */
+	daemon_wake_at(bridge->daemon, hb_deadline(NS_PER_SEC));
+	return 0;
+}
+
+static void on_nothing(void *data)
+{
+	(void)data;
+}
+
+static int on_restart(sd_bus_message *reply, void *unit, sd_bus_error *error)
+{
+	const sd_bus_error *refusal = sd_bus_message_get_error(reply);
+
+	(void)error;
+	if (refusal)
+		hb_warn("cannot restart %s: %s", (const char *)unit,
+			HB_TEXT(refusal->message ?: ""));
+	return 0;
+}
+
+/* A kubelet that the operator has stopped stays stopped. */
+int gate_restart(struct daemon *daemon, const char *unit)
+{
+	static struct systemd systemd = { on_nothing };
+	int err = systemd.bus ? 0 : systemd_open(&systemd, daemon->loop);
+
+	if (err < 0) {
+		systemd.bus = sd_bus_unref(systemd.bus);
+		return err;
+	}
+	err = systemd_call(&systemd, "TryRestartUnit", on_restart, (void *)unit,
+			   "ss", unit, "replace");
+	return err < 0 ? err : 0;
+}

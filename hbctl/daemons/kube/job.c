@@ -1,0 +1,352 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/array.h"
+#include "daemons/kube/bridge.h"
+
+/* The pause after an error doubles. Conflicts get one if they do not end. */
+#define PAUSE_NS	(250 * NS_PER_MS)
+#define DOUBLINGS	5
+#define RESTARTS_MAX	8
+
+static void pod_note(struct job *job, const struct pod *pod, bool sure)
+{
+	const char *doubt = sure ? "" : " (no reply)";
+	size_t len = strlen(job->names);
+	size_t need = strlen(pod->space) + strlen(pod->name) + strlen(doubt);
+
+	job->changed++;
+	if (strstr(job->names, " ..."))
+		return;
+	if (len + need + sizeof(" / ...") <= sizeof(job->names))
+		sprintf(job->names + len, " %s/%s%s", pod->space, pod->name,
+			doubt);
+	else
+		sprintf(job->names + len, " ...");
+}
+
+static void pods_tell(struct job *job)
+{
+	static const char *const words[][2] = {
+		[POD_SUSPEND] = { "PodsNotReady", "marked as not ready" },
+		[POD_RESUME] = { "PodsReady", "marked as ready again" },
+		[POD_DELETE] = { "PodsDeleted", "deleted by force" },
+	};
+
+	if (job->changed)
+		events_post(job->bridge, job->name, words[job->change][0],
+			    "%zu pod%s %s:%s", job->changed,
+			    job->changed > 1 ? "s" : "", words[job->change][1],
+			    job->names);
+	job->changed = 0;
+	*job->names = 0;
+}
+
+static void pods_drop(struct job *job)
+{
+	free(job->pods);
+	job->pods = NULL;
+	job->n_pods = 0;
+	job->next = 0;
+}
+
+static void try_end(struct job *job)
+{
+	kube_cancel(&job->call);
+	for (size_t i = 0; i < JOB_WIDTH; i++) {
+		if (job->lanes[i].call.transfer.running)
+			pod_note(job, job->lanes[i].pod, false);
+		kube_cancel(&job->lanes[i].call);
+	}
+	pods_tell(job);
+	pods_drop(job);
+	json_decref(job->taints);
+	job->taints = NULL;
+	job->step = NULL;
+	job->result = KUBE_OK;
+}
+
+void job_stop(struct job *job)
+{
+	try_end(job);
+	job->retry_ns = 0;
+	job->restarts = 0;
+	job->failures = 0;
+	*job->fault = 0;
+}
+
+static bool is_conflict(enum kube_result result)
+{
+	return result == KUBE_CONFLICT || result == KUBE_EXPIRED;
+}
+
+bool job_answered(struct job *job, const struct kube_reply *reply)
+{
+	daemon_wake(job->bridge->daemon);
+	job->result = MAX(job->result, reply->result);
+	if (reply->result && !is_conflict(reply->result))
+		memcpy(job->fault, reply->why, sizeof(job->fault));
+	return !reply->result;
+}
+
+static bool has_lanes(const struct job *job)
+{
+	for (size_t i = 0; i < JOB_WIDTH; i++)
+		if (job->lanes[i].call.kube)
+			return true;
+	return false;
+}
+
+static enum flow back_off(struct job *job)
+{
+	job->retry_ns = hb_deadline(PAUSE_NS << MIN(job->failures, DOUBLINGS));
+	job->failures++;
+	return FLOW_LATER;
+}
+
+enum flow job_later(struct job *job, __u64 pause_ns)
+{
+	job->retry_ns = hb_deadline(pause_ns);
+	job->restarts = 0;
+	job->failures = 0;
+	*job->fault = 0;
+	return FLOW_LATER;
+}
+
+static enum flow step_take(struct job *job)
+{
+	enum flow flow;
+
+	if (job->call.kube)
+		return FLOW_STAY;
+	/* A pod that is refused must not keep the others from their change. */
+	if (job->result && *job->step != job_change_pods)
+		return is_conflict(job->result) ? FLOW_AGAIN : back_off(job);
+	if (!*job->step)
+		return FLOW_DONE;
+	flow = (*job->step)(job);
+	if (flow == FLOW_NEXT)
+		job->step++;
+	return flow;
+}
+
+enum flow job_switch(struct job *job, const step_t *steps)
+{
+	job->step = steps;
+	return (*steps)(job);
+}
+
+bool job_run(struct job *job, const step_t *steps, __u64 at_ns)
+{
+	struct daemon *daemon = job->bridge->daemon;
+	enum flow flow;
+
+	at_ns = MAX(at_ns, job->retry_ns);
+	if (!job->step && daemon->now_ns < at_ns) {
+		daemon_wake_at(daemon, at_ns);
+		return false;
+	}
+	job->step = job->step ?: steps;
+	do
+		flow = step_take(job);
+	while (flow == FLOW_NEXT);
+	if (flow == FLOW_STAY)
+		return false;
+	if (flow == FLOW_DONE) {
+		job_stop(job);
+		return true;
+	}
+	if (flow == FLOW_AGAIN && ++job->restarts > RESTARTS_MAX) {
+		snprintf(job->fault, sizeof(job->fault),
+			 "another program keeps changing Node %s or its pods",
+			 job->name);
+		back_off(job);
+	}
+	try_end(job);
+	daemon_wake_at(daemon, job->retry_ns);
+	return false;
+}
+
+enum flow job_ask(struct job *job, struct kube_request request)
+{
+	request.data = job;
+	kube_call(&job->bridge->kube, &job->call, &request);
+	return FLOW_NEXT;
+}
+
+/* If the reply to a write is lost, the next reading shows its result. */
+static void node_keep(struct job *job, const json_t *object)
+{
+	struct kube_node old = job->node;
+
+	kube_node_of(object, &job->node);
+	if (job->reason && node_shows(&job->node, &old, &job->meant))
+		events_post(job->bridge, job->name, job->reason, "%s",
+			    job->message);
+	job->reason = NULL;
+	json_decref(job->taints);
+	job->taints = json_deep_copy(KUBE_GET(object, "spec", "taints"));
+}
+
+static void on_read(void *data, const struct kube_reply *reply)
+{
+	static const struct kube_reply nothing;
+	struct job *job = data;
+
+	job->missing = reply->result == KUBE_MISSING;
+	if (job_answered(job, job->missing ? &nothing : reply))
+		node_keep(job, reply->body);
+}
+
+enum flow job_read_node(struct job *job)
+{
+	char path[128];
+
+	snprintf(path, sizeof(path), KUBE_NODES "/%s", job->name);
+	return job_ask(job, (struct kube_request){
+		.path = path, .done = on_read,
+	});
+}
+
+static void on_written(void *data, const struct kube_reply *reply)
+{
+	struct job *job = data;
+
+	if (job_answered(job, reply))
+		node_keep(job, reply->body);
+	else if (!reply->unsure)
+		job->reason = NULL;
+}
+
+enum flow job_write_node(struct job *job, struct kube_node new,
+			 const char *reason, const char *fmt, ...)
+{
+	char path[128];
+	va_list args;
+
+	va_start(args, fmt);
+	vsnprintf(job->message, sizeof(job->message), fmt, args);
+	va_end(args);
+	job->reason = reason;
+	job->meant = new;
+	snprintf(path, sizeof(path), KUBE_NODES "/%s", job->name);
+	return job_ask(job, (struct kube_request){
+		"PATCH", path, KUBE_MERGE,
+		hb_need(node_patch(&job->node, job->taints, &new)),
+		.done = on_written,
+	});
+}
+
+static void on_pod(void *data, const json_t *object)
+{
+	struct job *job = data;
+	struct pod pod;
+
+	if (pod_of(object, &pod))
+		*hb_append(job->pods, job->n_pods) = pod;
+}
+
+static void on_listed(void *job, const struct kube_reply *reply)
+{
+	job_answered(job, reply);
+}
+
+static enum flow pods_list(struct job *job, bool cached)
+{
+	char path[160];
+
+	pods_drop(job);
+	snprintf(path, sizeof(path),
+		 "/api/v1/pods?fieldSelector=spec.nodeName%%3D%s&limit=250",
+		 job->name);
+	return job_ask(job, (struct kube_request){
+		.path = path, .item = on_pod, .cached = cached,
+		.done = on_listed,
+	});
+}
+
+enum flow job_list_pods(struct job *job)
+{
+	return pods_list(job, false);
+}
+
+/* Without its cache, a server may have to read all pods of the cluster. After a
+ * conflict, the cache may be the cause.
+ */
+enum flow job_list_cached_pods(struct job *job)
+{
+	return pods_list(job, !job->restarts);
+}
+
+/* Nothing but a deletion replaces the pod of a StatefulSet. */
+static int by_urgency(const void *va, const void *vb)
+{
+	const struct pod *a = va, *b = vb;
+
+	return b->stateful - a->stateful ?: strcmp(a->name, b->name);
+}
+
+size_t job_choose_pods(struct job *job, enum pod_change change, bool reset)
+{
+	struct pod *pod;
+	size_t n = 0;
+
+	hb_for_each(pod, job->pods, job->n_pods)
+		if (change == POD_SUSPEND ? pod->ready :
+		    change == POD_RESUME ? pod->suspended :
+					   rule_must_go(pod, reset))
+			job->pods[n++] = *pod;
+	if (n)
+		qsort(job->pods, n, sizeof(*job->pods), by_urgency);
+	job->n_pods = n;
+	job->change = change;
+	return n;
+}
+
+static void on_changed(void *data, const struct kube_reply *reply)
+{
+	const struct lane *lane = data;
+	struct job *job = lane->job;
+
+	daemon_wake(job->bridge->daemon);
+	if (reply->result != KUBE_MISSING)
+		job_answered(job, reply);
+	if (!reply->result || reply->unsure)
+		pod_note(job, lane->pod, !reply->result);
+}
+
+static void lane_start(struct job *job, struct lane *lane)
+{
+	const struct pod *pod = &job->pods[job->next++];
+	bool deletes = job->change == POD_DELETE;
+	char path[512];
+
+	snprintf(path, sizeof(path), "/api/v1/namespaces/%s/pods/%s%s",
+		 pod->space, pod->name, deletes ? "" : "/status");
+	lane->job = job;
+	lane->pod = pod;
+	kube_call(&job->bridge->kube, &lane->call, &(struct kube_request){
+		deletes ? "DELETE" : "PATCH", path,
+		deletes ? NULL : KUBE_STRATEGIC,
+		hb_need(deletes ? pod_deletion(pod) :
+			pod_patch(pod, job->change == POD_RESUME, clock_ms())),
+		.done = on_changed, .data = lane,
+	});
+}
+
+/* If the request before this step has failed, no pod changes. */
+enum flow job_change_pods(struct job *job)
+{
+	if (!job->next && job->result)
+		return FLOW_NEXT;
+	for (size_t i = 0; i < JOB_WIDTH && job->next < job->n_pods; i++)
+		if (!job->lanes[i].call.kube)
+			lane_start(job, &job->lanes[i]);
+	if (has_lanes(job))
+		return FLOW_STAY;
+	pods_tell(job);
+	return FLOW_NEXT;
+}

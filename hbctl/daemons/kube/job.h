@@ -1,0 +1,111 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* A job is a series of requests about one Node. Replies are only stored. The
+ * next step follows in a round, and only if the kernel still asks for the job.
+ * After a failure, the job begins again, and reads what is left to do.
+ */
+#ifndef HB_KUBE_JOB_H
+#define HB_KUBE_JOB_H
+
+#include "base/message.h"
+#include "clients/kube.h"
+#include "daemons/kube/objects.h"
+
+/* Requests for pods at a time. More would only wait in the server. */
+#define JOB_WIDTH	8
+
+struct bridge;
+struct job;
+
+enum flow {
+	FLOW_NEXT,	/* as soon as a request of this step is answered */
+	FLOW_STAY,	/* the same step in the next round */
+	FLOW_AGAIN,	/* from the first step */
+	FLOW_LATER,	/* the same, at @retry_ns */
+	FLOW_DONE,
+};
+
+typedef enum flow (*step_t)(struct job *job);
+
+enum pod_change { POD_SUSPEND, POD_RESUME, POD_DELETE };
+
+/* A request for one pod */
+struct lane {
+	struct job *job;
+	const struct pod *pod;
+	struct kube_call call;
+};
+
+/**
+ * struct job - its owner fills in the first three fields
+ * @bridge: the daemon
+ * @name: of the Node
+ * @owner: for the steps
+ * @step: the next one in a list that ends with NULL, or NULL between two tries
+ * @retry_ns: when the next try may begin
+ * @restarts: tries in a row that have ended with a conflict or FLOW_AGAIN
+ * @failures: ... and with an error
+ * @result: the worst one of this try
+ * @fault: the last error, until the job ends
+ * @call: any request but those for pods
+ * @reason: of the Event for a write whose result is still unknown, or NULL
+ * @message: ... its text
+ * @meant: ... and what the Node was to become
+ * @missing: there is no such Node
+ * @node: as it was read or written last
+ * @taints: ... and all its taints
+ * @pods: of the Node
+ * @n_pods: their number
+ * @next: the first one that was not looked at
+ * @change: what happens to them
+ * @lanes: the requests for that
+ * @changed: pods that they have changed since the last Event, or may have
+ * @names: ... and some of their names
+ */
+struct job {
+	struct bridge *bridge;
+	const char *name;
+	void *owner;
+	const step_t *step;
+	__u64 retry_ns;
+	unsigned int restarts, failures;
+	enum kube_result result;
+	char fault[KUBE_WHY_SIZE];
+	struct kube_call call;
+	const char *reason;
+	char message[256];
+	struct kube_node meant;
+	bool missing;
+	struct kube_node node;
+	json_t *taints;
+	struct pod *pods;
+	size_t n_pods, next;
+	enum pod_change change;
+	struct lane lanes[JOB_WIDTH];
+	size_t changed;
+	char names[512];
+};
+
+/* Begin at @at_ns, or go on. Returns true when the job is done. */
+bool job_run(struct job *job, const step_t *steps, __u64 at_ns);
+/* What has not left this machine yet never will. */
+void job_stop(struct job *job);
+
+/* Steps, and what they are made of */
+enum flow job_read_node(struct job *job);
+enum flow job_list_pods(struct job *job);
+enum flow job_list_cached_pods(struct job *job);
+enum flow job_ask(struct job *job, struct kube_request request);
+/* For the callback of such a request. Returns whether it has succeeded. */
+bool job_answered(struct job *job, const struct kube_reply *reply);
+/* Without a @reason, no Event follows. */
+enum flow __printf(4, 5) job_write_node(struct job *job, struct kube_node new,
+					const char *reason, const char *fmt,
+					...);
+/* Drop the pods that need no change. Returns how many are left. */
+size_t job_choose_pods(struct job *job, enum pod_change change, bool reset);
+enum flow job_change_pods(struct job *job);
+enum flow job_later(struct job *job, __u64 pause_ns);
+/* Go on with another list of steps. */
+enum flow job_switch(struct job *job, const step_t *steps);
+
+#endif

@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* What hb-kube reads in a pod, and all that it writes. Pure. */
+#ifndef HB_KUBE_OBJECTS_H
+#define HB_KUBE_OBJECTS_H
+
+#include "clients/kube-replies.h"
+
+/* Of the condition Ready of a pod, and of an Event */
+#define REASON_LOST	"HeartbeatLost"
+
+/**
+ * struct pod - a pod
+ * @space: its namespace
+ * @name: its name
+ * @uid: which another pod of this name lacks
+ * @version: its resourceVersion
+ * @ready: it gets traffic
+ * @suspended: it would, if hb had not marked it
+ * @stays: it is static, has ended, or tolerates the taint out-of-service
+ * @deleted: by force, so only a finalizer keeps it
+ * @has_volume: it can write to storage that outlasts it
+ * @stateful: it belongs to a StatefulSet
+ */
+struct pod {
+	char space[64], name[KUBE_NAME_SIZE], uid[64];
+	char version[KUBE_VERSION_SIZE];
+	bool ready, suspended, stays, deleted, has_volume, stateful;
+};
+
+/* False if no request could name it */
+bool pod_of(const json_t *object, struct pod *pod);
+/* The bodies of requests. Each fails if its object is no longer the same. */
+json_t *pod_patch(const struct pod *pod, bool ready, __u64 now_ms);
+json_t *pod_deletion(const struct pod *pod);
+
+/* Make a Node that is @old and has @taints into @new. */
+json_t *node_patch(const struct kube_node *old, const json_t *taints,
+		   const struct kube_node *new);
+
+/* @name: of the Event itself */
+json_t *event_of(const char *name, const char *node, const char *writer,
+		 const char *reason, const char *message, __u64 now_ms);
+
+#endif

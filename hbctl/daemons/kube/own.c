@@ -1,0 +1,342 @@
+// SPDX-License-Identifier: GPL-2.0
+/* What this node writes about itself: its return, and the number of its lease.
+ * The job reads the Node, takes the one step that rule_own() names, and begins
+ * again, until there is none.
+ */
+#include <string.h>
+#include <unistd.h>
+
+#include "base/file.h"
+#include "daemons/kube/bridge.h"
+
+/* No event tells of a heartbeat, or of a kubelet that begins to wait. */
+#define POLL_NS		(200 * NS_PER_MS)
+#define OBSTACLE_NS	(2 * NS_PER_SEC)
+/* A writer's last requests are answered or given up by then. */
+#define SECOND_NS	(1500 * NS_PER_MS)
+/* The kubelet makes its cgroup when it starts. */
+#define CGROUP_NS	(120 * NS_PER_SEC)
+
+/* The others can find this node dead a moment before it misses them. */
+static bool is_present(const struct bridge *bridge)
+{
+	const struct hb_group *group = NULL, *each;
+	const struct hb_member *member = NULL;
+	const struct hb_peer *peer;
+	unsigned int heard = 1;
+
+	for (size_t i = 0; i < hb_group_list_size(bridge->groups); i++) {
+		each = hb_group_list_at(bridge->groups, i);
+		if (!strcmp(hb_group_subject(each), bridge->self))
+			group = each;
+	}
+	while (group && (member = hb_group_next_member(group, member))) {
+		peer = hb_peer_list_find(bridge->peers, hb_member_name(member));
+		heard += peer && hb_peer_state_id(peer) == HB_STATE_UP &&
+			 2 * hb_peer_silence_ns(peer) / NS_PER_US <
+			 hb_peer_detect_us(peer) + hb_peer_interval_us(peer);
+	}
+	return group && 2 * heard > hb_group_size(group);
+}
+
+/* A group that has lost its MovePods can still have the lease of the Node. */
+static const struct hb_group *group_find(const struct bridge *bridge)
+{
+	const struct own *own = &bridge->own;
+	const struct hb_group *group;
+
+	if (own->section)
+		return hb_group_list_find(bridge->groups, own->section->name);
+	for (size_t i = 0; i < hb_group_list_size(bridge->groups); i++) {
+		group = hb_group_list_at(bridge->groups, i);
+		if (!strcmp(hb_group_name(group), own->group) ||
+		    (own->job.node.lease &&
+		     own->job.node.lease == hb_group_lease(group)))
+			return group;
+	}
+	return NULL;
+}
+
+/* The kernel takes any name, and a fence that kills nothing looks the same. */
+static bool is_astray(struct bridge *bridge, const struct hb_group *group,
+		      bool waits)
+{
+	__u64 now = bridge->daemon->now_ns;
+	char path[256];
+
+	if (hb_group_fence_id(group) != HB_FENCE_CGROUP)
+		return false;
+	snprintf(path, sizeof(path), "/sys/fs/cgroup/%s",
+		 hb_group_fence_target(group));
+	if (waits || !access(path, F_OK))
+		bridge->own.cgroup_ns = now + CGROUP_NS;
+	return now >= bridge->own.cgroup_ns;
+}
+
+static struct standing standing_read(struct bridge *bridge)
+{
+	const struct hb_group *group = group_find(bridge);
+	struct own *own = &bridge->own;
+	struct standing is = {
+		.present = is_present(bridge),
+		.muted = bridge->cluster.dry_run.val,
+		.stopping = bridge->stop_ns,
+	};
+
+	if (!group)
+		return is;
+	snprintf(own->group, sizeof(own->group), "%s", hb_group_name(group));
+	is.member = own->section;
+	is.dry = !hb_group_fence_acts(group);
+	is.quorum = hb_group_state_id(group) == HB_GROUP_STATE_QUORUM;
+	is.changing = hb_group_changing(group);
+	is.gated = is.member && gate_is_installed(own->section->move_pods);
+	is.waits = gate_waits();
+	is.astray = is.member && is_astray(bridge, group, is.waits);
+	is.state = hb_group_lease_state_id(group);
+	is.lease = hb_group_lease(group);
+	return is;
+}
+
+static bool differs(const struct standing *a, const struct standing *b)
+{
+	return a->present != b->present || a->member != b->member ||
+	       a->dry != b->dry || a->quorum != b->quorum ||
+	       a->changing != b->changing || a->gated != b->gated ||
+	       a->waits != b->waits || a->astray != b->astray ||
+	       a->stopping != b->stopping || a->state != b->state ||
+	       a->lease != b->lease;
+}
+
+static enum flow again(struct job *job)
+{
+	(void)job;
+	return FLOW_AGAIN;
+}
+
+static enum flow hindered(struct job *job, const char *why, const char *detail)
+{
+	struct own *own = job->owner;
+
+	snprintf(own->obstacle, sizeof(own->obstacle), "%s%s", why, detail);
+	return job_later(job, OBSTACLE_NS);
+}
+
+/* The return. The pods come first, so that the Node tells of all marks. */
+
+static enum flow undo_begin(struct job *job)
+{
+	struct own *own = job->owner;
+	char boot[64];
+
+	hb_file_line("/proc/sys/kernel/random/boot_id", boot, sizeof(boot));
+	own->second_ns = 0;
+	if (rule_is_fenced(&own->is) || !rule_restores(&job->node, boot))
+		return FLOW_NEXT;
+	own->second_ns = hb_deadline(SECOND_NS);
+	return job_list_pods(job);
+}
+
+static enum flow suspended_choose(struct job *job)
+{
+	job_choose_pods(job, POD_RESUME, false);
+	return FLOW_NEXT;
+}
+
+static enum flow undo_end(struct job *job)
+{
+	const struct own *own = job->owner;
+
+	return job_write_node(job, node_back(job->node, clock_ms()),
+			      "HeartbeatBack",
+			      "it is back, and has removed its taints%s",
+			      own->second_ns ? "" :
+			      "; the kubelet says when its pods are ready");
+}
+
+static enum flow second_end(struct job *job)
+{
+	struct own *own = job->owner;
+
+	own->second_ns = 0;
+	return FLOW_DONE;
+}
+
+/* The lease */
+
+static enum flow leftovers_list(struct job *job)
+{
+	return job->node.mark == KUBE_FENCED ? job_list_pods(job) : FLOW_NEXT;
+}
+
+/* The kubelet does not run, so this node can finish its own takeover. */
+static enum flow leftovers_choose(struct job *job)
+{
+	static const step_t delete[] = { job_change_pods, again, NULL };
+
+	if (job_choose_pods(job, POD_DELETE, job->node.out_of_service))
+		return job_switch(job, delete);
+	return FLOW_NEXT;
+}
+
+/* A fence that nobody has taken over has killed the pods all the same. */
+static enum flow number_write(struct job *job)
+{
+	struct own *own = job->owner;
+	struct kube_node new = job->node;
+
+	new.lease = rule_number(&own->is, &job->node, clock_ms());
+	*new.down_boot = 0;
+	own->written = new.lease;
+	return job_write_node(job, new, "LeaseAnnounced",
+			      "its pods run under lease %llu of group %s",
+			      new.lease, own->group);
+}
+
+static enum flow number_remove(struct job *job)
+{
+	struct kube_node new = job->node;
+
+	new.lease = 0;
+	return job_write_node(job, new, "LeaseWithdrawn",
+			      "its pods no longer run under lease %llu, so no takeover moves them",
+			      job->node.lease);
+}
+
+/* The next round sees the new state, and begins the job again. */
+static enum flow lease_change(struct job *job, bool request)
+{
+	struct hb_conn *conn = job->bridge->daemon->conn;
+	struct own *own = job->owner;
+	__u64 number = own->is.dry ? rule_number(&own->is, &job->node,
+						 clock_ms()) : own->written;
+
+	if (request ? hb_request_lease(conn, own->group, number) :
+		      hb_release_lease(conn, own->group))
+		return hindered(job, "the kernel refuses: ",
+				HB_TEXT(hb_strerror(conn)));
+	if (request)
+		events_log(job->name, "%sit holds lease %llu",
+			   own->is.dry ? "dry run: " : "", number);
+	daemon_wake(job->bridge->daemon);
+	return job_later(job, POLL_NS);
+}
+
+static enum flow kubelet_restart(struct job *job)
+{
+	struct own *own = job->owner;
+	const char *unit = own->section->move_pods;
+	int err = own->restarted ? 0 : gate_restart(job->bridge->daemon, unit);
+
+	if (!own->restarted && !err)
+		events_log(job->name, "it was fenced, so it restarts %s", unit);
+	own->restarted = !err;
+	return hindered(job, "it was fenced, and waits for a new start of ",
+			unit);
+}
+
+static enum flow rest(struct job *job)
+{
+	static const step_t second[] = {
+		job_list_pods, suspended_choose, job_change_pods, second_end,
+		NULL
+	};
+	struct own *own = job->owner;
+
+	if (job->node.mark || !job->node.ready || rule_is_fenced(&own->is))
+		own->second_ns = 0;
+	if (own->second_ns && own->second_ns <= job->bridge->daemon->now_ns)
+		return job_switch(job, second);
+	return FLOW_DONE;
+}
+
+static enum flow decide(struct job *job)
+{
+	static const step_t undo[] = {
+		undo_begin, suspended_choose, job_change_pods, undo_end, again,
+		NULL
+	}, number[] = {
+		leftovers_list, leftovers_choose, number_write, again, NULL
+	}, withdraw[] = { number_remove, again, NULL };
+	struct own *own = job->owner;
+	enum own_step step = rule_own(&own->is, &job->node, own->written);
+
+	snprintf(own->obstacle, sizeof(own->obstacle), "%s",
+		 rule_obstacle(&own->is, &job->node) ?: "");
+	if (job->missing && own->is.state != HB_LEASE_STATE_VALID)
+		return rest(job);
+	if (job->missing || step == OWN_RELEASE || step == OWN_REQUEST)
+		return lease_change(job, !job->missing && step == OWN_REQUEST);
+	if (step == OWN_RESTART)
+		return kubelet_restart(job);
+	if (step == OWN_REST)
+		return rest(job);
+	return job_switch(job, step == OWN_UNDO ? undo :
+			       step == OWN_NUMBER ? number : withdraw);
+}
+
+/* Only a Node that has the number of the lease needs the API for a release. */
+static void stop_prepare(struct bridge *bridge)
+{
+	struct own *own = &bridge->own;
+
+	if (own->is.dry && own->is.state != HB_LEASE_STATE_NONE &&
+	    !hb_release_lease(bridge->daemon->conn, own->group))
+		own->is.state = HB_LEASE_STATE_NONE;
+}
+
+bool own_is_free(const struct bridge *bridge)
+{
+	return bridge->own.is.state != HB_LEASE_STATE_VALID;
+}
+
+static void standing_take(struct bridge *bridge, const struct standing *is)
+{
+	struct own *own = &bridge->own;
+
+	if (is->state > HB_LEASE_STATE_VALID &&
+	    own->is.state == HB_LEASE_STATE_VALID)
+		events_log(bridge->self,
+			   "%slease %llu has expired, so the fence %s all its pods",
+			   is->dry ? "dry run: " : "", is->lease,
+			   is->dry ? "would have ended" : "ends");
+	/* After an outage, TCP would wait for its next retransmission. */
+	if (is->present && !own->is.present)
+		kube_watch_start(&bridge->watch);
+	if (is->state == HB_LEASE_STATE_VALID || is->waits)
+		own->restarted = false;
+	if (rule_is_fenced(is))
+		own->second_ns = 0;
+	job_stop(&own->job);
+	own_touch(bridge);
+}
+
+void own_tend(struct bridge *bridge)
+{
+	static const step_t steps[] = { job_read_node, decide, NULL };
+	struct daemon *daemon = bridge->daemon;
+	struct own *own = &bridge->own;
+	struct standing is;
+
+	own->section = gate_group(bridge);
+	is = standing_read(bridge);
+	if (differs(&is, &own->is))
+		standing_take(bridge, &is);
+	own->is = is;
+	if (is.stopping)
+		stop_prepare(bridge);
+	if (own->second_ns > daemon->now_ns)
+		daemon_wake_at(daemon, own->second_ns);
+	else if (own->second_ns)
+		own->due = true;
+	if (own->due && *bridge->self && job_run(&own->job, steps, 0)) {
+		own->due = own->stale;
+		own->stale = false;
+		daemon_wake(daemon);
+	}
+	if ((own->job.node.mark && !is.present) || own->restarted ||
+	    is.state > HB_LEASE_STATE_VALID)
+		daemon_wake_at(daemon, hb_deadline(POLL_NS));
+	else if (is.member)
+		daemon_wake_at(daemon, hb_deadline(OBSTACLE_NS));
+}

@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/clock.h"
+#include "daemons/kube/rules.h"
+
+#define MINUTE_MS	60000
+/* A time that is further ahead comes from a wrong clock. */
+#define AHEAD_MS	5000
+#define GATED \
+	"it belongs to the control plane, so its kubelet must not wait for one; remove hb-kube.conf from that unit"
+#define UNGATED \
+	"its kubelet could start old pods, because that unit lacks hb-kube.conf; see 'man hb-kube'"
+#define ASTRAY \
+	"the cgroup of the fence does not exist; name the one in which the kubelet runs its pods"
+#define MUTED \
+	"[Cluster] has DryRun=yes, but the fence of the group would act"
+
+/* Each death is written once, so a kubelet that lives has the last word. */
+enum progress rule_progress(const struct kube_node *node,
+			    const struct silence *silence)
+{
+	if (node->mark == KUBE_FENCED)
+		return DEATH_OVER;
+	if (node->mark && node->down_ms >= silence->heard_ms)
+		return node->mark == KUBE_MARKING ? DEATH_BEGUN : DEATH_OVER;
+	if (node->back_ms > silence->heard_ms + silence->detect_ms / 2 &&
+	    node->back_ms < silence->now_ms + AHEAD_MS)
+		return DEATH_OVER;
+	return DEATH_NEW;
+}
+
+/* A second writer does no harm, but slows the first one down. */
+__u64 rule_patience_ns(unsigned int turn)
+{
+	return (4 + turn) * NS_PER_SEC;
+}
+
+unsigned int rule_crowd(const struct kube_node *marked, size_t n,
+			const char *name, __u64 at_ms)
+{
+	unsigned int count = 1;
+
+	for (size_t i = 0; i < n; i++)
+		count += strcmp(marked[i].name, name) != 0 &&
+			 marked[i].down_ms < at_ms + MINUTE_MS &&
+			 at_ms < marked[i].down_ms + MINUTE_MS;
+	return count;
+}
+
+/* If Kubernetes misses the kubelet too, it would have marked the pods itself.
+ * Another node cannot know whether a fence has killed them.
+ */
+bool rule_restores(const struct kube_node *node, const char *boot)
+{
+	return node->ready && node->mark != KUBE_FENCED && *node->down_boot &&
+	       !strcmp(node->down_boot, node->boot) &&
+	       (boot ? !strcmp(boot, node->boot) : !node->lease);
+}
+
+/* After a fence that only kills processes, the kernel keeps their mounts, and
+ * can write to them later.
+ */
+bool rule_must_go(const struct pod *pod, bool reset)
+{
+	return !pod->stays && !pod->deleted && (reset || !pod->has_volume);
+}
+
+struct kube_node node_marking(struct kube_node node, const char *writer,
+			      __u64 now_ms)
+{
+	node.mark = KUBE_MARKING;
+	node.down_ms = now_ms;
+	snprintf(node.down_by, sizeof(node.down_by), "%s", writer);
+	memcpy(node.down_boot, node.boot, sizeof(node.boot));
+	return node;
+}
+
+struct kube_node node_fenced(struct kube_node node, const char *writer,
+			     bool reset, __u64 now_ms)
+{
+	if (!node.mark)
+		node = node_marking(node, writer, now_ms);
+	node.mark = KUBE_FENCED;
+	node.out_of_service = reset;
+	*node.down_boot = 0;
+	return node;
+}
+
+struct kube_node node_back(struct kube_node node, __u64 now_ms)
+{
+	node.mark = KUBE_UNMARKED;
+	node.out_of_service = false;
+	node.down_ms = 0;
+	*node.down_by = 0;
+	*node.down_boot = 0;
+	node.back_ms = now_ms;
+	return node;
+}
+
+/* Others can have written since, so only the most telling change counts. */
+bool node_shows(const struct kube_node *node, const struct kube_node *old,
+		const struct kube_node *new)
+{
+	if (old->lease != new->lease)
+		return node->lease == new->lease;
+	if (old->back_ms != new->back_ms)
+		return node->back_ms == new->back_ms;
+	if (old->down_ms != new->down_ms)
+		return node->down_ms == new->down_ms;
+	if (old->mark != new->mark)
+		return node->mark == new->mark;
+	return !strcmp(node->down_by, new->down_by);
+}
+
+bool rule_is_fenced(const struct standing *is)
+{
+	return is->state > HB_LEASE_STATE_VALID && !is->dry;
+}
+
+const char *rule_obstacle(const struct standing *is,
+			  const struct kube_node *node)
+{
+	if (!is->member)
+		return NULL;
+	if (node->control_plane)
+		return is->gated ? GATED : NULL;
+	if (!is->gated)
+		return UNGATED;
+	if (is->astray)
+		return ASTRAY;
+	if (is->muted && !is->dry)
+		return MUTED;
+	return NULL;
+}
+
+/* No takeover matches a Node without the number, so the lease may end then. */
+static enum own_step withdraw(const struct standing *is,
+			      const struct kube_node *node)
+{
+	if (node->lease)
+		return OWN_WITHDRAW;
+	return is->state == HB_LEASE_STATE_NONE ? OWN_REST : OWN_RELEASE;
+}
+
+/* Its kubelet waits for no lease, so no takeover may go on. */
+static enum own_step unarmed(const struct standing *is,
+			     const struct kube_node *node, bool wants_lease)
+{
+	if (node->lease)
+		return OWN_WITHDRAW;
+	if (node->mark == KUBE_FENCED)
+		return OWN_UNDO;
+	if (!wants_lease || is->changing)
+		return withdraw(is, node);
+	return is->state != HB_LEASE_STATE_VALID && is->quorum ? OWN_REQUEST :
+								 OWN_REST;
+}
+
+/* A takeover deletes pods only while the Node has the number of the lease that
+ * has ended. So the fence stays armed for as long as the Node has this number,
+ * and the kubelet starts only when the Node has a new one.
+ */
+enum own_step rule_own(const struct standing *is, const struct kube_node *node,
+		       __u64 written)
+{
+	bool wants_lease = is->member && !is->stopping && !node->control_plane;
+	bool armed = wants_lease && !is->dry && !rule_obstacle(is, node);
+	bool valid = is->state == HB_LEASE_STATE_VALID;
+	/* The kubelet will wait, and a takeover may still delete pods. */
+	bool taken = node->mark == KUBE_FENCED && !valid && is->member &&
+		     is->gated && !is->dry && !is->muted;
+
+	if (is->state == HB_LEASE_STATE_FENCING)
+		return OWN_REST;
+	if (node->mark == KUBE_FENCED ? armed && valid :
+					node->mark && is->present)
+		return OWN_UNDO;
+	/* A lease or a release would let the old kubelet start its pods. */
+	if ((rule_is_fenced(is) || taken) && !is->waits)
+		return is->member && is->gated && !is->stopping ? OWN_RESTART :
+								  OWN_REST;
+	if (!armed)
+		return taken ? OWN_REST :
+		       unarmed(is, node, wants_lease && is->dry);
+	if (is->changing)
+		return is->state == HB_LEASE_STATE_NONE ? OWN_REST :
+							  withdraw(is, node);
+	if ((valid && node->lease == is->lease) || !is->quorum)
+		return OWN_REST;
+	return node->lease == written && written > is->lease ? OWN_REQUEST :
+							       OWN_NUMBER;
+}
+
+/* The kernel forgets its number at a reboot, and the Node at a stop. */
+__u64 rule_number(const struct standing *is, const struct kube_node *node,
+		  __u64 now_ms)
+{
+	return MAX(MAX(is->lease, node->lease) + 1, now_ms);
+}

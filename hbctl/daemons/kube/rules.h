@@ -1,0 +1,96 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* The decisions of hb-kube. They take facts, and do nothing else. Times with
+ * _ms count from 1970, because other nodes read them.
+ */
+#ifndef HB_KUBE_RULES_H
+#define HB_KUBE_RULES_H
+
+#include "daemons/kube/objects.h"
+#include "libhb/libhb.h"
+
+/**
+ * struct silence - of a dead node
+ * @heard_ms: its last heartbeat
+ * @detect_ms: its detection time
+ * @now_ms: the present time
+ */
+struct silence {
+	__u64 heard_ms, detect_ms, now_ms;
+};
+
+enum progress {
+	DEATH_NEW,
+	DEATH_BEGUN,	/* a writer has begun, and may have died */
+	DEATH_OVER,	/* its marks are complete, or were taken back */
+};
+
+enum progress rule_progress(const struct kube_node *node,
+			    const struct silence *silence);
+/* How long to wait for another writer, if that one still sends heartbeats */
+__u64 rule_patience_ns(unsigned int turn);
+/* The nodes that count for ActionLimit, if @name was marked at @at_ms */
+unsigned int rule_crowd(const struct kube_node *marked, size_t n,
+			const char *name, __u64 at_ms);
+
+/* Whether the pods of a marked node still run as they did before. @boot is the
+ * boot ID of that machine, or NULL if another node asks.
+ */
+bool rule_restores(const struct kube_node *node, const char *boot);
+/* Whether a takeover deletes the pod. @reset: the machine has stopped. */
+bool rule_must_go(const struct pod *pod, bool reset);
+
+/* The Node as it is to become */
+struct kube_node node_marking(struct kube_node node, const char *writer,
+			      __u64 now_ms);
+struct kube_node node_fenced(struct kube_node node, const char *writer,
+			     bool reset, __u64 now_ms);
+struct kube_node node_back(struct kube_node node, __u64 now_ms);
+/* Whether @node has got the write that was to make @old into @new */
+bool node_shows(const struct kube_node *node, const struct kube_node *old,
+		const struct kube_node *new);
+
+/**
+ * struct standing - what this machine knows of itself
+ * @present: it hears most of its observers
+ * @member: it is in a group with MovePods
+ * @dry: ... whose fence only reports
+ * @muted: [Cluster] has DryRun
+ * @quorum: the group has one here
+ * @changing: a member recalls the leases, or has other settings
+ * @gated: the kubelet waits for a lease whenever it starts
+ * @waits: ... and does so now
+ * @astray: the fence names a cgroup that the kubelet does not make
+ * @stopping: this process is to end
+ * @state: of its lease
+ * @lease: the number of its last lease
+ */
+struct standing {
+	bool present, member, dry, muted, quorum, changing;
+	bool gated, waits, astray, stopping;
+	enum hb_lease_state state;
+	__u64 lease;
+};
+
+enum own_step {
+	OWN_REST,
+	OWN_UNDO,	/* take back the marks on the Node and its pods */
+	OWN_RESTART,	/* let the kubelet forget its pods */
+	OWN_NUMBER,	/* finish a takeover, and write a new number */
+	OWN_REQUEST,	/* ask the kernel for the lease */
+	OWN_WITHDRAW,	/* remove the number */
+	OWN_RELEASE,	/* give the lease back */
+};
+
+bool rule_is_fenced(const struct standing *is);
+/* Why a member holds no lease, or would not after the dry run, or NULL */
+const char *rule_obstacle(const struct standing *is,
+			  const struct kube_node *node);
+/* @is must not be older than @node. @written: the last number that this process
+ * has written.
+ */
+enum own_step rule_own(const struct standing *is, const struct kube_node *node,
+		       __u64 written);
+__u64 rule_number(const struct standing *is, const struct kube_node *node,
+		  __u64 now_ms);
+
+#endif

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: GPL-2.0
+/* A node writes nothing until another one dies. That would be too late to learn
+ * that it may not, so it asks. Reading Nodes needs no trial.
+ */
+#include <string.h>
+
+#include "base/array.h"
+#include "daemons/kube/bridge.h"
+
+#define TRIAL_NS	(600 * NS_PER_SEC)
+#define RETRIAL_NS	(15 * NS_PER_SEC)
+
+/* Only a group with MovePods needs the last one. */
+static const struct right {
+	const char *verb, *group, *resource, *part, *space, *name;
+} rights[] = {
+	{ "patch", "", "nodes" },
+	{ "list", "", "pods" },
+	{ "patch", "", "pods", "status" },
+	{ "create", "", "events", .space = "default" },
+	{ "get", "coordination.k8s.io", "leases", .space = "kube-node-lease" },
+	{ "get", "discovery.k8s.io", "endpointslices", .space = "default",
+	  .name = "kubernetes" },
+	{ "delete", "", "pods" },
+};
+
+#define LAST	(&rights[ARRAY_SIZE(rights) - 1])
+
+static void on_answer(void *data, const struct kube_reply *reply)
+{
+	struct bridge *bridge = data;
+	struct trial *trial = &bridge->trial;
+	const struct right *right = &rights[trial->next];
+	size_t n = ARRAY_SIZE(rights) - !bridge->own.section;
+
+	daemon_wake(bridge->daemon);
+	if (json_is_true(KUBE_GET(reply->body, "status", "allowed"))) {
+		if (++trial->next < n)
+			return;
+		trial->next = 0;
+		*trial->fault = 0;
+		own_touch(bridge);
+	} else if (reply->result) {
+		memcpy(trial->fault, reply->why, sizeof(trial->fault));
+	} else {
+		snprintf(trial->fault, sizeof(trial->fault),
+			 "the user of the kubeconfig may not %s %s%s%s; run 'kubectl apply -f /usr/share/hb/kubernetes/%s.yaml'",
+			 right->verb, right->resource, right->part ? "/" : "",
+			 right->part ?: "",
+			 right == LAST ? "move-pods" : "traffic");
+	}
+	trial->ended = true;
+	trial->at_ns = hb_deadline(*trial->fault ? RETRIAL_NS : TRIAL_NS);
+}
+
+void trial_tend(struct bridge *bridge)
+{
+	struct trial *trial = &bridge->trial;
+	const struct right *right = &rights[trial->next];
+	json_t *review;
+
+	if (trial->call.kube)
+		return;
+	if (bridge->daemon->now_ns < trial->at_ns) {
+		daemon_wake_at(bridge->daemon, trial->at_ns);
+		return;
+	}
+	review = json_pack("{s:{s:{s:s,s:s,s:s,s:s*,s:s*,s:s*}}}", "spec",
+			   "resourceAttributes", "verb", right->verb,
+			   "group", right->group, "resource", right->resource,
+			   "subresource", right->part,
+			   "namespace", right->space, "name", right->name);
+	kube_call(&bridge->kube, &trial->call, &(struct kube_request){
+		"POST",
+		"/apis/authorization.k8s.io/v1/selfsubjectaccessreviews",
+		.body = hb_need(review), .done = on_answer, .data = bridge,
+	});
+}

@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The Nodes of Kubernetes as members. This only reads: the marks that hb-kube
+ * puts on a dead Node are the news for those who do not observe it.
+ */
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/array.h"
+#include "clients/kube-watch.h"
+#include "daemons/ring/engine.h"
+#include "daemons/ring/identity.h"
+#include "runtime/environment.h"
+
+/**
+ * struct follower - of the Nodes
+ * @engine: for whom it works
+ * @kube: the client
+ * @watch: of all Nodes
+ * @name: what this machine is probably called there
+ * @trouble: why the watch fails, or ""
+ * @absent: no Node is this machine
+ * @order: counts the news
+ */
+struct follower {
+	struct engine *engine;
+	struct kube kube;
+	struct kube_watch watch;
+	char name[256], trouble[KUBE_WHY_SIZE];
+	bool absent;
+	__u64 order;
+};
+
+static void trouble_tell(struct follower *f)
+{
+	char why[2 * HB_FMT_SIZE];
+
+	snprintf(why, sizeof(why),
+		 "Kubernetes has no Node with an InternalIP that is called %s, or has an address of this machine; join the cluster, or set HB_NAME",
+		 HB_TEXT(f->name));
+	engine_trouble(f->engine, *f->trouble ? f->trouble :
+				  f->absent ? why : NULL);
+}
+
+static void on_trouble(void *data, const char *why)
+{
+	struct follower *f = data;
+
+	snprintf(f->trouble, sizeof(f->trouble), "%s", why ?: "");
+	trouble_tell(f);
+}
+
+/* A kubelet can have another name than its machine. */
+static const char *self_among(const struct follower *f,
+			      const struct kube_node *v, size_t n)
+{
+	const struct kube_node *node;
+	const char *found = NULL;
+	struct ifaddrs *own;
+
+	hb_for_each(node, v, n)
+		if (*node->address && !strcmp(node->name, f->name))
+			return node->name;
+	if (environment_get("HB_NAME") || getifaddrs(&own))
+		return NULL;
+	/* The Node of a machine that had this address before can be left. */
+	hb_for_each(node, v, n)
+		if (!node->missed && identity_is_own(own, node->address))
+			found = node->name;
+	freeifaddrs(own);
+	return found;
+}
+
+static enum hb_roster_state state_of(const struct kube_node *node)
+{
+	return node->missed ? HB_ROSTER_SUSPECT : HB_ROSTER_UP;
+}
+
+static bool kubernetes_publish(struct engine *engine, const char *name,
+			       enum hb_roster_state state)
+{
+	struct follower *f = engine->own;
+
+	nodes_news(engine->nodes, name, hb_roster_states[state], ++f->order);
+	daemon_wake(engine->daemon);
+	return true;
+}
+
+/* Only a change counts, because an observer knows of unmarked deaths too. */
+static void mark_take(struct follower *f, const struct kube_node *seen)
+{
+	struct node *node = nodes_find(f->engine->nodes, seen->name);
+	bool marked = seen->mark != KUBE_UNMARKED;
+
+	if (!node || node->marked == marked)
+		return;
+	node->marked = marked;
+	kubernetes_publish(f->engine, seen->name,
+			   marked ? HB_ROSTER_DOWN : HB_ROSTER_UP);
+}
+
+static void on_listed(void *data, struct kube_node *v, size_t n)
+{
+	struct follower *f = data;
+	struct nodes *nodes = f->engine->nodes;
+	const char *self = self_among(f, v, n);
+	struct report *reports = NULL;
+	const struct kube_node *node;
+	size_t count = 0;
+
+	f->absent = !self;
+	trouble_tell(f);
+	if (!self && !nodes->complete)
+		return;
+	if (self)
+		nodes_self(nodes, self);
+	hb_for_each(node, v, n)
+		if (*node->address)
+			*hb_append(reports, count) =
+				report_of(node->name, node->address,
+					  state_of(node));
+	nodes_list(nodes, reports, count);
+	nodes_miss(nodes, reports, count);
+	free(reports);
+	hb_for_each(node, v, n)
+		mark_take(f, node);
+	nodes->complete = true;
+	engine_heard(f->engine);
+}
+
+static void on_changed(void *data, const struct kube_node *node, bool gone)
+{
+	struct follower *f = data;
+	struct nodes *nodes = f->engine->nodes;
+
+	if (!nodes->complete) {
+		if (!gone && self_among(f, node, 1))
+			kube_watch_list(&f->watch);
+		return;
+	}
+	if (!strcmp(node->name, nodes->host)) {
+		f->absent = gone;
+		trouble_tell(f);
+	}
+	/* A kubelet can report its address after it has made the Node. */
+	if (gone)
+		nodes_member(nodes, node->name, NULL, HB_ROSTER_LEFT);
+	else if (*node->address)
+		nodes_member(nodes, node->name, node->address, state_of(node));
+	mark_take(f, node);
+	engine_heard(f->engine);
+}
+
+static void kubernetes_open(struct engine *engine, const char *place)
+{
+	static const struct kube_watch_ops ops = {
+		"", on_listed, on_changed, on_trouble,
+	};
+	struct follower *f = engine->own;
+	struct node *node;
+
+	f->engine = engine;
+	if (identity_name(f->name, sizeof(f->name))) {
+		daemon_exit(engine->daemon, EXIT_FAILURE);
+		return;
+	}
+	/* The kubelet does the same with the host name. */
+	for (char *c = f->name; *c; c++)
+		*c = (char)tolower((unsigned char)*c);
+	hb_for_each(node, engine->nodes->v, engine->nodes->n)
+		node->marked = node->said.news == HB_ROSTER_DOWN;
+	kube_init(&f->kube, engine->daemon->loop, place);
+	f->watch = (struct kube_watch){ &f->kube, &ops, f };
+	kube_watch_start(&f->watch);
+}
+
+const struct engine_ops kubernetes_engine = {
+	"kubernetes", sizeof(struct follower), kubernetes_open, NULL,
+	kubernetes_publish,
+};

@@ -1,0 +1,269 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The decisions of hb-kube, and the objects that it reads and writes */
+// Links: daemons/kube/rules.c daemons/kube/objects.c clients/kube-replies.c
+// Links: base/array.c base/message.c base/text.c base/typed.c -ljansson
+#include <string.h>
+
+#include "daemons/kube/rules.h"
+#include "tests/daemons/check.h"
+
+#define NOW	1000000ULL
+
+static const struct silence silence = { NOW - 2000, 1000, NOW };
+static const struct standing worker = {
+	.present = true, .member = true, .quorum = true, .gated = true,
+};
+
+/* An apostrophe stands for a quote. The result is never freed. */
+static json_t *parse(const char *text)
+{
+	static json_t *kept;
+	char *copy = strdup(text);
+	json_t *object;
+
+	for (char *c = copy; *c; c++)
+		*c = *c == '\'' ? '"' : *c;
+	object = json_loads(copy, 0, NULL);
+	free(copy);
+	CHECK(object);
+	kept = kept ?: json_array();
+	json_array_append_new(kept, object);
+	return object;
+}
+
+static struct pod pod_with(const char *meta, const char *rest)
+{
+	char text[1024];
+	struct pod pod;
+
+	snprintf(text, sizeof(text),
+		 "{'metadata':{'namespace':'s','name':'p','uid':'u','resourceVersion':'7'%s},%s}",
+		 meta, rest);
+	CHECK(pod_of(parse(text), &pod));
+	return pod;
+}
+
+static bool is_equal(json_t *got, const char *want)
+{
+	bool equal = json_equal(got, parse(want));
+
+	json_decref(got);
+	return equal;
+}
+
+#define PROGRESS(...)	rule_progress(&(struct kube_node){ __VA_ARGS__ }, &silence)
+
+TEST(a_write_shows_after_those_of_others)
+{
+	struct kube_node old = { }, new = node_marking(old, "a", NOW);
+	struct kube_node later = new, rival = node_marking(old, "b", NOW + 1);
+
+	later.mark = KUBE_MARKED;
+	*later.down_by = 'b';
+	CHECK(node_shows(&later, &old, &new));
+	CHECK(!node_shows(&old, &old, &new));
+	CHECK(!node_shows(&rival, &old, &new));
+}
+
+TEST(a_death_is_written_once)
+{
+	CHECK(PROGRESS() == DEATH_NEW);
+	CHECK(PROGRESS(.mark = KUBE_MARKING, .down_ms = NOW) == DEATH_BEGUN);
+	CHECK(PROGRESS(.mark = KUBE_MARKED, .down_ms = NOW) == DEATH_OVER);
+	CHECK(PROGRESS(.mark = KUBE_FENCED, .down_ms = 1) == DEATH_OVER);
+	CHECK(PROGRESS(.back_ms = NOW - 500) == DEATH_OVER);
+}
+
+TEST(an_earlier_death_or_a_wrong_clock_hides_no_death)
+{
+	CHECK(PROGRESS(.mark = KUBE_MARKED, .down_ms = NOW - 9000) == DEATH_NEW);
+	CHECK(PROGRESS(.back_ms = NOW - 1900) == DEATH_NEW);
+	CHECK(PROGRESS(.back_ms = NOW + 3600000) == DEATH_NEW);
+}
+
+TEST(the_limit_counts_the_marks_of_one_minute)
+{
+	static const struct kube_node marked[] = {
+		{ "self", .down_ms = NOW }, { "old", .down_ms = NOW - 60000 },
+		{ "a", .down_ms = NOW - 59000 }, { "b", .down_ms = NOW + 10 },
+		{ "late", .down_ms = NOW + 60000 },
+	};
+
+	CHECK(rule_crowd(marked, 5, "self", NOW) == 3);
+	CHECK(rule_crowd(NULL, 0, "self", NOW) == 1);
+}
+
+TEST(only_pods_that_still_run_are_restored)
+{
+	const struct kube_node before = { .boot = "b", .ready = true };
+	struct kube_node node = node_marking(before, "w", NOW), other = node;
+
+	CHECK(rule_restores(&node, "b") && rule_restores(&node, NULL));
+	CHECK(!rule_restores(&node, "c"));
+	other.boot[0] = 'c';
+	CHECK(!rule_restores(&other, "c") && !rule_restores(&other, NULL));
+	other = node_fenced(node, "w", false, NOW);
+	CHECK(!rule_restores(&other, "b"));
+	node.lease = 5;
+	CHECK(rule_restores(&node, "b") && !rule_restores(&node, NULL));
+	node.ready = false;
+	CHECK(!rule_restores(&node, "b"));
+	CHECK(!rule_restores(&(struct kube_node){ .ready = true }, NULL));
+}
+
+#define STATUS(reason, containers) \
+	"'status':{'conditions':[{'type':'Ready','status':'False','reason':'" \
+	reason "'},{'type':'ContainersReady','status':'" containers "'}]}"
+
+TEST(only_the_own_mark_on_a_pod_is_taken_back)
+{
+	CHECK(pod_with("", STATUS(REASON_LOST, "True")).suspended);
+	CHECK(!pod_with("", STATUS(REASON_LOST, "True")).ready);
+	CHECK(!pod_with("", STATUS("Other", "True")).suspended);
+	CHECK(!pod_with("", STATUS(REASON_LOST, "False")).suspended);
+	CHECK(!pod_with("", "'spec':{'readinessGates':[{}]},"
+			STATUS(REASON_LOST, "True")).suspended);
+}
+
+static bool goes(const char *meta, const char *rest, bool reset)
+{
+	struct pod pod = pod_with(meta, rest);
+
+	return rule_must_go(&pod, reset);
+}
+
+#define TOLERATES(text)	(!goes("", "'spec':{'tolerations':[{" text "}]}", true))
+#define OUT		"'key':'" KUBE_OUT_OF_SERVICE "',"
+
+TEST(a_takeover_spares_some_pods)
+{
+	const char *claim = "'spec':{'volumes':[{'persistentVolumeClaim':{}}]}";
+
+	CHECK(goes("", "'spec':{'volumes':[{'secret':{}}]}", false));
+	CHECK(goes("", claim, true) && !goes("", claim, false));
+	CHECK(!goes("", "'spec':{'volumes':[{'new':{}}]}", false));
+	CHECK(!goes(",'annotations':{'kubernetes.io/config.mirror':''}", claim,
+		    true));
+	CHECK(!goes("", "'status':{'phase':'Succeeded'}", true));
+	CHECK(!goes(",'deletionGracePeriodSeconds':0", claim, true));
+	CHECK(goes(",'deletionGracePeriodSeconds':30", claim, true));
+	CHECK(TOLERATES("'operator':'Exists'") && TOLERATES(OUT "'value':'hb'"));
+	CHECK(!TOLERATES(OUT "'value':'nodeshutdown'"));
+	CHECK(!TOLERATES("'operator':'Exists','effect':'NoSchedule'"));
+	CHECK(!TOLERATES("'operator':'Exists','key':'other'"));
+}
+
+TEST(each_write_has_a_precondition)
+{
+	struct pod pod = pod_with("", "'spec':{}");
+
+	CHECK(is_equal(pod_deletion(&pod),
+		       "{'gracePeriodSeconds':0,'preconditions':{'uid':'u'}}"));
+	CHECK(is_equal(pod_patch(&pod, true, 1000),
+		       "{'metadata':{'resourceVersion':'7'},'status':{'conditions':[{'type':'Ready','status':'True','reason':null,'message':null,'lastTransitionTime':'1970-01-01T00:00:01Z'}]}}"));
+}
+
+#define THEIRS	"{" OUT "'value':'theirs','effect':'NoExecute'}"
+#define DOWN	"{'key':'hb/down','effect':'NoSchedule'}"
+
+TEST(the_taints_of_others_stay)
+{
+	const struct kube_node old = { .version = "3", .lease = 9 };
+	struct kube_node new = node_fenced(old, "w", true, 5);
+
+	CHECK(is_equal(node_patch(&old, parse("[" THEIRS "]"), &new),
+		       "{'metadata':{'resourceVersion':'3','labels':{'hb/down':'fenced'},'annotations':{'hb/down-at':'5','hb/down-by':'w','hb/down-boot':null,'hb/back-at':null,'hb/lease':'9'}},'spec':{'taints':["
+		       THEIRS "," DOWN "]}}"));
+	new = node_back(new, 6);
+	CHECK(is_equal(node_patch(&old, parse("[" DOWN "," THEIRS "]"), &new),
+		       "{'metadata':{'resourceVersion':'3','labels':{'hb/down':null},'annotations':{'hb/down-at':null,'hb/down-by':null,'hb/down-boot':null,'hb/back-at':'6','hb/lease':'9'}},'spec':{'taints':["
+		       THEIRS "]}}"));
+}
+
+TEST(the_number_comes_before_the_lease_and_goes_before_it)
+{
+	struct standing is = worker;
+	struct kube_node node = { .lease = 7 };
+
+	CHECK(rule_own(&is, &node, 0) == OWN_NUMBER);
+	CHECK(rule_number(&is, &node, 3) == 8 && rule_number(&is, &node, 9) == 9);
+	CHECK(rule_own(&is, &node, 7) == OWN_REQUEST);
+	is.state = HB_LEASE_STATE_VALID;
+	is.lease = 7;
+	CHECK(rule_own(&is, &node, 7) == OWN_REST);
+	is.stopping = true;
+	CHECK(rule_own(&is, &node, 7) == OWN_WITHDRAW);
+	node.lease = 0;
+	CHECK(rule_own(&is, &node, 7) == OWN_RELEASE);
+}
+
+TEST(a_fenced_node_returns_with_a_new_kubelet)
+{
+	struct kube_node node = { .mark = KUBE_FENCED, .lease = 7 };
+	struct standing is = worker;
+
+	is.state = HB_LEASE_STATE_EXPIRED;
+	is.lease = 7;
+	CHECK(rule_own(&is, &node, 7) == OWN_RESTART);
+	is.waits = true;
+	CHECK(rule_own(&is, &node, 7) == OWN_NUMBER);
+	node.lease = 8;
+	CHECK(rule_own(&is, &node, 8) == OWN_REQUEST);
+	is.state = HB_LEASE_STATE_VALID;
+	is.lease = 8;
+	CHECK(rule_own(&is, &node, 8) == OWN_UNDO);
+}
+
+static void promises_check(const struct standing *is,
+			   const struct kube_node *node, __u64 written)
+{
+	enum own_step step = rule_own(is, node, written);
+	bool real = is->member && is->gated && !is->dry && !is->muted;
+	bool taken = node->mark == KUBE_FENCED && real &&
+		     is->state != HB_LEASE_STATE_VALID;
+
+	/* A number without an armed fence would move pods that still run. */
+	CHECK(step != OWN_RELEASE || !node->lease);
+	if (step == OWN_NUMBER || (step == OWN_REQUEST && !is->dry))
+		CHECK(real && !node->control_plane && !is->astray &&
+		      !is->stopping && !is->changing && is->quorum);
+	if (step == OWN_REQUEST && !is->dry)
+		CHECK(node->lease == written && written > is->lease);
+	/* No old kubelet gets its cgroup back, or sees a takeover's pods. */
+	if ((rule_is_fenced(is) || taken) && !is->waits)
+		CHECK(step == OWN_REST || step == OWN_RESTART ||
+		      step == OWN_UNDO);
+	CHECK(!taken || step != OWN_UNDO);
+	CHECK(step != OWN_UNDO || node->mark == KUBE_FENCED || is->present);
+	CHECK(step != OWN_RESTART || is->member);
+}
+
+TEST(the_promises_hold_in_every_state)
+{
+	for (unsigned int i = 0; i < 1U << 19; i++) {
+		const struct standing is = {
+			i & 1, i & 2, i & 4, i & 8, i & 16, i & 32, i & 64,
+			i & 128, i & 256, i & 512, i >> 10 & 3, i >> 12 & 1,
+		};
+		const struct kube_node node = {
+			.control_plane = i >> 13 & 1, .mark = i >> 14 & 3,
+			.lease = (i >> 16 & 3) % 3,
+		};
+
+		promises_check(&is, &node, 1 + (i >> 18));
+	}
+}
+
+TEST(a_member_without_a_lease_says_why)
+{
+	struct kube_node node = { };
+	struct standing is = worker;
+
+	CHECK(!rule_obstacle(&is, &node));
+	is.gated = false;
+	CHECK(strstr(rule_obstacle(&is, &node), "lacks hb-kube.conf"));
+	node.control_plane = true;
+	CHECK(!rule_obstacle(&is, &node) && rule_own(&is, &node, 0) == OWN_REST);
+	is.gated = true;
+	CHECK(strstr(rule_obstacle(&is, &node), "control plane"));
+}
