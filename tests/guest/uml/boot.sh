@@ -7,7 +7,7 @@
 #
 # Sleeping takes no time. With HB_ICOUNT, work takes no time either, so a run repeats
 # exactly, but time stands still while any process is busy. Without HB_ICOUNT, the kernel
-# `fast` runs in real time, at the speed of this processor.
+# `fast` runs in real time, at the speed of this processor, unless HB_SKIP_SLEEP is set.
 
 set -eu
 cd "$(dirname "$0")/../../.."
@@ -25,7 +25,7 @@ args=(
 	hb_overlay=1 hb_tty=tty1 "hb_job=$job" "hb_term=${TERM:-dumb}"
 	${HB_SHELL:+hb_shell=1}
 )
-[[ $1 == fast && ! ${HB_ICOUNT:-} ]] ||
+[[ $1 == fast && ! ${HB_ICOUNT:-}${HB_SKIP_SLEEP:-} ]] ||
 	args+=("time-travel${HB_ICOUNT:+=inf-cpu}" time-travel-start=1767225600000000000)
 # slab_debug switches off SLUB's caches of free objects (sheaves). Their stale
 # pointers hide most leaks from kmemleak.

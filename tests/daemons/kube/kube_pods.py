@@ -1,0 +1,215 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: GPL-2.0
+#
+# Step 2 against a real control plane. n1 is a worker, and the others only vote. The kubelet of
+# n1 is a unit of a real systemd, with hb's drop-in. It is a script of the worst kind: it runs the
+# pod of the StatefulSet, starts it again whenever it can, and forgets it only at a restart.
+
+import contextlib
+import os
+import pathlib
+import shutil
+import signal
+import threading
+import time
+
+from crowd import write
+from kube_cluster import main
+from kubelets import is_ready
+from nodes import check, wait_for
+from plane import NODES, PODS, SHARED
+from statuses import faults
+
+GATE = "/etc/systemd/system/kubelet-n1.service.d/hb-kube.conf"
+LOG, PLACE = pathlib.Path("/run/db.log"), pathlib.Path("/run/db.place")
+KUBELET = f"""
+echo start >> {LOG}
+while sleep 0.2; do
+    [[ $(< {PLACE}) != n1 ]] || mine=1
+    [[ $mine && ! $(< /sys/fs/cgroup/kubepods/cgroup.procs) ]] || continue
+    (echo $BASHPID > /sys/fs/cgroup/kubepods/cgroup.procs
+     exec bash -c 'while echo n1 >> {LOG}; do sleep 0.1; done') &
+done
+"""
+
+
+def follow_the_pod(cluster):
+    """Tells the script where the pod is, and plays the pod on the other nodes."""
+    while True:
+        time.sleep(0.1)
+        place = cluster.place_of("db-0") or ""
+        write(f"{PLACE}.new", place)
+        os.rename(f"{PLACE}.new", PLACE)
+        if place not in ("", "n1"):
+            with LOG.open("a") as file:
+                file.write("new\n")
+
+
+def group(cluster, more, lease_s=3):
+    """In `more`, %n is the name of each node."""
+    names = " ".join(node.name for node in cluster.nodes)
+    sections = "".join(f"[Node {node.name}]\nAddress={node.address}\n" for node in cluster.nodes)
+    for node in cluster.nodes:
+        cluster.apply(node, f"{sections}[Group workers]\nNodes={names}\nLeaseTime={lease_s}s\n"
+                      f"MovePods=kubelet-{node.name}.service\n{more.replace('%n', node.name)}\n")
+
+
+def lease(cluster, node=None):
+    """The number if the kernel and the Node agree"""
+    node = node or cluster.nodes[0]
+    own = next((each for each in node.ynl.dump("group-get", {}) if each["name"] == "workers"), {})
+    number = cluster.item(node)["metadata"].get("annotations", {}).get("hb/lease")
+    return own.get("lease-state") == "valid" and number == str(own["lease"]) and number
+
+
+def armed(cluster, fence, lease_s=3):
+    group(cluster, f"Fence={fence}\nDryRun=no", lease_s)
+    wait_for("the lease", lambda: lease(cluster))
+    cluster.calm()
+
+
+def add_step_2(cluster):
+    cluster.api.apply("move-pods.yaml")
+    for node in cluster.nodes[1:]:
+        cluster.api("PATCH", f"{NODES}/{node.name}",
+                    {"metadata": {"labels": {"node-role.kubernetes.io/control-plane": ""}}})
+    os.makedirs(os.path.dirname(GATE), exist_ok=True)
+    shutil.copy(f"{SHARED}/hb-kube.conf", GATE)
+    write("/run/kubelet", KUBELET)
+    threading.Thread(target=follow_the_pod, args=(cluster,), daemon=True).start()
+    os.makedirs("/sys/fs/cgroup/kubepods", exist_ok=True)
+    cluster.systemd.write("kubelet-n1.service", "[Service]\nExecStart=/bin/bash /run/kubelet\n")
+    cluster.systemctl("start", "kubelet-n1")
+    wait_for("the kubelet", LOG.exists)
+
+
+def prepare(cluster):
+    cluster.prepare()
+    cluster.set_up()
+    add_step_2(cluster)
+
+
+@contextlib.contextmanager
+def database(cluster):
+    """The pod runs on n1, and has written."""
+    LOG.write_text("")
+    cluster.stateful_set("db", cluster.nodes[0])
+    wait_for("its writes", lambda: "n1" in LOG.read_text())
+    wait_for("its status", lambda: is_ready(cluster.view.items[PODS]["db-0"]))
+    yield
+    cluster.api("DELETE", "/apis/apps/v1/namespaces/default/statefulsets/db")
+    cluster.api("DELETE", f"{PODS}/db-0")
+    wait_for("its end", lambda: not PLACE.read_text())
+    restarts = LOG.read_text().count("start")
+    cluster.systemctl("restart", "--no-block", "kubelet-n1")
+    wait_for("a new kubelet", lambda: LOG.read_text().count("start") > restarts)
+    write("/sys/fs/cgroup/kubepods/cgroup.kill", "1")
+    if not cluster.place_of("web-n1"):
+        cluster.pod("web-n1", cluster.nodes[0])
+    cluster.correct(cluster.nodes[0])
+    cluster.calm()
+
+
+def late_writes():
+    lines = LOG.read_text().split()
+    return lines[lines.index("new"):].count("n1")
+
+
+def test_the_step_starts_as_a_dry_run(cluster):
+    victim = cluster.nodes[0]
+    group(cluster, "Fence=cgroup kubepods")
+    wait_for("the lease", lambda: "dry run: it holds lease" in cluster.said(victim))
+    assert "DryRun=yes, so its fence does nothing" in cluster.hbctl(victim, "check")[1]
+    with database(cluster):
+        with cluster.outage(victim):
+            wait_for("the lines", lambda: "would have ended all its pods" in cluster.said(victim)
+                     and "and 2 pods would move" in cluster.said(cluster.nodes[1]))
+        check("deletions", [write for write in cluster.writes() if write[1] == "delete"], [])
+        check("the pod", (cluster.place_of("db-0"), "start" in LOG.read_text()), ("n1", False))
+
+
+def test_a_partition_that_heals(cluster):
+    """A fence that only kills processes moves no pod with a volume."""
+    victim = cluster.nodes[0]
+    armed(cluster, "cgroup kubepods")
+    cluster.pod("disk", victim, "disk", volumes=[{"name": "v", "hostPath": {"path": "/v"}}])
+    with database(cluster):
+        old = lease(cluster)
+        with cluster.outage(victim):
+            wait_for("the new pod", lambda: "new" in LOG.read_text())
+            check("taints", cluster.taints(victim), ["hb/down"])
+        wait_for("its return", lambda: lease(cluster) not in (old, False) and
+                 not cluster.taints(victim) and "start" in LOG.read_text())
+        time.sleep(2)
+        check("late writes, and the pod with a volume", (late_writes(), cluster.place_of("disk")),
+              (0, "n1"))
+        story = cluster.story(victim)
+        assert story.index("NodeFenced") < story.index("PodsDeleted") < \
+            story.index("LeaseAnnounced") < story.index("HeartbeatBack"), story
+        cluster.api("DELETE", f"{PODS}/disk")
+
+
+def test_a_planned_stop_moves_nothing(cluster):
+    """The others still report a takeover of the last number."""
+    victim = cluster.nodes[0]
+    armed(cluster, "cgroup kubepods")
+    with database(cluster):
+        daemon = cluster.daemons[victim.name, "hb-kube"]
+        daemon.terminate()
+        check("its end", (daemon.wait(), cluster.story(victim)), (0, ["LeaseWithdrawn"]))
+        with cluster.outage(victim):
+            check("takeover", cluster.hbctl(cluster.nodes[1], "wait", "takeover", "n1"), (0, ""))
+            time.sleep(3)
+            check("the pod", (cluster.place_of("db-0"), "NodeFenced" in cluster.story(victim)),
+                  ("n1", False))
+        cluster.launch(victim, ["hb-kube"])
+
+
+def test_no_lease_without_the_gate(cluster):
+    armed(cluster, "cgroup kubepods")
+    os.remove(GATE)
+    wait_for("the reason", lambda: "lacks hb-kube.conf" in faults(cluster.nodes[0], "hb-kube"))
+    wait_for("the release", lambda: "LeaseWithdrawn" in cluster.story(cluster.nodes[0]))
+    shutil.copy(f"{SHARED}/hb-kube.conf", GATE)
+    wait_for("the lease", lambda: lease(cluster))
+
+
+@contextlib.contextmanager
+def power_off(cluster):
+    """All nodes share one kernel, so the lease is released instead of resetting it."""
+    victim = cluster.nodes[0]
+    with cluster.outage(victim) as start:
+        cluster.kill(victim, ["hb-kube"])
+        cluster.systemctl("stop", "kubelet-n1")
+        check("release", victim.hbctl("lease", "workers", "release")[0], 0)
+        write("/sys/fs/cgroup/kubepods/cgroup.kill", "1")
+        yield start
+    cluster.systemctl("start", "--no-block", "kubelet-n1")
+    time.sleep(2)
+    assert "start" not in LOG.read_text(), "the kubelet does not wait"
+    cluster.launch(victim, ["hb-kube"])
+    wait_for("its return", lambda: lease(cluster) and not cluster.taints(victim) and
+             "start" in LOG.read_text())
+
+
+def test_a_loss_of_power(cluster):
+    victim = cluster.nodes[0]
+    armed(cluster, "reboot")
+    cluster.pod("disk", victim, "disk", volumes=[{"name": "v", "hostPath": {"path": "/v"}}])
+    cluster.pod("tolerant", victim, "disk", tolerations=[{"operator": "Exists"}])
+    with database(cluster):
+        with power_off(cluster):
+            wait_for("the new pod", lambda: "new" in LOG.read_text() and
+                     not cluster.place_of("disk"))
+            check("taints", cluster.taints(victim),
+                  ["hb/down", "node.kubernetes.io/out-of-service"])
+        time.sleep(2)
+        check("late writes, and the tolerant pod", (late_writes(), cluster.place_of("tolerant")),
+              (0, "n1"))
+        cluster.api("DELETE", f"{PODS}/tolerant")
+    # The end of the namespace would reset the guest.
+    cluster.kill(victim, ["hb-kube"], signal.SIGTERM)
+
+
+if __name__ == "__main__":
+    main(globals(), prepare, units=False)

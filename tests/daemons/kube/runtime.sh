@@ -1,0 +1,21 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# runtime.sh: print a folder with Debian's containerd, runc and plugins of CNI. They are only
+# unpacked, so that this machine gets no daemon.
+
+set -eu
+cd "$(dirname "$0")/../../.."
+. tests/guest/cache.sh
+. tests/guest/apt.sh
+
+unpack()
+{
+	apt_unpack "$1" "${packages[@]}"
+}
+
+packages=()
+for name in containerd runc containernetworking-plugins; do
+	packages+=("$name=$(apt_version "$name" bookworm)")
+done
+cached "kubernetes/runtime-$(key_of - <<< "${packages[*]}")" unpack
