@@ -232,7 +232,8 @@ def probe_test(mine, its, cause, text, prepare):
 def blackhole(x):
     """A drop outside of netfilter. It spares the neighbour discovery."""
     for family in "-4", "-6":
-        for rule in "add pref 9 lookup local", "del pref 0", "add pref 5 iif eth0 ipproto 17 blackhole":
+        for rule in ("add pref 9 lookup local", "del pref 0",
+                     "add pref 5 iif eth0 ipproto 17 blackhole"):
             x.ip(f"{family} rule {rule}")
 
 
