@@ -16,6 +16,7 @@ HB_FRR = os.path.join(os.path.dirname(HBCTL), "hb-frr")
 SOCKET, LOG = "/run/bfdd.sock", "/run/hb-frr.log"
 ECHO, ECHOED, ADD, DELETE, STATE, ASK, COUNTERS = range(7)
 ADMIN_DOWN, DOWN, INIT, UP = range(4)
+MULTIHOP = 1
 
 
 def message(kind, body, number=0):
@@ -37,14 +38,17 @@ class Played(threading.Thread):
             os.remove(SOCKET)
         self.listener = socket.create_server(SOCKET, family=socket.AF_UNIX)
         self.links, self.listed, self.heard, self.ended = {}, set(), [], False
-        self.lock = threading.Lock()        # for the links, and for reading them
+        self.lock = threading.Lock()        # for the links, and for reading and writing them
+        self.closed = 0                     # links that hb-frr has closed
+        self.orders, self.moved = {}, b""   # what a link has, and what comes again after its end
+        self.daemon_process = None
         self.start()
 
     def run(self):
         while not self.ended:
             ready = select.select([self.listener, *self.links], [], [], 0.5)[0]
             with self.lock:
-                for link in ready:
+                for link in reversed(ready):
                     if link is self.listener:
                         self.links[link.accept()[0]] = b""
                     else:
@@ -58,7 +62,7 @@ class Played(threading.Thread):
             while len(data) >= 8 and len(data) >= (size := int.from_bytes(data[6:8], "big")):
                 kind, number = struct.unpack("!HH", data[2:6])
                 if kind == ECHO:
-                    link.sendall(message(ECHOED, data[8:size]))
+                    self.echo(link, data[8:size])
                     self.listed.add(link)
                 self.heard.append((kind, number, data[8:size]))
                 data = data[size:]
@@ -68,13 +72,53 @@ class Played(threading.Thread):
         if not more:
             del self.links[link]
             link.close()
+            self.closed += 1
+            self.moved += self.orders.pop(link, b"")
 
-    def say(self, data):
-        def first():
+    def oldest(self):
+        return next(iter(self.links), None)
+
+    def echo(self, link, body):
+        """Orders that move come as late as they can: with the last echo."""
+        moved = b""
+        if link is self.oldest():
+            moved, self.moved = self.moved, b""
+        link.sendall(moved + message(ECHOED, body))
+        self.listed.add(link)
+
+    def say(self, *parts):
+        """No echo comes between the parts."""
+        def said():
             with self.lock:
-                return next((link for link in self.links if link in self.listed), None)
-        wait_for("a connection", first)
-        first().sendall(data)
+                if self.oldest() not in self.listed:
+                    return False
+                for part in parts:
+                    self.oldest().sendall(part)
+                return True
+        wait_for("a connection", said)
+
+    def daemon_start(self, node, script="exec $0", link=None, **variables):
+        with open(LOG, "a", encoding="utf-8") as file:
+            self.daemon_process = subprocess.Popen(
+                ("ip", "netns", "exec", node.space, "sh", "-c", script, HB_FRR), stdin=link,
+                stderr=file, env={**os.environ, "HB_FRR_SOCKET": SOCKET, **variables})
+
+    def daemon_kill(self):
+        self.daemon_process.kill()
+        self.daemon_process.wait()
+
+    def daemon_replace(self, node, orders, unread):
+        """The next hb-frr inherits a link with these orders, as from systemd."""
+        self.daemon_kill()
+        wait_for("the end of the links", lambda: not self.links)
+        with socket.socket(socket.AF_UNIX) as kept:
+            kept.connect(SOCKET)
+            wait_for("the link", lambda: self.links)
+            with self.lock:
+                self.heard.clear()
+                self.orders[self.oldest()] = orders
+                self.oldest().sendall(unread)
+            self.daemon_start(node, "LISTEN_PID=$$ LISTEN_FDS=1 exec $0 3<&0 </dev/null", kept)
 
     def states(self, lid):
         return [body[24] for kind, _, body in self.heard[:]
@@ -94,20 +138,17 @@ def running(a, b, **variables):
     b.do("node-set", {"name": "b"})
     b.do("peer-new", {"name": "a", "protocol": "bfd", "path": [{"addr4": "10.0.0.1"}]})
     bfdd = Played()
-    with open(LOG, "w", encoding="utf-8") as file:
-        bfdd.daemon_process = process = subprocess.Popen(
-            ("ip", "netns", "exec", a.space, HB_FRR), stderr=file,
-            env={**os.environ, "HB_FRR_SOCKET": SOCKET, **variables})
+    with open(LOG, "w", encoding="utf-8"):
+        bfdd.daemon_start(a, **variables)
     try:
         wait_for("hb-frr", lambda: "connected" in log())
         yield bfdd
-        check("the exit code", process.poll(), None)
+        check("the exit code", bfdd.daemon_process.poll(), None)
     except Exception:
         print("#", "\n# ".join(log().splitlines()[-20:]))
         raise
     finally:
-        process.kill()
-        process.wait()
+        bfdd.daemon_kill()
         bfdd.ended = True
         bfdd.join()
         for node in a, b:

@@ -27,12 +27,15 @@
  * @terms: what it asks for
  * @unfit: why hb cannot serve it, or NULL
  * @echo: it asks for BFD echoes
- * @rough: it has only come in the first list of a link, so it may lack a device
+ * @rough: it has only come in the first list of a link, or on an inherited
+ *	link, so it may lack a device
+ * @inherited: it has come while bfdd gave back the orders of the last hb-frr
  * @deleted: bfdd has deleted it
  * @placed: its VRF is known
  * @draft_ns: until when it is not told Up, see sessions.c, or 0
  * @told: what bfdd has last heard
  * @due: bfdd needs the state, even if it is the same
+ * @repeat: it will be due when bfdd has nothing else to read
  * @fell: bfdd needs a Down first, even if the session is up again
  */
 struct order {
@@ -42,10 +45,10 @@ struct order {
 	struct session *session;
 	struct terms terms;
 	const char *unfit;
-	bool echo, rough, deleted, placed;
+	bool echo, rough, inherited, deleted, placed;
 	__u64 draft_ns;
 	struct dplane_state told;
-	bool due, fell;
+	bool due, repeat, fell;
 };
 
 /**
@@ -127,6 +130,8 @@ void faults_publish(struct frr *frr);
 
 /* states.c: send the states that bfdd lacks. */
 void states_tell(struct frr *frr);
+/* Let the next states_tell() repeat some states, if bfdd has the time. */
+void states_repeat(struct frr *frr);
 /* The module is gone. */
 void states_revoke(struct frr *frr);
 

@@ -149,7 +149,7 @@ static ssize_t bytes_take(struct link *link, const unsigned char *data,
 		return -1;
 	/* bfdd's buffer was full. That loses nothing if sessions only move. */
 	if (len + DPLANE_SESSION_LEN > DPLANE_BUFFER &&
-	    (changes || !link->all->renewing))
+	    (changes || !link->all->renewing || link->all->hasty))
 		link_doubt(link);
 	if (done == data)
 		return (ssize_t)len;
@@ -207,6 +207,7 @@ void links_inherit(struct links *all)
 	for (int fd = SD_LISTEN_FDS_START; fd < end; fd++) {
 		link = link_add(all, fd);
 		link->listed = true;
+		link->inherited = true;
 		link->used = true;
 		link_doubt(link);
 		all->inherited++;
@@ -295,6 +296,7 @@ static void links_renew(struct links *all)
 		return;
 	}
 	all->renewing = true;
+	all->hasty = quiet_ns > all->daemon->now_ns;
 	for_each_link(link, all) {
 		link->closing = link->stale_ns;
 		if (link->closing)

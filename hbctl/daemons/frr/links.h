@@ -21,6 +21,7 @@
  * @io: its socket
  * @reader: a message that has come in part
  * @listed: bfdd has sent the sessions that were waiting for a connection
+ * @inherited: it comes from the last hb-frr
  * @used: bfdd has put a session on it
  * @closing: it is closed for writing, and bfdd has yet to close it
  * @warned: the journal knows that it has brought a short message
@@ -35,7 +36,7 @@ struct link {
 	struct link *next;
 	sd_event_source *io;
 	struct dplane_reader reader;
-	bool listed, used, closing, warned;
+	bool listed, inherited, used, closing, warned;
 	__u64 stale_ns, heard_ns, awaited, ping_ns, pause_ns;
 };
 
@@ -52,6 +53,7 @@ struct link {
  * @voice_lost: states may have been lost, and the caller clears this
  * @inherited: number of those from the last hb-frr, until their sessions are in
  * @renewing: sessions are on their way from closed links to others
+ * @hasty: the last renewal began while bfdd was still changing sessions
  * @serial: of the last echo
  * @dial_ns: when the next try to connect may come
  * @err: why the last one has failed, or 0
@@ -65,7 +67,7 @@ struct links {
 	struct link *first, *voice;
 	bool spoken, voice_lost;
 	size_t inherited;
-	bool renewing;
+	bool renewing, hasty;
 	__u64 serial, dial_ns;
 	int err;
 	__u64 read_ns;

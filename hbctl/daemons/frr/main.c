@@ -93,6 +93,7 @@ static int frr_round(struct daemon *daemon)
 	links_tend(&frr->links, frr->n_orders + frr->n_held);
 	orders_tend(frr);
 	code = sessions_tend(frr);
+	states_repeat(frr);
 	states_tell(frr);
 	faults_publish(frr);
 	return code;

@@ -42,6 +42,7 @@ static struct order *order_add(struct frr *frr, __u32 lid)
 	order = hb_need(calloc(1, sizeof(*order)));
 	order->lid = lid;
 	order->rough = true;
+	order->inherited = frr->links.inherited;
 	order->told.state = HB_BFD_STATE_DOWN;
 	order->next = frr->orders;
 	frr->orders = order;
@@ -120,7 +121,7 @@ bool orders_take(struct link *link, const struct dplane_message *message)
 		return false;
 	order_change(frr, order, message);
 	order->link = link;
-	order->rough &= !link->listed || had;
+	order->rough &= !link->listed || link->inherited || had;
 	return had;
 }
 

@@ -173,12 +173,27 @@ int peers_name_node(struct hb_conn *conn)
 	return hb_send(conn, NULL);
 }
 
+/* Returns 0 or -ENOENT, or another error. A session whose peer has been deleted
+ * would take a new peer with that name for its own.
+ */
+static int name_find(struct frr *frr, const char *name)
+{
+	struct hb_list peers = { };
+	int err;
+
+	for_each_session(session, frr)
+		if (!strcmp(session->name, name))
+			return 0;
+	err = peers_get(frr->daemon->conn, HB_CMD_PEER_GET, name, &peers);
+	hb_list_free(&peers);
+	return err;
+}
+
 /* The name stays while the device changes, unless the address needs one. */
-static int name_choose(struct hb_conn *conn, const struct way *way,
+static int name_choose(struct frr *frr, const struct way *way,
 		       char name[HB_NAME_MAX + 1])
 {
 	bool local = hb_addr_is_link_local(&way->to) && *way->dev;
-	struct hb_list peers = { };
 	int len, err;
 
 	len = snprintf(name, HB_NAME_MAX + 1, HB_FRR_OWNER "-%.39s%s%.12s",
@@ -187,11 +202,8 @@ static int name_choose(struct hb_conn *conn, const struct way *way,
 	for (char *at = name; *at; at++)
 		if (!isalnum((unsigned char)*at) && !strchr(".-:@", *at))
 			*at = '_';
-	for (int n = 2; !(err = peers_get(conn, HB_CMD_PEER_GET, name, &peers));
-	     n++) {
-		hb_list_free(&peers);
+	for (int n = 2; !(err = name_find(frr, name)); n++)
 		snprintf(name + len, HB_NAME_MAX + 1 - len, "-%d", n);
-	}
 	return err == -ENOENT ? 0 : err;
 }
 
@@ -244,7 +256,7 @@ static int peer_make(struct frr *frr, struct session *session)
 	int err;
 
 	err = peers_name_node(conn) ?:
-	      name_choose(conn, &session->terms.way, name) ?:
+	      name_choose(frr, &session->terms.way, name) ?:
 	      terms_send(conn, HB_CMD_PEER_NEW, name, &session->terms);
 	if (err == -EEXIST && peer_share(frr, session))
 		return 0;

@@ -6,11 +6,18 @@
 #include "base/address.h"
 #include "daemons/frr/rules.h"
 
+/* A device stays the same when it moves to another VRF. */
+static bool may_share_device(const struct way *a, const struct way *b)
+{
+	if (*a->dev && *b->dev)
+		return !strcmp(a->dev, b->dev);
+	return !strcmp(a->vrf, b->vrf);
+}
+
 bool way_overlaps(const struct way *a, const struct way *b)
 {
 	return hb_addr_same(&a->to, &b->to) && a->multihop == b->multihop &&
-	       !strcmp(a->vrf, b->vrf) &&
-	       (!*a->dev || !*b->dev || !strcmp(a->dev, b->dev)) &&
+	       may_share_device(a, b) &&
 	       (!a->from.len || !b->from.len ||
 		hb_addr_same(&a->from, &b->from));
 }
@@ -18,7 +25,7 @@ bool way_overlaps(const struct way *a, const struct way *b)
 bool way_same(const struct way *a, const struct way *b)
 {
 	return way_overlaps(a, b) && !*a->dev == !*b->dev &&
-	       a->from.len == b->from.len;
+	       !strcmp(a->vrf, b->vrf) && a->from.len == b->from.len;
 }
 
 void way_complete(struct way *way, const struct way *other)

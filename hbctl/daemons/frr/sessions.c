@@ -51,12 +51,13 @@ static struct session *session_find(struct frr *frr, const struct way *way)
 /* bgpd replaces its first order when it has connected, and bfdd reports the new
  * one as Down. If the first one was Up, bgpd then resets the connection, which
  * also ends a graceful restart. So an order that may be replaced waits, and
- * longer if its last one was.
+ * longer if its last one was. An inherited order may be Up already, and the
+ * wait would be a failure.
  */
 static __u64 draft_end_ns(const struct frr *frr, const struct session *session,
-			  const struct way *way)
+			  const struct order *order)
 {
-	if (frr->links.inherited || !way_is_draft(way))
+	if (order->inherited || !way_is_draft(&order->terms.way))
 		return 0;
 	return hb_deadline(way_is_draft(&session->terms.way) ? DRAFT_NS :
 			   MAX(DRAFT_NS, frr->hold_ns));
@@ -71,7 +72,7 @@ void session_join(struct frr *frr, struct order *order)
 		session = session_add(frr);
 		session->terms = order->terms;
 	}
-	order->draft_ns = draft_end_ns(frr, session, way);
+	order->draft_ns = draft_end_ns(frr, session, order);
 	way_complete(&session->terms.way, way);
 	frr->n_held -= !session->orders;
 	order->session = session;
@@ -137,7 +138,7 @@ static void refusal_note(struct session *session, const char *why)
 					     "stays down", why);
 }
 
-static int session_update(struct frr *frr, struct session *session, bool repeat)
+static int session_update(struct frr *frr, struct session *session)
 {
 	struct daemon *daemon = frr->daemon;
 	bool was_up = session->state.state == HB_BFD_STATE_UP, is_up;
@@ -160,8 +161,7 @@ static int session_update(struct frr *frr, struct session *session, bool repeat)
 			    is_up ? "up" : "down");
 	/* bfdd silently sets a session Down whenever a client lets go of it. */
 	for_each_order_of(order, session)
-		order->due |= repeat &&
-			      session->state.state != HB_BFD_STATE_DOWN;
+		order->repeat = session->state.state != HB_BFD_STATE_DOWN;
 	return 0;
 }
 
@@ -174,7 +174,9 @@ static int session_end(struct frr *frr, struct session **at)
 		return daemon_fail(frr->daemon, err, "peers");
 	if (*session->name && !session->shared)
 		journal_say(JOURNAL_NEWS, &session->terms.way,
-			    "has ended, because FRR no longer asks for it");
+			    "has ended, because %s",
+			    frr->daemon->option ? "hb-frr has stopped" :
+						  "FRR no longer asks for it");
 	*at = session->next;
 	frr->n_held--;
 	free(session->refused);
@@ -194,7 +196,6 @@ static __u64 session_due_ns(struct frr *frr, struct session *session)
 
 int sessions_tend(struct frr *frr)
 {
-	bool idle = links_are_idle(&frr->links);
 	struct session **at = &frr->sessions;
 	unsigned int budget = BATCH;
 	__u64 next_ns = NEVER;
@@ -210,7 +211,7 @@ int sessions_tend(struct frr *frr)
 				code = session_end(frr, at);
 				continue;
 			}
-			code = session_update(frr, session, idle);
+			code = session_update(frr, session);
 		}
 		next_ns = MIN(next_ns, session_due_ns(frr, session));
 		at = &session->next;

@@ -2,10 +2,16 @@
 /* Tell bfdd the states of its orders. Nothing is queued: an order remembers
  * what bfdd has heard, so a bfdd that does not read costs no memory.
  */
+#include <sys/param.h>
+
 #include "daemons/frr/frr.h"
 
 #define RETRY_NS	(10 * NS_PER_MS)
 #define AT_ONCE		(LINK_WRITE_MAX / DPLANE_STATE_LEN)
+/* A verdict waits for at most this number of repeated states. As many after
+ * each RETRY_NS are enough for all peers of a node in a second.
+ */
+#define REPEATS		(2 * AT_ONCE)
 
 /* The states of one write */
 struct batch {
@@ -52,6 +58,7 @@ static bool batch_send(struct frr *frr, struct batch *batch)
 	for (i = 0; i < n; i++) {
 		batch->orders[i]->told = batch->states[i];
 		batch->orders[i]->due = batch->orders[i]->fell;
+		batch->orders[i]->repeat = false;
 		batch->orders[i]->fell = false;
 	}
 	batch->n = 0;
@@ -76,6 +83,25 @@ void states_tell(struct frr *frr)
 			return;
 	}
 	batch_send(frr, &batch);
+}
+
+/* The longer bfdd has read nothing, the later comes the next look. */
+void states_repeat(struct frr *frr)
+{
+	size_t room = links_are_idle(&frr->links) ? REPEATS : 0;
+	__u64 busy_ns = frr->daemon->now_ns - frr->links.read_ns;
+
+	for_each_order(order, frr) {
+		if (!order->repeat)
+			continue;
+		if (!room--) {
+			daemon_wake_at(frr->daemon,
+				       hb_deadline(MAX(RETRY_NS, busy_ns)));
+			return;
+		}
+		order->repeat = false;
+		order->due = true;
+	}
 }
 
 /* The routers have heard AdminDown too. */

@@ -11,9 +11,9 @@ import subprocess
 import sys
 import time
 
-from nodes import check, enter, run_tests, wait_for
-from played_bfdd import (ADD, ADMIN_DOWN, ASK, COUNTERS, DELETE, DOWN, HB_FRR, UP, log, message,
-                         order, running)
+from nodes import check, enter, plug, run_tests, wait_for
+from played_bfdd import (ADD, ADMIN_DOWN, ASK, COUNTERS, DELETE, DOWN, HB_FRR, INIT, MULTIHOP,
+                         UP, log, message, order, running)
 from statuses import faults
 
 
@@ -50,8 +50,8 @@ def a_port_that_is_taken(a, b):
 def bad_messages_do_no_harm(a, b):
     with running(a, b) as bfdd:
         bfdd.say(message(7, bytes(60000)) + message(ADD, b"short") + order(9, DELETE))
-        for byte in order(1):
-            bfdd.say(bytes([byte]))
+        wait_for("the renewal of the link that was full", lambda: bfdd.closed)
+        bfdd.say(*(bytes([byte]) for byte in order(1)))
         bfdd.hears(1, UP)
         bfdd.say(message(ASK, struct.pack("!I", 4711), 5))
         wait_for("an answer", lambda: (COUNTERS, 5, struct.pack("!I68x", 4711)) in bfdd.heard)
@@ -88,6 +88,100 @@ def a_bfdd_that_hangs_keeps_its_sessions(a, b):
         check("deaths", b.peer("a")["downs"], 0)
 
 
+def every_state_is_repeated(a, b):
+    """More sessions are due together than one round takes."""
+    lids = range(1, 21)
+    with running(a, b) as bfdd:
+        b.do("peer-del", {"name": "a"})
+        for lid in lids:
+            b.ip(f"addr replace 10.0.0.{100 + lid}/24 dev eth0")
+            b.do("peer-new", {"name": f"a{lid}", "protocol": "bfd",
+                              "path": [{"addr4": "10.0.0.1", "local4": f"10.0.0.{100 + lid}"}]})
+        bfdd.say(b"".join(order(lid, to=f"10.0.0.{100 + lid}", us=1000000) for lid in lids))
+        wait_for("five times Up", lambda: all(bfdd.states(lid).count(UP) >= 5 for lid in lids))
+    for lid in lids:
+        b.ip(f"addr del 10.0.0.{100 + lid}/24 dev eth0")
+
+
+def a_restart_is_no_failure(a, b):
+    """One order has no device. The last hb-frr has not read another, which lacks its own."""
+    with running(a, b) as bfdd:
+        bfdd.say(order(1, dev=b""))
+        bfdd.hears(1, INIT)
+        bfdd.hears(1, UP)
+        bfdd.daemon_replace(a, order(1, dev=b"") + order(2, to="fe80::2"),
+                            unread=order(2, to="fe80::2", dev=b""))
+        bfdd.hears(1, UP)
+        check("states", set(bfdd.states(1)), {UP})
+        wait_for("the device", lambda: "frr-fe80::2@eth0" in [peer["name"] for peer in a.peers()])
+
+
+def a_crash_leaves_nothing_behind(a, b):
+    """bfdd waits for counters, and has deleted the order meanwhile."""
+    with running(a, b) as bfdd:
+        bfdd.say(order(1))
+        bfdd.hears(1, UP)
+        bfdd.daemon_replace(a, b"", unread=message(ASK, struct.pack("!I", 1), 5))
+        wait_for("an answer", lambda: (COUNTERS, 5) in [heard[:2] for heard in bfdd.heard[:]])
+        wait_for("the end", lambda: "because FRR no longer asks for it" in log())
+        check("peers", a.peers(), [])
+
+
+def a_renewal_in_a_burst_is_repeated(a, b):
+    """The orders that move fill bfdd's buffer, so it may have dropped a change."""
+    burst = b"".join(order(lid) for lid in range(1, 59))
+    with running(a, b) as bfdd:
+        with bfdd.lock:
+            bfdd.orders[bfdd.oldest()] = burst
+        bfdd.say(burst)
+        end = time.monotonic() + 5
+        while not bfdd.closed:
+            assert time.monotonic() < end, "a burst without an end gets no renewal"
+            bfdd.say(order(99, DELETE))
+            time.sleep(0.005)
+        wait_for("the second renewal", lambda: bfdd.closed > 1)
+
+
+def a_stop_ends_the_sessions(a, b):
+    with running(a, b) as bfdd:
+        bfdd.say(order(1))
+        bfdd.hears(1, UP)
+        bfdd.daemon_kill()
+        bfdd.daemon_start(a, "exec $0 --stopped")
+        check("the exit code, and peers", (bfdd.daemon_process.wait(), a.peers()), (0, []))
+        assert "has ended, because hb-frr has stopped" in log()
+        bfdd.daemon_start(a)
+
+
+def two_sessions_never_have_one_name(a, b):
+    def peers():
+        return sorted(peer["multihop"] for peer in a.peers())
+    with running(a, b) as bfdd:
+        for lid, flags in (1, MULTIHOP), (2, 0):
+            bfdd.say(order(lid, flags=flags))
+            wait_for("the peer", lambda lid=lid: len(peers()) == lid)
+        bfdd.hears(2, UP)
+        bfdd.daemon_process.send_signal(signal.SIGSTOP)
+        a.do("peer-del", {"all": True})
+        bfdd.daemon_process.send_signal(signal.SIGCONT)
+        wait_for("both peers", lambda: peers() == [0, 1])
+
+
+def a_device_moves_into_a_vrf(a, b):
+    plug(a, b, "eth1", 1)
+    with running(a, b) as bfdd:
+        b.do("peer-new", {"name": "a1", "protocol": "bfd", "path": [{"addr4": "10.1.0.1"}]})
+        bfdd.say(order(1, to="10.1.0.2", dev=b"eth1"))
+        bfdd.hears(1, UP)
+        for command in "link add red up type vrf table 7", "link set eth1 master red":
+            a.ip(command)
+        time.sleep(1)
+        bfdd.say(order(2, to="10.1.0.2", dev=b"eth1"))
+        bfdd.hears(2, UP)
+    for device in "red", "eth1":
+        a.ip(f"link del {device}")
+
+
 def changes_by_hand_are_undone(a, b):
     name = "frr-10.0.0.2"
     with running(a, b) as bfdd:
@@ -97,7 +191,7 @@ def changes_by_hand_are_undone(a, b):
         a.do("peer-set", {"name": name, "multiplier": 9})
         wait_for("the multiplier", lambda: a.peer(name)["multiplier"] == 3)
         a.do("peer-del", {"name": name})
-        wait_for("a new peer", lambda: set(bfdd.states(1)[before:]) != {UP} and
+        wait_for("a new peer", lambda: set(bfdd.states(1)[before:]) - {UP} and
                  [peer["state"] for peer in a.peers()] == ["up"])
         check("no failure", next(state for state in bfdd.states(1)[before:] if state != UP),
               ADMIN_DOWN)
@@ -124,4 +218,7 @@ if __name__ == "__main__":
     sys.exit(run_tests([
         what_hb_cannot_serve_stays_down, a_port_that_is_taken, bad_messages_do_no_harm,
         a_failure_is_told_even_if_it_is_over, a_bfdd_that_hangs_keeps_its_sessions,
-        changes_by_hand_are_undone, a_wrong_setting_and_a_second_daemon]))
+        every_state_is_repeated, a_restart_is_no_failure, a_crash_leaves_nothing_behind,
+        a_renewal_in_a_burst_is_repeated, a_stop_ends_the_sessions,
+        two_sessions_never_have_one_name, a_device_moves_into_a_vrf, changes_by_hand_are_undone,
+        a_wrong_setting_and_a_second_daemon]))
