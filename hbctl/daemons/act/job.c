@@ -90,8 +90,9 @@ static void keep_end(const struct task *task, enum outcome outcome)
 
 	if (outcome == OUTCOME_DONE)
 		journal_say(JOURNAL_ACTION, task->name,
-			    "%s: done again because %s is still %s", TEXT(job),
-			    task->name, job_cause(job));
+			    "%s: %s again because %s is still %s", TEXT(job),
+			    task->down ? "done" : "undone", task->name,
+			    job_cause(job));
 	if (outcome != OUTCOME_FAILED || job->retry_ns)
 		return;
 	job_fail(job, task->why);
@@ -214,12 +215,23 @@ void jobs_release(struct node *node)
 			job_start(job, false);
 }
 
+static bool job_is_undone(const struct job *job)
+{
+	const struct node *node = job->node;
+
+	return !job->down && node->state == NODE_ALIVE &&
+	       node->act->cluster.action_limit.val &&
+	       (!job_is_routed(job) || node->up_round == node->act->round);
+}
+
 static bool job_is_kept(const struct job *job)
 {
 	const struct action_ops *kind = kinds[job->action->kind];
 
-	return job->down && job->in_force && !job->node->act->dry_run &&
-	       !kind->once && (kind->submit || kind->run[PURPOSE_KEEP]);
+	return ((job->down && job->in_force) ||
+		(kind->kept_undone && job_is_undone(job))) &&
+	       !job->node->act->dry_run && !kind->once &&
+	       (kind->submit || kind->run[PURPOSE_KEEP]);
 }
 
 static void job_keep(struct job *job)

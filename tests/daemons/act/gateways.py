@@ -3,17 +3,24 @@
 #
 # The action nexthop, on a host with several gateways. User-Mode Linux has no multipath routes.
 
+import contextlib
+import ipaddress
 import subprocess
 import sys
 import time
 
 from nexthops import FILE, Actor, all_up, gateways, group, members, routers
-from nodes import HBCTL, check, run, run_tests, wait_for
+from nodes import HBCTL, check, plug, run, run_tests, wait_for
 from statuses import faults
 
 
 def becomes(host, wanted):
     wait_for(f"the members {wanted}", lambda: members(host) == wanted)
+
+
+def host_says(host, command):
+    return subprocess.check_output(("ip", "-n", host.space, *command.split()),
+                                   text=True).splitlines()
 
 
 def weights_and_settings_return(*_):
@@ -94,6 +101,110 @@ def a_native_gateway(*_):
         becomes(host, "2")
 
 
+def is_copied(*networks):
+    """hb-act knows the routes to these networks."""
+    with contextlib.suppress(FileNotFoundError), open("/run/hb/nexthop-recipes", "rb") as file:
+        recipes = file.read()
+        return all(ipaddress.ip_address(each).packed in recipes for each in networks)
+    return False
+
+
+def a_gateway_loses_its_carrier(*_):
+    """The kernel deletes the nexthop. The second time, no hb-act runs."""
+    with gateways(2) as (host, one, _), Actor(host, routers(2)) as actor:
+        host.ip("nexthop replace id 1 via 10.1.0.2 dev eth1 onlink proto static")
+        host.ip("nexthop add id 10 group 1,3/2")
+        host.ip("route add 192.0.2.0/24 nhid 10")
+        before = group(host, 1)
+        all_up(host)
+        wait_for("the copy", lambda: is_copied("192.0.2.0"))
+        one.ip("link set eth1 down")
+        wait_for("the death", lambda: host.peer("gw1")["state"] == "down")
+        wait_for("the end of the nexthop", lambda: not host_says(host, "nexthop show dev eth1"))
+        actor.kill()
+        actor.start()
+        with one.silent("eth1"):
+            one.ip("link set eth1 up")
+            time.sleep(3)
+            check("the group without BFD", members(host), "2")
+        becomes(host, "1,3/2")
+        check("the nexthop", group(host, 1), before)
+        actor.kill()
+        host.ip("link set eth1 down")
+        host.ip("link set eth1 up")
+        wait_for("the gateway", lambda: host.peer("gw1")["state"] == "up")
+        check("the group without hb-act", members(host), "2")
+        actor.start()
+        becomes(host, "1,3/2")
+
+
+def the_last_member_loses_its_carrier(*_):
+    """The kernel deletes the group and its routes, which the dead gateway would have kept."""
+    def tables():
+        shown = group(host)
+        del shown["resilient_args"]["unbalanced_time"]
+        return shown, [line for line in host_says(host, "route show table all") if "nhid" in line]
+    with gateways(2) as (host, one, two), Actor(host, routers(2)) as actor:
+        host.ip("nexthop add id 10 group 1,3/2,5 type resilient buckets 64 idle_timer 7 "
+                "proto static")
+        host.ip("route add 203.0.113.0/24 nhid 10")
+        all_up(host)
+        wait_for("the first copy", lambda: is_copied("203.0.113.0"))
+        host.ip("route del 203.0.113.0/24")
+        host.ip("route add default nhid 10 metric 7 proto static src 10.1.0.1")
+        host.ip("route add 192.0.2.0/24 nhid 10 table 1000 mtu 1400")
+        wait_for("the next copy", lambda: is_copied("192.0.2.0"))
+        before = tables()
+        with one.silent("eth1"):
+            becomes(host, "2,5")
+            actor.says("done because gw1 is down")
+            two.ip("link set eth2 down")
+            wait_for("the end of the group", lambda: not host_says(host, "nexthop show groups"))
+            actor.kill()
+            actor.start()
+        actor.says("nexthop group 10 is made again")
+        check("the members", members(host), "1,3")
+        two.ip("link set eth2 up")
+        becomes(host, "1,3/2,5")
+        check("the group and its routes", tables(), before)
+
+
+def a_device_with_ipv6_is_made_again(*_):
+    with gateways(1) as (host, one), \
+            Actor(host, "[Router gw1]\nAddress=fd00:1::2\nAction=nexthop 10\n"):
+        one.do("peer-new", {"name": "six", "protocol": "bfd", "path": [{"addr6": "fd00:1::1"}]})
+        host.ip("nexthop replace id 1 via fd00:1::2 dev eth1")
+        host.ip("nexthop add id 10 group 1,4")
+        host.ip("route add 2001:db8:77::/48 nhid 10 pref high")
+        before = host_says(host, "-6 route show 2001:db8:77::/48")
+        all_up(host)
+        wait_for("the copy", lambda: is_copied("2001:db8:77::"))
+        host.ip("link del eth1")
+        wait_for("the death", lambda: host.peer("gw1")["state"] == "down")
+        plug(host, one, "eth1", 1)
+        wait_for("the route", lambda: host_says(host, "-6 route show 2001:db8:77::/48") == before)
+        check("the members", members(host), "1,4")
+
+
+def the_operator_has_the_last_word(*_):
+    """A member that is out gets another gateway, and later all is deleted."""
+    with gateways(3) as (host, one, *_), Actor(host, routers(2)):
+        host.ip("nexthop add id 10 group 1,3/2")
+        host.ip("route add 192.0.2.0/24 nhid 10")
+        all_up(host)
+        wait_for("the copy", lambda: is_copied("192.0.2.0"))
+        with one.silent("eth1"):
+            becomes(host, "2")
+            host.ip("nexthop replace id 1 via 10.3.0.2 dev eth3")
+            becomes(host, "1,3/2")
+        host.ip("nexthop del id 2")
+        time.sleep(3)
+        check("the members", members(host), "1,3")
+        host.ip("nexthop del id 10")
+        wait_for("the end of the copy", lambda: not is_copied("192.0.2.0"))
+        check("groups", host_says(host, "nexthop show groups"), [])
+
+
 def what_is_left_alone(*_):
     text = routers(2) + "Action=nexthop 11\nAction=nexthop 1\n"
     with gateways(2) as (host, one, two):
@@ -118,4 +229,6 @@ def what_is_left_alone(*_):
 
 if __name__ == "__main__":
     sys.exit(run_tests([weights_and_settings_return, the_last_member_stays,
-                        a_gateway_that_is_not_up, a_native_gateway, what_is_left_alone]))
+                        a_gateway_that_is_not_up, a_native_gateway, a_gateway_loses_its_carrier,
+                        the_last_member_loses_its_carrier, a_device_with_ipv6_is_made_again,
+                        the_operator_has_the_last_word, what_is_left_alone]))

@@ -100,6 +100,7 @@ struct task {
  * @up: the addresses for which it is undone
  * @trigger: see there
  * @once: it leaves nothing to keep or to undo
+ * @kept_undone: PURPOSE_KEEP also comes while the node is up
  */
 struct action_ops {
 	enum outcome (*run[PURPOSES])(struct task *task);
@@ -107,7 +108,7 @@ struct action_ops {
 	void (*resume)(struct daemon *daemon);
 	enum scope down, up;
 	enum trigger trigger;
-	bool once;
+	bool once, kept_undone;
 };
 
 /* A word of an action, with the name of the node for %n. Returns @buf. */

@@ -11,25 +11,34 @@
 
 #include "base/array.h"
 #include "daemons/act/actions/nexthop-group.h"
-#include "state/net.h"
 
-/* NHA_HW_STATS_ENABLE of Linux 6.9 */
-#define COUNTED		16
+bool nexthop_is_users(const struct nexthop *nexthop)
+{
+	return nexthop->n && nexthop->protocol != RTPROT_ZEBRA;
+}
+
+bool members_have(const struct member *members, size_t n, __u32 id)
+{
+	for (size_t i = 0; i < n; i++)
+		if (members[i].id == id)
+			return true;
+	return false;
+}
 
 static void nexthop_take(struct nlmsghdr *nlh, void *arg)
 {
 	const struct nhmsg *head = nlmsg_data(nlh);
-	struct nlattr *tb[COUNTED + 1], *group;
+	struct nlattr *tb[NHA_COUNTED + 1], *group;
 	struct nexthop *nexthop = arg;
 	struct hb_addr *gateway = &nexthop->gateway;
 
-	if (nlmsg_parse(nlh, sizeof(*head), tb, COUNTED, NULL))
+	if (nlmsg_parse(nlh, sizeof(*head), tb, NHA_COUNTED, NULL))
 		return;
 	nexthop->protocol = head->nh_protocol;
 	if (tb[NHA_GROUP_TYPE])
 		nexthop->type = nla_get_u16(tb[NHA_GROUP_TYPE]);
 	nexthop->fdb = tb[NHA_FDB];
-	nexthop->counted = tb[COUNTED] && nla_get_u32(tb[COUNTED]);
+	nexthop->counted = tb[NHA_COUNTED] && nla_get_u32(tb[NHA_COUNTED]);
 	gateway->ifindex = tb[NHA_OIF] ? nla_get_u32(tb[NHA_OIF]) : 0;
 	if (tb[NHA_GATEWAY])
 		gateway->len = nla_memcpy(gateway->bytes, tb[NHA_GATEWAY],
@@ -54,15 +63,19 @@ static struct nl_msg *request_new(int type, int flags, __u32 id, __u8 protocol,
 	return msg;
 }
 
-int nexthop_read(__u32 id, struct nexthop *nexthop)
+int nexthop_ask(__u32 id, hb_rtnl_take *take, void *arg)
 {
 	struct nl_msg *msg = request_new(RTM_GETNEXTHOP, 0, id, 0, 0);
-	int err;
+	int err = hb_rtnl_ask(msg, take, arg);
 
-	*nexthop = (struct nexthop){ id };
-	err = hb_rtnl_ask(msg, nexthop_take, nexthop);
 	nlmsg_free(msg);
 	return err;
+}
+
+int nexthop_read(__u32 id, struct nexthop *nexthop)
+{
+	*nexthop = (struct nexthop){ id };
+	return nexthop_ask(id, nexthop_take, nexthop);
 }
 
 /* A resilient group keeps the buckets and timers that the request omits. */
@@ -80,7 +93,7 @@ int nexthop_replace(const struct nexthop *group, const struct member *members,
 	if (group->fdb)
 		nla_put_flag(msg, NHA_FDB);
 	if (group->counted)
-		nla_put_u32(msg, COUNTED, true);
+		nla_put_u32(msg, NHA_COUNTED, true);
 	err = hb_rtnl_ask(msg, nexthop_take, &(struct nexthop){ });
 	nlmsg_free(msg);
 	return err;

@@ -5,7 +5,10 @@
 #ifndef HB_ACT_NEXTHOP_GROUP_H
 #define HB_ACT_NEXTHOP_GROUP_H
 
-#include "base/address.h"
+#include "state/net.h"
+
+/* NHA_HW_STATS_ENABLE of Linux 6.9 */
+#define NHA_COUNTED	16
 
 /* struct nexthop_grp. Headers before Linux 6.12 lack @weight_high. */
 struct member {
@@ -35,6 +38,12 @@ struct nexthop {
 	bool fdb, counted;
 };
 
+/* Is it a group, and not one that FRR would restore? */
+bool nexthop_is_users(const struct nexthop *nexthop);
+bool members_have(const struct member *members, size_t n, __u32 id);
+
+/* Pass the kernel's description to @take. */
+int nexthop_ask(__u32 id, hb_rtnl_take *take, void *arg);
 int nexthop_read(__u32 id, struct nexthop *nexthop);
 /* Give the group other members in one step. Its routes and settings stay. */
 int nexthop_replace(const struct nexthop *group, const struct member *members,

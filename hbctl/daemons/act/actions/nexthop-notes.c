@@ -54,6 +54,12 @@ int absences_save(struct absences *all)
 	return fclose(fp) || rename(NOTES ".new", NOTES) ? errno : 0;
 }
 
+struct member *absences_room(const struct absences *all,
+			     const struct nexthop *group)
+{
+	return hb_need(calloc(group->n + all->n, sizeof(struct member)));
+}
+
 /* The missing member with the lowest place, or NULL */
 static const struct absence *missing_find(const struct absences *all,
 					  __u32 group,
@@ -61,15 +67,12 @@ static const struct absence *missing_find(const struct absences *all,
 					  size_t n)
 {
 	const struct absence *one, *found = NULL;
-	size_t i;
 
-	hb_for_each(one, all->v, all->n) {
-		for (i = 0; i < n && members[i].id != one->member.id; i++)
-			;
-		if (one->group == group && i == n &&
+	hb_for_each(one, all->v, all->n)
+		if (one->group == group &&
+		    !members_have(members, n, one->member.id) &&
 		    (!found || one->place < found->place))
 			found = one;
-	}
 	return found;
 }
 
@@ -80,7 +83,8 @@ size_t absences_undo(const struct absences *all, const struct nexthop *group,
 	const struct absence *one;
 	size_t n = group->n, at;
 
-	memcpy(members, group->members, n * sizeof(*members));
+	if (n)
+		memcpy(members, group->members, n * sizeof(*members));
 	while ((one = missing_find(all, group->id, members, n))) {
 		at = MIN(one->place, n);
 		memmove(members + at + 1, members + at,

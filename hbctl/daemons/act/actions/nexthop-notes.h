@@ -33,9 +33,11 @@ void absences_load(struct absences *all);
 /* Forget those that are over, and save the rest. Returns 0 or an errno. */
 int absences_save(struct absences *all);
 
-/* These two are pure. They fill @members, which has room for those of the group
- * and for all absences, and return their number.
- */
+/* Room for the members of the group and for all absences. It needs free(). */
+struct member *absences_room(const struct absences *all,
+			     const struct nexthop *group);
+
+/* These two are pure. They fill such a room, and return how many are in it. */
 
 /* The group as it would be without hb-act */
 size_t absences_undo(const struct absences *all, const struct nexthop *group,

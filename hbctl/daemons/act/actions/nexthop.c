@@ -4,11 +4,10 @@
  */
 #include <errno.h>
 #include <stdlib.h>
-#include <linux/rtnetlink.h>
 
 #include "base/array.h"
 #include "daemons/act/actions/action.h"
-#include "daemons/act/actions/nexthop-notes.h"
+#include "daemons/act/actions/nexthop-rescue.h"
 #include "runtime/daemon.h"
 
 /* By then, each action has had its first trial. */
@@ -43,25 +42,17 @@ static void notes_save(void)
 }
 
 /* Routers on several links can have one link-local address. */
-static bool leads_to(__u32 id, const struct hb_addrs *addresses)
+static bool is_gateway(const struct task *task, const struct hb_addr *gateway)
 {
+	const struct hb_addrs *addresses = &task->aim.addresses;
 	const struct hb_addr *addr;
-	struct nexthop nexthop;
 
-	if (nexthop_read(id, &nexthop))
-		return false;
-	free(nexthop.members);
 	for (addr = addresses->v; addr < addresses->v + addresses->n; addr++)
-		if (hb_addr_same(addr, &nexthop.gateway) &&
+		if (hb_addr_same(addr, gateway) &&
 		    (!*addr->dev ||
-		     if_nametoindex(addr->dev) == nexthop.gateway.ifindex))
+		     if_nametoindex(addr->dev) == gateway->ifindex))
 			return true;
 	return false;
-}
-
-static struct member *room_for(const struct nexthop *group)
-{
-	return hb_need(calloc(group->n + absences.n, sizeof(struct member)));
 }
 
 /* Returns whether this is news. Somebody may have set the group anew. */
@@ -86,27 +77,46 @@ static bool absence_note(const struct task *task, struct member member,
 	return true;
 }
 
-/* Returns whether the group has the node, be it in or out. */
+/* A member that is out can get another gateway, or the node another address. */
+static bool absence_end(const struct task *task, __u32 id)
+{
+	struct absence *one;
+
+	for_each_absence(one)
+		if (is_for(one, task) && one->member.id == id)
+			return one->over = true;
+	return false;
+}
+
+/* Returns whether the group has the node, be it in or out, or has had it. */
 static bool gateway_find(const struct task *task, const struct nexthop *group)
 {
-	struct member *members = room_for(group);
+	struct member *members = absences_room(&absences, group);
 	size_t n = absences_undo(&absences, group, members);
-	bool found = false, news = false;
+	bool found = false, news = false, acts = task->purpose != PURPOSE_TRY;
+	struct nexthop nexthop;
+	size_t i, others = 0;
 
-	for (size_t i = 0; i < n; i++) {
-		if (!leads_to(members[i].id, &task->aim.addresses))
+	for (i = 0; i < n; i++) {
+		if (nexthop_read(members[i].id, &nexthop))
 			continue;
+		free(nexthop.members);
+		if (!is_gateway(task, &nexthop.gateway)) {
+			members[others++] = members[i];
+			continue;
+		}
 		found = true;
-		if (task->purpose != PURPOSE_TRY)
-			news |= absence_note(task, members[i], i);
+		news |= acts && absence_note(task, members[i], i);
 	}
-	free(members);
 	if (news)
 		notes_save();
+	for (i = 0; acts && i < others; i++)
+		found |= absence_end(task, members[i].id);
+	free(members);
 	return found;
 }
 
-/* The kernel deletes a nexthop whose device goes down or loses its carrier. */
+/* Nothing is left of a nexthop that the operator has deleted. */
 static void lost_forget(__u32 group)
 {
 	struct absence *one;
@@ -133,7 +143,7 @@ static enum outcome group_fail(struct task *task, __u32 id, int err)
 /* A member that had to stay as the last one leaves when another returns. */
 static enum outcome group_update(struct task *task, const struct nexthop *group)
 {
-	struct member *members = room_for(group);
+	struct member *members = absences_room(&absences, group);
 	enum outcome outcome = OUTCOME_NONE;
 	size_t n;
 	int err;
@@ -146,7 +156,8 @@ static enum outcome group_update(struct task *task, const struct nexthop *group)
 				   group->id);
 	} else if (n != group->n ||
 		   memcmp(members, group->members, n * sizeof(*members)) != 0) {
-		err = nexthop_replace(group, members, n);
+		err = group->n ? nexthop_replace(group, members, n) :
+				 rescue_group(group->id, members, n);
 		outcome = err ? group_fail(task, group->id, err) : OUTCOME_DONE;
 	}
 	free(members);
@@ -168,11 +179,25 @@ static enum outcome group_open(struct task *task, __u32 id,
 		return task_fail(task,
 				 "nexthop %u is no group; see 'ip nexthop show groups'",
 				 id);
-	if (group->protocol == RTPROT_ZEBRA)
+	if (!nexthop_is_users(group))
 		return task_fail(task,
 				 "nexthop group %u belongs to FRR, which would restore it; use hb-frr instead",
 				 id);
 	return OUTCOME_NONE;
+}
+
+/* After a failure, the notes stay for the next try. */
+static void absences_settle(enum outcome outcome)
+{
+	struct absence *one;
+	bool any = false;
+
+	for_each_absence(one) {
+		one->over &= outcome != OUTCOME_FAILED || !one->group;
+		any |= one->over;
+	}
+	if (any)
+		notes_save();
 }
 
 static enum outcome gateway_take_out(struct task *task)
@@ -187,30 +212,106 @@ static enum outcome gateway_take_out(struct task *task)
 	if (outcome == OUTCOME_NONE && task->purpose != PURPOSE_TRY)
 		outcome = group_update(task, &group);
 	free(group.members);
+	absences_settle(outcome);
 	return outcome;
 }
 
-/* After a failure, the notes stay for the next try. */
+/* A lost member has to wait for its carrier, if an action is there to wait. */
 static enum outcome gateway_put_back(struct task *task, __u32 id)
 {
 	enum outcome outcome = OUTCOME_NONE;
 	struct nexthop group;
 	struct absence *one;
 	bool any = false;
+	int err;
 
 	for_each_absence(one) {
-		one->over = one->group == id && !strcmp(one->name, task->name);
+		one->over = one->group == id &&
+			    !strcmp(one->name, task->name) &&
+			    !(task->job && rescue_awaits(id, one->member.id));
 		any |= one->over;
 	}
 	if (!any)
 		return OUTCOME_NONE;
-	if (group_open(task, id, &group) == OUTCOME_NONE)
+	err = nexthop_read(id, &group);
+	if (err && err != -ENOENT)
+		outcome = group_fail(task, id, err);
+	else if (err ? rescue_has_group(id) : nexthop_is_users(&group))
 		outcome = group_update(task, &group);
 	free(group.members);
-	for_each_absence(one)
-		one->over &= outcome != OUTCOME_FAILED || !one->group;
-	notes_save();
+	absences_settle(outcome);
 	return outcome;
+}
+
+static enum outcome lost_make(struct task *task, struct recipe *recipe)
+{
+	int err = rescue_member(recipe);
+
+	if (!err)
+		hb_warn("nexthop %u of %s is made again, because the kernel had deleted it with the carrier of %s",
+			recipe->member.id, task->name, recipe->carrier.dev);
+	if (!err || err == -EEXIST || err == -ENETDOWN)
+		return OUTCOME_NONE;
+	return task_fail(task, "cannot make nexthop %u again: %s",
+			 recipe->member.id, strerror(-err));
+}
+
+static struct recipe *lost_next(const struct task *task, size_t *at)
+{
+	struct hb_addr gateway;
+	struct recipe *recipe;
+
+	while ((recipe = rescue_next_lost(group_of(task), at))) {
+		gateway = recipe_gateway(recipe);
+		gateway.ifindex = recipe_carrier(recipe).index;
+		if (is_gateway(task, &gateway))
+			break;
+	}
+	return recipe;
+}
+
+/* A member that the kernel has deleted is out like any other. */
+static enum outcome lost_tend(struct task *task)
+{
+	enum outcome outcome = OUTCOME_NONE;
+	struct recipe *recipe;
+	size_t at = 0;
+
+	while ((recipe = lost_next(task, &at))) {
+		if (!task->down && lost_make(task, recipe) == OUTCOME_FAILED)
+			outcome = OUTCOME_FAILED;
+		if (absence_note(task, recipe->member, recipe->place))
+			notes_save();
+	}
+	return outcome;
+}
+
+/* The look comes second, so that nothing delays the end of a dead gateway. */
+static enum outcome gateway_tend_down(struct task *task)
+{
+	enum outcome outcome = gateway_take_out(task);
+
+	if (task->purpose != PURPOSE_TRY) {
+		rescue_look(group_of(task), &absences,
+			    outcome == OUTCOME_DONE ? 0 : task->aim.round);
+		lost_tend(task);
+	}
+	if (outcome == OUTCOME_IDLE && lost_next(task, &(size_t){ 0 }))
+		return OUTCOME_NONE;
+	return outcome;
+}
+
+static enum outcome gateway_tend_up(struct task *task)
+{
+	enum outcome lost, outcome;
+	__u32 id = group_of(task);
+
+	rescue_look(id, &absences, task->aim.round);
+	lost = lost_tend(task);
+	outcome = gateway_put_back(task, id);
+	if (outcome == OUTCOME_DONE)
+		rescue_look(id, &absences, 0);
+	return lost == OUTCOME_FAILED ? lost : outcome;
 }
 
 static enum outcome nexthop_run(struct task *task)
@@ -220,8 +321,8 @@ static enum outcome nexthop_run(struct task *task)
 	for_each_absence(one)
 		one->claimed |= is_for(one, task);
 	if (task->down || task->purpose == PURPOSE_TRY)
-		return gateway_take_out(task);
-	return gateway_put_back(task, group_of(task));
+		return gateway_tend_down(task);
+	return gateway_tend_up(task);
 }
 
 /* The file has lost an action or a node whose gateway is out. */
@@ -243,6 +344,7 @@ static int on_unclaimed(sd_event_source *source, uint64_t us, void *data)
 			hb_warn("%s", task.why);
 		i = 0;
 	}
+	rescue_prune();
 	return 0;
 }
 
@@ -251,7 +353,7 @@ static void nexthop_resume(struct daemon *daemon)
 	static sd_event_source *timer;
 
 	absences_load(&absences);
-	if (absences.n)
+	if (rescue_resume(daemon) || absences.n)
 		daemon_timer(daemon, &timer, hb_deadline(CLAIM_NS),
 			     on_unclaimed, NULL);
 }
@@ -264,4 +366,5 @@ const struct action_ops nexthop_action = {
 	},
 	.resume = nexthop_resume,
 	.trigger = TRIGGER_NOT_UP,
+	.kept_undone = true,
 };

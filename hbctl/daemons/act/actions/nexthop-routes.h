@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Read the routes that use a group, whenever they have changed. */
+#ifndef HB_ACT_NEXTHOP_ROUTES_H
+#define HB_ACT_NEXTHOP_ROUTES_H
+
+#include "daemons/act/actions/nexthop-recipes.h"
+#include "runtime/daemon.h"
+
+/**
+ * struct survey - the caller fills in the first three fields
+ * @daemon: the runtime
+ * @group: its id
+ * @done: takes the recipes out of @found, or leaves them
+ * @found: so far
+ * @news: a socket that hears of changes, or 0
+ * @fresh: nothing has changed since the last reading began
+ * @reading: the socket of the reading that is under way, or NULL
+ */
+struct survey {
+	struct daemon *daemon;
+	__u32 group;
+	void (*done)(struct survey *survey);
+	struct recipes found;
+	int news;
+	bool fresh;
+	sd_event_source *reading;
+};
+
+/* Begin a reading if one is due. */
+void survey_tend(struct survey *survey);
+/* Drop the reading that is under way. The next one is due. */
+void survey_cancel(struct survey *survey);
+
+#endif
