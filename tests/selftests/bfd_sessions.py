@@ -171,7 +171,7 @@ def all_kinds_of_packets(a, b):
                 sleep(S)
                 r.up()
                 r.answers(flags=P)
-                for attrs in {"withdraw": 1}, {"enabled": 0}:
+                for attrs in {"withdraw": 1}, {"withdraw": 0}, {"enabled": 0}:
                     r.set(**attrs)
                 a.do("peer-del", {"name": "r"})
             with contextlib.suppress(BlockingIOError):
