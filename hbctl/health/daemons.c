@@ -11,6 +11,11 @@
 #include "health/symptom.h"
 #include "plan/unit.h"
 #include "state/daemons.h"
+#include "state/port.h"
+
+#define FRR_UNIT	"hb-frr.service"
+#define NO_HB_FRR \
+	"Install hb-frr, or remove --dplaneaddr from /etc/frr/daemons and restart FRR."
 
 /**
  * struct duty - what a daemon has to do here
@@ -19,11 +24,12 @@
  * @needed: it has work on this node
  * @digest: of the settings that it should have, or NULL
  * @loss: what does not happen without it
+ * @remedy: for a daemon that does not run, if a start is none; or NULL
  */
 struct duty {
 	const char *name, *group;
 	bool needed;
-	const char *digest, *loss;
+	const char *digest, *loss, *remedy;
 };
 
 static void action_add(struct hb_health *health, const struct hb_fault *fault)
@@ -50,6 +56,9 @@ static void fault_add(struct hb_health *health, const struct hb_fault *fault,
 	char how[3 * HB_FMT_SIZE];
 
 	snprintf(how, sizeof(how), "'journalctl -u %s' has more.", name);
+	if (!strcmp(fault->action, "bfdd"))
+		snprintf(how, sizeof(how),
+			 "See 'systemctl status frr'. /etc/frr/daemons needs bfdd=yes, and --dplaneaddr in bfdd_options.");
 	hb_symptom_add(health,
 		       fault->kind == HB_FAULT_IDLE ? HB_REMARK : HB_WARNING,
 		       HB_PROBLEM_DAEMON, name, how, "%s%s: %s", name,
@@ -128,6 +137,8 @@ static bool duty_examine(struct hb_health *health,
 		 "See 'journalctl -u %s', then run 'systemctl restart %s'." :
 		 "Start %s again; 'man %s' says how.", name,
 		 machine->systemd ? name : duty->name);
+	if (duty->remedy && !daemon.runs)
+		snprintf(how, sizeof(how), "%s", duty->remedy);
 	if (daemon.hangs || (duty->needed && !daemon.runs))
 		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_DAEMON, name, how,
 			       "%s %s, so %s", name,
@@ -205,17 +216,24 @@ static void etcd_examine(struct hb_health *health,
 	duty_examine(health, machine, &etcd);
 }
 
-static void frr_examine(struct hb_health *health,
-			const struct hb_machine *machine)
+/* A removed package leaves the link that has enabled its unit. */
+void hb_frr_examine(struct hb_health *health, const struct hb_machine *machine)
 {
-	const struct duty frr = {
+	bool installed = machine->systemd && hb_unit_is_installed(FRR_UNIT);
+	struct duty frr = {
 		"hb-frr", NULL,
 		hb_list_find(health->peers, HB_A_PEER_OWNER, HB_FRR_OWNER) ||
-		(machine->systemd && hb_unit_starts_at_boot("hb-frr.service")),
+		(installed && hb_unit_starts_at_boot(FRR_UNIT)) ||
+		hb_socket_is_listed(HB_FRR_SOCKET_PATH),
 		.loss = "FRR learns of no failure",
 	};
 
-	duty_examine(health, machine, &frr);
+	if (machine->systemd && !installed)
+		frr.remedy = NO_HB_FRR;
+	health->has_frr = duty_examine(health, machine, &frr) || frr.needed;
+	/* With a cluster file, duty_examine() has done this. */
+	if (frr.needed && installed && !machine->managed)
+		hb_unit_examine(health, FRR_UNIT);
 }
 
 /* A daemon that cannot write its status looks like one without faults. */
@@ -253,7 +271,6 @@ void hb_daemons_examine(struct hb_health *health,
 		hb_targets_examine(health);
 	if (has_units(health->services))
 		duty_examine(health, machine, &units);
-	frr_examine(health, machine);
 	if (machine->needs.rings)
 		ring_examine(health, machine);
 	kube_examine(health, machine);

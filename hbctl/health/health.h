@@ -95,6 +95,7 @@ enum hb_health_flag {
  * @n: their number
  * @level: of the worst one, and at least HB_NOTE
  * @idle: hb is stopped or not configured, so the peers' states mean nothing
+ * @has_frr: hb-frr runs or should run, so the node needs no cluster file
  * @exam: the advice on the network. Its warnings are symptoms too.
  *
  * The caller fills in the fields up to @groups, and keeps what they point to.
@@ -111,7 +112,7 @@ struct hb_health {
 	struct hb_symptom *v;
 	size_t n;
 	enum hb_level level;
-	bool idle;
+	bool idle, has_frr;
 	struct hb_exam exam;
 };
 

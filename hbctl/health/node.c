@@ -4,6 +4,10 @@
 
 #define START_UNIT \
 	"'hbctl apply' starts it. If a start has failed, 'journalctl -u hb' says why."
+#define ADD_PEERS \
+	"Add the other nodes to the cluster file, or use 'hbctl peer add'."
+#define ASK_FRR \
+	"'show bfd peers' in vtysh lists the sessions of FRR. Give a neighbour BFD there if it has none."
 
 /**
  * struct census - the peers of this node
@@ -71,6 +75,9 @@ static void idle_examine(struct hb_health *health,
 		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_UNCONFIGURED, "",
 			       "Give it a cluster file with 'hbctl apply FILE'.",
 			       "not configured in this network namespace");
+	else if (health->has_frr)
+		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_NO_PEERS, "",
+			       ASK_FRR, "this node has no peers");
 	else
 		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_UNCONFIGURED, "",
 			       "'man hb.conf' has an example. Then run 'hbctl apply'.",
@@ -93,7 +100,8 @@ void hb_node_examine(struct hb_health *health, const struct hb_machine *machine)
 		return;
 	if (!health->peers->n)
 		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_NO_PEERS, "",
-			       "Add the other nodes to the cluster file, or use 'hbctl peer add'.",
+			       health->has_frr && !machine->managed ?
+			       ASK_FRR : ADD_PEERS,
 			       "this node has no peers");
 	else if (machine->needs.rings && !n.nodes)
 		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_NO_PEERS, "",

@@ -18,6 +18,8 @@
 
 /* The owner of the peers that hb-frr makes */
 #define HB_FRR_OWNER		"frr"
+/* Where bfdd waits for hb-frr, unless the operator has chosen another path */
+#define HB_FRR_SOCKET_PATH	"/run/frr/hb.sock"
 
 enum hb_fault_kind {
 	HB_FAULT_FAILED,	/* it was needed, and has failed */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Could the module open this UDP port? */
+/* Does a program have this UDP port, or this Unix socket? */
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -51,4 +51,26 @@ bool hb_port_is_listed(unsigned int port)
 {
 	return is_in_table("/proc/net/udp", port) ||
 	       is_in_table("/proc/net/udp6", port);
+}
+
+/* The path is the last word of a line. A server has thousands of lines. */
+bool hb_socket_is_listed(const char *path)
+{
+	bool found = false;
+	const char *word;
+	char line[256];
+	FILE *fp;
+
+	if (access(path, F_OK) && errno == ENOENT)
+		return false;
+	fp = fopen("/proc/net/unix", "re");
+	if (!fp)
+		return false;
+	while (!found && fgets(line, sizeof(line), fp)) {
+		line[strcspn(line, "\n")] = 0;
+		word = strrchr(line, ' ');
+		found = word && !strcmp(word + 1, path);
+	}
+	fclose(fp);
+	return found;
 }

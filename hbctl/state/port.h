@@ -12,5 +12,9 @@ bool hb_port_is_taken(unsigned int port);
  * result is false if /proc is hidden.
  */
 bool hb_port_is_listed(unsigned int port);
+/* Whether a program of this network namespace has the Unix socket. The file
+ * alone can be left over, and the program would notice a connection.
+ */
+bool hb_socket_is_listed(const char *path);
 
 #endif

@@ -6,6 +6,7 @@
 # names its row in Documentation/monitoring.rst, which says what the commands have to print. The
 # metrics go to stdout, where the script `run` gives them to the alert rules.
 
+import contextlib
 import json
 import os
 import shutil
@@ -24,6 +25,7 @@ CONF, KEY, UNITS = "/etc/hb/hb.conf", "/etc/hb/key", "/usr/lib/systemd/system"
 PROM = "/var/lib/prometheus/node-exporter/hb.prom"
 MODULES = f"/lib/modules/{os.uname().release}"
 MODULE = f"{MODULES}/extra/hb.ko"
+BFDD = "/run/frr/hb.sock"
 ACTION = "Action=track-file /run/hb/dead-%n"
 GROUP = "[Group db]\nNodes=web-1 web-2 web-3\n"
 STATUS = ("OK", "WARNING", "CRITICAL", "UNKNOWN")
@@ -445,7 +447,42 @@ def bfdd_missing():
     """``hb-frr`` runs, but bfdd lacks its option"""
     do("systemctl start hb-frr")
     yield
+    assert "/etc/frr/daemons needs bfdd=yes" in do("hbctl")
     do("systemctl stop hb-frr")
+
+
+def bfdd_listens():
+    """Only the socket counts here. Its file stays after the end, as that of bfdd does."""
+    os.makedirs(os.path.dirname(BFDD), exist_ok=True)
+    with contextlib.suppress(FileNotFoundError):
+        os.remove(BFDD)
+    listener = socket.socket(socket.AF_UNIX)
+    listener.bind(BFDD)
+    listener.listen()
+    return listener
+
+
+@breaks
+def frr_removed():
+    """``hb-frr`` is removed, but bfdd still has its option"""
+    do("systemctl --no-reload enable hb-frr")
+    os.remove(f"{UNITS}/hb-frr.service")
+    with bfdd_listens():
+        yield
+        assert "remove --dplaneaddr" in do("hbctl")
+    # The link stays, as after "apt remove".
+    is_well()
+    shutil.copy(f"{ROOT}/hbctl/systemd/hb-frr.service", UNITS)
+    do("systemctl --no-reload disable hb-frr")
+
+
+def only_frr():
+    """A machine without a cluster file, whose peers FRR asks for"""
+    with bfdd_listens():
+        await_check("UNKNOWN", "hb-frr does not run")
+        said = sh("hbctl doctor")[1]
+        assert "hb-frr.service is not enabled" in said and "'show bfd peers'" in said, said
+        assert CONF not in said, said
 
 
 @breaks
@@ -766,6 +803,8 @@ def never_configured(a, b):
     ENTER[:] = "nsenter", "--mount", "--pid", "--target", subprocess.getoutput("pgrep -xn systemd")
     await_check("UNKNOWN", "not configured; write /etc/hb/hb.conf")
     assert "not configured; write /etc/hb/hb.conf" in do("hbctl")
+    assert "a reboot loses" in sh("hbctl doctor")[1]
+    only_frr()
     do(f"hbctl key generate {KEY}")
     shutil.copy(KEY, "/run/peers.key")
     write(CONF, conf())

@@ -22,6 +22,8 @@ static int examine(struct hb *hb)
 	hb_doctor_machine(&doc);
 	if (!access("/sys/module/hb", F_OK))
 		code = hb_doctor_node(&doc);
+	else
+		hb_doctor_config(&doc);
 	hb_out_array_end(&hb->out);
 	if (!doc.n && !code && !hb->out.json)
 		puts(geteuid() ? "No problem found, but root can check more." :

@@ -43,7 +43,7 @@ static void check_module(struct hb_doctor *doc)
 	hb_health_free(&health);
 }
 
-static void check_config(struct hb_doctor *doc)
+void hb_doctor_config(struct hb_doctor *doc)
 {
 	if (!access(HB_CLUSTER_FILE, F_OK) || errno != ENOENT)
 		return;
@@ -170,7 +170,6 @@ static void check_threads(struct hb_doctor *doc)
 void hb_doctor_machine(struct hb_doctor *doc)
 {
 	check_module(doc);
-	check_config(doc);
 	check_timers(doc);
 	check_clock(doc);
 	check_cpus(doc);

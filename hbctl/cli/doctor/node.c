@@ -186,6 +186,17 @@ static void patroni_say(void *doc, const char *group, bool note,
 	hb_remedy(doc, "%s", how);
 }
 
+/* A program adds its peers again after a reboot. */
+static bool needs_file(const struct hb_health *health)
+{
+	struct hb_rec **peer;
+
+	hb_for_each(peer, health->peers->v, health->peers->n)
+		if (!hb_peer_is_owned(*peer))
+			return true;
+	return !health->peers->n && !health->has_frr;
+}
+
 int hb_doctor_node(struct hb_doctor *doc)
 {
 	const struct hb_patroni_ear ear = { patroni_say, doc };
@@ -196,6 +207,8 @@ int hb_doctor_node(struct hb_doctor *doc)
 
 	if (code)
 		return code;
+	if (needs_file(&health))
+		hb_doctor_config(doc);
 	check_port(doc, health.node);
 	if (!health.idle)
 		check_peers(doc, &health);

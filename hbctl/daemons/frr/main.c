@@ -7,7 +7,6 @@
 
 #include "daemons/frr/frr.h"
 
-#define SOCKET		"/run/frr/hb.sock"
 #define HOLD_NS		(10 * NS_PER_SEC)
 /* A held session hides a dead FRR from the router. */
 #define HOLD_MAX_NS	(120 * NS_PER_SEC)
@@ -37,12 +36,12 @@ static void settings_read(struct frr *frr)
 	if (why || !hold)
 		frr->hold_ns = HOLD_NS;
 
-	why = hb_socket_parse(path ?: SOCKET, socket);
+	why = hb_socket_parse(path ?: HB_FRR_SOCKET_PATH, socket);
 	if (!why && !socket->path)
 		why = "must be the path of a file";
 	if (why) {
 		setting_refuse(frr, "HB_FRR_SOCKET", why);
-		hb_socket_parse(SOCKET, socket);
+		hb_socket_parse(HB_FRR_SOCKET_PATH, socket);
 	}
 }
 
