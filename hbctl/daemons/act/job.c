@@ -105,6 +105,12 @@ static void trial_end(const struct task *task, enum outcome outcome)
 
 	job->node->act->trials -= job->tries;
 	job->tries = false;
+	/* Only the nodes that have a router try its actions, so it is their
+	 * routes that the file means.
+	 */
+	if (outcome == OUTCOME_IDLE && job->node->router &&
+	    job_kind(job)->trigger != TRIGGER_JUDGED)
+		outcome = OUTCOME_FAILED;
 	fault_set(job, HB_FAULT_UNFIT,
 		  outcome == OUTCOME_FAILED ? task->why : NULL);
 	fault_set(job, HB_FAULT_IDLE,

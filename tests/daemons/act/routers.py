@@ -316,6 +316,35 @@ def actions(x, y):
         actor.end()
 
 
+@fresh
+def an_action_on_routes_finds_nothing(x, y):
+    """That is a mistake for a router of this node. Below a node, it may be meant for others."""
+    def warns(action):
+        wait_for(action, lambda: f"Action={action} cannot work" in x.hbctl("check")[1])
+
+    apply(y, CLUSTER + NODES)
+    does(y, "peer add r addr 10.0.0.1 protocol bfd")
+    apply(x, f"{CLUSTER}{NODES}Action=nexthop 12\n"
+             f"{ROUTER}Action=nexthop 11\nAction=bird /run/typo.ctl uplink\n"
+             "[Router other]\nNodes=y\nAddress=10.0.0.9\nAction=nexthop 13\n")
+    actor = Actor(types.SimpleNamespace(nodes=[x], file=FILE), ready=False)
+    try:
+        warns("nexthop 11")
+        warns("bird /run/typo.ctl uplink")
+        said = x.hbctl("check")[1]
+        assert "nexthop 12" not in said and "nexthop 13" not in said, said
+    finally:
+        actor.end()
+
+
+@fresh
+def owned_peers_need_no_file(x, _):
+    does(x, "peer add r addr 10.0.0.2 protocol bfd owner mine")
+    assert "a reboot loses" not in x.hbctl("doctor")[1]
+    does(x, "peer add s addr 10.0.0.3 protocol bfd")
+    assert "a reboot loses" in x.hbctl("doctor")[1]
+
+
 def units(*_):
     """What the router hears. The session r is from the file, and o has an owner."""
     def systemctl(verb, unit="hb"):
@@ -387,4 +416,5 @@ if __name__ == "__main__":
         the_file_takes_a_session_only_from_frr, a_port_is_taken,
         *((f"advice_{name}", test) for name, test in ADVICE.items()),
         *((f"probe_{name}", test) for name, test in PROBES.items()),
-        a_local_address_is_missing, actions, units], prepare))
+        a_local_address_is_missing, actions, an_action_on_routes_finds_nothing,
+        owned_peers_need_no_file, units], prepare))
