@@ -143,5 +143,7 @@ ip link set web-2 master br0
 step "they return" works
 systemctl stop frr
 ok "a stop of FRR reaches the neighbour" comes 2 "hbctl -j peer show | grep remote-down"
+ok "a removed package starts when it returns" sh -ec 'dpkg --remove hb-frr
+	dpkg -i /drill/hb-frr_*.deb; systemctl is-active hb-frr'
 ok "removal" sh -c 'dpkg --purge hb-frr 2>&1 | grep "remove --dplaneaddr"'
 ok "nothing runs" sh -c '! systemctl is-active hb-frr'
