@@ -6,6 +6,10 @@
 	"'hbctl apply' starts it. If a start has failed, 'journalctl -u hb' says why."
 #define ADD_PEERS \
 	"Add the other nodes to the cluster file, or use 'hbctl peer add'."
+#define ASK_NODES \
+	"Check the network of this node, and run 'hbctl' on the others."
+#define ASK_ROUTERS \
+	"Check the network of this node, and the BFD sessions at its routers."
 #define ASK_FRR \
 	"'show bfd peers' in vtysh lists the sessions of FRR. Give a neighbour BFD there if it has none."
 
@@ -109,12 +113,10 @@ void hb_node_examine(struct hb_health *health, const struct hb_machine *machine)
 			       "no other node is a peer, because hb-ring knows none");
 	else if (!n.up && (n.nodes || n.asked))
 		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_ALONE, "",
-			       n.nodes ?
-			       "Check the network of this node, and run 'hbctl' on the others." :
-			       "Check the network of this node, and the BFD sessions at its routers.",
+			       n.nodes ? ASK_NODES : ASK_ROUTERS,
 			       "no peer is up, so nobody watches this node");
 	else if (n.nodes && !n.nodes_up)
 		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_ALONE, "",
-			       "Check the network of this node, and run 'hbctl' on the others.",
+			       ASK_NODES,
 			       "no node of the cluster is up, so none watches this node");
 }
