@@ -23,10 +23,10 @@ def message(kind, body, number=0):
     return struct.pack("!BxHHH", 1, kind, number, 8 + len(body)) + body
 
 
-def order(lid, kind=ADD, to="10.0.0.2", flags=0, us=100000, dev=b"eth0"):
+def order(lid, kind=ADD, to="10.0.0.2", flags=0, us=100000, dev=b"eth0", source="0.0.0.0"):
     address = socket.inet_pton(socket.AF_INET6 if ":" in to else socket.AF_INET, to)
-    return message(kind, struct.pack("!I16x16s3I12xBB6x64s", flags | 16 * (":" in to), address, lid,
-                                     us, us, 255, 3, dev))
+    return message(kind, struct.pack("!I16s16s3I12xBB6x64s", flags | 16 * (":" in to),
+                                     socket.inet_aton(source), address, lid, us, us, 255, 3, dev))
 
 
 class Played(threading.Thread):

@@ -163,6 +163,8 @@ void peer_count(struct frr *frr, const struct session *session, __u64 *received,
 
 /* vrf.c: fill in the VRF. Returns false if this is only a guess so far. */
 bool vrf_place(struct frr *frr, struct way *way);
+/* After vrf_place() has returned false: do several VRFs fit, and not none? */
+bool vrf_is_ambiguous(const struct frr *frr, const struct way *way);
 
 /* journal.c: messages about a session; see hb-frr(8) */
 enum journal_kind { JOURNAL_NEWS, JOURNAL_LOSS, JOURNAL_REFUSAL };

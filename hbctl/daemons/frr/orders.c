@@ -14,6 +14,9 @@
 #define REPLACE_NS	(200 * NS_PER_MS)
 #define PLACE_NS	NS_PER_SEC
 
+static const char ambiguous[] =
+	"several VRFs have its local address, and FRR does not say which";
+
 static int compare(const void *va, const void *vb)
 {
 	const struct order *a = va, *b = vb;
@@ -154,11 +157,27 @@ static void order_place(struct frr *frr, struct order *order)
 	struct way way = order->terms.way;
 
 	order->placed = vrf_place(frr, &way);
+	if (!order->placed && vrf_is_ambiguous(frr, &way)) {
+		if (!order->unfit)
+			journal_say(JOURNAL_REFUSAL, &way, "stays down: %s",
+				    ambiguous);
+		order->unfit = ambiguous;
+		session_leave(frr, order, 0);
+		return;
+	}
+	order->unfit = NULL;
 	if (!way_same(&way, &order->terms.way))
 		session_leave(frr, order, 0);
 	order->terms.way = way;
 	if (!order->session)
 		session_join(frr, order);
+}
+
+static bool needs_place(const struct order *order, bool again)
+{
+	if (order->unfit)
+		return again && order->unfit == ambiguous;
+	return !order->rough && (!order->session || (again && !order->placed));
 }
 
 void orders_tend(struct frr *frr)
@@ -175,8 +194,7 @@ void orders_tend(struct frr *frr)
 			order_free(frr, at);
 			continue;
 		}
-		if (!order->rough && !order->unfit &&
-		    (!order->session || (again && !order->placed)))
+		if (needs_place(order, again))
 			order_place(frr, order);
 		at = &order->next;
 	}

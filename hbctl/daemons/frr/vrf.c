@@ -37,22 +37,24 @@ static const struct hb_link *by_device(const struct hb_net *net,
 	return NULL;
 }
 
-/* An address that several VRFs have tells nothing. */
+/* Of an address that several VRFs have, one outside of VRFs counts, or none. */
 static const struct hb_link *by_address(const struct hb_net *net,
 					const struct hb_addr *addr)
 {
 	const struct hb_link *found = NULL, *vrf;
 	const struct hb_own *own;
+	bool several = false;
 
 	hb_for_each(own, net->own, net->n_own) {
 		if (!hb_addr_same(&own->addr, addr))
 			continue;
 		vrf = vrf_of(net, hb_net_link(net, own->addr.ifindex));
-		if (found && found->index != vrf->index)
-			return hb_net_link(net, 0);
+		if (!vrf->index)
+			return vrf;
+		several |= found && found != vrf;
 		found = vrf;
 	}
-	return found;
+	return several ? NULL : found;
 }
 
 bool vrf_place(struct frr *frr, struct way *way)
@@ -74,4 +76,9 @@ bool vrf_place(struct frr *frr, struct way *way)
 	if (!strcmp(way->dev, way->vrf))
 		*way->dev = 0;
 	return true;
+}
+
+bool vrf_is_ambiguous(const struct frr *frr, const struct way *way)
+{
+	return !*way->dev && hb_net_own(&frr->net, &way->from, 0);
 }

@@ -182,6 +182,20 @@ def a_device_moves_into_a_vrf(a, b):
         a.ip(f"link del {device}")
 
 
+def an_address_in_two_vrfs(a, b):
+    for table, name in (7, "red"), (8, "blue"):
+        a.ip(f"link add {name} up type vrf table {table}")
+        a.ip(f"addr add 10.7.0.1/32 dev {name}")
+    with running(a, b) as bfdd:
+        bfdd.say(order(1, flags=MULTIHOP, dev=b"", source="10.7.0.1"))
+        wait_for("the fault", lambda: "several VRFs have" in faults(a, "hb-frr"))
+        check("lines, and peers", (log().count("stays down: several VRFs"), a.peers()), (1, []))
+        a.ip("link del blue")
+        wait_for("the session", lambda: [peer["path"][0].get("ifname")
+                                         for peer in a.peers()] == ["red"])
+    a.ip("link del red")
+
+
 def changes_by_hand_are_undone(a, b):
     name = "frr-10.0.0.2"
     with running(a, b) as bfdd:
@@ -220,5 +234,5 @@ if __name__ == "__main__":
         a_failure_is_told_even_if_it_is_over, a_bfdd_that_hangs_keeps_its_sessions,
         every_state_is_repeated, a_restart_is_no_failure, a_crash_leaves_nothing_behind,
         a_renewal_in_a_burst_is_repeated, a_stop_ends_the_sessions,
-        two_sessions_never_have_one_name, a_device_moves_into_a_vrf, changes_by_hand_are_undone,
-        a_wrong_setting_and_a_second_daemon]))
+        two_sessions_never_have_one_name, a_device_moves_into_a_vrf, an_address_in_two_vrfs,
+        changes_by_hand_are_undone, a_wrong_setting_and_a_second_daemon]))
