@@ -191,11 +191,40 @@ static void marks_read(const json_t *object, struct kube_node *node)
 		  KUBE_TEXT(notes, KUBE_DOWN_BOOT));
 }
 
+/* A link-local address is of no use without its device. */
+static void addresses_read(const json_t *list, struct kube_node *node)
+{
+	struct in6_addr bytes;
+	const char *text;
+	const json_t *one;
+
+	for (size_t i = 0; (one = json_array_get(list, i)); i++) {
+		text = KUBE_TEXT(one, "address");
+		if (strcmp(KUBE_TEXT(one, "type"), "InternalIP") != 0)
+			continue;
+		if (!*node->address && inet_pton(AF_INET, text, &bytes) == 1)
+			kube_word(node->address, sizeof(node->address), text);
+		if (!*node->address6 && inet_pton(AF_INET6, text, &bytes) == 1 &&
+		    !IN6_IS_ADDR_LINKLOCAL(&bytes))
+			kube_word(node->address6, sizeof(node->address6), text);
+	}
+	if (!*node->address)
+		memcpy(node->address, node->address6, sizeof(node->address6));
+}
+
+static bool lacks_hb(const json_t *labels)
+{
+	const char *system = KUBE_TEXT(labels, "kubernetes.io/os");
+
+	return KUBE_GET(labels, KUBE_IGNORE) ||
+	       (*system && strcmp(system, "linux") != 0) ||
+	       !strcmp(KUBE_TEXT(labels, "type"), "virtual-kubelet");
+}
+
 bool kube_node_of(const json_t *object, struct kube_node *node)
 {
 	const json_t *condition = kube_condition(object, "Ready");
 	const char *ready = KUBE_TEXT(condition, "status");
-	const json_t *addresses = KUBE_GET(object, "status", "addresses");
 	const json_t *labels = KUBE_GET(object, "metadata", "labels");
 
 	*node = (struct kube_node){
@@ -204,11 +233,12 @@ bool kube_node_of(const json_t *object, struct kube_node *node)
 		.control_plane = KUBE_GET(labels, ROLE "master") ||
 				 KUBE_GET(labels, ROLE "control-plane"),
 	};
-	kube_word(node->address, sizeof(node->address),
-		  KUBE_TEXT(of_type(addresses, "InternalIP"), "address"));
+	addresses_read(KUBE_GET(object, "status", "addresses"), node);
 	kube_word(node->boot, sizeof(node->boot),
 		  KUBE_TEXT(object, "status", "nodeInfo", "bootID"));
 	marks_read(object, node);
+	/* Only its peers can take the marks back. */
+	node->ignored = lacks_hb(labels) && !node->mark;
 	return kube_word(node->name, sizeof(node->name),
 			 KUBE_TEXT(object, "metadata", "name")) &&
 	       kube_word(node->version, sizeof(node->version),

@@ -20,6 +20,8 @@
 #define KUBE_DOWN_BOOT		"hb/down-boot"
 #define KUBE_BACK_AT		"hb/back-at"
 #define KUBE_LEASE		"hb/lease"
+/* The operator's label for a Node without hb */
+#define KUBE_IGNORE		"hb/ignore"
 /* This taint is hb's own only if it has the value "hb". */
 #define KUBE_OUT_OF_SERVICE	"node.kubernetes.io/out-of-service"
 
@@ -73,11 +75,13 @@ extern const char *const kube_marks[];
  * struct kube_node - a Node; what it lacks is "" or 0
  * @name: its name
  * @version: its resourceVersion
- * @address: its first InternalIP
+ * @address: its first InternalIP of IPv4, or else @address6
+ * @address6: ... and of IPv6
  * @boot: the boot ID that its kubelet has reported last
  * @ready: its condition Ready is true
  * @missed: ... or unknown, because Kubernetes misses its kubelet
  * @control_plane: it has the label of this role
+ * @ignored: its labels say that it has no hb
  * @out_of_service: it has hb's taint of this name
  * @mark: how far hb has got with its death
  * @down_ms: ... when it began, in milliseconds since 1970
@@ -88,8 +92,8 @@ extern const char *const kube_marks[];
  */
 struct kube_node {
 	char name[KUBE_NAME_SIZE], version[KUBE_VERSION_SIZE];
-	char address[64], boot[64];
-	bool ready, missed, control_plane, out_of_service;
+	char address[64], address6[64], boot[64];
+	bool ready, missed, control_plane, ignored, out_of_service;
 	enum kube_mark mark;
 	__u64 down_ms;
 	char down_by[64], down_boot[64];

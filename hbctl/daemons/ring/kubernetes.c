@@ -20,6 +20,7 @@
  * @name: what this machine is probably called there
  * @trouble: why the watch fails, or ""
  * @absent: no Node is this machine
+ * @only_v6: its Node has no address of IPv4
  * @order: counts the news
  */
 struct follower {
@@ -27,7 +28,7 @@ struct follower {
 	struct kube kube;
 	struct kube_watch watch;
 	char name[256], trouble[KUBE_WHY_SIZE];
-	bool absent;
+	bool absent, only_v6;
 	__u64 order;
 };
 
@@ -36,7 +37,7 @@ static void trouble_tell(struct follower *f)
 	char why[2 * HB_FMT_SIZE];
 
 	snprintf(why, sizeof(why),
-		 "Kubernetes has no Node with an InternalIP that is called %s, or has an address of this machine; join the cluster, or set HB_NAME",
+		 "Kubernetes has no Node with an InternalIP that is called %s, or has an address of this machine; join the cluster, remove the label " KUBE_IGNORE ", or set HB_NAME",
 		 HB_TEXT(f->name));
 	engine_trouble(f->engine, *f->trouble ? f->trouble :
 				  f->absent ? why : NULL);
@@ -50,23 +51,43 @@ static void on_trouble(void *data, const char *why)
 	trouble_tell(f);
 }
 
-/* A kubelet can have another name than its machine. */
-static const char *self_among(const struct follower *f,
-			      const struct kube_node *v, size_t n)
+/* A Node without hb would count for each quorum, and never vote. */
+static bool is_member(const struct kube_node *node)
 {
-	const struct kube_node *node;
-	const char *found = NULL;
+	return *node->address && !node->ignored;
+}
+
+static bool has_only_v6(const struct kube_node *node)
+{
+	return strchr(node->address, ':');
+}
+
+/* Both ends of a pair must choose the same family, in whatever order their
+ * Nodes list the addresses.
+ */
+static const char *address_of(const struct follower *f,
+			      const struct kube_node *node)
+{
+	return f->only_v6 && *node->address6 ? node->address6 : node->address;
+}
+
+/* A kubelet can have another name than its machine. */
+static const struct kube_node *self_among(const struct follower *f,
+					  const struct kube_node *v, size_t n)
+{
+	const struct kube_node *node, *found = NULL;
 	struct ifaddrs *own;
 
 	hb_for_each(node, v, n)
-		if (*node->address && !strcmp(node->name, f->name))
-			return node->name;
+		if (is_member(node) && !strcmp(node->name, f->name))
+			return node;
 	if (environment_get("HB_NAME") || getifaddrs(&own))
 		return NULL;
 	/* The Node of a machine that had this address before can be left. */
 	hb_for_each(node, v, n)
-		if (!node->missed && identity_is_own(own, node->address))
-			found = node->name;
+		if (is_member(node) && !node->missed &&
+		    identity_is_own(own, node->address))
+			found = node;
 	freeifaddrs(own);
 	return found;
 }
@@ -103,7 +124,7 @@ static void on_listed(void *data, struct kube_node *v, size_t n)
 {
 	struct follower *f = data;
 	struct nodes *nodes = f->engine->nodes;
-	const char *self = self_among(f, v, n);
+	const struct kube_node *self = self_among(f, v, n);
 	struct report *reports = NULL;
 	const struct kube_node *node;
 	size_t count = 0;
@@ -112,13 +133,17 @@ static void on_listed(void *data, struct kube_node *v, size_t n)
 	trouble_tell(f);
 	if (!self && !nodes->complete)
 		return;
-	if (self)
-		nodes_self(nodes, self);
+	if (self) {
+		nodes_self(nodes, self->name);
+		f->only_v6 = has_only_v6(self);
+	}
 	hb_for_each(node, v, n)
-		if (*node->address)
+		if (is_member(node))
 			*hb_append(reports, count) =
-				report_of(node->name, node->address,
+				report_of(node->name, address_of(f, node),
 					  state_of(node));
+		else if (node->ignored && nodes_find(nodes, node->name))
+			nodes_member(nodes, node->name, NULL, HB_ROSTER_LEFT);
 	nodes_list(nodes, reports, count);
 	nodes_miss(nodes, reports, count);
 	free(reports);
@@ -133,6 +158,7 @@ static void on_changed(void *data, const struct kube_node *node, bool gone)
 	struct follower *f = data;
 	struct nodes *nodes = f->engine->nodes;
 
+	gone |= node->ignored;
 	if (!nodes->complete) {
 		if (!gone && self_among(f, node, 1))
 			kube_watch_list(&f->watch);
@@ -141,12 +167,17 @@ static void on_changed(void *data, const struct kube_node *node, bool gone)
 	if (!strcmp(node->name, nodes->host)) {
 		f->absent = gone;
 		trouble_tell(f);
+		if (!gone && *node->address && has_only_v6(node) != f->only_v6) {
+			f->only_v6 = !f->only_v6;
+			kube_watch_list(&f->watch);
+		}
 	}
 	/* A kubelet can report its address after it has made the Node. */
 	if (gone)
 		nodes_member(nodes, node->name, NULL, HB_ROSTER_LEFT);
 	else if (*node->address)
-		nodes_member(nodes, node->name, node->address, state_of(node));
+		nodes_member(nodes, node->name, address_of(f, node),
+			     state_of(node));
 	mark_take(f, node);
 	engine_heard(f->engine);
 }
