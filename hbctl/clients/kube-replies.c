@@ -231,6 +231,7 @@ bool kube_node_of(const json_t *object, struct kube_node *node)
 		.ready = !strcmp(ready, "True"),
 		.missed = !strcmp(ready, "Unknown"),
 		.control_plane = KUBE_GET(labels, ROLE "master") ||
+				 KUBE_GET(labels, ROLE "etcd") ||
 				 KUBE_GET(labels, ROLE "control-plane"),
 	};
 	addresses_read(KUBE_GET(object, "status", "addresses"), node);

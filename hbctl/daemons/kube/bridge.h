@@ -65,6 +65,7 @@ struct subject {
  * @written: the last number that it has written
  * @cgroup_ns: until when the cgroup of the fence may be missing
  * @second_ns: when to look for marks on pods that have come late, or 0
+ * @look_ns: when a member of that group reads its Node again
  * @restarted: systemd has been asked to restart the kubelet
  * @obstacle: why it holds no lease, or ""
  */
@@ -74,7 +75,7 @@ struct own {
 	char group[HB_NAME_MAX + 1];
 	bool due, stale;
 	struct job job;
-	__u64 written, cgroup_ns, second_ns;
+	__u64 written, cgroup_ns, second_ns, look_ns;
 	bool restarted;
 	char obstacle[KUBE_WHY_SIZE];
 };

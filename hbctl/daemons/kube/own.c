@@ -14,6 +14,8 @@
 #define OBSTACLE_NS	(2 * NS_PER_SEC)
 /* A writer's last requests are answered or given up by then. */
 #define SECOND_NS	(1500 * NS_PER_MS)
+/* A Node that is made again lacks the number, and no watch here tells of it. */
+#define LOOK_NS		(10 * NS_PER_SEC)
 /* The kubelet makes its cgroup when it starts. */
 #define CGROUP_NS	(120 * NS_PER_SEC)
 
@@ -222,6 +224,21 @@ static enum flow lease_change(struct job *job, bool request)
 	return job_later(job, POLL_NS);
 }
 
+/* Only the kubelet makes a deleted Node again, so this lease comes before its
+ * number. A takeover from before the deletion could still delete pods, so these
+ * must be gone. Kubernetes deletes the pods of a missing Node by itself.
+ */
+static enum flow rejoin_request(struct job *job)
+{
+	struct own *own = job->owner;
+
+	if (job_choose_pods(job, POD_DELETE, true))
+		return hindered(job, "its Node is deleted, but still has pods",
+				"; Kubernetes removes them in about a minute");
+	own->written = rule_number(&own->is, &job->node, clock_ms());
+	return lease_change(job, true);
+}
+
 static enum flow kubelet_restart(struct job *job)
 {
 	struct own *own = job->owner;
@@ -258,15 +275,17 @@ static enum flow decide(struct job *job)
 	}, number[] = {
 		leftovers_list, leftovers_choose, number_write, again, NULL
 	}, withdraw[] = { number_remove, again, NULL };
+	static const step_t rejoin[] = { job_list_pods, rejoin_request, NULL };
 	struct own *own = job->owner;
 	enum own_step step = rule_own(&own->is, &job->node, own->written);
 
 	snprintf(own->obstacle, sizeof(own->obstacle), "%s",
 		 rule_obstacle(&own->is, &job->node) ?: "");
-	if (job->missing && own->is.state != HB_LEASE_STATE_VALID)
-		return rest(job);
-	if (job->missing || step == OWN_RELEASE || step == OWN_REQUEST)
-		return lease_change(job, !job->missing && step == OWN_REQUEST);
+	if (job->missing && step == OWN_NUMBER)
+		return own->is.waits && own->is.state != HB_LEASE_STATE_VALID ?
+		       job_switch(job, rejoin) : rest(job);
+	if (step == OWN_RELEASE || step == OWN_REQUEST)
+		return lease_change(job, step == OWN_REQUEST);
 	if (step == OWN_RESTART)
 		return kubelet_restart(job);
 	if (step == OWN_REST)
@@ -329,6 +348,10 @@ void own_tend(struct bridge *bridge)
 		daemon_wake_at(daemon, own->second_ns);
 	else if (own->second_ns)
 		own->due = true;
+	if (is.member && own->look_ns <= daemon->now_ns) {
+		own->look_ns = hb_deadline(LOOK_NS);
+		own->due = true;
+	}
 	if (own->due && *bridge->self && job_run(&own->job, steps, 0)) {
 		own->due = own->stale;
 		own->stale = false;

@@ -92,6 +92,36 @@ static const struct kube_node *self_among(const struct follower *f,
 	return found;
 }
 
+/* The Node of a worker was deleted. Its kubelet makes it again, but starts only
+ * with a lease, which needs the group. Returns whether this is such a worker.
+ */
+static bool worker_adopt(const struct follower *f)
+{
+	struct nodes *nodes = f->engine->nodes;
+	const struct hb_cluster *cluster = nodes->cluster;
+	const struct hb_node_section *node, *self = hb_cluster_find(cluster,
+								    f->name);
+	const struct hb_group_section *group;
+	struct ifaddrs *own;
+
+	if (!self && !environment_get("HB_NAME") && !getifaddrs(&own)) {
+		hb_for_each_node(node, cluster)
+			if (identity_is_own(own, HB_ADDR(node->addresses.v)))
+				self = node;
+		freeifaddrs(own);
+	}
+	hb_for_each(group, cluster->groups, cluster->n_groups) {
+		if (!self || !group->move_pods ||
+		    !hb_list_names(&group->nodes, self->name))
+			continue;
+		nodes_self(nodes, self->name);
+		nodes_member(nodes, self->name, HB_ADDR(self->addresses.v),
+			     HB_ROSTER_LEFT);
+		return true;
+	}
+	return false;
+}
+
 static enum hb_roster_state state_of(const struct kube_node *node)
 {
 	return node->missed ? HB_ROSTER_SUSPECT : HB_ROSTER_UP;
@@ -131,7 +161,7 @@ static void on_listed(void *data, struct kube_node *v, size_t n)
 
 	f->absent = !self;
 	trouble_tell(f);
-	if (!self && !nodes->complete)
+	if (!self && !nodes->complete && !worker_adopt(f))
 		return;
 	if (self) {
 		nodes_self(nodes, self->name);
