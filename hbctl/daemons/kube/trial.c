@@ -26,6 +26,66 @@ static const struct right {
 
 #define LAST	(&rights[ARRAY_SIZE(rights) - 1])
 
+static void trial_end(struct bridge *bridge)
+{
+	struct trial *trial = &bridge->trial;
+
+	trial->ended = true;
+	trial->at_ns = hb_deadline(*trial->fault ? RETRIAL_NS : TRIAL_NS);
+	daemon_wake(bridge->daemon);
+}
+
+/* A conflict, or a Node that is missing, says nothing about the marks. */
+static void on_admitted(void *data, const struct kube_reply *reply)
+{
+	struct bridge *bridge = data;
+	struct trial *trial = &bridge->trial;
+
+	*trial->fault = 0;
+	if (reply->result > KUBE_CONFLICT)
+		snprintf(trial->fault, sizeof(trial->fault),
+			 "a trial of the marks fails: %.*s",
+			 (int)sizeof(trial->fault) - 32, reply->why);
+	own_touch(bridge);
+	trial_end(bridge);
+}
+
+/* A policy or a webhook can refuse what the rights allow. */
+static void on_node(void *data, const struct kube_reply *reply)
+{
+	struct bridge *bridge = data;
+	struct kube_node node, new;
+	char path[128];
+
+	if (!kube_node_of(reply->body, &node)) {
+		on_admitted(bridge, reply);
+		return;
+	}
+	new = node_marking(node, bridge->self, clock_ms());
+	snprintf(path, sizeof(path), KUBE_NODES "/%s?dryRun=All", bridge->self);
+	kube_call(&bridge->kube, &bridge->trial.call, &(struct kube_request){
+		"PATCH", path, KUBE_MERGE,
+		hb_need(node_patch(&node, KUBE_GET(reply->body, "spec",
+						   "taints"), &new)),
+		.done = on_admitted, .data = bridge,
+	});
+}
+
+static void marks_try(struct bridge *bridge)
+{
+	static const struct kube_reply nameless = { KUBE_MISSING };
+	char path[128];
+
+	snprintf(path, sizeof(path), KUBE_NODES "/%s", bridge->self);
+	if (!*bridge->self)
+		on_admitted(bridge, &nameless);
+	else
+		kube_call(&bridge->kube, &bridge->trial.call,
+			  &(struct kube_request){
+			.path = path, .done = on_node, .data = bridge,
+		});
+}
+
 static void on_answer(void *data, const struct kube_reply *reply)
 {
 	struct bridge *bridge = data;
@@ -38,9 +98,10 @@ static void on_answer(void *data, const struct kube_reply *reply)
 		if (++trial->next < n)
 			return;
 		trial->next = 0;
-		*trial->fault = 0;
-		own_touch(bridge);
-	} else if (reply->result) {
+		marks_try(bridge);
+		return;
+	}
+	if (reply->result) {
 		memcpy(trial->fault, reply->why, sizeof(trial->fault));
 	} else {
 		snprintf(trial->fault, sizeof(trial->fault),
@@ -49,8 +110,7 @@ static void on_answer(void *data, const struct kube_reply *reply)
 			 right->part ?: "",
 			 right == LAST ? "move-pods" : "traffic");
 	}
-	trial->ended = true;
-	trial->at_ns = hb_deadline(*trial->fault ? RETRIAL_NS : TRIAL_NS);
+	trial_end(bridge);
 }
 
 void trial_tend(struct bridge *bridge)

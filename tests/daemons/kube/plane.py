@@ -192,6 +192,7 @@ class Plane:
         return [(line["sourceIPs"][0], line["verb"], line["objectRef"]["resource"],
                  line["objectRef"].get("name")) for line in self.requests()
                 if line["verb"] not in ("get", "list", "watch") and
+                "dryRun=" not in line["requestURI"] and
                 line["objectRef"]["resource"] != "selfsubjectaccessreviews" and
                 line["responseStatus"]["code"] < 300]
 
