@@ -43,13 +43,24 @@ static bool any(const json_t *list, bool (*test)(const json_t *item))
 	return false;
 }
 
-/* With readiness gates, only the kubelet knows whether a pod is ready. */
+static bool has_open_gates(const json_t *pod)
+{
+	const json_t *gates = KUBE_GET(pod, "spec", "readinessGates"), *gate;
+
+	for (size_t i = 0; (gate = json_array_get(gates, i)); i++)
+		if (!is(kube_condition(pod, KUBE_TEXT(gate, "conditionType")),
+			"status", "True"))
+			return false;
+	return true;
+}
+
+/* The kubelet derives Ready from the same conditions. */
 static bool is_suspended(const json_t *pod, const json_t *ready)
 {
 	return is(ready, "status", "False") &&
 	       is(ready, "reason", REASON_LOST) &&
 	       is(kube_condition(pod, "ContainersReady"), "status", "True") &&
-	       !json_array_size(KUBE_GET(pod, "spec", "readinessGates"));
+	       has_open_gates(pod);
 }
 
 bool pod_of(const json_t *object, struct pod *pod)

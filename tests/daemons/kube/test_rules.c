@@ -123,6 +123,8 @@ TEST(only_the_own_mark_on_a_pod_is_taken_back)
 	CHECK(!pod_with("", STATUS(REASON_LOST, "False")).suspended);
 	CHECK(!pod_with("", "'spec':{'readinessGates':[{}]},"
 			STATUS(REASON_LOST, "True")).suspended);
+	CHECK(pod_with("", "'spec':{'readinessGates':[{'conditionType':'ContainersReady'}]},"
+		       STATUS(REASON_LOST, "True")).suspended);
 }
 
 static bool goes(const char *meta, const char *rest, bool reset)
