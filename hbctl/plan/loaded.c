@@ -108,21 +108,29 @@ static void rules_add(struct writer *w, const struct hb_cluster *cluster)
 			 cluster->action_limit.val);
 }
 
+static void leave_add(struct writer *w, const struct hb_cluster *cluster,
+		      const struct hb_node_section *node)
+{
+	__u64 on_leave = cluster->defaults.act_on_leave.val;
+
+	if (!node && on_leave)
+		line_add(w, 0, "[Cluster] ActOnLeave=yes");
+	if (node && node->own.act_on_leave.val != on_leave)
+		line_add(w, 0, "[Node %s] ActOnLeave=%s", node->name,
+			 on_leave ? "no" : "yes");
+}
+
 static __u64 act_add(struct writer *w, const struct hb_cluster *cluster)
 {
 	__u64 sum = mix(!cluster->n_groups, NULL, cluster->members.engine);
-	__u64 on_leave = cluster->defaults.act_on_leave.val;
 	const struct hb_service_section *service;
 	const struct hb_node_section *node;
 
 	rules_add(w, cluster);
-	if (on_leave)
-		line_add(w, 0, "[Cluster] ActOnLeave=yes");
+	leave_add(w, cluster, NULL);
 	actions_add(w, "Cluster", "", &cluster->actions);
 	hb_for_each_node(node, cluster) {
-		if (node->own.act_on_leave.val != on_leave)
-			line_add(w, 0, "[Node %s] ActOnLeave=%s", node->name,
-				 on_leave ? "no" : "yes");
+		leave_add(w, cluster, node);
 		actions_add(w, "Node ", node->name, &node->actions);
 	}
 	hb_for_each(service, cluster->services, cluster->n_services)
@@ -150,9 +158,13 @@ static void ring_add(struct writer *w, const struct hb_cluster *cluster)
 static void kube_add(struct writer *w, const struct hb_cluster *cluster)
 {
 	const struct hb_group_section *group;
+	const struct hb_node_section *node;
 
 	ring_add(w, cluster);
 	rules_add(w, cluster);
+	leave_add(w, cluster, NULL);
+	hb_for_each_node(node, cluster)
+		leave_add(w, cluster, node);
 	hb_for_each(group, cluster->groups, cluster->n_groups)
 		if (group->move_pods)
 			line_add(w, 0, "[Group %s] MovePods=%s", group->name,

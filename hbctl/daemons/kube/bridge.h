@@ -17,6 +17,7 @@
  * @name: of the peer and of its Node
  * @turn: how many others write about it before this node
  * @down: its death is known here, and the next fields are about that death
+ * @stops: ... it has announced that itself, so it needs no quorum
  * @silence: ... when it began
  * @judged: ... the safety rules allow its marks
  * @withheld: ... or else the journal has been told why not
@@ -45,7 +46,7 @@ struct subject {
 	struct subject *next;
 	char name[HB_NAME_MAX + 1];
 	unsigned int turn, crowd;
-	bool down, judged, withheld, over;
+	bool down, stops, judged, withheld, over;
 	bool reset, dry, lives;
 	struct silence silence;
 	char writer[HB_NAME_MAX + 1], renewal[64];

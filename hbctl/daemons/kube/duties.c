@@ -55,6 +55,10 @@ static enum flow marks_begin(struct job *job)
 		return FLOW_DONE;
 	if (job->bridge->cluster.dry_run.val)
 		return job_switch(job, dry);
+	if (progress == DEATH_NEW && subject->stops)
+		return job_write_node(job, node_marking(new, self, clock_ms()),
+				      REASON_LOST,
+				      "its machine has said goodbye; the taint hb/down keeps new pods away");
 	if (progress == DEATH_NEW)
 		return job_write_node(job, node_marking(new, self, clock_ms()),
 				      REASON_LOST,

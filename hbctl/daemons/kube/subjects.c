@@ -226,6 +226,22 @@ static void death_begin(struct bridge *bridge, struct subject *subject,
 	servers_avoid(bridge, peer);
 }
 
+/* The pods end with the machine, but Kubernetes notices that no sooner than a
+ * death. After any other goodbye, they run on.
+ */
+static bool is_stopping(const struct bridge *bridge, const struct hb_peer *peer)
+{
+	const struct hb_cluster *cluster = &bridge->cluster;
+	const struct hb_node_section *node = hb_cluster_find(cluster,
+							     hb_peer_name(peer));
+	unsigned int reason = hb_peer_reason_id(peer);
+
+	return hb_peer_state_id(peer) == HB_STATE_LEFT &&
+	       (node ? &node->own : &cluster->defaults)->act_on_leave.val &&
+	       (reason == HB_REASON_REBOOT || reason == HB_REASON_SHUTDOWN ||
+		reason == HB_REASON_SUSPEND);
+}
+
 /* A peer that was never heard is not down, since it may only lack hb. Returns
  * whether its marks are due.
  */
@@ -237,8 +253,10 @@ static bool death_tend(struct bridge *bridge, struct subject *subject,
 	bool was_down = subject->down, confirmed;
 	struct death death = { };
 
-	confirmed = groups_ask(bridge, subject, &death);
-	subject->down = hb_peer_state_id(peer) == HB_STATE_DOWN;
+	subject->stops = is_stopping(bridge, peer);
+	confirmed = groups_ask(bridge, subject, &death) || subject->stops;
+	subject->down = hb_peer_state_id(peer) == HB_STATE_DOWN ||
+			subject->stops;
 	if (hb_peer_state_id(peer) == HB_STATE_UP)
 		subject->held_ns = 0;
 	if (!subject->down)
@@ -246,7 +264,7 @@ static bool death_tend(struct bridge *bridge, struct subject *subject,
 	if (!was_down)
 		death_begin(bridge, subject, peer);
 	/* No event tells of the end of a maintenance. */
-	if (hb_peer_excused(peer)) {
+	if (hb_peer_excused(peer) && !subject->stops) {
 		daemon_wake_at(bridge->daemon, hb_deadline(WITHHELD_NS));
 		return false;
 	}
