@@ -311,6 +311,19 @@ void kube_call(struct kube *kube, struct kube_call *call,
 	try_plan(call);
 }
 
+/* A server that hangs must not be tried twice. Returns how many are left. */
+static size_t known_drop(const struct kube *kube, struct kube_server *v,
+			 size_t n)
+{
+	const struct kube_server *known;
+
+	hb_for_each(known, kube->config.servers, kube->config.n)
+		for (size_t i = n; i--;)
+			if (!strcmp(v[i].place, known->place))
+				v[i] = v[--n];
+	return n;
+}
+
 /* Each node begins with another server, so that they share the load. */
 static void on_found(void *data, const struct kube_reply *reply)
 {
@@ -319,6 +332,7 @@ static void on_found(void *data, const struct kube_reply *reply)
 	struct kube_server *v, *mixed;
 	size_t n = kube_servers_of(reply->body, &v), first;
 
+	n = known_drop(kube, v, n);
 	if (n && used) {
 		mixed = hb_need(calloc(n, sizeof(*v)));
 		first = kube_random(n);
