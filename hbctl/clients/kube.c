@@ -104,11 +104,28 @@ static bool token_line(struct kube *kube, const char *url, char **line)
 	return true;
 }
 
+/* A connection keeps its certificate, also after that has expired. libcurl
+ * compares texts before it uses one again, but of a file only the name.
+ */
+static void certificate_load(struct http_tls *tls, char *text, size_t size)
+{
+	FILE *fp = tls->cert ? fopen(tls->cert, "re") : NULL;
+	size_t len = fp ? fread(text, 1, size, fp) : 0;
+
+	if (fp)
+		fclose(fp);
+	if (!len || len == size)
+		return;
+	text[len] = 0;
+	tls->cert = NULL;
+	tls->cert_pem = text;
+}
+
 const char *kube_send(struct kube *kube, struct http_transfer *transfer,
 		      const char *path, const char *type,
 		      struct http_request how)
 {
-	char content[96], *token = NULL, *url;
+	char content[96], certificate[32768], *token = NULL, *url;
 	const char *const headers[] = {
 		"User-Agent: hb/" HB_VERSION, "Accept: application/json",
 		how.body ? content : NULL, NULL
@@ -129,6 +146,7 @@ const char *kube_send(struct kube *kube, struct http_transfer *transfer,
 	how.header = token;
 	how.headers = headers;
 	how.tls = kube->config.tls;
+	certificate_load(&how.tls, certificate, sizeof(certificate));
 	how.connect_ms = TIMEOUT_MS << kube->slow;
 	if (!how.line)
 		how.timeout_ms <<= kube->slow;
