@@ -204,7 +204,8 @@ static void addresses_read(const json_t *list, struct kube_node *node)
 			continue;
 		if (!*node->address && inet_pton(AF_INET, text, &bytes) == 1)
 			kube_word(node->address, sizeof(node->address), text);
-		if (!*node->address6 && inet_pton(AF_INET6, text, &bytes) == 1 &&
+		if (!*node->address6 &&
+		    inet_pton(AF_INET6, text, &bytes) == 1 &&
 		    !IN6_IS_ADDR_LINKLOCAL(&bytes))
 			kube_word(node->address6, sizeof(node->address6), text);
 	}

@@ -232,8 +232,8 @@ static void death_begin(struct bridge *bridge, struct subject *subject,
 static bool is_stopping(const struct bridge *bridge, const struct hb_peer *peer)
 {
 	const struct hb_cluster *cluster = &bridge->cluster;
-	const struct hb_node_section *node = hb_cluster_find(cluster,
-							     hb_peer_name(peer));
+	const struct hb_node_section *node =
+		hb_cluster_find(cluster, hb_peer_name(peer));
 	unsigned int reason = hb_peer_reason_id(peer);
 
 	return hb_peer_state_id(peer) == HB_STATE_LEFT &&

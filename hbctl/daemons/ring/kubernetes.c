@@ -37,7 +37,7 @@ static void trouble_tell(struct follower *f)
 	char why[2 * HB_FMT_SIZE];
 
 	snprintf(why, sizeof(why),
-		 "Kubernetes has no Node with an InternalIP that is called %s, or has an address of this machine; join the cluster, remove the label " KUBE_IGNORE ", or set HB_NAME",
+		 "Kubernetes has no Node with an InternalIP that is called %s, or has an address of this machine; join the cluster, remove the label hb/ignore, or set HB_NAME",
 		 HB_TEXT(f->name));
 	engine_trouble(f->engine, *f->trouble ? f->trouble :
 				  f->absent ? why : NULL);
@@ -103,6 +103,7 @@ static bool worker_adopt(const struct follower *f)
 								    f->name);
 	const struct hb_group_section *group;
 	struct ifaddrs *own;
+	struct hb_addr addr;
 
 	if (!self && !environment_get("HB_NAME") && !getifaddrs(&own)) {
 		hb_for_each_node(node, cluster)
@@ -115,8 +116,9 @@ static bool worker_adopt(const struct follower *f)
 		    !hb_list_names(&group->nodes, self->name))
 			continue;
 		nodes_self(nodes, self->name);
-		nodes_member(nodes, self->name, HB_ADDR(self->addresses.v),
-			     HB_ROSTER_LEFT);
+		addr = self->addresses.v[0];
+		*addr.dev = 0;
+		nodes_member(nodes, self->name, HB_ADDR(&addr), HB_ROSTER_LEFT);
 		return true;
 	}
 	return false;
@@ -197,7 +199,8 @@ static void on_changed(void *data, const struct kube_node *node, bool gone)
 	if (!strcmp(node->name, nodes->host)) {
 		f->absent = gone;
 		trouble_tell(f);
-		if (!gone && *node->address && has_only_v6(node) != f->only_v6) {
+		if (!gone && *node->address &&
+		    has_only_v6(node) != f->only_v6) {
 			f->only_v6 = !f->only_v6;
 			kube_watch_list(&f->watch);
 		}

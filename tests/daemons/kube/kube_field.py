@@ -217,7 +217,7 @@ def test_the_server_of_the_administrator_is_out_of_reach(cluster):
 
 
 def test_the_node_of_a_worker_is_deleted(cluster):
-    """First while the worker runs, and then while it is off. Only a kubelet makes the Node again."""
+    """First while the worker runs, and then while it is off. Only a kubelet makes a Node."""
     victim = cluster.nodes[0]
     kube_pods.add_step_2(cluster)
     kube_pods.armed(cluster, "cgroup kubepods")
