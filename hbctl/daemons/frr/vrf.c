@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
-/* bfdd does not name the VRF of a session, but its device or its local address
- * belongs to one.
+/* bfdd does not name the VRF of a session, but its device, its local address
+ * or the subnet of its router belongs to one.
  */
 #include <string.h>
 
@@ -37,16 +37,23 @@ static const struct hb_link *by_device(const struct hb_net *net,
 	return NULL;
 }
 
-/* Of an address that several VRFs have, one outside of VRFs counts, or none. */
+static bool fits(const struct hb_own *own, const struct way *way)
+{
+	if (way->from.len)
+		return hb_addr_same(&own->addr, &way->from);
+	return hb_own_is_near(own, &way->to);
+}
+
+/* If several VRFs fit, an address outside of VRFs counts, or none. */
 static const struct hb_link *by_address(const struct hb_net *net,
-					const struct hb_addr *addr)
+					const struct way *way)
 {
 	const struct hb_link *found = NULL, *vrf;
 	const struct hb_own *own;
 	bool several = false;
 
 	hb_for_each(own, net->own, net->n_own) {
-		if (!hb_addr_same(&own->addr, addr))
+		if (!fits(own, way))
 			continue;
 		vrf = vrf_of(net, hb_net_link(net, own->addr.ifindex));
 		if (!vrf->index)
@@ -59,9 +66,10 @@ static const struct hb_link *by_address(const struct hb_net *net,
 
 bool vrf_place(struct frr *frr, struct way *way)
 {
+	bool bare = !*way->dev && !way->from.len;
 	const struct hb_link *vrf;
 
-	if (!*way->dev && !way->from.len)
+	if (bare && way->multihop)
 		return true;
 	if (!frr->net_ns || frr->net_ns + FRESH_NS < frr->daemon->now_ns) {
 		hb_net_free(&frr->net);
@@ -69,16 +77,24 @@ bool vrf_place(struct frr *frr, struct way *way)
 		frr->net_ns = hb_clock_ns(CLOCK_MONOTONIC);
 	}
 	vrf = *way->dev ? by_device(&frr->net, way->dev) :
-			  by_address(&frr->net, &way->from);
+			  by_address(&frr->net, way);
 	if (!vrf)
 		return false;
 	memcpy(way->vrf, vrf->name, sizeof(way->vrf));
 	if (!strcmp(way->dev, way->vrf))
 		*way->dev = 0;
-	return true;
+	/* The subnet may yet appear outside of VRFs. */
+	return !bare || !*way->vrf;
 }
 
 bool vrf_is_ambiguous(const struct frr *frr, const struct way *way)
 {
-	return !*way->dev && hb_net_own(&frr->net, &way->from, 0);
+	const struct hb_own *own;
+
+	if (*way->dev || by_address(&frr->net, way))
+		return false;
+	hb_for_each(own, frr->net.own, frr->net.n_own)
+		if (fits(own, way))
+			return true;
+	return false;
 }

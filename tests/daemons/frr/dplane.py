@@ -182,18 +182,26 @@ def a_device_moves_into_a_vrf(a, b):
         a.ip(f"link del {device}")
 
 
-def an_address_in_two_vrfs(a, b):
+def in_two_vrfs(a, b, **session):
     for table, name in (7, "red"), (8, "blue"):
         a.ip(f"link add {name} up type vrf table {table}")
-        a.ip(f"addr add 10.7.0.1/32 dev {name}")
+        a.ip(f"addr add 10.7.0.1/24 dev {name}")
     with running(a, b) as bfdd:
-        bfdd.say(order(1, flags=MULTIHOP, dev=b"", source="10.7.0.1"))
+        bfdd.say(order(1, dev=b"", **session))
         wait_for("the fault", lambda: "several VRFs have" in faults(a, "hb-frr"))
         check("lines, and peers", (log().count("stays down: several VRFs"), a.peers()), (1, []))
         a.ip("link del blue")
         wait_for("the session", lambda: [peer["path"][0].get("ifname")
                                          for peer in a.peers()] == ["red"])
     a.ip("link del red")
+
+
+def an_address_in_two_vrfs(a, b):
+    in_two_vrfs(a, b, flags=MULTIHOP, source="10.7.0.1")
+
+
+def a_subnet_in_two_vrfs(a, b):
+    in_two_vrfs(a, b, to="10.7.0.2")
 
 
 def changes_by_hand_are_undone(a, b):
@@ -235,4 +243,4 @@ if __name__ == "__main__":
         every_state_is_repeated, a_restart_is_no_failure, a_crash_leaves_nothing_behind,
         a_renewal_in_a_burst_is_repeated, a_stop_ends_the_sessions,
         two_sessions_never_have_one_name, a_device_moves_into_a_vrf, an_address_in_two_vrfs,
-        changes_by_hand_are_undone, a_wrong_setting_and_a_second_daemon]))
+        a_subnet_in_two_vrfs, changes_by_hand_are_undone, a_wrong_setting_and_a_second_daemon]))

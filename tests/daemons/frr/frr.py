@@ -280,6 +280,24 @@ def a_source_that_is_missing(a, b):
             a.ip(f"addr del {wrong}/24 dev eth0")
 
 
+def a_neighbour_in_a_vrf(a, b):
+    """bfdd names neither a device nor a local address, as for a static route."""
+    plug(a, b, "eth1", 1)
+    for command in "link add red up type vrf table 7", "link set eth1 master red":
+        a.ip(command)
+    with frr_on(a, b) as frr:
+        answer(b, path={"addr4": "10.1.0.1"})
+        frr.begin()
+        frr.set("bfdd", "bfd\npeer 10.1.0.2 vrf red")
+        becomes(frr, "up")
+        Unit.replace("restart")
+        time.sleep(3)
+        check("the session", [(peer["path"][0]["ifname"], peer["downs"]) for peer in sessions(a)],
+              [("red", 0)])
+    for device in "red", "eth1":
+        a.ip(f"link del {device}")
+
+
 def a_router_of_the_cluster_file(a, b):
     """FRR comes first, and the file takes the session over."""
     with frr_on(a, b) as frr:
@@ -355,7 +373,7 @@ if __name__ == "__main__":
         a_graceful_restart_keeps_the_routes, a_restart_of_bfdd_keeps_the_session,
         the_hold_time_ends_with_down,
         admin_down_resets_nothing, a_client_lets_go, ospf_and_isis_share_a_session,
-        link_local_on_two_devices, multihop_in_a_vrf, a_source_that_is_missing,
-        a_router_of_the_cluster_file, more_than_a_buffer_holds,
+        link_local_on_two_devices, multihop_in_a_vrf, a_neighbour_in_a_vrf,
+        a_source_that_is_missing, a_router_of_the_cluster_file, more_than_a_buffer_holds,
         *[a_static_route] * HAS_STATIC, a_new_module],
         routing_daemons.prepare))
