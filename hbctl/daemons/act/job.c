@@ -47,11 +47,12 @@ static const char *job_cause(const struct job *job)
 	return state_rules[node->state].dead ? "down" : "away";
 }
 
-static void job_fail(struct job *job, const char *why)
+static void job_fail(const struct task *task)
 {
-	const char *name = job->node->name;
+	const char *name = task->name, *why = task->why;
+	struct job *job = task->job;
 
-	job->retry_ns = hb_deadline(RETRY_NS);
+	job->retry_ns = hb_deadline(task->waited ? NS_PER_MS : RETRY_NS);
 	daemon_wake_at(job->node->act->daemon, job->retry_ns);
 	journal_say(JOURNAL_FAILED, name, "%s for %s failed: %s", TEXT(job),
 		    name, why);
@@ -66,7 +67,7 @@ static void job_end(const struct task *task, enum outcome outcome)
 
 	job->runs = false;
 	if (outcome == OUTCOME_FAILED) {
-		job_fail(job, task->why);
+		job_fail(task);
 	} else {
 		job->in_force = job->down;
 		fault_set(job, HB_FAULT_FAILED, NULL);
@@ -95,7 +96,7 @@ static void keep_end(const struct task *task, enum outcome outcome)
 			    job_cause(job));
 	if (outcome != OUTCOME_FAILED || job->retry_ns)
 		return;
-	job_fail(job, task->why);
+	job_fail(task);
 	mark_busy_update(job->node);
 }
 

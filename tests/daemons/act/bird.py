@@ -4,6 +4,7 @@
 # The action bird. The real BIRD speaks BGP on both nodes, with graceful restart. On node a, hb
 # speaks BFD in its place.
 
+import signal
 import sys
 import time
 
@@ -38,6 +39,23 @@ def a_death_ends_the_routes(a, b):
         check("restarts", restarts(), 1)
 
 
+def bird_hangs_for_a_while(a, b):
+    with BgpBird(a) as bird, BgpBird(b) as other, \
+            Actor(a, f"{ROUTER}Action=bird {SOCKET} uplink\n") as actor:
+        bird.bgp(bfd=False)
+        other.bgp()
+        wait_for("the route", lambda: has_route(a))
+        all_up(a)
+        bird.processes[0].send_signal(signal.SIGSTOP)
+        with b.silent():
+            # A trial may wait for 10 s first.
+            time.sleep(9)
+            actor.says("for tor failed: BIRD: no answer")
+            bird.processes[0].send_signal(signal.SIGCONT)
+            time.sleep(3)
+            check("the route", has_route(a), False)
+
+
 def trials_find_mistakes(a, b):
     """More trials run at once than BIRD lets wait."""
     many = "".join(f"[Router r{number}]\nAddress=10.0.0.{number}\nAction=bird {SOCKET} uplink\n"
@@ -51,4 +69,5 @@ def trials_find_mistakes(a, b):
 
 
 if __name__ == "__main__":
-    sys.exit(run_tests([a_death_ends_the_routes, trials_find_mistakes], routing_daemons.prepare))
+    sys.exit(run_tests([a_death_ends_the_routes, bird_hangs_for_a_while, trials_find_mistakes],
+                       routing_daemons.prepare))

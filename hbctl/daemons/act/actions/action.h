@@ -70,6 +70,7 @@ enum outcome {
  * @sample: the other tasks cover only some of the nodes, as in a ring
  * @aim: for the scope of the action; it has at least one address
  * @why: for OUTCOME_IDLE and OUTCOME_FAILED
+ * @waited: it has failed after a long wait, so the next try needs no pause
  * @job: the same for all tasks of one action and one node
  * @report: takes the outcome of a submitted task
  */
@@ -80,6 +81,7 @@ struct task {
 	bool down, was_down, answers, dry_run, sample;
 	struct aim aim;
 	char why[HB_FMT_SIZE];
+	bool waited;
 	struct job *job;
 	void (*report)(const struct task *task, enum outcome outcome);
 };

@@ -60,7 +60,9 @@ static enum outcome error_judge(const struct bird *bird, struct task *task,
 	if (err == ENOENT || err == ECONNREFUSED)
 		return task_end(task, OUTCOME_IDLE,
 				"no BIRD has the socket %s here", bird->path);
-	if (err == ETIME)
+	/* BIRD forgets the command of a client that has left. */
+	task->waited = err == ETIME;
+	if (task->waited)
 		return task_fail(task, "BIRD: no answer after %d s",
 				 INQUIRY_PATIENCE_S);
 	return task_fail(task, "%s: %s", bird->path, strerror(err));
