@@ -275,6 +275,23 @@ static void examine_path(struct hb_exam *exam, const struct hb_rec *path,
 	find_renamed(exam, &way.to, blank);
 }
 
+/* These remedies change a setting of the peer, which its owner would undo. */
+static void refer_to_owner(struct hb_advice *advice)
+{
+	static const char *const causes[] = {
+		"hops", "multihop", "no-device", "other-address", "own-address",
+		"renamed", "source", "ttl", "vrf",
+	};
+	size_t i, len = strlen(advice->text);
+
+	for (i = 0; i < ARRAY_SIZE(causes); i++)
+		if (hb_peer_is_owned(advice->peer) &&
+		    is_cause(advice, causes[i]))
+			snprintf(advice->text + len, sizeof(advice->text) - len,
+				 ". The peer belongs to %s, so change its settings there, and not in hb",
+				 HB_ATTR(advice->peer, HB_A_PEER_OWNER));
+}
+
 void hb_examine(struct hb_conn *conn, struct hb_rec *const *peers, size_t n,
 		bool quick, struct hb_exam *exam)
 {
@@ -297,6 +314,8 @@ void hb_examine(struct hb_conn *conn, struct hb_rec *const *peers, size_t n,
 		else
 			find_shared(exam, peers[i]);
 	}
+	for (i = 0; i < exam->n; i++)
+		refer_to_owner(&exam->v[i]);
 }
 
 bool hb_exam_is_open(const struct hb_exam *exam, enum hb_grade least)

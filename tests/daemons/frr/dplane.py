@@ -204,6 +204,13 @@ def a_subnet_in_two_vrfs(a, b):
     in_two_vrfs(a, b, to="10.7.0.2")
 
 
+def advice_refers_to_frr(a, b):
+    with running(a, b) as bfdd:
+        bfdd.say(order(1, dev=b"absent"))
+        wait_for("the advice", lambda: "correct the name. The peer belongs to frr, so change its"
+                 in " ".join(a.hbctl("check")[1].split()))
+
+
 def changes_by_hand_are_undone(a, b):
     name = "frr-10.0.0.2"
     with running(a, b) as bfdd:
@@ -243,4 +250,5 @@ if __name__ == "__main__":
         every_state_is_repeated, a_restart_is_no_failure, a_crash_leaves_nothing_behind,
         a_renewal_in_a_burst_is_repeated, a_stop_ends_the_sessions,
         two_sessions_never_have_one_name, a_device_moves_into_a_vrf, an_address_in_two_vrfs,
-        a_subnet_in_two_vrfs, changes_by_hand_are_undone, a_wrong_setting_and_a_second_daemon]))
+        a_subnet_in_two_vrfs, advice_refers_to_frr, changes_by_hand_are_undone,
+        a_wrong_setting_and_a_second_daemon]))
