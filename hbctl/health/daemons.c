@@ -62,8 +62,7 @@ static void fault_add(struct hb_health *health, const struct hb_fault *fault,
 	hb_symptom_add(health,
 		       fault->kind == HB_FAULT_IDLE ? HB_REMARK : HB_WARNING,
 		       HB_PROBLEM_DAEMON, name, how, "%s%s: %s", name,
-		       strcmp(fault->action, "lease") ? "" : " holds no lease",
-		       fault->why);
+		       hb_fault_effect(fault), fault->why);
 }
 
 static bool is_outdated(const struct duty *duty, const struct hb_daemon *daemon)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Does this node take part in the cluster at all? */
 #include "health/symptom.h"
+#include "state/daemons.h"
 
 #define START_UNIT \
 	"'hbctl apply' starts it. If a start has failed, 'journalctl -u hb' says why."
@@ -58,15 +59,28 @@ bool hb_node_is_idle(const struct hb_health *health)
 		       !health->node || !health->node->tb[HB_A_NODE_NAME];
 }
 
+/* Nothing else looks at the daemons of an idle node. */
+static void unstarted_add(struct hb_health *health, enum hb_level level)
+{
+	struct hb_daemon ring;
+
+	hb_daemon_read(&ring, "hb-ring", NULL);
+	hb_symptom_add(health, level, HB_PROBLEM_STOPPED, "",
+		       ring.n_faults ? "'journalctl -u hb-ring' has more." :
+				       "'journalctl -u hb-ring' says why.",
+		       "hb has not started on this node, because hb-ring knows no members%s%s",
+		       ring.n_faults ? ": " : "",
+		       ring.n_faults ? ring.faults->why : "");
+	hb_daemon_free(&ring);
+}
+
 static void idle_examine(struct hb_health *health,
 			 const struct hb_machine *machine, bool planned)
 {
 	enum hb_level level = planned ? HB_WARNING : HB_CRITICAL;
 
 	if (machine->needs.rings && !health->peers->n)
-		hb_symptom_add(health, level, HB_PROBLEM_STOPPED, "",
-			       "'journalctl -u hb-ring' says why.",
-			       "hb has not started on this node, because hb-ring knows no members");
+		unstarted_add(health, level);
 	else if (machine->managed || health->peers->n)
 		hb_symptom_add(health, level, HB_PROBLEM_STOPPED, "",
 			       !machine->managed ?

@@ -126,14 +126,21 @@ static int unreported_reload(const char *name, pid_t pid)
 	return code;
 }
 
-static void faults_print(const struct hb_daemon *daemon)
+/* Only hb-act has actions. */
+static void faults_print(const char *name, const struct hb_daemon *daemon)
 {
 	const struct hb_fault *fault;
 
-	hb_for_each(fault, daemon->faults, daemon->n_faults)
-		if (fault->kind != HB_FAULT_IDLE)
+	hb_for_each(fault, daemon->faults, daemon->n_faults) {
+		if (fault->kind == HB_FAULT_IDLE)
+			continue;
+		if (!strcmp(name, "hb-act"))
 			hb_warn("the action '%s' does not work: %s",
 				fault->action, fault->why);
+		else
+			hb_warn("%s%s: %s", name, hb_fault_effect(fault),
+				fault->why);
+	}
 }
 
 /* A reload that began earlier can still report an older file, so only the right
@@ -175,7 +182,7 @@ static int reload_await(const char *name, const struct hb_daemon *before,
 		done = code ? code != HB_EXIT_AGAIN :
 			      !now.trying || !hb_time_left(tried);
 		if (done && !code)
-			faults_print(&now);
+			faults_print(name, &now);
 		hb_daemon_free(&now);
 	}
 	return code;

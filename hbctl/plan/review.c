@@ -109,6 +109,7 @@ static void machine_review(struct hb_review *r, struct hb_cluster *cluster,
 {
 	hb_spec_locate_keys(spec, cluster);
 	hb_review_sandbox(r);
+	hb_review_kubeconfig(r);
 	hb_review_topic(r, "key", HB_FINDING_ERROR);
 	if (keys)
 		hb_spec_read_keys(spec, cluster);
@@ -199,6 +200,7 @@ void hb_plan_foresee(const struct hb_cluster *cluster,
 
 	hb_listen(&listener);
 	hb_review_sandbox(&r);
+	hb_review_kubeconfig(&r);
 	hb_review_actions(&r, false);
 	hb_unlisten(&listener);
 	hb_for_each(finding, found.v, found.n)

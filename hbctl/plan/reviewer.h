@@ -34,4 +34,7 @@ bool hb_path_is_below(const char *path, const char *folder);
 void hb_review_actions(struct hb_review *r, bool on_this_machine);
 void hb_review_programs(struct hb_review *r);
 
+/* kubeconfig.c: the file of Members=kubernetes */
+void hb_review_kubeconfig(struct hb_review *r);
+
 #endif

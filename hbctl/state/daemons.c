@@ -147,3 +147,8 @@ char *hb_daemon_settings(const char *name)
 	free(path);
 	return fp ? text_read(fp) : NULL;
 }
+
+const char *hb_fault_effect(const struct hb_fault *fault)
+{
+	return strcmp(fault->action, "lease") ? "" : " holds no lease";
+}

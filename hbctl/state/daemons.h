@@ -41,6 +41,9 @@ struct hb_fault {
 	const char *action, *why;
 };
 
+/* The words between the name of a daemon without actions and the reason */
+const char *hb_fault_effect(const struct hb_fault *fault);
+
 /**
  * struct hb_daemon - a daemon; no text is NULL, and all are fit to print
  * @runs: the process exists. Otherwise, all else is empty.

@@ -509,6 +509,7 @@ def kube_stopped():
     """``systemctl stop hb-kube``, with ``Members=kubernetes``"""
     apply(f"{ACTION}\nWatch=ring 4\nMembers=kubernetes")
     await_check("WARNING", "hb-kube: ")
+    assert "there is no kubeconfig /etc/hb/kubeconfig" in do("hbctl apply --check")
     do("systemctl stop hb-kube")
     yield
     shutil.move(f"{UNITS}/hb-kube.service", "/run/hb-kube.service")
