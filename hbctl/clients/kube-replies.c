@@ -86,10 +86,20 @@ static const char *remedy_of(enum http_failure failure)
 	return remedies[failure];
 }
 
-/* Any user can put a byte 0 into a text of a pod. */
+/* Any user can put a byte 0 into a pod. Jansson takes none in a key, and would
+ * refuse the whole list, so each becomes a 1.
+ */
 static json_t *load(const char *text)
 {
-	return json_loads(text, JSON_ALLOW_NUL, NULL);
+	char *copy = hb_need(strdup(text));
+	json_t *object;
+
+	for (char *c = copy; (c = strchr(c, '\\')) && c[1]; c += 2)
+		if (!strncmp(c, "\\u0000", 6))
+			c[5] = '1';
+	object = json_loads(copy, 0, NULL);
+	free(copy);
+	return object;
 }
 
 struct kube_reply kube_reply_of(const struct http_transfer *transfer,

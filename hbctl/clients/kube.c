@@ -280,7 +280,9 @@ static void try_end(void *data, const char *error, const char *body)
 	struct kube_call *call = data;
 	struct kube_reply reply = kube_reply_of(&call->transfer, error, body);
 
-	call->unsure |= !!error;
+	/* A server that gives up, or its proxy, does not undo the request. */
+	call->unsure |= error || call->transfer.status == 502 ||
+			call->transfer.status == 504;
 	if (reply.result ? failure_take(call, &reply) :
 			   call->request.item && page_take(call, reply.body)) {
 		json_decref(reply.body);

@@ -199,6 +199,18 @@ static bool has_same_authority(struct reader *r, const yaml_node_t *a,
 	return *text(r, a, key) && !strcmp(text(r, a, key), text(r, b, key));
 }
 
+/* Different clusters can share an authority, but each of them has a context. */
+static bool has_context(struct reader *r, const char *cluster)
+{
+	const yaml_node_t *one;
+
+	for (size_t i = 0; (one = entry(r, "contexts", i)); i++)
+		if (!strcmp(text(r, field(r, one, "context"), "cluster"),
+			    cluster))
+			return true;
+	return false;
+}
+
 static bool cluster_take(struct reader *r, const yaml_node_t *cluster)
 {
 	struct http_tls *tls = &r->config->tls;
@@ -214,7 +226,8 @@ static bool cluster_take(struct reader *r, const yaml_node_t *cluster)
 		      &tls->ca_pem);
 	for (size_t i = 0; ok && (one = entry(r, "clusters", i)); i++) {
 		other = field(r, one, "cluster");
-		if (other != cluster && has_same_authority(r, cluster, other))
+		if (other != cluster && has_same_authority(r, cluster, other) &&
+		    !has_context(r, text(r, one, "name")))
 			ok = server_add(r, other);
 	}
 	return ok;

@@ -20,7 +20,7 @@ struct kube_server {
 
 /**
  * struct kubeconfig - the current context; its texts can be NULL
- * @servers: that of the context, and then those with the same authority
+ * @servers: that of the context, then those with its authority and no context
  * @n: their number, at least 1
  * @tls: whom to trust, and who this end is
  * @token: another proof of who it is

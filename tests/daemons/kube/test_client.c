@@ -64,6 +64,21 @@ TEST(a_kubeconfig_names_servers_and_files)
 	kubeconfig_free(&config);
 }
 
+TEST(the_cluster_of_another_context_is_no_spare_server)
+{
+	struct kubeconfig config;
+
+	CHECK(parse(&config, "current-context: c\n"
+		    "contexts:\n"
+		    "- {name: c, context: {cluster: a}}\n"
+		    "- {name: staging, context: {cluster: b}}\n"
+		    "clusters:\n"
+		    "- {name: a, cluster: {server: h, certificate-authority: ca}}\n"
+		    "- {name: b, cluster: {server: o, certificate-authority: ca}}\n"));
+	CHECK(config.n == 1);
+	kubeconfig_free(&config);
+}
+
 TEST(a_wrong_kubeconfig_names_its_mistake)
 {
 	CHECK(is_refused("", "no current-context"));
@@ -107,11 +122,8 @@ static void trouble(void *data, const char *why)
 		see("!", why);
 }
 
-static void start(void)
+static void servers_open(void)
 {
-	static const struct kube_watch_ops ops = {
-		"", listed, changed, trouble
-	};
 	int fd = memfd_create("kubeconfig", 0);
 
 	dprintf(fd, CONTEXT USER("token: secret") "clusters:\n");
@@ -134,6 +146,15 @@ static void start(void)
 	/* A host that stands still must cause no timeout. */
 	t.kube.slow = 6;
 	t.kube.slow_ns = hb_deadline(1000 * NS_PER_SEC);
+}
+
+static void start(void)
+{
+	static const struct kube_watch_ops ops = {
+		"", listed, changed, trouble
+	};
+
+	servers_open();
 	t.watch = (struct kube_watch){ &t.kube, &ops };
 	kube_watch_start(&t.watch);
 }
@@ -235,4 +256,43 @@ TEST(a_dead_server_is_not_tried)
 	kube_avoid(&t.kube, "127.0.0.1");
 	kube_watch_start(&t.watch);
 	serve(1, "watch=1", "200 OK", "");
+}
+
+TEST(a_byte_0_in_a_key_spoils_no_list)
+{
+	struct kube_reply reply = kube_reply_of(&(struct http_transfer){
+		.status = 200,
+	}, NULL, LIST("\"\\u0000\":\"\\u0000\",\"k\":\"\\\\u0000\"", ""));
+
+	CHECK(!strcmp(KUBE_TEXT(reply.body, "metadata", "k"), "\\u0000"));
+	json_decref(reply.body);
+}
+
+static void answered(void *data, const struct kube_reply *reply)
+{
+	(void)data;
+	see("", reply->unsure ? "unsure" : "sure");
+}
+
+static bool is_unsure_after(const char *status)
+{
+	static struct kube_call call;
+
+	*t.seen = 0;
+	t.kube.at = 0;
+	kube_call(&t.kube, &call, &(struct kube_request){
+		"DELETE", "/x", .done = answered,
+	});
+	serve(0, "DELETE /x ", status, "");
+	serve(1, "DELETE /x ", "409 Conflict", STATUS("409"));
+	while (!*t.seen)
+		sd_event_run(t.loop, 1000);
+	return !strcmp(t.seen, "unsure");
+}
+
+TEST(a_write_can_have_happened_after_a_timeout_of_the_server)
+{
+	servers_open();
+	CHECK(is_unsure_after("504 Timeout") && is_unsure_after("502 Gateway"));
+	CHECK(!is_unsure_after("503 Unavailable"));
 }
