@@ -185,6 +185,15 @@ static bool shares_a_node(const struct hb_group_section *a,
 	return false;
 }
 
+/* A cgroup below it has only some of the pods, but all of them would move. */
+static bool has_all_pods(const char *cgroup)
+{
+	const char *name = strstr(cgroup, "kubepods");
+
+	return name &&
+	       (!strcmp(name, "kubepods") || !strcmp(name, "kubepods.slice"));
+}
+
 static int pods_check(const struct hb_cluster *cluster,
 		      const struct hb_group_section *group)
 {
@@ -201,7 +210,7 @@ static int pods_check(const struct hb_cluster *cluster,
 		return group_refuse(group,
 				    "MovePods needs a Fence, such as Fence=reboot");
 	if (group->fence.method == HB_FENCE_CGROUP &&
-	    !strstr(group->fence.target, "kubepods"))
+	    !has_all_pods(group->fence.target))
 		return group_refuse(group,
 				    "MovePods needs the cgroup of all pods, such as Fence=cgroup kubepods.slice");
 	if (!group->lease_time.set)
