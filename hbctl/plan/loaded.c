@@ -154,21 +154,28 @@ static void ring_add(struct writer *w, const struct hb_cluster *cluster)
 			 cluster->members.place);
 }
 
-/* The kernel tells hb-kube the nodes, and all else about a group. */
-static void kube_add(struct writer *w, const struct hb_cluster *cluster)
+/* hb-kube finds its group by the members. The kernel tells it all else. */
+static __u64 kube_add(struct writer *w, const struct hb_cluster *cluster)
 {
 	const struct hb_group_section *group;
 	const struct hb_node_section *node;
+	__u64 sum = 0;
 
 	ring_add(w, cluster);
 	rules_add(w, cluster);
 	leave_add(w, cluster, NULL);
 	hb_for_each_node(node, cluster)
 		leave_add(w, cluster, node);
-	hb_for_each(group, cluster->groups, cluster->n_groups)
-		if (group->move_pods)
-			line_add(w, 0, "[Group %s] MovePods=%s", group->name,
-				 group->move_pods);
+	hb_for_each(group, cluster->groups, cluster->n_groups) {
+		if (!group->move_pods)
+			continue;
+		line_add(w, 0, "[Group %s] MovePods=%s", group->name,
+			 group->move_pods);
+		for (size_t i = 0; i < group->nodes.n; i++)
+			sum += mix(mix(0, group->name, 0),
+				   group->nodes.v[i], 0);
+	}
+	return sum;
 }
 
 struct hb_loaded hb_loaded_make(const struct hb_cluster *cluster,
@@ -179,14 +186,12 @@ struct hb_loaded hb_loaded_make(const struct hb_cluster *cluster,
 	size_t size;
 	struct writer w = { hb_need(open_memstream(&loaded.text, &size)) };
 
-	if (!strcmp(name, "hb-act")) {
+	if (!strcmp(name, "hb-act"))
 		sum += act_add(&w, cluster);
-	} else if (!strcmp(name, "hb-kube")) {
-		kube_add(&w, cluster);
-		sum = 0;
-	} else {
+	else if (!strcmp(name, "hb-kube"))
+		sum = kube_add(&w, cluster);
+	else
 		ring_add(&w, cluster);
-	}
 	line_add(&w, 0, HB_LOADED_NODES "%016llx", sum);
 	fclose(w.fp);
 	hb_need(loaded.text);

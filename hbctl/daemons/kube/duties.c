@@ -162,6 +162,10 @@ static enum flow takeover_begin(struct job *job)
 		events_log(job->name,
 			   "dry run: its fence would have acted, and %zu pods would move",
 			   n);
+	else if (job->node.lease != subject->ended)
+		events_log(job->name,
+			   "lease %llu has ended, but its Node lacks this number, so no pod moves",
+			   subject->ended);
 	if (subject->dry || job->node.lease != subject->ended)
 		return FLOW_DONE;
 	if (subject->reset)

@@ -13,29 +13,36 @@
 #include "clients/systemd.h"
 #include "cluster/groups.h"
 #include "daemons/kube/bridge.h"
+#include "plan/record.h"
+#include "plan/unit.h"
 #include "state/daemons.h"
 
 #define RETRY_NS	(200 * NS_PER_MS)
 
-const struct hb_group_section *gate_group(const struct bridge *bridge)
+static const struct hb_group_section *group_of(const struct hb_cluster *cluster,
+					       const char *node)
 {
-	const struct hb_cluster *cluster = &bridge->cluster;
 	const struct hb_group_section *group;
 
 	hb_for_each(group, cluster->groups, cluster->n_groups)
-		if (group->move_pods &&
-		    hb_list_names(&group->nodes, bridge->self))
+		if (group->move_pods && hb_list_names(&group->nodes, node))
 			return group;
 	return NULL;
 }
 
+const struct hb_group_section *gate_group(const struct bridge *bridge)
+{
+	return group_of(&bridge->cluster, bridge->self);
+}
+
+/* If the unit does not exist, another one runs the kubelet. */
 bool gate_is_installed(const char *unit)
 {
 	char path[PATH_MAX];
 
 	snprintf(path, sizeof(path), "/etc/systemd/system/%s.d/hb-kube.conf",
 		 unit);
-	return !access(path, F_OK);
+	return !access(path, F_OK) && hb_unit_file(unit) == HB_UNIT_PRESENT;
 }
 
 static int file_open(int flags)
@@ -102,15 +109,15 @@ bool gate_is_idle(const struct hb_cluster *cluster)
 }
 
 /* A node knows its name only when hb-ring has given it its groups. */
-static bool must_wait(const struct bridge *bridge)
+static bool must_wait(const struct bridge *bridge,
+		      const struct hb_cluster *cluster)
 {
-	const struct hb_cluster *cluster = &bridge->cluster;
 	const struct hb_group_section *section;
 	const struct hb_group *group;
 
 	if (!hb_group_list_size(bridge->groups))
 		return any_is_armed(cluster);
-	section = gate_group(bridge);
+	section = group_of(cluster, bridge->self);
 	group = section ? hb_group_list_find(bridge->groups, section->name) :
 			  NULL;
 	if (group && hb_group_fence_acts(group) &&
@@ -121,11 +128,38 @@ static bool must_wait(const struct bridge *bridge)
 		hb_group_lease_state_id(group) != HB_LEASE_STATE_VALID);
 }
 
+static bool is_applied(const char *file)
+{
+	struct hb_record record;
+
+	hb_record_read(&record);
+	return hb_cluster_is_default(file) && record.exists && !*record.changed;
+}
+
+/* The operator can end the step while a kubelet waits. Only an applied file
+ * counts, because one that is half written can lack the group.
+ */
+static bool must_still_wait(const struct bridge *bridge)
+{
+	const char *file = bridge->cluster.file;
+	struct hb_listener silent = { };
+	struct hb_cluster fresh = { };
+	bool counts, waits;
+
+	hb_listen(&silent);
+	counts = is_applied(file) && !hb_cluster_read(&fresh, file) &&
+		 is_applied(file);
+	hb_unlisten(&silent);
+	waits = must_wait(bridge, counts ? &fresh : &bridge->cluster);
+	hb_cluster_free(&fresh);
+	return waits;
+}
+
 int gate_round(struct bridge *bridge)
 {
 	static bool told;
 
-	if (!must_wait(bridge)) {
+	if (!must_still_wait(bridge)) {
 		daemon_exit(bridge->daemon, 0);
 		return 0;
 	}
@@ -133,7 +167,7 @@ int gate_round(struct bridge *bridge)
 		hb_warn("the kubelet waits until this node holds a lease; 'hbctl check' says why it has none");
 	told = true;
 	lock_take(bridge->daemon);
-	/* No event tells of a new group. */
+	/* No event tells of a new group or file. */
 	daemon_wake_at(bridge->daemon, hb_deadline(NS_PER_SEC));
 	return 0;
 }

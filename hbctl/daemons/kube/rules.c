@@ -11,7 +11,7 @@
 #define GATED \
 	"it belongs to the control plane, so its kubelet must not wait for one; remove hb-kube.conf from that unit"
 #define UNGATED \
-	"its kubelet could start old pods, because that unit lacks hb-kube.conf; see 'man hb-kube'"
+	"its kubelet could start old pods, because the unit of MovePods does not exist or lacks hb-kube.conf; see 'man hb-kube'"
 #define ASTRAY \
 	"the cgroup of the fence does not exist; name the one in which the kubelet runs its pods"
 #define MUTED \
@@ -88,14 +88,15 @@ struct kube_node node_fenced(struct kube_node node, const char *writer,
 	return node;
 }
 
+/* Whatever this clock says, the return comes after the marks. */
 struct kube_node node_back(struct kube_node node, __u64 now_ms)
 {
+	node.back_ms = MAX(now_ms, node.down_ms);
 	node.mark = KUBE_UNMARKED;
 	node.out_of_service = false;
 	node.down_ms = 0;
 	*node.down_by = 0;
 	*node.down_boot = 0;
-	node.back_ms = now_ms;
 	return node;
 }
 

@@ -135,21 +135,40 @@ def test_a_write_without_a_reply_has_its_event(cluster):
     cluster.calm()
 
 
-def test_more_deaths_than_the_limit(cluster):
-    """Deaths far away in a large ring count too."""
-    victim, far = cluster.nodes[0], [f"far-{i}" for i in range(3)]
+@contextlib.contextmanager
+def three_far_deaths(cluster):
+    far = [f"far-{i}" for i in range(3)]
     for name in far:
         item = node_of(name, "")
         item["status"] = {}
         item["metadata"].update(labels={"hb/down": "marked"},
                                 annotations={"hb/down-at": str(int(time.time() * 1000))})
         cluster.api("POST", NODES, item)
-    with cluster.outage(victim):
+    yield
+    for name in far:
+        cluster.api("DELETE", f"{NODES}/{name}")
+
+
+def test_more_deaths_than_the_limit(cluster):
+    """Deaths far away in a large ring count too."""
+    with three_far_deaths(cluster), cluster.outage(cluster.nodes[0]):
         wait_for("the reason", lambda: all("4 nodes died within a minute" in cluster.said(node)
                                            for node in cluster.nodes[1:]))
         check("writes", written(cluster), [])
-    for name in far:
-        cluster.api("DELETE", f"{NODES}/{name}")
+    cluster.calm()
+
+
+def test_a_writer_in_a_crowd_spares_the_pods(cluster):
+    """Another writer had begun before it could know of the other deaths."""
+    victim = cluster.nodes[0]
+    with three_far_deaths(cluster), cluster.outage(victim):
+        wait_for("the reason", lambda: all("4 nodes died within a minute" in cluster.said(node)
+                                           for node in cluster.nodes[1:]))
+        cluster.api("PATCH", f"{NODES}/n1", {"metadata": {
+            "labels": {"hb/down": "marking"},
+            "annotations": {"hb/down-at": str(int(time.time() * 1000)), "hb/down-by": "far-0"}}})
+        wait_for("the Event", lambda: "MarksWithheld" in cluster.story(victim))
+        check("objects", {write[2:] for write in written(cluster)}, {("nodes", "n1")})
     cluster.calm()
 
 

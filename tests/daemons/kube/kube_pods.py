@@ -6,6 +6,7 @@
 # pod of the StatefulSet, starts it again whenever it can, and forgets it only at a restart.
 
 import contextlib
+import glob
 import os
 import pathlib
 import shutil
@@ -16,6 +17,7 @@ import time
 from crowd import write
 from kube_cluster import main
 from kubelets import is_ready
+from manager import UNITS
 from nodes import check, wait_for
 from plane import NODES, PODS, SHARED
 from statuses import faults
@@ -45,9 +47,9 @@ def follow_the_pod(cluster):
                 file.write("new\n")
 
 
-def group(cluster, more, lease_s=3):
+def group(cluster, more, lease_s=3, members=None):
     """In `more`, %n is the name of each node."""
-    names = " ".join(node.name for node in cluster.nodes)
+    names = " ".join(node.name for node in members or cluster.nodes)
     sections = "".join(f"[Node {node.name}]\nAddress={node.address}\n" for node in cluster.nodes)
     for node in cluster.nodes:
         cluster.apply(node, f"{sections}[Group workers]\nNodes={names}\nLeaseTime={lease_s}s\n"
@@ -150,7 +152,7 @@ def test_a_partition_that_heals(cluster):
 
 
 def test_a_planned_stop_moves_nothing(cluster):
-    """The others still report a takeover of the last number."""
+    """The others still report a takeover, but it names no lease."""
     victim = cluster.nodes[0]
     armed(cluster, "cgroup kubepods")
     with database(cluster):
@@ -165,13 +167,77 @@ def test_a_planned_stop_moves_nothing(cluster):
         cluster.launch(victim, ["hb-kube"])
 
 
-def test_no_lease_without_the_gate(cluster):
+def test_a_late_takeover_moves_nothing(cluster):
+    """The Node has a later number than the lease that has ended."""
+    victim, *others = cluster.nodes
     armed(cluster, "cgroup kubepods")
-    os.remove(GATE)
-    wait_for("the reason", lambda: "lacks hb-kube.conf" in faults(cluster.nodes[0], "hb-kube"))
-    wait_for("the release", lambda: "LeaseWithdrawn" in cluster.story(cluster.nodes[0]))
-    shutil.copy(f"{SHARED}/hb-kube.conf", GATE)
+    with database(cluster):
+        later = str(int(lease(cluster)) + 1)
+        cluster.kill(victim, ["hb-kube"])
+        cluster.api("PATCH", f"{NODES}/n1", {"metadata": {"annotations": {"hb/lease": later}}})
+        with cluster.outage(victim):
+            wait_for("the reason", lambda: all("so no pod moves" in cluster.said(node)
+                                               for node in others))
+            check("deletions", [write for write in cluster.writes() if write[1] == "delete"], [])
+            assert cluster.mark(victim) != "fenced"
+        cluster.launch(victim, ["hb-kube"])
+        wait_for("its return", lambda: lease(cluster) and not cluster.taints(victim) and
+                 "start" in LOG.read_text())
+
+
+def test_a_worker_joins_the_group(cluster):
+    worker, *others = cluster.nodes
+    cluster.kill(worker, ["hb-kube"], signal.SIGTERM)
+    group(cluster, "Fence=cgroup kubepods\nDryRun=no", members=others)
+    cluster.launch(worker, ["hb-kube"])
+    cluster.calm()
+    armed(cluster, "cgroup kubepods")
+
+
+def test_no_lease_without_the_gate(cluster):
+    """A drop-in of a unit that does not exist stops no kubelet either."""
+    for path in GATE, f"{UNITS}/kubelet-n1.service":
+        armed(cluster, "cgroup kubepods")
+        os.rename(path, f"{path}.away")
+        wait_for("the reason", lambda: "lacks hb-kube.conf" in faults(cluster.nodes[0], "hb-kube"))
+        wait_for("the release", lambda: "LeaseWithdrawn" in cluster.story(cluster.nodes[0]))
+        os.rename(f"{path}.away", path)
     wait_for("the lease", lambda: lease(cluster))
+
+
+def test_the_end_of_the_step_frees_a_waiting_kubelet(cluster):
+    """A file that is not applied may be half written."""
+    worker, locks = cluster.nodes[0], "/run/hb/daemons/hb-kube*.gate"
+    armed(cluster, "cgroup kubepods")
+    cluster.kill(worker, ["hb-kube"], signal.SIGTERM)
+    LOG.write_text("")
+    for path in glob.glob(locks):
+        os.remove(path)
+    cluster.systemctl("restart", "--no-block", "kubelet-n1")
+    wait_for("the gate", lambda: glob.glob(locks))
+    cluster.configure(worker)
+    time.sleep(3)
+    check("the kubelet", LOG.read_text(), "")
+    group(cluster, "Fence=cgroup kubepods")
+    wait_for("its start", lambda: "start" in LOG.read_text())
+    cluster.launch(worker, ["hb-kube"])
+    cluster.calm()
+
+
+def test_a_worker_that_kubernetes_misses_finds_its_node(cluster):
+    """As after a long loss of power. Its host name is not the name of the Node."""
+    worker = cluster.nodes[0]
+    armed(cluster, "cgroup kubepods")
+    cluster.kubelets.stop("n1")
+    cluster.api("PATCH", f"{NODES}/n1/status",
+                {"status": {"conditions": [{"type": "Ready", "status": "Unknown"}]}})
+    cluster.kill(worker, how=signal.SIGTERM)
+    os.remove(cluster.use_roster_of(worker))
+    cluster.launch(worker)
+    wait_for("the members and the lease", lambda: cluster.roster(worker) and lease(cluster))
+    cluster.kubelets.resume("n1")
+    cluster.correct(worker)
+    cluster.calm()
 
 
 @contextlib.contextmanager
@@ -195,7 +261,9 @@ def power_off(cluster):
 def test_a_loss_of_power(cluster):
     victim = cluster.nodes[0]
     armed(cluster, "reboot")
-    cluster.pod("disk", victim, "disk", volumes=[{"name": "v", "hostPath": {"path": "/v"}}])
+    # Kubernetes takes any key here.
+    cluster.pod("disk", victim, "disk",
+                volumes=[{"name": "v", "csi": {"driver": "d", "volumeAttributes": {"\0": ""}}}])
     cluster.pod("tolerant", victim, "disk", tolerations=[{"operator": "Exists"}])
     with database(cluster):
         with power_off(cluster):

@@ -81,6 +81,14 @@ TEST(an_earlier_death_or_a_wrong_clock_hides_no_death)
 	CHECK(PROGRESS(.back_ms = NOW + 3600000) == DEATH_NEW);
 }
 
+TEST(a_node_with_a_late_clock_is_not_marked_again)
+{
+	struct kube_node node = { };
+
+	node = node_back(node_marking(node, "w", NOW - 1000), NOW - 1900);
+	CHECK(rule_progress(&node, &silence) == DEATH_OVER);
+}
+
 TEST(the_limit_counts_the_marks_of_one_minute)
 {
 	static const struct kube_node marked[] = {
