@@ -228,12 +228,13 @@ class Cluster(Crowd):
 
     @contextlib.contextmanager
     def outage(self, *victims):
-        """They lose their network, and run on. Yields the time."""
+        """They lose their network, and run on. Yields a time just before that."""
         names = [node.name for node in victims]
         self.kubelets.stop(*names)
+        start = time.monotonic()
         self.drop(victims)
         try:
-            yield time.monotonic()
+            yield start
         finally:
             self.drop(victims, "delete")
             self.kubelets.resume(*names)

@@ -44,7 +44,8 @@ def deaths(cluster, rounds, label):
             gone = since(start, cluster, lambda: not cluster.endpoints(victim))
             wait_for("the marks", lambda: cluster.mark(victim) == "marked")
             confirmed = min(last_event(node, "confirmed") for node in cluster.nodes[1:]) - start
-        back = since(time.monotonic(), cluster, lambda: cluster.endpoints(victim) == count)
+            start = time.monotonic()
+        back = since(start, cluster, lambda: cluster.endpoints(victim) == count)
         times.append((confirmed, gone, back))
         cluster.calm()
     for what, column in zip(("confirmed", "endpoints gone", "endpoints back"), zip(*times)):

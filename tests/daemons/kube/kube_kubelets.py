@@ -82,9 +82,11 @@ def settled(cluster):
 
 
 def false_alarm(cluster, victim):
+    start = time.monotonic()
     with cluster.dead([victim]):
-        gone = since(time.monotonic(), cluster, lambda: not cluster.endpoints(victim))
-    back = since(time.monotonic(), cluster, lambda: cluster.endpoints(victim))
+        gone = since(start, cluster, lambda: not cluster.endpoints(victim))
+        start = time.monotonic()
+    back = since(start, cluster, lambda: cluster.endpoints(victim))
     cluster.calm()
     return gone, back
 

@@ -37,8 +37,10 @@ done
 mount --make-rshared /
 exec containerd --config containerd.toml
 """
-# The kubelet demands a clock speed and the settings of keyrings, which this kernel lacks.
+# The kubelet demands a clock speed and the settings of keyrings, which this kernel lacks. Without
+# controllers, it can make the cgroups of its classes of pods, but fails if they exist.
 KUBELET = """
+find "/sys/fs/cgroup/${PWD##*/}/kubepods" -mindepth 1 -type d -delete || :
 mkdir -p sys/keys sys/random
 echo 0 | tee sys/panic sys/panic_on_oops sys/keys/root_max{keys,bytes} > /dev/null
 cat /proc/sys/kernel/random/boot_id > sys/random/boot_id
