@@ -86,13 +86,14 @@ struct own {
  * @call: asks for one right
  * @next: ... this one
  * @at_ns: when
+ * @stamp: of the kubeconfig with which it asks
  * @ended: there has been a result
  * @fault: ... and this is wrong, or ""
  */
 struct trial {
 	struct kube_call call;
 	size_t next;
-	__u64 at_ns;
+	__u64 at_ns, stamp;
 	bool ended;
 	char fault[KUBE_WHY_SIZE];
 };

@@ -3,12 +3,14 @@
  * that it may not, so it asks. Reading Nodes needs no trial.
  */
 #include <string.h>
+#include <sys/stat.h>
 
 #include "base/array.h"
 #include "daemons/kube/bridge.h"
 
 #define TRIAL_NS	(600 * NS_PER_SEC)
 #define RETRIAL_NS	(15 * NS_PER_SEC)
+#define LOOK_NS		(5 * NS_PER_SEC)
 
 /* Only a group with MovePods needs the last one. */
 static const struct right {
@@ -113,14 +115,32 @@ static void on_answer(void *data, const struct kube_reply *reply)
 	trial_end(bridge);
 }
 
+/* The open watch goes on with the old credentials, so it shows no mistake. */
+static void kubeconfig_follow(struct bridge *bridge)
+{
+	struct trial *trial = &bridge->trial;
+	struct stat st;
+	__u64 stamp = stat(bridge->kube.file, &st) ? 0 : st.st_ino +
+		      st.st_ctim.tv_sec * NS_PER_SEC + st.st_ctim.tv_nsec;
+
+	daemon_wake_at(bridge->daemon, hb_deadline(LOOK_NS));
+	if (stamp == trial->stamp)
+		return;
+	trial->stamp = stamp;
+	trial->next = 0;
+	trial->at_ns = 0;
+}
+
 void trial_tend(struct bridge *bridge)
 {
 	struct trial *trial = &bridge->trial;
-	const struct right *right = &rights[trial->next];
+	const struct right *right;
 	json_t *review;
 
 	if (trial->call.kube)
 		return;
+	kubeconfig_follow(bridge);
+	right = &rights[trial->next];
 	if (bridge->daemon->now_ns < trial->at_ns) {
 		daemon_wake_at(bridge->daemon, trial->at_ns);
 		return;

@@ -4,6 +4,7 @@
 # The usual mistakes of an operator, and what hbctl then says. n1 has the shipped units.
 
 import pathlib
+import re
 import shutil
 
 from kube_cluster import main
@@ -46,6 +47,16 @@ def test_the_kubeconfig_is_astray(cluster):
     cluster.configure(node)
     check("the right file", cluster.hbctl(node, "apply", "--check"), (0, ""))
     cluster.apply(node)
+
+
+def test_the_kubeconfig_breaks_while_hb_runs(cluster):
+    """The open watches do not notice this."""
+    node, good = cluster.nodes[0], KUBECONFIG.read_text()
+    KUBECONFIG.write_text(re.sub("token: .*", "token: wrong", good))
+    wait_for("the warning", lambda: re.search("hb-kube: [^;]*Unauthorized",
+                                              cluster.hbctl(node, "check")[1]))
+    KUBECONFIG.write_text(good)
+    wait_for("its end", lambda: not cluster.hbctl(node, "check")[0])
 
 
 def test_hb_is_removed_while_a_node_is_marked(cluster):
