@@ -15,7 +15,7 @@
 #define PLACE_NS	NS_PER_SEC
 
 static const char ambiguous[] =
-	"several VRFs have its local address or subnet, and FRR does not say which";
+	"several VRFs have its address or subnet, and FRR does not say which";
 
 static int compare(const void *va, const void *vb)
 {
