@@ -13,7 +13,9 @@
  * would spoil a request for counters, or stay unread behind the reply.
  */
 #include <errno.h>
+#include <libgen.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 #include <linux/sockios.h>
 #include <sys/ioctl.h>
@@ -26,6 +28,9 @@
 
 /* A new bfdd sends Down by itself after 750 ms without a data plane. */
 #define DIAL_NS		(100 * NS_PER_MS)
+/* bfdd listens a moment after it has made its socket. */
+#define EAGER_NS	(10 * NS_PER_MS)
+#define REDIAL_NS	(20 * NS_PER_US)
 #define BROKEN_NS	NS_PER_SEC
 /* An echo is lost if bfdd's buffer is full. */
 #define PING_NS		(10 * NS_PER_MS)
@@ -214,13 +219,49 @@ void links_inherit(struct links *all)
 	}
 }
 
+static int on_new_file(sd_event_source *source,
+		       const struct inotify_event *event, void *data)
+{
+	struct links *all = data;
+	const char *slash = strrchr(all->socket.path, '/');
+
+	(void)source;
+	if (!event->len ||
+	    strcmp(event->name, slash ? slash + 1 : all->socket.path) != 0)
+		return 0;
+	all->eager_ns = hb_deadline(EAGER_NS);
+	all->dial_ns = 0;
+	daemon_wake(all->daemon);
+	return 0;
+}
+
+/* A bfdd that starts next to running clients reports Down to them, and they let
+ * go of their sessions. Without a link, bfdd itself then says Down to the
+ * router, a few messages after its start. So the first link cannot wait for the
+ * next try. The folder may be missing or new, so each try watches it anew.
+ */
+static void folder_watch(struct links *all)
+{
+	sd_event_source *old = all->folder;
+	char *path = hb_need(strdup(all->socket.path));
+
+	all->folder = NULL;
+	sd_event_add_inotify(all->daemon->loop, &all->folder, dirname(path),
+			     IN_CREATE, on_new_file, all);
+	sd_event_source_unref(old);
+	free(path);
+}
+
 static bool link_dial(struct links *all)
 {
 	int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+	bool eager = all->daemon->now_ns < all->eager_ns;
 
+	if (!all->first && !eager)
+		folder_watch(all);
 	if (fd < 0 || connect(fd, &all->socket.any, all->socket.len)) {
 		all->err = errno;
-		all->dial_ns = hb_deadline(DIAL_NS);
+		all->dial_ns = hb_deadline(eager ? REDIAL_NS : DIAL_NS);
 		if (fd >= 0)
 			close(fd);
 		return false;

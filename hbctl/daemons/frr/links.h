@@ -56,6 +56,8 @@ struct link {
  * @hasty: the last renewal began while bfdd was still changing sessions
  * @serial: of the last echo
  * @dial_ns: when the next try to connect may come
+ * @folder: tells when bfdd makes its socket, or NULL
+ * @eager_ns: until then, a try that has failed is repeated at once
  * @err: why the last one has failed, or 0
  * @read_ns: when bfdd was last seen to have read all states
  */
@@ -69,6 +71,8 @@ struct links {
 	size_t inherited;
 	bool renewing, hasty;
 	__u64 serial, dial_ns;
+	sd_event_source *folder;
+	__u64 eager_ns;
 	int err;
 	__u64 read_ns;
 };
