@@ -54,3 +54,10 @@ def route_arrival(figures):
                 [(each["frr"], BFD[each["bfd"]], after[each["after"]], each["up"], each["deaths"])
                  for part in ("arrival", "arrival-trixie")
                  for each in records(figures, part, "arrival")])
+
+
+@in_page
+def route_restarts(figures):
+    version, = figures.matches("frr-restarts", r"^# FRRouting (\S+):")
+    yield table((f"on one router, with FRR {version}", "BFD", "BGP", "route"), figures.matches(
+        "frr-restarts", r"^# (.*): web-2 lost BFD (\d+), BGP (\d+), route (\d+)"))
