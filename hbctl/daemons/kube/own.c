@@ -3,6 +3,7 @@
  * The job reads the Node, takes the one step that rule_own() names, and begins
  * again, until there is none.
  */
+#include <limits.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -59,20 +60,37 @@ static const struct hb_group *group_find(const struct bridge *bridge)
 	return NULL;
 }
 
+/* The kubelet's driver decides between kubepods and kubepods.slice. A cgroup
+ * with the other name can be left from earlier, so an empty one counts only if
+ * the kubelet should have made the right one.
+ */
+static bool is_misnamed(const char *cgroup, bool overdue)
+{
+	const char *suffix = strstr(cgroup, "kubepods.slice");
+	int len = (int)(strlen(cgroup) - (suffix ? strlen(".slice") : 0));
+	char path[PATH_MAX], line[32];
+
+	snprintf(path, sizeof(path), "%.*s%s/cgroup.events", len, cgroup,
+		 suffix ? "" : ".slice");
+	hb_file_line(path, line, sizeof(line));
+	return !strcmp(line, "populated 1") || (*line && overdue);
+}
+
 /* The kernel takes any name, and a fence that kills nothing looks the same. */
-static bool is_astray(struct bridge *bridge, const struct hb_group *group,
-		      bool waits)
+static void cgroup_check(struct bridge *bridge, const struct hb_group *group,
+			 struct standing *is)
 {
 	__u64 now = bridge->daemon->now_ns;
 	char path[256];
+	bool overdue;
 
-	if (hb_group_fence_id(group) != HB_FENCE_CGROUP)
-		return false;
 	snprintf(path, sizeof(path), "/sys/fs/cgroup/%s",
 		 hb_group_fence_target(group));
-	if (waits || !access(path, F_OK))
+	overdue = !is->waits && access(path, F_OK);
+	if (!overdue)
 		bridge->own.cgroup_ns = now + CGROUP_NS;
-	return now >= bridge->own.cgroup_ns;
+	is->astray = now >= bridge->own.cgroup_ns;
+	is->misnamed = is_misnamed(path, overdue);
 }
 
 static struct standing standing_read(struct bridge *bridge)
@@ -94,7 +112,8 @@ static struct standing standing_read(struct bridge *bridge)
 	is.changing = hb_group_changing(group);
 	is.gated = is.member && gate_is_installed(own->section->move_pods);
 	is.waits = gate_waits();
-	is.astray = is.member && is_astray(bridge, group, is.waits);
+	if (is.member && hb_group_fence_id(group) == HB_FENCE_CGROUP)
+		cgroup_check(bridge, group, &is);
 	is.state = hb_group_lease_state_id(group);
 	is.lease = hb_group_lease(group);
 	return is;
@@ -106,8 +125,8 @@ static bool differs(const struct standing *a, const struct standing *b)
 	       a->dry != b->dry || a->quorum != b->quorum ||
 	       a->changing != b->changing || a->gated != b->gated ||
 	       a->waits != b->waits || a->astray != b->astray ||
-	       a->stopping != b->stopping || a->state != b->state ||
-	       a->lease != b->lease;
+	       a->misnamed != b->misnamed || a->stopping != b->stopping ||
+	       a->state != b->state || a->lease != b->lease;
 }
 
 static enum flow again(struct job *job)

@@ -14,6 +14,8 @@
 	"its kubelet could start old pods, because the unit of MovePods does not exist or lacks hb-kube.conf; see 'man hb-kube'"
 #define ASTRAY \
 	"the cgroup of the fence does not exist; name the one in which the kubelet runs its pods"
+#define MISNAMED \
+	"the kubelet uses another cgroup than the fence; change kubepods to kubepods.slice, or the reverse"
 #define MUTED \
 	"[Cluster] has DryRun=yes, but the fence of the group would act"
 
@@ -129,6 +131,8 @@ const char *rule_obstacle(const struct standing *is,
 		return is->gated ? GATED : NULL;
 	if (!is->gated)
 		return UNGATED;
+	if (is->misnamed)
+		return MISNAMED;
 	if (is->astray)
 		return ASTRAY;
 	if (is->muted && !is->dry)

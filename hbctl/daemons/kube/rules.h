@@ -60,13 +60,14 @@ bool node_shows(const struct kube_node *node, const struct kube_node *old,
  * @gated: the kubelet waits for a lease whenever it starts
  * @waits: ... and does so now
  * @astray: the fence names a cgroup that the kubelet does not make
+ * @misnamed: the kubelet has made its cgroup under the other usual name
  * @stopping: this process is to end
  * @state: of its lease
  * @lease: the number of its last lease
  */
 struct standing {
 	bool present, member, dry, muted, quorum, changing;
-	bool gated, waits, astray, stopping;
+	bool gated, waits, astray, misnamed, stopping;
 	enum hb_lease_state state;
 	__u64 lease;
 };

@@ -205,6 +205,24 @@ def test_no_lease_without_the_gate(cluster):
     wait_for("the lease", lambda: lease(cluster))
 
 
+def test_no_lease_with_the_cgroup_of_another_driver(cluster):
+    """The wrong cgroup counts at once if it is missing, and also if it is left from earlier."""
+    worker, wrong = cluster.nodes[0], "/sys/fs/cgroup/kubepods.slice"
+
+    def is_refused():
+        return "uses another cgroup" in faults(worker, "hb-kube") and not lease(cluster)
+    os.mkdir(wrong)
+    armed(cluster, "cgroup kubepods.slice")
+    os.rmdir(wrong)
+    wait_for("a refusal for the name", is_refused)
+    os.mkdir(wrong)
+    wait_for("the lease", lambda: lease(cluster))
+    with database(cluster):
+        wait_for("a refusal for the pod", is_refused)
+        armed(cluster, "cgroup kubepods")
+    os.rmdir(wrong)
+
+
 def test_the_end_of_the_step_frees_a_waiting_kubelet(cluster):
     """A file that is not applied may be half written."""
     worker, locks = cluster.nodes[0], "/run/hb/daemons/hb-kube*.gate"

@@ -253,7 +253,8 @@ TEST(the_promises_hold_in_every_state)
 	for (unsigned int i = 0; i < 1U << 19; i++) {
 		const struct standing is = {
 			i & 1, i & 2, i & 4, i & 8, i & 16, i & 32, i & 64,
-			i & 128, i & 256, i & 512, i >> 10 & 3, i >> 12 & 1,
+			i & 128, i & 256, false, i & 512, i >> 10 & 3,
+			i >> 12 & 1,
 		};
 		const struct kube_node node = {
 			.control_plane = i >> 13 & 1, .mark = i >> 14 & 3,
@@ -270,6 +271,8 @@ TEST(a_member_without_a_lease_says_why)
 	struct standing is = worker;
 
 	CHECK(!rule_obstacle(&is, &node));
+	is.misnamed = true;
+	CHECK(strstr(rule_obstacle(&is, &node), "another cgroup"));
 	is.gated = false;
 	CHECK(strstr(rule_obstacle(&is, &node), "lacks hb-kube.conf"));
 	node.control_plane = true;
