@@ -142,8 +142,10 @@ static int tap_open(unsigned int which, __u16 port)
 	if (fd < 0)
 		return -1;
 	setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof(filter));
-	if (early)
-		bind(fd, (void *)&sa, sizeof(sa));
+	if (early && bind(fd, (void *)&sa, sizeof(sa))) {
+		close(fd);
+		return -1;
+	}
 	return fd;
 }
 
