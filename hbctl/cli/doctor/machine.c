@@ -43,7 +43,7 @@ static void check_module(struct hb_doctor *doc)
 	hb_health_free(&health);
 }
 
-void hb_doctor_config(struct hb_doctor *doc)
+static void check_config(struct hb_doctor *doc)
 {
 	if (!access(HB_CLUSTER_FILE, F_OK) || errno != ENOENT)
 		return;
@@ -167,9 +167,11 @@ static void check_threads(struct hb_doctor *doc)
 		  "for pid in $(pgrep 'ksoftirqd|ktimers'); do chrt -f -p 50 $pid; done");
 }
 
-void hb_doctor_machine(struct hb_doctor *doc)
+void hb_doctor_machine(struct hb_doctor *doc, bool needs_file)
 {
 	check_module(doc);
+	if (needs_file)
+		check_config(doc);
 	check_timers(doc);
 	check_clock(doc);
 	check_cpus(doc);

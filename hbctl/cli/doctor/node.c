@@ -186,38 +186,18 @@ static void patroni_say(void *doc, const char *group, bool note,
 	hb_remedy(doc, "%s", how);
 }
 
-/* A program adds its peers again after a reboot. */
-static bool needs_file(const struct hb_health *health)
-{
-	struct hb_rec **peer;
-
-	hb_for_each(peer, health->peers->v, health->peers->n)
-		if (!hb_peer_is_owned(*peer))
-			return true;
-	return !health->peers->n && !health->has_frr;
-}
-
-int hb_doctor_node(struct hb_doctor *doc)
+void hb_doctor_node(struct hb_doctor *doc, struct hb_health *health)
 {
 	const struct hb_patroni_ear ear = { patroni_say, doc };
 	struct hb *hb = doc->hb;
-	struct hb_health health;
-	int code = hb_read(hb, HB_NODE | HB_PEERS, "doctor", NULL) ?:
-		   hb_health_read(hb, "doctor", HB_HEALTH_THOROUGH, 0, &health);
 
-	if (code)
-		return code;
-	if (needs_file(&health))
-		hb_doctor_config(doc);
-	check_port(doc, health.node);
-	if (!health.idle)
-		check_peers(doc, &health);
-	hb_doctor_symptoms(doc, &health);
+	check_port(doc, health->node);
+	if (!health->idle)
+		check_peers(doc, health);
+	hb_doctor_symptoms(doc, health);
 	check_strangers(doc);
 	hb_doctor_groups(doc, &hb->groups);
 	if (hb->groups.list.n && !access(HB_CLUSTER_FILE, R_OK) &&
-	    !hb_health_find(&health, HB_PROBLEM_FILE_REFUSED))
+	    !hb_health_find(health, HB_PROBLEM_FILE_REFUSED))
 		hb_patroni_check_files(hb->conn, &ear);
-	hb_health_free(&health);
-	return 0;
 }
