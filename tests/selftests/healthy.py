@@ -62,10 +62,10 @@ def test_no_lease_with_intervals_that_cannot_keep_it(fleet):
     holder, *others = set_group(fleet, 3, FENCE)
     others[0].do("peer-set", {"name": "n1", "interval-us": 126000})
     others[1].do("node-set", {"leave": True})
-    time.sleep(0.3)
-    request = {"name": "db", "lease": 1 << 40}
-    wait_for("the refusal", lambda: refusal(holder, "lease-new", request) ==
-             ("EAGAIN", "the intervals of too many members are above half of the lease time"))
+    # A refusal must cause no event, so the last one about the member has to come first.
+    wait_for("the takeover", lambda: "takeover" in [event["type"] for event in news(holder)])
+    check("the refusal", refusal(holder, "lease-new", {"name": "db", "lease": 1 << 40}),
+          ("EAGAIN", "the intervals of too many members are above half of the lease time"))
 
 
 def test_the_holder_keeps_the_peers_that_it_needs(fleet):
