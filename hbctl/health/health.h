@@ -9,6 +9,10 @@
 #include "advice/advice.h"
 #include "state/groups.h"
 
+/* The remedy for a node without any configuration */
+#define HB_CONFIGURE \
+	"Use 'hbctl node set' and 'hbctl peer add'. Or write a cluster file as in 'man hb.conf', and run 'hbctl apply'."
+
 enum hb_level {
 	HB_REMARK,	/* only doctor shows it */
 	HB_NOTE,	/* all commands show it, but the status stays OK */

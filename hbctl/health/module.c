@@ -122,15 +122,23 @@ void hb_next_kernel_examine(struct hb_health *health)
 		       HB_TEXT(newest));
 }
 
-/* Somebody who uses insmod has no module for any kernel. */
-void hb_module_examine(struct hb_health *health, bool managed)
+static bool is_installed(void)
 {
 	struct utsname name;
 	char file[1024];
 
-	version_examine(health);
 	uname(&name);
-	if (health->flags & HB_HEALTH_THOROUGH ||
-	    (managed && hb_module_find(name.release, file, sizeof(file))))
+	return hb_module_find(name.release, file, sizeof(file));
+}
+
+/* Somebody who uses insmod has no module for any kernel. That matters only if
+ * something is meant to configure hb again at the next boot.
+ */
+void hb_module_examine(struct hb_health *health, bool managed)
+{
+	version_examine(health);
+	if (health->flags & HB_HEALTH_THOROUGH ?
+	    managed || health->has_frr || is_installed() :
+	    managed && is_installed())
 		hb_next_kernel_examine(health);
 }

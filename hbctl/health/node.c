@@ -98,8 +98,7 @@ static void idle_examine(struct hb_health *health,
 			       ASK_FRR, "this node has no peers");
 	else
 		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_UNCONFIGURED, "",
-			       "'man hb.conf' has an example. Then run 'hbctl apply'.",
-			       "not configured; write " HB_CLUSTER_FILE);
+			       HB_CONFIGURE, "not configured");
 }
 
 void hb_node_examine(struct hb_health *health, const struct hb_machine *machine)
@@ -118,8 +117,9 @@ void hb_node_examine(struct hb_health *health, const struct hb_machine *machine)
 		return;
 	if (!health->peers->n)
 		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_NO_PEERS, "",
-			       health->has_frr && !machine->managed ?
-			       ASK_FRR : ADD_PEERS,
+			       machine->managed ? ADD_PEERS :
+			       health->has_frr ? ASK_FRR :
+			       "Add them with 'hbctl peer add'.",
 			       "this node has no peers");
 	else if (machine->needs.rings && !n.nodes)
 		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_NO_PEERS, "",

@@ -802,9 +802,9 @@ def never_configured(a, b):
         node.ip("link set eth1 up")
     Manager()
     ENTER[:] = "nsenter", "--mount", "--pid", "--target", subprocess.getoutput("pgrep -xn systemd")
-    await_check("UNKNOWN", "not configured; write /etc/hb/hb.conf")
-    assert "not configured; write /etc/hb/hb.conf" in do("hbctl")
-    assert "a reboot loses" in sh("hbctl doctor")[1]
+    await_check("UNKNOWN", "not configured")
+    assert "not configured" in do("hbctl")
+    assert "is not configured" in sh("hbctl doctor")[1]
     only_frr()
     do(f"hbctl key generate {KEY}")
     shutil.copy(KEY, "/run/peers.key")

@@ -122,8 +122,6 @@ test_other_machines()
 	local crash=/sys/kernel/kexec_crash_loaded
 	check "slow clock" grep -qw clock \
 		<(pretend_line /sys/devices/system/clocksource/clocksource0/current_clocksource hpet)
-	check "new kernel" grep -qw next-kernel \
-		<(pretend "mkdir -p /boot; mount -t tmpfs none /boot; touch /boot/vmlinuz-99")
 	check "no module" grep -qw module <(pretend "mount -t tmpfs none /sys/module")
 	[[ ! -e $crash ]] || check "crash kernel" grep -qw panic <(pretend_line $crash 1)
 }
@@ -140,10 +138,42 @@ test_lists_of_cpus_and_kernels()
 	check "one CPU is left" grep -qw cpus <(cpus 0-3,8 1-3,8-9)
 	check_not "two CPUs are left" grep -qw cpus <(cpus 0-3,8 1-3,9)
 	pretend "mkdir -p /boot /lib/modules; mount -t tmpfs none /boot
-		mount -t tmpfs none /lib/modules; mkdir /lib/modules/6.9
-		echo dkms/hb.ko: > /lib/modules/6.9/modules.dep
+		mount -t tmpfs none /lib/modules; cd /lib/modules; mkdir 6.9 $(uname -r)
+		echo dkms/hb.ko: | tee 6.9/modules.dep > $(uname -r)/modules.dep
 		touch /boot/vmlinuz-6.9 /boot/vmlinuz-6.10 /boot/vmlinuz-6.8" > /dev/null
 	check "the newest kernel" grep -q "Kernel 6.10 has no module" "$TMP/json"
+}
+
+# after_insmod COMMANDS: run them in A, on a machine that has a kernel, but has never installed hb
+after_insmod()
+{
+	in_ns "$A" unshare --mount sh -ec "for folder in /boot /lib/modules /etc/hb /run/hb; do
+			mkdir -p \$folder; mount -t tmpfs none \$folder
+		done
+		touch /boot/vmlinuz-$(uname -r); PATH=${HBCTL%/*}:\$PATH; $1"
+}
+
+# The steps of the README
+test_insmod_and_commands_are_enough()
+{
+	local C problems
+	setup_ns C
+	check_not "before the first command" grep -iE 'dkms|/etc/hb' \
+		<(A=$C after_insmod 'hbctl; hbctl check || hbctl doctor')
+	check_not "before the first peer" grep -iE 'dkms|file' \
+		<(A=$C after_insmod 'hbctl node set name c; hbctl; hbctl check || hbctl doctor')
+	meet interval 100ms multiplier 10
+	check_not hbctl grep -E 'WARNING|file' <(after_insmod hbctl)
+	refuse 0 "HB OK" after_insmod 'hbctl check'
+	# The machine can have problems of its own.
+	problems=$(after_insmod 'hbctl -j doctor' |
+		jq -c 'map(.check) - ["timers", "clock", "cpus", "panic", "threads"]')
+	check_eq problems "$problems" "[]"
+	[[ $(after_insmod 'hbctl -j doctor') != "[]" ]] ||
+		refuse 0 "Note: Commands have configured this node" after_insmod 'hbctl doctor'
+	refuse 3 "has no module hb, and probably boots next" after_insmod \
+		"printf '%s\n' [Cluster] Key=$TMP/key '[Node a]' Address=10.0.0.1 '[Node b]' \
+			Address=10.0.0.2 > /etc/hb/hb.conf; hbctl apply; hbctl doctor"
 }
 
 test_secure_boot()

@@ -8,21 +8,8 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "base/array.h"
 #include "base/file.h"
 #include "cli/doctor/doctor.h"
-#include "state/peers.h"
-
-/* A program adds its peers again after a reboot. */
-static bool needs_file(const struct hb_health *health)
-{
-	struct hb_rec **peer;
-
-	hb_for_each(peer, health->peers->v, health->peers->n)
-		if (!hb_peer_is_owned(*peer))
-			return true;
-	return !health->peers->n && !health->has_frr;
-}
 
 static int node_examine(struct hb_doctor *doc)
 {
@@ -31,7 +18,7 @@ static int node_examine(struct hb_doctor *doc)
 	int code = hb_read(hb, HB_NODE | HB_PEERS, "doctor", NULL) ?:
 		   hb_health_read(hb, "doctor", HB_HEALTH_THOROUGH, 0, &health);
 
-	hb_doctor_machine(doc, code || needs_file(&health));
+	hb_doctor_machine(doc, code ? NULL : &health);
 	if (code)
 		return code;
 	hb_doctor_node(doc, &health);
@@ -50,7 +37,7 @@ static int examine(struct hb *hb)
 	if (!access("/sys/module/hb", F_OK))
 		code = node_examine(&doc);
 	else
-		hb_doctor_machine(&doc, true);
+		hb_doctor_machine(&doc, NULL);
 	hb_out_array_end(&hb->out);
 	if (!doc.n && !code && !hb->out.json)
 		puts(geteuid() ? "No problem found, but root can check more." :

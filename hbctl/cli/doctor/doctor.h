@@ -30,7 +30,8 @@ void __printf(2, 3) hb_remedy(struct hb_doctor *doc, const char *fmt, ...);
 
 /* symptoms.c: what the other commands show too */
 void hb_doctor_symptoms(struct hb_doctor *doc, const struct hb_health *health);
-void hb_doctor_machine(struct hb_doctor *doc, bool needs_file);
+/* @health is NULL if the module has not answered. */
+void hb_doctor_machine(struct hb_doctor *doc, const struct hb_health *health);
 void hb_doctor_node(struct hb_doctor *doc, struct hb_health *health);
 void hb_doctor_groups(struct hb_doctor *doc, const struct hb_groups *groups);
 void hb_doctor_devices(struct hb_doctor *doc, const struct hb_net *net,

@@ -43,15 +43,31 @@ static void check_module(struct hb_doctor *doc)
 	hb_health_free(&health);
 }
 
-static void check_config(struct hb_doctor *doc)
+/* A program adds its peers again after a reboot. */
+static bool has_own_peers(const struct hb_list *peers)
+{
+	for (size_t i = 0; i < peers->n; i++)
+		if (!hb_peer_is_owned(peers->v[i]))
+			return true;
+	return false;
+}
+
+/* Commands configure a node as well as a file does, until the next boot. */
+static void check_config(struct hb_doctor *doc, const struct hb_health *health)
 {
 	if (!access(HB_CLUSTER_FILE, F_OK) || errno != ENOENT)
 		return;
-	hb_problem(doc, "config",
-		   "There is no %s, so a reboot loses the configuration.",
-		   HB_CLUSTER_FILE);
-	hb_remedy(doc,
-		  "Write it as 'man hb.conf' shows. 'hbctl config' prints the present configuration.");
+	if (!health || hb_health_find(health, HB_PROBLEM_UNCONFIGURED)) {
+		hb_problem(doc, "config", "This node is not configured.");
+		hb_remedy(doc, HB_CONFIGURE);
+	} else if (has_own_peers(health->peers) &&
+		   !hb_health_find(health, HB_PROBLEM_FILE_MISSING)) {
+		hb_problem(doc, NULL,
+			   "Commands have configured this node, so a reboot loses its peers.");
+		hb_remedy(doc,
+			  "To keep them, install hb, and save the output of 'hbctl config' as %s.",
+			  HB_CLUSTER_FILE);
+	}
 }
 
 static void check_timers(struct hb_doctor *doc)
@@ -167,11 +183,10 @@ static void check_threads(struct hb_doctor *doc)
 		  "for pid in $(pgrep 'ksoftirqd|ktimers'); do chrt -f -p 50 $pid; done");
 }
 
-void hb_doctor_machine(struct hb_doctor *doc, bool needs_file)
+void hb_doctor_machine(struct hb_doctor *doc, const struct hb_health *health)
 {
 	check_module(doc);
-	if (needs_file)
-		check_config(doc);
+	check_config(doc, health);
 	check_timers(doc);
 	check_clock(doc);
 	check_cpus(doc);

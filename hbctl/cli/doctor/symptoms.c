@@ -17,7 +17,7 @@ static bool has_advice(const struct hb_exam *exam, const struct hb_rec *peer)
 	return false;
 }
 
-/* Without a file, doctor says for every node that a reboot loses it. */
+/* Without a file, doctor has begun with the missing configuration. */
 static bool is_news(const struct hb_symptom *symptom)
 {
 	return symptom->problem != HB_PROBLEM_NETWORK &&
