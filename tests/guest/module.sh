@@ -3,14 +3,14 @@
 #
 # module.sh VEHICLE: build hb.ko and the modules of the tests for a vehicle of
 # tests/guest/run, and print the build folder, build/VEHICLE. The file .warnings in this
-# folder holds what gcc W=1 and sparse say about our files. HB_GCOV=1 builds a module
-# that counts which of its lines run, see tests/coverage.
+# folder holds what gcc W=1 says about our files. HB_SPARSE=1 also prints what sparse says.
+# HB_GCOV=1 builds a module that counts which of its lines run, see tests/coverage.
 
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 . tests/guest/cache.sh
 
-sources=(VERSION kmod include tests/selftests/modules)
+sources=(VERSION kmod include tests/selftests/modules tests/guest/precompile.mk)
 
 [[ $# -eq 1 ]] || die "usage: module.sh VEHICLE"
 vehicle=$1
@@ -34,9 +34,6 @@ qemu-*)
 esac
 [[ $vehicle != @(uml-debug|qemu-kasan) ]] || make+=(KCOV_INSTRUMENT=y)
 [[ ! ${HB_GCOV:-} ]] || make+=(GCOV_PROFILE=y)
-# sparse reads the files for one kernel only, because it finds the same for all.
-[[ $vehicle != qemu-6.12 ]] || ! command -v sparse > /dev/null ||
-	make+=(C=1 CF=-D__CHECK_ENDIAN__)
 make+=(-C "$kdir" -s -j "$(nproc)" "M=$work" W=1 modules)
 
 mkdir -p "$work"
@@ -48,23 +45,34 @@ if [[ ! -e $work/.made || $(< "$work/.made") != "${make[*]}" ]]; then
 	find "$work" -mindepth 1 ! -name .lock -delete
 	echo "${make[*]}" > "$work/.made"
 fi
-if [[ -e $work/.built && ! $(find "${sources[@]}" -newer "$work/.built" -print -quit) ]]; then
-	echo "$work"
-	exit
-fi
+# Our files have relative names, the kernel's headers have absolute names.
+warnings()
+{
+	sed "s|$work/||g" | grep -E '^(\.\./)*[^/. ][^ :]*\.[cho]:.*(warning|error)|^WARNING: modpost'
+}
 
-touch "$work/.started"
-rsync -aR --delete --exclude={'.*','*.o','*.ko','*.mod*','*.gcno','modules.order'} \
-	"${sources[@]}" "$work"
-echo "obj-m += kmod/ tests/selftests/modules/" > "$work/Kbuild"
-"${make[@]}" 2>&1 | tee "$work/.log" >&2
-cd "$work"
-sed -i "s|$work/||g" .log
-# Our files have relative names, the kernel's headers have absolute names. The next build
-# compiles files with a warning again, and so repeats the warning.
-if grep -E '^(\.\./)*[^/. ][^ :]*\.[cho]:.*(warning|error)|^WARNING: modpost' .log \
-	> .warnings; then
-	grep -oE '(kmod|tests)/[^ :]*\.c' .log | sed 's/c$/o/' | xargs -r rm -f
+build()
+{
+	touch "$work/.started"
+	rsync -aR --delete --exclude={'.*','*.o','*.ko','*.mod*','*.gcno','modules.order','common.h*'} \
+		"${sources[@]}" "$work"
+	echo "obj-m += kmod/ tests/selftests/modules/" > "$work/Kbuild"
+	# The newest kernel shows a missing #include, and DKMS does so for the oldest.
+	[[ $vehicle == qemu-7.3 ]] || cat tests/guest/precompile.mk >> "$work/kmod/Kbuild"
+	"${make[@]}" 2>&1 | tee "$work/.log" >&2
+	cd "$work"
+	# The next build compiles files with a warning again, and so repeats the warning.
+	if warnings < .log > .warnings; then
+		sed "s|$work/||g" .log | grep -oE '(kmod|tests)/[^ :]*\.c' | sed 's/c$/o/' |
+			xargs -r rm -f
+	fi
+	mv .started .built
+}
+
+if [[ ! -e $work/.built || $(find "${sources[@]}" -newer "$work/.built" -print -quit) ]]; then
+	build
 fi
-mv .started .built
+if [[ ${HB_SPARSE:-} ]]; then
+	"${make[@]}" C=2 CF=-D__CHECK_ENDIAN__ 2>&1 | { warnings || :; } >&2
+fi
 echo "$work"

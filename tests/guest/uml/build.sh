@@ -12,7 +12,9 @@ cd "$(dirname "$0")/../../.."
 . tests/guest/kconfig.sh
 
 fragments=(tests/guest/{kernel,checks}.config tests/guest/uml/uml.config)
-[[ $1 == debug ]] || fragments[1]=tests/guest/uml/fast.config
+# With KASAN, -O2 takes almost twice as long to compile. Modules still get -O2.
+flags=-O1
+[[ $1 == debug ]] || fragments[1]=tests/guest/uml/fast.config flags=
 
 um()
 {
@@ -25,7 +27,7 @@ build()
 	source=$(tests/guest/uml/source.sh)
 	configure um "${fragments[@]}"
 	say "building User-Mode Linux (seven minutes on two cores)"
-	um -j "$(nproc)" linux modules
+	um -j "$(nproc)" KCFLAGS=$flags linux modules
 	find "$out" -name '*.[ao]' ! -path "$out/scripts/*" -delete
 	rm "$out"/.tmp_vmlinux* "$out/vmlinux.unstripped"
 	sed -i "s|$out|${out%.part}|" "$out/Makefile"
