@@ -8,28 +8,25 @@
 # programs of this machine that both need. YNL is the same as for the selftests.
 
 import contextlib
-import ctypes
 import glob
 import os
-import select
 import signal
-import socket
 import subprocess
 import sys
 import tempfile
 import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../lib"))
-from act import ACT, Actor, acting, connection  # noqa: E402
+from actor import ACT, Actor, acting  # noqa: E402
 from fleet import Fleet                 # noqa: E402
 from manager import Manager             # noqa: E402
-from nodes import Node, check, enter, run, wait_for     # noqa: E402
-from recipes import client, program, served     # noqa: E402
+from nodes import Node, run, wait_for     # noqa: E402
+from outcomes import (HAPROXY, aborted, blocked,
+                      now, proxied, tracked)  # noqa: E402
+from servers import client, program  # noqa: E402
 
 POSTGRES = max(glob.glob("/usr/lib/postgresql/*/bin"), default="")
 DEATHS = int((sys.argv + [20])[1])
-CLOSE_WRITE = 8
-NETLINK_NETFILTER, NFNLGRP_NFTABLES = 12, 7
 SCRIPT = """NAME=org.freedesktop.systemd1
 MANAGER="$NAME /org/freedesktop/systemd1 $NAME.Manager"
 hbctl --no-timestamp monitor | while read -r word peer rest; do
@@ -45,54 +42,6 @@ hbctl --no-timestamp monitor | while read -r word peer rest; do
     UPn6) echo "set server db/one state ready" | socat - SOCKET ;;
     esac
 done"""
-HAPROXY = """global
-    stats socket SOCKET level admin
-defaults
-    mode tcp
-    timeout connect 1s
-    timeout client 1h
-    timeout server 1h
-listen db
-    bind 10.0.0.1:80
-    server one 10.0.0.6:80
-"""
-
-
-def now():
-    return time.clock_gettime_ns(time.CLOCK_MONOTONIC)
-
-
-def wait_readable(file):
-    poll = select.poll()
-    poll.register(file, select.POLLIN)
-    check("an effect", len(poll.poll(20000)), 1)
-    return now()
-
-
-@contextlib.contextmanager
-def aborted(fleet):
-    """The client of a dead server gets an error."""
-    with connection(*fleet.nodes[:2]) as (near, _):
-        yield lambda: wait_readable(near)
-
-
-@contextlib.contextmanager
-def tracked(fleet):
-    libc = ctypes.CDLL(None)
-    fd = libc.inotify_init1(0)
-    libc.inotify_add_watch(fd, fleet.track.encode(), CLOSE_WRITE)
-    yield lambda: wait_readable(fd)
-    os.close(fd)
-
-
-@contextlib.contextmanager
-def blocked(fleet):
-    """nftables announces a change of the set."""
-    enter(f"/run/netns/{fleet.nodes[0].space}")
-    with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_NETFILTER) as sock:
-        enter("/proc/1/ns/net")
-        sock.bind((0, 1 << NFNLGRP_NFTABLES - 1))
-        yield lambda: wait_readable(sock)
 
 
 @contextlib.contextmanager
@@ -104,15 +53,6 @@ def started(fleet):
         wait_for(unit, lambda: fleet.manager.active_ns(unit) > before)
         return fleet.manager.active_ns(unit)
     yield wait
-
-
-@contextlib.contextmanager
-def proxied(fleet):
-    """HAProxy closes the connection of a client."""
-    with served(fleet.nodes[5], 6) as server, client(fleet.nodes[7]) as near:
-        near.connect(("10.0.0.1", 80))
-        with server.accept()[0]:
-            yield lambda: wait_readable(near)
 
 
 EFFECTS = {"tcp-abort": aborted, "track-file": tracked, "nftables": blocked,

@@ -23,10 +23,10 @@ import types
 
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../lib"))
 import loads                                            # noqa: E402
-from act import ACT, Actor, content, is_idle, status    # noqa: E402
-from actions import HAPROXY, aborted, blocked, proxied, tracked     # noqa: E402
+from actor import ACT, Actor, content, is_idle, status  # noqa: E402
 from fleet import Fleet                                 # noqa: E402
 from nodes import HELPERS, Node, check, enter, load_helper, run, wait_for   # noqa: E402
+from outcomes import HAPROXY, aborted, blocked, proxied, tracked  # noqa: E402
 
 DEATHS = int(os.environ.get("DEATHS") or 1)
 NAMES = (os.environ.get("LOADS") or "fifo-99").split(",")

@@ -9,8 +9,8 @@ import sys
 import time
 
 sys.path[0] = os.path.dirname(__file__) + "/../lib"
-from fences import expire, read, start  # noqa: E402
-from groups import CGROUP, group, main, set_group, take_lease  # noqa: E402
+from cgroups import expire, read, start  # noqa: E402
+from leases import CGROUP, group, main, set_group, take_lease  # noqa: E402
 from nodes import check  # noqa: E402
 
 

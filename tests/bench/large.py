@@ -12,9 +12,11 @@ import sys
 import time
 
 sys.path[0] = os.path.dirname(__file__) + "/../lib"
-from engines import Cluster, serf_says  # noqa: E402
+from crowd import main  # noqa: E402
 from nodes import wait_for  # noqa: E402
-from rings import COUNT, main  # noqa: E402
+from ring_cluster import Cluster, serf_says  # noqa: E402
+
+COUNT = int(os.environ.get("NODES", 24))
 
 
 def compare(cluster, crowd):

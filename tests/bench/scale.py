@@ -10,10 +10,9 @@ import sys
 import time
 
 sys.path[0] = os.path.dirname(__file__) + "/../lib"
-from crowd import write  # noqa: E402
-from fences import read  # noqa: E402
+from cgroups import read  # noqa: E402
+from crowd import main, write  # noqa: E402
 from nodes import check, enter  # noqa: E402
-from rings import main  # noqa: E402
 
 TRACE = "/sys/kernel/tracing"
 

@@ -4,7 +4,9 @@
 
 import contextlib
 import os
+import resource
 import subprocess
+import tempfile
 
 from fleet import Fleet
 from nodes import Node, enter, run
@@ -88,3 +90,10 @@ class Crowd(Fleet):
 
     def close(self):
         batch(self.switch, "ip", (f"netns del {node.space}" for node in [*self.nodes, self.switch]))
+
+
+def main(functions):
+    resource.setrlimit(resource.RLIMIT_NOFILE, (8192, 8192))
+    Node.load()
+    with tempfile.TemporaryDirectory() as folder:
+        return Crowd(folder).run_tests(lambda a, b: None, functions)

@@ -323,6 +323,10 @@ def run_tests(tests, prepare=None):
     Node.load()
     tests = [test if isinstance(test, tuple) else (test.__name__, test) for test in tests]
     if wanted := os.environ.get("TESTS", "").split():
+        unknown = set(wanted) - {name for name, _ in tests}
+        if unknown and not os.environ.get("HB_OTHER_FILES"):
+            print("KTAP version 1\n1..1\nnot ok 1 - there is no test", *sorted(unknown))
+            return 1
         tests = [(name, test) for name, test in tests if name in wanted or hasattr(test, "sets_up")]
     nodes, bad = [], 0
     try:

@@ -2,16 +2,26 @@
 #
 # Tests run the commands and the configuration of the documentation.
 
+import os
 import re
 import textwrap
+from fnmatch import fnmatch
 
 from nodes import ROOT
 
 
+def text_of(page):
+    """`tests/run --resume` has to know which stages an edit of this page can break."""
+    path = f"Documentation/{page}.rst"
+    assert any(fnmatch(path, each) for each in os.environ.get("HB_PAGES", "*").split()), \
+        f"add {path} to what this stage reads, in tests/stages.ini"
+    with open(f"{ROOT}/{path}", encoding="utf-8") as file:
+        return file.read()
+
+
 def blocks(page, title=None):
     """The literal blocks of a page, or of one section"""
-    with open(f"{ROOT}/Documentation/{page}.rst", encoding="utf-8") as file:
-        text = file.read()
+    text = text_of(page)
     if title:
         text = re.search(rf"^{title}\n=+\n(.*?)(?=^[^\n]+\n===|\Z)", text, re.M | re.S)[1]
     return [textwrap.dedent(block) for block in re.findall(r"::\n\n((?:    .*\n|\n)+)", text)]

@@ -17,8 +17,7 @@ from pathlib import Path
 from bfd_speakers import ANYCAST, HAS_MGMTD, ROOT, Bird, Frr, prepare
 from cables import with_new_nodes
 from nodes import HBCTL, check, run, run_tests, wait_for
-from nodes import ROOT as PROJECT
-from pages import blocks
+from pages import blocks, text_of
 from promptly import S, need_virtual_time, sleep
 
 FOLDER = Path(tempfile.mkdtemp())
@@ -91,7 +90,7 @@ def keys(a, b):
         router.configure(KERNEL + example("protocol static").replace(
             "multiplier 3;", f"multiplier 3; {kind} {passwords}"))
 
-    page = Path(PROJECT, "Documentation/bfd.rst").read_text(encoding="utf-8")
+    page = text_of("bfd")
     kind, password = re.search("``(authentication .*?;) (password .*?)``", page).groups()
     auth, old = example("Auth=").split()
     lines = {1: old, 2: re.search("``(Key=2:.*?)``", page)[1]}

@@ -8,8 +8,7 @@ import subprocess
 import sys
 import time
 
-from groups import FENCE, group, main, news, settle, take_lease
-from healthy import check_lease, lead
+from leases import FENCE, check_lease, group, lead, main, news, settle, take_lease
 from nodes import HBCTL, check, stalls, wait_for
 
 

@@ -7,7 +7,7 @@ import errno
 import sys
 import time
 
-from groups import FENCE, main, set_group, take_lease
+from leases import FENCE, main, set_group, take_lease
 from nodes import check, skip
 
 

@@ -11,20 +11,9 @@ import subprocess
 import sys
 import time
 
-from groups import CGROUP, FENCE, group, main, news, numbers, set_group, take_lease
+from cgroups import expire, read, start
+from leases import CGROUP, FENCE, group, main, news, numbers, set_group, take_lease
 from nodes import HBCTL, Skip, check, run, stalls, wait_for
-
-
-def read(path):
-    with open(path, encoding="ascii") as file:
-        return file.read()
-
-
-def start(command, cgroup=CGROUP):
-    os.makedirs(cgroup, exist_ok=True)
-    process = subprocess.Popen(("sh", "-c", f"echo 0 > {cgroup}/cgroup.procs; {command}"))
-    wait_for("the process", lambda: str(process.pid) in read(f"{cgroup}/cgroup.procs").split())
-    return process
 
 
 def start_many(count, then="exec sleep 1d", cgroup=CGROUP):
@@ -40,15 +29,6 @@ def can_start(cgroup=CGROUP):
 
 def users():
     return int(read("/sys/module/hb/refcnt"))
-
-
-def expire(fleet):
-    """Returns the event `fenced`."""
-    holder = fleet.nodes[0]
-    with fleet.cut_off(1):
-        wait_for("the end", lambda: group(holder)["lease-state"] == "expired")
-    wait_for("all are up", fleet.is_up)
-    return next(event for event in news(holder) if event["type"] == "fenced")
 
 
 def test_dry_run(fleet):

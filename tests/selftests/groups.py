@@ -5,66 +5,14 @@
 # The test checks who is told what, and that no lease returns. tests/bench turns its comments
 # into the table of partitions.
 
-import itertools
 import os
 import subprocess
 import sys
-import tempfile
 import time
 
-from fleet import Fleet
-from nodes import NlError, Node, check, run, skip, wait_for
+from leases import FENCE, group, main, news, numbers, set_group, settle, take_lease
+from nodes import check, wait_for
 from pages import blocks
-
-CGROUP = "/sys/fs/cgroup/db.slice"
-FENCE = "Fence=cgroup db.slice"
-numbers = itertools.count(1)
-
-
-def group(node):
-    return node.ynl.dump("group-get", {})[0]
-
-
-def take_lease(node):
-    """A member confirms only some time after its last vote."""
-    number = next(numbers)
-
-    def granted():
-        try:
-            node.do("lease-new", {"name": "db", "lease": number})
-        except NlError:
-            return False
-        return True
-    wait_for(f"a lease for {node.name}", granted)
-    return number
-
-
-def set_group(fleet, size, *lines):
-    """Returns the members."""
-    nodes = fleet.nodes[:size]
-    for node in fleet.nodes:
-        for old in node.ynl.dump("group-get", {}):
-            node.do("lease-del", {"name": old["name"]})
-    time.sleep(0.3)
-    fleet.sections = ["[Group db]", "Nodes=" + " ".join(node.name for node in nodes), *lines]
-    fleet.roll_out(fleet.keys[:1])
-    return settle(nodes)
-
-
-def settle(nodes):
-    wait_for("the group", lambda: all(group(node)["present"] == len(nodes) for node in nodes))
-    time.sleep(0.5)
-    for node in nodes:
-        news(node)
-    return nodes
-
-
-def news(node):
-    """The events since the last call"""
-    events = node.events(getattr(node, "seen", 0) + 1)
-    if events:
-        node.seen = events[-1]["seq"]
-    return events
 
 
 def told(events):
@@ -375,21 +323,6 @@ def test_full_heartbeats(fleet):
     check("events", told(news(a)), "")
     check("groups", [(each["present"], len(each["member"])) for each in a.json("group")],
           4 * [(2, 64)])
-
-
-def main(count, functions):
-    Node.load()
-    if not os.path.exists("/sys/fs/cgroup/cgroup.procs"):
-        run("mount", "-t", "cgroup2", "none", "/sys/fs/cgroup")
-    os.makedirs(CGROUP, exist_ok=True)
-    with open(f"{CGROUP}/cgroup.events", encoding="ascii") as file:
-        if "populated 1" in file.read() and not os.environ.get("HB_VEHICLE"):
-            skip(f"the tests would kill the processes in {CGROUP}")
-    with tempfile.TemporaryDirectory() as folder:
-        fleet = Fleet(folder)
-        fleet.folder = folder
-        fleet.settings.update(Interval=os.environ.get("INTERVAL", "50ms"), Multiplier=3)
-        return fleet.run_tests(lambda a, b: [fleet.join() for _ in range(count)], functions)
 
 
 if __name__ == "__main__":

@@ -11,7 +11,7 @@ import os
 import sys
 import time
 
-from groups import FENCE, group, main, news, numbers, set_group, take_lease
+from leases import FENCE, check_lease, group, lead, main, news, numbers, set_group, take_lease
 from nodes import Skip, check, run, wait_for
 
 SLOW = "an interval above a third of the lease time would get a healthy leader fenced: " \
@@ -24,22 +24,9 @@ REKEYED = "replacing the key in one step would get a healthy leader fenced: " \
     "add the new key first, or force the change"
 
 
-def lead(fleet, size=3, *lines):
-    nodes = set_group(fleet, size, FENCE, *lines)
-    take_lease(nodes[0])
-    # A member that has just started confirms nobody.
-    time.sleep(0.5)
-    return nodes
-
-
 def refusal(node, request, attrs):
     error, said = node.refuses(request, attrs)
     return errno.errorcode[error], said["msg"]
-
-
-def check_lease(holder, state="valid"):
-    time.sleep(0.6)
-    check("the lease", group(holder)["lease-state"], state)
 
 
 def test_no_interval_becomes_too_long(fleet):

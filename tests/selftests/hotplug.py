@@ -9,9 +9,9 @@ import pathlib
 import re
 import sys
 
+from cgroups import expire
 from crowd import write
-from fences import expire
-from groups import FENCE, main, set_group, take_lease
+from leases import FENCE, main, set_group, take_lease
 from nodes import skip, wait_for
 
 

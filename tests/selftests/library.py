@@ -14,8 +14,8 @@ import struct
 import subprocess
 import sys
 
-import groups
-from groups import FENCE, numbers, set_group
+import leases
+from leases import FENCE, numbers, set_group
 from nodes import HELPERS, LIVE, Node, Skip, check, index_of, plug, run, wait_for
 
 USR = f"{HELPERS}/libhb/usr"
@@ -344,7 +344,7 @@ def test_wrong_settings(fleet):
 
 def group_agrees(node):
     conn = connect(node)
-    group = agrees(lambda: get(hb.get_group, conn, "db"), lambda: groups.group(node), {
+    group = agrees(lambda: get(hb.get_group, conn, "db"), lambda: leases.group(node), {
         hb.group_name: "name", hb.group_state: "state", hb.group_state_id: "state group-state",
         hb.group_size: "members", hb.group_present: "present", hb.group_quorum: "quorum",
         hb.group_subject: "subject", hb.group_fence: "fence", hb.group_fence_id: "fence fence",
@@ -396,17 +396,17 @@ def test_groups_and_leases(fleet):
     wait_for("the lease", lambda: not hb.request_lease(conns[0], "db", number))
     check("again", (-hb.request_lease(conns[0], "db", number), hb.strerror(conns[0])),
           (errno.ESTALE, f"the next lease needs a higher number than {number}"))
-    groups.settle(nodes)
+    leases.settle(nodes)
     check("needed", hb.group_needs_node(group_agrees(nodes[0])), True)
     check("recall", hb.recall_leases(conns[1], "db"), 0)
-    wait_for("the recall", lambda: any(one["type"] == "recall" for one in groups.news(nodes[0])))
+    wait_for("the recall", lambda: any(one["type"] == "recall" for one in leases.news(nodes[0])))
     for force in False, True:
         with change(conns[0], 0 if force else errno.EBUSY) as new:
             hb.change_del_peer(new, "n2")
             hb.change_del_peer(new, "n3")
             hb.change_set_force(new, force)
     wait_for("the release", lambda: not hb.release_lease(conns[0], "db"))
-    check("the lease", groups.group(nodes[0])["lease-state"], "none")
+    check("the lease", leases.group(nodes[0])["lease-state"], "none")
     listed = get(hb.get_groups, conns[0])
     check("the list", (hb.group_list_size(listed), hb.group_list_at(listed, 0)),
           (1, hb.group_list_find(listed, "db")))
@@ -432,7 +432,7 @@ def test_the_example_fails_over(fleet):
                             for node, *words in ((holder, str(number)), (other,)))
         check("leader", leader.stdout.readline(), f"term {number}: start the application\n")
         application = start("sh", "-c",
-                            f"echo 0 > {groups.CGROUP}/cgroup.procs; echo; exec sleep 1d")
+                            f"echo 0 > {leases.CGROUP}/cgroup.procs; echo; exec sleep 1d")
         application.stdout.readline()
         wait_for("the news", lambda: other.ynl.dump("member-get", {})[0].get("lease"))
         with fleet.cut_off(1):
@@ -529,4 +529,4 @@ def test_reconnect(fleet):
 
 
 if __name__ == "__main__":
-    sys.exit(groups.main(3, globals()))
+    sys.exit(leases.main(3, globals()))

@@ -15,8 +15,8 @@ import sys
 import threading
 import time
 
-from fences import expire, start
-from groups import FENCE, group, main, news, numbers, set_group, take_lease
+from cgroups import expire, start
+from leases import FENCE, group, main, news, numbers, set_group, take_lease
 from nodes import Skip, check, run, skip, stalls, wait_for
 
 MS = 10 ** 6

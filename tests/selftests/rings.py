@@ -7,14 +7,12 @@
 import collections
 import os
 import random
-import resource
 import sys
-import tempfile
 import time
 
-from crowd import Crowd, write
-from groups import news
-from nodes import HBCTL, Node, check, sets_up
+from crowd import main, write
+from leases import news
+from nodes import HBCTL, check, sets_up
 from terminal import Terminal
 
 COUNT = int(os.environ.get("NODES", 24))
@@ -207,13 +205,6 @@ def test_five_thousand_on_the_screen(crowd):
         terminal.close()
     write(crowd.use_roster_of(here), "self n1 1\n")
     check("an old list", here.hbctl("members")[0], 3)
-
-
-def main(functions):
-    resource.setrlimit(resource.RLIMIT_NOFILE, (8192, 8192))
-    Node.load()
-    with tempfile.TemporaryDirectory() as folder:
-        return Crowd(folder).run_tests(lambda a, b: None, functions)
 
 
 if __name__ == "__main__":

@@ -9,7 +9,7 @@ import sys
 import time
 
 from crowd import write
-from groups import FENCE, group, main, news, set_group, take_lease
+from leases import FENCE, group, main, news, set_group, take_lease
 from nodes import check, run, skip, stalls
 
 

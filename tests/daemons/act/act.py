@@ -7,7 +7,6 @@
 
 import contextlib
 import errno
-import json
 import os
 import select
 import signal
@@ -18,64 +17,11 @@ import tempfile
 import threading
 import time
 
+from actor import ACT, JOURNAL, Actor, acting, connection, content, dead_set
 from fleet import Fleet
-from nodes import (BEAT, GOODBYE, HBCTL, HELPERS, WAIT, FakePeer, Node, check, enter, run, stalls,
-                   wait_for)
+from nodes import BEAT, GOODBYE, HBCTL, HELPERS, FakePeer, Node, check, run, stalls, wait_for
 
 PANIC = 4               # include/uapi/linux/hb.h
-ACT = os.path.join(os.path.dirname(HBCTL), "hb-act")
-JOURNAL = "/run/systemd/journal/socket"
-
-
-class Actor:
-    """hb-act, and what it says"""
-
-    def __init__(self, fleet, *options, ready=True, program=ACT, **variables):
-        with tempfile.TemporaryDirectory() as folder, \
-                socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as notify:
-            notify.bind(f"{folder}/notify")
-            notify.settimeout(WAIT)
-            self.process = subprocess.Popen(
-                ("ip", "netns", "exec", fleet.nodes[0].space, program, *options, fleet.file),
-                stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
-                env={**os.environ, "NOTIFY_SOCKET": f"{folder}/notify", **variables})
-            self.lines = []
-            self.reader = threading.Thread(target=self.read, daemon=True)
-            self.reader.start()
-            while ready and notify.recv(99) != b"READY=1":
-                pass
-        if ready:
-            wait_for("all live", lambda: content(fleet.track) == "0" and
-                     all(os.path.exists(f"/run/hb/alive/{node.name}")
-                         for node in fleet.nodes[1:]))
-
-    def read(self):
-        for line in self.process.stdout:
-            self.lines.append(line.strip())
-
-    def says(self, text):
-        return any(text in line for line in self.lines)
-
-    def wait(self, text):
-        try:
-            wait_for(text, lambda: self.says(text))
-        except AssertionError:
-            raise AssertionError(f"no '{text}' in {self.lines}") from None
-
-    def end(self, number=signal.SIGTERM):
-        self.process.send_signal(number)
-        self.process.wait()
-        self.reader.join()
-
-
-@contextlib.contextmanager
-def acting(fleet, *options, **variables):
-    actor = Actor(fleet, *options, **variables)
-    try:
-        yield actor
-    finally:
-        actor.end()
-    wait_for("all are up", fleet.is_up)
 
 
 @contextlib.contextmanager
@@ -104,56 +50,6 @@ def journal(actor):
             os.remove(JOURNAL)
             sock.shutdown(socket.SHUT_RD)
             reader.join()
-
-
-def content(path):
-    try:
-        with open(path, encoding="ascii") as file:
-            return file.read().strip()
-    except FileNotFoundError:
-        return None
-
-
-def is_idle():
-    return not os.listdir("/run/hb/busy")
-
-
-def status_lines(fleet):
-    space = os.stat(f"/run/netns/{fleet.nodes[0].space}").st_ino
-    return [line.split("=", 1)
-            for line in (content(f"/run/hb/daemons/hb-act.{space}") or "").splitlines()]
-
-
-def status(fleet):
-    return dict(status_lines(fleet))
-
-
-def faults(fleet):
-    """Kind, action and reason of each, or None before all actions have been tried"""
-    lines = status_lines(fleet)
-    return [(key, *value.split("\t")) for key, value in lines
-            if key in ("failed", "unfit", "idle")] if ["trying", "no"] in lines else None
-
-
-def dead_set(node, *table):
-    out = subprocess.run(("ip", "netns", "exec", node.space, "nft", "-j", "list", "set", *table,
-                          "dead"), check=True, stdout=subprocess.PIPE).stdout
-    return json.loads(out)["nftables"][1]["set"].get("elem", [])
-
-
-@contextlib.contextmanager
-def connection(client, server, net="10.0.0."):
-    """Both ends of a TCP connection between nodes"""
-    enter(f"/run/netns/{server.space}")
-    listener = socket.create_server(("", 0), family=socket.AF_INET6, dualstack_ipv6=True)
-    enter(f"/run/netns/{client.space}")
-    near = socket.socket(socket.AF_INET6 if ":" in net else socket.AF_INET)
-    near.connect((net + server.name[1:], listener.getsockname()[1]))
-    far = listener.accept()[0]
-    enter("/proc/1/ns/net")
-    near.settimeout(20)
-    with listener, near, far:
-        yield near, far
 
 
 def test_one_node_dies(fleet):

@@ -15,7 +15,7 @@ import sys
 import tempfile
 import time
 
-from act import ACT, JOURNAL, Actor, content, dead_set, faults, is_idle, status
+from actor import ACT, JOURNAL, Actor, content, dead_set, faults, is_idle, status
 from fleet import Fleet
 from nodes import HBCTL, Node, check, enter, run, wait_for
 

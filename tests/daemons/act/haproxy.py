@@ -15,10 +15,10 @@ import sys
 import tempfile
 import time
 
-from act import Actor, faults, is_idle
+from actor import Actor, faults, is_idle
 from fleet import Fleet
 from nodes import Node, check, skip, wait_for
-from recipes import client, served
+from servers import client, served
 
 HAPROXY = os.environ.get("HAPROXY") or "haproxy"
 SOCKET = "/run/admin.sock"

@@ -6,23 +6,19 @@
 
 import contextlib
 import errno
-import os
 import queue
 import select
 import signal
 import socket
 import subprocess
 import sys
-import tempfile
 import threading
 
-from nodes import HBCTL, check, enter, run
-from promptly import (COMMAND, PROGRAM, US, Program, S, add, cable, change, check_time, main,
+from nodes import check, enter, run
+from promptly import (COMMAND, PROGRAM, US, S, add, cable, change, check_time, main,
                       meet, now, service, sleep, state)
+from timed_actor import D, T, Actor, dead
 
-ACT = os.path.join(os.path.dirname(HBCTL), "hb-act")
-T = 5 * S
-D = 3 * T
 SERVERS = ("admin\n\n1\n# be_name srv_name srv_addr srv_port srv_op_state srv_admin_state "
            "srv_check_result srv_check_state srv_agent_state\ndb plain 10.0.0.2 80 {} 0 0 0 0\n\n")
 
@@ -56,45 +52,6 @@ class Proxy(threading.Thread):
         asked, question = self.commands.get(timeout=(D + S) / S)
         assert command in question, question
         return asked
-
-
-class Actor(Program):
-    """hb-act, by default with a /run of its own. FOLDER in a line stands for a new folder."""
-
-    def __init__(self, node, *lines, own_run=True):
-        self.temporary = tempfile.TemporaryDirectory()
-        self.folder = self.temporary.name
-        run(HBCTL, "key", "generate", f"{self.folder}/key")
-        self.write(*lines)
-        mount = ("sh", "-c", 'mount -t tmpfs tmpfs /run && exec "$@"', "-") if own_run else ()
-        super().__init__("ip", "netns", "exec", node.space, *mount, ACT, f"{self.folder}/hb.conf")
-        while self.read(now()):
-            self.seen = len(self.said)
-
-    def __exit__(self, *_):
-        super().__exit__()
-        self.temporary.cleanup()
-
-    def write(self, *lines):
-        with open(f"{self.folder}/hb.conf", "w", encoding="ascii") as file:
-            file.write("\n".join(("[Cluster]", "Key=FOLDER/key", "[Node a]", "Address=10.0.0.1",
-                                  "[Node b]", "Address=10.0.0.2", *lines, "")
-                                 ).replace("FOLDER", self.folder))
-
-    def tracks(self, name="track"):
-        with open(f"{self.folder}/{name}", encoding="ascii") as file:
-            return file.read().strip()
-
-
-@contextlib.contextmanager
-def dead(a, b):
-    """Node b dies within D. Yields the event. Afterwards add(b, a) brings it back."""
-    down = state(a, "down")
-    with b.silent():
-        b.do("peer-del", {"all": True})
-        yield down
-    for node in a, b:
-        node.ip("neigh flush all")
 
 
 def test_death_and_return(a, b):

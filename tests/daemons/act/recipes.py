@@ -8,15 +8,15 @@ import contextlib
 import os
 import re
 import shutil
-import socket
 import subprocess
 import sys
 import tempfile
 
 import pages
-from act import acting, connection, dead_set
+from actor import acting, connection, dead_set
 from fleet import Fleet
 from nodes import Node, check, enter, skip, wait_for
+from servers import client, program, served
 
 TRACKING = """backend checked
     server one 10.0.0.2:82 check inter 1h
@@ -47,31 +47,6 @@ def action(title):
 HAPROXY, KEEPALIVED, NFTABLES = ("Take servers out of HAProxy", "Move an address with keepalived",
                                  "Block a dead node with nftables")
 SERVICE = "Act when a service fails"
-
-
-@contextlib.contextmanager
-def program(node, *words):
-    process = subprocess.Popen(("ip", "netns", "exec", node.space, *words),
-                               stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-    yield
-    process.terminate()
-    process.wait()
-
-
-def served(node, number, port=80):
-    """A server on this node"""
-    enter(f"/run/netns/{node.space}")
-    server = socket.create_server((f"10.0.0.{number}", port))
-    enter("/proc/1/ns/net")
-    return server
-
-
-def client(node):
-    enter(f"/run/netns/{node.space}")
-    sock = socket.socket()
-    sock.settimeout(20)
-    enter("/proc/1/ns/net")
-    return sock
 
 
 def moves(old, user, server):

@@ -16,7 +16,7 @@ import tempfile
 import types
 from pathlib import Path
 
-from act import Actor
+from actor import Actor
 from manager import Manager
 from nodes import HBCTL, ROOT, Node, check, enter, plug, run, run_tests, wait_for
 

@@ -17,7 +17,7 @@ import tempfile
 import time
 
 import nodes
-from act import Actor, acting, is_idle
+from actor import Actor, acting, is_idle
 from crowd import Crowd
 from manager import NAMES, Manager
 from nodes import Node, check, wait_for

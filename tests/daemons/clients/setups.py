@@ -337,6 +337,8 @@ def main():
     wanted = os.environ.get("TESTS", "").split()
     tests = {name[5:]: test for name, test in globals().items()
              if name.startswith("test_") and (not wanted or name[5:] in wanted)}
+    if unknown := set(wanted) - set(tests):
+        sys.exit(f"there is no test {' '.join(sorted(unknown))}")
     if VERSION < (3, 4, 25):
         tests.pop("separate_ports_for_json", None)
     failed = False

@@ -9,9 +9,9 @@ import sys
 import tempfile
 import time
 
-import groups
-from fences import read
-from leaders import ETCD, cluster, etcd_counter, etcdctl, holds
+import leases
+from cgroups import read
+from etcd_cluster import ETCD, cluster, etcd_counter, etcdctl, holds
 from manager import Manager
 from nodes import HBCTL, ROOT, check, run, wait_for
 from pages import blocks
@@ -131,4 +131,4 @@ def test_environment_files(fleet):
 
 
 if __name__ == "__main__":
-    sys.exit(groups.main(3, globals()))
+    sys.exit(leases.main(3, globals()))

@@ -21,9 +21,9 @@ import subprocess
 import sys
 import time
 
-import groups
+import leases
 import nodes
-from fences import read, start
+from cgroups import read, start
 from nodes import Node, check, enter, wait_for
 from promptly import need_virtual_time
 
@@ -155,7 +155,7 @@ class Machine:
         self.follow()
 
     def check_events(self):
-        check(f"fences of {self.name}", [event for event in groups.news(self.node)
+        check(f"fences of {self.name}", [event for event in leases.news(self.node)
                                          if event["type"] in ("expired", "fenced", "overrun")], [])
         check(f"the application of {self.name}", self.application.poll(), None)
 
@@ -349,4 +349,4 @@ def test_no_action_harms_the_leader(fleet):
 
 if __name__ == "__main__":
     need_virtual_time()
-    sys.exit(groups.main(4, globals()))
+    sys.exit(leases.main(4, globals()))

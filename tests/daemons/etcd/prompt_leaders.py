@@ -6,8 +6,8 @@
 
 import sys
 
-import groups
-from leaders import ETCD, cluster, etcd_counter, etcdctl, holds
+import leases
+from etcd_cluster import ETCD, cluster, etcd_counter, etcdctl, holds
 from nodes import wait_for
 from pages import blocks
 from promptly import MS, PROGRAM, Event, Program, S, check_time, need_virtual_time, sleep
@@ -25,7 +25,7 @@ def test_a_lease_and_its_takeover(fleet):
         for turn in range(3):
             leader, other = fleet.nodes[turn % 2], fleet.nodes[1 - turn % 2]
             unit = start(leader, "sleep", "1d", fenced=True)
-            groups.settle(fleet.nodes)
+            leases.settle(fleet.nodes)
             sleep(2 * S)
             lease = Event(leader, "lease")
             etcdctl(fleet, "put", KEY, leader.name)
@@ -37,7 +37,7 @@ def test_a_lease_and_its_takeover(fleet):
             with fleet.cut_off(1 + turn % 2):
                 check_time("the key is gone", watch.says("DELETE", 10 * S) - takeover.time(),
                            PROGRAM)
-            wait_for("the release", lambda node=leader: groups.group(node)["lease-state"] == "none")
+            wait_for("the release", lambda node=leader: leases.group(node)["lease-state"] == "none")
         assert not any(map(holds, fleet.nodes))
 
 
@@ -62,7 +62,7 @@ def test_it_reads_twice_a_second(fleet):
     _, conf, env, _ = blocks("election")
     with cluster(fleet, conf, env):
         etcdctl(fleet, "put", KEY, "n3")
-        groups.settle(fleet.nodes)
+        leases.settle(fleet.nodes)
         sleep(2 * S)
         before = reads()
         sleep(10 * S)
@@ -72,4 +72,4 @@ def test_it_reads_twice_a_second(fleet):
 
 if __name__ == "__main__":
     need_virtual_time()
-    sys.exit(groups.main(3, globals()))
+    sys.exit(leases.main(3, globals()))

@@ -10,7 +10,8 @@ tree=$(mktemp -d)
 trap 'rm -rf "$tree"' EXIT
 
 echo 1..1
-make -s -C hbctl install-lib DESTDIR="$tree" PREFIX=/usr >&2
+mkdir -p build
+flock build/.tools make -s -C hbctl install-lib DESTDIR="$tree" PREFIX=/usr >&2
 (cd hbctl && cp -r --parents daemons/etcd runtime clients base state/{daemons,process}.[ch] \
 	"$tree")
 cd "$tree"

@@ -10,6 +10,7 @@ import os
 import pathlib
 import re
 import signal
+import statistics
 import subprocess
 import sys
 import tempfile
@@ -17,7 +18,7 @@ import time
 
 import nodes
 from crowd import Crowd, write
-from kubelets import Kubelets, is_ready
+from kubelets import Kubelets, condition, is_ready
 from manager import Manager, install_hb
 from nodes import ROOT, Node, check, enter, run_tests, sets_up, skip, wait_for
 from plane import EVENTS, IMAGE, NODES, PODS, SHARED, SLICES, Plane, View, name_of, start
@@ -272,3 +273,20 @@ def main(functions, prepare=None, units=True):
     tests += [(name[5:], functools.partial(call, test)) for name, test in functions.items()
               if name.startswith("test_")]
     sys.exit(run_tests(tests))
+
+
+def marked(cluster, node):
+    """Kubernetes has not noticed yet, so this is hb's work."""
+    wait_for("the marks", lambda: cluster.mark(node) == "marked" and not cluster.endpoints(node))
+    check("the Node", condition(cluster.item(node))["reason"], "KubeletReady")
+
+
+def tell(what, times):
+    print(f"{what}: median {statistics.median(times):.2f} s of",
+          *(f"{each:.2f}" for each in times), flush=True)
+
+
+def since(start, cluster, condition):
+    at = cluster.view.when(condition, 120)
+    assert at, "it does not happen"
+    return at - start

@@ -18,9 +18,7 @@ from crowd import ROUTER
 from kube_cluster import main
 from kubelets import is_ready, node_of
 from nodes import check, enter, wait_for
-from plane import NODES, PODS, SLICES
-
-ADMISSION = "/apis/admissionregistration.k8s.io/v1"
+from plane import ADMISSION, NODES, PODS, SLICES
 
 
 def written(cluster):

@@ -9,15 +9,13 @@ import os
 import pathlib
 import signal
 
-import kube_pods
+import kube_fence
 import yaml
 from crowd import write
-from kube_cluster import main
-from kube_faults import ADMISSION
-from kube_traffic import marked
+from kube_cluster import main, marked
 from kubelets import is_ready
 from nodes import check, wait_for
-from plane import NODES, PODS, SHARED
+from plane import ADMISSION, NODES, PODS, SHARED
 from statuses import faults
 
 
@@ -219,11 +217,11 @@ def test_the_server_of_the_administrator_is_out_of_reach(cluster):
 def test_the_node_of_a_worker_is_deleted(cluster):
     """First while the worker runs, and then while it is off. Only a kubelet makes a Node."""
     victim = cluster.nodes[0]
-    kube_pods.add_step_2(cluster)
-    kube_pods.armed(cluster, "cgroup kubepods")
+    kube_fence.add_step_2(cluster)
+    kube_fence.armed(cluster, "cgroup kubepods")
     cluster.kubelets.remove("n1")
     cluster.kubelets.add("n1", victim.address)
-    wait_for("the number on the new Node", lambda: kube_pods.lease(cluster))
+    wait_for("the number on the new Node", lambda: kube_fence.lease(cluster))
 
     cluster.kill(victim)
     cluster.systemctl("stop", "kubelet-n1")
@@ -232,15 +230,15 @@ def test_the_node_of_a_worker_is_deleted(cluster):
     cluster.api.processes["manager"].send_signal(signal.SIGSTOP)
     cluster.kubelets.remove("n1")
     os.remove(cluster.use_roster_of(victim))
-    kube_pods.LOG.write_text("")
+    kube_fence.LOG.write_text("")
     cluster.systemctl("start", "--no-block", "kubelet-n1")
     cluster.launch(victim)
     wait_for("the reason", lambda: "still has pods" in faults(victim, "hb-kube"))
-    check("the kubelet", kube_pods.LOG.read_text(), "")
+    check("the kubelet", kube_fence.LOG.read_text(), "")
     cluster.api.processes["manager"].send_signal(signal.SIGCONT)
-    wait_for("the kubelet", lambda: "start" in kube_pods.LOG.read_text())
+    wait_for("the kubelet", lambda: "start" in kube_fence.LOG.read_text())
     cluster.kubelets.add("n1", victim.address)
-    wait_for("the number", lambda: kube_pods.lease(cluster))
+    wait_for("the number", lambda: kube_fence.lease(cluster))
     cluster.pod("web-n1", victim)
     cluster.calm()
 

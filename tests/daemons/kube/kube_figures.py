@@ -7,28 +7,16 @@
 import contextlib
 import os
 import signal
-import statistics
 import time
 
-import kube_pods
-from kube_cluster import main
+import kube_fence
+from kube_cluster import main, since, tell
 from kubelets import is_ready
 from nodes import check, wait_for
 from plane import PODS
 
 ROUNDS = int(os.environ.get("ROUNDS", 5))
 PLAIN_S = int(os.environ.get("PLAIN", 400))
-
-
-def tell(what, times):
-    print(f"{what}: median {statistics.median(times):.2f} s of",
-          *(f"{each:.2f}" for each in times), flush=True)
-
-
-def since(start, cluster, condition):
-    at = cluster.view.when(condition, 120)
-    assert at, "it does not happen"
-    return at - start
 
 
 def last_event(node, kind):
@@ -91,27 +79,27 @@ def partition(cluster):
     victim = cluster.nodes[0]
     with cluster.outage(victim) as start:
         yield start
-    wait_for("the return", lambda: kube_pods.lease(cluster) and not cluster.taints(victim) and
-             "start" in kube_pods.LOG.read_text())
+    wait_for("the return", lambda: kube_fence.lease(cluster) and not cluster.taints(victim) and
+             "start" in kube_fence.LOG.read_text())
 
 
 def takeovers(cluster, fence, failure):
     times = []
-    kube_pods.armed(cluster, fence, 10)
+    kube_fence.armed(cluster, fence, 10)
     for _ in range(ROUNDS):
-        with kube_pods.database(cluster):
+        with kube_fence.database(cluster):
             with failure(cluster) as start:
                 times.append(since(start, cluster,
                                    lambda: cluster.place_of("db-0") not in (None, "n1")))
-                wait_for("its write", lambda: "new" in kube_pods.LOG.read_text())
+                wait_for("its write", lambda: "new" in kube_fence.LOG.read_text())
             time.sleep(2)
-            check("late writes of the old pod", kube_pods.late_writes(), 0)
+            check("late writes of the old pod", kube_fence.late_writes(), 0)
     tell(f"{failure.__name__}, Fence={fence}: StatefulSet's pod scheduled elsewhere", times)
 
 
 def test_step_2(cluster):
-    kube_pods.add_step_2(cluster)
-    takeovers(cluster, "reboot", kube_pods.power_off)
+    kube_fence.add_step_2(cluster)
+    takeovers(cluster, "reboot", kube_fence.power_off)
     takeovers(cluster, "cgroup kubepods", partition)
 
 

@@ -13,9 +13,8 @@ import threading
 import time
 
 from crowd import ROUTER
-from kube_cluster import APPS, main
-from kube_figures import since, tell
-from kube_pods import group, lease
+from kube_cluster import APPS, main, since, tell
+from kube_fence import group, lease
 from kubelets import is_ready
 from nodes import check, enter, wait_for
 from plane import CONTROLLERS, NODES, PODS

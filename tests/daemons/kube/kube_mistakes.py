@@ -7,8 +7,7 @@ import pathlib
 import re
 import shutil
 
-from kube_cluster import main
-from kube_traffic import marked
+from kube_cluster import main, marked
 from nodes import check, wait_for
 from pages import blocks
 from plane import SHARED

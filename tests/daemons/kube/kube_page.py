@@ -10,8 +10,7 @@
 
 import os
 
-from kube_cluster import main
-from kube_traffic import marked
+from kube_cluster import main, marked
 from nodes import check, wait_for
 from pages import blocks
 from plane import CONTROLLERS, SHARED

@@ -5,116 +5,23 @@
 # n1 is a unit of a real systemd, with hb's drop-in. It is a script of the worst kind: it runs the
 # pod of the StatefulSet, starts it again whenever it can, and forgets it only at a restart.
 
-import contextlib
 import glob
 import os
-import pathlib
-import shutil
 import signal
-import threading
 import time
 
-from crowd import write
 from kube_cluster import main
-from kubelets import is_ready
+from kube_fence import GATE, LOG, add_step_2, armed, database, group, late_writes, lease, power_off
 from manager import UNITS
 from nodes import check, wait_for
-from plane import NODES, PODS, SHARED
+from plane import NODES, PODS
 from statuses import faults
-
-GATE = "/etc/systemd/system/kubelet-n1.service.d/hb-kube.conf"
-LOG, PLACE = pathlib.Path("/run/db.log"), pathlib.Path("/run/db.place")
-KUBELET = f"""
-echo start >> {LOG}
-while sleep 0.2; do
-    [[ $(< {PLACE}) != n1 ]] || mine=1
-    [[ $mine && ! $(< /sys/fs/cgroup/kubepods/cgroup.procs) ]] || continue
-    (echo $BASHPID > /sys/fs/cgroup/kubepods/cgroup.procs
-     exec bash -c 'while echo n1 >> {LOG}; do sleep 0.1; done') &
-done
-"""
-
-
-def follow_the_pod(cluster):
-    """Tells the script where the pod is, and plays the pod on the other nodes."""
-    while True:
-        time.sleep(0.1)
-        place = cluster.place_of("db-0") or ""
-        write(f"{PLACE}.new", place)
-        os.rename(f"{PLACE}.new", PLACE)
-        if place not in ("", "n1"):
-            with LOG.open("a") as file:
-                file.write("new\n")
-
-
-def group(cluster, more, lease_s=3, members=None):
-    """In `more`, %n is the name of each node."""
-    names = " ".join(node.name for node in members or cluster.nodes)
-    sections = "".join(f"[Node {node.name}]\nAddress={node.address}\n" for node in cluster.nodes)
-    for node in cluster.nodes:
-        cluster.apply(node, f"{sections}[Group workers]\nNodes={names}\nLeaseTime={lease_s}s\n"
-                      f"MovePods=kubelet-{node.name}.service\n{more.replace('%n', node.name)}\n")
-
-
-def lease(cluster, node=None):
-    """The number if the kernel and the Node agree"""
-    node = node or cluster.nodes[0]
-    own = next((each for each in node.ynl.dump("group-get", {}) if each["name"] == "workers"), {})
-    number = cluster.item(node)["metadata"].get("annotations", {}).get("hb/lease")
-    return own.get("lease-state") == "valid" and number == str(own["lease"]) and number
-
-
-def armed(cluster, fence, lease_s=3):
-    group(cluster, f"Fence={fence}\nDryRun=no", lease_s)
-    wait_for("the lease", lambda: lease(cluster))
-    cluster.calm()
-
-
-def add_step_2(cluster):
-    cluster.api.apply("move-pods.yaml")
-    for node in cluster.nodes[1:]:
-        cluster.api("PATCH", f"{NODES}/{node.name}",
-                    {"metadata": {"labels": {"node-role.kubernetes.io/control-plane": ""}}})
-    os.makedirs(os.path.dirname(GATE), exist_ok=True)
-    shutil.copy(f"{SHARED}/hb-kube.conf", GATE)
-    write("/run/kubelet", KUBELET)
-    threading.Thread(target=follow_the_pod, args=(cluster,), daemon=True).start()
-    os.makedirs("/sys/fs/cgroup/kubepods", exist_ok=True)
-    cluster.systemd.write("kubelet-n1.service", "[Service]\nExecStart=/bin/bash /run/kubelet\n")
-    cluster.systemctl("start", "kubelet-n1")
-    wait_for("the kubelet", LOG.exists)
 
 
 def prepare(cluster):
     cluster.prepare()
     cluster.set_up()
     add_step_2(cluster)
-
-
-@contextlib.contextmanager
-def database(cluster):
-    """The pod runs on n1, and has written."""
-    LOG.write_text("")
-    cluster.stateful_set("db", cluster.nodes[0])
-    wait_for("its writes", lambda: "n1" in LOG.read_text())
-    wait_for("its status", lambda: is_ready(cluster.view.items[PODS]["db-0"]))
-    yield
-    cluster.api("DELETE", "/apis/apps/v1/namespaces/default/statefulsets/db")
-    cluster.api("DELETE", f"{PODS}/db-0")
-    wait_for("its end", lambda: not PLACE.read_text())
-    restarts = LOG.read_text().count("start")
-    cluster.systemctl("restart", "--no-block", "kubelet-n1")
-    wait_for("a new kubelet", lambda: LOG.read_text().count("start") > restarts)
-    write("/sys/fs/cgroup/kubepods/cgroup.kill", "1")
-    if not cluster.place_of("web-n1"):
-        cluster.pod("web-n1", cluster.nodes[0])
-    cluster.correct(cluster.nodes[0])
-    cluster.calm()
-
-
-def late_writes():
-    lines = LOG.read_text().split()
-    return lines[lines.index("new"):].count("n1")
 
 
 def test_the_step_starts_as_a_dry_run(cluster):
@@ -256,24 +163,6 @@ def test_a_worker_that_kubernetes_misses_finds_its_node(cluster):
     cluster.kubelets.resume("n1")
     cluster.correct(worker)
     cluster.calm()
-
-
-@contextlib.contextmanager
-def power_off(cluster):
-    """All nodes share one kernel, so the lease is released instead of resetting it."""
-    victim = cluster.nodes[0]
-    with cluster.outage(victim) as start:
-        cluster.kill(victim, ["hb-kube"])
-        cluster.systemctl("stop", "kubelet-n1")
-        check("release", victim.hbctl("lease", "workers", "release")[0], 0)
-        write("/sys/fs/cgroup/kubepods/cgroup.kill", "1")
-        yield start
-    cluster.systemctl("start", "--no-block", "kubelet-n1")
-    time.sleep(2)
-    assert "start" not in LOG.read_text(), "the kubelet does not wait"
-    cluster.launch(victim, ["hb-kube"])
-    wait_for("its return", lambda: lease(cluster) and not cluster.taints(victim) and
-             "start" in LOG.read_text())
 
 
 def test_a_loss_of_power(cluster):

@@ -5,17 +5,11 @@
 
 import time
 
-from kube_cluster import main
-from kubelets import BOOT, condition, is_ready
+from kube_cluster import main, marked
+from kubelets import BOOT, is_ready
 from nodes import check, wait_for
 from plane import NODES, PODS, RBAC
 from statuses import faults
-
-
-def marked(cluster, node):
-    """Kubernetes has not noticed yet, so this is hb's work."""
-    wait_for("the marks", lambda: cluster.mark(node) == "marked" and not cluster.endpoints(node))
-    check("the Node", condition(cluster.item(node))["reason"], "KubeletReady")
 
 
 def test_a_death_and_a_return(cluster):

@@ -7,13 +7,13 @@
 import sys
 
 import nodes
-from engines import Cluster
+from crowd import main
 from nodes import check, wait_for
 from promptly import MS, PROGRAM, Event, S, check_time, need_virtual_time, now, sleep
-from rings import main
+from ring_cluster import Cluster
 
 nodes.WAIT = 30
-T = 300 * MS            # as in engines.py
+T = 300 * MS            # as in ring_cluster.py
 TURN = 500 * MS         # An observer waits this long before it announces a return.
 PAUSE = 2 * S           # The journal waits this long for further changes.
 

@@ -11,15 +11,10 @@ import sys
 import time
 from unittest import mock
 
-from crowd import write
-from engines import Cluster
-from fences import read
+from cgroups import read
+from crowd import main, write
 from nodes import HELPERS, check, wait_for
-from rings import main
-
-
-def peers(node):
-    return {peer["name"]: peer["enabled"] for peer in node.peers()}
+from ring_cluster import Cluster, peers
 
 
 def disturbed_lists(cluster, node):

@@ -7,11 +7,10 @@
 import sys
 import time
 
-from crowd import write
-from engines import Cluster
-from fences import read
+from cgroups import read
+from crowd import main, write
 from nodes import check, wait_for
-from rings import main
+from ring_cluster import Cluster
 
 
 def test_real_machines(crowd):

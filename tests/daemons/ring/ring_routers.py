@@ -6,12 +6,10 @@
 import sys
 import time
 
-from crowd import write
-from engines import Cluster
-from fences import read
+from cgroups import read
+from crowd import main, write
 from nodes import check, wait_for
-from ring_faults import peers
-from rings import main
+from ring_cluster import Cluster, peers
 
 
 def test_routers_and_peers_with_an_owner(crowd):

@@ -14,10 +14,9 @@ import tempfile
 import time
 
 import nodes
-from crowd import ROUTER, write
-from fences import read
+from cgroups import read
+from crowd import ROUTER, main, write
 from nodes import check, run, wait_for
-from rings import main
 from statuses import faults
 
 nodes.WAIT = 300

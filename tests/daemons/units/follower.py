@@ -11,7 +11,7 @@ import subprocess
 import sys
 import time
 
-from groups import take_lease
+from leases import take_lease
 from manager import UNITS, Manager
 from nodes import HBCTL, HELPERS, ROOT, add_both, check, run, run_tests, sets_up, wait_for
 

@@ -11,9 +11,9 @@ import sys
 
 from manager import Manager
 from nodes import HBCTL
-from prompt_act import Actor, D, T, dead
 from promptly import (COMMAND, US, Program, S, add, at_once, check_time, main, meet, service,
                       sleep, state)
+from timed_actor import D, T, Actor, dead
 
 FOLLOWER = os.path.join(os.path.dirname(HBCTL), "hb-units")
 

@@ -1,19 +1,12 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0
 #
-# Many nodes share one file. While they all watch each other, the operator adds a node,
-# replaces the key, changes the timing, and removes a node. Each time the nodes get the new
-# file one after the other. No node may see another one die.
-#
-#   node 1 ... node N: eth0 10.0.0.N, all on one bridge
+# Many nodes on one bridge that share a cluster file. Node N has eth0 with 10.0.0.N.
 
 import contextlib
 import functools
 import os
 import random
 import subprocess
-import sys
-import tempfile
 
 from nodes import HBCTL, Node, check, run, run_tests, sets_up
 
@@ -119,36 +112,3 @@ class Fleet:
     def close(self):
         for node in [self.switch, *self.nodes]:
             node.close()
-
-
-def test_nobody_dies(fleet):
-    old, new = fleet.keys
-    for _ in range(COUNT - 1):
-        fleet.join()
-    fleet.roll_out([old])
-    fleet.join()
-    fleet.roll_out([old])
-    for keys in ([old, new], [new, old], [new]):
-        fleet.roll_out(keys)
-    fleet.settings["Interval"] = f"{INTERVAL_MS // 2}ms"
-    fleet.roll_out([new])
-    leaver = fleet.nodes.pop(fleet.rng.randrange(COUNT))
-    check("leave", leaver.hbctl("leave"), (0, ""))
-    leaver.close()
-    fleet.roll_out([new])
-    fleet.check_lives()
-
-
-def main():
-    def in_fleet(_a, _b):
-        with tempfile.TemporaryDirectory() as folder:
-            fleet = Fleet(folder)
-            try:
-                test_nobody_dies(fleet)
-            finally:
-                fleet.close()
-    return run_tests([(f"nobody_dies_among_{COUNT}", in_fleet)])
-
-
-if __name__ == "__main__":
-    sys.exit(main())

@@ -1,0 +1,134 @@
+# SPDX-License-Identifier: GPL-2.0
+#
+# Debian's etcd, hb and hb-etcd on three nodes. n1 and n2 can lead, and n3 runs etcd. VARIANT=plain
+# leaves out hb. VARIANT=three runs etcd on all three nodes. VARIANT=plain-three does both.
+
+import contextlib
+import glob
+import os
+import re
+import subprocess
+import tempfile
+import threading
+import time
+import urllib.request
+
+import leases
+import nodes
+from nodes import check, run, wait_for
+
+nodes.WAIT = 300
+PLAIN, THREE = (word in os.environ.get("VARIANT", "").split("-") for word in ("plain", "three"))
+ETCD = "http://10.0.0.3:2379"
+
+
+class Unit:
+    """What systemd does: run a command in a cgroup, then ExecStopPost, and restart it."""
+
+    def __init__(self, fleet, node, words, env=None, cgroup="", post=()):
+        self.log = f"{fleet.folder}/{node.name}.log"
+        self.enter = ("sh", "-c", f'echo 0 > /sys/fs/cgroup/{cgroup}/cgroup.procs; '
+                      f'exec nsenter --net=/run/netns/{node.space} "$@" >> {self.log} 2>&1', "-")
+        self.words, self.post = words, post
+        self.env, self.ended = {**os.environ, **(env or {})}, False
+        self.power, self.process = threading.Lock(), None
+        threading.Thread(target=self.keep, daemon=True).start()
+
+    def start(self, words):
+        return subprocess.Popen((*self.enter, *words), env=self.env, cwd="/",
+                                start_new_session=True)
+
+    def keep(self):
+        while not self.ended:
+            with self.power:
+                self.process = self.start(self.words)
+            self.process.wait()
+            time.sleep(1)
+            if self.post and not self.ended:
+                self.start(self.post).wait()
+
+    def close(self):
+        self.ended = True
+        self.process.kill()
+
+
+def kill(node):
+    with open(f"/sys/fs/cgroup/{node.name}.slice/cgroup.kill", "w", encoding="ascii") as file:
+        file.write("1")
+
+
+def etcdctl(fleet, *words):
+    return subprocess.run(("ip", "netns", "exec", fleet.nodes[2].space, "etcdctl", "--endpoints",
+                           ETCD, *words), check=False, capture_output=True, text=True)
+
+
+def etcd_counter(fleet, pattern):
+    """The first of etcd's own metrics that matches"""
+    nodes.enter(f"/run/netns/{fleet.nodes[2].space}")
+    with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(
+            f"{ETCD}/metrics") as reply:
+        text = reply.read().decode()
+    nodes.enter("/proc/1/ns/net")
+    return int(re.search(rf"^{pattern} (\d+)$", text, re.M)[1])
+
+
+def endpoint(node):
+    return f"http://10.0.0.{node.name[1:]}:2379" if THREE else ETCD
+
+
+def start_etcd(fleet, start, options):
+    members = {node: endpoint(node).replace("2379", "2380")
+               for node in fleet.nodes[0 if THREE else 2:]}
+    for node, url in members.items():
+        node.ip("link set lo up")
+        start(node, "env", "-i", "etcd", "--name", node.name,
+              "--data-dir", tempfile.mkdtemp(dir=fleet.folder), "--log-package-levels", "*=E",
+              "--listen-client-urls", endpoint(node), "--advertise-client-urls", endpoint(node),
+              "--listen-peer-urls", url, "--initial-advertise-peer-urls", url, "--initial-cluster",
+              ",".join(f"{each.name}={its}" for each, its in members.items()), *options)
+    wait_for("etcd", lambda: not etcdctl(fleet, "get", "x").returncode)
+
+
+@contextlib.contextmanager
+def cluster(fleet, conf, env, *options):
+    """etcd, hb and hb-etcd as a page says. Yields a function that starts more units.
+    The nodes share a kernel, so each has its own slice."""
+    env = dict(line.split("=") for line in env.split())
+    head, name, section = re.split(r"\[Group (\w+)]", conf.replace("[Cluster]", ""))
+    with contextlib.ExitStack() as units:
+        def start(node, *words, fenced=False, post=()):
+            return units.enter_context(contextlib.closing(Unit(
+                fleet, node, words,
+                {key: value.replace(ETCD, endpoint(node)) for key, value in env.items()},
+                f"{node.name}.slice" if fenced else "", post)))
+
+        for log in glob.glob(f"{fleet.folder}/*.log"):
+            os.truncate(log, 0)
+        start_etcd(fleet, start, options)
+        for node in fleet.nodes:
+            os.makedirs(f"/sys/fs/cgroup/{node.name}.slice", exist_ok=True)
+            units.callback(kill, node)
+            if PLAIN:
+                continue
+            units.callback(node.hbctl, "lease", name, "release")
+            fleet.file = f"{fleet.folder}/{node.name}.conf"
+            fleet.settings = {"Port": "7694\n" + head}
+            fleet.sections = [f"[Group {name}]", re.sub("Nodes=.*", "", section).replace(
+                f"{name}.slice", f"{node.name}.slice")]
+            fleet.write(fleet.keys[:1])
+            check("apply", node.hbctl("apply", fleet.file)[0], 0)
+            if node is not fleet.nodes[2]:
+                node.daemon = start(node, "hb-etcd", name, env["LEADER_KEY"])
+        try:
+            yield start
+        except Exception:
+            run("sh", "-c", f"tail -n 40 {fleet.folder}/*.log")
+            raise
+    time.sleep(1)
+    # The next etcd begins with low revisions.
+    for node in fleet.nodes:
+        node.do("change", {"groups": {}})
+
+
+def holds(node):
+    return leases.group(node)["lease-state"] == "valid"
