@@ -191,7 +191,7 @@ test_secure_boot()
 test_a_report_has_no_key()
 {
 	meet
-	cd "$TMP" || return
+	cd "$TMP" || fail "no folder" || return
 	hb "$A" doctor --report || fail "no report"
 	check "state of a peer" grep -q 'state: *up' hb-report-*.txt
 	check_not "a key" grep -qF "$(< "$TMP/key")" hb-report-*.txt

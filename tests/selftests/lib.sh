@@ -3,7 +3,8 @@
 # Fixtures for shell tests. A test file sources this file, defines functions that are
 # named test_..., and ends with run_tests, which runs these functions in their order.
 # A function reports failures through check_eq and its kin, and goes on. `skip REASON
-# || return` skips a function. TESTS="NAME..." runs only these functions. Commands
+# || return` skips a function. An unknown command and a wait that times out are failures
+# too, also in a subshell. TESTS="NAME..." runs only these functions. Commands
 # that were passed to defer run when the file ends. After a failure, isolate.sh starts the
 # file again with the next function, so no function may need an earlier one, unless SETS_UP
 # names that one. Most tests use this pair of nodes:
@@ -145,11 +146,19 @@ note()
 	echo "NOTE: $*"
 }
 
+# A subshell cannot set the variable, and its output may go anywhere, so there is also a file.
 fail()
 {
+	echo "FAILED: $*" >> "$TMP/failures"
 	echo "FAILED: $*"
 	failed=1
 	return 1
+}
+
+command_not_found_handle()
+{
+	fail "there is no command $1" >&2
+	return 127
 }
 
 # check WHAT COMMAND...: the command succeeds
@@ -160,7 +169,10 @@ check()
 
 check_not()
 {
-	! "${@:2}" || fail "$1: ${*:2}"
+	local code=0
+	"${@:2}" || code=$?
+	# Bash returns these two if it cannot start a program.
+	[[ $code != @(0|126|127) ]] || fail "$1: ${*:2}"
 }
 
 # check_eq WHAT VALUE EXPECTED
@@ -187,6 +199,13 @@ run_one()
 	failed=0 skipped=
 	{ ran=1; "$name"; } > "$TMP/log" 2>&1
 	((ran)) || fail "$TMP/log can't be written"
+	# This also has the failures of the set-up before the first test.
+	if [[ -s $TMP/failures ]]; then
+		failed=1
+		grep -vxFf "$TMP/log" "$TMP/failures" > "$TMP/unseen"
+		cat "$TMP/unseen" >> "$TMP/log"
+		: > "$TMP/failures"
+	fi
 	((!failed)) || explain >> "$TMP/log" 2>&1
 	while IFS= read -r line; do
 		if ((failed)); then
@@ -227,8 +246,16 @@ progress()
 run_tests()
 {
 	local n=0 name bad=0 all_skipped=1 tests
-	: "${TESTS:=${ALL_TESTS:-$(sed -n 's/^test_\([a-z0-9_]*\)()$/\1/p' "$0")}}"
-	read -rd '' -a tests <<< "$TESTS"
+	local all=${ALL_TESTS:-$(sed -n 's/^test_\([a-z0-9_]*\)()$/\1/p' "$0")}
+	tests=()
+	for name in ${TESTS:-$all}; do
+		if [[ " ${all//[[:space:]]/ } " == *" ${name#test_} "* ]]; then
+			tests+=("$name")
+		elif [[ ! ${HB_OTHER_FILES:-} ]]; then
+			printf 'KTAP version 1\n1..1\nnot ok 1 - there is no test %s\n' "$name"
+			return 1
+		fi
+	done
 	((${HB_FIRST:-1} > 1)) || printf 'KTAP version 1\n1..%d\n' ${#tests[@]}
 	for name in "${tests[@]}"; do
 		! declare -F "test_$name" > /dev/null || name=test_$name
@@ -263,12 +290,13 @@ pause_ms()
 	pause "$seconds"
 }
 
-# busywait COMMAND...: until it succeeds. The pauses grow: each question costs CPU time.
+# busywait COMMAND...: until it succeeds, or else the test fails. The pauses grow: each
+# question costs CPU time.
 busywait()
 {
 	local end=$((SECONDS + WAIT)) ms=5
 	until "$@"; do
-		((SECONDS < end)) || return 1
+		((SECONDS < end)) || fail "no success within $WAIT s: $*" || return
 		pause_ms $((ms = ms < 300 ? ms * 2 : ms))
 	done
 }

@@ -67,7 +67,7 @@ nobody()
 one_visit()
 {
 	local ns=hb-visitor-$$
-	ip netns add "$ns" || return
+	ip netns add "$ns" || fail "no namespace" || return
 	link "$A" eth1 1 "$ns" eth0 2 1 &&
 		pause "${1:-0}" &&
 		hb "$ns" node set name c &&

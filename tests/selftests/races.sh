@@ -111,7 +111,6 @@ device_comes_and_goes()
 cpus_come_and_go()
 {
 	local cpu cpus=(/sys/devices/system/cpu/cpu[1-9]/online)
-	[[ -e ${cpus[0]} ]] || return 0
 	while goes_on; do
 		cpu=${cpus[RANDOM % ${#cpus[@]}]}
 		echo 0 > "$cpu"
@@ -126,7 +125,6 @@ cpus_come_and_go()
 
 module_comes_and_goes()
 {
-	[[ -e ${HB_KO:-} ]] || return 0
 	while goes_on; do
 		sleep 2
 		unload_module
@@ -258,15 +256,13 @@ works_ended()
 # 7.2 crashes when it runs code that changes (see tests/guest/qemu/boot.sh).
 insmod_delay()
 {
-	[[ $delay_ko ]] || return 0
 	unload_module
-	insmod "$delay_ko" longest_us="$1"
+	insmod "$delay_ko" longest_us="$1" || fail "hb_delay.ko is refused"
 	insmod "$HB_KO"
 }
 
 remove_delay()
 {
-	[[ $delay_ko ]] || return 0
 	unload_module
 	rmmod hb_delay
 	insmod "$HB_KO"
@@ -300,9 +296,11 @@ test_death_is_told()
 
 need_module
 [[ $(nproc) -gt 1 ]] || skip_all "there is one CPU only"
+[[ -e /sys/devices/system/cpu/cpu1/online ]] || skip_all "no CPU can go offline"
+[[ -e ${HB_KO:-} ]] || skip_all "HB_KO does not name the module"
 setup_pair
 : > "$TMP/loads"
 : > "$TMP/misworded"
 key=$(printf '%064d' 1)
-delay_ko=$(helper_module hb_delay)
+delay_ko=$(helper_module hb_delay) || skip_all "hb_delay.ko is missing"
 run_tests

@@ -12,6 +12,12 @@ tests=("$@")
 [[ ${#tests[@]} -gt 0 ]] || mapfile -t tests < <(sed -n 's/^TEST_PROGS += //p' Makefile)
 
 n=0 bad=0
+# One of the files has to have each test of TESTS.
+declare -A missing=()
+for name in ${TESTS:-}; do
+	missing[${name#test_}]=1
+done
+export HB_OTHER_FILES=${tests[1]:-}
 
 # result ok|"not ok" WORDS...
 result()
@@ -23,7 +29,7 @@ result()
 # translate FILE: from the KTAP of one file, on stdin
 translate()
 {
-	local line
+	local line name
 	while IFS= read -r line; do
 		case $line in
 		"KTAP version "*) ;;
@@ -31,6 +37,8 @@ translate()
 		1..*) planned=${line#1..} ;;
 		"ok "* | "not ok "*)
 			ran=$((ran + 1))
+			name=${line#*ok * }
+			unset 'missing[${name%% \# SKIP*}]'
 			result "${line%%ok *}ok" "$1: ${line#*ok * }"
 			;;
 		"#"*) echo "$line" ;;
@@ -54,6 +62,9 @@ for file in "${tests[@]}"; do
 	esac
 	[[ ! $reason ]] || result "not ok" "- $file: $reason"
 	echo "# $file took $((SECONDS - start)) s"
+done
+for name in "${!missing[@]}"; do
+	result "not ok" "- no test $name has run"
 done
 echo "1..$n"
 exit $bad
