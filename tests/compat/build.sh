@@ -1,13 +1,14 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# Builds three versions of hb into build/compat: `old` is the release, `new` is this tree,
+# Builds three versions of hb into build/compat: `old` is the release $commit, `new` is this tree,
 # and `later` is this tree after later.py. Each has usr/ as `make install` fills it, and hb.ko
 # for the guest. To source, after tests/guest/cache.sh.
 
 out=$PWD/build/compat
 kernel=6.12
-commit=$(grep -v '^#' tests/compat/release)
+mapfile -t releases < <(grep -v '^#' tests/compat/release)
+commit=${releases[0]}
 
 # programs SOURCE OBJECTS INTO: abidiff needs -g, and nothing needs speed.
 programs()
@@ -21,6 +22,7 @@ module()
 {
 	local kdir
 	kdir=$(tests/guest/qemu/kernel.sh "$kernel")/kdir
+	cat tests/guest/precompile.mk >> "$1/kmod/Kbuild"
 	make -s -j "$(nproc)" -C "$1" modules KDIR="$kdir" CC=gcc CONFIG_DEBUG_INFO= \
 		CONFIG_CC_HAS_MIN_FUNCTION_ALIGNMENT= CONFIG_DEBUG_INFO_BTF_MODULES=
 	cp "$1/kmod/hb.ko" "$2"
@@ -62,7 +64,7 @@ build_programs()
 			"clone the whole history, or run 'git fetch --unshallow'"
 	old=$(cached "$(entry programs)" released_programs)
 	mkdir -p "$out/new"
-	rsync -a --delete "$old/" "$out/old"
+	rsync -ac --delete "$old/" "$out/old"
 	programs "$PWD" "$out/new/objects" "$out/new"
 }
 
@@ -90,7 +92,7 @@ build_modules()
 build_later()
 {
 	local later=$out/later fresh=$out/later/fresh tools flags
-	local made=(--exclude={'.*','*.o','*.ko','*.mod*','modules.order','Module.symvers'})
+	local made=(--exclude={'.*','*.o','*.ko','*.mod*','modules.order','Module.symvers','common.h*'})
 	tools=$(tests/guest/uml/source.sh tools)
 	rm -rf "$fresh"
 	mkdir -p "$fresh"

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# programs.sh: print the folder in which the programs of the release are installed.
+# programs.sh: print the folder in which the programs of the first release are installed.
 
 set -eu
 cd "$(dirname "$0")/../.."

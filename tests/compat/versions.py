@@ -179,13 +179,17 @@ def old_program_with_new_libhb():
         follow.wait("n2 is now left, reason: reboot")
 
 
-for pair in ("old", "new"), ("new", "old"), ("old", "later"), ("new", "later"):
+for pair in ("old", "new"), ("new", "old"), ("old", "later"):
     report("{} programs, {} module".format(*pair), works, *pair)
 report("old program, new libhb, new module", old_program_with_new_libhb)
 report("upgrade with the old files", upgrade)
-for each in "old", "new":
-    report(f"the {each} module lacks a feature", lacking_feature, each)
-report("the later module has the feature", present_feature)
-for each in "old", "new", "later":
-    report(f"version and features of the {each} module", announced, each)
-report("only modules before 0.2.0 are refused", other_numbers)
+report("the old module lacks a feature", lacking_feature, "old")
+report("version and features of the old module", announced, "old")
+# These tests are the same for each release.
+if not os.environ["AGAIN"]:
+    report("new programs, later module", works, "new", "later")
+    report("the new module lacks a feature", lacking_feature, "new")
+    report("the later module has the feature", present_feature)
+    for each in "new", "later":
+        report(f"version and features of the {each} module", announced, each)
+    report("only modules before 0.2.0 are refused", other_numbers)
