@@ -10,6 +10,12 @@ KERNEL = $(shell cut -s -d'"' -f2 $(KDIR)/include/generated/utsrelease.h)
 SIG_KEY = $(or $(CONFIG_MODULE_SIG_KEY),$(shell sed -n 's/^CONFIG_MODULE_SIG_KEY="\(.*\)"/\1/p' \
 	$(KDIR)/.config))
 CAN_SIGN = $(filter pkcs11:%,$(SIG_KEY))$(wildcard $(SIG_KEY) $(KDIR)/$(SIG_KEY))
+RUNNING = $(shell uname -r)
+GET_HEADERS = $(if $(wildcard /usr/bin/dnf),dnf install kernel-devel-$(RUNNING),$(if \
+	$(wildcard /usr/bin/zypper),zypper install kernel-default-devel,apt install \
+	linux-headers-$(RUNNING)))
+NO_HEADERS = $(if $(filter file,$(origin KDIR)),The headers of Linux $(RUNNING) are missing. \
+	Install them with '$(GET_HEADERS)',KDIR=$(KDIR) is no folder with the headers of a kernel).
 
 all: modules hbctl
 
@@ -24,6 +30,7 @@ help:
 	@echo 'make test        run this before every commit'
 	@echo 'make test-ci     the other tests that CI runs'
 	@echo 'make test-full   everything, before a release'
+	@echo '                 With RESUME=1, the tests and make bench leave out what has passed.'
 	@echo 'make selftests-install INSTALL_PATH=FOLDER'
 	@echo '                 install the selftests for run_kselftest.sh, to test a spare machine'
 	@echo 'make bench       measure hb next to other failure detectors'
@@ -31,8 +38,12 @@ help:
 	@echo 'make clean       remove what was built here, but not ~/.cache/hb'
 	@echo 'tests/README.md explains how to run, add and debug one test.'
 
-modules:
+modules: headers
 	$(MAKE) -C $(KDIR) M=$(CURDIR) $@
+
+# Without this check, make would only say that a folder does not exist.
+headers:
+	@[ -f '$(KDIR)/Makefile' ] || { echo "$(NO_HEADERS)" >&2; exit 1; }
 
 # A distribution's headers lack its signing key and its System.map. The kernel's own steps for
 # signing and depmod would then print errors that look like a failure.
@@ -66,22 +77,22 @@ deb:
 	bash debian/make
 
 demo:
-	@echo 'make demo takes about 20 seconds, or 2 minutes the first time.'
+	@echo 'make demo takes about 15 seconds, or 90 seconds the first time.'
 	@if [ -t 0 ] && [ -t 1 ]; then set -- --tty top.sh; else set -- --icount demo.sh; fi; \
-	tests/guest/run --quiet --timeout 300 "$$1" $(DEMO_KERNEL) -- \
+	tests/guest/run --demo --quiet --timeout 300 "$$1" $(DEMO_KERNEL) -- \
 		env INTERVAL=$(INTERVAL) bash "tests/demo/$$2"
 shell:
 	@tests/guest/run $(DEMO_KERNEL)
 
 check test test-ci test-full:
-	@tests/run $@
+	@tests/run $(if $(RESUME),--resume) $@
 
 selftests-install:
 	@tests/kselftest/install $(or $(INSTALL_PATH),$(error name a folder with INSTALL_PATH=)) \
 		KDIR=$(KDIR)
 
 bench:
-	@tests/bench/run
+	@tests/bench/run $(if $(RESUME),--resume)
 
 regen:
 	tests/lint/generate.sh "$$(tests/guest/uml/source.sh tools)" .
@@ -91,5 +102,5 @@ clean:
 	$(RM) .*.cmd *.mod* Module.symvers modules.order
 	cd kmod && $(RM) *.o *.ko *.mod *.mod.c .*.cmd */*.o */.*.cmd
 
-.PHONY: all help modules modules_install hbctl install uninstall deb demo shell \
+.PHONY: all help headers modules modules_install hbctl install uninstall deb demo shell \
 	check test test-ci test-full selftests-install bench regen clean

@@ -52,11 +52,12 @@ Q :=
 say :=
 else
 Q := @
-say = @printf '  %-7s %s\n' $(1) $(2);
+say = $(if $(findstring s,$(firstword -$(MAKEFLAGS))),,@printf '  %-7s %s\n' $(1) $(2);)
 endif
 
 all: $(PROGRAMS:%=$(O)/%) $(O)/$(LIB)
 
+hbctl: $(O)/hbctl
 daemons: $(DAEMONS:%=$(O)/%)
 
 .SECONDEXPANSION:
@@ -150,4 +151,4 @@ clean:
 -include $(OBJS:.o=.d)
 
 $(OBJS):
-.PHONY: all daemons flags sources install install-lib install-doc uninstall clean
+.PHONY: all hbctl daemons flags sources install install-lib install-doc uninstall clean

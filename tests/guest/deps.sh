@@ -11,6 +11,9 @@ declare -A groups=(
 	[build]="gcc make libc6-dev pkg-config libnl-3-dev libnl-genl-3-dev
 		libncurses-dev libnftables-dev libsystemd-dev libcurl4-openssl-dev libjansson-dev
 		libmsgpack-dev libyaml-dev kmod rsync"
+	[demo]="gcc make libc6-dev pkg-config libnl-3-dev libnl-genl-3-dev libncurses-dev
+		libsystemd-dev kmod rsync qemu-system-x86 busybox-static cpio xz-utils iproute2 python3
+		debian-archive-keyring"
 	[tool]="python3 python3-jsonschema"
 	[uml]="gcc make libc6-dev patch bc bison flex xz-utils rsync kmod iproute2
 		busybox-static debian-archive-keyring"

@@ -37,6 +37,12 @@ python="argparse, base64, collections, contextlib, ctypes, encodings.ascii, enum
 data=(/etc/iproute2 /usr/share/iproute2 /usr/lib/tc /lib/terminfo /usr/share/terminfo
 	/usr/lib/locale/C.utf8)
 
+# `make demo` has not installed the packages of the tests.
+if [[ ${HB_DEMO:-} ]]; then
+	modules=(veth bridge sch_netem)
+	python="os, pty, subprocess, sys"
+fi
+
 # copy_libraries ROOT FILE...: that these need
 copy_libraries()
 {
@@ -150,12 +156,13 @@ base_key()
 	{
 		cat tests/guest/qemu/initramfs.sh
 		stat -c %Y /var/lib/dpkg/status
+		echo "${HB_DEMO:-}"
 	} | sha256sum | cut -c1-12
 }
 
 project_part()
 {
-	local root part
+	local root part program
 	root=$(mktemp -d)
 	chmod 755 "$root"	# whoever is not root wants to read it, too
 	mkdir -p "$root"/hb/tests "$root"/usr/{bin,lib,lib64}
@@ -170,12 +177,17 @@ project_part()
 	done
 	[[ ! -d ${RIVALS:-} ]] || cp -a "$RIVALS" "$root/rivals"
 	# the same path as here, which the job knows
-	[[ ! -d ${YNL:-} ]] || cp -r --parents "$YNL" "$root"
-	if [[ -x build/hbctl/hbctl ]]; then
-		copy_programs "$root" build/hbctl/{hbctl,hb-act,hb-frr,hb-units}
-		mkdir -p "$root/hb/build/hbctl"
-		mv "$root"/usr/bin/{hbctl,hb-act,hb-frr,hb-units} "$root/hb/build/hbctl"
+	if [[ -d ${YNL:-} ]]; then
+		cp -r --parents "$YNL" "$root"
+		# An emulated CPU would need seconds to compile these.
+		/usr/bin/python3 -m compileall -qqf --invalidation-mode unchecked-hash -s "$root" -p / \
+			"$root$YNL/lib" "$root/hb/tests/lib"
 	fi
+	for program in build/hbctl/{hbctl,hb-act,hb-frr,hb-units}; do
+		[[ -x $program ]] || continue
+		cp --parents "$program" "$root/hb"
+		copy_libraries "$root" "$program"
+	done
 	[[ ! ${HB_FILES:-} ]] || copy_files "$root"
 	# The last file of the archive, see tests/guest/init
 	touch "$root/whole"

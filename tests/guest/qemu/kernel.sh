@@ -55,7 +55,7 @@ unpack_kernel()
 {
 	local into=$1 home=${1%.part} packages headers
 	mapfile -t packages < <(closure "linux-image-$flavour" "linux-headers-$flavour")
-	say "fetching linux $version: ${packages[*]}"
+	echo "Fetching Debian's kernel $version" >&2
 	apt_unpack "$into" "${packages[@]/%/=$version}"
 	find "$into" -type f -name 'vmlinuz*' -exec mv {} "$into/vmlinuz" ';'
 	rm -rf "${into:?}/boot"
