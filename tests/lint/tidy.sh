@@ -2,13 +2,18 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # tidy.sh FILE: check a file of C for user space with gcc -Werror and with clang-tidy.
+#
+# The search of paths takes nine tenths of the time. It has a tenth of its usual budget in a file
+# that the last release has unchanged, because that release has passed the whole search.
+# TIDY=deep gives each file the whole budget.
 
 set -eu
 cd "$(dirname "$0")/../.."
 file=$1
 
 # hbctl's flags, whose folders are relative to hbctl/
-read -ra flags <<< "$(make -s --no-print-directory -C hbctl flags | sed -E 's| -I([^/])| -Ihbctl/\1|g')"
+read -ra flags <<< "$(echo "${HB_FLAGS:-$(make -s --no-print-directory -C hbctl flags)}" |
+	sed -E 's| -I([^/])| -Ihbctl/\1|g')"
 flags+=(-Ihbctl -O2 -Werror)
 case $file in
 tests/unit/* | tests/fuzz/core_*)
@@ -23,8 +28,14 @@ tests/selftests/*) flags+=(-Itests/selftests/include) ;;
 esac
 [[ $file != *.h ]] || flags+=(-Wno-unused-function)
 
+budget=()
+if [[ ${TIDY:-} != deep ]] && git ls-files --error-unmatch "$file" &> /dev/null &&
+	git diff --quiet "$(tail -n 1 tests/compat/release)" -- "$file"; then
+	budget=(-Xclang -analyzer-config -Xclang max-nodes=22500)
+fi
+
 status=0
 gcc "${flags[@]}" -x c -S -o /dev/null "$file" || status=1
 clang-tidy --quiet --config-file=tests/lint/clang-tidy.yaml "$file" -- -x c "${flags[@]}" \
-	2> /dev/null || status=1
+	"${budget[@]}" 2> /dev/null || status=1
 exit $status

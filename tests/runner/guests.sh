@@ -1,0 +1,113 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# What the commands in tests/stages.ini can call. stages.py sets `guest` and `files` from the
+# table, and `seed` from STAGE@SEED.
+
+: "${guest=}" "${files=}" "${seed=}"
+# The memory that hb uses. Poison in all caches would cost 15 % of the time.
+poisoned='hb_*,kmalloc-*,skbuff_*,ip*_dst_cache,net_namespace,UDP*,mm_struct,pid,filp'
+
+# guest COMMAND...: run it in the guest of the stage
+guest()
+{
+	local options
+	read -ra options <<< "$guest"
+	"${runner:-tests/guest/run}" --quiet --timeout 3000 ${seed:+--seed "$seed"} "${options[@]}" \
+		-- "$@"
+}
+
+# parallel COMMAND...: for a guest whose CPUs run at the same time. QEMU 7.2 can execute a
+# breakpoint that another CPU has already removed from the kernel's code. Only this crash repeats
+# the run.
+parallel()
+{
+	local said status=0
+	said=$(mktemp -d)
+	"$@" > "$said/out" 2> "$said/err" || status=$?
+	if grep -q 'int3: 0000' "$said/err"; then
+		echo "# QEMU crashed at a removed breakpoint; this is the second run"
+		"$@" && status=0 || status=$?
+	else
+		cat "$said/out"
+		cat "$said/err" >&2
+	fi
+	rm -r "$said"
+	return "$status"
+}
+
+# The kernel's own netlink client
+ynl()
+{
+	echo "$(tests/guest/uml/source.sh tools)/tools/net/ynl/pyynl"
+}
+
+# tests_daemons FILE...: one of these files starts a daemon
+tests_daemons()
+{
+	local file
+	for file; do
+		[[ $file != ../health/* && ! $(compgen -G "tests/daemons/*/$file") ]] || return 0
+	done
+	return 1
+}
+
+# selftests [FILE...]: run these files, or those of the stage. AMOUNT has variables for them. The
+# daemons have ASan and UBSan, unless a measurement sets HB_SANITIZE=no.
+selftests()
+{
+	local tests=("$@") amount runner=''
+	read -ra amount <<< "${AMOUNT:-}"
+	[[ $# -gt 0 ]] || read -ra tests <<< "$files"
+	[[ ${HB_SANITIZE:-} == no ]] || ! tests_daemons "${tests[@]}" || runner=tests/sanitizers/guest
+	# The client comes with the kernel's source, which takes a minute to unpack.
+	YNL=
+	[[ ${tests[*]} != *.py* ]] || YNL=$(ynl)
+	export YNL
+	# Two cards on one cable, for cards.py
+	export HB_DEVICES="-netdev hubport,id=net0,hubid=0 -device virtio-net-pci,netdev=net0,romfile= \
+		-netdev hubport,id=net1,hubid=0 -device virtio-net-pci,netdev=net1,romfile= \
+		${more_devices:-}"
+	# Freed memory is poisoned, so its use crashes a stock kernel. A crash ends the guest.
+	HB_APPEND="${HB_APPEND:-} slub_debug=FZP,$poisoned oops=panic" guest \
+		env "${amount[@]}" ALONE="${ALONE:-}" ${TESTS:+"TESTS=${TESTS//,/ }"} \
+		${pages+"HB_PAGES=$pages"} tests/selftests/run.sh "${tests[@]}"
+}
+
+# with_systemd FILE...: for tests/lib/manager.py
+with_systemd()
+{
+	HB_FILES="/usr/lib/systemd/systemd $(type -P dbus-daemon busctl | xargs) $*"
+	export HB_FILES
+}
+
+with_kubernetes()
+{
+	local programs
+	programs=$(tests/daemons/kube/programs.sh)
+	AMOUNT="${AMOUNT:-} TIMEOUT=9000 KUBERNETES=$programs"
+}
+
+with_swap()
+{
+	swap=$(mktemp -p "$PWD/build" swap.XXXXXX)
+	trap 'rm -f "$swap"' EXIT
+	truncate --size 1G "$swap"
+	more_devices="-drive file=$swap,if=virtio,format=raw"
+}
+
+# modules VEHICLE...: the module builds without a warning
+modules()
+{
+	local vehicle built warnings n=0
+	for vehicle; do
+		built=$(tests/guest/module.sh "$vehicle")
+		warnings=$(< "$built/.warnings")
+		if [[ $warnings ]]; then
+			printf '# %s\n' "$warnings"
+			printf 'not '
+		fi
+		echo "ok $((++n)) $vehicle"
+	done
+	echo "1..$n"
+}

@@ -1,0 +1,195 @@
+# SPDX-License-Identifier: GPL-2.0
+"""usage: tests/run [--resume] TIER|STAGE[:WORD,...][@SEED]...
+
+Runs the stages of tests/stages.ini, two at a time (JOBS). The tiers are the commands of make:
+check, test, test-ci and test-full. build/results (RESULTS) keeps the output of each stage. The
+last line counts the tests.
+
+The words replace the files of a stage, or mean what the table says. A seed gives the guests other
+random numbers and another start. seeds:1,20 runs the tier `seeded` with each of these seeds.
+
+  --resume        leave out the stages that have passed with the same sources
+  --record        run nothing, but write the times of their last pass into the table
+  --sources       run nothing, but print their sources
+  --fingerprint   run nothing, but print the hash of their sources
+  --stage         run one stage, and print its TAP
+  --bare          the same, but without the checks of tests/harness/judge
+"""
+
+import os
+import signal
+import subprocess
+import sys
+import time
+
+import results
+import stages as table
+from results import Result, duration, file_of
+from sources import Sources
+from stages import Job, Stage, UsageError
+
+# The stages that need this kernel wait for this one, so that others can use their turn.
+KERNEL = "debug-kernel"
+
+
+def judged(job: Job, name: str) -> list[str]:
+    return ["tests/harness/judge", job.stage.name, str(file_of(name, "log")), *job.command()]
+
+
+class Run:
+    """Jobs that run side by side. Each has its own process group, so that it ends as a whole."""
+
+    def __init__(self, stages: dict[str, Stage], jobs: list[Job]) -> None:
+        self.stages, self.waiting, self.total = stages, list(jobs), len(jobs)
+        self.running: dict[int, tuple[Job, str, float]] = {}
+        self.times: dict[Job, Result] = {}
+
+    def can_start(self, job: Job) -> bool:
+        unfinished = (*self.waiting, *(each[0] for each in self.running.values()))
+        return job.stage.name == KERNEL or "uml" not in job.stage.packages.split() or \
+            all(each.stage.name != KERNEL for each in unfinished)
+
+    def start(self, job: Job) -> None:
+        self.waiting.remove(job)
+        file_of(job, "passed").unlink(missing_ok=True)
+        fingerprint = Sources(self.stages).fingerprint(job)
+        command = judged(job, str(job))
+        pid = os.posix_spawn(command[0], command, os.environ, setpgroup=0, file_actions=[
+            (os.POSIX_SPAWN_OPEN, 0, os.devnull, os.O_RDONLY, 0),
+            (os.POSIX_SPAWN_OPEN, 1, file_of(job, "tap"), os.O_WRONLY | os.O_CREAT | os.O_TRUNC,
+             0o666)], setsigdef=(signal.SIGPIPE, signal.SIGXFSZ))
+        self.running[pid] = job, fingerprint, time.monotonic()
+
+    def finish_one(self) -> None:
+        pid, status, usage = os.wait4(-1, 0)
+        job, fingerprint, began = self.running.pop(pid)
+        result = Result(fingerprint, time.monotonic() - began, usage.ru_utime + usage.ru_stime)
+        self.times[job] = result
+        if os.WIFSIGNALED(status):
+            with open(file_of(job, "tap"), "a", encoding="utf-8") as tap:
+                tap.write(f"\nnot ok - ended by signal {os.WTERMSIG(status)}\n")
+        # After an edit in the meantime, nobody knows which version has passed.
+        if not status and Sources(self.stages).fingerprint(job) == fingerprint:
+            results.keep(job, result)
+        print(f"[{len(self.times)}/{self.total}] {'FAILED' if status else 'ok':6} "
+              f"{duration(result.seconds):>6}  {job}", flush=True)
+
+    def all(self, width: int) -> None:
+        try:
+            while self.waiting or self.running:
+                job = next(filter(self.can_start, self.waiting), None)
+                if job and len(self.running) < width:
+                    self.start(job)
+                else:
+                    self.finish_one()
+        finally:
+            for pid in self.running:
+                os.killpg(pid, signal.SIGTERM)
+
+
+def announce(jobs: list[Job], width: int) -> None:
+    times = [seconds for job in jobs if (seconds := job.seconds()) is not None]
+    text = f"{len(jobs)} stage{'s' * (len(jobs) != 1)} to run"
+    if times:
+        minutes = round(max(sum(times) / width, *times) / 60) or 1
+        text += f": {'about' if len(times) == len(jobs) else 'more than'} {minutes} min " \
+            "on two cores, or less with filled caches"
+    print(f"{text}.", flush=True)
+
+
+def install_packages(jobs: list[Job]) -> None:
+    """All at once, so a user without root has to run one command only."""
+    groups = {group for job in jobs for group in job.stage.packages.split()}
+    if subprocess.call(["tests/guest/deps.sh", "build", "tool", "unit", "test", "qemu", *groups]):
+        sys.exit(1)
+
+
+def has_passed(job: Job, sources: Sources) -> bool:
+    result = results.passed(job)
+    return result is not None and result.fingerprint == sources.fingerprint(job)
+
+
+def run(stages: dict[str, Stage], jobs: list[Job], resume: bool) -> int:
+    width = os.environ.get("JOBS") or "2"
+    if not width.isdecimal() or not int(width):
+        raise UsageError(f"JOBS is a number from 1 on, not '{width}'")
+    began, sources = time.monotonic(), Sources(stages)
+    left = [job for job in jobs if not (resume and has_passed(job, sources))]
+    if resume:
+        print(f"{len(jobs) - len(left)} of {len(jobs)} stages have passed with the same sources.")
+    announce(left, int(width))
+    install_packages(left)
+    this = Run(stages, left)
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    if signal.getsignal(signal.SIGHUP) != signal.SIG_IGN:
+        signal.signal(signal.SIGHUP, signal.default_int_handler)
+    try:
+        this.all(int(width))
+    except KeyboardInterrupt:
+        print(f"\nStopped after {len(this.times)} of {len(left)} stages. To continue, run: "
+              "tests/run --resume", *(word for word in sys.argv[1:] if word != "--resume"))
+        return 130
+    if this.times:
+        results.print_slowest(this.times)
+        print(f"{duration(time.monotonic() - began):>7} "
+              f"{duration(sum(each.cpu_seconds for each in this.times.values())):>7}  all\n")
+    good, failed, skipped = results.print_failures(jobs)
+    print(f"{good} passed, {failed} failed, {skipped} skipped")
+    return int(failed > 0)
+
+
+def print_table(stages: dict[str, Stage]) -> None:
+    print(__doc__)
+    for tier in table.TIERS:
+        print(f"make {tier}")
+        for job in table.tier(stages, tier):
+            seconds, guest = job.seconds(), job.stage.guest.rpartition(" ")[2]
+            print(f"  {str(job)[:24]:24} {'' if seconds is None else duration(seconds):>5}  "
+                  f"{guest if guest.startswith(('qemu', 'uml')) else '':12}  {job.stage.about}")
+    print("\ntests/stages.ini also has the files, the packages and the other names of each stage.")
+
+
+def one_stage(job: Job, name: str) -> int:
+    """tests/mutants finds the output under the name that it has used."""
+    file_of(job, "passed").unlink(missing_ok=True)
+    with subprocess.Popen(judged(job, name), stdout=subprocess.PIPE) as judge:
+        subprocess.call(["tee", file_of(name, "tap")], stdin=judge.stdout)
+    return judge.returncode
+
+
+def main(words: list[str]) -> int:
+    os.chdir(table.TOP)
+    stages = table.load()
+    options = [word for word in words if word.startswith("-")]
+    names = [word for word in words if word not in options]
+    if not names or options in (["-h"], ["--help"]):
+        print_table(stages)
+        return 0 if options in (["-h"], ["--help"]) else 2
+    jobs = table.jobs(stages, names)
+    results.FOLDER.mkdir(parents=True, exist_ok=True)
+    match options, jobs:
+        case [] | ["--resume"], _:
+            return run(stages, jobs, bool(options))
+        case ["--record"], _:
+            table.record({job: round(result.seconds) or 1 for job in jobs
+                          if not job.seed and (result := results.passed(job))})
+        case ["--sources"], _:
+            print(*sorted(set().union(*map(Sources(stages).of, jobs))), sep="\n")
+        case ["--fingerprint"], _:
+            print(*map(Sources(stages).fingerprint, jobs), sep="\n")
+        case ["--stage"], [job]:
+            return one_stage(job, names[0])
+        case ["--bare"], [job]:
+            os.execvp("bash", job.command())
+        case _:
+            raise UsageError(f"'{' '.join(words)}' is not understood; see tests/run --help")
+    return 0
+
+
+if __name__ == "__main__":
+    signal.signal(signal.SIGPIPE, signal.SIG_DFL)
+    try:
+        sys.exit(main(sys.argv[1:]))
+    except UsageError as error:
+        print(f"tests/run: {error}", file=sys.stderr)
+        sys.exit(2)

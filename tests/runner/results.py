@@ -1,0 +1,72 @@
+# SPDX-License-Identifier: GPL-2.0
+#
+# What a job leaves in build/results: JOB.tap, JOB.log, and JOB.passed with the fingerprint of its
+# sources and its times.
+
+import dataclasses
+import hashlib
+import json
+import os
+from pathlib import Path
+
+from stages import TOP, Job
+
+FOLDER = TOP / os.environ.get("RESULTS", "build/results")
+
+
+@dataclasses.dataclass
+class Result:
+    fingerprint: str
+    seconds: float
+    cpu_seconds: float
+
+
+def file_of(job: Job | str, suffix: str) -> Path:
+    name = str(job).replace("/", "_")
+    if len(name) > 200:
+        name = name[:180] + hashlib.sha256(name.encode()).hexdigest()[:20]
+    return FOLDER / f"{name}.{suffix}"
+
+
+def passed(job: Job) -> Result | None:
+    try:
+        file_of(job, "tap").stat()
+        return Result(**json.loads(file_of(job, "passed").read_text()))
+    except (OSError, ValueError, TypeError):
+        return None
+
+
+def keep(job: Job, result: Result) -> None:
+    file_of(job, "passed").write_text(json.dumps(dataclasses.asdict(result)))
+
+
+def duration(seconds: float) -> str:
+    return "{}:{:02}".format(*divmod(round(seconds), 60))
+
+
+def print_slowest(times: dict[Job, Result]) -> None:
+    print("\nThe slowest stages, in minutes: elapsed, and CPU")
+    for job in sorted(times, key=lambda job: -times[job].seconds)[:10]:
+        print(f"{duration(times[job].seconds):>7} {duration(times[job].cpu_seconds):>7}  {job}")
+
+
+def print_failures(jobs: list[Job]) -> tuple[int, int, int]:
+    """Each failure with the comments before it, and each reason for a skipped test. Returns how
+    many tests have passed, failed and skipped."""
+    good = failed = skipped = 0
+    for job in jobs:
+        comments: list[str] = []
+        for line in file_of(job, "tap").read_text(errors="replace").splitlines():
+            if line.startswith("#"):
+                comments.append(line)
+                continue
+            if line.startswith("not ok"):
+                print("", *comments, f"FAILED {job}: {line}", sep="\n")
+                failed += 1
+            elif line.startswith("ok") and "# SKIP" in line:
+                print(f"skipped {job}: {line}")
+                skipped += 1
+            elif line.startswith("ok"):
+                good += 1
+            comments = []
+    return good, failed, skipped

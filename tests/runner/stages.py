@@ -1,0 +1,159 @@
+# SPDX-License-Identifier: GPL-2.0
+#
+# Reads tests/stages.ini, and turns the words of a command line into jobs.
+
+import configparser
+import dataclasses
+import os
+import re
+import shlex
+from pathlib import Path
+
+TOP = Path(__file__).resolve().parents[2]
+TABLE = TOP / "tests/stages.ini"
+TIERS = ("check", "test", "test-ci", "test-full")
+# `make test-full` runs the stages of this tier with each of these seeds.
+SEEDED, SEEDS = "seeded", "seeds:1,20"
+
+
+class UsageError(Exception):
+    """The table or the command line is wrong."""
+
+
+@dataclasses.dataclass(frozen=True)
+class Stage:
+    """A section of the table, whose first lines explain the keys"""
+
+    name: str
+    about: str
+    tiers: str
+    guest: str = ""
+    files: str = ""
+    run: str = 'selftests "$@"'
+    words: str = ""
+    packages: str = ""
+    reads: str = ""
+    ignores: str = ""
+    alias: str = ""
+    seconds: str = ""
+
+    def words_in(self, tier: str) -> list[str]:
+        """For each time that this tier runs the stage, what follows the colon"""
+        return [words for name, _, words in (each.partition(":") for each in self.tiers.split())
+                if name == tier]
+
+
+@dataclasses.dataclass(frozen=True)
+class Job:
+    """STAGE[:WORD,...][@SEED]"""
+
+    stage: Stage
+    words: str = ""
+    seed: str = ""
+
+    def __str__(self) -> str:
+        return self.stage.name + f":{self.words}" * bool(self.words) + \
+            f"@{self.seed}" * bool(self.seed)
+
+    def arguments(self) -> list[str]:
+        return [word for word in re.split("[:,]", self.words) if word]
+
+    def files(self) -> list[str]:
+        return (not self.stage.words and self.arguments()) or self.stage.files.split()
+
+    def has_other_files(self) -> bool:
+        """The table then does not say what the job reads."""
+        return not set(self.files()) <= set(self.stage.files.split())
+
+    def seconds(self) -> int | None:
+        """The table has one time for the stage, or one for each of its jobs: WORDS=SECONDS."""
+        times = dict(each.rpartition("=")[::2] for each in self.stage.seconds.split())
+        return int(times[self.words]) if self.words in times else None
+
+    def command(self) -> list[str]:
+        variables = {"guest": self.stage.guest, "files": self.stage.files, "seed": self.seed}
+        if not self.has_other_files():
+            variables["pages"] = self.stage.reads
+        lines = [f"{name}={shlex.quote(value)}" for name, value in variables.items()]
+        lines += [". tests/runner/guests.sh", self.stage.run]
+        return ["bash", "-euc", "\n".join(lines), self.stage.name, *self.arguments()]
+
+
+def path_of(file: str) -> str | None:
+    """Where tests/selftests/run.sh finds a test file"""
+    for path in TOP / "tests/selftests" / file, *TOP.glob(f"tests/daemons/*/{file}"):
+        if path.is_file():
+            return os.path.relpath(path, TOP)
+    return None
+
+
+def load() -> dict[str, Stage]:
+    parser = configparser.ConfigParser(interpolation=None, comment_prefixes="#", delimiters="=")
+    try:
+        parser.read_string(TABLE.read_text(), TABLE.name)
+    except configparser.Error as error:
+        raise UsageError(error) from None
+    stages: dict[str, Stage] = {}
+    for name in parser.sections():
+        keys = {key: value if key == "run" else " ".join(value.split())
+                for key, value in parser[name].items()}
+        try:
+            for other in re.findall(r"@(\S+)", keys.get("files", "")):
+                keys["files"] = keys["files"].replace(f"@{other}", stages[other].files, 1)
+                keys["reads"] = f"{keys.get('reads', '')} {stages[other].reads}".strip()
+            stages[name] = Stage(name, **keys)
+        except KeyError as error:
+            raise UsageError(f"{TABLE.name}: [{name}]: no stage {error} stands above") from None
+        except TypeError as error:
+            raise UsageError(f"{TABLE.name}: [{name}]: {str(error).partition(' ')[2]}") from None
+        for tier in stages[name].tiers.split():
+            if tier.partition(":")[0] not in (*TIERS, SEEDED):
+                raise UsageError(f"{TABLE.name}: [{name}]: there is no tier {tier}")
+    return stages
+
+
+def job(stages: dict[str, Stage], text: str) -> Job:
+    text, _, seed = text.partition("@")
+    name, _, words = text.partition(":")
+    for stage in stages.values():
+        if name in (stage.name, *stage.alias.split()):
+            if words and not stage.words and not stage.files:
+                raise UsageError(f"the stage {name} takes no words")
+            return Job(stage, words, seed)
+    raise UsageError(f"there is no stage {name}; tests/run lists the stages")
+
+
+def tier(stages: dict[str, Stage], name: str) -> list[Job]:
+    return [Job(stage, words) for stage in stages.values() for words in stage.words_in(name)]
+
+
+def jobs(stages: dict[str, Stage], texts: list[str]) -> list[Job]:
+    """Each job once. Tiers begin with their longest jobs, so that all end at about one time."""
+    found: list[Job] = []
+    for text in texts:
+        if text in TIERS:
+            found += tier(stages, text)
+            found += jobs(stages, [SEEDS]) if text == "test-full" else []
+        elif seeds := re.fullmatch(r"seeds:(\d+),(\d+)", text):
+            found += [dataclasses.replace(each, seed=str(seed))
+                      for seed in range(int(seeds[1]), int(seeds[2]) + 1)
+                      for each in tier(stages, SEEDED)]
+        else:
+            found.append(job(stages, text))
+    if set(texts) <= set(TIERS):
+        found.sort(key=lambda each: -(each.seconds() or 10 ** 6))
+    return list(dict.fromkeys(found))
+
+
+def record(times: dict[Job, int]) -> None:
+    """Write these seconds into the table, and keep its comments."""
+    text = TABLE.read_text()
+    for stage in {each.stage for each in times}:
+        known = dict(each.rpartition("=")[::2] for each in stage.seconds.split())
+        known |= {each.words: str(time) for each, time in times.items() if each.stage == stage}
+        line = " ".join(f"{words}={time}".lstrip("=") for words, time in sorted(known.items()))
+        section = re.search(rf"^\[{re.escape(stage.name)}]\n(.+\n)*", text, re.M)
+        assert section
+        text = text.replace(section[0], re.sub("(?m)^seconds =.*\n", "", section[0]) +
+                            f"seconds = {line}\n")
+    TABLE.write_text(text)

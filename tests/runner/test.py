@@ -1,0 +1,187 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: GPL-2.0
+#
+# The real runner in a small project, whose stages note when they run. Prints TAP.
+
+import os
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import traceback
+from pathlib import Path
+
+TOP = Path(__file__).resolve().parents[2]
+TABLE = """
+[one]
+about = first
+tiers = test
+files = one.sh
+run = bash tests/selftests/one.sh one
+reads = Documentation/a.rst
+alias = old
+
+[two]
+about = second
+tiers = test
+files = two.sh
+run = bash tests/selftests/two.sh two
+ignores = kmod/*
+"""
+STAGE = """
+echo $1 >> build/ran
+[[ ! -e build/$1.sh ]] || . build/$1.sh
+printf '1..1\\nok 1\\n'
+"""
+ENV = {"PATH": os.environ["PATH"], "JOBS": "1"}
+
+
+def check(got, want):
+    assert got == want, f"{got!r}, not {want!r}"
+
+
+def write(path, text):
+    Path(path).parent.mkdir(parents=True, exist_ok=True)
+    Path(path).write_text(text)
+
+
+def edit(path):
+    write(path, Path(path).read_text() + "\n")
+
+
+def project():
+    shutil.copytree(TOP / "tests/runner", "tests/runner", ignore=shutil.ignore_patterns("test.py"))
+    for file in ".gitignore", "tests/run", "tests/harness/judge", "tests/harness/skips":
+        write(file, "")
+        shutil.copy(TOP / file, file)
+    write("tests/guest/deps.sh", "#!/bin/sh\n")
+    os.chmod("tests/guest/deps.sh", 0o755)
+    write("tests/stages.ini", TABLE)
+    write("build/ran", "")
+    for name in "one", "two":
+        write(f"tests/selftests/{name}.sh", STAGE)
+    for file in ("kmod/a.c", "hbctl/a.c", "Documentation/a.rst", "Documentation/b.rst",
+                 "tests/bench/figures/a.txt"):
+        write(file, "")
+
+
+def run(*words, **env):
+    """The stages that have run, the exit code and the last line"""
+    write("build/ran", "")
+    done = subprocess.run(("tests/run", *words), env={**ENV, **env}, text=True, check=False,
+                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+    return sorted(Path("build/ran").read_text().split()), done.returncode, \
+        done.stdout.strip().rpartition("\n")[2]
+
+
+def resumed(**env):
+    return run("--resume", "test", **env)[0]
+
+
+def test_only_resume_leaves_stages_out():
+    for _ in range(2):
+        check(run("test"), (["one", "two"], 0, "2 passed, 0 failed, 0 skipped"))
+    check(run("--resume", "test"), ([], 0, "2 passed, 0 failed, 0 skipped"))
+
+
+def test_an_edit_repeats_the_stages_that_read_it():
+    run("test")
+    for file, stages in (("hbctl/a.c", ["one", "two"]), ("kmod/a.c", ["one"]),
+                         ("tests/selftests/two.sh", ["two"]), ("Documentation/a.rst", ["one"]),
+                         ("Documentation/b.rst", []), ("tests/bench/figures/a.txt", [])):
+        edit(file)
+        check((file, resumed()), (file, stages))
+    write("tests/stages.ini", TABLE.replace("two.sh two", "two.sh two more"))
+    check(resumed(), ["two"])
+    write("unknown", "")
+    check(resumed(), ["one", "two"])
+    os.remove("kmod/a.c")
+    check(resumed(), ["one"])
+
+
+def test_a_failure_is_repeated_and_ends_no_other_stage():
+    run("test")
+    write("build/one.sh", "echo 'Bail out!'; exit 3")
+    check(run("test")[:2], (["one", "two"], 1))
+    check(run("--resume", "test")[:2], (["one"], 1))
+    os.remove("build/one.sh")
+    check(run("--resume", "test"), (["one"], 0, "2 passed, 0 failed, 0 skipped"))
+
+
+def test_a_stage_keeps_the_results_of_others():
+    run("two")
+    check(run("old"), (["one"], 0, "1 passed, 0 failed, 0 skipped"))
+    check(resumed(), [])
+
+
+def test_a_part_of_a_stage_is_no_pass():
+    run("test", TESTS="some")
+    check(resumed(), ["one", "two"])
+
+
+def test_an_edit_during_a_stage_is_no_pass():
+    write("build/one.sh", "echo x > kmod/a.c")
+    run("test")
+    os.remove("build/one.sh")
+    write("kmod/a.c", "")
+    check(resumed(), ["one"])
+
+
+def test_a_stopped_run_continues():
+    for number in signal.SIGINT, signal.SIGTERM, signal.SIGHUP:
+        os.mkfifo("build/alive")
+        write("build/two.sh", "sleep 1d > build/alive")
+        runner = subprocess.Popen(("env", "--default-signal", "tests/run", "one", "two"), env=ENV,
+                                  stdout=subprocess.PIPE, text=True)
+        with open("build/alive") as alive:
+            runner.send_signal(number)
+            check(alive.read(), "")     # This returns when the stage has ended.
+        assert "tests/run --resume one two" in runner.communicate()[0]
+        check(runner.returncode, 130)
+        os.remove("build/alive")
+        os.remove("build/two.sh")
+        check(resumed(), ["two"])
+
+
+def test_times_go_into_the_table():
+    run("test")
+    run("--record", "test")
+    check(Path("tests/stages.ini").read_text().count("\nseconds = "), 2)
+    check(resumed(), [])
+
+
+def test_bad_words_run_nothing():
+    check(run("one", "three"),
+          ([], 2, "tests/run: there is no stage three; tests/run lists the stages"))
+    check(run("--resum", "test")[:2], ([], 2))
+    check(run("test", JOBS="0")[:2], ([], 2))
+
+
+def test_the_lint():
+    def lint():
+        return subprocess.getstatusoutput(f"{sys.executable} -B tests/runner/lint.py")
+    check(lint(), (0, ""))
+    write("tests/selftests/three.py", "def test_it(): pass\n")
+    check(lint(), (1, "tests/selftests/three.py: no stage of tests/stages.ini runs this test"))
+    write("tests/stages.ini", TABLE.replace("files = two.sh", "files = two.sh three.py"))
+    write("tests/lib/fixture.py", "import three\n")
+    check(lint(), (1, "tests/lib/fixture.py: imports the test three; move that to tests/lib"))
+
+
+def main():
+    tests = {name[5:]: test for name, test in globals().items() if name.startswith("test_")}
+    print(f"1..{len(tests)}")
+    for number, (name, test) in enumerate(tests.items(), 1):
+        with tempfile.TemporaryDirectory() as folder:
+            os.chdir(folder)
+            try:
+                project()
+                test()
+                print(f"ok {number} {name}", flush=True)
+            except Exception:
+                print("#", traceback.format_exc().strip().replace("\n", "\n# "))
+                print(f"not ok {number} {name}", flush=True)
+
+
+main()
