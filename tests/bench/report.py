@@ -21,6 +21,7 @@ import chart
 import cluster_tables
 import fence_tables
 import layout
+import readme
 import release_tables
 import route_tables
 import tables
@@ -34,15 +35,18 @@ ALL = {name: function
        for name, function in vars(module).items() if hasattr(function, "in_page")}
 IN_PAGE = re.compile(r"^(\.\. figures (\w+): make bench writes this part\n).*?"
                      r"^(\.\. end of figures)$", re.M | re.S)
-IN_README = re.compile(r"(?<=<!-- figures: make bench writes this part -->\n).*?"
-                       r"(?=<!-- end of figures -->)", re.S)
+IN_README = re.compile(r"(<!-- figures (\w+): make bench writes this part -->\n).*?"
+                       r"(<!-- end of figures -->)", re.S)
 
 
 def origin(figures):
-    """The command and the hardware of the parts that a table has read."""
+    """The command, the version and the hardware of the parts that a table has read."""
     machines = {}
     for part, header in figures.used.items():
         machine = "; ".join(header[key] for key in ("host", "guest", "note") if key in header)
+        # What measures only rivals has no version of hb.
+        if not part.endswith("-rivals"):
+            machine = f"hb {header['version']}; {machine}"
         machines.setdefault(machine, []).append(part)
     return layout.paragraph(" ".join(
         f"Measured with ``tests/bench/run {' '.join(parts)}`` ({machine})."
@@ -62,17 +66,20 @@ def wanted_files():
         unused.remove(match[2])
         return f"{match[1]}\n{block(match[2], FIGURES)}\n\n{match[3]}"
 
+    def fill_readme(match):
+        text = "\n\n".join(readme.PARTS[match[2]](Figures(FIGURES)))
+        return f"{match[1]}\n{text}\n\n{match[3]}"
+
     folder = TOP / "Documentation"
     for page in folder / "benchmarks.rst", *sorted(folder.glob("benchmarks/*.rst")):
         yield page, IN_PAGE.sub(fill, page.read_text(encoding="utf-8"))
     if unused:
         raise Missing(f"no page has a place for: {' '.join(sorted(unused))}")
     yield folder / "false-alarms.svg", chart.draw(Figures(FIGURES))
-    readme, count = IN_README.subn(lambda _: "\n\n".join(tables.readme(Figures(FIGURES))) + "\n",
-                                   (TOP / "README.md").read_text(encoding="utf-8"))
-    if count != 1:
-        raise Missing("README.md has no place for the figures")
-    yield TOP / "README.md", readme
+    text, count = IN_README.subn(fill_readme, (TOP / "README.md").read_text(encoding="utf-8"))
+    if count != len(readme.PARTS):
+        raise Missing("README.md lacks a place for figures")
+    yield TOP / "README.md", text
 
 
 def check():

@@ -1,11 +1,10 @@
 # SPDX-License-Identifier: GPL-2.0
 #
-# The tables of Documentation/benchmarks about one node and its peers, and the figures of the
-# README. cluster_tables.py has those about groups and rings.
+# The tables of Documentation/benchmarks about one node and its peers.
+# cluster_tables.py has those about groups and rings.
 
 import statistics
 
-import chart
 from figures import LOADS, NAMES, detection_ms, per_minute
 from layout import in_page, ms, paragraph, table, values
 
@@ -245,37 +244,3 @@ def database(figures):
     rows = figures.matches("actions", r"^# psql notices (with\w*) (\S+): after (\S+) s")
     yield table(("client", "notices after, s"),
                 [(f"``psql`` {how} ``{name}``", seconds) for how, name, seconds in rows])
-
-
-def readme(figures):
-    """The chart and the headline figures, in Markdown."""
-    rivals = [name for name in chart.DETECTORS if name != "hb"]
-
-    def span(load, *priorities):
-        least, *_, most = sorted(figures.false_alarms(name, load, realtime)
-                                 for name in rivals for realtime in priorities)
-        return f"{least} to {most}" if least < most else most or "none"
-
-    own = figures.records("idle", "loads", detector="hb")
-    false = sum(record["false"] for record in own)
-    times = [figures.median_ms(name) for name in rivals]
-    cost = {record["detector"]: record["per_beat"]
-            for record in figures.records("cost", "cost-rivals")}
-    slowest = max(detection_ms(*own))
-    yield ("![False alarms per minute of hb, BIRD, FRR and keepalived, under four loads and with "
-           "two priorities](Documentation/false-alarms.svg)")
-    yield "\n".join(paragraph(f"- {line}", "  ") for line in (
-        f"**False alarms:** hb raised {false or 'none'} under {len(own)} loads of a minute each. "
-        f"BIRD, FRR and keepalived (BFD) raised {span('cfs', False)} a minute next to busy "
-        f"processes, or {span('cfs', True)} with a real-time priority. When idle, they raised "
-        f"{span('idle', False, True)}.",
-        "**Detection time** with a heartbeat every 10 ms, and three missing: the median is "
-        f"{ms(figures.median_ms('hb'))} ms for hb, and "
-        f"{ms(min(times))} to {ms(max(times))} ms for the three rivals. hb waits longer after a "
-        f"pause of its own machine, and needed up to {ms(slowest)} ms.",
-        f"**A heartbeat** costs {cost['hb']:,} instructions. The three rivals need at least "
-        f"{min(cost[name] for name in rivals):,}, but the kernel's TIPC only {cost['tipc']:,}."))
-    header = figures.used["loads"]
-    yield paragraph(f"`make bench` measured this in virtual machines ({header['host']}; "
-                    f"{header['guest']}). [Measurements](Documentation/benchmarks.rst) has the "
-                    "method and all figures.")

@@ -1,0 +1,101 @@
+# SPDX-License-Identifier: GPL-2.0
+#
+# The figures of the README, in Markdown. The function NAME writes what stands between these lines:
+#
+#   <!-- figures NAME: make bench writes this part -->
+#   <!-- end of figures -->
+
+import json
+import pathlib
+import re
+import statistics
+
+import chart
+import route_tables
+from figures import Missing, detection_ms
+from layout import ms, paragraph
+
+TOP = pathlib.Path(__file__).resolve().parents[2]
+
+
+def versions(figures):
+    """Of the parts that have been read"""
+    return " and ".join(sorted({header["version"].partition(",")[0]
+                                for header in figures.used.values()}))
+
+
+def patroni(figures, part):
+    failovers = map(json.loads, figures.matches(part, r"^# (\{.*)"))
+    return statistics.median(each["seconds"] for each in failovers if not each["etcd too"])
+
+
+def kubernetes():
+    """These figures have no part of the benchmark, and stand only in their page."""
+    page = (TOP / "Documentation/benchmarks/kubernetes.rst").read_text(encoding="utf-8")
+    if not (row := re.search(r"^endpoint gone +(\S+) +(\S+)", page, re.M)):
+        raise Missing("the page on Kubernetes has no row 'endpoint gone'")
+    return map(float, row.groups())
+
+
+def uses(figures):
+    def number(part, line):
+        return float(figures.matches(part, rf"^# {line} (\S+) m?s")[0])
+
+    plain, with_hb = kubernetes()
+    hogs = route_tables.records(figures, "route-hogs", "hogs")
+    resets = {route_tables.BFD[each["bfd"]]: each["resets"] for each in hogs}
+    checked = number("services", "haproxy, SIGKILL:.* median")
+    crash = number("services", "hb, SIGKILL:.* median") + \
+        number("actions", "hb-act, haproxy: median")
+    rows = (
+        ("use hb to", "without hb", "with hb"), ("---",) * 3,
+        ("[fail over Patroni](Documentation/patroni.rst), and fence the old PostgreSQL primary",
+         f"{patroni(figures, 'patroni-real-plain'):.0f} s",
+         f"{patroni(figures, 'patroni-real'):.1f} s"),
+        ("stop traffic to a dead node of [Kubernetes](Documentation/kubernetes.rst)",
+         f"{plain:.0f} s", f"{with_hb:.1f} s"),
+        ("run [BFD with routers](Documentation/bfd.rst), also [for FRR](Documentation/frr.rst), "
+         "on an overloaded host",
+         f"""{resets["FRR's own"]} BGP resets in {hogs[0]['seconds'] // 60} min""",
+         resets["hb-frr"] or "none"),
+        ("take a crashed server out of a [load balancer](Documentation/actions.rst)",
+         f"{checked:.1f} ms, if HAProxy checks every 10 ms", f"{crash:.1f} ms"),
+        ("free a [client that hangs](Documentation/actions.rst) on a dead server",
+         f"{number('actions', 'psql notices without .* after'):.0f} s",
+         f"{number('actions', 'psql notices with .* after'):.1f} s"))
+    yield "\n".join(f"| {' | '.join(map(str, row))} |" for row in rows)
+    yield paragraph(f"These [measurements](Documentation/benchmarks.rst) are of hb "
+                    f"{versions(figures)} in virtual machines. hb's time for HAProxy is the sum of "
+                    "two of them: the detection, and the action.")
+
+
+def false_alarms(figures):
+    rivals = [name for name in chart.DETECTORS if name != "hb"]
+
+    def span(load, *priorities):
+        least, *_, most = sorted(figures.false_alarms(name, load, realtime)
+                                 for name in rivals for realtime in priorities)
+        return f"{least} to {most}" if least < most else most or "none"
+
+    own = figures.records("idle", "loads", detector="hb")
+    false = sum(record["false"] for record in own)
+    times = [statistics.median(detection_ms(figures.one("idle", detector=name)))
+             for name in ("hb", *rivals)]
+    yield ("![False alarms per minute of hb, BIRD, FRR and keepalived, under four loads and with "
+           "two priorities](Documentation/false-alarms.svg)")
+    yield "\n".join(paragraph(f"- {line}", "  ") for line in (
+        f"**False alarms:** hb raised {false or 'none'} under {len(own)} loads of a minute each. "
+        f"BIRD, FRR and keepalived (BFD) raised {span('cfs', False)} a minute next to busy "
+        f"processes, or {span('cfs', True)} with a real-time priority. When idle, they raised "
+        f"{span('idle', False, True)}.",
+        "**Detection time** with a heartbeat every 10 ms, and three missing: the median is "
+        f"{ms(times[0])} ms for hb, and {ms(min(times[1:]))} to {ms(max(times[1:]))} ms for the "
+        "three rivals. hb waits longer after a pause of its own machine, and needed up to "
+        f"{ms(max(detection_ms(*own)))} ms."))
+    header = figures.used["loads"]
+    yield paragraph(f"`make bench` measured this with hb {versions(figures)} in virtual machines "
+                    f"({header['host']}; {header['guest']}). "
+                    "[Measurements](Documentation/benchmarks.rst) has the method and all figures.")
+
+
+PARTS = {"uses": uses, "false_alarms": false_alarms}
