@@ -115,7 +115,7 @@ class Cluster(contextlib.ExitStack):
         others = [node for node in self.nodes if node not in some]
         for node in others:
             try:
-                wait_for(state, lambda: time.sleep(0.01) or want ==
+                wait_for(state, lambda node=node: time.sleep(0.01) or want ==
                          {name: now for name, (now, _) in self.roster(node).items()})
             except AssertionError:
                 print(node.name, self.roster(node), self.log(node)[-2000:])
@@ -126,7 +126,8 @@ class Cluster(contextlib.ExitStack):
         self.all_know("up")
         peers = min(8, len(self.nodes) - 1) * ["up"]
         for node in self.nodes:
-            wait_for("the ring", lambda: [peer["state"] for peer in node.peers()] == peers)
+            wait_for("the ring",
+                     lambda node=node: [peer["state"] for peer in node.peers()] == peers)
         time.sleep(5)
 
     @contextlib.contextmanager

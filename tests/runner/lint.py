@@ -15,8 +15,7 @@ from stages import TOP, Job, Stage, path_of
 TESTS = TOP / "tests"
 # Programs next to the tests that are no tests
 TOOLS = ("tests/selftests/run.sh", "tests/selftests/isolate.sh", "tests/selftests/lib.sh",
-         "tests/guest/run",
-         "tests/daemons/act/haproxy.sh", "tests/daemons/clients/etcd.sh",
+         "tests/guest/run", "tests/daemons/act/haproxy.sh", "tests/daemons/clients/etcd.sh",
          "tests/daemons/kube/programs.sh", "tests/daemons/kube/runtime.sh")
 
 
@@ -68,7 +67,7 @@ def imports_of_tests() -> Iterator[str]:
     for file in sorted(TESTS.rglob("*.py")):
         folders = file.parent, TESTS / "selftests", TESTS / "lib", *TESTS.glob("daemons/*")
         for name in imported(file):
-            found = [folder / f"{name}.py" for folder in folders if (folder / f"{name}.py").exists()]
+            found = [path for folder in folders if (path := folder / f"{name}.py").exists()]
             if found and str(found[0].relative_to(TOP)) in tests:
                 yield f"{file.relative_to(TOP)}: imports the test {name}; move that to tests/lib"
 

@@ -54,7 +54,8 @@ def test_election(fleet):
             node.daemon.process.terminate()
             wait_for("the release", lambda: not holds(node))
             with fleet.cut_off(leader):
-                check("takeover", fleet.nodes[2 - leader].hbctl("wait", "takeover", node.name)[0], 0)
+                check("takeover",
+                      fleet.nodes[2 - leader].hbctl("wait", "takeover", node.name)[0], 0)
                 time.sleep(2)
             assert node.name in etcdctl(fleet, "get", "/app/leader").stdout
             fleet.nodes[2 - leader].hbctl("peer", "set", node.name, "auth", "node-key")
@@ -101,7 +102,8 @@ def test_the_lease_follows_the_key(fleet):
         ttl = etcdctl(fleet, "lease", "grant", "1000").stdout.split()[1]
         for _ in range(2):
             etcdctl(fleet, "put", "--lease", ttl, "/app/leader", "n1")
-            wait_for("a new lease", lambda: holds(leader) and leases.group(leader)["lease"] > number)
+            wait_for("a new lease", lambda number=number:
+                     holds(leader) and leases.group(leader)["lease"] > number)
             number = leases.group(leader)["lease"]
             time.sleep(2)
             check("the key", (key()["mod_revision"], key().get("lease")), (number, int(ttl, 16)))

@@ -36,7 +36,8 @@ def patroni_file(fleet, number, **more):
     with open(f"{home}.yml", "w", encoding="ascii") as file:
         json.dump({
             "watchdog": {"mode": "off"}, **more,
-            "scope": "main", "name": f"n{number}", "etcd3": {"url": endpoint(fleet.nodes[number - 1])},
+            "scope": "main", "name": f"n{number}",
+            "etcd3": {"url": endpoint(fleet.nodes[number - 1])},
             "restapi": dict.fromkeys(("listen", "connect_address"), f"{address}:8008"),
             "bootstrap": {"initdb": ["no-sync", {"wal-segsize": "1"}], "dcs": {
                 "synchronous_mode": True, "postgresql": {"use_pg_rewind": True, "parameters": {
@@ -223,11 +224,12 @@ def test_patroni(fleet):
             units[number] = start(node, *AS_POSTGRES, "patroni", patroni_file(fleet, number),
                                   fenced=True)
             clients[number] = Client(fleet, number)
-            wait_for("PostgreSQL", lambda: clients[number].ask("select 1") or time.sleep(2))
+            wait_for("PostgreSQL",
+                     lambda number=number: clients[number].ask("select 1") or time.sleep(2))
         clients[1].ask("create table t (i int)")
         for turn in range(int(os.environ.get("ROUNDS", 2))):
             old = 1 + turn % 2
-            wait_for("a synchronous replica", lambda: clients[old].ask(
+            wait_for("a synchronous replica", lambda old=old: clients[old].ask(
                 "select 1 from pg_stat_replication where sync_state = 'sync'") and
                 f'"sync_standby":"n{3 - old}"' in
                 etcdctl(fleet, "get", "/service/main/sync").stdout or time.sleep(2))
