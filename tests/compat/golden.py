@@ -22,8 +22,15 @@ def exit_code(lines):
     return next((int(found[1]) for line in lines if (found := re.match(r"(\d+)!", line))), 0)
 
 
+def without_prose(item):
+    """A symptom has two sentences for people. Their keys and types stay, but not their words."""
+    return {key: "" if key in ("text", "remedy") and isinstance(value, str) else value
+            for key, value in item.items()}
+
+
 def objects(lines):
-    return [json.loads(line) for line in lines if line.startswith(("{", "[{", "[]"))]
+    return [json.loads(line, object_hook=without_prose) for line in lines
+            if line.startswith(("{", "[{", "[]"))]
 
 
 def facts(command, lines):
