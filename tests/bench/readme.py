@@ -54,19 +54,20 @@ def uses(figures):
          f"{patroni(figures, 'patroni-real'):.1f} s"),
         ("stop traffic to a dead node of [Kubernetes](Documentation/kubernetes.rst)",
          f"{plain:.0f} s", f"{with_hb:.1f} s"),
-        ("run [BFD with routers](Documentation/bfd.rst), also [for FRR](Documentation/frr.rst), "
-         "on an overloaded host",
+        ("keep [BFD](Documentation/bfd.rst) with routers up, also for "
+         "[FRR](Documentation/frr.rst), while real-time loops occupy all CPUs",
          f"""{resets["FRR's own"]} BGP resets in {hogs[0]['seconds'] // 60} min""",
          resets["hb-frr"] or "none"),
-        ("take a crashed server out of a [load balancer](Documentation/actions.rst)",
-         f"{checked:.1f} ms, if HAProxy checks every 10 ms", f"{crash:.1f} ms"),
+        ("take a crashed process out of the [load balancer](Documentation/actions.rst) HAProxy",
+         f"{checked:.1f} ms, with a check every 10 ms", f"{crash:.1f} ms"),
         ("free a [client that hangs](Documentation/actions.rst) on a dead server",
          f"{number('actions', 'psql notices without .* after'):.0f} s",
          f"{number('actions', 'psql notices with .* after'):.1f} s"))
     yield "\n".join(f"| {' | '.join(map(str, row))} |" for row in rows)
     yield paragraph(f"These [measurements](Documentation/benchmarks.rst) are of hb "
-                    f"{versions(figures)} in virtual machines. hb's time for HAProxy is the sum of "
-                    "two of them: the detection, and the action.")
+                    f"{versions(figures)} in virtual machines. For Kubernetes and the client, hb "
+                    "waited for one second of silence, which is its default. For HAProxy, its "
+                    "time is the sum of the detection and the action.")
 
 
 def false_alarms(figures):

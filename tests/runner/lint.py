@@ -47,7 +47,7 @@ def is_run(file: str, jobs: list[Job]) -> bool:
 
 
 def files_without_a_stage(stages: dict[str, Stage]) -> Iterator[str]:
-    jobs = table.jobs(stages, list(table.TIERS[:-1])) + table.tier(stages, table.TIERS[-1])
+    jobs = table.jobs(stages, list(table.TIERS))
     for file in sorted(all_tests()):
         if not is_run(file, jobs):
             yield f"{file}: no stage of tests/stages.ini runs this test"

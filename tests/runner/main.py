@@ -141,10 +141,10 @@ def run(stages: dict[str, Stage], jobs: list[Job], resume: bool) -> int:
 def print_table(stages: dict[str, Stage]) -> None:
     print(__doc__)
     for tier in table.TIERS:
-        print(f"make {tier}")
+        print(f"make {tier}" + ", after test and test-ci" * (tier == "test-full"))
         for job in table.tier(stages, tier):
             seconds, guest = job.seconds(), job.stage.guest.rpartition(" ")[2]
-            print(f"  {str(job)[:24]:24} {'' if seconds is None else duration(seconds):>5}  "
+            print(f"  {str(job):24} {'' if seconds is None else duration(seconds):>5}  "
                   f"{guest if guest.startswith(('qemu', 'uml')) else '':12}  {job.stage.about}")
     print("\ntests/stages.ini also has the files, the packages and the other names of each stage.")
 

@@ -12,7 +12,7 @@ from pathlib import Path
 TOP = Path(__file__).resolve().parents[2]
 TABLE = TOP / "tests/stages.ini"
 TIERS = ("check", "test", "test-ci", "test-full")
-# `make test-full` runs the stages of this tier with each of these seeds.
+# `make test-full` also runs test and test-ci, and the stages of this tier with each of these seeds.
 SEEDED, SEEDS = "seeded", "seeds:1,20"
 
 
@@ -119,7 +119,13 @@ def job(stages: dict[str, Stage], text: str) -> Job:
         if name in (stage.name, *stage.alias.split()):
             if words and not stage.words and not stage.files:
                 raise UsageError(f"the stage {name} takes no words")
-            return Job(stage, words, seed)
+            if seed and not re.fullmatch("[1-9][0-9]{0,8}", seed):
+                raise UsageError(f"a seed is a number from 1 on, not '{seed}'")
+            found = Job(stage, words, seed)
+            for file in found.files():
+                if not path_of(file):
+                    raise UsageError(f"{text}: tests/selftests and tests/daemons have no {file}")
+            return found
     raise UsageError(f"there is no stage {name}; tests/run lists the stages")
 
 
@@ -131,9 +137,10 @@ def jobs(stages: dict[str, Stage], texts: list[str]) -> list[Job]:
     """Each job once. Tiers begin with their longest jobs, so that all end at about one time."""
     found: list[Job] = []
     for text in texts:
-        if text in TIERS:
+        if text == "test-full":
+            found += [*jobs(stages, ["test", "test-ci", SEEDS]), *tier(stages, text)]
+        elif text in TIERS:
             found += tier(stages, text)
-            found += jobs(stages, [SEEDS]) if text == "test-full" else []
         elif seeds := re.fullmatch(r"seeds:(\d+),(\d+)", text):
             found += [dataclasses.replace(each, seed=str(seed))
                       for seed in range(int(seeds[1]), int(seeds[2]) + 1)

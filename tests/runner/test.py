@@ -154,6 +154,7 @@ def test_times_go_into_the_table():
 def test_bad_words_run_nothing():
     check(run("one", "three"),
           ([], 2, "tests/run: there is no stage three; tests/run lists the stages"))
+    check(run("one:on.sh")[:2], ([], 2))
     check(run("--resum", "test")[:2], ([], 2))
     check(run("test", JOBS="0")[:2], ([], 2))
 
