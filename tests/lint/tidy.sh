@@ -3,9 +3,8 @@
 #
 # tidy.sh FILE: check a file of C for user space with gcc -Werror and with clang-tidy.
 #
-# The search of paths takes nine tenths of the time. It has a tenth of its usual budget in a file
-# that the last release has unchanged, because that release has passed the whole search.
-# TIDY=deep gives each file the whole budget.
+# The search of paths takes nine tenths of the time. If HB_DEEP is set, the files that it does not
+# list get a tenth of the usual budget for this search.
 
 set -eu
 cd "$(dirname "$0")/../.."
@@ -29,8 +28,7 @@ esac
 [[ $file != *.h ]] || flags+=(-Wno-unused-function)
 
 budget=()
-if [[ ${TIDY:-} != deep ]] && git ls-files --error-unmatch "$file" &> /dev/null &&
-	git diff --quiet "$(tail -n 1 tests/compat/release)" -- "$file"; then
+if [[ -v HB_DEEP ]] && ! grep -qxF "$file" <<< "$HB_DEEP"; then
 	budget=(-Xclang -analyzer-config -Xclang max-nodes=22500)
 fi
 
