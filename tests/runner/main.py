@@ -16,6 +16,7 @@ random numbers and another start. seeds:1,20 runs the tier `seeded` with each of
   --bare          the same, but without the checks of tests/harness/judge
 """
 
+import contextlib
 import os
 import signal
 import subprocess
@@ -37,11 +38,11 @@ def judged(job: Job, name: str) -> list[str]:
 
 
 class Run:
-    """Jobs that run side by side. Each has its own process group, so that it ends as a whole."""
+    """Jobs that run side by side. Each has its own session, so that it ends as a whole."""
 
     def __init__(self, stages: dict[str, Stage], jobs: list[Job]) -> None:
         self.stages, self.waiting, self.total = stages, list(jobs), len(jobs)
-        self.running: dict[int, tuple[Job, str, float]] = {}
+        self.running: dict[int, tuple[Job, Sources, float]] = {}
         self.times: dict[Job, Result] = {}
 
     def can_start(self, job: Job) -> bool:
@@ -52,24 +53,25 @@ class Run:
     def start(self, job: Job) -> None:
         self.waiting.remove(job)
         file_of(job, "passed").unlink(missing_ok=True)
-        fingerprint = Sources(self.stages).fingerprint(job)
+        sources = Sources(self.stages)
         command = judged(job, str(job))
-        pid = os.posix_spawn(command[0], command, os.environ, setpgroup=0, file_actions=[
+        pid = os.posix_spawn(command[0], command, os.environ, setsid=True, file_actions=[
             (os.POSIX_SPAWN_OPEN, 0, os.devnull, os.O_RDONLY, 0),
             (os.POSIX_SPAWN_OPEN, 1, file_of(job, "tap"), os.O_WRONLY | os.O_CREAT | os.O_TRUNC,
              0o666)], setsigdef=(signal.SIGPIPE, signal.SIGXFSZ))
-        self.running[pid] = job, fingerprint, time.monotonic()
+        self.running[pid] = job, sources, time.monotonic()
 
     def finish_one(self) -> None:
         pid, status, usage = os.wait4(-1, 0)
-        job, fingerprint, began = self.running.pop(pid)
-        result = Result(fingerprint, time.monotonic() - began, usage.ru_utime + usage.ru_stime)
+        job, sources, began = self.running.pop(pid)
+        result = Result(sources.fingerprint(job), time.monotonic() - began,
+                        usage.ru_utime + usage.ru_stime)
         self.times[job] = result
-        if os.WIFSIGNALED(status):
+        if status and b"\nnot ok" not in file_of(job, "tap").read_bytes():
             with open(file_of(job, "tap"), "a", encoding="utf-8") as tap:
-                tap.write(f"\nnot ok - ended by signal {os.WTERMSIG(status)}\n")
+                tap.write(f"\nnot ok - the judge ended with {os.waitstatus_to_exitcode(status)}\n")
         # After an edit in the meantime, nobody knows which version has passed.
-        if not status and Sources(self.stages).fingerprint(job) == fingerprint:
+        if not status and sources.are_untouched(job, Sources(self.stages)):
             results.keep(job, result)
         print(f"[{len(self.times)}/{self.total}] {'FAILED' if status else 'ok':6} "
               f"{duration(result.seconds):>6}  {job}", flush=True)
@@ -83,8 +85,14 @@ class Run:
                 else:
                     self.finish_one()
         finally:
-            for pid in self.running:
-                os.killpg(pid, signal.SIGTERM)
+            self.end_all()
+
+    def end_all(self) -> None:
+        """A process group would not do, because `timeout` makes another one."""
+        for pid in map(int, filter(str.isdecimal, os.listdir("/proc"))):
+            with contextlib.suppress(ProcessLookupError, PermissionError):
+                if os.getsid(pid) in self.running:
+                    os.kill(pid, signal.SIGTERM)
 
 
 def announce(jobs: list[Job], width: int) -> None:
@@ -113,6 +121,8 @@ def run(stages: dict[str, Stage], jobs: list[Job], resume: bool) -> int:
     width = os.environ.get("JOBS") or "2"
     if not width.isdecimal() or not int(width):
         raise UsageError(f"JOBS is a number from 1 on, not '{width}'")
+    for job in jobs:
+        results.lock(job)
     began, sources = time.monotonic(), Sources(stages)
     left = [job for job in jobs if not (resume and has_passed(job, sources))]
     if resume:
@@ -120,9 +130,9 @@ def run(stages: dict[str, Stage], jobs: list[Job], resume: bool) -> int:
     announce(left, int(width))
     install_packages(left)
     this = Run(stages, left)
-    signal.signal(signal.SIGTERM, signal.default_int_handler)
-    if signal.getsignal(signal.SIGHUP) != signal.SIG_IGN:
-        signal.signal(signal.SIGHUP, signal.default_int_handler)
+    for number in signal.SIGTERM, signal.SIGHUP, signal.SIGQUIT, signal.SIGPIPE:
+        if signal.getsignal(number) != signal.SIG_IGN:
+            signal.signal(number, signal.default_int_handler)
     try:
         this.all(int(width))
     except KeyboardInterrupt:
@@ -151,6 +161,7 @@ def print_table(stages: dict[str, Stage]) -> None:
 
 def one_stage(job: Job, name: str) -> int:
     """tests/mutants finds the output under the name that it has used."""
+    results.lock(job)
     file_of(job, "passed").unlink(missing_ok=True)
     with subprocess.Popen(judged(job, name), stdout=subprocess.PIPE) as judge:
         subprocess.call(["tee", file_of(name, "tap")], stdin=judge.stdout)

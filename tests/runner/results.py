@@ -4,12 +4,13 @@
 # sources and its times.
 
 import dataclasses
+import fcntl
 import hashlib
 import json
 import os
 from pathlib import Path
 
-from stages import TOP, Job
+from stages import TOP, Job, UsageError
 
 FOLDER = TOP / os.environ.get("RESULTS", "build/results")
 
@@ -26,6 +27,16 @@ def file_of(job: Job | str, suffix: str) -> Path:
     if len(name) > 200:
         name = name[:180] + hashlib.sha256(name.encode()).hexdigest()[:20]
     return FOLDER / f"{name}.{suffix}"
+
+
+def lock(job: Job) -> None:
+    """Protects the files of this job until this process ends."""
+    try:
+        fcntl.flock(os.open(file_of(job, "lock"), os.O_WRONLY | os.O_CREAT, 0o666),
+                    fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except BlockingIOError:
+        raise UsageError(f"another tests/run has the stage {job}; wait for it, or give this run "
+                         "a folder of its own with RESULTS") from None
 
 
 def passed(job: Job) -> Result | None:

@@ -3,11 +3,15 @@
 # The sources of a job, and a hash of them. A file that the table does not mention is a source of
 # every job, so a forgotten file repeats too much, and never too little.
 
+import contextlib
 import dataclasses
 import hashlib
 import os
+from collections.abc import Iterator
 from fnmatch import fnmatchcase
+from pathlib import Path
 
+from results import FOLDER
 from stages import TABLE, TOP, Job, Stage, path_of
 
 # Only a pattern that ends in their suffix matches these, and not one for a whole folder.
@@ -16,32 +20,21 @@ PAGES = ("*.md", "Documentation/*.rst", "Documentation/*.svg", "Documentation/*.
 # No stage but the lint and the mutants reads these.
 UNREAD = (".ci/*", ".editorconfig", "tests/mutants/*", str(TABLE.relative_to(TOP)))
 # These variables change what a stage does.
-VARIABLES = ("ALONE", "AMOUNT", "CC", "CFLAGS", "COUNT", "FULL", "HB_APPEND", "HB_GCOV", "HB_KVM",
-             "HB_PARAMS", "HB_SANITIZE", "TESTS")
+VARIABLES = ("ALONE", "AMOUNT", "CC", "CFLAGS", "COUNT", "FULL", "HB_*", "LDFLAGS", "TESTS")
 
 
 def matches(path: str, patterns: list[str] | tuple[str, ...]) -> bool:
     return any(fnmatchcase(path, pattern) for pattern in patterns)
 
 
-def hash_tree() -> dict[str, str]:
-    """Each file of the project, with a hash of its content and mode. An archive has no git."""
-    ignored = [".git", "__pycache__", *(line.strip("/") for line in
-                                        (TOP / ".gitignore").read_text().split())]
-    tree = {}
+def project_files() -> Iterator[Path]:
+    """git cannot say, because an archive has none."""
+    lines = (TOP / ".gitignore").read_text().splitlines()
+    ignored = [".git", "__pycache__", *(line.strip("/") for line in lines if line[:1] != "#")]
     for folder, folders, files in os.walk(TOP):
-        folders[:] = [name for name in folders if not matches(name, ignored)]
-        for name in files:
-            path = os.path.join(folder, name)
-            if matches(name, ignored):
-                continue
-            try:
-                with open(path, "rb") as file:
-                    tree[os.path.relpath(path, TOP)] = hashlib.sha256(file.read()).hexdigest() + \
-                        "x" * os.access(path, os.X_OK)
-            except FileNotFoundError:
-                pass    # an editor's temporary file, or a link to nothing
-    return tree
+        folders[:] = [name for name in folders
+                      if not matches(name, ignored) and Path(folder, name) != FOLDER]
+        yield from (Path(folder, name) for name in files if not matches(name, ignored))
 
 
 def named(stage: Stage, files: list[str]) -> list[str]:
@@ -52,13 +45,22 @@ class Sources:
     """The files as they are now"""
 
     def __init__(self, stages: dict[str, Stage]) -> None:
-        self.tree = hash_tree()
+        self.tree: dict[str, str] = {}      # the hash of each file, and whether it is a program
+        self.written: dict[str, int] = {}   # when it has last changed
+        for file in project_files():
+            # A link can lead to nothing, and an editor removes its temporary files.
+            with contextlib.suppress(FileNotFoundError, IsADirectoryError):
+                name, status = str(file.relative_to(TOP)), file.stat()
+                self.tree[name] = hashlib.sha256(file.read_bytes()).hexdigest() + \
+                    "x" * bool(status.st_mode & 0o100)
+                self.written[name] = status.st_ctime_ns
         self.pages = {path for path in self.tree if matches(path, PAGES)}
-        # These folders also hold what all guests need, so a stage that reads one whole claims
-        # nothing.
+        # Only files of the tests can belong to some stages. These patterns also match what all
+        # guests need, so they claim nothing.
         shared = ("tests/selftests/*", "tests/daemons/act/*", "tests/*.c", "tests/*.h")
         claims = {pattern for stage in stages.values()
-                  for pattern in named(stage, stage.files.split()) if pattern not in shared}
+                  for pattern in named(stage, stage.files.split())
+                  if pattern.startswith("tests/") and pattern not in shared}
         self.common = set(self.tree) - self.pages - self.matching([*claims, *UNREAD])
 
     def matching(self, patterns: list[str]) -> set[str]:
@@ -72,8 +74,14 @@ class Sources:
         return self.common - self.matching(job.stage.ignores.split()) | \
             self.matching(named(job.stage, job.files()))
 
+    def are_untouched(self, job: Job, later: "Sources") -> bool:
+        """An edit counts even if it was undone."""
+        return {path: self.written[path] for path in self.of(job)} == \
+            {path: later.written[path] for path in later.of(job)}
+
     def fingerprint(self, job: Job) -> str:
         stage = dataclasses.replace(job.stage, about="", tiers="", alias="", seconds="")
-        inputs = (stage, job.words, job.seed, [os.environ.get(name) for name in VARIABLES],
+        variables = sorted(each for each in os.environ.items() if matches(each[0], VARIABLES))
+        inputs = (stage, job.words, job.seed, variables,
                   [(path, self.tree[path]) for path in sorted(self.of(job))])
         return hashlib.sha256(repr(inputs).encode()).hexdigest()

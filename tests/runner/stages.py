@@ -138,7 +138,7 @@ def jobs(stages: dict[str, Stage], texts: list[str]) -> list[Job]:
     found: list[Job] = []
     for text in texts:
         if text == "test-full":
-            found += [*jobs(stages, ["test", "test-ci", SEEDS]), *tier(stages, text)]
+            found += jobs(stages, ["test", "test-ci", SEEDS]) + tier(stages, text)
         elif text in TIERS:
             found += tier(stages, text)
         elif seeds := re.fullmatch(r"seeds:(\d+),(\d+)", text):
@@ -147,6 +147,8 @@ def jobs(stages: dict[str, Stage], texts: list[str]) -> list[Job]:
                       for each in tier(stages, SEEDED)]
         else:
             found.append(job(stages, text))
+    if not found:
+        raise UsageError(f"'{' '.join(texts)}' selects no stage")
     if set(texts) <= set(TIERS):
         found.sort(key=lambda each: -(each.seconds() or 10 ** 6))
     return list(dict.fromkeys(found))

@@ -19,7 +19,7 @@ about = first
 tiers = test
 files = one.sh
 run = bash tests/selftests/one.sh one
-reads = Documentation/a.rst
+reads = Documentation/a.rst Documentation/*.yaml
 alias = old
 
 [two]
@@ -62,7 +62,7 @@ def project():
     for name in "one", "two":
         write(f"tests/selftests/{name}.sh", STAGE)
     for file in ("kmod/a.c", "hbctl/a.c", "Documentation/a.rst", "Documentation/b.rst",
-                 "tests/bench/figures/a.txt"):
+                 "Documentation/a.yaml", "tests/bench/figures/a.txt"):
         write(file, "")
 
 
@@ -89,11 +89,14 @@ def test_an_edit_repeats_the_stages_that_read_it():
     run("test")
     for file, stages in (("hbctl/a.c", ["one", "two"]), ("kmod/a.c", ["one"]),
                          ("tests/selftests/two.sh", ["two"]), ("Documentation/a.rst", ["one"]),
-                         ("Documentation/b.rst", []), ("tests/bench/figures/a.txt", [])):
+                         ("Documentation/b.rst", []), ("tests/bench/figures/a.txt", []),
+                         ("Documentation/a.yaml", ["one", "two"])):
         edit(file)
         check((file, resumed()), (file, stages))
     write("tests/stages.ini", TABLE.replace("two.sh two", "two.sh two more"))
     check(resumed(), ["two"])
+    write("test.log", "")
+    check(resumed(), [])
     write("unknown", "")
     check(resumed(), ["one", "two"])
     os.remove("kmod/a.c")
@@ -121,17 +124,27 @@ def test_a_part_of_a_stage_is_no_pass():
 
 
 def test_an_edit_during_a_stage_is_no_pass():
-    write("build/one.sh", "echo x > kmod/a.c")
+    write("build/one.sh", "echo x > kmod/a.c; : > kmod/a.c")
     run("test")
     os.remove("build/one.sh")
-    write("kmod/a.c", "")
     check(resumed(), ["one"])
 
 
+def test_two_runs_do_not_share_a_stage():
+    write("build/one.sh", "rm build/one.sh; tests/run one 2> build/said")
+    check(run("test")[:2], (["one", "two"], 0))
+    assert "another tests/run has the stage one" in Path("build/said").read_text()
+
+
+def test_a_broken_judge_is_a_failure():
+    write("tests/harness/judge", "#!/bin/sh\nexit 2\n")
+    check(run("one"), ([], 1, "0 passed, 1 failed, 0 skipped"))
+
+
 def test_a_stopped_run_continues():
-    for number in signal.SIGINT, signal.SIGTERM, signal.SIGHUP:
+    for number in signal.SIGINT, signal.SIGTERM, signal.SIGHUP, signal.SIGQUIT:
         os.mkfifo("build/alive")
-        write("build/two.sh", "sleep 1d > build/alive")
+        write("build/two.sh", "timeout 1d sh -c 'exec sleep 1d > build/alive'")
         runner = subprocess.Popen(("env", "--default-signal", "tests/run", "one", "two"), env=ENV,
                                   stdout=subprocess.PIPE, text=True)
         with open("build/alive") as alive:
@@ -155,6 +168,7 @@ def test_bad_words_run_nothing():
     check(run("one", "three"),
           ([], 2, "tests/run: there is no stage three; tests/run lists the stages"))
     check(run("one:on.sh")[:2], ([], 2))
+    check(run("seeds:5,1")[:2], ([], 2))
     check(run("--resum", "test")[:2], ([], 2))
     check(run("test", JOBS="0")[:2], ([], 2))
 
