@@ -6,44 +6,6 @@
 # shellcheck source-path=SCRIPTDIR
 . "$(dirname "$0")/files.sh"
 
-shows()
-{
-	[[ $(hb "$1") == *"$2"* ]]
-}
-
-# advises NS CAUSE STATUS TEXT: all commands say so, and check exits with a status that fits the
-# pattern STATUS. None of them guesses at a firewall.
-advises()
-{
-	local out code
-	busywait shows "$1" "$4" || fail "hbctl lacks '$4': $(hb "$1")" || return
-	out=$(hb "$1" check)
-	code=$?
-	# shellcheck disable=SC2053 # a pattern
-	[[ $code == $3 && $out == *"$4"* ]] || fail "check: $code, $out"
-	check metrics grep -q "^hb_problems{cause=\"$2\"}" <(hb "$1" metrics)
-	out=$(hb "$1" -j doctor)
-	[[ $out == *"$4"*"\"cause\":\"$2\""* ]] || fail "doctor: $out"
-	[[ $2 == firewall* || ! $out$(hb "$1") =~ (does a|in the)\ firewall ]] || fail "a guess: $out"
-}
-
-# is_well NS: no advice at all
-is_well()
-{
-	local out
-	out=$(hb "$1" check)
-	[[ $out =~ ^HB\ OK\ -\ [0-9]+\ of\ [0-9]+\ peers\ up\ \| ]] || fail "check: $out"
-	out=$(hb "$1" -j doctor)
-	[[ ! $out =~ \"cause\"|\"check\":\"(queue|firewall|address)\" ]] || fail "doctor: $out"
-}
-
-# notes NS TEXT: only doctor says so, and not as a problem
-notes()
-{
-	check "the note" grep -q "^Note: .*$2" <(hb "$1" doctor)
-	is_well "$1"
-}
-
 # pair [SUFFIX [LINE]...]: a and b on one cable. The suffix follows their addresses.
 pair()
 {
@@ -155,12 +117,6 @@ test_this_machine_has_the_address_of_the_peer()
 	ips "$A" 'link add ipvs0 type dummy' 'addr add 10.0.0.2/32 dev ipvs0'
 	wait_for "$A" b down
 	advises "$A" address-here 2 "this machine has the address of the peer too, on ipvs0"
-}
-
-# as_nobody NS WORDS...: hbctl without any privilege
-as_nobody()
-{
-	in_ns "$1" setpriv --reuid 65534 --regid 65534 --clear-groups "$HBCTL" "${@:2}"
 }
 
 test_a_firewall_for_input()
