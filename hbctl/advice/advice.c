@@ -143,9 +143,16 @@ static void find_refused(struct hb_exam *exam, struct hb_advice advice)
 	if (!path->tb[HB_A_PATH_TX_REFUSED_NS])
 		return;
 	advice.grade = age < LATELY_NS ? HB_GRADE_CAUSE : HB_GRADE_NOTE;
-	hb_advise(&advice, "refused",
-		  "this machine's own firewall refused heartbeats, the last one %s ago; load its rules in one step, and keep UDP port %llu open",
-		  AGE(age), hb_uint(path, HB_A_PATH_PORT));
+	if (hb_conntrack_was_full(exam))
+		hb_advise(&advice, "refused",
+			  "this machine refused heartbeats, the last one %s ago, and its conntrack table has been full; if 'dmesg' shows that for this time, raise the sysctl %s%s, and otherwise look at the firewall",
+			  AGE(age), HB_CONNTRACK_SYSCTL,
+			  hb_peer_is_bfd(advice.peer) ? " or load " HB_NOTRACK :
+							"");
+	else
+		hb_advise(&advice, "refused",
+			  "this machine's own firewall refused heartbeats, the last one %s ago; load its rules in one step, and keep UDP port %llu open",
+			  AGE(age), hb_uint(path, HB_A_PATH_PORT));
 	add_once(exam, &advice, true);
 }
 
@@ -270,7 +277,7 @@ static void examine_path(struct hb_exam *exam, const struct hb_rec *path,
 	if (hb_path_has_failed(path) &&
 	    (!advice.cause || advice.grade == HB_GRADE_GUESS))
 		find_suspects(exam, &way, advice.cause, blank);
-	if (!is_cause(&advice, "firewall"))
+	if (!is_cause(&advice, "firewall") && !is_cause(&advice, "conntrack"))
 		find_refused(exam, blank);
 	find_renamed(exam, &way.to, blank);
 }
@@ -341,6 +348,8 @@ void hb_exam_free(struct hb_exam *exam)
 	hb_list_free(&exam->node);
 	hb_list_free(&exam->services);
 	free(exam->queues);
+	free(exam->neighbours[0].v);
+	free(exam->neighbours[1].v);
 	free(exam->v);
 }
 

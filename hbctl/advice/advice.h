@@ -8,10 +8,13 @@
 #include <stdarg.h>
 
 #include "print/fmt.h"
+#include "state/conntrack.h"
+#include "state/neighbours.h"
 #include "state/peers.h"
 #include "state/way.h"
 
 #define HB_ADVICE_SIZE	640
+#define HB_NOTRACK	"the example notrack.nft (see 'man hbctl')"
 
 enum hb_grade {
 	HB_GRADE_NOTE,		/* no problem; only doctor shows it */
@@ -54,6 +57,9 @@ enum hb_rp_drops {
  * @node: a list of this node, likewise
  * @services: of all nodes, likewise
  * @queues: for each device, the first bad queue at or below it; likewise
+ * @conntrack: the table of connection tracking, likewise
+ * @has_conntrack: @conntrack has been read
+ * @neighbours: the tables of IPv4 and of IPv6, likewise
  * @v: the findings
  * @n: number of findings
  */
@@ -66,6 +72,9 @@ struct hb_exam {
 		const struct hb_link *link;	/* NULL: not examined yet */
 		const char *kind;		/* NULL: all are good */
 	} *queues;
+	struct hb_conntrack conntrack;
+	bool has_conntrack;
+	struct hb_neighbours neighbours[2];
 	struct hb_advice *v;
 	size_t n;
 };
@@ -117,7 +126,9 @@ const char *hb_path_from(const struct hb_rec *path, char *buf, size_t size);
 
 /* bfd.c: the parts of hb_cause_find() that differ for a router */
 bool hb_bfd_by_hops(const struct hb_rec *path, struct hb_advice *advice);
-bool hb_bfd_by_obstacle(const struct hb_way *way, struct hb_advice *advice);
+bool hb_bfd_is_heard(const struct hb_rec *path);
+bool hb_bfd_by_obstacle(const struct hb_net *net, const struct hb_way *way,
+			struct hb_advice *advice);
 bool hb_bfd_by_session(const struct hb_way *way, struct hb_advice *advice);
 void hb_bfd_by_silence(const struct hb_way *way, struct hb_advice *advice);
 /* Fill @advice if its router is withdrawn, or is slower than this node asks. */
@@ -129,6 +140,14 @@ bool hb_rp_explains(struct hb_exam *exam, const struct hb_way *way,
 /* A device on which the filter would drop the packets of the peer, or NULL */
 const struct hb_link *hb_rp_suspect(const struct hb_net *net,
 				    const struct hb_way *way);
+
+/* tables.c: whether a full table explains that netfilter drops heartbeats */
+bool hb_conntrack_explains(struct hb_exam *exam, const struct hb_rec *path,
+			   struct hb_advice *advice);
+bool hb_conntrack_was_full(struct hb_exam *exam);
+/* Whether a path that has a route finds no room for its next hop */
+bool hb_neighbours_explain(struct hb_exam *exam, const struct hb_way *way,
+			   struct hb_advice *advice);
 
 /* shared.c: fill @advice if all paths to its peer depend on one device. */
 void hb_shared_find(const struct hb_net *net, struct hb_advice *advice);

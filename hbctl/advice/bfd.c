@@ -36,13 +36,53 @@ static bool by_ttl(const struct hb_rec *path, struct hb_advice *advice)
 			 "set multihop on both ends if a gateway is between them, or else lower min-ttl");
 }
 
-/* A single hop ignores gateways. So it has no route, or, with a device, asks in
- * vain for the address on that link.
- */
-static bool by_gateway(const struct hb_way *way, struct hb_advice *advice)
+/* The kernel forgets the state of a router after a detection time. */
+bool hb_bfd_is_heard(const struct hb_rec *path)
 {
-	return !is_multihop(way->path) && hb_net_has_gateway(&way->to) &&
-	       hb_advise(advice, "multihop",
+	return path->tb[HB_A_PATH_REMOTE_BFD_STATE];
+}
+
+/* With a device, IPv4 takes any address for a neighbour. IPv6 needs a route. */
+static const char *link_remedy(const struct hb_way *way, const char *dev,
+			       char *buf, size_t size)
+{
+	struct hb_addr to = way->to;
+
+	*to.dev = 0;
+	to.ifindex = 0;
+	if (to.len == 4)
+		snprintf(buf, size, "append %%%s to its address", dev);
+	else
+		snprintf(buf, size, "run 'ip route replace %s dev %s'",
+			 HB_ADDR(&to), dev);
+	return buf;
+}
+
+/* A single hop ignores gateways. So it has no route, or, with a device, asks in
+ * vain for the address on that link. But the gateway can be the router itself,
+ * under another address.
+ */
+static bool by_gateway(const struct hb_net *net, const struct hb_way *way,
+		       struct hb_advice *advice)
+{
+	const struct hb_link *out;
+
+	if (is_multihop(way->path) || !hb_net_has_gateway(&way->to))
+		return false;
+	if (hb_bfd_is_heard(way->path) && way->in)
+		return hb_advise(advice, "multihop",
+				 "the router is heard on %s, but the route to it has a gateway, which a single hop does not use; %s",
+				 HB_DEVICE(net, way->in),
+				 HB_FMT(link_remedy, way,
+					HB_DEVICE(net, way->in)));
+	out = hb_net_link(net, hb_net_route(&way->to, NULL).ifindex);
+	if (out->flags & IFF_POINTOPOINT &&
+	    (way->to.len != 4 || way->to.ifindex != out->index))
+		return hb_advise(advice, "multihop",
+				 "the route to the router has a gateway, which a single hop does not use; if the router is the other end of %s, %s, and otherwise set multihop on both ends",
+				 HB_TEXT(out->name),
+				 HB_FMT(link_remedy, way, HB_TEXT(out->name)));
+	return hb_advise(advice, "multihop",
 			 "the router is behind a gateway, and a single hop cannot reach it; set multihop on both ends, or use its address on this link");
 }
 
@@ -54,7 +94,8 @@ bool hb_bfd_by_hops(const struct hb_rec *path, struct hb_advice *advice)
 			 is_multihop(path) ? "multihop" : "single hop");
 }
 
-bool hb_bfd_by_obstacle(const struct hb_way *way, struct hb_advice *advice)
+bool hb_bfd_by_obstacle(const struct hb_net *net, const struct hb_way *way,
+			struct hb_advice *advice)
 {
 	const struct hb_rec *path = way->path;
 	__u64 obstacle = hb_uint(path, HB_A_PATH_OBSTACLE);
@@ -64,7 +105,7 @@ bool hb_bfd_by_obstacle(const struct hb_way *way, struct hb_advice *advice)
 	switch (obstacle) {
 	case HB_OBSTACLE_NO_ROUTE:
 	case HB_OBSTACLE_UNREACHABLE:
-		return by_gateway(way, advice);
+		return by_gateway(net, way, advice);
 	case HB_OBSTACLE_TTL:
 		return by_ttl(path, advice);
 	case HB_OBSTACLE_HOPS:
@@ -88,13 +129,15 @@ static const char *source_text(const struct hb_way *way, char *buf, size_t size)
 }
 
 /* A router that heard this node would answer its Down or Init with a higher
- * state.
+ * state. Of a pair of switches, the first forwards the packets for the second,
+ * which then refuses their TTL.
  */
 bool hb_bfd_by_session(const struct hb_way *way, struct hb_advice *advice)
 {
 	const struct hb_rec *path = way->path;
+	__u64 obstacle = hb_uint(path, HB_A_PATH_OBSTACLE);
 
-	if (hb_uint(path, HB_A_PATH_REMOTE_BFD_STATE) != HB_BFD_STATE_DOWN)
+	if (!hb_bfd_is_heard(path))
 		return false;
 	switch (hb_uint(path, HB_A_PATH_REMOTE_DIAGNOSTIC)) {
 	case HB_BFD_DIAGNOSTIC_FORWARDING_RESET:
@@ -106,11 +149,15 @@ bool hb_bfd_by_session(const struct hb_way *way, struct hb_advice *advice)
 				 HB_ATTR(path, HB_A_PATH_REMOTE_DIAGNOSTIC));
 	}
 	return hb_advise(advice, "one-way",
-			 "the router is heard, but does not hear this node; see whether it expects %s, %s, and lets UDP port %llu in",
+			 "the router is heard, but %s; see whether it expects %s, %s, and lets UDP port %llu in%s",
+			 obstacle == HB_OBSTACLE_PORT_CLOSED ?
+			 "refuses the packets of this node" :
+			 "does not hear this node",
 			 HB_FMT(source_text, way), is_multihop(path) ?
 			 "accepts the TTL after all hops" :
 			 "has the same authentication",
-			 hb_uint(path, HB_A_PATH_PORT));
+			 hb_uint(path, HB_A_PATH_PORT), is_multihop(path) ? "" :
+			 ", and whether a pair of switches (MLAG, vPC) lowers the TTL on the way");
 }
 
 void hb_bfd_by_silence(const struct hb_way *way, struct hb_advice *advice)

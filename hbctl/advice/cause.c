@@ -139,12 +139,17 @@ static unsigned int own_port(struct hb_exam *exam, const struct hb_rec *path)
 static bool by_firewall(struct hb_exam *exam, const struct hb_rec *path,
 			struct hb_advice *advice)
 {
-	if (has_obstacle(path, HB_OBSTACLE_FIREWALL_IN))
+	bool in = has_obstacle(path, HB_OBSTACLE_FIREWALL_IN);
+
+	if (!in && !has_obstacle(path, HB_OBSTACLE_FIREWALL))
+		return false;
+	if (hb_conntrack_explains(exam, path, advice))
+		return true;
+	if (in)
 		return hb_advise(advice, "firewall-in",
 				 "this machine receives heartbeats of the peer, but drops them; open UDP port %u in its firewall, see 'nft list ruleset'",
 				 own_port(exam, path));
-	return has_obstacle(path, HB_OBSTACLE_FIREWALL) &&
-	       hb_advise(advice, "firewall",
+	return hb_advise(advice, "firewall",
 			 "this machine's own firewall refuses the heartbeats; let it send to UDP port %llu, see 'nft list ruleset'",
 			 hb_uint(path, HB_A_PATH_PORT));
 }
@@ -277,16 +282,30 @@ static bool by_source(const struct hb_way *way, struct hb_advice *advice)
 }
 
 /* If the peer has been up, its last packet can be from that time. */
-static bool by_one_way(const struct hb_way *way, struct hb_advice *advice)
+static bool is_one_way(const struct hb_way *way)
 {
 	const struct hb_rec *path = way->path;
 
-	if (!hb_uint(path, HB_A_PATH_ONE_WAY) &&
-	    (!way->in || hb_uint(path, HB_A_PATH_STATE) != HB_STATE_INIT ||
-	     hb_uint(path->parent, HB_A_PEER_UPS)))
-		return false;
-	return hb_advise(advice, "one-way",
+	return hb_uint(path, HB_A_PATH_ONE_WAY) ||
+	       (way->in && hb_uint(path, HB_A_PATH_STATE) == HB_STATE_INIT &&
+		!hb_uint(path->parent, HB_A_PEER_UPS));
+}
+
+static bool by_one_way(const struct hb_way *way, struct hb_advice *advice)
+{
+	return is_one_way(way) &&
+	       hb_advise(advice, "one-way",
 			 "packets of the peer have arrived, but it does not hear this node; run 'hbctl doctor' there");
+}
+
+/* A firewall that rejects a packet says that the port is closed. */
+static bool by_rejection(const struct hb_way *way, struct hb_advice *advice)
+{
+	return has_obstacle(way->path, HB_OBSTACLE_PORT_CLOSED) &&
+	       is_one_way(way) &&
+	       hb_advise(advice, "one-way",
+			 "packets of the peer have arrived, but those of this node are rejected; unless hb has stopped there since, open UDP port %llu in its firewall, or on the way",
+			 hb_uint(way->path, HB_A_PATH_PORT));
 }
 
 static void by_guess(const struct hb_way *way, struct hb_advice *advice)
@@ -317,17 +336,28 @@ static bool of_node(struct hb_exam *exam, const struct hb_way *way,
 		    struct hb_advice *advice)
 {
 	return by_mtu(way, advice) || hb_cause_moved(way, advice) ||
-	       by_obstacle(way->path, advice) || by_routes(exam, way, advice) ||
+	       by_rejection(way, advice) || by_obstacle(way->path, advice) ||
+	       by_routes(exam, way, advice) ||
 	       by_own_address(exam, way, advice) || by_source(way, advice) ||
 	       by_one_way(way, advice);
+}
+
+/* The other obstacles come from packets, and can be old or of another session.
+ */
+static bool is_obstacle_here(const struct hb_rec *path)
+{
+	return has_obstacle(path, HB_OBSTACLE_NO_ROUTE) ||
+	       has_obstacle(path, HB_OBSTACLE_VRF);
 }
 
 static bool of_router(struct hb_exam *exam, const struct hb_way *way,
 		      struct hb_advice *advice)
 {
-	return hb_bfd_by_obstacle(way, advice) ||
-	       by_obstacle(way->path, advice) ||
-	       by_own_address(exam, way, advice) ||
+	if ((!hb_bfd_is_heard(way->path) || is_obstacle_here(way->path)) &&
+	    (hb_bfd_by_obstacle(&exam->net, way, advice) ||
+	     by_obstacle(way->path, advice)))
+		return true;
+	return by_own_address(exam, way, advice) ||
 	       hb_bfd_by_session(way, advice) || by_routes(exam, way, advice);
 }
 
@@ -337,7 +367,9 @@ void hb_cause_find(struct hb_exam *exam, const struct hb_way *way,
 	advice->grade = HB_GRADE_CAUSE;
 	if (by_device(&exam->net, way, advice) ||
 	    by_address_here(&exam->net, way, advice) ||
-	    by_firewall(exam, way->path, advice))
+	    by_firewall(exam, way->path, advice) ||
+	    (!is_obstacle_here(way->path) &&
+	     hb_neighbours_explain(exam, way, advice)))
 		return;
 	if (hb_peer_is_bfd(way->path->parent) ? !of_router(exam, way, advice) :
 						!of_node(exam, way, advice))

@@ -44,6 +44,7 @@ static void refused_add(struct hb_health *health, const char *why)
 
 /* Only doctor asks what is missing, because the answer needs the whole file.
  * An address can be missing behind NAT, and hb-act tries the actions itself.
+ * doctor looks at the neighbour table even without a file.
  */
 static void finding_add(struct hb_health *health,
 			const struct hb_finding *finding)
@@ -52,7 +53,8 @@ static void finding_add(struct hb_health *health,
 		    strcmp(finding->topic, "doubt") != 0 &&
 		    strcmp(finding->topic, "address") != 0;
 
-	if (health->flags & HB_HEALTH_THOROUGH)
+	if (health->flags & HB_HEALTH_THOROUGH &&
+	    strcmp(finding->topic, "neighbours") != 0)
 		hb_symptom_add(health, sure ? HB_WARNING : HB_REMARK,
 			       HB_PROBLEM_FILE_UNFIT, finding->topic,
 			       sure ? "Correct this, and run 'hbctl apply'." :

@@ -102,6 +102,7 @@ static void self_review(struct hb_review *r)
 	hb_for_each(service, spec->services, spec->n_services)
 		user_review(service->section);
 	hb_review_programs(r);
+	hb_review_neighbours(r);
 }
 
 static void machine_review(struct hb_review *r, struct hb_cluster *cluster,
@@ -202,6 +203,7 @@ void hb_plan_foresee(const struct hb_cluster *cluster,
 	hb_review_sandbox(&r);
 	hb_review_kubeconfig(&r);
 	hb_review_actions(&r, false);
+	hb_review_neighbours(&r);
 	hb_unlisten(&listener);
 	hb_for_each(finding, found.v, found.n)
 		if (finding->grade != HB_FINDING_NOTE)

@@ -21,8 +21,8 @@ enum hb_finding_grade {
  * struct hb_finding - one thing that is wrong
  * @grade: how bad it is
  * @topic: "file", "key", "sandbox", "doubt", "action", "self", "address",
- *	"device", "user", "unit", "fence" or "kubeconfig". "address" is normal
- *	behind NAT.
+ *	"device", "user", "unit", "fence", "kubeconfig" or "neighbours".
+ *	"address" is normal behind NAT.
  * @code: the exit code of --check, or 0. A note has one if hb.service would
  *	refuse the file, but is not installed.
  * @text: one line, as in "/etc/hb/hb.conf:2:5: CAUSE; REMEDY"

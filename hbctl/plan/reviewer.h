@@ -34,6 +34,9 @@ bool hb_path_is_below(const char *path, const char *folder);
 void hb_review_actions(struct hb_review *r, bool on_this_machine);
 void hb_review_programs(struct hb_review *r);
 
+/* neighbours.c: more peers on its links than this machine has room for */
+void hb_review_neighbours(struct hb_review *r);
+
 /* kubeconfig.c: the file of Members=kubernetes */
 void hb_review_kubeconfig(struct hb_review *r);
 

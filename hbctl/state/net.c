@@ -190,25 +190,33 @@ const struct hb_own *hb_net_near(const struct hb_net *net,
 	return NULL;
 }
 
-/* The source that routing chooses, with the device that the packet takes */
-/* @source has the device by which the packet leaves. @via: the gateway is of
- * the other IP version.
- */
+/* @source has the device by which the packet leaves. */
 struct route {
 	struct hb_addr source, gateway;
-	bool via;
 };
+
+/* A gateway of the other IP version */
+static struct hb_addr via_of(const struct nlattr *nla)
+{
+	const struct rtvia *via = nla_data(nla);
+	struct hb_addr addr = { .len = via->rtvia_family == AF_INET ? 4 : 16 };
+
+	memcpy(addr.bytes, via->rtvia_addr, addr.len);
+	return addr;
+}
 
 static void route_take(struct nlmsghdr *nlh, void *arg)
 {
 	const int header = sizeof(struct rtmsg);
+	struct nlattr *via = nlmsg_find_attr(nlh, header, RTA_VIA);
 	struct route *route = arg;
 
 	route->source = address_of(nlmsg_find_attr(nlh, header, RTA_PREFSRC));
 	route->source.ifindex = number_of(nlmsg_find_attr(nlh, header,
 							  RTA_OIF));
 	route->gateway = address_of(nlmsg_find_attr(nlh, header, RTA_GATEWAY));
-	route->via = nlmsg_find_attr(nlh, header, RTA_VIA);
+	if (via)
+		route->gateway = via_of(via);
 }
 
 /* As "ip route get". @dev_attr says whether @dev is the way out or the way in.
@@ -244,14 +252,20 @@ struct hb_addr hb_net_route(const struct hb_addr *to,
 	return route.source;
 }
 
-bool hb_net_has_gateway(const struct hb_addr *to)
+struct hb_addr hb_net_next_hop(const struct hb_addr *to,
+			       const struct hb_addr *from)
 {
-	struct hb_addr any = { };
 	struct route route = { };
 
-	route_get(to, &any, RTA_OIF, to->ifindex, &route);
-	return route.via ||
-	       (route.gateway.len && !hb_addr_same(&route.gateway, to));
+	route_get(to, from, RTA_OIF, to->ifindex, &route);
+	return route.gateway.len ? route.gateway : *to;
+}
+
+bool hb_net_has_gateway(const struct hb_addr *to)
+{
+	struct hb_addr any = { }, hop = hb_net_next_hop(to, &any);
+
+	return !hb_addr_same(&hop, to);
 }
 
 /* Kernels from 6.13 on say EINVAL for every reason to drop a packet. */

@@ -83,12 +83,22 @@ struct hb_addr hb_net_route(const struct hb_addr *to,
 			    const struct hb_addr *from);
 /* Whether the route to @to leads over another machine */
 bool hb_net_has_gateway(const struct hb_addr *to);
+/* The gateway of that route, or else @to */
+struct hb_addr hb_net_next_hop(const struct hb_addr *to,
+			       const struct hb_addr *from);
 /* Whether IPv4 refuses the source of a packet that arrives on the device @in */
 bool hb_net_refuses(const struct hb_addr *from, const struct hb_addr *to,
 		    unsigned int in);
 
+/* Entries come and go, so even a table that overflows is seldom quite full. */
+static inline bool hb_table_is_crowded(size_t used, size_t limit)
+{
+	return limit && used >= limit - limit / 10;
+}
+
 /* rtnl.c: pass each message of the reply to @take. Returns 0 or -errno. */
 typedef void hb_rtnl_take(struct nlmsghdr *nlh, void *arg);
 int hb_rtnl_ask(struct nl_msg *request, hb_rtnl_take *take, void *arg);
+int hb_netfilter_ask(struct nl_msg *request, hb_rtnl_take *take, void *arg);
 
 #endif

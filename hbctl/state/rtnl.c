@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
-/* One question to the kernel's routing netlink, see rtnetlink(7). */
+/* One question to the kernel's routing netlink, see rtnetlink(7), or to that of
+ * netfilter
+ */
 #include <errno.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -26,9 +28,10 @@ static int reply_take(struct nlmsghdr *nlh, int len, hb_rtnl_take *take,
 	return 1;
 }
 
-int hb_rtnl_ask(struct nl_msg *request, hb_rtnl_take *take, void *arg)
+static int ask(int protocol, struct nl_msg *request, hb_rtnl_take *take,
+	       void *arg)
 {
-	int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE);
+	int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, protocol);
 	struct nlmsghdr *nlh = nlmsg_hdr(request);
 	void *reply = malloc(REPLY_MAX);
 	int err = 1;
@@ -45,4 +48,14 @@ int hb_rtnl_ask(struct nl_msg *request, hb_rtnl_take *take, void *arg)
 	if (fd >= 0)
 		close(fd);
 	return err;
+}
+
+int hb_rtnl_ask(struct nl_msg *request, hb_rtnl_take *take, void *arg)
+{
+	return ask(NETLINK_ROUTE, request, take, arg);
+}
+
+int hb_netfilter_ask(struct nl_msg *request, hb_rtnl_take *take, void *arg)
+{
+	return ask(NETLINK_NETFILTER, request, take, arg);
 }

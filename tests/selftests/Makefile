@@ -43,6 +43,7 @@ TEST_PROGS += ipv6.sh
 TEST_PROGS += isolated.sh
 TEST_PROGS += libhb.sh
 TEST_PROGS += library.py
+TEST_PROGS += limits.sh
 TEST_PROGS += lives.py
 TEST_PROGS += maintenance.sh
 TEST_PROGS += memory.sh
@@ -162,7 +163,7 @@ $(O)/pyynl: | $(O)
 
 $(O)/source: | $(O)
 	$(Q)cd $(CURDIR)/../.. && rsync -aR Documentation/netlink/specs Documentation/*.rst \
-		kmod/*.c kmod/*/*.c hbctl/libhb/examples tests/demo $@
+		kmod/*.c kmod/*/*.c hbctl/libhb/examples hbctl/examples tests/demo $@
 
 $(O):
 	$(Q)mkdir -p $@

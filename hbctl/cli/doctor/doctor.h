@@ -36,5 +36,8 @@ void hb_doctor_node(struct hb_doctor *doc, struct hb_health *health);
 void hb_doctor_groups(struct hb_doctor *doc, const struct hb_groups *groups);
 void hb_doctor_devices(struct hb_doctor *doc, const struct hb_net *net,
 		       const struct hb_list *peers);
+void hb_doctor_failover(struct hb_doctor *doc, const struct hb_net *net,
+			const struct hb_list *peers);
+void hb_doctor_tables(struct hb_doctor *doc, const struct hb_health *health);
 
 #endif

@@ -45,7 +45,8 @@ static bool is_explained(const struct hb_exam *exam, const struct hb_rec *path)
 
 static const char *check_of(const char *cause)
 {
-	if (!strncmp(cause, "firewall", strlen("firewall")))
+	if (!strncmp(cause, "firewall", strlen("firewall")) ||
+	    !strcmp(cause, "conntrack"))
 		return "firewall";
 	return strcmp(cause, "mtu") ? "peer" : "mtu";
 }
@@ -78,9 +79,17 @@ static void advice_print(struct hb_doctor *doc, const struct hb_advice *advice)
 	hb_remedy(doc, "%c%s", toupper((unsigned char)*name), name + 1);
 }
 
-static void drop_print(struct hb_doctor *doc, const struct hb_rec *path,
-		       bool own, unsigned int port)
+static void drop_print(struct hb_doctor *doc, struct hb_exam *exam,
+		       const struct hb_rec *path, bool own, unsigned int port)
 {
+	struct hb_advice advice = {
+		.peer = path->parent, .path = path, .grade = HB_GRADE_CAUSE,
+	};
+
+	if (hb_conntrack_explains(exam, path, &advice)) {
+		advice_print(doc, &advice);
+		return;
+	}
 	hb_problem(doc, "firewall", own ?
 		   "This machine drops its own heartbeats to %s." :
 		   "This machine receives heartbeats of %s, but drops them.",
@@ -112,7 +121,7 @@ static void mismatch_print(struct hb_doctor *doc, const struct hb_net *net,
 static const struct hb_rec *check_paths(struct hb_doctor *doc,
 					unsigned int port,
 					const struct hb_list *peers,
-					const struct hb_exam *exam)
+					struct hb_exam *exam)
 {
 	struct hb_reach_result reach = hb_reach_examine(peers, port,
 							&exam->net);
@@ -123,14 +132,14 @@ static const struct hb_rec *check_paths(struct hb_doctor *doc,
 	if (reach.found == HB_REACH_HOPS || reach.found == HB_REACH_DEVICE)
 		mismatch_print(doc, &exam->net, &reach);
 	else
-		drop_print(doc, reach.path, reach.found == HB_REACH_DROPS_TX,
-			   port);
+		drop_print(doc, exam, reach.path,
+			   reach.found == HB_REACH_DROPS_TX, port);
 	return reach.path;
 }
 
-static void check_peers(struct hb_doctor *doc, const struct hb_health *health)
+static void check_peers(struct hb_doctor *doc, struct hb_health *health)
 {
-	const struct hb_exam *exam = &health->exam;
+	struct hb_exam *exam = &health->exam;
 	const struct hb_advice *advice;
 	const struct hb_rec *explained;
 
@@ -141,6 +150,8 @@ static void check_peers(struct hb_doctor *doc, const struct hb_health *health)
 		    strcmp(advice->cause, "silence") != 0)
 			advice_print(doc, advice);
 	hb_doctor_devices(doc, &exam->net, health->peers);
+	hb_doctor_failover(doc, &exam->net, health->peers);
+	hb_doctor_tables(doc, health);
 }
 
 static __u64 strangers_count(struct hb_conn *conn)

@@ -24,7 +24,7 @@ modules=(
 	overlay tipc softdog i6300esb
 	sch_netem sch_ingress sch_prio sch_tbf sch_fq
 	cls_u32 cls_flower cls_matchall act_gact act_mirred
-	nf_tables nft_limit nft_numgen
+	nf_tables nft_limit nft_numgen nft_ct nft_reject_inet nf_conntrack_netlink
 	inet_diag tcp_diag udp_diag netlink_diag unix_diag af_packet_diag
 	virtio_pci virtio_net virtio_blk e1000 e1000e vmxnet3
 )
@@ -170,7 +170,7 @@ project_part()
 	cp "$job" "$root/job"
 	[[ ! -f $built/kmod/hb.ko ]] ||
 		cp "$built"/{kmod/hb.ko,tests/selftests/modules/hb_{delay,panic,stall}.ko} "$root/hb"
-	for part in tests/{selftests,daemons,lib,compat,demo,bench} kmod hbctl/{libhb/examples,patroni} \
+	for part in tests/{selftests,daemons,lib,compat,demo,bench} kmod hbctl/{libhb/examples,examples,patroni} \
 		    build/selftests Documentation/{netlink,*.rst} \
 		    hbctl/systemd/{hb-*@.target,hb.service,hb-goodbye.service}; do
 		[[ ! -e $part ]] || cp -r --parents "$part" "$root/hb"
