@@ -8,6 +8,16 @@
 #include "path/tx.h"
 #include "path/verdict.h"
 
+/* The delay of the network varies, so the peer may see a somewhat longer gap. */
+bool hb_bfd_is_mute(const struct hb_path *path, u64 now)
+{
+	u64 interval = path->tx_interval_ns;
+
+	return now - max(path->bfd.sent_ns, path->bfd.final_ns) >
+	       max(path->policy->multiplier * interval - interval / 8,
+		   interval);
+}
+
 void hb_bfd_say(struct hb_path *path, struct hb_effects *fx, bool final,
 		u64 now)
 {
@@ -15,7 +25,12 @@ void hb_bfd_say(struct hb_path *path, struct hb_effects *fx, bool final,
 	struct hb_bfd_path *bfd = &path->bfd;
 	struct hb_bfd_pdu pdu __uninitialized;
 
-	if (!final)
+	if (unlikely(now - bfd->sent_ns > path->tx_interval_ns) &&
+	    hb_bfd_is_mute(path, now))
+		bfd->mute_ns = now;
+	if (final)
+		bfd->final_ns = now;
+	else
 		bfd->sent_ns = now;
 	if (path->hushed || !hb_bfd_session_may_send(&bfd->session))
 		return;
@@ -64,12 +79,6 @@ bool hb_bfd_age(struct hb_path *path, u64 now)
 static u64 hb_bfd_most_percent(const struct hb_path *path)
 {
 	return path->policy->multiplier == 1 ? 86 : 96;
-}
-
-u64 hb_bfd_slack_ns(const struct hb_path *path)
-{
-	return div_u64(path->tx_interval_ns, 100) *
-	       (100 * path->policy->multiplier - hb_bfd_most_percent(path));
 }
 
 /* A packet that was @late does not make the next one late, nor earlier than

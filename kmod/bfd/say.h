@@ -33,12 +33,13 @@ void hb_bfd_plan(struct hb_path *path, u64 now);
 void hb_bfd_soon(struct hb_path *path, u64 now);
 
 /**
- * hb_bfd_slack_ns() - how late may any packet be before the peer gives up?
+ * hb_bfd_is_mute() - has this node sent nothing for the peer's detection time?
  * @path: the path
+ * @now: the time
  *
- * Return: ns.
+ * Return: true if so.
  */
-u64 hb_bfd_slack_ns(const struct hb_path *path);
+bool hb_bfd_is_mute(const struct hb_path *path, u64 now);
 
 /**
  * hb_bfd_age() - forget a silent peer, unless the session is up

@@ -13,25 +13,24 @@
  */
 #define HB_BFD_HANDSHAKE_NS	(2ULL * HB_BFD_SLOW_US * NSEC_PER_USEC)
 
-/* Has this node sent nothing for the detection time of the peer? Packets that
- * had left the peer before it gave up can arrive after the stall.
+/* Has this node given the peer a reason to end this session? A stall alone is
+ * none, because another CPU may have sent the packets. Packets that had left the
+ * peer before it gave up can arrive after the gap.
  */
 static bool hb_bfd_was_mute(const struct hb_path *path, u64 now)
 {
 	u64 since = path->rx_ns - min(path->rx_ns, hb_detect_fixed_ns(path));
-	u64 slack = hb_bfd_slack_ns(path);
-	struct hb_stall stall;
 
-	/* Queued packets can be read before a timer has noted the stall. */
-	if (path->bfd.next_ns && now > path->bfd.next_ns + slack)
+	/* Queued packets can be read before a timer has ended the gap. */
+	if (hb_bfd_is_mute(path, now))
 		return true;
-	return hb_stall_since(path->rx_cpu, since, slack, &stall);
+	return path->bfd.mute_ns > max(since, path->since_ns);
 }
 
 bool hb_bfd_stall_excuses(struct hb_path *path, struct hb_effects *fx,
 			  const struct hb_fact *fact)
 {
-	if (!hb_bfd_was_mute(path, fact->now))
+	if (!hb_stall_is_guarded() || !hb_bfd_was_mute(path, fact->now))
 		return false;
 	path->stats.stalls++;
 	hb_stats_add(path->hn->counters, HB_A_STATS_STALLS);

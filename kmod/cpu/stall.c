@@ -56,6 +56,11 @@ struct hb_stall_cpu {
 
 static DEFINE_PER_CPU_ALIGNED(struct hb_stall_cpu, hb_stall_cpu);
 
+bool hb_stall_is_guarded(void)
+{
+	return READ_ONCE(stall_guard);
+}
+
 static unsigned int hb_stall_class(u64 len)
 {
 	return clamp(fls64(len), HB_STALL_CLASS_MIN + 1,
@@ -113,7 +118,7 @@ static noinline void hb_stall_record(u64 now, u64 late, u64 absent)
 {
 	int cpu;
 
-	if (!READ_ONCE(stall_guard))
+	if (!hb_stall_is_guarded())
 		return;
 	if (hb_stall_is_local(now - late, late)) {
 		hb_stall_set(smp_processor_id(), now, late, absent);

@@ -16,6 +16,14 @@ struct hb_stall {
 };
 
 /**
+ * hb_stall_is_guarded() - does a stall of this node excuse its peers?
+ *
+ * Context: any.
+ * Return: the module parameter stall_guard.
+ */
+bool hb_stall_is_guarded(void);
+
+/**
  * hb_stall_note() - this CPU runs our timers
  * @now: CLOCK_MONOTONIC in ns
  * @late_ns: how late

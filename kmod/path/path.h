@@ -131,6 +131,9 @@ struct hb_told {
  * @seqs: numbers for the authentication
  * @heard_ns: when the last packet was accepted, in any state
  * @sent_ns: when the last packet left, not counting Finals
+ * @final_ns: when the last Final left
+ * @mute_ns: end of the last gap between two packets of this node that was long
+ *	enough for the peer to give up
  * @next_ns: when the next periodic packet is due
  * @spared_ns: a stall of this node has cost the last session, and the next one
  *	has at least until this time; else 0
@@ -148,6 +151,8 @@ struct hb_bfd_path {
 	struct hb_bfd_seqs seqs;
 	u64 heard_ns;
 	u64 sent_ns;
+	u64 final_ns;
+	u64 mute_ns;
 	u64 next_ns;
 	u64 spared_ns;
 	u64 detour_ns;

@@ -153,6 +153,22 @@ def test_pause_in_a_delivery_before_other_packets(a, b):
     check_saved(a, b)
 
 
+def test_router_dies_while_the_other_cpu_sends(a, b):
+    """The router had no reason to end the session, so it gets no time for a new one."""
+    for node, other, addr in (a, b, "10.0.0.2"), (b, a, "10.0.0.1"):
+        watch(node, other, {"addr4": addr}, protocol="bfd", interval_us=50000, multiplier=3)
+    steer_to_cpu1(a)
+    both_up(a, b)
+    time.sleep(1)
+    with stalls() as stall, b.silent():
+        stall(1, 200)
+        death_ns(a)
+    assert a.do("stats-get")["tx-standby"], "no other CPU has sent"
+    silence = next(event["silence-ns"] for event in a.events() if event.get("to") == "down" and
+                   event["type"] == "state")
+    assert silence < (150 + 200 + 150 + 25) * MS, f"down after {silence // MS} ms"
+
+
 def test_backlog_too_long_to_search(a, b):
     """A search would keep interrupts off for too long, so the verdict waits for the CPU.
     A queue holds the packets back at first, because no process runs once CPU 1 spins."""
