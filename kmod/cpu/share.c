@@ -22,11 +22,9 @@ struct hb_share_owner {
 	unsigned int users;
 };
 
-/* Protects the owners and the count, and serialises writes of the flag */
+/* Protects the owners */
 static DEFINE_MUTEX(hb_shares_lock);
 static struct hb_share_owner hb_share_owners[HB_SHARES];
-static unsigned int hb_shares_used;
-bool hb_shares_compete __read_mostly;
 
 /* Each container that root has made counts by itself. */
 static struct hb_share_owner hb_share_owner_of(const struct net *net)
@@ -65,13 +63,6 @@ static u8 hb_share_find(const struct net *net, const struct hb_share_owner *who)
 	return best;
 }
 
-/* A limited share also competes with the processes of the machine. */
-static void hb_share_count(u8 id, int sign)
-{
-	hb_shares_used += hb_share_is_limited(id) ? 2 * sign : sign;
-	WRITE_ONCE(hb_shares_compete, hb_shares_used > 1);
-}
-
 u8 hb_share_get(struct net *net)
 {
 	struct hb_share_owner who = hb_share_owner_of(net);
@@ -79,10 +70,8 @@ u8 hb_share_get(struct net *net)
 
 	mutex_lock(&hb_shares_lock);
 	id = hb_share_find(net, &who);
-	if (!hb_share_owners[id].users) {
+	if (!hb_share_owners[id].users)
 		hb_share_owners[id] = who;
-		hb_share_count(id, 1);
-	}
 	hb_share_owners[id].users++;
 	mutex_unlock(&hb_shares_lock);
 	return id;
@@ -91,8 +80,7 @@ u8 hb_share_get(struct net *net)
 void hb_share_put(u8 id)
 {
 	mutex_lock(&hb_shares_lock);
-	if (!--hb_share_owners[id].users)
-		hb_share_count(id, -1);
+	hb_share_owners[id].users--;
 	mutex_unlock(&hb_shares_lock);
 }
 

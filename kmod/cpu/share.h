@@ -33,9 +33,6 @@ struct hb_share {
 	bool unsettled;
 };
 
-/* Could one share delay another? If not, nobody counts. */
-extern bool hb_shares_compete;
-
 /**
  * hb_share_get() - find the share of a namespace
  * @net: the namespace

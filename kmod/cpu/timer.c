@@ -50,6 +50,10 @@ MODULE_PARM_DESC(standby, "a CPU runs the timers of another one that is late");
  */
 #define HB_TIMER_KICK_MIN_NS	(100 * NSEC_PER_USEC)
 #define HB_TIMER_KICK_MAX_NS	(10 * NSEC_PER_MSEC)
+/* After so long, a pass leaves the other due timers to the next pass. The
+ * receive softirq runs in between.
+ */
+#define HB_TIMER_PASS_NS	(2 * NSEC_PER_MSEC)
 
 struct hb_timers;
 
@@ -427,8 +431,6 @@ static __always_inline ktime_t hb_timers_step(struct hb_timers *timers,
 	start = start ?: ktime_get();
 	hb_timer_call(timer, due, start);
 	raw_spin_lock_irq(&timers->lock);
-	if (!READ_ONCE(hb_shares_compete))
-		return 0;
 	end = ktime_get();
 	if (hb_share_charge(&timers->share[id], id, start, end))
 		timers->resting |= BIT_ULL(id);
@@ -453,7 +455,8 @@ static void hb_runner_run(struct hb_runner *runner)
 		hb_timers_wake_watcher(timers, smp_processor_id(), U64_MAX);
 	runner->running = true;
 	this_cpu_write(hb_timer_calling, true);
-	for (start = now; due <= now; due = hb_runner_next(runner))
+	for (start = now; due <= now && start < now + HB_TIMER_PASS_NS;
+	     due = hb_runner_next(runner))
 		start = hb_timers_step(timers, due, now, start);
 	this_cpu_write(hb_timer_calling, false);
 	runner->running = false;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The services of peers, and news about the services of this node. */
+#include <linux/sched.h>
 #include <linux/slab.h>
 #include <linux/timekeeping.h>
 
@@ -9,6 +10,9 @@
 #include "path/pace.h"
 #include "peer/engine.h"
 #include "peer/services.h"
+
+/* Number of peers that are told without a break */
+#define HB_NEWS_PEERS	32
 
 static void hb_news_report(struct hb_peer *peer, struct hb_effects *fx,
 			   const struct hb_service *service, u8 from)
@@ -156,28 +160,46 @@ void hb_news_retell(struct hb_peer *peer)
 		path->told = (struct hb_told) {};
 }
 
-void hb_news_spread(struct hb_net *hn)
+static void hb_news_tell(struct hb_peer *peer, u64 now)
 {
+	struct hb_path *path;
+
+	if (hb_peer_is_bfd(peer)) {
+		hb_engine_follow_service(peer);
+		return;
+	}
+	spin_lock_bh(&peer->lock);
+	if (!peer->dead) {
+		hb_for_each_path(path, peer)
+			hb_pace_hasten(path, now);
+	}
+	spin_unlock_bh(&peer->lock);
+}
+
+unsigned long hb_news_spread_from(struct hb_net *hn, unsigned long first)
+{
+	unsigned int left = HB_NEWS_PEERS;
 	u64 now = ktime_get_ns();
 	struct hb_peer *peer;
-	struct hb_path *path;
 	unsigned long i;
 
 	rcu_read_lock();
-	xa_for_each(&hn->index, i, peer) {
-		if (hb_peer_is_bfd(peer)) {
-			hb_engine_follow_service(peer);
-			continue;
-		}
-		spin_lock_bh(&peer->lock);
-		if (!peer->dead) {
-			hb_for_each_path(path, peer)
-				hb_pace_hasten(path, now);
-		}
-		spin_unlock_bh(&peer->lock);
+	xa_for_each_start(&hn->index, i, peer, first) {
+		if (!left--)
+			break;
+		hb_news_tell(peer, now);
 	}
 	local_bh_disable();
 	hb_event_flush(hn);
 	local_bh_enable();
 	rcu_read_unlock();
+	return peer ? i : 0;
+}
+
+void hb_news_spread(struct hb_net *hn)
+{
+	unsigned long next = HB_NEWS_FIRST;
+
+	while ((next = hb_news_spread_from(hn, next)))
+		cond_resched();
 }

@@ -70,8 +70,21 @@ void hb_news_retell(struct hb_peer *peer);
  *
  * BFD sessions that stand for a service are withdrawn or return.
  *
- * Context: process, or softirq; under no lock of ours but the namespace's.
+ * Context: process; may sleep. Under no lock of ours but the namespace's.
  */
 void hb_news_spread(struct hb_net *hn);
+
+/* The lowest number of a peer */
+#define HB_NEWS_FIRST	1
+
+/**
+ * hb_news_spread_from() - do a short part of hb_news_spread()
+ * @hn: the node
+ * @first: HB_NEWS_FIRST, or the result of the last part
+ *
+ * Context: process, or softirq; under no lock of ours but the namespace's.
+ * Return: number of the next peer, or 0 if all were told.
+ */
+unsigned long hb_news_spread_from(struct hb_net *hn, unsigned long first);
 
 #endif /* _HB_PEER_SERVICES_H */

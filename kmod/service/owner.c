@@ -48,6 +48,7 @@
  * @slot: number of the service, or -1 when the process has ended or the service
  *	was removed; like all that follows, under &hb_services.lock
  * @timer: judges the process
+ * @untold: number of the first peer that @timer has still to tell, or 0
  * @excused_ns: end of the last stall of this node that was allowed for
  * @excuses: number of these stalls since the last report
  */
@@ -64,6 +65,7 @@ struct hb_owner {
 	bool frozen;
 	int slot;
 	struct hb_timer timer;
+	unsigned long untold;
 	u64 excused_ns;
 	u8 excuses;
 };
@@ -302,17 +304,28 @@ static bool hb_owner_judge_locked(struct hb_owner *owner)
 	return hb_owner_set_locked(owner, HB_SERVICE_STATE_FROZEN, reason);
 }
 
+/* A node can have thousands of peers, so the timer tells them in parts. Whoever
+ * ends the owner meanwhile tells all peers anew.
+ */
 static void hb_owner_judge(struct hb_timer *timer)
 {
 	struct hb_owner *owner = container_of(timer, struct hb_owner, timer);
 	struct hb_services *services = owner->hn->services;
-	bool news;
+	unsigned long next;
 
 	spin_lock(&services->lock);
-	news = hb_owner_judge_locked(owner);
+	next = hb_owner_judge_locked(owner) ? HB_NEWS_FIRST : owner->untold;
+	owner->untold = 0;
 	spin_unlock(&services->lock);
-	if (news)
-		hb_news_spread(owner->hn);
+	next = next ? hb_news_spread_from(owner->hn, next) : 0;
+	if (!next)
+		return;
+	spin_lock(&services->lock);
+	/* The timer may have run on another CPU meanwhile. */
+	owner->untold = min_not_zero(owner->untold, next);
+	if (owner->slot >= 0)
+		hb_timer_arm(&owner->timer, ktime_get_ns());
+	spin_unlock(&services->lock);
 }
 
 /* @left_ns: what has to be left afterwards */
