@@ -7,7 +7,7 @@
 #include <net/addrconf.h>
 
 #include "addresses.h"
-#include "machine.h"
+#include "path/index.h"
 #include "peer/engine.h"
 
 /**
@@ -73,7 +73,8 @@ static int hb_addresses_tell4(struct notifier_block *nb, unsigned long event,
 	if (event == NETDEV_DOWN &&
 	    !xa_empty(&hb_net_of(dev_net(dev))->index) &&
 	    !hb_addresses_has4(dev_net(dev), ifa->ifa_local))
-		hb_machine_tell_paths(dev, hb_addresses_tell_path, &gone);
+		hb_index_by_source(&gone.addr, hb_addresses_tell_path, dev,
+				   &gone);
 	return NOTIFY_DONE;
 }
 
@@ -100,7 +101,7 @@ static int hb_addresses_tell6(struct notifier_block *nb, unsigned long event,
 	    ipv6_chk_addr(dev_net(dev), &ifa->addr, dev, 0))
 		return NOTIFY_DONE;
 	gone.last = hb_addresses_is_last6(ifa);
-	hb_machine_tell_paths(dev, hb_addresses_tell_path, &gone);
+	hb_index_by_source(&gone.addr, hb_addresses_tell_path, dev, &gone);
 	return NOTIFY_DONE;
 }
 

@@ -7,6 +7,7 @@
 #include <linux/netdevice.h>
 #include <linux/random.h>
 #include <linux/reboot.h>
+#include <linux/rtnetlink.h>
 #include <linux/suspend.h>
 #include <linux/timekeeping.h>
 #include <linux/workqueue.h>
@@ -16,6 +17,7 @@
 #include "peer/gasp.h"
 #include "machine.h"
 #include "peer/peer.h"
+#include "path/index.h"
 #include "path/tx.h"
 
 /* A driver that shuts its device down next forgets what is in the rings. */
@@ -159,10 +161,11 @@ static void hb_machine_tell_path(struct hb_path *path, struct net_device *dev,
 		 * path is quiet until the device is down. From then on the peer
 		 * can be reached by another route, or not at all.
 		 */
-		if (hb_machine_leads_over(path, dev))
+		if (hb_machine_leads_over(path, dev) && hb_index_pin(path, dev))
 			hb_engine_hush(path, dev->ifindex);
 		break;
 	case NETDEV_DOWN:
+		hb_index_pin(path, NULL);
 		hb_engine_unhush(path, dev->ifindex);
 		break;
 	case NETDEV_CHANGE:
@@ -175,23 +178,39 @@ static void hb_machine_tell_path(struct hb_path *path, struct net_device *dev,
 	}
 }
 
-void hb_machine_tell_paths(struct net_device *dev, hb_machine_tell_fn *tell,
-			   const void *what)
+/* Tell the paths on @used, and on the VLANs and the like above it. The kernel
+ * stacks at most MAX_NEST_DEV devices.
+ */
+static void hb_machine_tell_stack(struct net_device *used,
+				  struct net_device *dev, unsigned long event)
 {
-	struct hb_net *hn = hb_net_of(dev_net(dev));
-	struct hb_peer *peer;
-	struct hb_path *path;
-	unsigned long i;
+	struct list_head *iter = &used->adj_list.upper;
+	struct net_device *upper;
+	bool stacked;
 
-	rcu_read_lock();
-	xa_for_each(&hn->index, i, peer) {
-		list_for_each_entry_rcu(path, &peer->paths, list) {
-			local_bh_disable();
-			tell(path, dev, what);
-			local_bh_enable();
-		}
+	ASSERT_RTNL();
+	hb_index_by_device(used, hb_machine_tell_path, dev, &event);
+	while ((upper = netdev_upper_get_next_dev_rcu(used, &iter))) {
+		rcu_read_lock();
+		stacked = hb_machine_below(upper) == used;
+		rcu_read_unlock();
+		if (stacked)
+			hb_machine_tell_stack(upper, dev, event);
 	}
-	rcu_read_unlock();
+}
+
+/* A path that names a port uses its master, see hb_route_follow(). */
+static void hb_machine_tell_port(struct netdev_notifier_changeupper_info *info)
+{
+	struct net_device *dev = info->info.dev, *used = info->upper_dev;
+	const unsigned long event = NETDEV_CHANGEUPPER;
+
+	if (!info->master)
+		return;
+	hb_index_by_name(hb_machine_tell_path, dev, &event);
+	hb_index_by_device(dev, hb_machine_tell_path, dev, &event);
+	for (; used && !info->linking; used = netdev_master_upper_dev_get(used))
+		hb_index_by_device(used, hb_machine_tell_path, dev, &event);
 }
 
 static int hb_machine_netdev(struct notifier_block *nb, unsigned long event,
@@ -202,16 +221,22 @@ static int hb_machine_netdev(struct notifier_block *nb, unsigned long event,
 	if (READ_ONCE(hb_machine_closed))
 		return NOTIFY_DONE;
 	switch (event) {
-	case NETDEV_DOWN:
-		hb_gasp_drop_device(dev);
-		fallthrough;
 	case NETDEV_GOING_DOWN:
 	case NETDEV_CHANGE:
+		hb_machine_tell_stack(dev, dev, event);
+		break;
+	case NETDEV_DOWN:
+		hb_gasp_drop_device(dev);
+		hb_index_by_device(dev, hb_machine_tell_path, dev, &event);
+		break;
 	case NETDEV_REGISTER:
 	case NETDEV_UNREGISTER:
 	case NETDEV_CHANGENAME:
+		hb_index_by_name(hb_machine_tell_path, dev, &event);
+		hb_index_by_device(dev, hb_machine_tell_path, dev, &event);
+		break;
 	case NETDEV_CHANGEUPPER:
-		hb_machine_tell_paths(dev, hb_machine_tell_path, &event);
+		hb_machine_tell_port(info);
 		break;
 	case NETDEV_CHANGEADDR:
 		hb_gasp_stale(hb_net_of(dev_net(dev)));

@@ -3,23 +3,6 @@
 #ifndef _HB_MACHINE_H
 #define _HB_MACHINE_H
 
-struct hb_path;
-struct net_device;
-
-typedef void hb_machine_tell_fn(struct hb_path *path, struct net_device *dev,
-				const void *what);
-
-/**
- * hb_machine_tell_paths() - tell all paths of a namespace about a device
- * @dev: the device
- * @tell: called for each path in the namespace of @dev; BH disabled, under RCU
- * @what: handed to @tell
- *
- * Context: process.
- */
-void hb_machine_tell_paths(struct net_device *dev, hb_machine_tell_fn *tell,
-			   const void *what);
-
 /**
  * hb_machine_init() - listen to what becomes of the machine and its devices
  *

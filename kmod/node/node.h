@@ -6,6 +6,7 @@
 #include <linux/atomic.h>
 #include <linux/in6.h>
 #include <linux/mutex.h>
+#include <linux/rbtree_types.h>
 #include <linux/rhashtable-types.h>
 #include <linux/socket.h>
 #include <linux/spinlock.h>
@@ -136,6 +137,23 @@ struct hb_listener {
 	struct sock __rcu *sock6;
 };
 
+enum hb_index_id {
+	HB_INDEX_NAME,
+	HB_INDEX_DEVICE,
+	HB_INDEX_SOURCE,
+	HB_INDEXES,
+};
+
+/**
+ * struct hb_path_index - the paths of a namespace, see path/index.c
+ * @lock: protects the trees; taken in softirq, under the lock of a route
+ * @root: the trees, by enum hb_index_id
+ */
+struct hb_path_index {
+	spinlock_t lock;	/* protects the trees */
+	struct rb_root root[HB_INDEXES];
+};
+
 /**
  * struct hb_net - the node of a network namespace
  * @net: the namespace; outlives this
@@ -155,6 +173,7 @@ struct hb_listener {
  *	written under @lock, read under RCU
  * @index_next: number that the next peer gets
  * @npeers: number of peers
+ * @path_index: finds the paths of a device or an address; has its own lock
  * @asleep: the machine goes, or sleeps: hb neither sends nor hears
  * @woke_ns: when the machine woke up last; like @asleep, softirq reads it
  * @generation: counts changes, so that a dump can tell it was disturbed
@@ -189,6 +208,7 @@ struct hb_net {
 	struct xarray index;
 	u32 index_next;
 	u32 npeers;
+	struct hb_path_index path_index;
 	bool asleep;
 	u64 woke_ns;
 	u32 generation;

@@ -8,6 +8,7 @@
 #include <net/ip6_route.h>
 #include <net/route.h>
 
+#include "path/index.h"
 #include "path/route.h"
 
 void hb_route_init(struct hb_route *route, const struct hb_addr *to,
@@ -17,6 +18,7 @@ void hb_route_init(struct hb_route *route, const struct hb_addr *to,
 	route->to = *to;
 	route->local = *local;
 	route->from = local->v6;
+	route->device = max(to->ifindex, 0);
 }
 
 void hb_route_drop(struct hb_route *route)
@@ -61,8 +63,11 @@ void hb_route_lead(struct hb_route *route, const struct hb_addr *to,
 	if (!hb_addr_equal(&route->to, to) ||
 	    !ipv6_addr_equal(&route->local.v6, &local->v6))
 		route->from = local->v6;
+	if (to->ifindex > 0 && to->ifindex != route->to.ifindex)
+		route->device = to->ifindex;
 	route->to = *to;
 	route->local = *local;
+	hb_index_update(route);
 	spin_unlock(&route->lock);
 }
 
@@ -109,6 +114,8 @@ struct net_device *hb_route_follow(struct hb_route *route, struct net *net)
 	spin_lock(&route->lock);
 	hb_route_drop(route);
 	route->to.ifindex = ifindex;
+	route->device = max(ifindex, 0);
+	hb_index_update(route);
 	spin_unlock(&route->lock);
 	return dev;
 }
@@ -160,15 +167,22 @@ static void hb_route_get(struct hb_route *route, struct hb_way *way)
 static void hb_route_keep(struct hb_route *route, const struct hb_way *way,
 			  const struct in6_addr *local, u32 cookie)
 {
+	int device = way->dst->dev->ifindex;
 	struct dst_entry *old = NULL;
+	bool moved;
 
 	spin_lock(&route->lock);
 	if (hb_addr_equal(&route->to, &way->to) &&
 	    ipv6_addr_equal(&route->from, local)) {
+		moved = route->device != device ||
+			!ipv6_addr_equal(&route->saddr6, &way->saddr6);
 		old = route->dst;
 		route->dst = dst_clone(way->dst);
 		route->saddr6 = way->saddr6;
 		route->cookie = cookie;
+		route->device = device;
+		if (moved)
+			hb_index_update(route);
 	}
 	spin_unlock(&route->lock);
 	dst_release(old);

@@ -50,6 +50,20 @@ struct hb_way {
 };
 
 /**
+ * struct hb_index_entry - a path in &struct hb_path_index
+ * @node: in each tree for which it has a key; under the lock of the index
+ * @key: or 0; written under the locks of the route and of the index
+ * @pinned: see hb_index_pin(); like @listed, under the lock of the route
+ * @listed: the path is between hb_index_add() and hb_index_del()
+ */
+struct hb_index_entry {
+	struct rb_node node[HB_INDEXES];
+	u32 key[HB_INDEXES];
+	int pinned;
+	bool listed;
+};
+
+/**
  * struct hb_route - an address, and the route to it
  * @to: the address; written under @lock and the peer's lock, read under either
  * @local: where the path begins; like @to
@@ -62,6 +76,8 @@ struct hb_way {
  * @dst: cached route with a reference, or NULL
  * @saddr4: source address for IPv4
  * @saddr6: source address for IPv6
+ * @device: that of the last route, or of @to if that has changed since; or 0
+ * @entry: lets the notifiers find the path
  *
  * There is one route, and not one for each CPU as in struct dst_cache. The
  * heartbeats of a path leave from one CPU at a time, and a machine can have
@@ -81,6 +97,8 @@ struct hb_route {
 		__be32 saddr4;
 		struct in6_addr saddr6;
 	};
+	int device;
+	struct hb_index_entry entry;
 };
 
 /**

@@ -7,6 +7,7 @@
 #include "node/services.h"
 #include "path/clues.h"
 #include "path/detect.h"
+#include "path/index.h"
 #include "peer/detour.h"
 #include "peer/engine.h"
 #include "peer/gasp.h"
@@ -234,7 +235,7 @@ void hb_engine_add_path(struct hb_peer *peer, struct hb_path *path)
 	}
 	list_add_tail_rcu(&path->list, &next->list);
 	peer->npaths++;
-	/* From here on, the notifier of devices finds the path. */
+	hb_index_add(path);
 	hb_vrf_follow(path);
 	if (peer->state != HB_STATE_ADMIN_DOWN)
 		hb_engine_begin(path, ktime_get_ns());

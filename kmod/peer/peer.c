@@ -5,6 +5,7 @@
 #include <linux/slab.h>
 #include <linux/string.h>
 
+#include "path/index.h"
 #include "peer/peer.h"
 #include "peer/services.h"
 
@@ -58,6 +59,7 @@ void hb_peer_cache_exit(void)
 
 int hb_peer_table_init(struct hb_net *hn)
 {
+	spin_lock_init(&hn->path_index.lock);
 	xa_init_flags(&hn->index, XA_FLAGS_ALLOC1);
 	return rhashtable_init(&hn->peers, &hb_peer_params);
 }
@@ -111,6 +113,7 @@ static void hb_path_free_rcu(struct rcu_head *rcu)
 
 void hb_path_free(struct hb_path *path)
 {
+	hb_index_del(path);
 	if (path->protocol->release)
 		path->protocol->release(path);
 	call_rcu(&path->rcu, hb_path_free_rcu);

@@ -29,6 +29,7 @@ TEST_PROGS += faults.py
 TEST_PROGS += fences.py
 TEST_PROGS += healthy.py
 TEST_PROGS += careful.py
+TEST_PROGS += proportion.py
 TEST_PROGS += punctual.py
 TEST_PROGS += shares.py
 TEST_PROGS += coarse.py
