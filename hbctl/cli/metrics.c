@@ -45,6 +45,8 @@ static const struct metric of_paths[] = {
 	{ "path_lost_total", "Heartbeats that were lost on the path.",
 	  HB_A_PATH_RX_LOST },
 	{ "path_rtt_seconds", "Last round-trip time.", HB_A_PATH_RTT_NS },
+	{ "path_extra_seconds", "Extra time of the path; absent without any.",
+	  HB_A_PATH_EXTRA_US },
 	{ }
 };
 
@@ -123,6 +125,9 @@ static void value_print(const struct metric *m, const struct hb_rec *rec)
 	switch (rec->set->attrs[m->attr].kind) {
 	case HB_KIND_ENUM:
 		puts(" 1");
+		break;
+	case HB_KIND_US:
+		printf(" %llu.%06llu\n", val / 1000000, val % 1000000);
 		break;
 	case HB_KIND_NS:
 		printf(" %llu.%09llu\n", val / 1000000000, val % 1000000000);

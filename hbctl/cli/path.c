@@ -19,6 +19,7 @@ static const struct hb_field path_columns[] = {
 	{ HB_A_PATH_RX_BEATS, "RECEIVED" },
 	{ HB_A_PATH_RX_LOST, "LOST" },
 	{ HB_A_PATH_LATENESS, "LATE" },
+	{ HB_A_PATH_EXTRA_US, "EXTRA", HB_FIELD_RARE },
 	{ HB_A_PATH_SOURCE4, "SOURCE", HB_FIELD_OR_NEXT },
 	{ HB_A_PATH_OUT_IFINDEX, "DEVICE" },
 	{ HB_A_PATH_BFD_STATE, "BFD", HB_FIELD_RARE },

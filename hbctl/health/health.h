@@ -49,6 +49,7 @@ enum hb_level {
 	X(NEXT_KERNEL, "next-kernel", "next-kernel")			\
 	X(OLD_MODULE, "old-module", "old-module")			\
 	X(OLD_METRICS, "old-metrics", "old-metrics")			\
+	X(EXTRA_TIME, "extra-time", "extra-time")			\
 	X(NETWORK, "network", "network")
 
 #define HB_PROBLEM_ID(id, word, check)	HB_PROBLEM_##id,

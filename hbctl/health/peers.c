@@ -5,6 +5,8 @@
 
 /* For this time, an absence that somebody has ordered needs no maintenance. */
 #define GRACE_NS	(600 * NS_PER_SEC)
+/* One burst in a queue is forgotten much sooner. */
+#define LASTING_NS	(300 * NS_PER_SEC)
 #define EXCUSE		"If this is planned, 'hbctl peer maintenance %s for DUR' says so."
 
 static const struct hb_rec *failed_path(const struct hb_rec *peer)
@@ -183,6 +185,28 @@ static void pace_examine(struct hb_health *health, const struct hb_rec *peer)
 			       HB_DURATION(own_us * NS_PER_US));
 }
 
+/* A queue has caused a false alarm, so the kernel waits longer for the peer. */
+static void extra_time_examine(struct hb_health *health,
+			       const struct hb_rec *peer)
+{
+	const char *name = HB_ATTR(peer, HB_A_PEER_NAME);
+
+	hb_for_each_path(path, peer) {
+		__u64 since_ns = hb_uint(path, HB_A_PATH_EXTRA_SINCE_NS);
+
+		if (!hb_uint(path, HB_A_PATH_EXTRA_US) ||
+		    hb_uint(path, HB_A_PATH_STATE) != HB_STATE_UP)
+			continue;
+		hb_symptom_add(health,
+			       since_ns < LASTING_NS ? HB_NOTE : HB_WARNING,
+			       HB_PROBLEM_EXTRA_TIME, name,
+			       "Let the network send heartbeats first (DSCP CS6), or choose a longer detection time with 'hbctl tune'.",
+			       "a queue delays the heartbeats of %s at %s, so its death is reported %s later",
+			       name, HB_FMT(hb_fmt_path, path),
+			       HB_ATTR(path, HB_A_PATH_EXTRA_US));
+	}
+}
+
 void hb_peers_examine(struct hb_health *health,
 		      const struct hb_machine *machine)
 {
@@ -190,6 +214,7 @@ void hb_peers_examine(struct hb_health *health,
 
 	hb_for_each(peer, health->peers->v, health->n_peers) {
 		peer_examine(health, *peer);
+		extra_time_examine(health, *peer);
 		if (machine->managed && !hb_peer_is_bfd(*peer) &&
 		    !hb_peer_is_owned(*peer))
 			pace_examine(health, *peer);

@@ -235,7 +235,7 @@ static const struct hb_set lateness_set = {
 } };
 
 static const struct hb_set path_set = {
-	"path", 46, (const struct hb_attr[]){
+	"path", 47, (const struct hb_attr[]){
 	{ },
 	{ "index", HB_KIND_UINT, 4,
 	  .min = 0, .max = HB_PATH_INDEX_MAX },
@@ -310,6 +310,7 @@ static const struct hb_set path_set = {
 	  .needs = HB_FEATURE_BFD },
 	{ "source-port", HB_KIND_UINT, 2,
 	  .needs = HB_FEATURE_BFD },
+	{ "extra-since-ns", HB_KIND_NS },
 } };
 
 static const struct hb_set peer_set = {

@@ -94,14 +94,17 @@ static int hb_nl_put_sender(struct sk_buff *skb, const struct hb_clues *clues,
 	return 0;
 }
 
-static int hb_nl_put_patience(struct sk_buff *skb, const struct hb_path *path)
+static int hb_nl_put_patience(struct sk_buff *skb, const struct hb_path *path,
+			      u64 now)
 {
 	u64 extra = hb_clues_patience_ns(path, hb_detect_ns(path));
 
 	if (!extra)
 		return 0;
 	return nla_put_uint(skb, HB_A_PATH_EXTRA_US,
-			    div_u64(extra, NSEC_PER_USEC));
+			    div_u64(extra, NSEC_PER_USEC)) ?:
+	       nla_put_uint(skb, HB_A_PATH_EXTRA_SINCE_NS,
+			    now - path->clues->patience.since_ns);
 }
 
 static int hb_nl_put_clues(struct sk_buff *skb, const struct hb_path *path,
@@ -231,7 +234,8 @@ int hb_nl_put_path(struct sk_buff *skb, struct hb_path *path, bool admin)
 	    nla_put_uint(skb, HB_A_PATH_TX_INTERVAL_US,
 			 div_u64(path->tx_interval_ns, NSEC_PER_USEC)) ||
 	    hb_nl_put_protocol(skb, path, admin, now) ||
-	    hb_nl_put_clues(skb, path, now) || hb_nl_put_patience(skb, path) ||
+	    hb_nl_put_clues(skb, path, now) ||
+	    hb_nl_put_patience(skb, path, now) ||
 	    nla_put_uint(skb, HB_A_PATH_GASP, hb_gasp_is_ready(path)))
 		return -EMSGSIZE;
 	nla_nest_end(skb, nest);

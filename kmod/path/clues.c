@@ -26,8 +26,17 @@ void hb_clues_too_late(struct hb_path *path, const struct hb_arrival *beat)
 {
 	struct hb_clues *clues = hb_clues_get(path);
 
-	if (clues)
+	/* A router keeps packets while it asks for the address of this node. */
+	if (clues && clues->unplugged_ns <= path->rx_ns)
 		hb_patience_too_late(&clues->patience, beat);
+}
+
+void hb_clues_unplugged(struct hb_path *path, u64 now)
+{
+	struct hb_clues *clues = hb_clues_get(path);
+
+	if (clues)
+		clues->unplugged_ns = now;
 }
 
 void hb_clues_sender(struct hb_path *path, const struct in6_addr *from,

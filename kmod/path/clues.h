@@ -19,6 +19,7 @@
  * @dropped: packets that a device of this node, or its queue, dropped
  * @rival_ns: when another life of the peer first asked beside the present one
  * @twin_ns: when two lives of the peer were last seen side by side
+ * @unplugged_ns: when a heartbeat last found the device without a carrier
  * @patience: more time after a false alarm that a queue has caused
  *
  * Most paths never see any of this, so a path allocates it with its first clue.
@@ -34,6 +35,7 @@ struct hb_clues {
 	u64 dropped;
 	u64 rival_ns;
 	u64 twin_ns;
+	u64 unplugged_ns;
 	struct hb_patience patience;
 };
 
@@ -66,6 +68,13 @@ static inline u64 hb_clues_patience_ns(const struct hb_path *path,
  * @beat: the heartbeat
  */
 void hb_clues_too_late(struct hb_path *path, const struct hb_arrival *beat);
+
+/**
+ * hb_clues_unplugged() - the present silence is an outage, and no queue
+ * @path: the path, whose device has no carrier
+ * @now: CLOCK_MONOTONIC in ns
+ */
+void hb_clues_unplugged(struct hb_path *path, u64 now);
 
 /**
  * hb_clues_sender() - the peer has sent from another address or port

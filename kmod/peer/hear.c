@@ -161,6 +161,8 @@ static noinline void hb_hear_patiently(struct hb_path *path,
 {
 	struct hb_arrival beat = hb_hear_arrival(path, pdu, now);
 
+	/* A stall of this node is no queue. */
+	beat.rx_ns -= min(beat.rx_ns, hb_hear_local_ns(path, now));
 	hb_patience_hear(&path->clues->patience, &beat,
 			 path->state != HB_STATE_UP);
 }

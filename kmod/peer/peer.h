@@ -200,16 +200,21 @@ static inline struct hb_path *hb_peer_last(const struct hb_peer *peer)
  * hb_peer_detect_ns() - the silence on all paths after which the peer is dead
  * @peer: its lock is held
  *
- * Return: the longest detection time of its paths, in ns.
+ * Return: the longest detection time of its paths in ns, with the extra time of
+ * those that a verdict waits for.
  */
 static inline u64 hb_peer_detect_ns(const struct hb_peer *peer)
 {
 	const struct hb_path *path;
-	u64 detect = 0;
+	u64 detect, longest = 0;
 
-	hb_for_each_path(path, peer)
-		detect = max(detect, hb_detect_ns(path));
-	return detect;
+	hb_for_each_path(path, peer) {
+		detect = hb_detect_ns(path);
+		if (path->watched)
+			detect += hb_clues_patience_ns(path, detect);
+		longest = max(longest, detect);
+	}
+	return longest;
 }
 
 /**

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The timers of a peer and of its paths. */
 #include <linux/netdevice.h>
+#include <linux/slab.h>
 
 #include "cpu/batch.h"
 #include "group/group.h"
@@ -93,6 +94,33 @@ static void hb_tick_count(struct hb_path *path, bool standby)
 	hb_stats_add(path->hn->counters, HB_A_STATS_TX_STANDBY);
 }
 
+static bool hb_tick_has_carrier(struct hb_path *path)
+{
+	const struct net_device *dev;
+	bool carrier;
+
+	rcu_read_lock();
+	dev = hb_tx_device(path);
+	carrier = !dev || netif_carrier_ok(dev);
+	rcu_read_unlock();
+	return carrier;
+}
+
+/* The kernel forgets its neighbours with the carrier, and keeps packets until it
+ * knows them again. The peer would take this outage for a queue, so the
+ * heartbeat gets lost instead.
+ */
+static noinline void hb_tick_unplugged(struct hb_path *path,
+				       struct hb_effects *fx, u64 now)
+{
+	if (hb_path_is_bfd(path) || !path->watched || hb_tick_has_carrier(path))
+		return;
+	hb_clues_unplugged(path, now);
+	kfree(fx->letter);
+	fx->letter = NULL;
+	fx->path = NULL;
+}
+
 /* No path of a peer that is up slows down. The path must work as soon as its
  * cable is back, because the other cable may be pulled next. Likewise for a
  * member whose return would save a lease.
@@ -113,6 +141,8 @@ static void hb_tick_send_due(struct hb_path *path, struct hb_effects *fx,
 	hb_verdict_schedule(path, now);
 	if (fx->path)
 		hb_tick_count(path, standby);
+	if (unlikely(path->reason == HB_REASON_CARRIER))
+		hb_tick_unplugged(path, fx, now);
 	/* A dead peer must not cause a broadcast for each heartbeat. */
 	if (unlikely(fx->solicit))
 		fx->solicit = awaited || hb_tick_is_urgent(path);
@@ -122,18 +152,6 @@ static void hb_tick_send(struct hb_timer *timer)
 {
 	hb_tick(container_of(timer, struct hb_path, tx_timer), timer,
 		hb_tick_send_due);
-}
-
-static bool hb_tick_has_carrier(struct hb_path *path)
-{
-	const struct net_device *dev;
-	bool carrier;
-
-	rcu_read_lock();
-	dev = hb_tx_device(path);
-	carrier = !dev || netif_carrier_ok(dev);
-	rcu_read_unlock();
-	return carrier;
 }
 
 /* The path has failed. A carrier explains that for the path, but a peer that no

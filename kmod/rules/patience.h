@@ -2,7 +2,8 @@
 /* More time for a peer whose heartbeats a queue holds back. A queue that has
  * caused one false alarm would cause more, because the bursts that fill it keep
  * coming. No gap behind a queue is longer than the wait in it, and the next
- * session shows this wait, because it needs a round trip to begin.
+ * session shows this wait, because it needs a round trip to begin. From then
+ * on, the extra time follows the gaps that the queue really causes.
  * Pure: no clock, no lock.
  */
 #ifndef _HB_PATIENCE_H
@@ -13,17 +14,23 @@
 
 /* The extra time is at most so many detection times. */
 #define HB_PATIENCE_TIMES	10
-/* It ends when the path has been calm for its longest value, and this long. */
-#define HB_PATIENCE_CALM_NS	(10 * NSEC_PER_SEC)
+/* A period lasts for the longest extra time, and this long. */
+#define HB_PATIENCE_PERIOD_NS	(10 * NSEC_PER_SEC)
 
 /**
  * struct hb_patience - how much longer a path may be silent
  * @extra_ns: this much, or 0; hb_patience_ns() limits it
- * @until_ns: the first heartbeat after this time ends it
+ * @seen_ns: the longest gap of this period, and so @extra_ns of the next one
+ * @until_ns: the first heartbeat after this time ends the period
+ * @since_ns: when @extra_ns was 0 last
+ * @wronged: a queue has caused the present silence
  */
 struct hb_patience {
 	u64 extra_ns;
+	u64 seen_ns;
 	u64 until_ns;
+	u64 since_ns;
+	bool wronged;
 };
 
 /**
@@ -53,7 +60,7 @@ void hb_patience_too_late(struct hb_patience *p, const struct hb_arrival *beat);
  * hb_patience_hear() - a heartbeat counts as life
  * @p: the patience, which has begun
  * @beat: the heartbeat
- * @first: it begins a session
+ * @first: it ends a failure of the path
  */
 void hb_patience_hear(struct hb_patience *p, const struct hb_arrival *beat,
 		      bool first);

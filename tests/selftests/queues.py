@@ -9,7 +9,7 @@ import sys
 import time
 
 from cables import both_up, firewall, inside, main, watch
-from nodes import check, run, wait_for
+from nodes import Node, check, run, wait_for
 
 
 def meet(a, b):
@@ -63,7 +63,64 @@ def test_bursts(a, b):
     check("deaths", (a.peer("b")["downs"], b.peer("a")["downs"]), (1, 1))
     assert 700000 < a.path("b")["extra-us"] <= 3000000, a.path("b")
     firewall(a, "input", "udp dport 7694 numgen inc mod 5 0 drop")
+    time.sleep(13)      # The period of the last burst
     wait_for("the usual time, in spite of losses", lambda: "extra-us" not in a.path("b"))
+
+
+def shown(node):
+    return "".join(node.hbctl(*words)[1] for words in (["peer", "show"], ["path", "show"],
+                                                       ["check"], ["metrics"]))
+
+
+def test_extra_time_shrinks_and_is_shown(a, b):
+    """After one long burst, the queue keeps causing gaps of 250 to 350 ms."""
+    meet(a, b)
+    hold(b, 2000)
+    peer = a.peer("b")
+    assert peer["detect-us"] == 300000 + peer["path"][0]["extra-us"] > 2000000, peer
+    said = shown(a)
+    for text in "EXTRA", "HB OK", "a queue delays", 'hb_path_extra_seconds{peer="b"':
+        assert text in said, f"no '{text}' in {said}"
+    assert "300ms" not in said, said
+    run("tc", "-n", b.space, "qdisc", "replace", "dev", "eth0", "root", "netem",
+        "slot", "250ms", "350ms")
+    time.sleep(30)
+    assert 150000 < a.path("b")["extra-us"] < 500000, a.path("b")
+    time.sleep(300)
+    code, said = a.hbctl("check")
+    assert code == 1 and "a queue delays the heartbeats of b" in said, said
+    check("deaths", a.peer("b")["downs"], 1)
+    run("tc", "-n", b.space, "qdisc", "del", "dev", "eth0", "root")
+    time.sleep(30)
+    check("detection time", a.peer("b")["detect-us"], 300000)
+    check("check", a.hbctl("check")[0], 0)
+
+
+def test_pulled_cable_gives_no_more_time(a, b):
+    """The kernel of b forgets its neighbour, and would keep the heartbeats meanwhile."""
+    switch = Node("switch")
+    try:
+        switch.ip("link add br0 up type bridge")
+        for number, node in enumerate((a, b), 1):
+            node.ip(f"link add eth1 up type veth peer name port{number} netns {switch.space}")
+            node.ip(f"addr add 10.1.0.{number}/24 dev eth1")
+            node.ip(f"addr add fd00:1::{number}/64 dev eth1 nodad")
+            switch.ip(f"link set port{number} up master br0")
+        for kind, net in ("addr4", "10.1.0."), ("addr6", "fd00:1::"):
+            watch(a, b, {kind: f"{net}2"}, multiplier=10)
+            watch(b, a, {kind: f"{net}1"}, multiplier=10)
+            both_up(a, b)
+            time.sleep(2)
+            switch.ip("link set port2 down")
+            time.sleep(2)
+            switch.ip("link set port2 up")
+            both_up(a, b)
+            check("deaths and extra time", (a.peer("b")["downs"], a.path("b").get("extra-us")),
+                  (1, None))
+            for node in a, b:
+                node.do("peer-del", {"all": True})
+    finally:
+        switch.close()
 
 
 def test_loss_gives_no_more_time(a, b):

@@ -10,7 +10,7 @@ from history import MS, NEVER, SLACK_NS, S, touching
 EARLIEST, LATEST = 0.92, 0.96   # the time between two beats, in T
 EAGER_NS = 10 * S       # then a node asks only once in a second
 TOLD_NS = 2 * S         # so long a node tells its peers of a stall
-PATIENCE, CALM_NS = 10, 10 * S      # see kmod/rules/patience.h
+PATIENCE, PERIOD_NS = 10, 10 * S    # see kmod/rules/patience.h
 EXCUSES = 10            # stalls that put off a verdict, see kmod/path/verdict.c
 
 
@@ -237,19 +237,24 @@ class Link:
 
     def patience(self, node, detect, when):
         """How much longer the node may wait, because a queue may have caused a false alarm: as
-        long as its longest silence since then, until the path has been calm for a while."""
+        long as its longest silence behind a queue, until a whole period has seen no delay. An
+        outage adds nothing."""
         back = next(way for way in self.ways if way[1] == node)
         born = self.history.lives_of(node, when, when)[-1:]
-        steps = [a for a, _, trouble, way in self.troubles
-                 if way == back and trouble.cause == "lag"]
+        steps = [(a, b) for a, b, trouble, way in self.troubles
+                 if way == back and trouble.cause == "lag" and a <= when]
+        gaps = [(a, b, True)
+                for a, b in without([(born[0].begin_ns if born else 0, when)], self.working)
+                if self.shaped(a, b, [back]) or any(a <= step <= b for step, _ in steps)]
         longest = until = 0
-        for a, b in without([(born[0].begin_ns if born else 0, when)], self.working):
+        for a, b, alarm in sorted(gaps + [(a, b, False) for a, b in steps]):
             pace = max(self.paces(a, b))
             if a > until:
                 longest = 0
-            if longest or self.shaped(a, b, [back]) or any(a <= step <= b for step in steps):
+            if longest or alarm:
                 longest = max(longest, b - a + 2 * pace + self.history.stalled_ns(a - pace, a))
-                until = b + CALM_NS + pace * (PATIENCE * max(self.multipliers(a, b, node)) + 2)
+                period = PERIOD_NS + pace * (PATIENCE * max(self.multipliers(a, b, node)) + 2)
+                until = max(until, b + 2 * period)
         return min(longest, PATIENCE * detect) if when <= until else 0
 
     def detection(self, node, begin, end):

@@ -17,6 +17,7 @@
 #include "rules/quorum.c"
 #include "rules/damping.c"
 #include "rules/estimator.c"
+#include "rules/patience.c"
 
 MODULE_DESCRIPTION("KUnit tests of the heartbeat protocol");
 MODULE_LICENSE("GPL");

@@ -30,6 +30,7 @@ typedef __s64 s64;
 #define U32_MAX		UINT32_MAX
 #define U64_MAX		UINT64_MAX
 #define NSEC_PER_USEC	1000L
+#define NSEC_PER_SEC	1000000000L
 #define NSEC_PER_MSEC	1000000L
 
 #define __packed	__attribute__((packed))

@@ -1226,6 +1226,12 @@ attribute-sets:
         name: source-port
         type: u16
         doc: UDP port that the BFD session sends from. Needs the feature bfd.
+      -
+        name: extra-since-ns
+        type: uint
+        doc: |
+          For how long the path has had extra-us, in nanoseconds. Older modules
+          omit it.
   -
     name: peer
     attributes:
@@ -1324,7 +1330,8 @@ attribute-sets:
         type: uint
         doc: |
           Detection time in force, in microseconds: the silence on all paths
-          after which the peer is declared dead.
+          after which the peer is declared dead. It includes extra-us of the
+          paths.
       -
         name: floor-us
         type: uint
