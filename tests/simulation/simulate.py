@@ -5,7 +5,7 @@
 # to a cluster by each of these seeds, for the guest uml-debug. Prints a JSON object for each
 # seed: what is wrong, and a hash of all events, which shows whether two runs were the same.
 # With --operations it does only these operations of the seed, counted from 0. With --story it
-# also prints all that happened between two nodes.
+# also prints all that happened between two nodes. With --bounds it does what bounds.py says.
 
 import argparse
 import hashlib
@@ -14,6 +14,7 @@ import os
 import subprocess
 import sys
 
+import bounds
 import nemesis
 import oracle
 import story
@@ -42,6 +43,7 @@ def main():
     parser = argparse.ArgumentParser()
     parser.add_argument("--nodes", type=int, default=6)
     parser.add_argument("--operations")
+    parser.add_argument("--bounds", action="store_true")
     parser.add_argument("--story", nargs=2, metavar="NODE")
     parser.add_argument("first", type=int)
     parser.add_argument("last", type=int)
@@ -61,7 +63,7 @@ def main():
         if args.operations is not None:
             chosen = {int(word) for word in args.operations.split(",") if word}
             plan.operations = [op for i, op in enumerate(plan.operations) if i in chosen]
-        result = one(cluster, plan)
+        result = bounds.one(cluster, seed) if args.bounds else one(cluster, plan)
         if args.story:
             print(*story.lines(cluster.history, *args.story), sep="\n")
         bad |= bool(result["wrong"])
