@@ -96,3 +96,21 @@ def bfd_latency(figures):
                 [(names[record["detector"]], record["module"], record["deaths"],
                   f"{record['median_ns'] / 1000:.1f}")
                  for record in figures.records("bfd-latency")])
+
+
+@in_page
+def proportion(figures):
+    trunk, arp = figures.one("trunk"), figures.one("neighbours")
+    native, bfd = (figures.one("packets", detector=name) for name in ("hb", "hb-bfd"))
+    yield table(("what", "result"), [
+        (f"a trunk with {trunk['vlans']:,} VLANs goes down, without sessions",
+         f"{trunk['without_ms']:,} ms"),
+        ("the same with a session on each VLAN",
+         f"{trunk['with_ms']:,} ms, or {trunk['with_ms'] / trunk['without_ms']:.2f} x"),
+        (f"{arp['sessions']:,} single-hop sessions at 1 s, with ARP, after {arp['seconds']} s",
+         f"{arp['up']:,} up, {arp['flaps']:,} flaps"),
+        (f"instructions per packet with {native['peers']} peers",
+         f"{native['per_beat']:,} in hb's own protocol, {bfd['per_beat']:,} in BFD")])
+    yield paragraph(f"``net.ipv4.neigh.default.gc_thresh3`` was {arp['gc_thresh3']}, and "
+                    f"``gc_thresh2`` was {arp['gc_thresh2']}. The table held the neighbours of "
+                    "both ends.")
