@@ -136,7 +136,9 @@ static bool hb_bfd_is_unheard(const struct hb_path *path, u64 now)
 void hb_bfd_due(struct hb_path *path, struct hb_effects *fx, u64 now, u64 late)
 {
 	struct hb_bfd_path *bfd = &path->bfd;
-	bool urgent = hb_bfd_age(path, now) || !bfd->next_ns;
+	bool aged = !hb_bfd_session_is_up(&bfd->session) &&
+		    hb_bfd_age(path, now);
+	bool urgent = aged || !bfd->next_ns;
 
 	if (urgent || now >= bfd->next_ns) {
 		if ((urgent || hb_bfd_session_is_periodic(&bfd->session)) &&
