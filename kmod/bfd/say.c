@@ -8,7 +8,7 @@
 #include "path/tx.h"
 #include "path/verdict.h"
 
-/* The delay of the network varies, so the peer may see a somewhat longer gap. */
+/* The delay of the network varies, so the peer may see a longer gap. */
 bool hb_bfd_is_mute(const struct hb_path *path, u64 now)
 {
 	u64 interval = path->tx_interval_ns;

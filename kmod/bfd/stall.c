@@ -14,8 +14,8 @@
 #define HB_BFD_HANDSHAKE_NS	(2ULL * HB_BFD_SLOW_US * NSEC_PER_USEC)
 
 /* Has this node given the peer a reason to end this session? A stall alone is
- * none, because another CPU may have sent the packets. Packets that had left the
- * peer before it gave up can arrive after the gap.
+ * none, because another CPU may have sent the packets. Packets that had left
+ * the peer before it gave up can arrive after the gap.
  */
 static bool hb_bfd_was_mute(const struct hb_path *path, u64 now)
 {

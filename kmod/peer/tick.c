@@ -106,8 +106,8 @@ static bool hb_tick_has_carrier(struct hb_path *path)
 	return carrier;
 }
 
-/* The kernel forgets its neighbours with the carrier, and keeps packets until it
- * knows them again. The peer would take this outage for a queue, so the
+/* The kernel forgets its neighbours with the carrier, and keeps packets until
+ * it knows them again. The peer would take this outage for a queue, so the
  * heartbeat gets lost instead.
  */
 static noinline void hb_tick_unplugged(struct hb_path *path,
