@@ -3,8 +3,9 @@
 #
 # module.sh VEHICLE: build hb.ko and the modules of the tests for a vehicle of
 # tests/guest/run, and print the build folder, build/VEHICLE. The file .warnings in this
-# folder holds what gcc W=1 says about our files. HB_SPARSE=1 also prints what sparse says.
-# HB_GCOV=1 builds a module that counts which of its lines run, see tests/coverage.
+# folder holds what gcc W=1 says about our files. With HB_SPARSE=1, the file .sparse holds
+# what sparse says. HB_GCOV=1 builds a module that counts which of its lines run, see
+# tests/coverage.
 
 set -euo pipefail
 cd "$(dirname "$0")/../.."
@@ -73,6 +74,6 @@ if [[ ! -e $work/.built || $(find "${sources[@]}" -newer "$work/.built" -print -
 	build
 fi
 if [[ ${HB_SPARSE:-} ]]; then
-	"${make[@]}" C=2 CF=-D__CHECK_ENDIAN__ 2>&1 | { warnings || :; } >&2
+	"${make[@]}" C=2 CF=-D__CHECK_ENDIAN__ 2>&1 | { warnings || :; } > "$work/.sparse"
 fi
 echo "$work"
