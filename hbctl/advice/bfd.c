@@ -75,6 +75,10 @@ static bool by_gateway(const struct hb_net *net, const struct hb_way *way,
 				 HB_DEVICE(net, way->in),
 				 HB_FMT(link_remedy, way,
 					HB_DEVICE(net, way->in)));
+	/* The session has worked, so the router is no further than one hop. */
+	if (hb_uint(way->path, HB_A_PATH_STATE) == HB_STATE_DOWN)
+		return hb_advise(advice, "no-route",
+				 "the router was on a link of this machine, but the route to it now has a gateway; see whether that link has lost its address or its route");
 	out = hb_net_link(net, hb_net_route(&way->to, NULL).ifindex);
 	if (out->flags & IFF_POINTOPOINT &&
 	    (way->to.len != 4 || way->to.ifindex != out->index))

@@ -414,6 +414,21 @@ test_the_gateway_is_the_router()
 	wait_for "$A" r6 up
 }
 
+test_only_the_default_route_is_left()
+{
+	local name
+	cable
+	link "$A" eth1 1 "$B" eth1 2 1
+	ips "$A" 'route add default via 10.0.1.2' 'route add default via fd00:1::2'
+	session r4 10.0.0.2 10.0.0.1
+	session r6 fd00::2 fd00::1
+	busywait all_up "$A" || fail "no sessions"
+	ips "$A" 'addr flush dev eth0'
+	for name in r4 r6; do
+		await $name "see whether that link has lost its address"
+	done
+}
+
 need_module
 need nft python3
 make_key
