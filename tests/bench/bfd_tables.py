@@ -111,6 +111,5 @@ def proportion(figures):
          f"{arp['up']:,} up, {arp['flaps']:,} flaps"),
         (f"instructions per packet with {native['peers']} peers",
          f"{native['per_beat']:,} in hb's own protocol, {bfd['per_beat']:,} in BFD")])
-    yield paragraph(f"``net.ipv4.neigh.default.gc_thresh3`` was {arp['gc_thresh3']}, and "
-                    f"``gc_thresh2`` was {arp['gc_thresh2']}. The table held the neighbours of "
-                    "both ends.")
+    yield paragraph(f"``net.ipv4.neigh.default.gc_thresh3`` was {arp['gc_thresh3']}. "
+                    "The table held the neighbours of both ends.")

@@ -24,8 +24,8 @@ PEERS = 100
 # Batches of heartbeats merge during the first hundred intervals.
 MERGE_S = 10
 NEIGHBOURS_S = 20
-# All namespaces share the table, so it holds the neighbours of both ends.
-NEIGHBOUR_LIMITS = {"gc_thresh2": 16384, "gc_thresh3": 32768}
+# As in Documentation/tuning.rst. All namespaces share the table, so it holds both ends.
+GC_THRESH3 = 16384
 
 
 def tell(**figure):
@@ -70,8 +70,7 @@ class Neighbours(sessions.Hb):
 
 
 def neighbours(count="8000"):
-    for name, value in NEIGHBOUR_LIMITS.items():
-        pathlib.Path("/proc/sys/net/ipv4/neigh/default", name).write_text(str(value))
+    pathlib.Path("/proc/sys/net/ipv4/neigh/default/gc_thresh3").write_text(str(GC_THRESH3))
     with contextlib.closing(Neighbours(int(count))) as network:
         for node in network.pair:
             network.start(node)
@@ -79,7 +78,7 @@ def neighbours(count="8000"):
         up, flaps = network.count()
         known = nodes.run("ip", "-n", network.watcher.name, "neigh", "show", "to", "10.62.0.0/16")
         tell(sessions=int(count), up=up, flaps=flaps, seconds=NEIGHBOURS_S,
-             neighbours=known.count(b"lladdr"), **NEIGHBOUR_LIMITS)
+             neighbours=known.count(b"lladdr"), gc_thresh3=GC_THRESH3)
 
 
 def packets():
