@@ -17,6 +17,23 @@ static enum sight sight_of(const struct node *node, bool up, bool down)
 	return node->away && act_on_leave ? SEEN_AWAY : SEEN_OTHER;
 }
 
+/* Nobody has planned a goodbye for a device, and a renewal of DHCP takes it
+ * back within milliseconds. So it gets as much time as a pulled cable.
+ */
+static bool may_return_soon(const struct act *act, const struct hb_rec *peer)
+{
+	__u64 detect_ns = NS_PER_US * hb_uint(peer, HB_A_PEER_DETECT_US);
+	__u64 since_ns = hb_uint(peer, HB_A_PEER_SINCE_NS);
+
+	if (hb_uint(peer, HB_A_PEER_STATE) != HB_STATE_LEFT ||
+	    hb_uint(peer, HB_A_PEER_REASON) != HB_REASON_DEVICE ||
+	    hb_peer_in_maintenance((const struct hb_peer *)peer) ||
+	    since_ns >= detect_ns)
+		return false;
+	daemon_wake_at(act->daemon, hb_deadline(detect_ns - since_ns));
+	return true;
+}
+
 static void peer_take(struct act *act, const struct view *view, size_t index)
 {
 	const struct hb_rec *peer = view->peers.v[index];
@@ -33,6 +50,10 @@ static void peer_take(struct act *act, const struct view *view, size_t index)
 	if (act->cluster.ring.val &&
 	    hb_uint(peer, HB_A_PEER_REASON) == HB_REASON_GOODBYE)
 		return;
+	if (may_return_soon(act, peer)) {
+		node_left(node, true);
+		return;
+	}
 	routes_see(node, peer);
 	node_left(node, state == HB_STATE_LEFT);
 	node->away = node->left || excused;

@@ -132,6 +132,23 @@ def test_a_node_leaves(a, b):
         check_time("the file", actor.says("track: done") - left.time(), PROGRAM)
 
 
+def test_a_node_loses_its_address(a, b):
+    """Nobody has planned this, so the actions wait for the detection time, here 1.5 s."""
+    meet(a, b, interval_us=S // 2 // US)
+    with Actor(a, "ActOnLeave=yes", "Action=track-file FOLDER/track") as actor:
+        for stays in False, True:
+            left = state(a, "left", reason="device")
+            b.ip("addr del 10.0.0.2/24 dev eth0")
+            try:
+                if stays:
+                    check_time("the file", actor.says("track: done", 2 * S) - left.time(),
+                               3 * S // 2 + PROGRAM, 3 * S // 2)
+            finally:
+                b.ip("addr add 10.0.0.2/24 dev eth0")
+            sleep(3 * S)
+            check("after the absence", (left.get()["to"], actor.tracks()), ("left", "0"))
+
+
 def test_reload(a, b):
     """The new action runs for a node that is dead already, without another event."""
     meet(a, b, interval_us=T // US)
