@@ -61,7 +61,9 @@ static int address_add(const struct hb_line *line, struct hb_addrs *addrs,
 	if (why)
 		return hb_value_fail_at(&addr.at, line->key, word, why);
 	why = hb_address_refuse(&addr);
-	if (why)
+	/* The device of its Address counts, see routers.c. */
+	if (why && !(hb_addr_is_link_local(&addr) &&
+		     !strcmp(line->key, "LocalAddress")))
 		return hb_fail_at(&addr.at, HB_EXIT_USAGE, "this address %s",
 				  why);
 	hb_for_each(old, addrs->v, addrs->n)

@@ -72,6 +72,11 @@ static int addresses_check(const struct hb_router_section *router)
 			return refuse(&local->v[i].at,
 				      "this is not of the same IP version as its Address, %s",
 				      HB_ADDR(&far->v[i]));
+		if (local->n && hb_addr_is_link_local(&local->v[i]) &&
+		    !*local->v[i].dev && !*far->v[i].dev)
+			return refuse(&local->v[i].at,
+				      "this address is link-local, so its Address needs a device, as in %s%%eth0",
+				      HB_ADDR(&far->v[i]));
 		if (local->n && local->v[i].port)
 			return refuse(&local->v[i].at,
 				      "hb chooses the source port of BFD, so omit the port");

@@ -231,6 +231,14 @@ static int paths_keep_present(struct hb_peer_spec *peer, const char *missing)
 	return 0;
 }
 
+/* Only on request, because a router may expect the source of routing. */
+static bool sends_from_address(const struct hb_router_section *router)
+{
+	const struct hb_value *by_routing = &router->node.own.source_by_routing;
+
+	return by_routing->set && !by_routing->val && !router->local.n;
+}
+
 static int peer_fit(struct hb_peer_spec *peer,
 		    const struct hb_node_section *self,
 		    const struct hb_present *now, const struct hb_net *net)
@@ -241,6 +249,9 @@ static int peer_fit(struct hb_peer_spec *peer,
 	/* A module that knows BFD also knows devices by their names. */
 	if (peer->router) {
 		peer->by_name = true;
+		if (sends_from_address(peer->router))
+			hb_source_choose(peer, self, net,
+					 hb_present_peer(now, peer->node->name));
 		return 0;
 	}
 	hb_for_each_tunable(t)

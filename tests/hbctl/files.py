@@ -341,6 +341,8 @@ def test_routers():
     says(ROUTER + "Service=s\n[Service s]\n[Node a]\nAddress=10.0.0.1", 0)
     says(SMALL + ROUTER + "Nodes=a\n[Router q]\nAddress=10.0.0.254\nNodes=b", 0)
     says(ROUTER + "[Router q]\nAddress=10.0.0.254\nMultihop=yes", 0)
+    says("[Router r]\nLocalAddress=fe80::2\nAddress=fe80::1%eth0", 0)
+    says("[Router r]\nAddress=fd00::1\nLocalAddress=fe80::2", 2, "its Address needs a device")
     says("[Cluster]\nAction=tcp-abort\n" + ROUTER, 0, "only for nodes")
     says(SMALL.replace("Key=key", "") + ROUTER, 2, "needs a Key")
     for line, cause in (

@@ -273,6 +273,19 @@ def a_local_address_is_missing(x, _):
 
 
 @fresh
+def the_source_is_the_address_of_the_node(x, y):
+    """Only on request. A passive router does not tell which source it expects."""
+    x.ip("addr add 10.0.0.5/24 dev eth0")
+    text = f"{CLUSTER}Source=address\n[Node x]\nAddress=10.0.0.5\n{ROUTER}"
+    apply(x, text)
+    check("source", x.path("r")["source4"], "10.0.0.1")
+    does(y, "peer add r addr 10.0.0.5 protocol bfd passive")
+    apply(x, text + "Source=address")
+    meet(x, y)
+    check("the difference", apply(x, text + "Source=address", "--diff"), "")
+
+
+@fresh
 def actions(x, y):
     def tracks():
         return {path.name: path.read_text().strip() for path in (FOLDER / "track").iterdir()}
@@ -416,5 +429,6 @@ if __name__ == "__main__":
         the_file_takes_a_session_only_from_frr, a_port_is_taken,
         *((f"advice_{name}", test) for name, test in ADVICE.items()),
         *((f"probe_{name}", test) for name, test in PROBES.items()),
-        a_local_address_is_missing, actions, an_action_on_routes_finds_nothing,
+        a_local_address_is_missing, the_source_is_the_address_of_the_node,
+        actions, an_action_on_routes_finds_nothing,
         owned_peers_need_no_file, units], prepare))
