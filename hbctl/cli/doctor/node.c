@@ -206,6 +206,8 @@ void hb_doctor_node(struct hb_doctor *doc, struct hb_health *health)
 	if (!health->idle)
 		check_peers(doc, health);
 	hb_doctor_symptoms(doc, health);
+	if (has_router(&hb->peers))
+		hb_doctor_flaps(doc, &hb->peers);
 	check_strangers(doc);
 	hb_doctor_groups(doc, &hb->groups);
 	if (hb->groups.list.n && !access(HB_CLUSTER_FILE, R_OK) &&
