@@ -20,16 +20,20 @@ struct hb_gone {
 	bool last;
 };
 
-/* Each link can have the same link-local address. */
+/* Each VRF can have the same address, and each link the same link-local one.
+ * The peer finds this node at the one to which its packets come.
+ */
 static bool hb_addresses_is_elsewhere(const struct hb_path *path,
 				      const struct net_device *dev,
 				      const struct hb_addr *addr)
 {
 	/* A request may move the path meanwhile, and then it looks again. */
-	int ifindex = data_race(path->route.to.ifindex);
+	int ifindex = data_race(path->route.to.ifindex ?: path->rx_ifindex);
+	bool link_local = addr->family == AF_INET6 &&
+			  ipv6_addr_type(&addr->v6) & IPV6_ADDR_LINKLOCAL;
 
-	return addr->family == AF_INET6 && ifindex && ifindex != dev->ifindex &&
-	       ipv6_addr_type(&addr->v6) & IPV6_ADDR_LINKLOCAL;
+	return ifindex && hb_scope(dev_net(dev), link_local, ifindex) !=
+			  hb_scope(dev_net(dev), link_local, dev->ifindex);
 }
 
 static void hb_addresses_tell_path(struct hb_path *path, struct net_device *dev,
@@ -47,14 +51,17 @@ static void hb_addresses_tell_path(struct hb_path *path, struct net_device *dev,
 /* An address that moves to a bridge is often added there first. The table of
  * local routes would still have the one that goes.
  */
-static bool hb_addresses_has4(struct net *net, __be32 addr)
+static bool hb_addresses_has4(const struct net_device *loser, __be32 addr)
 {
 	struct net_device *dev;
 	bool has = false;
+	int vrf;
 
 	rcu_read_lock();
-	for_each_netdev_rcu(net, dev)
-		has |= hb_device_has4(dev, addr);
+	vrf = l3mdev_master_ifindex_rcu(loser);
+	for_each_netdev_rcu(dev_net(loser), dev)
+		has |= hb_device_has4(dev, addr) &&
+		       l3mdev_master_ifindex_rcu(dev) == vrf;
 	rcu_read_unlock();
 	return has;
 }
@@ -70,11 +77,24 @@ static int hb_addresses_tell4(struct notifier_block *nb, unsigned long event,
 	};
 
 	gone.addr.v4 = ifa->ifa_local;
+	WRITE_ONCE(hb_net_of(dev_net(dev))->address_goes, event == NETDEV_DOWN);
 	if (event == NETDEV_DOWN &&
 	    !xa_empty(&hb_net_of(dev_net(dev))->index) &&
-	    !hb_addresses_has4(dev_net(dev), ifa->ifa_local))
+	    !hb_addresses_has4(dev, ifa->ifa_local))
 		hb_index_by_source(&gone.addr, hb_addresses_tell_path, dev,
 				   &gone);
+	return NOTIFY_DONE;
+}
+
+/* Until now, IPv4 has received packets for the address. IPv6 stops before it
+ * tells us.
+ */
+static int hb_addresses_gone4(struct notifier_block *nb, unsigned long event,
+			      void *info)
+{
+	const struct in_ifaddr *ifa = info;
+
+	WRITE_ONCE(hb_net_of(dev_net(ifa->ifa_dev->dev))->address_goes, false);
 	return NOTIFY_DONE;
 }
 
@@ -116,16 +136,31 @@ static struct notifier_block hb_addresses_nb6 = {
 	.priority = INT_MAX,
 };
 
+/* And afterwards */
+static struct notifier_block hb_addresses_gone_nb4 = {
+	.notifier_call = hb_addresses_gone4,
+	.priority = INT_MIN,
+};
+
 int hb_addresses_init(void)
 {
 	int err;
 
-	err = register_inetaddr_notifier(&hb_addresses_nb4);
+	err = register_inetaddr_notifier(&hb_addresses_gone_nb4);
 	if (err)
 		return err;
+	err = register_inetaddr_notifier(&hb_addresses_nb4);
+	if (err)
+		goto err_gone4;
 	err = register_inet6addr_notifier(&hb_addresses_nb6);
 	if (err)
-		unregister_inetaddr_notifier(&hb_addresses_nb4);
+		goto err_4;
+	return 0;
+
+err_4:
+	unregister_inetaddr_notifier(&hb_addresses_nb4);
+err_gone4:
+	unregister_inetaddr_notifier(&hb_addresses_gone_nb4);
 	return err;
 }
 
@@ -133,4 +168,5 @@ void hb_addresses_exit(void)
 {
 	unregister_inet6addr_notifier(&hb_addresses_nb6);
 	unregister_inetaddr_notifier(&hb_addresses_nb4);
+	unregister_inetaddr_notifier(&hb_addresses_gone_nb4);
 }

@@ -243,6 +243,7 @@ static int peer_fit(struct hb_peer_spec *peer,
 		    const struct hb_node_section *self,
 		    const struct hb_present *now, const struct hb_net *net)
 {
+	const struct hb_rec *present = hb_present_peer(now, peer->node->name);
 	const char *missing = hb_spec_find_devices(peer);
 	const struct hb_tunable *t;
 
@@ -250,8 +251,7 @@ static int peer_fit(struct hb_peer_spec *peer,
 	if (peer->router) {
 		peer->by_name = true;
 		if (sends_from_address(peer->router))
-			hb_source_choose(peer, self, net,
-					 hb_present_peer(now, peer->node->name));
+			hb_source_choose(peer, self, net, present);
 		return 0;
 	}
 	hb_for_each_tunable(t)
@@ -261,8 +261,7 @@ static int peer_fit(struct hb_peer_spec *peer,
 	peer->by_name = now->features & HB_FEATURE_NETWORKS;
 	if (!peer->by_name)
 		return missing ? paths_keep_present(peer, missing) : 0;
-	hb_source_choose(peer, self, net,
-			 hb_present_peer(now, peer->node->name));
+	hb_source_choose(peer, self, net, present);
 	return 0;
 }
 

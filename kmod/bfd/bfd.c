@@ -49,6 +49,7 @@ static void hb_bfd_begin(struct hb_path *path, u64 now)
 	hb_bfd_session_force(&path->bfd.session, HB_BFD_STATE_DOWN,
 			     HB_BFD_DIAGNOSTIC_NONE, false);
 	path->bfd.suspected = 0;
+	path->bfd.any_source = false;
 	/* A service can return before its goodbye was said. */
 	path->watched = false;
 	hb_bfd_plan(path, now);

@@ -2,14 +2,15 @@
 /* BFD packets in: RFC 5880, section 6.8.6. A packet that fails a check changes
  * only a counter, and the hint for the operator.
  */
-#include <net/dst.h>
 #include <net/inet_sock.h>
 
+#include "bfd/claim.h"
 #include "bfd/hear.h"
 #include "bfd/say.h"
 #include "bfd/stall.h"
 #include "bfd/table.h"
 #include "node/trace.h"
+#include "path/tx.h"
 #include "peer/life.h"
 #include "peer/maintenance.h"
 #include "peer/origin.h"
@@ -36,16 +37,15 @@ struct hb_bfd_arrival {
 };
 
 /* Returns @drop. */
-static noinline int hb_bfd_refuse(const struct hb_path *path, u8 obstacle,
-				  int drop)
+static noinline int hb_bfd_refuse(struct hb_path *path, u8 obstacle, int drop)
 {
 	hb_refused(path->hn, &path->bfd.addr, htons(path->protocol->port),
-		   obstacle);
+		   hb_tx_link(path), obstacle);
 	return drop;
 }
 
-static int hb_bfd_authenticate(struct hb_path *path,
-			       const struct hb_bfd_arrival *in)
+static noinline int hb_bfd_check_auth(struct hb_path *path,
+				      const struct hb_bfd_arrival *in)
 {
 	static const struct {
 		u8 obstacle;
@@ -65,8 +65,6 @@ static int hb_bfd_authenticate(struct hb_path *path,
 	struct hb_bfd_path *bfd = &path->bfd;
 	enum hb_bfd_proof proof;
 
-	if (!path->peer->cfg.bfd.keys && !(in->pdu.flags & HB_BFD_F_AUTH))
-		return 0;
 	/* A peer that has restarted counts from another number. */
 	if (bfd->seqs.rx_known &&
 	    in->now - bfd->heard_ns >= 2 * hb_detect_fixed_ns(path))
@@ -78,6 +76,14 @@ static int hb_bfd_authenticate(struct hb_path *path,
 		return HB_A_STATS_RX_DROP_REPLAY;
 	return hb_bfd_refuse(path, refusals[proof].obstacle,
 			     refusals[proof].drop);
+}
+
+static __always_inline int hb_bfd_authenticate(struct hb_path *path,
+					       const struct hb_bfd_arrival *in)
+{
+	if (!path->peer->cfg.bfd.keys && !(in->pdu.flags & HB_BFD_F_AUTH))
+		return 0;
+	return hb_bfd_check_auth(path, in);
 }
 
 static u8 hb_bfd_ttl(const struct sk_buff *skb)
@@ -103,7 +109,7 @@ static int hb_bfd_admit(struct hb_path *path, const struct hb_bfd_arrival *in)
 				     HB_A_STATS_RX_DROP_TTL);
 	if (path->hushed || READ_ONCE(peer->hn->asleep))
 		return HB_A_STATS_RX_DROP_ENDED;
-	return hb_bfd_authenticate(path, in);
+	return 0;
 }
 
 static bool hb_bfd_has_lost_us(const struct hb_bfd_pdu *pdu)
@@ -269,34 +275,6 @@ static void hb_bfd_answer(struct hb_path *path, struct hb_effects *fx,
 		hb_bfd_plan(path, in->now);
 }
 
-/* Does a packet go the way of ours, backwards? */
-static bool hb_bfd_mirrors(struct hb_path *path, const struct sk_buff *skb)
-{
-	struct hb_way way;
-
-	if (!hb_rx_is_from(skb, &path->route.to) ||
-	    hb_path_find_way(path, &way))
-		return false;
-	dst_release(way.dst);
-	return hb_rx_is_to(skb, &(struct hb_local) { .v6 = way.saddr6 });
-}
-
-/* This node hears itself while it has the address of the peer. And a router may
- * try a second session, for example to a floating address. Its Down would end
- * the first one every second. A restart keeps both addresses.
- */
-static noinline bool hb_bfd_is_foreign(struct hb_path *path,
-				       const struct hb_bfd_arrival *in)
-{
-	const struct hb_local peer = { .v6 = path->route.to.v6 };
-	const struct hb_bfd_session *s = &path->bfd.session;
-
-	if (in->pdu.mine == s->mine && hb_rx_is_to(in->skb, &peer))
-		return true;
-	return hb_bfd_session_is_up(s) && in->pdu.mine != s->remote.mine &&
-	       !hb_bfd_mirrors(path, in->skb);
-}
-
 static __always_inline void hb_bfd_accept(struct hb_path *path,
 					  const struct hb_bfd_arrival *in)
 {
@@ -304,20 +282,17 @@ static __always_inline void hb_bfd_accept(struct hb_path *path,
 	path->rx_ifindex = hb_rx_device(in->skb);
 }
 
-static noinline void hb_bfd_hear_news(struct hb_path *path,
-				      struct hb_effects *fx,
-				      const struct hb_bfd_arrival *in)
+static void hb_bfd_hear_news(struct hb_path *path, struct hb_effects *fx,
+			     const struct hb_bfd_arrival *in,
+			     enum hb_bfd_claim claim)
 {
 	struct hb_bfd_session *s = &path->bfd.session;
 	bool was_up = hb_bfd_session_is_up(s), changed, sooner;
 	u8 remote_was;
 
 	hb_bfd_accept(path, in);
-	/* FRR drops the packets of a session that come from another address. */
-	if (!was_up)
-		hb_route_hold_source(&path->route,
-				     hb_bfd_mirrors(path, in->skb));
 	changed = hb_bfd_age(path, in->now);
+	changed |= hb_bfd_claim_take(path, in->skb, &in->pdu, claim);
 	remote_was = s->remote.state;
 	changed |= hb_bfd_session_hear(s, &in->pdu);
 	path->bfd.heard_ns = in->now;
@@ -338,18 +313,45 @@ static noinline void hb_bfd_hear_news(struct hb_path *path,
 		hb_verdict_schedule(path, in->now);
 }
 
+/* Another session has other sequence numbers, so this comes before the
+ * authentication.
+ */
+static noinline int hb_bfd_hear_other(struct hb_path *path,
+				      struct hb_effects *fx,
+				      const struct hb_bfd_arrival *in)
+{
+	enum hb_bfd_claim claim = hb_bfd_claim_of(path, in->skb);
+	int drop;
+
+	if (hb_bfd_is_foreign(path, in->skb, &in->pdu, claim))
+		return HB_A_STATS_RX_DROP_ADDRESS;
+	if (hb_path_is_parting(path))
+		return HB_A_STATS_RX_DROP_ENDED;
+	drop = hb_bfd_authenticate(path, in);
+	/* Only a packet with the right digest counts as a replay. */
+	if (drop == HB_A_STATS_RX_DROP_REPLAY &&
+	    hb_bfd_displaces(path, &in->pdu, claim)) {
+		path->bfd.seqs.rx_known = false;
+		drop = hb_bfd_authenticate(path, in);
+	}
+	if (!drop)
+		hb_bfd_hear_news(path, fx, in, claim);
+	return drop;
+}
+
 /* Nearly all packets repeat the one before, and are only a sign of life.
  * Returns the counter of a drop, or 0.
  */
 static int hb_bfd_hear(struct hb_path *path, struct hb_effects *fx,
 		       const struct hb_bfd_arrival *in)
 {
-	if (unlikely(!hb_bfd_session_repeats(&path->bfd.session, &in->pdu))) {
-		if (hb_bfd_is_foreign(path, in))
-			return HB_A_STATS_RX_DROP_ADDRESS;
-		hb_bfd_hear_news(path, fx, in);
-		return 0;
-	}
+	int drop;
+
+	if (unlikely(!hb_bfd_session_repeats(&path->bfd.session, &in->pdu)))
+		return hb_bfd_hear_other(path, fx, in);
+	drop = hb_bfd_authenticate(path, in);
+	if (drop)
+		return drop;
 	hb_bfd_accept(path, in);
 	path->bfd.heard_ns = in->now;
 	hb_hist_add(&path->stats.gap, in->now - path->rx_ns);

@@ -3,6 +3,7 @@
 #include <linux/skbuff.h>
 
 #include "bfd/say.h"
+#include "bfd/table.h"
 #include "cpu/batch.h"
 #include "node/trace.h"
 #include "path/tx.h"
@@ -146,9 +147,11 @@ void hb_bfd_due(struct hb_path *path, struct hb_effects *fx, u64 now, u64 late)
 			hb_bfd_say(path, fx, false, now);
 		bfd->sent_ns = now;
 	}
-	if (unlikely(hb_bfd_is_unheard(path, now)) && fx->path) {
-		fx->solicit = true;
-		hb_route_doubt(&path->route);
+	if (unlikely(hb_bfd_is_unheard(path, now))) {
+		hb_bfd_table_follow(path);
+		fx->solicit = fx->path;
+		if (fx->path)
+			hb_route_doubt(&path->route);
 	}
 	hb_bfd_plan_late(path, now, late);
 }

@@ -1,35 +1,44 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The BFD sessions of a namespace, by discriminator and by address. */
 #include <linux/idr.h>
-#include <linux/if_arp.h>
+#include <linux/jhash.h>
 #include <linux/random.h>
 #include <linux/rhashtable.h>
 #include <linux/slab.h>
 
 #include "bfd/table.h"
+#include "bfd/tunnel.h"
 #include "peer/origin.h"
 
 /* The source ports of RFC 5881, section 4. More sessions share them. */
 #define HB_BFD_SPORT_MIN	49152
 #define HB_BFD_SPORTS		16384
+/* A packet is compared with so many sessions with its sender. If there are
+ * more, as with fe80::1 on each VLAN, it is looked up by its whole way.
+ */
+#define HB_BFD_COMPARED		8
 
 /**
  * struct hb_bfd_tables - written under the namespace's lock, read under RCU
  * @by_id: the paths by our discriminator
  * @by_addr: the paths by the address of their peer
+ * @by_way: the paths by &hb_bfd_path.way; also written under a peer's lock
+ * @by_link: one path for each family and link with two ends; likewise
+ * @seed: of the hashes of ways; constant
  * @numbers: &hb_bfd_path.number of all paths
  * @users: number of paths, by enum hb_listener_id
- * @searched: jiffies of the last hb_bfd_find_link(); without a lock
  */
 struct hb_bfd_tables {
 	struct rhashtable by_id;
 	struct rhltable by_addr;
+	struct rhltable by_way;
+	struct xarray by_link;
+	u32 seed;
 	struct ida numbers;
 	unsigned int users[HB_LISTENERS];
-	unsigned long searched;
 };
 
-/* Our discriminators are random already. */
+/* Our discriminators are random already, and so are the hashes of ways. */
 static u32 hb_bfd_hash_id(const void *id, u32 len, u32 seed)
 {
 	return *(const u32 *)id;
@@ -59,6 +68,29 @@ static const struct rhashtable_params hb_bfd_addr_params = {
 	.automatic_shrinking = true,
 };
 
+static const struct rhashtable_params hb_bfd_way_params = {
+	.hashfn = hb_bfd_hash_id,
+	.key_len = sizeof(u32),
+	.key_offset = offsetof(struct hb_path, bfd.way),
+	.head_offset = offsetof(struct hb_path, bfd.by_way),
+	.automatic_shrinking = true,
+};
+
+/* Never 0 */
+static u32 hb_bfd_hash_way(const struct hb_bfd_tables *t,
+			   const struct in6_addr *peer,
+			   const struct in6_addr *local, int ifindex)
+{
+	u32 hash = jhash(peer, sizeof(*peer), jhash_1word(ifindex, t->seed));
+
+	return jhash(local, sizeof(*local), hash) ?: 1;
+}
+
+static unsigned long hb_bfd_link_index(int ifindex, bool ip4)
+{
+	return 2UL * ifindex + ip4;
+}
+
 static int hb_bfd_tables_new(struct hb_net *hn)
 {
 	struct hb_bfd_tables *t = kzalloc(sizeof(*t), GFP_KERNEL_ACCOUNT);
@@ -69,11 +101,17 @@ static int hb_bfd_tables_new(struct hb_net *hn)
 		goto err_free;
 	if (rhltable_init(&t->by_addr, &hb_bfd_addr_params))
 		goto err_ids;
+	if (rhltable_init(&t->by_way, &hb_bfd_way_params))
+		goto err_addrs;
+	xa_init_flags(&t->by_link, XA_FLAGS_LOCK_BH);
+	t->seed = get_random_u32();
 	ida_init(&t->numbers);
 	/* ORDER: softirq reads this only after a port was opened. */
 	hn->bfd = t;
 	return 0;
 
+err_addrs:
+	rhltable_destroy(&t->by_addr);
 err_ids:
 	rhashtable_destroy(&t->by_id);
 err_free:
@@ -86,6 +124,8 @@ void hb_bfd_tables_free(struct hb_net *hn)
 	if (!hn->bfd)
 		return;
 	ida_destroy(&hn->bfd->numbers);
+	xa_destroy(&hn->bfd->by_link);
+	rhltable_destroy(&hn->bfd->by_way);
 	rhltable_destroy(&hn->bfd->by_addr);
 	rhashtable_destroy(&hn->bfd->by_id);
 	kfree(hn->bfd);
@@ -101,6 +141,50 @@ static int hb_bfd_table_add_id(struct hb_bfd_tables *t, struct hb_path *path)
 						    hb_bfd_id_params);
 	} while (err == -EEXIST);
 	return err;
+}
+
+/* A reader may follow the path into another chain, which costs one packet. */
+static void hb_bfd_table_set_way(struct hb_path *path, u32 way)
+{
+	struct rhltable *by_way = &path->hn->bfd->by_way;
+	struct hb_bfd_path *bfd = &path->bfd;
+
+	if (bfd->way == way)
+		return;
+	if (bfd->way)
+		rhltable_remove(by_way, &bfd->by_way, hb_bfd_way_params);
+	WRITE_ONCE(bfd->way, way);
+	if (way && rhltable_insert(by_way, &bfd->by_way, hb_bfd_way_params))
+		WRITE_ONCE(bfd->way, 0);
+}
+
+static void hb_bfd_table_set_link(struct hb_path *path, int link)
+{
+	struct xarray *by_link = &path->hn->bfd->by_link;
+	bool ip4 = ipv6_addr_v4mapped(&path->bfd.addr);
+	struct hb_bfd_path *bfd = &path->bfd;
+
+	if (bfd->link == link)
+		return;
+	if (bfd->link)
+		xa_erase_bh(by_link, hb_bfd_link_index(bfd->link, ip4));
+	bfd->link = link;
+	if (link && xa_insert_bh(by_link, hb_bfd_link_index(link, ip4), path,
+				 GFP_NOWAIT | __GFP_NOWARN))
+		bfd->link = 0;
+}
+
+void hb_bfd_table_follow(struct hb_path *path)
+{
+	const struct hb_route *route = &path->route;
+	int ifindex = route->to.ifindex;
+
+	hb_bfd_table_set_way(path, hb_bfd_hash_way(path->hn->bfd,
+						   &path->bfd.addr,
+						   &route->local.v6, ifindex));
+	if (!route->on_link || !hb_tunnel_ends_at(path->hn->net, &route->to))
+		ifindex = 0;
+	hb_bfd_table_set_link(path, ifindex);
 }
 
 int hb_bfd_table_add(struct hb_path *path)
@@ -126,6 +210,7 @@ int hb_bfd_table_add(struct hb_path *path)
 	if (err)
 		goto err_id;
 	t->users[path->protocol->listener]++;
+	hb_bfd_table_follow(path);
 	return 0;
 
 err_id:
@@ -143,6 +228,8 @@ void hb_bfd_table_del(struct hb_path *path)
 
 	lockdep_assert_held(&path->hn->lock);
 	t->users[path->protocol->listener]--;
+	hb_bfd_table_set_link(path, 0);
+	hb_bfd_table_set_way(path, 0);
 	rhltable_remove(&t->by_addr, &path->bfd.by_addr, hb_bfd_addr_params);
 	rhashtable_remove_fast(&t->by_id, &path->bfd.by_id, hb_bfd_id_params);
 	ida_free(&t->numbers, path->bfd.number);
@@ -175,62 +262,82 @@ static int hb_bfd_fit(const struct hb_path *path, const struct sk_buff *skb)
 	return 1 + to_local + 2 * !!ifindex;
 }
 
+/**
+ * struct hb_bfd_search - for the session of a packet
+ * @skb: the packet
+ * @from: its sender
+ * @listener: enum hb_listener_id of the port that it came to
+ * @best: the first path that fits best so far, or NULL
+ * @fit: how well
+ */
+struct hb_bfd_search {
+	const struct sk_buff *skb;
+	struct in6_addr from;
+	u8 listener;
+	struct hb_path *best;
+	int fit;
+};
+
+static void hb_bfd_offer(struct hb_bfd_search *s, struct hb_path *path)
+{
+	int fit;
+
+	if (path->protocol->listener != s->listener ||
+	    !ipv6_addr_equal(&path->bfd.addr, &s->from))
+		return;
+	/* A request may move the path, which costs one packet. */
+	fit = data_race(hb_bfd_fit(path, s->skb));
+	if (fit > s->fit) {
+		s->fit = fit;
+		s->best = path;
+	}
+}
+
+/* Offers the paths that have this local address, and a device that fits. */
+static void hb_bfd_offer_ways(struct hb_bfd_tables *t, struct hb_bfd_search *s,
+			      const struct in6_addr *local)
+{
+	const int devices[] = { hb_rx_device(s->skb), s->skb->dev->ifindex, 0 };
+	struct rhlist_head *list, *pos;
+	struct hb_path *path;
+	unsigned int i;
+	u32 way;
+
+	for (i = 0; i < ARRAY_SIZE(devices); i++) {
+		way = hb_bfd_hash_way(t, &s->from, local, devices[i]);
+		list = rhltable_lookup(&t->by_way, &way, hb_bfd_way_params);
+		rhl_for_each_entry_rcu(path, pos, list, bfd.by_way)
+			hb_bfd_offer(s, path);
+	}
+}
+
 struct hb_path *hb_bfd_find_sender(struct hb_net *hn, const struct sk_buff *skb,
 				   u8 listener)
 {
-	const struct in6_addr from = hb_rx_sender(skb);
-	struct hb_path *path, *best = NULL;
+	struct hb_bfd_search s = { skb, hb_rx_sender(skb), listener };
+	const struct in6_addr to = hb_rx_receiver(skb);
+	unsigned int left = HB_BFD_COMPARED;
 	struct rhlist_head *list, *pos;
-	int fit, most = 0;
+	struct hb_path *path;
 
-	list = rhltable_lookup(&hn->bfd->by_addr, &from, hb_bfd_addr_params);
+	list = rhltable_lookup(&hn->bfd->by_addr, &s.from, hb_bfd_addr_params);
 	rhl_for_each_entry_rcu(path, pos, list, bfd.by_addr) {
-		if (path->protocol->listener != listener)
-			continue;
-		/* A request may move the path, which costs one packet. */
-		fit = data_race(hb_bfd_fit(path, skb));
-		if (fit > most) {
-			most = fit;
-			best = path;
+		if (!left--) {
+			hb_bfd_offer_ways(hn->bfd, &s, &to);
+			hb_bfd_offer_ways(hn->bfd, &s, &in6addr_any);
+			break;
 		}
+		hb_bfd_offer(&s, path);
 	}
-	return best;
+	return s.best;
 }
 
-static bool hb_bfd_is_on_link(const struct hb_path *path,
-			      const struct sk_buff *skb)
-{
-	return path->protocol->listener == HB_LISTENER_BFD &&
-	       path->route.to.ifindex == hb_rx_device(skb) &&
-	       ipv6_addr_v4mapped(&path->bfd.addr) ==
-	       (ip_hdr(skb)->version == 4);
-}
-
-/* RFC 5881, section 6: on such a link, the peer may send from any address. That
- * is rare, and only its first packet needs this search. So there is no table,
- * and one search in a jiffy.
- */
+/* RFC 5881, section 6: on such a link, the peer may send from any address. */
 struct hb_path *hb_bfd_find_link(struct hb_net *hn, const struct sk_buff *skb)
 {
-	unsigned long now = jiffies;
-	struct net_device *dev;
-	struct hb_peer *peer;
-	struct hb_path *path;
-	unsigned long i;
-
-	dev = dev_get_by_index_rcu(hn->net, hb_rx_device(skb));
-	if (!dev || !(dev->flags & IFF_POINTOPOINT) ||
-	    READ_ONCE(hn->bfd->searched) == now)
-		return NULL;
-	WRITE_ONCE(hn->bfd->searched, now);
-	xa_for_each(&hn->index, i, peer) {
-		list_for_each_entry_rcu(path, &peer->paths, list) {
-			/* As in hb_bfd_find_sender() */
-			if (data_race(hb_bfd_is_on_link(path, skb)))
-				return path;
-		}
-	}
-	return NULL;
+	return xa_load(&hn->bfd->by_link,
+		       hb_bfd_link_index(hb_rx_device(skb),
+					 ip_hdr(skb)->version == 4));
 }
 
 bool hb_bfd_any_beside(const struct hb_path *path,

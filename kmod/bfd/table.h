@@ -17,6 +17,15 @@ struct sk_buff;
 int hb_bfd_table_add(struct hb_path *path);
 
 /**
+ * hb_bfd_table_follow() - the device or the local address may be another one
+ * @path: a path in the tables. After a lack of memory, the next call tries
+ *	again; until then, only a packet with our discriminator may find it.
+ *
+ * Context: under the peer's lock.
+ */
+void hb_bfd_table_follow(struct hb_path *path);
+
+/**
  * hb_bfd_table_del() - undo hb_bfd_table_add()
  * @path: softirq may use it until a grace period has passed
  *
@@ -65,7 +74,7 @@ struct hb_path *hb_bfd_find_sender(struct hb_net *hn, const struct sk_buff *skb,
 				   u8 listener);
 
 /**
- * hb_bfd_find_link() - look up the session of a point-to-point link
+ * hb_bfd_find_link() - look up the session of a link with two ends
  * @hn: a namespace that listens for BFD
  * @skb: a packet for a single hop, whose sender is no peer
  *

@@ -8,6 +8,7 @@
 #include "netlink/netlink.h"
 #include "path/clues.h"
 #include "path/detect.h"
+#include "path/tx.h"
 #include "peer/gasp.h"
 #include "peer/vrf.h"
 
@@ -127,12 +128,13 @@ static int hb_nl_obstacle(struct hb_path *path, bool routed, u64 since, u64 now)
 {
 	const struct hb_addr *to = &path->route.to;
 	struct in6_addr addr = hb_addr_mapped(to);
-	int obstacle;
+	int obstacle, link;
 	u64 fresh;
 	bool deaf;
 
 	rcu_read_lock();
 	deaf = hb_vrf_is_deaf(path);
+	link = hb_tx_link(path);
 	rcu_read_unlock();
 	if (deaf)
 		return HB_OBSTACLE_VRF;
@@ -141,7 +143,7 @@ static int hb_nl_obstacle(struct hb_path *path, bool routed, u64 since, u64 now)
 	obstacle = hb_clues_obstacle(path, now);
 	if (obstacle >= 0)
 		return obstacle;
-	obstacle = hb_refused_why(path->hn, &addr, to->port, since);
+	obstacle = hb_refused_why(path->hn, &addr, to->port, link, since);
 	if (obstacle != HB_OBSTACLE_PORT_CLOSED &&
 	    obstacle != HB_OBSTACLE_UNREACHABLE)
 		return obstacle;
@@ -150,7 +152,8 @@ static int hb_nl_obstacle(struct hb_path *path, bool routed, u64 since, u64 now)
 	 */
 	fresh = 10ULL * NSEC_PER_SEC +
 		3ULL * hb_detect_interval_us(path) * NSEC_PER_USEC;
-	return hb_refused_why(path->hn, &addr, to->port, now - min(now, fresh));
+	return hb_refused_why(path->hn, &addr, to->port, link,
+			      now - min(now, fresh));
 }
 
 /* A path of a peer that is off, or has left, has no state of its own. */

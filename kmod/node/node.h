@@ -13,6 +13,7 @@
 #include <linux/string.h>
 #include <linux/workqueue.h>
 #include <linux/xarray.h>
+#include <net/l3mdev.h>
 #include <net/net_namespace.h>
 #include <net/netns/generic.h>
 #include <uapi/linux/hb.h>
@@ -93,12 +94,14 @@ struct hb_secrets {
 /**
  * struct hb_refusal - why packets from an address were refused
  * @addr: the address; an IPv4 address is mapped to IPv6
+ * @scope: the link of a link-local address, else its VRF or 0
  * @port: UDP port there
  * @obstacle: enum hb_obstacle
  * @when_ns: CLOCK_MONOTONIC of the last one
  */
 struct hb_refusal {
 	struct in6_addr addr;
+	int scope;
 	__be16 port;
 	u8 obstacle;
 	u64 when_ns;
@@ -186,6 +189,7 @@ struct hb_path_index {
  *	own lock
  * @share: whose time the timers take; constant once there are @events
  * @memcg: who pays for memory in softirq; likewise
+ * @address_goes: an IPv4 address is being removed; written under RTNL
  * @gasps_stale: the frames for a panic must be made again; without a lock
  * @services: services of the node, from the first one on; has its own lock
  * @groups: groups of the node; written under @lock, read under RCU
@@ -219,6 +223,7 @@ struct hb_net {
 	struct hb_event_ring *events;
 	u8 share;
 	struct mem_cgroup *memcg;
+	bool address_goes;
 	bool gasps_stale;
 	struct hb_services *services;
 	struct list_head groups;
@@ -254,10 +259,26 @@ void hb_nets_each(void (*fn)(struct hb_net *hn, unsigned long arg),
 		  unsigned long arg);
 
 /**
+ * hb_scope() - where does an address mean one and the same machine?
+ * @net: the namespace
+ * @link_local: the address is only valid on its link
+ * @ifindex: a device that has the address or leads there, or 0
+ *
+ * Context: any.
+ * Return: the number of the link, or else of the VRF, or 0 outside of VRFs.
+ */
+static inline int hb_scope(struct net *net, bool link_local, int ifindex)
+{
+	return link_local ? ifindex :
+			    l3mdev_master_ifindex_by_index(net, ifindex);
+}
+
+/**
  * hb_refused() - remember why a packet was refused
  * @hn: the namespace
  * @addr: address of the other node; an IPv4 address is mapped to IPv6
  * @port: UDP port of the other node
+ * @ifindex: a device that leads there, or 0
  * @obstacle: enum hb_obstacle
  *
  * The packet may be forged. Nothing but hb_refused_why() uses what it says.
@@ -265,19 +286,20 @@ void hb_nets_each(void (*fn)(struct hb_net *hn, unsigned long arg),
  * Context: softirq.
  */
 void hb_refused(struct hb_net *hn, const struct in6_addr *addr, __be16 port,
-		u8 obstacle);
+		int ifindex, u8 obstacle);
 
 /**
  * hb_refused_why() - why was the last packet refused?
  * @hn: the namespace
  * @addr: as for hb_refused()
  * @port: as for hb_refused()
+ * @ifindex: as for hb_refused()
  * @since: not before this time, CLOCK_MONOTONIC in ns
  *
  * Context: process.
  * Return: enum hb_obstacle, or -1 if no packet was refused since then.
  */
 int hb_refused_why(struct hb_net *hn, const struct in6_addr *addr, __be16 port,
-		   u64 since);
+		   int ifindex, u64 since);
 
 #endif /* _HB_HB_H */

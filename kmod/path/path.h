@@ -123,6 +123,13 @@ struct hb_told {
  * @by_id: in the table of discriminators
  * @by_addr: in the table of addresses
  * @addr: address of the peer, IPv4 mapped to IPv6; constant
+ * @by_way: in the table of ways, unless @way is 0
+ * @way: hash of the addresses and the device under which it is there
+ * @link: the device under which it is in the table of links, or 0
+ * @chosen: the source that routing had chosen, while the path sends from one
+ *	that the peer has asked for; else all zeros
+ * @claim: enum hb_bfd_claim of the session that was heard last
+ * @any_source: a session was up although the peer sent to another address
  * @number: of the session in its namespace; makes the source port
  * @begun: the timers are ready, so packets count
  * @suspected: the peer's discriminator when a timeout ended the session, until
@@ -137,14 +144,20 @@ struct hb_told {
  * @next_ns: when the next periodic packet is due
  * @spared_ns: a stall of this node has cost the last session, and the next one
  *	has at least until this time; else 0
- * @detour_ns: when the session last lost its device, or U64_MAX while this goes
- *	down; see peer/detour.h
+ * @detour_ns: when the session last lost its device, or HB_DETOUR_SOON; see
+ *	peer/detour.h
  */
 struct hb_bfd_path {
 	struct rhash_head by_id;
 	struct rhlist_head by_addr;
 	struct in6_addr addr;
+	struct rhlist_head by_way;
+	u32 way;
+	int link;
+	struct in6_addr chosen;
 	int number;
+	u8 claim;
+	bool any_source;
 	bool begun;
 	u32 suspected;
 	struct hb_bfd_session session;
@@ -221,6 +234,9 @@ struct hb_bfd_path {
  * @stats: counters
  * @est: what is known of the arrivals
  * @est_session: discriminator of the session that @est is about
+ * @detour_seq: last packet before this session lost its device, HB_DETOUR_SOON
+ *	or 0; see peer/detour.h
+ * @warned_ns: when the peer said in this session that it loses its device, or 0
  * @bfd: what a BFD path has instead of @session and all that follows it in the
  *	structure. The memory of such a path ends here.
  */
@@ -287,6 +303,8 @@ struct hb_path {
 			u64 answer_ns;
 			struct hb_est est;
 			u64 est_session;
+			u64 detour_seq;
+			u64 warned_ns;
 		};
 	};
 };
@@ -301,6 +319,17 @@ struct hb_path {
 static inline u32 hb_path_announced_us(const struct hb_path *path)
 {
 	return max(path->policy->interval_us, path->remote.min_rx_us);
+}
+
+/**
+ * hb_path_is_parting() - is the address still going that a goodbye was for?
+ * @path: the path
+ *
+ * Return: true if a new session would have no future.
+ */
+static inline bool hb_path_is_parting(const struct hb_path *path)
+{
+	return path->cut_off && READ_ONCE(path->hn->address_goes);
 }
 
 /**

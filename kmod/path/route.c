@@ -71,14 +71,13 @@ void hb_route_lead(struct hb_route *route, const struct hb_addr *to,
 	spin_unlock(&route->lock);
 }
 
-void hb_route_hold_source(struct hb_route *route, bool hold)
+void hb_route_hold_source(struct hb_route *route, const struct in6_addr *source)
 {
-	if (!ipv6_addr_any(&route->local.v6))
-		return;
 	spin_lock(&route->lock);
-	if (!hold && !ipv6_addr_any(&route->from))
+	if (!ipv6_addr_equal(&route->from, source) &&
+	    !ipv6_addr_equal(&route->saddr6, source))
 		hb_route_drop(route);
-	route->from = hold ? route->saddr6 : in6addr_any;
+	route->from = *source;
 	spin_unlock(&route->lock);
 }
 

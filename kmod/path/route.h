@@ -124,13 +124,14 @@ void hb_route_lead(struct hb_route *route, const struct hb_addr *to,
 		   const struct hb_local *local);
 
 /**
- * hb_route_hold_source() - keep the last source, whatever routing prefers later
- * @route: the route; nothing is done if it has a local address
- * @hold: false lets routing choose again
+ * hb_route_hold_source() - send from an address, whatever routing prefers
+ * @route: a route without a local address
+ * @source: as in &struct hb_local; all zeros lets routing choose again
  *
  * Context: BH disabled, under the peer's lock.
  */
-void hb_route_hold_source(struct hb_route *route, bool hold);
+void hb_route_hold_source(struct hb_route *route,
+			  const struct in6_addr *source);
 
 /**
  * hb_route_follow() - use the device that has the name now

@@ -3,9 +3,10 @@
 #ifndef _HB_TX_H
 #define _HB_TX_H
 
+#include <linux/netdevice.h>
+
 #include "path/protocol.h"
 
-struct net_device;
 struct sk_buff;
 
 /**
@@ -60,5 +61,22 @@ enum hb_tx_result hb_tx_send(const struct hb_effects *fx, struct sk_buff *skb);
  * Return: the device, to be used under RCU only, or NULL without a route.
  */
 struct net_device *hb_tx_device(struct hb_path *path);
+
+/**
+ * hb_tx_link() - the device that a path names, or else the one that it uses
+ * @path: the path
+ *
+ * Context: under RCU with BH disabled, under the peer's lock.
+ * Return: its number, HB_DEVICE_MISSING, or 0 without a route.
+ */
+static inline int hb_tx_link(struct hb_path *path)
+{
+	const struct net_device *dev;
+
+	if (path->route.to.ifindex)
+		return path->route.to.ifindex;
+	dev = hb_tx_device(path);
+	return dev ? dev->ifindex : 0;
+}
 
 #endif /* _HB_TX_H */

@@ -1,41 +1,49 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* A multihop session of BFD can outlive the device that it uses, if there is
- * another route. A goodbye would make the router drop its routes all the same.
- * So the session goes on, and counts as cut off only if the peer is not heard
- * again. Callers hold the peer's lock.
+/* A session that names no device can outlive the one that it uses, if there is
+ * another route. A goodbye would make a router drop its routes all the same,
+ * and a node count as absent. So the session goes on, and counts as cut off
+ * only if it then falls silent. Callers hold the peer's lock.
  */
 #ifndef _HB_DETOUR_H
 #define _HB_DETOUR_H
 
-#include <net/l3mdev.h>
-
 #include "path/protocol.h"
 
-/* The device goes down. Returns whether the session may go on. */
-static inline bool hb_detour_begin(struct hb_path *path)
-{
-	int named = path->route.to.ifindex;
+/* The device is not down yet. */
+#define HB_DETOUR_SOON	U64_MAX
 
-	if (!hb_path_is_bfd(path) || path->route.on_link ||
-	    !hb_bfd_session_is_up(&path->bfd.session) ||
-	    (named && !netif_index_is_l3_master(path->hn->net, named)))
-		return false;
-	path->bfd.detour_ns = U64_MAX;
-	return true;
-}
+/**
+ * hb_detour_begin() - the device that a path uses goes down
+ * @path: the path
+ * @fx: a warning for the peer is noted here
+ * @now: CLOCK_MONOTONIC in ns
+ *
+ * Context: BH disabled, under RCU.
+ * Return: true if the session goes on.
+ */
+bool hb_detour_begin(struct hb_path *path, struct hb_effects *fx, u64 now);
 
-/* A device is down, so later packets have come another way. */
-static inline void hb_detour_watch(struct hb_path *path, u64 now)
-{
-	if (hb_path_is_bfd(path) && path->bfd.detour_ns == U64_MAX)
-		path->bfd.detour_ns = now;
-}
+/**
+ * hb_detour_watch() - a device is down, so later packets take another way
+ * @path: the path
+ * @now: CLOCK_MONOTONIC in ns
+ */
+void hb_detour_watch(struct hb_path *path, u64 now);
 
-/* The path is silent. Returns whether that is because its device is gone. */
-static inline bool hb_detour_has_failed(const struct hb_path *path)
-{
-	return hb_path_is_bfd(path) && path->rx_ns < path->bfd.detour_ns &&
-	       hb_bfd_session_is_up(&path->bfd.session);
-}
+/**
+ * hb_detour_is_unproven() - has a session not worked since it lost its device?
+ * @path: the path
+ *
+ * Return: true if the device explains a silence.
+ */
+bool hb_detour_is_unproven(const struct hb_path *path);
+
+/**
+ * hb_detour_was_told() - has the peer warned of a silence?
+ * @path: a silent path
+ *
+ * Return: true if the silence stands for a goodbye with the reason device.
+ */
+bool hb_detour_was_told(const struct hb_path *path);
 
 #endif /* _HB_DETOUR_H */

@@ -318,23 +318,33 @@ static void hb_engine_fail_path(struct hb_path *path, struct hb_effects *fx,
 		hb_step_path(path->peer, fx, &fact, HB_STATE_DOWN);
 }
 
-static void hb_engine_cut_path(struct hb_path *path, struct hb_effects *fx,
-			       int ifindex, u64 now)
+static void hb_engine_cut_device(struct hb_path *path, struct hb_effects *fx,
+				 int ifindex, u64 now)
 {
-	if (!hb_engine_is_used(path) || (ifindex && hb_detour_begin(path)))
+	if (!hb_engine_is_used(path) || hb_detour_begin(path, fx, now))
 		return;
 	hb_step_cut(path, fx, now);
-	path->hushed = ifindex ?: path->hushed;
+	path->hushed = ifindex;
 }
 
 void hb_engine_hush(struct hb_path *path, int ifindex)
 {
-	hb_engine_do(path, hb_engine_cut_path, ifindex);
+	hb_engine_do(path, hb_engine_cut_device, ifindex);
+}
+
+/* IPv6 addresses go with their device, of which a native peer was warned. */
+static void hb_engine_cut_address(struct hb_path *path, struct hb_effects *fx,
+				  int unused, u64 now)
+{
+	if (!hb_engine_is_used(path) ||
+	    (!hb_path_is_bfd(path) && hb_detour_is_unproven(path)))
+		return;
+	hb_step_cut(path, fx, now);
 }
 
 void hb_engine_lose_address(struct hb_path *path)
 {
-	hb_engine_do(path, hb_engine_cut_path, 0);
+	hb_engine_do(path, hb_engine_cut_address, 0);
 }
 
 static void hb_engine_unhush_path(struct hb_path *path, struct hb_effects *fx,

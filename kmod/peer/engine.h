@@ -82,7 +82,7 @@ void hb_engine_del_path(struct hb_path *path);
  *
  * Nothing is heard either, so that no session begins that has no future. Until
  * the device is down, the silence of the path counts for nothing. For a
- * multihop session of BFD, see peer/detour.h instead.
+ * session that may find another route, see peer/detour.h instead.
  *
  * Context: BH disabled, under RCU.
  */

@@ -9,6 +9,7 @@
 #include "path/clues.h"
 #include "path/detect.h"
 #include "path/pace.h"
+#include "peer/detour.h"
 #include "peer/gasp.h"
 #include "peer/life.h"
 #include "peer/rx.h"
@@ -242,6 +243,9 @@ static int hb_hear_asked(struct hb_path *path, struct hb_effects *fx,
 
 	if (pdu->type != HB_WIRE_BEAT)
 		return HB_A_STATS_RX_DROP_ECHO;
+	/* An older module takes the warning for a goodbye, and asks again. */
+	if (path->detour_seq == HB_DETOUR_SOON)
+		return HB_A_STATS_RX_DROP_ENDED;
 	hb_stats_add(hn->counters, HB_A_STATS_RX_ASKS);
 	hb_hear_note_ask(path, fx, pdu, now);
 	if (pdu->incarnation != path->peer->incarnation &&
@@ -272,7 +276,7 @@ static bool hb_hear_is_of_path(const struct hb_pdu *pdu)
 }
 
 static void hb_hear_goodbye(struct hb_path *path, struct hb_effects *fx,
-			    const struct hb_pdu *pdu, u64 now)
+			    const struct hb_pdu *pdu, bool live, u64 now)
 {
 	struct hb_fact fact = {
 		.event = pdu->reason == HB_REASON_PANIC ? HB_FSM_PANIC :
@@ -283,13 +287,12 @@ static void hb_hear_goodbye(struct hb_path *path, struct hb_effects *fx,
 	};
 
 	hb_stats_add(path->hn->counters, HB_A_STATS_RX_GOODBYES);
-	if (hb_hear_is_of_path(pdu)) {
-		hb_step_pass_on(path);
-		hb_path_end(path, now);
-		hb_step_lost(path->peer, fx, &fact);
-	} else {
+	if (!hb_hear_is_of_path(pdu))
 		hb_step(path->peer, fx, &fact);
-	}
+	else if (live && pdu->flags & HB_WIRE_F_DETOUR)
+		path->warned_ns = now;
+	else
+		hb_step_given_up(path, fx, &fact);
 }
 
 static void hb_hear_lived(struct hb_path *path, struct hb_effects *fx,
@@ -303,7 +306,7 @@ static void hb_hear_lived(struct hb_path *path, struct hb_effects *fx,
 	};
 
 	if (pdu->type == HB_WIRE_GOODBYE) {
-		hb_hear_goodbye(path, fx, pdu, now);
+		hb_hear_goodbye(path, fx, pdu, event == HB_FSM_BEAT, now);
 		return;
 	}
 	/* Either one proves a verdict wrong, whichever comes first. */
@@ -350,6 +353,8 @@ static void hb_hear_new_session(struct hb_path *path, struct hb_effects *fx,
 	path->peer->incarnation = pdu->incarnation;
 	hb_clues_session(path);
 	path->cut_off = false;
+	path->detour_seq = 0;
+	path->warned_ns = 0;
 	path->ask_seq = 0;
 	path->told = (struct hb_told) {};
 	path->news_lost = false;
@@ -425,7 +430,10 @@ int hb_hear(struct hb_path *path, struct hb_effects *fx,
 	if (path->hushed)
 		return HB_A_STATS_RX_DROP_ENDED;
 	now = ktime_get_ns();
-	if (!hb_session_live(&path->session))
+	if (!hb_session_live(&path->session)) {
+		if (hb_path_is_parting(path))
+			return HB_A_STATS_RX_DROP_ENDED;
 		hb_pace_wake(path, now);
+	}
 	return hb_hear_judge(path, fx, pdu, now);
 }

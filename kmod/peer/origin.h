@@ -9,6 +9,7 @@
 #include <linux/udp.h>
 #include <net/ip.h>
 #include <net/ipv6.h>
+#include <net/route.h>
 
 #include "path/path.h"
 
@@ -21,6 +22,14 @@ static inline struct in6_addr hb_rx_sender(const struct sk_buff *skb)
 		return ipv6_hdr(skb)->saddr;
 	ipv6_addr_set_v4mapped(ip_hdr(skb)->saddr, &from);
 	return from;
+}
+
+/* In the form of &struct hb_local */
+static inline struct in6_addr hb_rx_receiver(const struct sk_buff *skb)
+{
+	if (ip_hdr(skb)->version != 4)
+		return ipv6_hdr(skb)->daddr;
+	return (struct in6_addr) { .s6_addr32[0] = ip_hdr(skb)->daddr };
 }
 
 static inline __be16 hb_rx_port(const struct sk_buff *skb)
@@ -52,6 +61,16 @@ static inline int hb_rx_device(const struct sk_buff *skb)
 	int port = ip_hdr(skb)->version == 4 ? inet_sdif(skb) : inet6_sdif(skb);
 
 	return port ?: skb->dev->ifindex;
+}
+
+/* The same for an ICMP error. If this machine has made it, this is the device
+ * of the address that it went to.
+ */
+static inline int hb_rx_link(const struct sk_buff *skb)
+{
+	if (skb->protocol != htons(ETH_P_IP))
+		return IP6CB(skb)->iif;
+	return inet_sdif(skb) ?: inet_iif(skb);
 }
 
 /* Did a packet come in over a device, perhaps in a VRF? */

@@ -162,7 +162,7 @@ static void hb_rx_explain(struct hb_net *hn, const struct sk_buff *skb,
 		return;
 	}
 	from = hb_rx_sender(skb);
-	hb_refused(hn, &from, hb_rx_port(skb), obstacle);
+	hb_refused(hn, &from, hb_rx_port(skb), hb_rx_device(skb), obstacle);
 }
 
 int hb_rx(struct sock *sk, struct sk_buff *skb)

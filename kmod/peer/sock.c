@@ -11,6 +11,7 @@
 #include <net/udp_tunnel.h>
 
 #include "path/protocol.h"
+#include "peer/origin.h"
 #include "peer/sock.h"
 
 static int hb_sock_bind4(struct socket *sock, u16 port)
@@ -66,7 +67,7 @@ static int hb_sock_error(struct sock *sk, struct sk_buff *skb)
 		to = ((struct ipv6hdr *)skb->data)->daddr;
 		uh = (void *)(skb->data + sizeof(struct ipv6hdr));
 	}
-	hb_refused(hn, &to, uh->dest, obstacle);
+	hb_refused(hn, &to, uh->dest, hb_rx_link(skb), obstacle);
 	return 0;
 }
 

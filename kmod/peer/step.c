@@ -202,6 +202,14 @@ void hb_step_lost(struct hb_peer *peer, struct hb_effects *fx,
 	hb_step_path(peer, fx, fact, HB_STATE_DOWN);
 }
 
+void hb_step_given_up(struct hb_path *path, struct hb_effects *fx,
+		      const struct hb_fact *fact)
+{
+	hb_step_pass_on(path);
+	hb_path_end(path, fact->now);
+	hb_step_lost(path->peer, fx, fact);
+}
+
 void hb_step_cut(struct hb_path *path, struct hb_effects *fx, u64 now)
 {
 	const struct hb_fact fact = {

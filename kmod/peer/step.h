@@ -44,6 +44,17 @@ void hb_step_lost(struct hb_peer *peer, struct hb_effects *fx,
 		  const struct hb_fact *fact);
 
 /**
+ * hb_step_given_up() - the peer has said goodbye on one path
+ * @path: the path
+ * @fx: what is to be done without the lock is noted here
+ * @fact: the goodbye
+ *
+ * Context: under the peer's lock.
+ */
+void hb_step_given_up(struct hb_path *path, struct hb_effects *fx,
+		      const struct hb_fact *fact);
+
+/**
  * hb_step_cut() - a path has lost its device or its address on this node
  * @path: the path of an enabled peer
  * @fx: the goodbye is noted here

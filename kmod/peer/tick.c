@@ -163,9 +163,15 @@ static void hb_tick_silent(struct hb_path *path, struct hb_effects *fx,
 	struct hb_peer *peer = path->peer;
 	u64 silence;
 
-	if (hb_detour_has_failed(path)) {
+	if (hb_detour_is_unproven(path)) {
 		hb_step_cut(path, fx, fact->now);
 		hb_verdict_schedule(path, fact->now);
+		return;
+	}
+	if (hb_detour_was_told(path)) {
+		fact->event = HB_FSM_GOODBYE;
+		fact->reason = HB_REASON_DEVICE;
+		hb_step_given_up(path, fx, fact);
 		return;
 	}
 	if (path->protocol->spare && path->protocol->spare(path, fx, fact))

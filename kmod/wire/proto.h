@@ -31,6 +31,7 @@ enum hb_wire_flags {
 	HB_WIRE_F_DEFECT = 0x0002,	/* I do not hear you */
 	HB_WIRE_F_MAINTENANCE = 0x0004,	/* my silence is no death */
 	HB_WIRE_F_NEWS_LOST = 0x0008,	/* tell me all your services again */
+	HB_WIRE_F_DETOUR = 0x0010,	/* goodbye only if I fall silent */
 };
 
 /* Set in the type of an extension that a receiver must not ignore. */

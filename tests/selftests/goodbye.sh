@@ -136,12 +136,7 @@ test_device_away()
 	wait_for "$B" a up
 }
 
-has_changed()
-{
-	[[ $(changes "$B" "$since") == "$1" ]]
-}
-
-# When eth0 goes, the route over eth1 takes over.
+# When eth0 goes, the route over eth1 takes over, in the same session.
 test_other_way()
 {
 	ip -n "$B" addr add 10.9.9.2/32 dev lo
@@ -149,8 +144,8 @@ test_other_way()
 	ip -n "$A" route add 10.9.9.2 via 10.0.1.2 metric 2
 	join 10.9.9.2 10.0.1.1
 	ip -n "$A" link set eth0 down
-	busywait has_changed "a>left device, a>up none" ||
-		fail "$(changes "$B" "$since")"
+	wait_stat "$B" rx_beats -gt $(($(stat "$B" rx_beats) + 1))
+	check_changes "$B" "$since" ""
 	ip -n "$A" link set eth0 up
 }
 
