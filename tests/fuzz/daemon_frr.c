@@ -7,18 +7,18 @@
 #include "daemons/frr/rules.h"
 #include "../lib/fuzz.h"
 
-static void session_check(const struct terms *terms)
+static void session_check(const struct params *params)
 {
-	struct terms twice = *terms;
+	struct params twice = *params;
 
-	FUZZ_CHECK(terms->way.to.len == 4 || terms->way.to.len == 16);
-	FUZZ_CHECK(!terms->way.from.len ||
-		   terms->way.from.len == terms->way.to.len);
-	FUZZ_CHECK(terms->multiplier);
-	FUZZ_CHECK(terms->interval_us >= HB_INTERVAL_MIN_US &&
-		   terms->rx_interval_us <= HB_INTERVAL_MAX_US);
-	terms_merge(&twice, terms);
-	FUZZ_CHECK(terms_same(&twice, terms));
+	FUZZ_CHECK(params->key.peer.len == 4 || params->key.peer.len == 16);
+	FUZZ_CHECK(!params->key.local.len ||
+		   params->key.local.len == params->key.peer.len);
+	FUZZ_CHECK(params->multiplier);
+	FUZZ_CHECK(params->interval_us >= HB_INTERVAL_MIN_US &&
+		   params->rx_interval_us <= HB_INTERVAL_MAX_US);
+	params_merge(&twice, params);
+	FUZZ_CHECK(params_same(&twice, params));
 }
 
 /* Returns a digest of all messages. Each part has memory of its own. */
@@ -37,12 +37,12 @@ static __u64 stream_read(const uint8_t *data, size_t size, size_t step)
 
 		while ((result = dplane_read(&reader, &at, part + len, &got)) ==
 		       DPLANE_WHOLE) {
-			FUZZ_CHECK(strlen(got.terms.way.dev) < IF_NAMESIZE);
-			if (got.type == DPLANE_ADD && !got.is_short && !got.unfit)
-				session_check(&got.terms);
+			FUZZ_CHECK(strlen(got.params.key.dev) < IF_NAMESIZE);
+			if (got.type == DPLANE_ADD && !got.is_short && !got.unsupported)
+				session_check(&got.params);
 			digest = 31 * digest + 1 + got.type + got.id + got.lid +
-				 got.serial + got.terms.interval_us +
-				 got.terms.way.dev[0];
+				 got.serial + got.params.interval_us +
+				 got.params.key.dev[0];
 		}
 		FUZZ_CHECK(result == DPLANE_BROKEN || at == part + len);
 		free(part);

@@ -23,7 +23,7 @@ def message(kind, body, number=0):
     return struct.pack("!BxHHH", 1, kind, number, 8 + len(body)) + body
 
 
-def order(lid, kind=ADD, to="10.0.0.2", flags=0, us=100000, dev=b"eth0", source="0.0.0.0"):
+def session(lid, kind=ADD, to="10.0.0.2", flags=0, us=100000, dev=b"eth0", source="0.0.0.0"):
     address = socket.inet_pton(socket.AF_INET6 if ":" in to else socket.AF_INET, to)
     return message(kind, struct.pack("!I16s16s3I12xBB6x64s", flags | 16 * (":" in to),
                                      socket.inet_aton(source), address, lid, us, us, 255, 3, dev))
@@ -40,7 +40,7 @@ class Played(threading.Thread):
         self.links, self.listed, self.heard, self.ended = {}, set(), [], False
         self.lock = threading.Lock()        # for the links, and for reading and writing them
         self.closed = 0                     # links that hb-frr has closed
-        self.orders, self.moved = {}, b""   # what a link has, and what comes again after its end
+        self.sessions, self.moved = {}, b""   # what a link has, and what comes again after its end
         self.daemon_process = None
         self.start()
 
@@ -73,13 +73,13 @@ class Played(threading.Thread):
             del self.links[link]
             link.close()
             self.closed += 1
-            self.moved += self.orders.pop(link, b"")
+            self.moved += self.sessions.pop(link, b"")
 
     def oldest(self):
         return next(iter(self.links), None)
 
     def echo(self, link, body):
-        """Orders that move come as late as they can: with the last echo."""
+        """Sessions that move come as late as they can: with the last echo."""
         moved = b""
         if link is self.oldest():
             moved, self.moved = self.moved, b""
@@ -107,8 +107,8 @@ class Played(threading.Thread):
         self.daemon_process.kill()
         self.daemon_process.wait()
 
-    def daemon_replace(self, node, orders, unread):
-        """The next hb-frr inherits a link with these orders, as from systemd."""
+    def daemon_replace(self, node, sessions, unread):
+        """The next hb-frr inherits a link with these sessions, as from systemd."""
         self.daemon_kill()
         wait_for("the end of the links", lambda: not self.links)
         with socket.socket(socket.AF_UNIX) as kept:
@@ -116,7 +116,7 @@ class Played(threading.Thread):
             wait_for("the link", lambda: self.links)
             with self.lock:
                 self.heard.clear()
-                self.orders[self.oldest()] = orders
+                self.sessions[self.oldest()] = sessions
                 self.oldest().sendall(unread)
             self.daemon_start(node, "LISTEN_PID=$$ LISTEN_FDS=1 exec $0 3<&0 </dev/null", kept)
 

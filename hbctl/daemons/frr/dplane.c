@@ -58,49 +58,50 @@ static bool is_interval(__u32 us)
 /* Several sessions of bfdd can share a peer, so a wrong value must not get as
  * far as the kernel, which would refuse them all.
  */
-static const char *terms_judge(const struct terms *terms, __u32 flags)
+static const char *params_check(const struct params *params, __u32 flags)
 {
 	if (flags & ~KNOWN)
 		return "it has an unknown option, such as authentication";
 	if (flags & DEMAND)
 		return "hb has no demand mode";
-	if (!terms->way.to.len)
+	if (!params->key.peer.len)
 		return "it has no address";
-	if (!is_interval(terms->interval_us) ||
-	    !is_interval(terms->rx_interval_us))
+	if (!is_interval(params->interval_us) ||
+	    !is_interval(params->rx_interval_us))
 		return "an interval must be from 100 us to 60 s";
-	return terms->multiplier ? NULL : "its multiplier is 0";
+	return params->multiplier ? NULL : "its multiplier is 0";
 }
 
 static void session_take(const unsigned char *at,
 			 struct dplane_message *message)
 {
-	struct terms *terms = &message->terms;
+	struct params *params = &message->params;
 	__u32 flags = take(&at, 4);
 	size_t len;
 
-	address_take(&at, flags & IPV6, &terms->way.from);
-	address_take(&at, flags & IPV6, &terms->way.to);
+	address_take(&at, flags & IPV6, &params->key.local);
+	address_take(&at, flags & IPV6, &params->key.peer);
 	message->lid = take(&at, 4);
-	terms->interval_us = take(&at, 4);
-	terms->rx_interval_us = take(&at, 4);
+	params->interval_us = take(&at, 4);
+	params->rx_interval_us = take(&at, 4);
 	/* Two intervals of echoes, and a time that is always 0 */
 	at += 12;
-	terms->min_ttl = take(&at, 1);
-	terms->multiplier = take(&at, 1);
+	params->min_ttl = take(&at, 1);
+	params->multiplier = take(&at, 1);
 	/* Padding, and the index of the device. hb follows the name. */
 	at += 6;
-	terms->way.multihop = flags & MULTIHOP;
-	terms->passive = flags & PASSIVE;
-	terms->c_bit = flags & C_BIT;
-	terms->enabled = !(flags & SHUTDOWN);
+	params->key.multihop = flags & MULTIHOP;
+	params->passive = flags & PASSIVE;
+	params->c_bit = flags & C_BIT;
+	params->enabled = !(flags & SHUTDOWN);
 	message->echo = flags & ECHO;
-	message->unfit = terms_judge(terms, flags);
+	message->unsupported = params_check(params, flags);
 	len = strnlen((const char *)at, IF_NAMESIZE);
 	if (len < IF_NAMESIZE)
-		memcpy(terms->way.dev, at, len);
+		memcpy(params->key.dev, at, len);
 	else
-		message->unfit = "its device's name has more than 15 bytes";
+		message->unsupported =
+			"its device's name has more than 15 bytes";
 }
 
 static void message_take(const unsigned char *head, size_t len,

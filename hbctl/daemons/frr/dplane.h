@@ -31,22 +31,22 @@ enum dplane_type {
 };
 
 /**
- * struct way - how a session reaches its router
- * @to: the router
- * @from: the local address; its length is 0 if routing chooses
+ * struct bfd_key - how a session reaches its router
+ * @peer: the router
+ * @local: the local address; its length is 0 if routing chooses
  * @dev: the device, or ""
  * @vrf: its VRF, or "". No message has this, see vrf.c.
  * @multihop: other routers are in between
  */
-struct way {
-	struct hb_addr to, from;
+struct bfd_key {
+	struct hb_addr peer, local;
 	char dev[IF_NAMESIZE], vrf[IF_NAMESIZE];
 	bool multihop;
 };
 
 /* The settings of a session, named as those of a peer */
-struct terms {
-	struct way way;
+struct params {
+	struct bfd_key key;
 	__u32 interval_us, rx_interval_us;
 	__u8 multiplier, min_ttl;
 	bool passive, c_bit, enabled;
@@ -59,18 +59,18 @@ struct terms {
  * @is_short: it lacks fields of its type, and all below is empty
  * @lid: bfdd's number of the session
  * @serial: of an echo
- * @terms: of the session
+ * @params: of the session
  * @echo: the session should send BFD echoes
- * @unfit: why hb cannot serve the session, or NULL
+ * @unsupported: why hb cannot serve the session, or NULL
  */
 struct dplane_message {
 	__u16 type, id;
 	bool is_short;
 	__u32 lid;
 	__u64 serial;
-	struct terms terms;
+	struct params params;
 	bool echo;
-	const char *unfit;
+	const char *unsupported;
 };
 
 /* @state is ours, and the rest is what the router has last said. */

@@ -18,53 +18,53 @@ static void setting_examine(const struct frr *frr, char *why)
 
 static void bfdd_examine(const struct frr *frr, char *why)
 {
-	const struct links *links = &frr->links;
-	bool absent = links->err == ENOENT || links->err == ECONNREFUSED;
-	const char *path = HB_TEXT(links->socket.path);
+	const struct conns *conns = &frr->conns;
+	bool absent = conns->err == ENOENT || conns->err == ECONNREFUSED;
+	const char *path = HB_TEXT(conns->socket.path);
 
-	if (absent && !links->first && frr->sessions)
+	if (absent && !conns->first && frr->sessions)
 		snprintf(why, WHY_SIZE,
 			 "bfdd is gone, and its sessions are held for %s",
 			 HB_DURATION(frr->hold_ns));
-	else if (absent && !links->first)
+	else if (absent && !conns->first)
 		snprintf(why, WHY_SIZE,
 			 "no bfdd runs with '--dplaneaddr unix:%s'", path);
-	else if (links->err)
+	else if (conns->err)
 		snprintf(why, WHY_SIZE, "cannot connect to %s: %s", path,
-			 strerror(links->err));
-	else if (links->read_ns + HANGS_NS < frr->daemon->now_ns)
+			 strerror(conns->err));
+	else if (conns->read_ns + HANGS_NS < frr->daemon->now_ns)
 		snprintf(why, WHY_SIZE,
 			 "bfdd has read nothing for %d s, so FRR learns of no failure",
 			 HB_DAEMON_HANGS_S);
 }
 
-static void orders_examine(const struct frr *frr, char *why)
+static void requests_examine(const struct frr *frr, char *why)
 {
-	const struct order *first = NULL;
+	const struct request *first = NULL;
 	const char *reason = NULL;
 	size_t n = 0;
 
-	for_each_order(order, frr) {
-		if (!order->unfit &&
-		    !(order->session && order->session->refused))
+	for_each_request(request, frr) {
+		if (!request->unsupported &&
+		    !(request->session && request->session->refused))
 			continue;
-		first = order;
-		reason = order->unfit ?: order->session->refused;
+		first = request;
+		reason = request->unsupported ?: request->session->refused;
 		n++;
 	}
 	if (frr->overflow)
 		snprintf(why, WHY_SIZE, "FRR has more than %zu sessions",
-			 ORDERS_MAX);
+			 REQUESTS_MAX);
 	else if (first)
 		snprintf(why, WHY_SIZE,
 			 "cannot serve %zu of FRR's sessions, such as that with %s: %s",
-			 n, HB_FMT(way_text, &first->terms.way), reason);
+			 n, HB_FMT(key_text, &first->params.key), reason);
 }
 
 static void presence_log(struct frr *frr)
 {
-	bool connected = frr->links.voice ||
-			 (frr->connected && frr->links.first);
+	bool connected = frr->conns.notify ||
+			 (frr->connected && frr->conns.first);
 
 	if (connected && !frr->connected)
 		log_write(NULL, "connected to bfdd");
@@ -82,7 +82,7 @@ void faults_publish(struct frr *frr)
 	} parts[] = {
 		{ "settings", setting_examine },
 		{ "bfdd", bfdd_examine },
-		{ "sessions", orders_examine },
+		{ "sessions", requests_examine },
 	};
 	struct hb_fault faults[ARRAY_SIZE(parts)];
 	char why[ARRAY_SIZE(parts)][WHY_SIZE];

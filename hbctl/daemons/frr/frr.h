@@ -1,75 +1,75 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /* hb-frr runs the BFD sessions of FRR's bfdd in the kernel. What bfdd calls a
- * session is an order here. Orders come and go, and several can be for one
+ * session is a request here. Requests come and go, and several can be for one
  * router, while the session with that router stays on the wire. Each file calls
- * only the files that follow it here, links.c, and the rules.
+ * only the files that follow it here, conns.c, and the rules.
  */
 #ifndef HB_FRR_H
 #define HB_FRR_H
 
 #include "base/text.h"
-#include "daemons/frr/links.h"
+#include "daemons/frr/conns.h"
 #include "daemons/frr/rules.h"
 #include "state/daemons.h"
 #include "state/net.h"
 
 #define NEVER		(~0ULL)
-/* More cannot be renewed with LINKS_MAX. */
-#define ORDERS_MAX	((size_t)(LINKS_MAX / 2 - 2) * DPLANE_BURST)
+/* More cannot be renewed with CONNS_MAX. */
+#define REQUESTS_MAX	((size_t)(CONNS_MAX / 2 - 2) * DPLANE_BURST)
 
 /**
- * struct order - a session of bfdd
+ * struct request - a session of bfdd
  * @lid: bfdd's number for it
  * @next: in the list of all
  * @sibling: the next one of the same session
- * @link: on which bfdd has it, or NULL after that has ended
+ * @conn: on which bfdd has it, or NULL after that has ended
  * @session: that serves it, or NULL
- * @terms: what it asks for
- * @unfit: why hb cannot serve it, or NULL
+ * @params: what it asks for
+ * @unsupported: why hb cannot serve it, or NULL
  * @echo: it asks for BFD echoes
- * @rough: it has only come in the first list of a link, or on an inherited
- *	link, so it may lack a device
- * @inherited: it has come while bfdd gave back the orders of the last hb-frr
+ * @incomplete: it has only come in the first list of a connection, or on an
+ *	inherited connection, so it may lack a device
+ * @inherited: it has come while bfdd gave back the requests of the last hb-frr
  * @deleted: bfdd has deleted it
- * @placed: its VRF is known
- * @draft_ns: until when it is not told Up, see sessions.c, or 0
- * @told: what bfdd has last heard
+ * @vrf_known: its VRF is known
+ * @provisional_ns: until when it is not told Up, see sessions.c, or 0
+ * @reported: what bfdd has last heard
  * @due: bfdd needs the state, even if it is the same
  * @repeat: it will be due when bfdd has nothing else to read
- * @fell: bfdd needs a Down first, even if the session is up again
+ * @failed: bfdd needs a Down first, even if the session is up again
  */
-struct order {
+struct request {
 	__u32 lid;
-	struct order *next, *sibling;
-	struct link *link;
+	struct request *next, *sibling;
+	struct conn *conn;
 	struct session *session;
-	struct terms terms;
-	const char *unfit;
-	bool echo, rough, inherited, deleted, placed;
-	__u64 draft_ns;
-	struct dplane_state told;
-	bool due, repeat, fell;
+	struct params params;
+	const char *unsupported;
+	bool echo, incomplete, inherited, deleted, vrf_known;
+	__u64 provisional_ns;
+	struct dplane_state reported;
+	bool due, repeat, failed;
 };
 
 /**
  * struct session - a session with a router
  * @next: in the list of all
- * @orders: that it serves. Without any, it is held.
- * @terms: what its peer should have
+ * @requests: that it serves. Without any, it is held.
+ * @params: what its peer should have
  * @name: of its peer, or "" while it has none
  * @shared: the peer is somebody else's, and hb-frr only reads it
  * @path: the index of its path in that peer
- * @known: @state has been read since the last order has joined
+ * @known: @state has been read since the last request has joined
  * @fresh: the peer has not been up yet
  * @state: for bfdd
- * @refused: why the kernel has refused @terms, or NULL
+ * @refused: why the kernel has refused @params, or NULL
  * @due_ns: when to compare it with the kernel
  * @end_ns: when it ends if it is held
  */
 struct session {
 	struct session *next;
-	struct order *orders;
-	struct terms terms;
+	struct request *requests;
+	struct params params;
 	char name[HB_NAME_MAX + 1];
 	bool shared;
 	unsigned int path;
@@ -82,16 +82,16 @@ struct session {
 /**
  * struct frr - all that hb-frr knows
  * @daemon: the runtime
- * @links: the connections
- * @hold_ns: how long a session outlives its last order
+ * @conns: the connections
+ * @hold_ns: how long a session outlives its last request
  * @wrong: what is wrong with a setting, or ""
- * @orders: the first one
- * @tree: all orders by their number, for tsearch()
- * @n_orders: their number
- * @overflow: orders beyond ORDERS_MAX have come
- * @place_ns: when to look again for VRFs that are unknown
+ * @requests: the first one
+ * @tree: all requests by their number, for tsearch()
+ * @n_requests: their number
+ * @overflow: requests beyond REQUESTS_MAX have come
+ * @resolve_ns: when to look again for VRFs that are unknown
  * @sessions: the first one
- * @n_held: number of those without orders
+ * @n_held: number of those without requests
  * @adopted: the peers of the last hb-frr are among them
  * @net: devices and addresses
  * @net_ns: when they were read, or 0
@@ -99,14 +99,14 @@ struct session {
  */
 struct frr {
 	struct daemon *daemon;
-	struct links links;
+	struct conns conns;
 	__u64 hold_ns;
 	char wrong[2 * HB_FMT_SIZE];
-	struct order *orders;
+	struct request *requests;
 	void *tree;
-	size_t n_orders;
+	size_t n_requests;
 	bool overflow;
-	__u64 place_ns;
+	__u64 resolve_ns;
 	struct session *sessions;
 	size_t n_held;
 	bool adopted;
@@ -116,10 +116,11 @@ struct frr {
 };
 
 /* These loops declare their variable. */
-#define for_each_order(name, frr) \
-	for (struct order *(name) = (frr)->orders; name; (name) = (name)->next)
-#define for_each_order_of(name, owner) \
-	for (struct order *(name) = (owner)->orders; name; \
+#define for_each_request(name, frr) \
+	for (struct request *(name) = (frr)->requests; name; \
+	     (name) = (name)->next)
+#define for_each_request_of(name, owner) \
+	for (struct request *(name) = (owner)->requests; name; \
 	     (name) = (name)->sibling)
 #define for_each_session(name, frr) \
 	for (struct session *(name) = (frr)->sessions; name; \
@@ -129,21 +130,21 @@ struct frr {
 void faults_publish(struct frr *frr);
 
 /* states.c: send the states that bfdd lacks. */
-void states_tell(struct frr *frr);
-/* Let the next states_tell() repeat some states, if bfdd has the time. */
+void states_report(struct frr *frr);
+/* Let the next states_report() repeat some states, if bfdd has the time. */
 void states_repeat(struct frr *frr);
 /* The module is gone. */
 void states_revoke(struct frr *frr);
 
-/* orders.c: the first two are for struct links. */
-bool orders_take(struct link *link, const struct dplane_message *message);
-void orders_unlink(struct link *link);
-/* Give each order a session, and forget those that are gone. */
-void orders_tend(struct frr *frr);
+/* requests.c: the first two are for struct conns. */
+bool requests_take(struct conn *conn, const struct dplane_message *message);
+void requests_unlink(struct conn *conn);
+/* Give each request a session, and forget those that are gone. */
+void requests_tend(struct frr *frr);
 
 /* sessions.c; functions that return int return an exit code. */
-void session_join(struct frr *frr, struct order *order);
-void session_leave(struct frr *frr, struct order *order, __u64 hold_ns);
+void session_join(struct frr *frr, struct request *request);
+void session_leave(struct frr *frr, struct request *request, __u64 hold_ns);
 /* @event can be NULL, as in struct daemon_ops. */
 void sessions_note(struct frr *frr, const struct hb_event *event);
 /* Hold the peers that the last hb-frr has left in the kernel. */
@@ -162,14 +163,15 @@ void peer_count(struct frr *frr, const struct session *session, __u64 *received,
 		__u64 *sent);
 
 /* vrf.c: fill in the VRF. Returns false if this is only a guess so far. */
-bool vrf_place(struct frr *frr, struct way *way);
-/* After vrf_place() has returned false: do several VRFs fit, and not none? */
-bool vrf_is_ambiguous(const struct frr *frr, const struct way *way);
+bool vrf_resolve(struct frr *frr, struct bfd_key *key);
+/* After vrf_resolve() has returned false: do several VRFs fit, and not none? */
+bool vrf_is_ambiguous(const struct frr *frr, const struct bfd_key *key);
 
 /* journal.c: messages about a session; see hb-frr(8) */
 enum journal_kind { JOURNAL_NEWS, JOURNAL_LOSS, JOURNAL_REFUSAL };
-void __printf(3, 4) journal_say(enum journal_kind kind, const struct way *way,
-				const char *fmt, ...);
-const char *way_text(const struct way *way, char *buf, size_t size);
+void __printf(3, 4) journal_say(enum journal_kind kind,
+				const struct bfd_key *key, const char *fmt,
+				...);
+const char *key_text(const struct bfd_key *key, char *buf, size_t size);
 
 #endif

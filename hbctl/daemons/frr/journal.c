@@ -11,20 +11,21 @@ static const struct log_entry kinds[] = {
 	[JOURNAL_REFUSAL] = { "d05a63f8b72e4c19a8d41e6c3b97f520", LOG_ERR },
 };
 
-const char *way_text(const struct way *way, char *buf, size_t size)
+const char *key_text(const struct bfd_key *key, char *buf, size_t size)
 {
-	const char *dev = *way->dev ? way->dev : way->vrf;
+	const char *dev = *key->dev ? key->dev : key->vrf;
 
 	snprintf(buf, size, "%s%s%s%s",
-		 way->to.len ? HB_ADDR(&way->to) : "nobody", *dev ? "%" : "",
-		 HB_TEXT(dev), way->multihop ? " (multihop)" : "");
+		 key->peer.len ? HB_ADDR(&key->peer) : "nobody",
+		 *dev ? "%" : "", HB_TEXT(dev),
+		 key->multihop ? " (multihop)" : "");
 	return buf;
 }
 
-void journal_say(enum journal_kind kind, const struct way *way, const char *fmt,
-		 ...)
+void journal_say(enum journal_kind kind, const struct bfd_key *key,
+		 const char *fmt, ...)
 {
-	const char *router = HB_FMT(way_text, way);
+	const char *router = HB_FMT(key_text, key);
 	struct log_entry entry = { kinds[kind].id, kinds[kind].priority,
 				   .fields = { { "HB_ROUTER", router } } };
 	char text[2 * HB_FMT_SIZE];

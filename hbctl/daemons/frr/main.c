@@ -24,7 +24,7 @@ static void settings_read(struct frr *frr)
 {
 	const char *hold = getenv("HB_FRR_HOLD");
 	const char *path = getenv("HB_FRR_SOCKET");
-	struct hb_socket *socket = &frr->links.socket;
+	struct hb_socket *socket = &frr->conns.socket;
 	const char *why = NULL;
 
 	if (hold)
@@ -50,14 +50,14 @@ static int frr_start(struct daemon *daemon)
 	struct frr *frr = daemon->data;
 
 	frr->daemon = daemon;
-	frr->links = (struct links){
-		.daemon = daemon, .take = orders_take, .ended = orders_unlink,
-		.read_ns = daemon->now_ns,
+	frr->conns = (struct conns){
+		.daemon = daemon, .take = requests_take,
+		.ended = requests_unlink, .read_ns = daemon->now_ns,
 	};
 	if (daemon->option)
 		return 0;
 	settings_read(frr);
-	links_inherit(&frr->links);
+	conns_inherit(&frr->conns);
 	/* hbctl looks at the daemons only on a node with a name. An error comes
 	 * again with the first session.
 	 */
@@ -88,12 +88,12 @@ static int frr_round(struct daemon *daemon)
 	if (code || daemon->option)
 		return code ?: stopped_round(frr);
 	/* A verdict goes first. */
-	states_tell(frr);
-	links_tend(&frr->links, frr->n_orders + frr->n_held);
-	orders_tend(frr);
+	states_report(frr);
+	conns_tend(&frr->conns, frr->n_requests + frr->n_held);
+	requests_tend(frr);
 	code = sessions_tend(frr);
 	states_repeat(frr);
-	states_tell(frr);
+	states_report(frr);
 	faults_publish(frr);
 	return code;
 }
@@ -130,7 +130,7 @@ int main(int argc, char **argv)
 	/* The sessions are lost, and bfdd must not wait for an answer. */
 	if (code == HB_EXIT_ABSENT) {
 		states_revoke(&frr);
-		links_end(&frr.links);
+		conns_end(&frr.conns);
 	}
 	return code;
 }

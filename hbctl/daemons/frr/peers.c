@@ -7,51 +7,52 @@
 #include "cluster/cluster.h"
 #include "daemons/frr/frr.h"
 
-static struct way way_of(struct frr *frr, const struct hb_rec *peer,
-			 const struct hb_rec *path)
+static struct bfd_key key_of(struct frr *frr, const struct hb_rec *peer,
+			     const struct hb_rec *path)
 {
-	struct way way = {
-		.to = hb_addr_of(path, HB_A_PATH_ADDR4, HB_A_PATH_ADDR6),
-		.from = hb_addr_of(path, HB_A_PATH_LOCAL4, HB_A_PATH_LOCAL6),
+	struct bfd_key key = {
+		.peer = hb_addr_of(path, HB_A_PATH_ADDR4, HB_A_PATH_ADDR6),
+		.local = hb_addr_of(path, HB_A_PATH_LOCAL4, HB_A_PATH_LOCAL6),
 		.multihop = hb_uint(peer, HB_A_PEER_MULTIHOP),
 	};
 
-	snprintf(way.dev, sizeof(way.dev), "%s",
+	snprintf(key.dev, sizeof(key.dev), "%s",
 		 hb_str(path, HB_A_PATH_IFNAME));
-	if (frr && *way.dev)
-		vrf_place(frr, &way);
-	return way;
+	if (frr && *key.dev)
+		vrf_resolve(frr, &key);
+	return key;
 }
 
 /* A session without a device names its VRF instead. */
-static const char *device_of(const struct way *way)
+static const char *device_of(const struct bfd_key *key)
 {
-	return *way->dev ? way->dev : way->vrf;
+	return *key->dev ? key->dev : key->vrf;
 }
 
-/* The way of a path that is expected to be @like, which saves reading the
+/* The key of a path that is expected to be @like, which saves reading the
  * devices of the machine every second
  */
-static struct way way_like(struct frr *frr, const struct hb_rec *peer,
-			   const struct hb_rec *path, const struct way *like)
+static struct bfd_key key_like(struct frr *frr, const struct hb_rec *peer,
+			       const struct hb_rec *path,
+			       const struct bfd_key *like)
 {
-	struct way way = way_of(NULL, peer, path);
+	struct bfd_key key = key_of(NULL, peer, path);
 
-	if (!hb_addr_same(&way.to, &like->to))
-		return way;
-	if (strcmp(way.dev, device_of(like)) != 0)
-		return way_of(frr, peer, path);
-	memcpy(way.dev, like->dev, sizeof(way.dev));
-	memcpy(way.vrf, like->vrf, sizeof(way.vrf));
-	return way;
+	if (!hb_addr_same(&key.peer, &like->peer))
+		return key;
+	if (strcmp(key.dev, device_of(like)) != 0)
+		return key_of(frr, peer, path);
+	memcpy(key.dev, like->dev, sizeof(key.dev));
+	memcpy(key.vrf, like->vrf, sizeof(key.vrf));
+	return key;
 }
 
-static struct terms terms_of(const struct hb_rec *peer, struct way way)
+static struct params params_of(const struct hb_rec *peer, struct bfd_key key)
 {
 	__u32 interval_us = hb_uint(peer, HB_A_PEER_INTERVAL_US);
 
-	return (struct terms){
-		.way = way,
+	return (struct params){
+		.key = key,
 		.interval_us = interval_us,
 		.rx_interval_us = hb_uint(peer, HB_A_PEER_RX_INTERVAL_US) ?:
 				  interval_us,
@@ -95,7 +96,7 @@ void peer_adopt(struct frr *frr, struct session *session,
 
 	snprintf(session->name, sizeof(session->name), "%s",
 		 hb_str(peer, HB_A_PEER_NAME));
-	session->terms = terms_of(peer, way_of(frr, peer, path));
+	session->params = params_of(peer, key_of(frr, peer, path));
 	state_take(session, path);
 }
 
@@ -107,30 +108,30 @@ static void address_put(struct hb_conn *conn, const struct hb_addr *addr,
 			    addr->len);
 }
 
-static int terms_send(struct hb_conn *conn, unsigned int cmd, const char *name,
-		      const struct terms *terms)
+static int params_send(struct hb_conn *conn, unsigned int cmd, const char *name,
+		       const struct params *params)
 {
-	const struct way *way = &terms->way;
+	const struct bfd_key *key = &params->key;
 
 	hb_request(conn, cmd);
 	hb_put_str(conn, HB_A_PEER_NAME, name);
 	hb_put_uint(conn, HB_A_PEER_PROTOCOL, HB_PROTOCOL_BFD);
 	hb_put_str(conn, HB_A_PEER_OWNER, HB_FRR_OWNER);
-	hb_put_uint(conn, HB_A_PEER_INTERVAL_US, terms->interval_us);
-	hb_put_uint(conn, HB_A_PEER_RX_INTERVAL_US, terms->rx_interval_us);
-	hb_put_uint(conn, HB_A_PEER_MULTIPLIER, terms->multiplier);
-	hb_put_uint(conn, HB_A_PEER_MULTIHOP, way->multihop);
-	hb_put_uint(conn, HB_A_PEER_MIN_TTL, terms->min_ttl);
-	hb_put_uint(conn, HB_A_PEER_PASSIVE, terms->passive);
-	hb_put_uint(conn, HB_A_PEER_C_BIT, terms->c_bit);
-	hb_put_uint(conn, HB_A_PEER_ENABLED, terms->enabled);
+	hb_put_uint(conn, HB_A_PEER_INTERVAL_US, params->interval_us);
+	hb_put_uint(conn, HB_A_PEER_RX_INTERVAL_US, params->rx_interval_us);
+	hb_put_uint(conn, HB_A_PEER_MULTIPLIER, params->multiplier);
+	hb_put_uint(conn, HB_A_PEER_MULTIHOP, key->multihop);
+	hb_put_uint(conn, HB_A_PEER_MIN_TTL, params->min_ttl);
+	hb_put_uint(conn, HB_A_PEER_PASSIVE, params->passive);
+	hb_put_uint(conn, HB_A_PEER_C_BIT, params->c_bit);
+	hb_put_uint(conn, HB_A_PEER_ENABLED, params->enabled);
 	hb_put_uint(conn, HB_A_PEER_WITHDRAW, false);
 	hb_nest_begin(conn, HB_A_PEER_PATH);
 	hb_put_uint(conn, HB_A_PATH_INDEX, 0);
-	address_put(conn, &way->to, HB_A_PATH_ADDR4, HB_A_PATH_ADDR6);
-	address_put(conn, &way->from, HB_A_PATH_LOCAL4, HB_A_PATH_LOCAL6);
-	if (*device_of(way))
-		hb_put_str(conn, HB_A_PATH_IFNAME, device_of(way));
+	address_put(conn, &key->peer, HB_A_PATH_ADDR4, HB_A_PATH_ADDR6);
+	address_put(conn, &key->local, HB_A_PATH_LOCAL4, HB_A_PATH_LOCAL6);
+	if (*device_of(key))
+		hb_put_str(conn, HB_A_PATH_IFNAME, device_of(key));
 	hb_nest_end(conn);
 	return hb_send(conn, NULL);
 }
@@ -190,15 +191,15 @@ static int name_find(struct frr *frr, const char *name)
 }
 
 /* The name stays while the device changes, unless the address needs one. */
-static int name_choose(struct frr *frr, const struct way *way,
+static int name_choose(struct frr *frr, const struct bfd_key *key,
 		       char name[HB_NAME_MAX + 1])
 {
-	bool local = hb_addr_is_link_local(&way->to) && *way->dev;
+	bool local = hb_addr_is_link_local(&key->peer) && *key->dev;
 	int len, err;
 
 	len = snprintf(name, HB_NAME_MAX + 1, HB_FRR_OWNER "-%.39s%s%.12s",
-		       HB_ADDR(&way->to), local ? "@" : "",
-		       local ? way->dev : "");
+		       HB_ADDR(&key->peer), local ? "@" : "",
+		       local ? key->dev : "");
 	for (char *at = name; *at; at++)
 		if (!isalnum((unsigned char)*at) && !strchr(".-:@", *at))
 			*at = '_';
@@ -215,16 +216,16 @@ static bool is_ours(const struct hb_rec *peer)
 /* The path of somebody else's peer that is this session, or NULL */
 static const struct hb_rec *path_find(struct frr *frr,
 				      const struct hb_rec *peer,
-				      const struct way *wanted)
+				      const struct bfd_key *wanted)
 {
-	struct way way;
+	struct bfd_key key;
 
 	if (is_ours(peer) ||
 	    hb_uint(peer, HB_A_PEER_PROTOCOL) != HB_PROTOCOL_BFD)
 		return NULL;
 	hb_for_each_path(path, peer) {
-		way = way_like(frr, peer, path, wanted);
-		if (way_overlaps(&way, wanted))
+		key = key_like(frr, peer, path, wanted);
+		if (key_overlaps(&key, wanted))
 			return path;
 	}
 	return NULL;
@@ -237,13 +238,13 @@ static bool peer_share(struct frr *frr, struct session *session)
 
 	peers_get(frr->daemon->conn, HB_CMD_PEER_GET, NULL, &peers);
 	for (size_t i = 0; i < peers.n && !*session->name; i++)
-		if (path_find(frr, peers.v[i], &session->terms.way))
+		if (path_find(frr, peers.v[i], &session->params.key))
 			snprintf(session->name, sizeof(session->name), "%s",
 				 hb_str(peers.v[i], HB_A_PEER_NAME));
 	hb_list_free(&peers);
 	session->shared = *session->name;
 	if (session->shared)
-		journal_say(JOURNAL_NEWS, &session->terms.way,
+		journal_say(JOURNAL_NEWS, &session->params.key,
 			    "is that of the peer %s, whose settings hold instead of FRR's",
 			    session->name);
 	return session->shared;
@@ -256,13 +257,14 @@ static int peer_make(struct frr *frr, struct session *session)
 	int err;
 
 	err = peers_name_node(conn) ?:
-	      name_choose(frr, &session->terms.way, name) ?:
-	      terms_send(conn, HB_CMD_PEER_NEW, name, &session->terms);
+	      name_choose(frr, &session->params.key, name) ?:
+	      params_send(conn, HB_CMD_PEER_NEW, name, &session->params);
 	if (err == -EEXIST && peer_share(frr, session))
 		return 0;
 	/* The search has replaced the kernel's explanation. */
 	if (err == -EEXIST)
-		err = terms_send(conn, HB_CMD_PEER_NEW, name, &session->terms);
+		err = params_send(conn, HB_CMD_PEER_NEW, name,
+				  &session->params);
 	if (!err)
 		memcpy(session->name, name, sizeof(name));
 	return err;
@@ -270,16 +272,17 @@ static int peer_make(struct frr *frr, struct session *session)
 
 /* A machine that is going down has said goodbye for good. */
 static bool is_outdated(struct frr *frr, const struct hb_rec *peer,
-			const struct hb_rec *path, const struct terms *wanted)
+			const struct hb_rec *path, const struct params *wanted)
 {
-	struct terms terms = terms_of(peer, way_like(frr, peer, path,
-						     &wanted->way));
+	struct params params = params_of(peer, key_like(frr, peer, path,
+							&wanted->key));
 	__u64 reason = hb_uint(peer, HB_A_PEER_REASON);
 
 	if (hb_uint(peer, HB_A_PEER_STATE) == HB_STATE_ADMIN_DOWN &&
 	    (reason == HB_REASON_REBOOT || reason == HB_REASON_SHUTDOWN))
 		return false;
-	return !terms_same(&terms, wanted) || hb_uint(peer, HB_A_PEER_WITHDRAW);
+	return !params_same(&params, wanted) ||
+	       hb_uint(peer, HB_A_PEER_WITHDRAW);
 }
 
 /* Returns -ENOENT if the name no longer stands for this session. */
@@ -295,13 +298,13 @@ static int peer_read(struct frr *frr, struct session *session, bool *outdated)
 		return err;
 	peer = peers.v[0];
 	if (session->shared)
-		path = path_find(frr, peer, &session->terms.way);
+		path = path_find(frr, peer, &session->params.key);
 	else if (is_ours(peer))
 		path = hb_nested(peer, HB_A_PEER_PATH, NULL);
 	if (path)
 		state_take(session, path);
 	*outdated = path && !session->shared &&
-		    is_outdated(frr, peer, path, &session->terms);
+		    is_outdated(frr, peer, path, &session->params);
 	hb_list_free(&peers);
 	return path ? 0 : -ENOENT;
 }
@@ -320,8 +323,8 @@ int peer_update(struct frr *frr, struct session *session)
 		session->state.discriminator = 0;
 		err = peer_make(frr, session);
 	} else if (outdated) {
-		err = terms_send(frr->daemon->conn, HB_CMD_PEER_SET,
-				 session->name, &session->terms);
+		err = params_send(frr->daemon->conn, HB_CMD_PEER_SET,
+				  session->name, &session->params);
 	} else {
 		return err;
 	}

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Which clients share a session, on which terms, and what bfdd hears of it */
+/* Which clients share a session, its parameters, and what bfdd hears of it */
 #include <string.h>
 #include <sys/param.h>
 
@@ -7,65 +7,65 @@
 #include "daemons/frr/rules.h"
 
 /* A device stays the same when it moves to another VRF. */
-static bool may_share_device(const struct way *a, const struct way *b)
+static bool may_share_device(const struct bfd_key *a, const struct bfd_key *b)
 {
 	if (*a->dev && *b->dev)
 		return !strcmp(a->dev, b->dev);
 	return !strcmp(a->vrf, b->vrf);
 }
 
-bool way_overlaps(const struct way *a, const struct way *b)
+bool key_overlaps(const struct bfd_key *a, const struct bfd_key *b)
 {
-	return hb_addr_same(&a->to, &b->to) && a->multihop == b->multihop &&
+	return hb_addr_same(&a->peer, &b->peer) && a->multihop == b->multihop &&
 	       may_share_device(a, b) &&
-	       (!a->from.len || !b->from.len ||
-		hb_addr_same(&a->from, &b->from));
+	       (!a->local.len || !b->local.len ||
+		hb_addr_same(&a->local, &b->local));
 }
 
-bool way_same(const struct way *a, const struct way *b)
+bool key_same(const struct bfd_key *a, const struct bfd_key *b)
 {
-	return way_overlaps(a, b) && !*a->dev == !*b->dev &&
-	       !strcmp(a->vrf, b->vrf) && a->from.len == b->from.len;
+	return key_overlaps(a, b) && !*a->dev == !*b->dev &&
+	       !strcmp(a->vrf, b->vrf) && a->local.len == b->local.len;
 }
 
-void way_complete(struct way *way, const struct way *other)
+void key_complete(struct bfd_key *key, const struct bfd_key *other)
 {
-	if (!*way->dev)
-		memcpy(way->dev, other->dev, sizeof(way->dev));
-	if (!way->from.len)
-		way->from = other->from;
+	if (!*key->dev)
+		memcpy(key->dev, other->dev, sizeof(key->dev));
+	if (!key->local.len)
+		key->local = other->local;
 }
 
 /* OSPF and IS-IS name the device from the start. */
-bool way_is_draft(const struct way *way)
+bool key_is_provisional(const struct bfd_key *key)
 {
-	return way->multihop ? !way->from.len : !*way->dev;
+	return key->multihop ? !key->local.len : !*key->dev;
 }
 
 /* The most demanding client wins (RFC 5882, section 2). */
-void terms_merge(struct terms *terms, const struct terms *other)
+void params_merge(struct params *params, const struct params *other)
 {
-	struct way way = terms->way;
+	struct bfd_key key = params->key;
 
-	way_complete(&way, &other->way);
-	if (other->enabled && !terms->enabled)
-		*terms = *other;
-	terms->way = way;
+	key_complete(&key, &other->key);
+	if (other->enabled && !params->enabled)
+		*params = *other;
+	params->key = key;
 	if (!other->enabled)
 		return;
-	terms->interval_us = MIN(terms->interval_us, other->interval_us);
-	terms->rx_interval_us = MIN(terms->rx_interval_us,
-				    other->rx_interval_us);
-	terms->multiplier = MIN(terms->multiplier, other->multiplier);
+	params->interval_us = MIN(params->interval_us, other->interval_us);
+	params->rx_interval_us = MIN(params->rx_interval_us,
+				     other->rx_interval_us);
+	params->multiplier = MIN(params->multiplier, other->multiplier);
 	/* One client's limit must not keep the session down for the other. */
-	terms->min_ttl = MIN(terms->min_ttl, other->min_ttl);
-	terms->passive &= other->passive;
-	terms->c_bit |= other->c_bit;
+	params->min_ttl = MIN(params->min_ttl, other->min_ttl);
+	params->passive &= other->passive;
+	params->c_bit |= other->c_bit;
 }
 
-bool terms_same(const struct terms *a, const struct terms *b)
+bool params_same(const struct params *a, const struct params *b)
 {
-	return way_same(&a->way, &b->way) && a->interval_us == b->interval_us &&
+	return key_same(&a->key, &b->key) && a->interval_us == b->interval_us &&
 	       a->rx_interval_us == b->rx_interval_us &&
 	       a->multiplier == b->multiplier && a->min_ttl == b->min_ttl &&
 	       a->passive == b->passive && a->c_bit == b->c_bit &&
@@ -96,7 +96,7 @@ bool state_same(const struct dplane_state *a, const struct dplane_state *b)
 }
 
 /* One more for new sessions meanwhile, and one that stays empty */
-size_t rules_links(size_t sessions)
+size_t rules_conns(size_t sessions)
 {
 	return howmany(sessions, DPLANE_BURST) + 2;
 }

@@ -8,16 +8,16 @@
 #include "daemons/frr/dplane.h"
 
 /* Would a router take both for one session? */
-bool way_overlaps(const struct way *a, const struct way *b);
-bool way_same(const struct way *a, const struct way *b);
-/* Give @way the device and the local address of @other, where it has none. */
-void way_complete(struct way *way, const struct way *other);
+bool key_overlaps(const struct bfd_key *a, const struct bfd_key *b);
+bool key_same(const struct bfd_key *a, const struct bfd_key *b);
+/* Give @key the device and the local address of @other, where it has none. */
+void key_complete(struct bfd_key *key, const struct bfd_key *other);
 /* Could this be what bgpd asks for until it has a connection? */
-bool way_is_draft(const struct way *way);
+bool key_is_provisional(const struct bfd_key *key);
 
-/* Let @terms serve a second client too. Their ways overlap. */
-void terms_merge(struct terms *terms, const struct terms *other);
-bool terms_same(const struct terms *a, const struct terms *b);
+/* Let @params serve a second client too. Their keys overlap. */
+void params_merge(struct params *params, const struct params *other);
+bool params_same(const struct params *a, const struct params *b);
 
 /* The state for bfdd, from the states of a path and its reason */
 enum hb_bfd_state rules_state(enum hb_bfd_state session, enum hb_state path,
@@ -25,6 +25,6 @@ enum hb_bfd_state rules_state(enum hb_bfd_state session, enum hb_state path,
 bool state_same(const struct dplane_state *a, const struct dplane_state *b);
 
 /* The connections over which bfdd can send all its sessions at once */
-size_t rules_links(size_t sessions);
+size_t rules_conns(size_t sessions);
 
 #endif

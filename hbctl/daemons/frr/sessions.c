@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
-/* A session serves all orders for its router, and outlives the last of them by
- * the hold time. So the router notices nothing when FRR replaces an order, or
- * restarts.
+/* A session serves all requests for its router, and outlives the last of them
+ * by the hold time. So the router notices nothing when FRR replaces a request,
+ * or restarts.
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -16,7 +16,7 @@
 #define LOOK_NS		NS_PER_SEC
 #define SETTLE_NS	(100 * NS_PER_MS)
 /* bgpd connects in this time, unless the router lets it wait. */
-#define DRAFT_NS	(3 * NS_PER_SEC)
+#define PROVISIONAL_NS	(3 * NS_PER_SEC)
 /* A verdict waits for at most this number of other sessions. */
 #define BATCH		8
 
@@ -35,94 +35,95 @@ static struct session *session_add(struct frr *frr)
 	return session;
 }
 
-static struct session *session_find(struct frr *frr, const struct way *way)
+static struct session *session_find(struct frr *frr, const struct bfd_key *key)
 {
 	struct session *found = NULL;
 
 	for_each_session(session, frr) {
-		if (way_same(&session->terms.way, way))
+		if (key_same(&session->params.key, key))
 			return session;
-		if (way_overlaps(&session->terms.way, way))
+		if (key_overlaps(&session->params.key, key))
 			found = session;
 	}
 	return found;
 }
 
-/* bgpd replaces its first order when it has connected, and bfdd reports the new
- * one as Down. If the first one was Up, bgpd then resets the connection, which
- * also ends a graceful restart. So an order that may be replaced waits, and
- * longer if its last one was. An inherited order may be Up already, and the
- * wait would be a failure.
+/* bgpd replaces its first request when it has connected, and bfdd reports the
+ * new one as Down. If the first one was Up, bgpd then resets the connection,
+ * which also ends a graceful restart. So a request that may be replaced waits,
+ * and longer if its last one was. An inherited request may be Up already, and
+ * the wait would be a failure.
  */
-static __u64 draft_end_ns(const struct frr *frr, const struct session *session,
-			  const struct order *order)
+static __u64 provisional_end_ns(const struct frr *frr,
+				const struct session *session,
+				const struct request *request)
 {
-	if (order->inherited || !way_is_draft(&order->terms.way))
+	if (request->inherited || !key_is_provisional(&request->params.key))
 		return 0;
-	return hb_deadline(way_is_draft(&session->terms.way) ? DRAFT_NS :
-			   MAX(DRAFT_NS, frr->hold_ns));
+	return hb_deadline(key_is_provisional(&session->params.key) ?
+			   PROVISIONAL_NS : MAX(PROVISIONAL_NS, frr->hold_ns));
 }
 
-void session_join(struct frr *frr, struct order *order)
+void session_join(struct frr *frr, struct request *request)
 {
-	const struct way *way = &order->terms.way;
-	struct session *session = session_find(frr, way);
+	const struct bfd_key *key = &request->params.key;
+	struct session *session = session_find(frr, key);
 
 	if (!session) {
 		session = session_add(frr);
-		session->terms = order->terms;
+		session->params = request->params;
 	}
-	order->draft_ns = draft_end_ns(frr, session, order);
-	way_complete(&session->terms.way, way);
-	frr->n_held -= !session->orders;
-	order->session = session;
-	order->sibling = session->orders;
-	session->orders = order;
+	request->provisional_ns = provisional_end_ns(frr, session, request);
+	key_complete(&session->params.key, key);
+	frr->n_held -= !session->requests;
+	request->session = session;
+	request->sibling = session->requests;
+	session->requests = request;
 	session->known = false;
 	session->due_ns = 0;
 }
 
-void session_leave(struct frr *frr, struct order *order, __u64 hold_ns)
+void session_leave(struct frr *frr, struct request *request, __u64 hold_ns)
 {
-	struct session *session = order->session;
-	struct order **at;
+	struct session *session = request->session;
+	struct request **at;
 
 	if (!session)
 		return;
-	for (at = &session->orders; *at != order; at = &(*at)->sibling)
+	for (at = &session->requests; *at != request; at = &(*at)->sibling)
 		;
-	*at = order->sibling;
-	order->session = NULL;
+	*at = request->sibling;
+	request->session = NULL;
 	session->due_ns = 0;
 	session->end_ns = hb_deadline(hold_ns);
-	frr->n_held += !session->orders;
+	frr->n_held += !session->requests;
 }
 
 /* Without its device or local address, would it collide with another? */
-static bool is_crowded(struct frr *frr, const struct session *session,
-		       const struct way *way)
+static bool would_collide(struct frr *frr, const struct session *session,
+			  const struct bfd_key *key)
 {
 	for_each_session(other, frr)
-		if (other != session && way_overlaps(&other->terms.way, way))
+		if (other != session && key_overlaps(&other->params.key, key))
 			return true;
 	return false;
 }
 
-static void terms_gather(struct frr *frr, struct session *session)
+static void params_gather(struct frr *frr, struct session *session)
 {
-	struct terms terms = session->orders->terms;
-	bool draft = false;
+	struct params params = session->requests->params;
+	bool provisional = false;
 
-	for_each_order_of(order, session) {
-		terms_merge(&terms, &order->terms);
-		if (order->draft_ns <= frr->daemon->now_ns)
-			order->draft_ns = 0;
-		draft |= order->draft_ns != 0;
+	for_each_request_of(request, session) {
+		params_merge(&params, &request->params);
+		if (request->provisional_ns <= frr->daemon->now_ns)
+			request->provisional_ns = 0;
+		provisional |= request->provisional_ns != 0;
 	}
-	if (!way_same(&terms.way, &session->terms.way) &&
-	    (draft || is_crowded(frr, session, &terms.way)))
-		way_complete(&terms.way, &session->terms.way);
-	session->terms = terms;
+	if (!key_same(&params.key, &session->params.key) &&
+	    (provisional || would_collide(frr, session, &params.key)))
+		key_complete(&params.key, &session->params.key);
+	session->params = params;
 }
 
 /* @why is NULL after a success. */
@@ -133,7 +134,7 @@ static void refusal_note(struct session *session, const char *why)
 	free(session->refused);
 	session->refused = why ? hb_need(strdup(why)) : NULL;
 	if (why)
-		journal_say(JOURNAL_REFUSAL, &session->terms.way, "%s: %s",
+		journal_say(JOURNAL_REFUSAL, &session->params.key, "%s: %s",
 			    *session->name ? "keeps its old settings" :
 					     "stays down", why);
 }
@@ -144,7 +145,7 @@ static int session_update(struct frr *frr, struct session *session)
 	bool was_up = session->state.state == HB_BFD_STATE_UP, is_up;
 	int err;
 
-	terms_gather(frr, session);
+	params_gather(frr, session);
 	err = peer_update(frr, session);
 	if (err == -ENOPKG)
 		return daemon_fail(daemon, err, "peers");
@@ -157,11 +158,11 @@ static int session_update(struct frr *frr, struct session *session)
 				  daemon->now_ns % SETTLE_NS;
 	if (is_up != was_up)
 		journal_say(is_up ? JOURNAL_NEWS : JOURNAL_LOSS,
-			    &session->terms.way, "is %s",
+			    &session->params.key, "is %s",
 			    is_up ? "up" : "down");
 	/* bfdd silently sets a session Down whenever a client lets go of it. */
-	for_each_order_of(order, session)
-		order->repeat = session->state.state != HB_BFD_STATE_DOWN;
+	for_each_request_of(request, session)
+		request->repeat = session->state.state != HB_BFD_STATE_DOWN;
 	return 0;
 }
 
@@ -173,7 +174,7 @@ static int session_end(struct frr *frr, struct session **at)
 	if (err)
 		return daemon_fail(frr->daemon, err, "peers");
 	if (*session->name && !session->shared)
-		journal_say(JOURNAL_NEWS, &session->terms.way,
+		journal_say(JOURNAL_NEWS, &session->params.key,
 			    "has ended, because %s",
 			    frr->daemon->option ? "hb-frr has stopped" :
 						  "FRR no longer asks for it");
@@ -187,9 +188,9 @@ static int session_end(struct frr *frr, struct session **at)
 /* The hold time of an adopted session begins when bfdd has had its say. */
 static __u64 session_due_ns(struct frr *frr, struct session *session)
 {
-	if (session->orders)
+	if (session->requests)
 		return session->due_ns;
-	if (session->end_ns == NEVER && !frr->links.inherited)
+	if (session->end_ns == NEVER && !frr->conns.inherited)
 		session->end_ns = frr->daemon->now_ns + frr->hold_ns;
 	return session->end_ns;
 }
@@ -207,7 +208,7 @@ int sessions_tend(struct frr *frr)
 		if (budget &&
 		    session_due_ns(frr, session) <= frr->daemon->now_ns) {
 			budget--;
-			if (!session->orders) {
+			if (!session->requests) {
 				code = session_end(frr, at);
 				continue;
 			}
@@ -221,7 +222,7 @@ int sessions_tend(struct frr *frr)
 }
 
 /* A peer with several paths can lose one and stay up. */
-static bool has_fallen(const struct session *session,
+static bool has_failed(const struct session *session,
 		       const struct hb_rec *event)
 {
 	__u64 type = hb_uint(event, HB_A_EVENT_TYPE);
@@ -241,11 +242,12 @@ void sessions_note(struct frr *frr, const struct hb_event *event)
 		if (event && strcmp(name, session->name) != 0)
 			continue;
 		session->due_ns = 0;
-		if (!event || !has_fallen(session, hb_event_rec(event)))
+		if (!event || !has_failed(session, hb_event_rec(event)))
 			continue;
 		session->known = false;
-		for_each_order_of(order, session)
-			order->fell |= order->told.state == HB_BFD_STATE_UP;
+		for_each_request_of(request, session)
+			request->failed |= request->reported.state ==
+					   HB_BFD_STATE_UP;
 	}
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Tell bfdd the states of its orders. Nothing is queued: an order remembers
+/* Tell bfdd the states of its requests. Nothing is queued: a request remembers
  * what bfdd has heard, so a bfdd that does not read costs no memory.
  */
 #include <sys/param.h>
@@ -7,7 +7,7 @@
 #include "daemons/frr/frr.h"
 
 #define RETRY_NS	(10 * NS_PER_MS)
-#define AT_ONCE		(LINK_WRITE_MAX / DPLANE_STATE_LEN)
+#define AT_ONCE		(CONN_WRITE_MAX / DPLANE_STATE_LEN)
 /* A verdict waits for at most this number of repeated states. As many after
  * each RETRY_NS are enough for all peers of a node in a second.
  */
@@ -15,32 +15,34 @@
 
 /* The states of one write */
 struct batch {
-	struct order *orders[AT_ONCE];
+	struct request *requests[AT_ONCE];
 	struct dplane_state states[AT_ONCE];
 	size_t n;
 };
 
-/* Returns false if the order needs no message now. */
-static bool state_choose(const struct order *order, struct dplane_state *state)
+/* Returns false if the request needs no message now. */
+static bool state_choose(const struct request *request,
+			 struct dplane_state *state)
 {
-	const struct session *session = order->session;
+	const struct session *session = request->session;
 
-	*state = order->told;
+	*state = request->reported;
 	state->state = HB_BFD_STATE_DOWN;
 	state->discriminator = 0;
-	if (order->fell)
+	if (request->failed)
 		return true;
-	if (!order->unfit && (!session || !session->known))
+	if (!request->unsupported && (!session || !session->known))
 		return false;
 	if (session)
 		*state = session->state;
 	/* A new peer is no failure of the router (RFC 5882, section 3.3). */
-	if (!order->terms.enabled ||
-	    (session && session->fresh && order->told.state == HB_BFD_STATE_UP))
+	if (!request->params.enabled ||
+	    (session && session->fresh &&
+	     request->reported.state == HB_BFD_STATE_UP))
 		state->state = HB_BFD_STATE_ADMIN_DOWN;
-	else if (order->draft_ns && state->state == HB_BFD_STATE_UP)
+	else if (request->provisional_ns && state->state == HB_BFD_STATE_UP)
 		state->state = HB_BFD_STATE_INIT;
-	return order->due || !state_same(state, &order->told);
+	return request->due || !state_same(state, &request->reported);
 }
 
 static bool batch_send(struct frr *frr, struct batch *batch)
@@ -49,36 +51,36 @@ static bool batch_send(struct frr *frr, struct batch *batch)
 	size_t i, n = batch->n;
 
 	for (i = 0; i < n; i++)
-		dplane_write_state(data[i], batch->orders[i]->lid,
+		dplane_write_state(data[i], batch->requests[i]->lid,
 				   &batch->states[i]);
-	if (n && !links_say(&frr->links, data, n * sizeof(*data))) {
+	if (n && !conns_notify(&frr->conns, data, n * sizeof(*data))) {
 		daemon_wake_at(frr->daemon, hb_deadline(RETRY_NS));
 		return false;
 	}
 	for (i = 0; i < n; i++) {
-		batch->orders[i]->told = batch->states[i];
-		batch->orders[i]->due = batch->orders[i]->fell;
-		batch->orders[i]->repeat = false;
-		batch->orders[i]->fell = false;
+		batch->requests[i]->reported = batch->states[i];
+		batch->requests[i]->due = batch->requests[i]->failed;
+		batch->requests[i]->repeat = false;
+		batch->requests[i]->failed = false;
 	}
 	batch->n = 0;
 	return true;
 }
 
-void states_tell(struct frr *frr)
+void states_report(struct frr *frr)
 {
-	bool lost = frr->links.voice_lost;
+	bool lost = frr->conns.states_lost;
 	struct batch batch;
 
 	batch.n = 0;
-	frr->links.voice_lost = false;
-	for_each_order(order, frr)
-		order->due |= lost;
-	for_each_order(order, frr) {
-		if (order->deleted ||
-		    !state_choose(order, &batch.states[batch.n]))
+	frr->conns.states_lost = false;
+	for_each_request(request, frr)
+		request->due |= lost;
+	for_each_request(request, frr) {
+		if (request->deleted ||
+		    !state_choose(request, &batch.states[batch.n]))
 			continue;
-		batch.orders[batch.n++] = order;
+		batch.requests[batch.n++] = request;
 		if (batch.n == AT_ONCE && !batch_send(frr, &batch))
 			return;
 	}
@@ -88,19 +90,19 @@ void states_tell(struct frr *frr)
 /* The longer bfdd has read nothing, the later comes the next look. */
 void states_repeat(struct frr *frr)
 {
-	size_t room = links_are_idle(&frr->links) ? REPEATS : 0;
-	__u64 busy_ns = frr->daemon->now_ns - frr->links.read_ns;
+	size_t room = conns_are_idle(&frr->conns) ? REPEATS : 0;
+	__u64 busy_ns = frr->daemon->now_ns - frr->conns.read_ns;
 
-	for_each_order(order, frr) {
-		if (!order->repeat)
+	for_each_request(request, frr) {
+		if (!request->repeat)
 			continue;
 		if (!room--) {
 			daemon_wake_at(frr->daemon,
 				       hb_deadline(MAX(RETRY_NS, busy_ns)));
 			return;
 		}
-		order->repeat = false;
-		order->due = true;
+		request->repeat = false;
+		request->due = true;
 	}
 }
 
@@ -111,5 +113,5 @@ void states_revoke(struct frr *frr)
 		session->state.state = HB_BFD_STATE_ADMIN_DOWN;
 		session->known = true;
 	}
-	states_tell(frr);
+	states_report(frr);
 }

@@ -37,23 +37,23 @@ static const struct hb_link *by_device(const struct hb_net *net,
 	return NULL;
 }
 
-static bool fits(const struct hb_own *own, const struct way *way)
+static bool fits(const struct hb_own *own, const struct bfd_key *key)
 {
-	if (way->from.len)
-		return hb_addr_same(&own->addr, &way->from);
-	return hb_own_is_near(own, &way->to);
+	if (key->local.len)
+		return hb_addr_same(&own->addr, &key->local);
+	return hb_own_is_near(own, &key->peer);
 }
 
 /* If several VRFs fit, an address outside of VRFs counts, or none. */
 static const struct hb_link *by_address(const struct hb_net *net,
-					const struct way *way)
+					const struct bfd_key *key)
 {
 	const struct hb_link *found = NULL, *vrf;
 	const struct hb_own *own;
 	bool several = false;
 
 	hb_for_each(own, net->own, net->n_own) {
-		if (!fits(own, way))
+		if (!fits(own, key))
 			continue;
 		vrf = vrf_of(net, hb_net_link(net, own->addr.ifindex));
 		if (!vrf->index)
@@ -64,37 +64,37 @@ static const struct hb_link *by_address(const struct hb_net *net,
 	return several ? NULL : found;
 }
 
-bool vrf_place(struct frr *frr, struct way *way)
+bool vrf_resolve(struct frr *frr, struct bfd_key *key)
 {
-	bool bare = !*way->dev && !way->from.len;
+	bool bare = !*key->dev && !key->local.len;
 	const struct hb_link *vrf;
 
-	if (bare && way->multihop)
+	if (bare && key->multihop)
 		return true;
 	if (!frr->net_ns || frr->net_ns + FRESH_NS < frr->daemon->now_ns) {
 		hb_net_free(&frr->net);
 		hb_net_read(&frr->net);
 		frr->net_ns = hb_clock_ns(CLOCK_MONOTONIC);
 	}
-	vrf = *way->dev ? by_device(&frr->net, way->dev) :
-			  by_address(&frr->net, way);
+	vrf = *key->dev ? by_device(&frr->net, key->dev) :
+			  by_address(&frr->net, key);
 	if (!vrf)
 		return false;
-	memcpy(way->vrf, vrf->name, sizeof(way->vrf));
-	if (!strcmp(way->dev, way->vrf))
-		*way->dev = 0;
+	memcpy(key->vrf, vrf->name, sizeof(key->vrf));
+	if (!strcmp(key->dev, key->vrf))
+		*key->dev = 0;
 	/* The subnet may yet appear outside of VRFs. */
-	return !bare || !*way->vrf;
+	return !bare || !*key->vrf;
 }
 
-bool vrf_is_ambiguous(const struct frr *frr, const struct way *way)
+bool vrf_is_ambiguous(const struct frr *frr, const struct bfd_key *key)
 {
 	const struct hb_own *own;
 
-	if (*way->dev || by_address(&frr->net, way))
+	if (*key->dev || by_address(&frr->net, key))
 		return false;
 	hb_for_each(own, frr->net.own, frr->net.n_own)
-		if (fits(own, way))
+		if (fits(own, key))
 			return true;
 	return false;
 }

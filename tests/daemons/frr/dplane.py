@@ -13,25 +13,25 @@ import time
 
 from nodes import check, enter, plug, run_tests, wait_for
 from played_bfdd import (ADD, ADMIN_DOWN, ASK, COUNTERS, DELETE, DOWN, HB_FRR, INIT, MULTIHOP,
-                         UP, log, message, order, running)
+                         UP, log, message, session, running)
 from statuses import faults
 
 
 def what_hb_cannot_serve_stays_down(a, b):
     with running(a, b) as bfdd:
-        bfdd.say(order(1))
+        bfdd.say(session(1))
         for lid, (words, why) in enumerate((
                 ({"flags": 128}, "such as authentication"), ({"us": 1}, "from 100 us"),
                 ({"dev": 16 * b"x"}, "more than 15 bytes"), ({"to": "0.0.0.0"}, "no address"),
                 ({"to": "fe80::2", "dev": b""}, "link-local")), 2):
-            bfdd.say(order(lid, **words))
+            bfdd.say(session(lid, **words))
             wait_for(why, lambda why=why: any("stays down" in line and why in line
                                               for line in log().splitlines()))
             bfdd.hears(lid, DOWN)
         bfdd.hears(1, UP)
         wait_for("the fault", lambda: "cannot serve 5 of" in a.hbctl("check")[1])
         check("states", {state for lid in range(2, 7) for state in bfdd.states(lid)}, {DOWN})
-        bfdd.say(b"".join(order(lid, DELETE) for lid in range(2, 7)))
+        bfdd.say(b"".join(session(lid, DELETE) for lid in range(2, 7)))
         wait_for("the end of the fault", lambda: not faults(a, "hb-frr"))
 
 
@@ -41,7 +41,7 @@ def a_port_that_is_taken(a, b):
         enter("/proc/1/ns/net")
         other.bind(("", 3784))
         with running(a, b) as bfdd:
-            bfdd.say(order(1))
+            bfdd.say(session(1))
             wait_for("the reason", lambda: "stays down: UDP port 3784 is in use" in log())
             other.close()
             bfdd.hears(1, UP)
@@ -49,23 +49,23 @@ def a_port_that_is_taken(a, b):
 
 def bad_messages_do_no_harm(a, b):
     with running(a, b) as bfdd:
-        bfdd.say(message(7, bytes(60000)) + message(ADD, b"short") + order(9, DELETE))
+        bfdd.say(message(7, bytes(60000)) + message(ADD, b"short") + session(9, DELETE))
         wait_for("the renewal of the link that was full", lambda: bfdd.closed)
-        bfdd.say(*(bytes([byte]) for byte in order(1)))
+        bfdd.say(*(bytes([byte]) for byte in session(1)))
         bfdd.hears(1, UP)
         bfdd.say(message(ASK, struct.pack("!I", 4711), 5))
         wait_for("an answer", lambda: (COUNTERS, 5, struct.pack("!I68x", 4711)) in bfdd.heard)
         bfdd.say(b"GET / HTTP/1.1\r\n")
         wait_for("the warning", lambda: "no message of bfdd" in log())
         time.sleep(2)
-        bfdd.say(order(2))
+        bfdd.say(session(2))
         bfdd.hears(2, UP)
         check("the router", (b.peer("a")["ups"], b.peer("a")["downs"]), (1, 0))
 
 
 def a_failure_is_told_even_if_it_is_over(a, b):
     with running(a, b) as bfdd:
-        bfdd.say(order(1))
+        bfdd.say(session(1))
         bfdd.hears(1, UP)
         bfdd.daemon_process.send_signal(signal.SIGSTOP)
         before = len(bfdd.states(1))
@@ -79,7 +79,7 @@ def a_failure_is_told_even_if_it_is_over(a, b):
 
 def a_bfdd_that_hangs_keeps_its_sessions(a, b):
     with running(a, b) as bfdd:
-        bfdd.say(order(1, us=1000000))
+        bfdd.say(session(1, us=1000000))
         bfdd.hears(1, UP)
         with bfdd.lock:
             time.sleep(30)
@@ -97,29 +97,29 @@ def every_state_is_repeated(a, b):
             b.ip(f"addr replace 10.0.0.{100 + lid}/24 dev eth0")
             b.do("peer-new", {"name": f"a{lid}", "protocol": "bfd",
                               "path": [{"addr4": "10.0.0.1", "local4": f"10.0.0.{100 + lid}"}]})
-        bfdd.say(b"".join(order(lid, to=f"10.0.0.{100 + lid}", us=1000000) for lid in lids))
+        bfdd.say(b"".join(session(lid, to=f"10.0.0.{100 + lid}", us=1000000) for lid in lids))
         wait_for("five times Up", lambda: all(bfdd.states(lid).count(UP) >= 5 for lid in lids))
     for lid in lids:
         b.ip(f"addr del 10.0.0.{100 + lid}/24 dev eth0")
 
 
 def a_restart_is_no_failure(a, b):
-    """One order has no device. The last hb-frr has not read another, which lacks its own."""
+    """One session has no device. The last hb-frr has not read another, which lacks its own."""
     with running(a, b) as bfdd:
-        bfdd.say(order(1, dev=b""))
+        bfdd.say(session(1, dev=b""))
         bfdd.hears(1, INIT)
         bfdd.hears(1, UP)
-        bfdd.daemon_replace(a, order(1, dev=b"") + order(2, to="fe80::2"),
-                            unread=order(2, to="fe80::2", dev=b""))
+        bfdd.daemon_replace(a, session(1, dev=b"") + session(2, to="fe80::2"),
+                            unread=session(2, to="fe80::2", dev=b""))
         bfdd.hears(1, UP)
         check("states", set(bfdd.states(1)), {UP})
         wait_for("the device", lambda: "frr-fe80::2@eth0" in [peer["name"] for peer in a.peers()])
 
 
 def a_crash_leaves_nothing_behind(a, b):
-    """bfdd waits for counters, and has deleted the order meanwhile."""
+    """bfdd waits for counters, and has deleted the session meanwhile."""
     with running(a, b) as bfdd:
-        bfdd.say(order(1))
+        bfdd.say(session(1))
         bfdd.hears(1, UP)
         bfdd.daemon_replace(a, b"", unread=message(ASK, struct.pack("!I", 1), 5))
         wait_for("an answer", lambda: (COUNTERS, 5) in [heard[:2] for heard in bfdd.heard[:]])
@@ -128,23 +128,23 @@ def a_crash_leaves_nothing_behind(a, b):
 
 
 def a_renewal_in_a_burst_is_repeated(a, b):
-    """The orders that move fill bfdd's buffer, so it may have dropped a change."""
-    burst = b"".join(order(lid) for lid in range(1, 59))
+    """The sessions that move fill bfdd's buffer, so it may have dropped a change."""
+    burst = b"".join(session(lid) for lid in range(1, 59))
     with running(a, b) as bfdd:
         with bfdd.lock:
-            bfdd.orders[bfdd.oldest()] = burst
+            bfdd.sessions[bfdd.oldest()] = burst
         bfdd.say(burst)
         end = time.monotonic() + 5
         while not bfdd.closed:
             assert time.monotonic() < end, "a burst without an end gets no renewal"
-            bfdd.say(order(99, DELETE))
+            bfdd.say(session(99, DELETE))
             time.sleep(0.005)
         wait_for("the second renewal", lambda: bfdd.closed > 1)
 
 
 def a_stop_ends_the_sessions(a, b):
     with running(a, b) as bfdd:
-        bfdd.say(order(1))
+        bfdd.say(session(1))
         bfdd.hears(1, UP)
         bfdd.daemon_kill()
         bfdd.daemon_start(a, "exec $0 --stopped")
@@ -158,7 +158,7 @@ def two_sessions_never_have_one_name(a, b):
         return sorted(peer["multihop"] for peer in a.peers())
     with running(a, b) as bfdd:
         for lid, flags in (1, MULTIHOP), (2, 0):
-            bfdd.say(order(lid, flags=flags))
+            bfdd.say(session(lid, flags=flags))
             wait_for("the peer", lambda lid=lid: len(peers()) == lid)
         bfdd.hears(2, UP)
         bfdd.daemon_process.send_signal(signal.SIGSTOP)
@@ -171,23 +171,23 @@ def a_device_moves_into_a_vrf(a, b):
     plug(a, b, "eth1", 1)
     with running(a, b) as bfdd:
         b.do("peer-new", {"name": "a1", "protocol": "bfd", "path": [{"addr4": "10.1.0.1"}]})
-        bfdd.say(order(1, to="10.1.0.2", dev=b"eth1"))
+        bfdd.say(session(1, to="10.1.0.2", dev=b"eth1"))
         bfdd.hears(1, UP)
         for command in "link add red up type vrf table 7", "link set eth1 master red":
             a.ip(command)
         time.sleep(1)
-        bfdd.say(order(2, to="10.1.0.2", dev=b"eth1"))
+        bfdd.say(session(2, to="10.1.0.2", dev=b"eth1"))
         bfdd.hears(2, UP)
     for device in "red", "eth1":
         a.ip(f"link del {device}")
 
 
-def in_two_vrfs(a, b, **session):
+def in_two_vrfs(a, b, **fields):
     for table, name in (7, "red"), (8, "blue"):
         a.ip(f"link add {name} up type vrf table {table}")
         a.ip(f"addr add 10.7.0.1/24 dev {name}")
     with running(a, b) as bfdd:
-        bfdd.say(order(1, dev=b"", **session))
+        bfdd.say(session(1, dev=b"", **fields))
         wait_for("the fault", lambda: "several VRFs have" in faults(a, "hb-frr"))
         check("lines, and peers", (log().count("stays down: several VRFs"), a.peers()), (1, []))
         a.ip("link del blue")
@@ -206,7 +206,7 @@ def a_subnet_in_two_vrfs(a, b):
 
 def advice_refers_to_frr(a, b):
     with running(a, b) as bfdd:
-        bfdd.say(order(1, dev=b"absent"))
+        bfdd.say(session(1, dev=b"absent"))
         wait_for("the advice", lambda: "correct the name. The peer belongs to frr, so change its"
                  in " ".join(a.hbctl("check")[1].split()))
 
@@ -214,7 +214,7 @@ def advice_refers_to_frr(a, b):
 def changes_by_hand_are_undone(a, b):
     name = "frr-10.0.0.2"
     with running(a, b) as bfdd:
-        bfdd.say(order(1))
+        bfdd.say(session(1))
         bfdd.hears(1, UP)
         before = len(bfdd.states(1))
         a.do("peer-set", {"name": name, "multiplier": 9})

@@ -15,21 +15,21 @@ static const unsigned char add[148] = {
 	[68] = 254, 5, [76] = 'e', 't', 'h', '0',
 };
 
-static struct way way(unsigned char from, const char *dev)
+static struct bfd_key key(unsigned char from, const char *dev)
 {
-	struct way way = { { 4, 0, { 10, 0, 0, 2 } } };
+	struct bfd_key key = { { 4, 0, { 10, 0, 0, 2 } } };
 
 	if (from)
-		way.from = (struct hb_addr){ 4, 0, { 10, 0, 0, from } };
-	snprintf(way.dev, sizeof(way.dev), "%s", dev);
-	return way;
+		key.local = (struct hb_addr){ 4, 0, { 10, 0, 0, from } };
+	snprintf(key.dev, sizeof(key.dev), "%s", dev);
+	return key;
 }
 
 TEST(a_message_can_come_in_any_two_parts)
 {
 	for (size_t cut = 0; cut < sizeof(add); cut++) {
-		const struct terms wanted = {
-			way(1, "eth0"), 10000, 20000, 5, 254, true, true, true,
+		const struct params wanted = {
+			key(1, "eth0"), 10000, 20000, 5, 254, true, true, true,
 		};
 		struct dplane_reader reader = { };
 		struct dplane_message got;
@@ -40,9 +40,9 @@ TEST(a_message_can_come_in_any_two_parts)
 		      DPLANE_WHOLE);
 		CHECK(at == add + sizeof(add) && !reader.have);
 		CHECK(got.type == DPLANE_ADD && got.lid == 0x01020304);
-		CHECK(!got.unfit && got.terms.way.multihop);
-		got.terms.way.multihop = false;
-		CHECK(terms_same(&got.terms, &wanted));
+		CHECK(!got.unsupported && got.params.key.multihop);
+		got.params.key.multihop = false;
+		CHECK(params_same(&got.params, &wanted));
 	}
 }
 
@@ -77,44 +77,45 @@ TEST(a_state_has_the_layout_of_bfdd)
 
 TEST(which_clients_share_a_session)
 {
-	struct way any = way(0, ""), one = way(1, "eth0"), other = way(1, "eth1");
+	struct bfd_key any = key(0, ""), one = key(1, "eth0");
+	struct bfd_key other = key(1, "eth1");
 
-	CHECK(way_overlaps(&any, &one) && !way_same(&any, &one));
-	CHECK(!way_overlaps(&one, &other));
-	other = way(3, "eth0");
-	CHECK(!way_overlaps(&one, &other));
+	CHECK(key_overlaps(&any, &one) && !key_same(&any, &one));
+	CHECK(!key_overlaps(&one, &other));
+	other = key(3, "eth0");
+	CHECK(!key_overlaps(&one, &other));
 	other = any;
 	other.multihop = true;
-	CHECK(!way_overlaps(&any, &other));
+	CHECK(!key_overlaps(&any, &other));
 	*one.vrf = 'r';
-	CHECK(!way_overlaps(&any, &one));
+	CHECK(!key_overlaps(&any, &one));
 }
 
-TEST(only_the_first_order_of_bgpd_is_a_draft)
+TEST(only_the_first_request_of_bgpd_is_a_provisional)
 {
-	struct way bgp = way(1, ""), ospf = way(0, "eth0");
+	struct bfd_key bgp = key(1, ""), ospf = key(0, "eth0");
 
-	CHECK(way_is_draft(&bgp) && !way_is_draft(&ospf));
+	CHECK(key_is_provisional(&bgp) && !key_is_provisional(&ospf));
 	bgp.multihop = true;
-	CHECK(!way_is_draft(&bgp));
-	bgp.from.len = 0;
-	CHECK(way_is_draft(&bgp));
+	CHECK(!key_is_provisional(&bgp));
+	bgp.local.len = 0;
+	CHECK(key_is_provisional(&bgp));
 }
 
 TEST(the_most_demanding_client_wins)
 {
-	const struct terms off = { way(0, ""), 100, 100, 1, 1 };
-	const struct terms a = { way(1, ""), 300, 500, 3, 255, true, false, true };
-	const struct terms b = { way(0, "x"), 400, 200, 5, 250, false, true, true };
-	const struct terms both = { way(1, "x"), 300, 200, 3, 250, false, true, true };
-	const struct terms *order[] = { &off, &a, &b, &off, &a };
+	const struct params off = { key(0, ""), 100, 100, 1, 1 };
+	const struct params a = { key(1, ""), 300, 500, 3, 255, true, false, true };
+	const struct params b = { key(0, "x"), 400, 200, 5, 250, false, true, true };
+	const struct params both = { key(1, "x"), 300, 200, 3, 250, false, true, true };
+	const struct params *all[] = { &off, &a, &b, &off, &a };
 
 	for (size_t first = 0; first < 3; first++) {
-		struct terms got = *order[first];
+		struct params got = *all[first];
 
-		terms_merge(&got, order[first + 1]);
-		terms_merge(&got, order[first + 2]);
-		CHECK(terms_same(&got, &both));
+		params_merge(&got, all[first + 1]);
+		params_merge(&got, all[first + 2]);
+		CHECK(params_same(&got, &both));
 	}
 }
 

@@ -1,21 +1,21 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* The connections with bfdd; links.c says why there are several. */
-#ifndef HB_FRR_LINKS_H
-#define HB_FRR_LINKS_H
+/* The connections with bfdd; conns.c says why there are several. */
+#ifndef HB_FRR_CONNS_H
+#define HB_FRR_CONNS_H
 
 #include "base/socket.h"
 #include "daemons/frr/dplane.h"
 #include "runtime/daemon.h"
 
 /* The unit lets systemd keep as many. */
-#define LINKS_MAX	512
+#define CONNS_MAX	512
 /* The kernel takes a write of this size completely or not at all, so a crash
  * leaves no half message.
  */
-#define LINK_WRITE_MAX	2048
+#define CONN_WRITE_MAX	2048
 
 /**
- * struct link - a connection
+ * struct conn - a connection
  * @all: the list that it is in
  * @next: the next younger one
  * @io: its socket
@@ -31,9 +31,9 @@
  * @ping_ns: when to ask for this echo
  * @pause_ns: the time after that until the next request
  */
-struct link {
-	struct links *all;
-	struct link *next;
+struct conn {
+	struct conns *all;
+	struct conn *next;
 	sd_event_source *io;
 	struct dplane_reader reader;
 	bool listed, inherited, used, closing, warned;
@@ -41,52 +41,53 @@ struct link {
 };
 
 /**
- * struct links - all connections; the caller fills in the first four fields
+ * struct conns - all connections; the caller fills in the first four fields
  * @daemon: the runtime
  * @socket: where bfdd listens
  * @take: gets each message but echoes. Returns whether it has changed or
- *	deleted a session that was on this link already.
- * @ended: the link is gone. Its sessions come again on others, if they exist.
+ *	deleted a session that was on this connection already.
+ * @ended: the connection is gone. Its sessions come again on others, if they
+ *	exist.
  * @first: the oldest one
- * @voice: the one for states, or NULL
- * @spoken: no echo follows its last message
- * @voice_lost: states may have been lost, and the caller clears this
+ * @notify: the one for states, or NULL
+ * @unconfirmed: no echo follows its last message
+ * @states_lost: states may have been lost, and the caller clears this
  * @inherited: number of those from the last hb-frr, until their sessions are in
- * @renewing: sessions are on their way from closed links to others
- * @hasty: the last renewal began while bfdd was still changing sessions
+ * @renewing: sessions are on their way from closed connections to others
+ * @forced: the last renewal began while bfdd was still changing sessions
  * @serial: of the last echo
- * @dial_ns: when the next try to connect may come
+ * @connect_ns: when the next try to connect may come
  * @folder: tells when bfdd makes its socket, or NULL
  * @eager_ns: until then, a try that has failed is repeated at once
  * @err: why the last one has failed, or 0
  * @read_ns: when bfdd was last seen to have read all states
  */
-struct links {
+struct conns {
 	struct daemon *daemon;
 	struct hb_socket socket;
-	bool (*take)(struct link *link, const struct dplane_message *message);
-	void (*ended)(struct link *link);
-	struct link *first, *voice;
-	bool spoken, voice_lost;
+	bool (*take)(struct conn *conn, const struct dplane_message *message);
+	void (*ended)(struct conn *conn);
+	struct conn *first, *notify;
+	bool unconfirmed, states_lost;
 	size_t inherited;
-	bool renewing, hasty;
-	__u64 serial, dial_ns;
+	bool renewing, forced;
+	__u64 serial, connect_ns;
 	sd_event_source *folder;
 	__u64 eager_ns;
 	int err;
 	__u64 read_ns;
 };
 
-/* Take over the links that systemd has kept. */
-void links_inherit(struct links *all);
-/* Open and renew links, as bfdd needs them for this number of sessions. */
-void links_tend(struct links *all, size_t sessions);
+/* Take over the connections that systemd has kept. */
+void conns_inherit(struct conns *all);
+/* Open and renew connections, as bfdd needs them for so many sessions. */
+void conns_tend(struct conns *all, size_t sessions);
 /* Has bfdd read everything, so that a repeated state delays no new one? */
-bool links_are_idle(struct links *all);
+bool conns_are_idle(struct conns *all);
 /* Returns false if the states must wait. */
-bool links_say(struct links *all, const void *data, size_t len);
-void link_answer(struct link *link, const void *data, size_t len);
-/* End all links, also for systemd. */
-void links_end(struct links *all);
+bool conns_notify(struct conns *all, const void *data, size_t len);
+void conn_answer(struct conn *conn, const void *data, size_t len);
+/* End all connections, also for systemd. */
+void conns_end(struct conns *all);
 
 #endif
