@@ -285,13 +285,17 @@ static void user_find(struct hb_service_spec *service,
 int hb_spec_fit(struct hb_node_spec *spec, const struct hb_present *now)
 {
 	struct hb_net net = { };
-	int code = 0;
+	int code = 0, err = 0;
 	size_t i;
 
 	for (i = 0; i < spec->n_services; i++)
 		user_find(&spec->services[i], now);
 	if (now->features & HB_FEATURE_NETWORKS)
-		hb_net_read(&net);
+		err = hb_net_read(&net);
+	if (err)
+		return hb_fail(HB_EXIT_KERNEL,
+			       "cannot list the devices and addresses: %s",
+			       strerror(-err));
 	for (i = 0; !code && i < spec->n_peers; i++)
 		code = peer_fit(&spec->peers[i], spec->self, now, &net);
 	hb_net_free(&net);

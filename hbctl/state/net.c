@@ -10,6 +10,8 @@
 #include "base/array.h"
 #include "state/net.h"
 
+#define DUMP_TRIES	50
+
 /* A veth or the port of a switch names a link too, but has its own cable. */
 static bool is_stacked(const char *kind)
 {
@@ -86,20 +88,36 @@ static void own_take(struct nlmsghdr *nlh, void *arg)
 	own->prefix = info->ifa_prefixlen;
 }
 
-static void dump(int type, size_t header, hb_rtnl_take *take, void *arg)
+/* A list that has changed meanwhile can lack entries that have not. So it is
+ * read again, after @take's @n entries have been forgotten.
+ */
+static int dump(int type, size_t header, hb_rtnl_take *take, struct hb_net *net,
+		size_t *n)
 {
-	struct nl_msg *msg = nlmsg_alloc_simple(type, NLM_F_DUMP);
+	struct nl_msg *msg = hb_need(nlmsg_alloc_simple(type, NLM_F_DUMP));
+	int err = -EAGAIN;
 
-	if (msg && nlmsg_reserve(msg, header, NLMSG_ALIGNTO))
-		hb_rtnl_ask(msg, take, arg);
+	hb_need(nlmsg_reserve(msg, header, NLMSG_ALIGNTO));
+	for (int try = 0; err == -EAGAIN && try < DUMP_TRIES; try++) {
+		*n = 0;
+		err = hb_rtnl_ask(msg, take, net);
+	}
 	nlmsg_free(msg);
+	return err;
 }
 
-void hb_net_read(struct hb_net *net)
+int hb_net_read(struct hb_net *net)
 {
+	int err;
+
 	*net = (struct hb_net){ };
-	dump(RTM_GETLINK, sizeof(struct ifinfomsg), link_take, net);
-	dump(RTM_GETADDR, sizeof(struct ifaddrmsg), own_take, net);
+	err = dump(RTM_GETLINK, sizeof(struct ifinfomsg), link_take, net,
+		   &net->n_links) ?:
+	      dump(RTM_GETADDR, sizeof(struct ifaddrmsg), own_take, net,
+		   &net->n_own);
+	if (err)
+		hb_net_free(net);
+	return err;
 }
 
 void hb_net_free(struct hb_net *net)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /* The network of this machine: devices, addresses and routes. Every user may
- * read them. What cannot be read counts as absent.
+ * read them.
  */
 #ifndef HBCTL_NET_H
 #define HBCTL_NET_H
@@ -52,7 +52,8 @@ struct hb_net {
 	size_t n_own;
 };
 
-void hb_net_read(struct hb_net *net);
+/* Returns 0, or -errno and no device at all. */
+int hb_net_read(struct hb_net *net);
 void hb_net_free(struct hb_net *net);
 
 /* Never NULL: a device that does not exist has the index 0, and no name. */
@@ -96,7 +97,9 @@ static inline bool hb_table_is_crowded(size_t used, size_t limit)
 	return limit && used >= limit - limit / 10;
 }
 
-/* rtnl.c: pass each message of the reply to @take. Returns 0 or -errno. */
+/* rtnl.c: pass each message of the reply to @take. Returns 0 or -errno, which
+ * is -EAGAIN if a list has changed while the kernel wrote it.
+ */
 typedef void hb_rtnl_take(struct nlmsghdr *nlh, void *arg);
 int hb_rtnl_ask(struct nl_msg *request, hb_rtnl_take *take, void *arg);
 int hb_netfilter_ask(struct nl_msg *request, hb_rtnl_take *take, void *arg);

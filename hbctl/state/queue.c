@@ -120,8 +120,9 @@ const char *hb_queue_fault(unsigned int dev, __u32 *parent)
 
 	/* A class without a queue of its own has a hidden FIFO. */
 	if (msg && nlmsg_reserve(msg, sizeof(struct tcmsg), NLMSG_ALIGNTO) &&
-	    !nla_put_flag(msg, TCA_DUMP_INVISIBLE))
-		hb_rtnl_ask(msg, queue_take, &all);
+	    !nla_put_flag(msg, TCA_DUMP_INVISIBLE) &&
+	    hb_rtnl_ask(msg, queue_take, &all))
+		all.n = 0;
 	nlmsg_free(msg);
 	for (i = 0; i < all.n && !kind; i++)
 		if (is_leaf(&all, &all.v[i]))

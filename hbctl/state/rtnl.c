@@ -18,6 +18,8 @@ static int reply_take(struct nlmsghdr *nlh, int len, hb_rtnl_take *take,
 		      void *arg)
 {
 	for (; nlmsg_ok(nlh, len); nlh = nlmsg_next(nlh, &len)) {
+		if (nlh->nlmsg_flags & NLM_F_DUMP_INTR)
+			return -EAGAIN;
 		if (nlh->nlmsg_type == NLMSG_DONE ||
 		    nlh->nlmsg_type == NLMSG_ERROR)
 			return *(int *)nlmsg_data(nlh);
@@ -41,8 +43,13 @@ static int ask(int protocol, struct nl_msg *request, hb_rtnl_take *take,
 	if (fd < 0 || !reply || send(fd, nlh, nlh->nlmsg_len, 0) < 0)
 		err = -EIO;
 	while (err > 0) {
-		len = recv(fd, reply, REPLY_MAX, 0);
-		err = len > 0 ? reply_take(reply, len, take, arg) : -EIO;
+		len = recv(fd, reply, REPLY_MAX, MSG_TRUNC);
+		if (len > REPLY_MAX)
+			err = -EMSGSIZE;
+		else if (len > 0)
+			err = reply_take(reply, len, take, arg);
+		else if (!len || errno != EINTR)
+			err = -EIO;
 	}
 	free(reply);
 	if (fd >= 0)

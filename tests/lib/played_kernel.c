@@ -397,10 +397,9 @@ int __wrap_hb_doctor(struct hb *hb, int argc, char **argv)
 /* The routes of the real machine must not count. The selftests have real ones. */
 int __wrap_hb_rtnl_ask(struct nl_msg *request, hb_rtnl_take *take, void *arg)
 {
-	(void)request;
 	(void)take;
 	(void)arg;
-	return -EIO;
+	return nlmsg_hdr(request)->nlmsg_flags & NLM_F_DUMP ? 0 : -EIO;
 }
 
 /* The record of the real machine must stay as it is. */

@@ -78,6 +78,10 @@ static int on_piece(sd_event_source *source, int fd, uint32_t what, void *data)
 		survey_cancel(survey);
 	for (struct nlmsghdr *nlh = piece; len > 0 && nlmsg_ok(nlh, len);
 	     nlh = nlmsg_next(nlh, &len)) {
+		if (nlh->nlmsg_flags & NLM_F_DUMP_INTR) {
+			survey_cancel(survey);
+			break;
+		}
 		if (nlh->nlmsg_type < NLMSG_MIN_TYPE) {
 			if (*(int *)nlmsg_data(nlh))
 				survey->fresh = false;

@@ -32,6 +32,7 @@
  * @v: requests that abort them
  * @n: number of @v
  * @net: the devices, if a connection has needed them
+ * @net_err: why they could not be read, or 0
  */
 static struct seen {
 	struct aim aim;
@@ -39,6 +40,7 @@ static struct seen {
 	struct inet_diag_req_v2 *v;
 	size_t n;
 	struct hb_net net;
+	int net_err;
 } seen;
 
 /* The VRF that a device is or belongs to, or 0 */
@@ -47,8 +49,8 @@ static unsigned int vrf_of(unsigned int index)
 	const struct hb_link *link;
 	int depth;
 
-	if (index && !seen.net.n_links)
-		hb_net_read(&seen.net);
+	if (index && !seen.net.n_links && !seen.net_err)
+		seen.net_err = hb_net_read(&seen.net);
 	for (depth = 0; index && depth < HB_NET_DEPTH; depth++) {
 		link = hb_net_link(&seen.net, index);
 		if (!strcmp(link->kind, "vrf"))
@@ -197,6 +199,8 @@ static int look(const struct aim *aim)
 	if (err >= 0)
 		err = nl_recvmsgs_default(sk);
 	nl_socket_free(sk);
+	if (err >= 0 && seen.net_err)
+		err = -nl_syserr2nlerr(seen.net_err);
 	if (err < 0)
 		return err;
 	seen.aim = *aim;

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The lists of devices and addresses, when the kernel's replies are spoilt */
+// Links: state/net.c state/rtnl.c base/array.c base/message.c base/address.c
+// Links: base/text.c base/typed.c libhb/rec.c libhb/schema.c
+// Links: -lnl-3 -lnl-genl-3 -Wl,--wrap=recv
+#include <errno.h>
+#include <linux/netlink.h>
+#include <sys/socket.h>
+
+#include "state/net.h"
+#include "tests/daemons/check.h"
+
+static unsigned int interruptions;
+static bool fails;
+
+ssize_t __real_recv(int fd, void *buf, size_t size, int flags);
+ssize_t __wrap_recv(int fd, void *buf, size_t size, int flags);
+
+/* The end of a list is spoilt, when its entries have been taken. */
+ssize_t __wrap_recv(int fd, void *buf, size_t size, int flags)
+{
+	ssize_t len = __real_recv(fd, buf, size, flags), left = len;
+
+	for (struct nlmsghdr *nlh = buf; NLMSG_OK(nlh, left);
+	     nlh = NLMSG_NEXT(nlh, left)) {
+		if (nlh->nlmsg_type != NLMSG_DONE)
+			continue;
+		if (fails)
+			*(int *)NLMSG_DATA(nlh) = -ENOBUFS;
+		if (interruptions && interruptions--)
+			nlh->nlmsg_flags |= NLM_F_DUMP_INTR;
+	}
+	return len;
+}
+
+TEST(an_interrupted_list_is_read_again)
+{
+	struct hb_net net;
+	size_t loopbacks = 0;
+
+	interruptions = 3;
+	CHECK(!hb_net_read(&net) && !interruptions);
+	for (size_t i = 0; i < net.n_links; i++)
+		loopbacks += net.links[i].index == 1;
+	CHECK(loopbacks == 1);
+	hb_net_free(&net);
+}
+
+TEST(half_a_list_is_an_error)
+{
+	struct hb_net net;
+
+	interruptions = ~0U;
+	CHECK(hb_net_read(&net) == -EAGAIN && !net.n_links);
+	interruptions = 0;
+	fails = true;
+	CHECK(hb_net_read(&net) == -ENOBUFS && !net.n_links);
+	fails = false;
+}
