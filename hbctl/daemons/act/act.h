@@ -58,6 +58,7 @@ enum wish { WISH_KEEP, WISH_START, WISH_STOP };
  * @up_round: the last one in which it was a peer that is up
  * @routes_round: the last one in which routes.c has seen it
  * @routes_cause: what it was then, as in "down"
+ * @dead_paths: where it did not answer then, although it was up
  * @unknown_ns: since when such a host tells nothing of this service, or 0
  * @jobs: its actions
  * @n_jobs: number of @jobs
@@ -79,6 +80,7 @@ struct node {
 	__u64 held_ns, acted_ns, late_ns, round, up_round, unknown_ns;
 	__u64 routes_round;
 	const char *routes_cause;
+	struct hb_addrs dead_paths;
 	struct job *jobs;
 	size_t n_jobs;
 	enum wish wish[TARGETS];

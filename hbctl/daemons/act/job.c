@@ -28,6 +28,19 @@ bool job_is_routed(const struct job *job)
 	       job->node->routes_cause;
 }
 
+static bool job_has_dead_paths(const struct job *job)
+{
+	return job_kind(job)->trigger == TRIGGER_NOT_UP && job_is_routed(job) &&
+	       job->node->dead_paths.n;
+}
+
+static const char *job_result(const struct job *job, bool down)
+{
+	if (down)
+		return "done";
+	return job_has_dead_paths(job) ? "done in part" : "undone";
+}
+
 static const char *action_text(const struct job *job, char *buf, size_t size)
 {
 	hb_action_text(job->action, buf, size);
@@ -40,6 +53,8 @@ static const char *job_cause(const struct job *job)
 {
 	const struct node *node = job->node;
 
+	if (job_has_dead_paths(job))
+		return "up on only some paths";
 	if (job_is_routed(job))
 		return node->routes_cause;
 	if (!job->down)
@@ -77,7 +92,7 @@ static void job_end(const struct task *task, enum outcome outcome)
 			    "%s: done because %s was down", TEXT(job), name);
 	else if (outcome == OUTCOME_DONE)
 		journal_say(JOURNAL_ACTION, name, "%s: %s because %s is %s",
-			    TEXT(job), job->down ? "done" : "undone", name,
+			    TEXT(job), job_result(job, job->down), name,
 			    job_cause(job));
 	if (outcome == OUTCOME_IDLE && job->down)
 		hb_warn("%s: %s", name, task->why);
@@ -92,7 +107,7 @@ static void keep_end(const struct task *task, enum outcome outcome)
 	if (outcome == OUTCOME_DONE)
 		journal_say(JOURNAL_ACTION, task->name,
 			    "%s: %s again because %s is still %s", TEXT(job),
-			    task->down ? "done" : "undone", task->name,
+			    job_result(job, task->down), task->name,
 			    job_cause(job));
 	if (outcome != OUTCOME_FAILED || job->retry_ns)
 		return;
@@ -151,6 +166,8 @@ static struct task task_of(struct job *job, enum purpose purpose)
 		.dry_run = node->act->dry_run,
 		.sample = node->act->cluster.members.engine,
 		.aim = addresses_find(node, scope),
+		.dead_paths = job_has_dead_paths(job) ? node->dead_paths :
+							(struct hb_addrs){ },
 		.job = job,
 		.report = task_report,
 	};
@@ -189,7 +206,7 @@ void job_start(struct job *job, bool down)
 	if (!task.aim.addresses.n && down)
 		return;
 	if (act->dry_run) {
-		if (down || job->in_force)
+		if (down || job->in_force || task.dead_paths.n)
 			journal_say(JOURNAL_ACTION, name,
 				    "dry run: %s because %s is %s", TEXT(job),
 				    name, job_cause(job));

@@ -69,6 +69,8 @@ enum outcome {
  * @dry_run: change nothing
  * @sample: the other tasks cover only some of the nodes, as in a ring
  * @aim: for the scope of the action; it has at least one address
+ * @dead_paths: for TRIGGER_NOT_UP, the addresses at which a peer that is up
+ *	does not answer. The action is to be in force for these.
  * @why: for OUTCOME_IDLE and OUTCOME_FAILED
  * @waited: it has failed after a long wait, so the next try needs no pause
  * @job: the same for all tasks of one action and one node
@@ -80,6 +82,7 @@ struct task {
 	const char *name, *node;
 	bool down, was_down, answers, dry_run, sample;
 	struct aim aim;
+	struct hb_addrs dead_paths;
 	char why[HB_FMT_SIZE];
 	bool waited;
 	struct job *job;

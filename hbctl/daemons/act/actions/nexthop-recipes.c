@@ -263,14 +263,11 @@ void recipes_load(struct recipes *all)
 	fclose(fp);
 }
 
-int recipes_save(struct recipes *all)
+static int recipes_write(const struct recipes *all)
 {
 	bool whole = true;
 	FILE *fp;
 
-	if (!all->changed)
-		return 0;
-	all->changed = false;
 	if (!all->n)
 		return unlink(RECIPES) && errno != ENOENT ? errno : 0;
 	fp = fopen(RECIPES ".new", "we");
@@ -281,4 +278,12 @@ int recipes_save(struct recipes *all)
 	if (fclose(fp) || !whole || rename(RECIPES ".new", RECIPES))
 		return errno;
 	return 0;
+}
+
+int recipes_save(struct recipes *all)
+{
+	int err = all->changed ? recipes_write(all) : 0;
+
+	all->changed = err;
+	return err;
 }

@@ -26,13 +26,16 @@ static struct daemon *runtime;
 static struct watch *watches;
 static struct recipes recipes;
 
+/* Each look repeats a write that has failed. */
 static void recipes_keep(void)
 {
+	static int last;
 	int err = recipes_save(&recipes);
 
-	if (err)
+	if (err && err != last)
 		hb_warn("cannot save the recipes of nexthops in /run/hb: %s",
 			strerror(err));
+	last = err;
 }
 
 static void recipes_forget(__u32 group, bool only_routes)

@@ -14,6 +14,8 @@
 #define CLAIM_NS	(5 * NS_PER_SEC)
 
 static struct absences absences;
+/* Why they could not be saved, or 0 */
+static int save_err;
 
 #define for_each_absence(one) \
 	hb_for_each(one, absences.v, absences.n)
@@ -36,15 +38,16 @@ static void notes_save(void)
 {
 	int err = absences_save(&absences);
 
-	if (err)
+	if (err && err != save_err)
 		hb_warn("cannot save the weights of nexthops in /run/hb: %s",
 			strerror(err));
+	save_err = err;
 }
 
 /* Routers on several links can have one link-local address. */
-static bool is_gateway(const struct task *task, const struct hb_addr *gateway)
+static bool is_among(const struct hb_addrs *addresses,
+		     const struct hb_addr *gateway)
 {
-	const struct hb_addrs *addresses = &task->aim.addresses;
 	const struct hb_addr *addr;
 
 	for (addr = addresses->v; addr < addresses->v + addresses->n; addr++)
@@ -53,6 +56,16 @@ static bool is_gateway(const struct task *task, const struct hb_addr *gateway)
 		     if_nametoindex(addr->dev) == gateway->ifindex))
 			return true;
 	return false;
+}
+
+static bool is_on_dead_path(const struct task *task, __u32 id)
+{
+	struct nexthop nexthop;
+
+	if (!task->dead_paths.n || nexthop_read(id, &nexthop))
+		return false;
+	free(nexthop.members);
+	return is_among(&task->dead_paths, &nexthop.gateway);
 }
 
 /* Returns whether this is news. Somebody may have set the group anew. */
@@ -101,7 +114,7 @@ static bool gateway_find(const struct task *task, const struct nexthop *group)
 		if (nexthop_read(members[i].id, &nexthop))
 			continue;
 		free(nexthop.members);
-		if (!is_gateway(task, &nexthop.gateway)) {
+		if (!is_among(&task->aim.addresses, &nexthop.gateway)) {
 			members[others++] = members[i];
 			continue;
 		}
@@ -228,6 +241,7 @@ static enum outcome gateway_put_back(struct task *task, __u32 id)
 	for_each_absence(one) {
 		one->over = one->group == id &&
 			    !strcmp(one->name, task->name) &&
+			    !is_on_dead_path(task, one->member.id) &&
 			    !(task->job && rescue_awaits(id, one->member.id));
 		any |= one->over;
 	}
@@ -256,17 +270,22 @@ static enum outcome lost_make(struct task *task, struct recipe *recipe)
 			 recipe->member.id, strerror(-err));
 }
 
+static bool recipe_is_among(const struct hb_addrs *addresses,
+			    struct recipe *recipe)
+{
+	struct hb_addr gateway = recipe_gateway(recipe);
+
+	gateway.ifindex = recipe_carrier(recipe).index;
+	return is_among(addresses, &gateway);
+}
+
 static struct recipe *lost_next(const struct task *task, size_t *at)
 {
-	struct hb_addr gateway;
 	struct recipe *recipe;
 
-	while ((recipe = rescue_next_lost(group_of(task), at))) {
-		gateway = recipe_gateway(recipe);
-		gateway.ifindex = recipe_carrier(recipe).index;
-		if (is_gateway(task, &gateway))
+	while ((recipe = rescue_next_lost(group_of(task), at)))
+		if (recipe_is_among(&task->aim.addresses, recipe))
 			break;
-	}
 	return recipe;
 }
 
@@ -278,7 +297,9 @@ static enum outcome lost_tend(struct task *task)
 	size_t at = 0;
 
 	while ((recipe = lost_next(task, &at))) {
-		if (!task->down && lost_make(task, recipe) == OUTCOME_FAILED)
+		if (!task->down &&
+		    !recipe_is_among(&task->dead_paths, recipe) &&
+		    lost_make(task, recipe) == OUTCOME_FAILED)
 			outcome = OUTCOME_FAILED;
 		if (absence_note(task, recipe->member, recipe->place))
 			notes_save();
@@ -301,17 +322,34 @@ static enum outcome gateway_tend_down(struct task *task)
 	return outcome;
 }
 
+/* A group that lacks such a member, or needs it as its last, is no fault. */
+static enum outcome paths_take_out(struct task *task)
+{
+	struct task paths = *task;
+	enum outcome outcome;
+
+	if (!task->dead_paths.n)
+		return OUTCOME_NONE;
+	paths.aim.addresses = task->dead_paths;
+	outcome = gateway_take_out(&paths);
+	memcpy(task->why, paths.why, sizeof(task->why));
+	return outcome == OUTCOME_IDLE ? OUTCOME_NONE : outcome;
+}
+
 static enum outcome gateway_tend_up(struct task *task)
 {
-	enum outcome lost, outcome;
+	enum outcome lost, outcome, paths = paths_take_out(task);
 	__u32 id = group_of(task);
 
-	rescue_look(id, &absences, task->aim.round);
+	rescue_look(id, &absences, paths == OUTCOME_DONE ? 0 : task->aim.round);
 	lost = lost_tend(task);
 	outcome = gateway_put_back(task, id);
 	if (outcome == OUTCOME_DONE)
 		rescue_look(id, &absences, 0);
-	return lost == OUTCOME_FAILED ? lost : outcome;
+	if (lost == OUTCOME_FAILED || paths == OUTCOME_FAILED)
+		return OUTCOME_FAILED;
+	return paths == OUTCOME_DONE && outcome != OUTCOME_FAILED ? paths :
+								    outcome;
 }
 
 static enum outcome nexthop_run(struct task *task)
@@ -320,6 +358,8 @@ static enum outcome nexthop_run(struct task *task)
 
 	for_each_absence(one)
 		one->claimed |= is_for(one, task);
+	if (save_err)
+		notes_save();
 	if (task->down || task->purpose == PURPOSE_TRY)
 		return gateway_tend_down(task);
 	return gateway_tend_up(task);
