@@ -5,6 +5,8 @@
 
 import contextlib
 import ipaddress
+import os
+import shutil
 import subprocess
 import sys
 import time
@@ -99,6 +101,68 @@ def a_native_gateway(*_):
         becomes(host, "1/2")
         one.do("node-set", {"leave-reason": "reboot"})
         becomes(host, "2")
+
+
+def a_gateway_with_two_addresses(*_):
+    """Each of its links is a member. The last one loses its carrier too."""
+    with gateways(1) as (host, one):
+        plug(host, one, "eth2", 2)
+        one.do("peer-new", {"name": "two", "protocol": "bfd", "interval-us": 100000,
+                            "path": [{"addr4": "10.2.0.1"}]})
+        wait_for("the carrier", lambda: "state UP" in host_says(host, "link show eth2")[0])
+        host.ip("nexthop add id 2 via 10.2.0.2 dev eth2")
+        host.ip("nexthop add id 10 group 1,3/2")
+        host.ip("route add 192.0.2.0/24 nhid 10")
+        with Actor(host, routers(1) + "Address=10.2.0.2\n") as actor:
+            wait_for("both paths", lambda: {path["state"] for path in host.peer("gw1")["path"]} ==
+                     {"up"} and is_copied("192.0.2.0"))
+            with one.silent("eth1"):
+                becomes(host, "2")
+                actor.says("done in part because gw1 is up on only some paths")
+                actor.kill()
+                actor.start()
+                time.sleep(7)
+                check("the members after a restart", members(host), "2")
+            becomes(host, "1,3/2")
+            with one.silent("eth2"):
+                becomes(host, "1,3")
+                one.ip("link set eth2 down")
+                time.sleep(2)
+                one.ip("link set eth2 up")
+                time.sleep(3)
+                check("the members without BFD", members(host), "1,3")
+            becomes(host, "1,3/2")
+
+
+def a_failed_write_is_repeated(*_):
+    files = "/run/hb/nexthop-recipes", "/run/hb/nexthops"
+    with gateways(2) as (host, one, _), Actor(host, routers(2)) as actor:
+        all_up(host)
+        for file in files:
+            os.mkdir(f"{file}.new")
+        host.ip("nexthop add id 10 group 1,3/2")
+        host.ip("route add 192.0.2.0/24 nhid 10")
+        with one.silent("eth1"):
+            becomes(host, "2")
+            time.sleep(3)
+            check("warnings", actor.log().count("cannot save"), 2)
+            for file in files:
+                os.rmdir(f"{file}.new")
+            wait_for("both files", lambda: is_copied("192.0.2.0") and os.path.exists(files[1]))
+
+
+def doctor_notes_a_group_that_never_balances(*_):
+    def is_noted():
+        return "Note: The resilient nexthop group 10 " in host.hbctl("doctor")[1]
+    os.makedirs("/etc/hb", exist_ok=True)
+    with gateways(2) as (host, *_), Actor(host, routers(2)):
+        shutil.copy(FILE, "/etc/hb/hb.conf")
+        host.ip("nexthop add id 10 group 1/2 type resilient buckets 8")
+        before = is_noted()
+        host.ip("nexthop replace id 10 group 1/2 type resilient unbalanced_timer 60")
+        after = is_noted()
+        os.remove("/etc/hb/hb.conf")
+        check("notes without and with the timer", (before, after), (True, False))
 
 
 def is_copied(*networks):
@@ -231,4 +295,6 @@ if __name__ == "__main__":
     sys.exit(run_tests([weights_and_settings_return, the_last_member_stays,
                         a_gateway_that_is_not_up, a_native_gateway, a_gateway_loses_its_carrier,
                         the_last_member_loses_its_carrier, a_device_with_ipv6_is_made_again,
-                        the_operator_has_the_last_word, what_is_left_alone]))
+                        the_operator_has_the_last_word, what_is_left_alone,
+                        a_gateway_with_two_addresses, a_failed_write_is_repeated,
+                        doctor_notes_a_group_that_never_balances]))
