@@ -63,6 +63,10 @@ class Router(Frr):
             self.named[name].wait()
             self.processes.remove(self.named.pop(name))
 
+    def kill(self):
+        super().kill()
+        self.named = {}
+
     def set(self, daemon, text):
         self.configure(daemon, *text.strip().splitlines())
 
@@ -80,7 +84,8 @@ class Router(Frr):
     def bgp(self, ms=100):
         """It announces one route, and is capable of a graceful restart."""
         other = f"10.0.0.{3 - self.number}"
-        self.begin()
+        if "bfdd" not in self.named:
+            self.begin()
         self.set("bfdd", profile(ms))
         self.daemon("bgpd", text=f"""
             router bgp 6500{self.number}
@@ -154,11 +159,13 @@ class Unit:
         cls.inside = "nsenter", "--mount", "--pid", "--target", subprocess.getoutput(
             "pgrep -xn systemd")
         cls.upgrade()
-        shutil.copy(f"{ROOT}/hbctl/systemd/hb-frr.service", UNITS)
-        # The search for leaks needs ptrace, which the unit forbids.
-        manager.write("hb-frr.service.d/test.conf", "[Service]\n"
-                      "Environment=ASAN_OPTIONS=detect_leaks=0\n"
-                      f"NetworkNamespacePath=/run/netns/{node.space}\nStandardError=append:{LOG}\n")
+        for unit in "hb-frr.service", "hb-frr-cleanup.service":
+            shutil.copy(f"{ROOT}/hbctl/systemd/{unit}", UNITS)
+            # The search for leaks needs ptrace, which the unit forbids.
+            manager.write(f"{unit}.d/test.conf", "[Service]\n"
+                          "Environment=ASAN_OPTIONS=detect_leaks=0\n"
+                          f"NetworkNamespacePath=/run/netns/{node.space}\n"
+                          f"StandardError=append:{LOG}\n")
         cls.systemctl("daemon-reload")
 
     @staticmethod
@@ -192,7 +199,7 @@ class Unit:
             print("#", "\n# ".join(cls.log().splitlines()[-25:]))
             raise
         finally:
-            cls.systemctl("stop", "hb-frr")
+            cls.systemctl("stop", "hb-frr", "hb-frr-cleanup")
 
     @classmethod
     def replace(cls, *words):
