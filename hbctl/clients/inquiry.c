@@ -29,13 +29,13 @@ static void finish(struct inquiry *inquiry, int err)
 /* These return 0 or -errno, which is -EAGAIN if there is more to do. */
 static int line_send(struct inquiry *inquiry, int fd)
 {
-	ssize_t sent = send(fd, inquiry->line, strlen(inquiry->line),
-			    MSG_NOSIGNAL);
+	ssize_t sent = send(fd, inquiry->line, inquiry->unsent, MSG_NOSIGNAL);
 
 	if (sent < 0)
 		return -errno;
 	inquiry->line += sent;
-	if (!*inquiry->line) {
+	inquiry->unsent -= sent;
+	if (!inquiry->unsent) {
 		inquiry->line = NULL;
 		daemon_must(sd_event_source_set_io_events(inquiry->io,
 							  EPOLLIN));
@@ -57,7 +57,8 @@ static int reply_receive(struct inquiry *inquiry, int fd)
 	inquiry->reply[inquiry->len] = 0;
 	if (got < 0)
 		return errno == ECONNRESET && inquiry->len ? 0 : -errno;
-	if (inquiry->is_whole && inquiry->is_whole(inquiry->reply))
+	if (inquiry->is_whole &&
+	    inquiry->is_whole(inquiry->reply, inquiry->len))
 		return 0;
 	return got ? -EAGAIN : 0;
 }
@@ -103,11 +104,12 @@ static int connection_open(struct inquiry *inquiry)
 	return err == EAGAIN ? -EBUSY : -err;
 }
 
-void inquiry_ask(struct inquiry *inquiry, const char *line)
+void inquiry_send(struct inquiry *inquiry, const char *line, size_t len)
 {
 	__u64 at_ns = hb_deadline(INQUIRY_PATIENCE_S * NS_PER_SEC);
 
 	inquiry->line = line;
+	inquiry->unsent = len;
 	inquiry->len = 0;
 	inquiry->err = -connection_open(inquiry);
 	if (inquiry->err != EAGAIN) {
@@ -116,4 +118,9 @@ void inquiry_ask(struct inquiry *inquiry, const char *line)
 	}
 	daemon_timer(inquiry->daemon, &inquiry->timer, at_ns, on_timer,
 		     inquiry);
+}
+
+void inquiry_ask(struct inquiry *inquiry, const char *line)
+{
+	inquiry_send(inquiry, line, strlen(line));
 }

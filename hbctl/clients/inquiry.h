@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* The control socket of HAProxy or BIRD, in an event loop. Each line of
+/* The control socket of HAProxy, BIRD or FRR, in an event loop. Each line of
  * commands has its own connection.
  */
 #ifndef HB_CLIENTS_INQUIRY_H
@@ -19,6 +19,7 @@
  * @is_whole: tells whether the reply is complete. Without it, the program has
  *	to close the connection.
  * @line: what is still to be sent, or NULL
+ * @unsent: its length
  * @reply: what has come
  * @len: its length
  * @err: what has happened
@@ -29,8 +30,9 @@ struct inquiry {
 	struct daemon *daemon;
 	struct hb_socket socket;
 	void (*answered)(struct inquiry *inquiry, char *reply, int err);
-	bool (*is_whole)(const char *reply);
+	bool (*is_whole)(const char *reply, size_t len);
 	const char *line;
+	size_t unsent;
 	char *reply;
 	size_t len;
 	int err;
@@ -39,5 +41,7 @@ struct inquiry {
 
 /* Ask one question at a time. @line has to last until the answer. */
 void inquiry_ask(struct inquiry *inquiry, const char *line);
+/* The same for a question that has zero bytes */
+void inquiry_send(struct inquiry *inquiry, const char *line, size_t len);
 
 #endif

@@ -3,6 +3,7 @@
 # hb-frr on node a, and a bfdd that the test plays. hb on node b is the router.
 
 import contextlib
+import json
 import os
 import select
 import socket
@@ -10,10 +11,10 @@ import struct
 import subprocess
 import threading
 
-from nodes import HBCTL, check, wait_for
+from nodes import HBCTL, check, enter, wait_for
 
 HB_FRR = os.path.join(os.path.dirname(HBCTL), "hb-frr")
-SOCKET, LOG = "/run/bfdd.sock", "/run/hb-frr.log"
+SOCKET, VTY, LOG = "/run/bfdd.sock", "/run/bfdd.vty", "/run/hb-frr.log"
 ECHO, ECHOED, ADD, DELETE, STATE, ASK, COUNTERS = range(7)
 ADMIN_DOWN, DOWN, INIT, UP = range(4)
 MULTIHOP = 1
@@ -128,6 +129,25 @@ class Played(threading.Thread):
         wait_for(f"state {state}", lambda: self.states(lid)[-1:] == [state])
 
 
+@contextlib.contextmanager
+def vty(vrfs):
+    """bfdd's other socket, which names the VRF of each session"""
+    def serve():
+        with contextlib.suppress(OSError):
+            while True:
+                with listener.accept()[0] as link:
+                    link.recv(100)
+                    link.sendall(bytes(4) + json.dumps(
+                        [{"id": lid, "vrf": vrf} for lid, vrf in vrfs.items()]).encode() + bytes(4))
+    with socket.create_server(VTY, family=socket.AF_UNIX) as listener:
+        threading.Thread(target=serve, daemon=True).start()
+        try:
+            yield
+        finally:
+            os.remove(VTY)
+            listener.shutdown(socket.SHUT_RDWR)
+
+
 def log():
     with open(LOG, encoding="utf-8") as file:
         return file.read()
@@ -137,6 +157,8 @@ def log():
 def running(a, b, **variables):
     b.do("node-set", {"name": "b"})
     b.do("peer-new", {"name": "a", "protocol": "bfd", "path": [{"addr4": "10.0.0.1"}]})
+    # hb-frr looks for bfdd's network namespace in the process, and so in its first thread.
+    enter(f"/run/netns/{a.space}")
     bfdd = Played()
     with open(LOG, "w", encoding="utf-8"):
         bfdd.daemon_start(a, **variables)
@@ -151,5 +173,6 @@ def running(a, b, **variables):
         bfdd.daemon_kill()
         bfdd.ended = True
         bfdd.join()
+        enter("/proc/1/ns/net")
         for node in a, b:
             node.do("peer-del", {"all": True})

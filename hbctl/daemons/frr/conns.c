@@ -22,6 +22,7 @@
 #include <linux/sockios.h>
 #include <sys/ioctl.h>
 #include <sys/param.h>
+#include <sys/stat.h>
 #include <systemd/sd-daemon.h>
 
 #include "base/array.h"
@@ -104,7 +105,7 @@ static void conn_end(struct conn *conn)
 	daemon_wake(all->daemon);
 }
 
-static void conn_set_stale(struct conn *conn)
+void conn_set_stale(struct conn *conn)
 {
 	conn->stale_ns = conn->stale_ns ?: hb_clock_ns(CLOCK_MONOTONIC);
 }
@@ -124,8 +125,10 @@ static bool message_take(struct conn *conn,
 	}
 	if (message->type == DPLANE_ECHO_REPLY) {
 		conn->listed = true;
-		if (message->serial == conn->awaited)
+		if (message->serial == conn->awaited) {
 			conn->awaited = 0;
+			conn->all->answered = true;
+		}
 		return false;
 	}
 	if (message->type == DPLANE_ADD || message->type == DPLANE_DELETE) {
@@ -193,12 +196,30 @@ static int on_input(sd_event_source *source, int fd, uint32_t what, void *arg)
 	return 0;
 }
 
+/* The files in /proc/PID/net have other inodes in each network namespace.
+ * /proc/PID/ns/net would need the right to trace bfdd.
+ */
+static bool is_foreign(int fd)
+{
+	struct stat ours, theirs;
+	struct ucred bfdd;
+	socklen_t len = sizeof(bfdd);
+	char path[sizeof("/proc/-2147483648/net/unix")];
+
+	if (getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &bfdd, &len))
+		return false;
+	snprintf(path, sizeof(path), "/proc/%d/net/unix", bfdd.pid);
+	return !stat(path, &theirs) && !stat("/proc/self/net/unix", &ours) &&
+	       ours.st_ino != theirs.st_ino;
+}
+
 static struct conn *conn_add(struct conns *all, int fd)
 {
 	struct conn *conn = hb_need(calloc(1, sizeof(*conn)));
 	struct conn **end = &all->first;
 
 	conn->all = all;
+	all->foreign = is_foreign(fd);
 	daemon_must(sd_event_add_io(all->daemon->loop, &conn->io, fd, EPOLLIN,
 				    on_input, conn));
 	daemon_must(sd_event_source_set_io_fd_own(conn->io, true));
@@ -213,12 +234,15 @@ void conns_inherit(struct conns *all)
 	int end = SD_LISTEN_FDS_START + daemon_must(sd_listen_fds(true));
 	struct conn *conn;
 
+	/* Echoes for the last hb-frr may still come. */
+	all->serial = all->daemon->now_ns;
 	for (int fd = SD_LISTEN_FDS_START; fd < end; fd++) {
 		conn = conn_add(all, fd);
 		conn->listed = true;
 		conn->inherited = true;
 		conn->used = true;
 		conn_set_stale(conn);
+		conn_sync(conn);
 		all->inherited++;
 	}
 }
@@ -289,6 +313,9 @@ static bool conns_open(struct conns *all, size_t sessions)
 	size_t n = 0, valid = 0;
 	bool empty = false;
 
+	/* While bfdd hangs, each restart would inherit more connections. */
+	if (all->first && all->first->inherited && !all->answered)
+		return false;
 	for_each_conn(conn, all) {
 		n++;
 		valid += !conn->stale_ns;
@@ -313,7 +340,8 @@ static void notify_choose(struct conns *all)
 
 	while (last && last->next)
 		last = last->next;
-	if (!last || !last->listed || last->closing || last == all->notify)
+	if (!last || !last->listed || last->closing || last == all->notify ||
+	    (last->inherited && !all->answered))
 		return;
 	if (all->notify && all->unconfirmed) {
 		all->unconfirmed = false;

@@ -53,6 +53,8 @@ struct conn {
  * @unconfirmed: no echo follows its last message
  * @states_lost: states may have been lost, and the caller clears this
  * @inherited: number of those from the last hb-frr, until their sessions are in
+ * @answered: bfdd has answered an echo since this hb-frr began
+ * @foreign: bfdd runs in another network namespace
  * @renewing: sessions are on their way from closed connections to others
  * @forced: the last renewal began while bfdd was still changing sessions
  * @serial: of the last echo
@@ -70,7 +72,7 @@ struct conns {
 	struct conn *first, *notify;
 	bool unconfirmed, states_lost;
 	size_t inherited;
-	bool renewing, forced;
+	bool answered, foreign, renewing, forced;
 	__u64 serial, connect_ns;
 	sd_event_source *folder;
 	__u64 eager_ns;
@@ -82,6 +84,8 @@ struct conns {
 void conns_inherit(struct conns *all);
 /* Open and renew connections, as bfdd needs them for so many sessions. */
 void conns_tend(struct conns *all, size_t sessions);
+/* Let bfdd send the sessions of this connection again, on others. */
+void conn_set_stale(struct conn *conn);
 /* Has bfdd read everything, so that a repeated state delays no new one? */
 bool conns_are_idle(struct conns *all);
 /* Returns false if the states must wait. */

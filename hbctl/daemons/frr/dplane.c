@@ -88,8 +88,9 @@ static void session_take(const unsigned char *at,
 	at += 12;
 	params->min_ttl = take(&at, 1);
 	params->multiplier = take(&at, 1);
-	/* Padding, and the index of the device. hb follows the name. */
-	at += 6;
+	/* Padding */
+	at += 2;
+	message->ifindex = take(&at, 4);
 	params->key.multihop = flags & MULTIHOP;
 	params->passive = flags & PASSIVE;
 	params->c_bit = flags & C_BIT;

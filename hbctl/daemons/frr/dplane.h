@@ -60,6 +60,7 @@ struct params {
  * @lid: bfdd's number of the session
  * @serial: of an echo
  * @params: of the session
+ * @ifindex: of its device as bfdd knows it, or 0
  * @echo: the session should send BFD echoes
  * @unsupported: why hb cannot serve the session, or NULL
  */
@@ -69,6 +70,7 @@ struct dplane_message {
 	__u32 lid;
 	__u64 serial;
 	struct params params;
+	__u32 ifindex;
 	bool echo;
 	const char *unsupported;
 };

@@ -45,11 +45,11 @@ static void requests_examine(const struct frr *frr, char *why)
 	size_t n = 0;
 
 	for_each_request(request, frr) {
-		if (!request->unsupported &&
+		if (!request_refusal(request) &&
 		    !(request->session && request->session->refused))
 			continue;
 		first = request;
-		reason = request->unsupported ?: request->session->refused;
+		reason = request_refusal(request) ?: request->session->refused;
 		n++;
 	}
 	if (frr->overflow)
@@ -59,6 +59,30 @@ static void requests_examine(const struct frr *frr, char *why)
 		snprintf(why, WHY_SIZE,
 			 "cannot serve %zu of FRR's sessions, such as that with %s: %s",
 			 n, HB_FMT(key_text, &first->params.key), reason);
+}
+
+/* A guess can make a route follow another router with the same address. */
+static void vrfs_examine(const struct frr *frr, char *why)
+{
+	for_each_request(request, frr) {
+		const struct bfd_key *key = &request->params.key;
+
+		if (request->state != REQUEST_UNRESOLVED || !request->session)
+			continue;
+		if (*request->vrf)
+			snprintf(why, WHY_SIZE,
+				 "has to guess the VRF of the session with %s, because FRR's VRF '%s' is no device here",
+				 HB_FMT(key_text, key), HB_TEXT(request->vrf));
+		else if (!*key->dev && vrf_exists(frr))
+			snprintf(why, WHY_SIZE,
+				 "has to guess the VRF of the session with %s, because %s does not tell it: %s; see HB_FRR_VTY in hb-frr(8)",
+				 HB_FMT(key_text, key),
+				 HB_TEXT(frr->vty.inquiry.socket.path),
+				 frr->vty.err ? strerror(frr->vty.err) :
+						"it is another bfdd");
+		if (*why)
+			return;
+	}
 }
 
 static void presence_log(struct frr *frr)
@@ -83,6 +107,7 @@ void faults_publish(struct frr *frr)
 		{ "settings", setting_examine },
 		{ "bfdd", bfdd_examine },
 		{ "sessions", requests_examine },
+		{ "vrfs", vrfs_examine },
 	};
 	struct hb_fault faults[ARRAY_SIZE(parts)];
 	char why[ARRAY_SIZE(parts)][WHY_SIZE];

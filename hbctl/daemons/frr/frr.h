@@ -2,7 +2,7 @@
 /* hb-frr runs the BFD sessions of FRR's bfdd in the kernel. What bfdd calls a
  * session is a request here. Requests come and go, and several can be for one
  * router, while the session with that router stays on the wire. Each file calls
- * only the files that follow it here, conns.c, and the rules.
+ * only the files that follow it here, conns.c, vty.c, and the rules.
  */
 #ifndef HB_FRR_H
 #define HB_FRR_H
@@ -10,12 +10,36 @@
 #include "base/text.h"
 #include "daemons/frr/conns.h"
 #include "daemons/frr/rules.h"
+#include "daemons/frr/vty.h"
 #include "state/daemons.h"
 #include "state/net.h"
 
 #define NEVER		(~0ULL)
+/* bgpd connects in this time, unless the router lets it wait. */
+#define PROVISIONAL_NS	(3 * NS_PER_SEC)
 /* More cannot be renewed with CONNS_MAX. */
 #define REQUESTS_MAX	((size_t)(CONNS_MAX / 2 - 2) * DPLANE_BURST)
+
+/* A request goes through these states in their order, and can skip some. */
+enum request_state {
+	/* It has only come in the first list of a connection, or on an
+	 * inherited one, so it may lack its device.
+	 */
+	REQUEST_INCOMPLETE,
+	REQUEST_NEW,		/* bfdd has yet to be asked for its VRF */
+	REQUEST_ASKED,		/* the answer has yet to come */
+	REQUEST_UNRESOLVED,	/* its VRF is a guess, which is repeated */
+	REQUEST_RESOLVED,
+	REQUEST_DELETED,	/* the next round frees it */
+};
+
+/* What bfdd needs even if the state is the same, the most urgent last */
+enum report {
+	REPORT_NONE,
+	REPORT_WHEN_IDLE,	/* the state, when it has nothing to read */
+	REPORT_STATE,
+	REPORT_FAILURE,		/* Down, even if the session is up again */
+};
 
 /**
  * struct request - a session of bfdd
@@ -24,32 +48,49 @@
  * @sibling: the next one of the same session
  * @conn: on which bfdd has it, or NULL after that has ended
  * @session: that serves it, or NULL
+ * @state: how much is known of it
  * @params: what it asks for
- * @unsupported: why hb cannot serve it, or NULL
+ * @vrf: FRR's name of its VRF, or "" until bfdd has told it
+ * @invalid: why hb cannot serve @params, or NULL
+ * @unsupported: why hb cannot serve its kind or its VRF, or NULL
  * @echo: it asks for BFD echoes
- * @incomplete: it has only come in the first list of a connection, or on an
- *	inherited connection, so it may lack a device
  * @inherited: it has come while bfdd gave back the requests of the last hb-frr
- * @deleted: bfdd has deleted it
- * @vrf_known: its VRF is known
- * @provisional_ns: until when it is not told Up, see sessions.c, or 0
+ * @detached: bfdd may have forgotten its device, see devices.c
+ * @joined_ns: when it got @session
+ * @provisional_ns: until when bgpd may replace it, see sessions.c, or 0
+ * @report: what is due
  * @reported: what bfdd has last heard
- * @due: bfdd needs the state, even if it is the same
- * @repeat: it will be due when bfdd has nothing else to read
- * @failed: bfdd needs a Down first, even if the session is up again
+ * @withheld: the session was up then, but @reported is another state
+ * @admin_down_ns: when bfdd first heard the router's present AdminDown, or 0
  */
 struct request {
 	__u32 lid;
 	struct request *next, *sibling;
 	struct conn *conn;
 	struct session *session;
+	enum request_state state;
 	struct params params;
-	const char *unsupported;
-	bool echo, incomplete, inherited, deleted, vrf_known;
-	__u64 provisional_ns;
+	char vrf[VTY_VRF_MAX + 1];
+	const char *invalid, *unsupported;
+	bool echo, inherited, detached;
+	__u64 joined_ns, provisional_ns;
+	enum report report;
 	struct dplane_state reported;
-	bool due, repeat, failed;
+	bool withheld;
+	__u64 admin_down_ns;
 };
+
+/* Why it stays down, or NULL */
+static inline const char *request_refusal(const struct request *request)
+{
+	return request->invalid ?: request->unsupported;
+}
+
+static inline void request_report(struct request *request, enum report report)
+{
+	if (request->report < report)
+		request->report = report;
+}
 
 /**
  * struct session - a session with a router
@@ -61,6 +102,8 @@ struct request {
  * @path: the index of its path in that peer
  * @known: @state has been read since the last request has joined
  * @fresh: the peer has not been up yet
+ * @left: the router has said goodbye
+ * @just_failed: it had only just failed when this hb-frr adopted it
  * @state: for bfdd
  * @refused: why the kernel has refused @params, or NULL
  * @due_ns: when to compare it with the kernel
@@ -73,7 +116,7 @@ struct session {
 	char name[HB_NAME_MAX + 1];
 	bool shared;
 	unsigned int path;
-	bool known, fresh;
+	bool known, fresh, left, just_failed;
 	struct dplane_state state;
 	char *refused;
 	__u64 due_ns, end_ns;
@@ -83,6 +126,7 @@ struct session {
  * struct frr - all that hb-frr knows
  * @daemon: the runtime
  * @conns: the connections
+ * @vty: the socket for questions
  * @hold_ns: how long a session outlives its last request
  * @wrong: what is wrong with a setting, or ""
  * @requests: the first one
@@ -90,6 +134,7 @@ struct session {
  * @n_requests: their number
  * @overflow: requests beyond REQUESTS_MAX have come
  * @resolve_ns: when to look again for VRFs that are unknown
+ * @attach_ns: when to look again for devices that bfdd has forgotten
  * @sessions: the first one
  * @n_held: number of those without requests
  * @adopted: the peers of the last hb-frr are among them
@@ -100,13 +145,14 @@ struct session {
 struct frr {
 	struct daemon *daemon;
 	struct conns conns;
+	struct vty vty;
 	__u64 hold_ns;
 	char wrong[2 * HB_FMT_SIZE];
 	struct request *requests;
 	void *tree;
 	size_t n_requests;
 	bool overflow;
-	__u64 resolve_ns;
+	__u64 resolve_ns, attach_ns;
 	struct session *sessions;
 	size_t n_held;
 	bool adopted;
@@ -136,9 +182,12 @@ void states_repeat(struct frr *frr);
 /* The module is gone. */
 void states_revoke(struct frr *frr);
 
-/* requests.c: the first two are for struct conns. */
+/* requests.c: two functions for struct conns, and two for struct vty */
 bool requests_take(struct conn *conn, const struct dplane_message *message);
 void requests_unlink(struct conn *conn);
+void requests_describe(struct daemon *daemon,
+		       const struct vty_session *session);
+void requests_answered(struct daemon *daemon);
 /* Give each request a session, and forget those that are gone. */
 void requests_tend(struct frr *frr);
 
@@ -162,10 +211,22 @@ int peer_end(struct frr *frr, const struct session *session);
 void peer_count(struct frr *frr, const struct session *session, __u64 *received,
 		__u64 *sent);
 
-/* vrf.c: fill in the VRF. Returns false if this is only a guess so far. */
-bool vrf_resolve(struct frr *frr, struct bfd_key *key);
-/* After vrf_resolve() has returned false: do several VRFs fit, and not none? */
-bool vrf_is_ambiguous(const struct frr *frr, const struct bfd_key *key);
+/* devices.c: follow the kernel's news of devices. Returns an exit code. */
+int devices_watch(struct frr *frr);
+/* Does this message show that bfdd lacks the present device of @key? */
+bool device_is_detached(const struct bfd_key *key,
+			const struct dplane_message *message);
+/* Let bfdd look up the devices that are back. */
+void devices_attach(struct frr *frr);
+
+/* vrf.c: read the devices for the functions below. Returns false on failure. */
+bool vrf_refresh(struct frr *frr);
+/* Put FRR's VRF into @key. Returns false if this machine has none such. */
+bool vrf_set(const struct frr *frr, struct bfd_key *key, const char *name);
+bool vrf_is_namespace(const char *name);
+/* Without FRR's word. Returns false if several VRFs fit equally well. */
+bool vrf_guess(const struct frr *frr, struct bfd_key *key);
+bool vrf_exists(const struct frr *frr);
 
 /* journal.c: messages about a session; see hb-frr(8) */
 enum journal_kind { JOURNAL_NEWS, JOURNAL_LOSS, JOURNAL_REFUSAL };

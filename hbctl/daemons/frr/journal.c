@@ -13,7 +13,7 @@ static const struct log_entry kinds[] = {
 
 const char *key_text(const struct bfd_key *key, char *buf, size_t size)
 {
-	const char *dev = *key->dev ? key->dev : key->vrf;
+	const char *dev = key_device(key);
 
 	snprintf(buf, size, "%s%s%s%s",
 		 key->peer.len ? HB_ADDR(&key->peer) : "nobody",

@@ -2,6 +2,7 @@
 /* hb-frr: be the data plane of FRR's bfdd. The sessions live in the kernel and
  * the connections in systemd, so this process may end at any time.
  */
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -20,12 +21,24 @@ static void setting_refuse(struct frr *frr, const char *name, const char *why)
 	hb_warn("%s", frr->wrong);
 }
 
+static void socket_read(struct frr *frr, const char *name, const char *usual,
+			struct hb_socket *socket)
+{
+	const char *why = hb_socket_parse(getenv(name) ?: usual, socket);
+
+	if (!why && !socket->path)
+		why = "must be the path of a file";
+	if (why) {
+		setting_refuse(frr, name, why);
+		hb_socket_parse(usual, socket);
+	}
+}
+
 static void settings_read(struct frr *frr)
 {
+	static char vty[PATH_MAX];
 	const char *hold = getenv("HB_FRR_HOLD");
-	const char *path = getenv("HB_FRR_SOCKET");
-	struct hb_socket *socket = &frr->conns.socket;
-	const char *why = NULL;
+	const char *why = NULL, *path, *slash;
 
 	if (hold)
 		why = hb_parse_duration(hold, &frr->hold_ns);
@@ -36,13 +49,15 @@ static void settings_read(struct frr *frr)
 	if (why || !hold)
 		frr->hold_ns = HOLD_NS;
 
-	why = hb_socket_parse(path ?: HB_FRR_SOCKET_PATH, socket);
-	if (!why && !socket->path)
-		why = "must be the path of a file";
-	if (why) {
-		setting_refuse(frr, "HB_FRR_SOCKET", why);
-		hb_socket_parse(HB_FRR_SOCKET_PATH, socket);
-	}
+	socket_read(frr, "HB_FRR_SOCKET", HB_FRR_SOCKET_PATH,
+		    &frr->conns.socket);
+	path = frr->conns.socket.path;
+	slash = strrchr(path, '/');
+	snprintf(vty, sizeof(vty), "%.*sbfdd.vty",
+		 slash ? (int)(slash + 1 - path) : 0, path);
+	if (hb_socket_parse(vty, &frr->vty.inquiry.socket))
+		snprintf(vty, sizeof(vty), "/run/frr/bfdd.vty");
+	socket_read(frr, "HB_FRR_VTY", vty, &frr->vty.inquiry.socket);
 }
 
 static int frr_start(struct daemon *daemon)
@@ -54,6 +69,10 @@ static int frr_start(struct daemon *daemon)
 		.daemon = daemon, .take = requests_take,
 		.ended = requests_unlink, .read_ns = daemon->now_ns,
 	};
+	frr->vty = (struct vty){
+		.inquiry.daemon = daemon, .take = requests_describe,
+		.ended = requests_answered,
+	};
 	if (daemon->option)
 		return 0;
 	settings_read(frr);
@@ -62,7 +81,7 @@ static int frr_start(struct daemon *daemon)
 	 * again with the first session.
 	 */
 	peers_name_node(daemon->conn);
-	return 0;
+	return devices_watch(frr);
 }
 
 static void frr_event(struct daemon *daemon, const struct hb_event *event)
@@ -89,6 +108,7 @@ static int frr_round(struct daemon *daemon)
 		return code ?: stopped_round(frr);
 	/* A verdict goes first. */
 	states_report(frr);
+	devices_attach(frr);
 	conns_tend(&frr->conns, frr->n_requests + frr->n_held);
 	requests_tend(frr);
 	code = sessions_tend(frr);

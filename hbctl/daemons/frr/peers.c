@@ -7,6 +7,9 @@
 #include "cluster/cluster.h"
 #include "daemons/frr/frr.h"
 
+/* systemd starts the next hb-frr well within this time. */
+#define RESTART_NS	(3 * NS_PER_SEC)
+
 static struct bfd_key key_of(struct frr *frr, const struct hb_rec *peer,
 			     const struct hb_rec *path)
 {
@@ -18,15 +21,9 @@ static struct bfd_key key_of(struct frr *frr, const struct hb_rec *peer,
 
 	snprintf(key.dev, sizeof(key.dev), "%s",
 		 hb_str(path, HB_A_PATH_IFNAME));
-	if (frr && *key.dev)
-		vrf_resolve(frr, &key);
+	if (frr && *key.dev && vrf_refresh(frr))
+		vrf_guess(frr, &key);
 	return key;
-}
-
-/* A session without a device names its VRF instead. */
-static const char *device_of(const struct bfd_key *key)
-{
-	return *key->dev ? key->dev : key->vrf;
 }
 
 /* The key of a path that is expected to be @like, which saves reading the
@@ -40,7 +37,7 @@ static struct bfd_key key_like(struct frr *frr, const struct hb_rec *peer,
 
 	if (!hb_addr_same(&key.peer, &like->peer))
 		return key;
-	if (strcmp(key.dev, device_of(like)) != 0)
+	if (strcmp(key.dev, key_device(like)) != 0)
 		return key_of(frr, peer, path);
 	memcpy(key.dev, like->dev, sizeof(key.dev));
 	memcpy(key.vrf, like->vrf, sizeof(key.vrf));
@@ -77,6 +74,7 @@ static void state_take(struct session *session, const struct hb_rec *path)
 	state->state = rules_state(hb_uint(path, HB_A_PATH_BFD_STATE),
 				   hb_uint(path, HB_A_PATH_STATE),
 				   hb_uint(path, HB_A_PATH_REASON));
+	session->left = hb_uint(path, HB_A_PATH_STATE) == HB_STATE_LEFT;
 	state->discriminator = hb_uint(path, HB_A_PATH_REMOTE_SESSION);
 	if (!path->tb[HB_A_PATH_REMOTE_BFD_STATE])
 		return;
@@ -97,6 +95,9 @@ void peer_adopt(struct frr *frr, struct session *session,
 	snprintf(session->name, sizeof(session->name), "%s",
 		 hb_str(peer, HB_A_PEER_NAME));
 	session->params = params_of(peer, key_of(frr, peer, path));
+	session->just_failed =
+		hb_uint(path, HB_A_PATH_STATE) == HB_STATE_DOWN &&
+		hb_uint(path, HB_A_PATH_SINCE_NS) < RESTART_NS;
 	state_take(session, path);
 }
 
@@ -130,8 +131,8 @@ static int params_send(struct hb_conn *conn, unsigned int cmd, const char *name,
 	hb_put_uint(conn, HB_A_PATH_INDEX, 0);
 	address_put(conn, &key->peer, HB_A_PATH_ADDR4, HB_A_PATH_ADDR6);
 	address_put(conn, &key->local, HB_A_PATH_LOCAL4, HB_A_PATH_LOCAL6);
-	if (*device_of(key))
-		hb_put_str(conn, HB_A_PATH_IFNAME, device_of(key));
+	if (*key_device(key))
+		hb_put_str(conn, HB_A_PATH_IFNAME, key_device(key));
 	hb_nest_end(conn);
 	return hb_send(conn, NULL);
 }

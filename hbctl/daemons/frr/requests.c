@@ -14,9 +14,6 @@
 #define REPLACE_NS	(200 * NS_PER_MS)
 #define RESOLVE_NS	NS_PER_SEC
 
-static const char ambiguous[] =
-	"several VRFs have its address or subnet, and FRR does not say which";
-
 static int compare(const void *va, const void *vb)
 {
 	const struct request *a = va, *b = vb;
@@ -44,7 +41,6 @@ static struct request *request_add(struct frr *frr, __u32 lid)
 	}
 	request = hb_need(calloc(1, sizeof(*request)));
 	request->lid = lid;
-	request->incomplete = true;
 	request->inherited = frr->conns.inherited;
 	request->reported.state = HB_BFD_STATE_DOWN;
 	request->next = frr->requests;
@@ -59,8 +55,7 @@ static void request_warn(const struct request *request,
 {
 	const struct bfd_key *key = &message->params.key;
 
-	if (message->unsupported &&
-	    message->unsupported != request->unsupported)
+	if (message->unsupported && message->unsupported != request->invalid)
 		journal_say(JOURNAL_REFUSAL, key, "stays down: %s",
 			    message->unsupported);
 	else if (message->echo && !request->echo)
@@ -77,7 +72,7 @@ static void request_change(struct frr *frr, struct request *request,
 	struct params params = message->params;
 
 	request_warn(request, message);
-	if (!request->incomplete)
+	if (request->state != REQUEST_INCOMPLETE)
 		params.key = request->params.key;
 	if (message->unsupported)
 		session_leave(frr, request, 0);
@@ -86,10 +81,11 @@ static void request_change(struct frr *frr, struct request *request,
 		request->session->known = false;
 	}
 	request->params = params;
-	request->unsupported = message->unsupported;
+	request->invalid = message->unsupported;
+	request->detached = device_is_detached(&params.key, message);
 	request->echo = message->echo;
 	/* bfdd may have set its state to Down. */
-	request->due = true;
+	request_report(request, REPORT_STATE);
 }
 
 static void counters_answer(struct frr *frr, struct conn *conn,
@@ -115,7 +111,7 @@ bool requests_take(struct conn *conn, const struct dplane_message *message)
 		counters_answer(frr, conn, message);
 	if (message->type == DPLANE_DELETE && request) {
 		tdelete(request, &frr->tree, compare);
-		request->deleted = true;
+		request->state = REQUEST_DELETED;
 	}
 	/* What a closing connection brings comes again, and may have come
 	 * already.
@@ -127,7 +123,9 @@ bool requests_take(struct conn *conn, const struct dplane_message *message)
 		return false;
 	request_change(frr, request, message);
 	request->conn = conn;
-	request->incomplete &= !conn->listed || conn->inherited || had;
+	if (request->state == REQUEST_INCOMPLETE && conn->listed &&
+	    !conn->inherited && !had)
+		request->state = REQUEST_NEW;
 	return had;
 }
 
@@ -146,7 +144,7 @@ static void request_free(struct frr *frr, struct request **at)
 
 	session_leave(frr, request, MAX(frr->hold_ns,
 					frr->conns.first ? REPLACE_NS : 0));
-	if (!request->deleted)
+	if (request->state != REQUEST_DELETED)
 		tdelete(request, &frr->tree, compare);
 	*at = request->next;
 	frr->n_requests--;
@@ -154,18 +152,69 @@ static void request_free(struct frr *frr, struct request **at)
 	free(request);
 }
 
-/* A device or an address can come after the request. */
+static void request_refuse(struct frr *frr, struct request *request,
+			   const char *why)
+{
+	if (why != request->unsupported)
+		journal_say(JOURNAL_REFUSAL, &request->params.key,
+			    "stays down: %s", why);
+	request->unsupported = why;
+	session_leave(frr, request, 0);
+}
+
+void requests_describe(struct daemon *daemon, const struct vty_session *session)
+{
+	struct frr *frr = daemon->data;
+	struct request *request = request_find(frr, session->lid);
+
+	if (!request || request->state == REQUEST_INCOMPLETE || *request->vrf)
+		return;
+	snprintf(request->vrf, sizeof(request->vrf), "%s", session->vrf);
+	request->state = REQUEST_UNRESOLVED;
+	if (session->seamless) {
+		request->state = REQUEST_RESOLVED;
+		request_refuse(frr, request, "hb has no seamless BFD");
+	}
+}
+
+void requests_answered(struct daemon *daemon)
+{
+	struct frr *frr = daemon->data;
+
+	for_each_request(request, frr)
+		if (request->state == REQUEST_ASKED)
+			request->state = REQUEST_UNRESOLVED;
+}
+
+/* Returns NULL, or why the request cannot have a session. */
+static const char *key_resolve(struct frr *frr, struct request *request,
+			       struct bfd_key *key)
+{
+	/* Unless bfdd itself has answered, the other end may be a relay. */
+	if (frr->conns.foreign && *request->vrf)
+		return "bfdd runs in another network namespace than hb-frr";
+	if (vrf_set(frr, key, request->vrf)) {
+		request->state = REQUEST_RESOLVED;
+		return NULL;
+	}
+	if (vrf_is_namespace(request->vrf))
+		return "its VRF is a network namespace, and hb-frr serves only VRF devices";
+	if (!vrf_guess(frr, key))
+		return "several VRFs have its address or subnet, and FRR does not say which";
+	return NULL;
+}
+
+/* A VRF, a device or an address can come after the request. */
 static void request_resolve(struct frr *frr, struct request *request)
 {
 	struct bfd_key key = request->params.key;
+	const char *why;
 
-	request->vrf_known = vrf_resolve(frr, &key);
-	if (!request->vrf_known && vrf_is_ambiguous(frr, &key)) {
-		if (!request->unsupported)
-			journal_say(JOURNAL_REFUSAL, &key, "stays down: %s",
-				    ambiguous);
-		request->unsupported = ambiguous;
-		session_leave(frr, request, 0);
+	if (!vrf_refresh(frr))
+		return;
+	why = key_resolve(frr, request, &key);
+	if (why) {
+		request_refuse(frr, request, why);
 		return;
 	}
 	request->unsupported = NULL;
@@ -176,17 +225,26 @@ static void request_resolve(struct frr *frr, struct request *request)
 		session_join(frr, request);
 }
 
-static bool needs_vrf(const struct request *request, bool again)
+/* Returns whether bfdd has to be asked about it. */
+static bool request_tend(struct frr *frr, struct request *request, bool again)
 {
-	if (request->unsupported)
-		return again && request->unsupported == ambiguous;
-	return !request->incomplete &&
-	       (!request->session || (again && !request->vrf_known));
+	bool waits = !request->session && !request->unsupported;
+
+	if (request->invalid)
+		return false;
+	if (request->state == REQUEST_RESOLVED && waits)
+		session_join(frr, request);
+	if (request->state != REQUEST_UNRESOLVED)
+		return request->state == REQUEST_NEW;
+	if (waits || again)
+		request_resolve(frr, request);
+	daemon_wake_at(frr->daemon, frr->resolve_ns);
+	return again && !*request->vrf;
 }
 
 void requests_tend(struct frr *frr)
 {
-	bool again = frr->resolve_ns <= frr->daemon->now_ns;
+	bool again = frr->resolve_ns <= frr->daemon->now_ns, ask = false;
 	struct request **at = &frr->requests;
 
 	if (again)
@@ -194,13 +252,17 @@ void requests_tend(struct frr *frr)
 	while (*at) {
 		struct request *request = *at;
 
-		if (request->deleted ||
+		if (request->state == REQUEST_DELETED ||
 		    (!request->conn && !frr->conns.renewing)) {
 			request_free(frr, at);
 			continue;
 		}
-		if (needs_vrf(request, again))
-			request_resolve(frr, request);
+		ask |= request_tend(frr, request, again);
 		at = &request->next;
 	}
+	if (!ask || !vty_ask(&frr->vty))
+		return;
+	for_each_request(request, frr)
+		if (request->state == REQUEST_NEW)
+			request->state = REQUEST_ASKED;
 }

@@ -36,6 +36,11 @@ void key_complete(struct bfd_key *key, const struct bfd_key *other)
 		key->local = other->local;
 }
 
+const char *key_device(const struct bfd_key *key)
+{
+	return *key->dev ? key->dev : key->vrf;
+}
+
 /* OSPF and IS-IS name the device from the start. */
 bool key_is_provisional(const struct bfd_key *key)
 {

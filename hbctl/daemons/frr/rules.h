@@ -12,6 +12,8 @@ bool key_overlaps(const struct bfd_key *a, const struct bfd_key *b);
 bool key_same(const struct bfd_key *a, const struct bfd_key *b);
 /* Give @key the device and the local address of @other, where it has none. */
 void key_complete(struct bfd_key *key, const struct bfd_key *other);
+/* A session without a device names its VRF instead. It can be "". */
+const char *key_device(const struct bfd_key *key);
 /* Could this be what bgpd asks for until it has a connection? */
 bool key_is_provisional(const struct bfd_key *key);
 

@@ -15,8 +15,6 @@
 /* No event tells of the router's intervals. They change soon after Up. */
 #define LOOK_NS		NS_PER_SEC
 #define SETTLE_NS	(100 * NS_PER_MS)
-/* bgpd connects in this time, unless the router lets it wait. */
-#define PROVISIONAL_NS	(3 * NS_PER_SEC)
 /* A verdict waits for at most this number of other sessions. */
 #define BATCH		8
 
@@ -50,9 +48,9 @@ static struct session *session_find(struct frr *frr, const struct bfd_key *key)
 
 /* bgpd replaces its first request when it has connected, and bfdd reports the
  * new one as Down. If the first one was Up, bgpd then resets the connection,
- * which also ends a graceful restart. So a request that may be replaced waits,
- * and longer if its last one was. An inherited request may be Up already, and
- * the wait would be a failure.
+ * which also ends a graceful restart. So a request that may be replaced is not
+ * left Up for a while, and for longer if its last one was replaced. An
+ * inherited request may be Up already, and the wait would be a failure.
  */
 static __u64 provisional_end_ns(const struct frr *frr,
 				const struct session *session,
@@ -74,6 +72,10 @@ void session_join(struct frr *frr, struct request *request)
 		session->params = request->params;
 	}
 	request->provisional_ns = provisional_end_ns(frr, session, request);
+	request->joined_ns = frr->daemon->now_ns;
+	/* The last hb-frr may have ended before it could report the failure. */
+	request->withheld = request->inherited && session->just_failed &&
+			    key_is_provisional(key);
 	key_complete(&session->params.key, key);
 	frr->n_held -= !session->requests;
 	request->session = session;
@@ -162,7 +164,8 @@ static int session_update(struct frr *frr, struct session *session)
 			    is_up ? "up" : "down");
 	/* bfdd silently sets a session Down whenever a client lets go of it. */
 	for_each_request_of(request, session)
-		request->repeat = session->state.state != HB_BFD_STATE_DOWN;
+		if (session->state.state != HB_BFD_STATE_DOWN)
+			request_report(request, REPORT_WHEN_IDLE);
 	return 0;
 }
 
@@ -185,6 +188,18 @@ static int session_end(struct frr *frr, struct session **at)
 	return 0;
 }
 
+/* Does a request that may join it only wait for bfdd's answer? */
+static bool is_awaited(struct frr *frr, const struct session *session)
+{
+	for_each_request(request, frr)
+		if ((request->state == REQUEST_NEW ||
+		     request->state == REQUEST_ASKED) && !request->invalid &&
+		    hb_addr_same(&request->params.key.peer,
+				 &session->params.key.peer))
+			return true;
+	return false;
+}
+
 /* The hold time of an adopted session begins when bfdd has had its say. */
 static __u64 session_due_ns(struct frr *frr, struct session *session)
 {
@@ -192,6 +207,8 @@ static __u64 session_due_ns(struct frr *frr, struct session *session)
 		return session->due_ns;
 	if (session->end_ns == NEVER && !frr->conns.inherited)
 		session->end_ns = frr->daemon->now_ns + frr->hold_ns;
+	if (session->end_ns <= frr->daemon->now_ns && is_awaited(frr, session))
+		return NEVER;
 	return session->end_ns;
 }
 
@@ -246,8 +263,9 @@ void sessions_note(struct frr *frr, const struct hb_event *event)
 			continue;
 		session->known = false;
 		for_each_request_of(request, session)
-			request->failed |= request->reported.state ==
-					   HB_BFD_STATE_UP;
+			if (request->withheld ||
+			    request->reported.state == HB_BFD_STATE_UP)
+				request_report(request, REPORT_FAILURE);
 	}
 }
 

@@ -12,76 +12,148 @@
  * each RETRY_NS are enough for all peers of a node in a second.
  */
 #define REPEATS		(2 * AT_ONCE)
+/* A router that only restarts its BFD is back in this time. */
+#define ADMIN_DOWN_NS	(2 * NS_PER_SEC)
 
-/* The states of one write */
-struct batch {
-	struct request *requests[AT_ONCE];
-	struct dplane_state states[AT_ONCE];
-	size_t n;
+/* What one request gets: its @state, and perhaps an Up before that */
+struct report_item {
+	struct request *request;
+	struct dplane_state state;
+	bool up_first, withheld;
 };
 
-/* Returns false if the request needs no message now. */
-static bool state_choose(const struct request *request,
-			 struct dplane_state *state)
-{
-	const struct session *session = request->session;
+/* The items of one write, which have @len bytes */
+struct batch {
+	struct report_item items[AT_ONCE];
+	size_t n, len;
+	unsigned char data[CONN_WRITE_MAX];
+};
 
-	*state = request->reported;
-	state->state = HB_BFD_STATE_DOWN;
-	state->discriminator = 0;
-	if (request->failed)
-		return true;
-	if (!request->unsupported && (!session || !session->known))
-		return false;
-	if (session)
-		*state = session->state;
+static bool has_left(const struct session *session)
+{
+	return session && session->left &&
+	       session->state.state == HB_BFD_STATE_ADMIN_DOWN;
+}
+
+/* BGP, OSPF and IS-IS take only a Down that follows an Up for a failure.
+ * staticd follows each Up and each Down, and ignores AdminDown. So an AdminDown
+ * between the two hides a change from all clients but staticd.
+ */
+static void item_translate(struct report_item *item, __u64 now_ns)
+{
+	const struct request *request = item->request;
+	const struct session *session = request->session;
+	__u8 *state = &item->state.state;
+
 	/* A new peer is no failure of the router (RFC 5882, section 3.3). */
 	if (!request->params.enabled ||
 	    (session && session->fresh &&
-	     request->reported.state == HB_BFD_STATE_UP))
-		state->state = HB_BFD_STATE_ADMIN_DOWN;
-	else if (request->provisional_ns && state->state == HB_BFD_STATE_UP)
-		state->state = HB_BFD_STATE_INIT;
-	return request->due || !state_same(state, &request->reported);
+	     request->reported.state == HB_BFD_STATE_UP)) {
+		*state = HB_BFD_STATE_ADMIN_DOWN;
+	} else if (has_left(session)) {
+		/* Nothing else watches a static route (section 3.2). */
+		if (request->admin_down_ns &&
+		    request->admin_down_ns + ADMIN_DOWN_NS <= now_ns)
+			*state = HB_BFD_STATE_DOWN;
+	} else if (*state == HB_BFD_STATE_UP && request->provisional_ns) {
+		/* Static routes do not wait for a slow bgpd. */
+		item->withheld = true;
+		item->up_first = request->joined_ns + PROVISIONAL_NS <= now_ns;
+		*state = item->up_first ? HB_BFD_STATE_ADMIN_DOWN :
+					  HB_BFD_STATE_INIT;
+	} else if (*state == HB_BFD_STATE_DOWN || *state == HB_BFD_STATE_INIT) {
+		item->up_first = request->withheld && session &&
+				 !session->fresh;
+	}
+}
+
+/* Returns false if the request needs no message now. */
+static bool item_make(struct report_item *item, struct request *request,
+		      __u64 now_ns)
+{
+	const struct session *session = request->session;
+
+	*item = (struct report_item){ request, request->reported };
+	item->state.state = HB_BFD_STATE_DOWN;
+	item->state.discriminator = 0;
+	if (request->state == REQUEST_DELETED)
+		return false;
+	if (request->report == REPORT_FAILURE) {
+		item->up_first = request->withheld;
+		return true;
+	}
+	if (!request_refusal(request) && (!session || !session->known))
+		return false;
+	if (session)
+		item->state = session->state;
+	/* bfdd would pass this Up to the clients of other routers too. */
+	if (request->detached && item->state.state == HB_BFD_STATE_UP)
+		return false;
+	item_translate(item, now_ns);
+	return request->report == REPORT_STATE ||
+	       item->withheld != request->withheld ||
+	       !state_same(&item->state, &request->reported);
+}
+
+static void batch_put(struct batch *batch, const struct report_item *item,
+		      __u8 value)
+{
+	struct dplane_state state = item->state;
+
+	state.state = value;
+	dplane_write_state(batch->data + batch->len, item->request->lid,
+			   &state);
+	batch->len += DPLANE_STATE_LEN;
+}
+
+static void item_done(const struct report_item *item, __u64 now_ns)
+{
+	struct request *request = item->request;
+
+	request->reported = item->state;
+	request->withheld = item->withheld;
+	request->report = request->report == REPORT_FAILURE ? REPORT_STATE :
+							      REPORT_NONE;
+	if (!has_left(request->session))
+		request->admin_down_ns = 0;
+	else if (!request->admin_down_ns)
+		request->admin_down_ns = now_ns;
 }
 
 static bool batch_send(struct frr *frr, struct batch *batch)
 {
-	unsigned char data[AT_ONCE][DPLANE_STATE_LEN];
-	size_t i, n = batch->n;
-
-	for (i = 0; i < n; i++)
-		dplane_write_state(data[i], batch->requests[i]->lid,
-				   &batch->states[i]);
-	if (n && !conns_notify(&frr->conns, data, n * sizeof(*data))) {
+	if (batch->n && !conns_notify(&frr->conns, batch->data, batch->len)) {
 		daemon_wake_at(frr->daemon, hb_deadline(RETRY_NS));
 		return false;
 	}
-	for (i = 0; i < n; i++) {
-		batch->requests[i]->reported = batch->states[i];
-		batch->requests[i]->due = batch->requests[i]->failed;
-		batch->requests[i]->repeat = false;
-		batch->requests[i]->failed = false;
-	}
+	for (size_t i = 0; i < batch->n; i++)
+		item_done(&batch->items[i], frr->daemon->now_ns);
 	batch->n = 0;
+	batch->len = 0;
 	return true;
 }
 
 void states_report(struct frr *frr)
 {
-	bool lost = frr->conns.states_lost;
 	struct batch batch;
 
 	batch.n = 0;
+	batch.len = 0;
+	if (frr->conns.states_lost)
+		for_each_request(request, frr)
+			request_report(request, REPORT_STATE);
 	frr->conns.states_lost = false;
-	for_each_request(request, frr)
-		request->due |= lost;
 	for_each_request(request, frr) {
-		if (request->deleted ||
-		    !state_choose(request, &batch.states[batch.n]))
+		struct report_item *item = &batch.items[batch.n];
+
+		if (!item_make(item, request, frr->daemon->now_ns))
 			continue;
-		batch.requests[batch.n++] = request;
-		if (batch.n == AT_ONCE && !batch_send(frr, &batch))
+		batch.n++;
+		if (item->up_first)
+			batch_put(&batch, item, HB_BFD_STATE_UP);
+		batch_put(&batch, item, item->state.state);
+		if (batch.len + 2UL * DPLANE_STATE_LEN > sizeof(batch.data) &&
+		    !batch_send(frr, &batch))
 			return;
 	}
 	batch_send(frr, &batch);
@@ -94,15 +166,14 @@ void states_repeat(struct frr *frr)
 	__u64 busy_ns = frr->daemon->now_ns - frr->conns.read_ns;
 
 	for_each_request(request, frr) {
-		if (!request->repeat)
+		if (request->report != REPORT_WHEN_IDLE)
 			continue;
 		if (!room--) {
 			daemon_wake_at(frr->daemon,
 				       hb_deadline(MAX(RETRY_NS, busy_ns)));
 			return;
 		}
-		request->repeat = false;
-		request->due = true;
+		request->report = REPORT_STATE;
 	}
 }
 

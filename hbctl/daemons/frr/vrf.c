@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
-/* bfdd does not name the VRF of a session, but its device, its local address
- * or the subnet of its router belongs to one.
+/* The VRF of a session. If bfdd cannot be asked for it, then its device, its
+ * local address or the subnet of its router belongs to one.
  */
 #include <string.h>
+#include <sys/stat.h>
 
 #include "base/array.h"
 #include "daemons/frr/frr.h"
@@ -64,37 +65,72 @@ static const struct hb_link *by_address(const struct hb_net *net,
 	return several ? NULL : found;
 }
 
-bool vrf_resolve(struct frr *frr, struct bfd_key *key)
+bool vrf_refresh(struct frr *frr)
 {
-	bool bare = !*key->dev && !key->local.len;
-	const struct hb_link *vrf;
-
-	if (bare && key->multihop)
+	if (frr->net_ns && frr->net_ns + FRESH_NS >= frr->daemon->now_ns)
 		return true;
-	if (!frr->net_ns || frr->net_ns + FRESH_NS < frr->daemon->now_ns) {
-		hb_net_free(&frr->net);
-		hb_net_read(&frr->net);
-		frr->net_ns = hb_clock_ns(CLOCK_MONOTONIC);
-	}
-	vrf = *key->dev ? by_device(&frr->net, key->dev) :
-			  by_address(&frr->net, key);
-	if (!vrf)
-		return false;
+	hb_net_free(&frr->net);
+	frr->net_ns = hb_net_read(&frr->net) ? 0 : hb_clock_ns(CLOCK_MONOTONIC);
+	return frr->net_ns;
+}
+
+static void key_put(struct bfd_key *key, const struct hb_link *vrf)
+{
 	memcpy(key->vrf, vrf->name, sizeof(key->vrf));
 	if (!strcmp(key->dev, key->vrf))
 		*key->dev = 0;
-	/* The subnet may yet appear outside of VRFs. */
-	return !bare || !*key->vrf;
 }
 
-bool vrf_is_ambiguous(const struct frr *frr, const struct bfd_key *key)
+bool vrf_set(const struct frr *frr, struct bfd_key *key, const char *name)
 {
+	const struct hb_link *vrf = hb_net_link(&frr->net, 0);
+
+	if (strcmp(name, "default") != 0) {
+		vrf = by_device(&frr->net, name);
+		if (!vrf || strcmp(vrf->name, name) != 0)
+			return false;
+	}
+	key_put(key, vrf);
+	return true;
+}
+
+/* zebra names its default VRF after its own namespace, if that has a name. */
+bool vrf_is_namespace(const char *name)
+{
+	char path[sizeof("/run/netns/") + VTY_VRF_MAX];
+	struct stat ours, theirs;
+
+	snprintf(path, sizeof(path), "/run/netns/%s", name);
+	return *name && !stat(path, &theirs) &&
+	       !stat("/proc/self/ns/net", &ours) &&
+	       ours.st_ino != theirs.st_ino;
+}
+
+bool vrf_guess(const struct frr *frr, struct bfd_key *key)
+{
+	const struct hb_link *vrf;
 	const struct hb_own *own;
 
-	if (*key->dev || by_address(&frr->net, key))
-		return false;
+	if (key->multihop && !*key->dev && !key->local.len)
+		return true;
+	vrf = *key->dev ? by_device(&frr->net, key->dev) :
+			  by_address(&frr->net, key);
+	if (vrf)
+		key_put(key, vrf);
+	if (vrf || *key->dev)
+		return true;
 	hb_for_each(own, frr->net.own, frr->net.n_own)
 		if (fits(own, key))
+			return false;
+	return true;
+}
+
+bool vrf_exists(const struct frr *frr)
+{
+	const struct hb_link *link;
+
+	hb_for_each(link, frr->net.links, frr->net.n_links)
+		if (is_vrf(link))
 			return true;
 	return false;
 }

@@ -13,7 +13,7 @@ import time
 
 from nodes import check, enter, plug, run_tests, wait_for
 from played_bfdd import (ADD, ADMIN_DOWN, ASK, COUNTERS, DELETE, DOWN, HB_FRR, INIT, MULTIHOP,
-                         UP, log, message, session, running)
+                         UP, log, message, session, running, vty)
 from statuses import faults
 
 
@@ -204,6 +204,50 @@ def a_subnet_in_two_vrfs(a, b):
     in_two_vrfs(a, b, to="10.7.0.2")
 
 
+def a_vrf_that_bfdd_does_not_tell(a, b):
+    """The session runs outside of VRFs until bfdd answers."""
+    a.ip("link add red up type vrf table 7")
+    with running(a, b) as bfdd:
+        bfdd.say(session(1, dev=b""))
+        bfdd.hears(1, UP)
+        wait_for("the warning", lambda: "has to guess the VRF" in a.hbctl("check")[1])
+        with vty({1: "red"}):
+            bfdd.hears(1, DOWN)
+            wait_for("its end", lambda: not faults(a, "hb-frr"))
+            check("devices", [peer["path"][0]["ifname"] for peer in a.peers()], ["red"])
+    a.ip("link del red")
+
+
+def a_vrf_that_is_a_namespace(a, b):
+    with running(a, b) as bfdd, vty({1: b.space}):
+        bfdd.say(session(1))
+        wait_for("the cause", lambda: "its VRF is a network namespace" in a.hbctl("check")[1])
+        check("the journal, and peers", (log().count("stays down"), a.peers()), (1, []))
+
+
+def bfdd_in_another_namespace(a, b):
+    with running(a, b) as bfdd, vty({1: "default"}):
+        bfdd.daemon_kill()
+        wait_for("the end of the links", lambda: not bfdd.links)
+        bfdd.daemon_start(b)
+        bfdd.say(session(1))
+        wait_for("the cause", lambda: "another network namespace" in faults(b, "hb-frr"))
+        check("the journal", log().count("stays down"), 1)
+
+
+def a_death_is_never_swallowed(a, b):
+    """bgpd ignores a Down unless it has seen an Up."""
+    with running(a, b) as bfdd:
+        bfdd.say(session(1))
+        bfdd.hears(1, UP)
+        bfdd.say(session(2, dev=b""))
+        bfdd.hears(2, INIT)
+        with b.silent():
+            bfdd.hears(2, DOWN)
+        states = bfdd.states(2)
+        check("the state before Down", states[states.index(DOWN) - 1], UP)
+
+
 def advice_refers_to_frr(a, b):
     with running(a, b) as bfdd:
         bfdd.say(session(1, dev=b"absent"))
@@ -250,5 +294,7 @@ if __name__ == "__main__":
         every_state_is_repeated, a_restart_is_no_failure, a_crash_leaves_nothing_behind,
         a_renewal_in_a_burst_is_repeated, a_stop_ends_the_sessions,
         two_sessions_never_have_one_name, a_device_moves_into_a_vrf, an_address_in_two_vrfs,
-        a_subnet_in_two_vrfs, advice_refers_to_frr, changes_by_hand_are_undone,
+        a_subnet_in_two_vrfs, a_vrf_that_bfdd_does_not_tell, a_vrf_that_is_a_namespace,
+        bfdd_in_another_namespace, a_death_is_never_swallowed,
+        advice_refers_to_frr, changes_by_hand_are_undone,
         a_wrong_setting_and_a_second_daemon]))

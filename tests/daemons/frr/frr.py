@@ -14,11 +14,13 @@ import time
 import bfd_speakers
 import routing_daemons
 from nodes import Node, check, plug, run, run_tests, sets_up, wait_for
-from routing_daemons import OURS, BgpBird, Router, Unit, has_route, profile, sessions
+from routing_daemons import OURS, THEIRS, BgpBird, Router, Unit, has_route, profile, sessions
+from statuses import faults
 
 PEER = "bfd\npeer 10.0.0.2 interface eth0"
+STATIC = "203.0.113.0/24"
 MANY = 150
-# FRR 8.4 has no BFD for static routes.
+# FRR 8.4 has no BFD for static routes, and no seamless BFD.
 HAS_STATIC = bfd_speakers.HAS_MGMTD
 
 
@@ -154,6 +156,7 @@ def admin_down_resets_nothing(a, b):
         resets = frr.resets()
         b.do("peer-set", {"name": "a", "enabled": 0})
         becomes(frr, "shutdown")
+        becomes(frr, "down")
         b.do("peer-set", {"name": "a", "enabled": 1})
         becomes(frr, "up")
         frr.set("bfdd", "bfd\nprofile fast\nshutdown")
@@ -210,12 +213,142 @@ def a_static_route(a, b):
         answer(b)
         frr.begin()
         frr.daemon("staticd")
-        frr.set("mgmtd", f"ip route {routing_daemons.THEIRS} 10.0.0.2 bfd")
+        frr.set("mgmtd", f"ip route {THEIRS} 10.0.0.2 bfd")
         becomes(frr, "up")
         wait_for("the route", lambda: has_route(a))
         with b.silent():
             wait_for("its end", lambda: not has_route(a))
         wait_for("its return", lambda: has_route(a))
+
+
+def a_static_route_after_admin_down(a, b):
+    with frr_on(a, b) as frr:
+        answer(b)
+        frr.begin()
+        frr.daemon("staticd")
+        frr.set("mgmtd", f"ip route {THEIRS} 10.0.0.2 eth0 bfd")
+        wait_for("the route", lambda: frr.states() == ["up"] and has_route(a))
+        b.do("peer-set", {"name": "a", "enabled": 0})
+        wait_for("its end", lambda: not has_route(a))
+        b.do("peer-set", {"name": "a", "enabled": 1})
+        wait_for("its return", lambda: has_route(a))
+
+
+def staticd_asks_first_after_a_restart(a, b):
+    """bgpd comes late, and its graceful restart still works."""
+    with bgp_with_bird(a, b, "2min") as (frr, bird):
+        saw = bird.saw()
+        frr.end(*reversed(frr.named), number=signal.SIGKILL)
+        forget_routes(a)
+        frr.begin()
+        frr.daemon("staticd")
+        frr.set("mgmtd", f"ip route {STATIC} 10.0.0.2 bfd")
+        time.sleep(5)
+        assert has_route(a, STATIC), "the static route waits"
+        frr.bgp()
+        wait_for("BGP", lambda: has_route(a))
+        time.sleep(2)
+        check("resets", (bird.saw(), frr.resets(), has_route(a, STATIC)), (saw, 0, True))
+        with b.silent():
+            wait_for("the end of both", lambda: not has_route(a) and not has_route(a, STATIC))
+
+
+def a_twin_of_a_device_that_is_made_again(a, b):
+    def cable(number):
+        plug(a, b, f"eth{number}", number)
+        for node, address in (a, 1), (b, 2):
+            node.ip(f"addr add fe80::{address}/64 dev eth{number} nodad")
+
+    def devices():
+        shown = subprocess.getoutput(f"ip -n {a.space} -6 route show 2001:db8::/32")
+        return [name for name in ("eth1", "eth2") if name in shown]
+    with frr_on(a, b) as frr:
+        frr.begin()
+        frr.daemon("staticd")
+        for number in 1, 2:
+            cable(number)
+            answer(b, f"a{number}", {"addr6": "fe80::1", "local6": "fe80::2",
+                                     "ifname": f"eth{number}"})
+            frr.set("mgmtd", f"ipv6 route 2001:db8::/32 fe80::2 eth{number} bfd source fe80::1")
+        wait_for("both routes", lambda: frr.states() == ["up"] * 2 and len(devices()) == 2)
+        a.ip("link del eth1")
+        cable(1)
+        time.sleep(8)
+        check("routes over the new device", devices(), ["eth1", "eth2"])
+        with b.silent("eth2"):
+            wait_for("the death", lambda: "down" in frr.states())
+            time.sleep(3)
+            check("routes", devices(), ["eth1"])
+    for number in 1, 2:
+        a.ip(f"link del eth{number}")
+
+
+def one_address_in_three_vrfs(a, b):
+    others = {name: Node(name) for name in ("red", "blue")}
+
+    def states():
+        return {peer["vrf"]: peer["status"] for peer in frr.show("bfdd", "bfd peers")}
+    for table, (name, node) in enumerate(others.items(), 7):
+        a.ip(f"link add {name} up type vrf table {table}")
+        plug(a, node, f"eth{table}")
+        a.ip(f"link set eth{table} master {name}")
+        node.do("node-set", {"name": name})
+    with frr_on(a, b) as frr:
+        frr.begin()
+        for name, node in ("default", b), *others.items():
+            answer(node)
+            frr.set("bfdd", f"bfd\npeer 10.0.0.2 vrf {name}")
+        becomes(frr, "up", "up", "up")
+        Unit.replace("restart")
+        with others["red"].silent("eth7"):
+            wait_for("the death", lambda: states() == {"default": "up", "red": "down", "blue": "up"})
+        check("faults", faults(a, "hb-frr"), "")
+    for table, (name, node) in enumerate(others.items(), 7):
+        a.ip(f"link del eth{table}")
+        a.ip(f"link del {name}")
+        node.close()
+
+
+def seamless_bfd_is_named(a, b):
+    with frr_on(a, b) as frr:
+        frr.begin()
+        frr.set("bfdd", "bfd\npeer fd00::2 bfd-mode sbfd-init bfd-name s multihop "
+                "local-address fd00::1 remote-discr 7")
+        wait_for("the cause", lambda: "hb has no seamless BFD" in a.hbctl("check")[1])
+        check("the journal, and peers", (Unit.log().count("stays down"), sessions(a)), (1, []))
+
+
+def a_stop_after_a_crash(a, b):
+    with frr_on(a, b) as frr:
+        answer(b)
+        frr.begin()
+        frr.set("bfdd", PEER)
+        becomes(frr, "up")
+        Unit.systemctl("kill", "--signal=KILL", "hb-frr")
+        wait_for("the pause", lambda: "auto-restart" in Unit.systemctl("show", "-pSubState",
+                                                                       "hb-frr"))
+        Unit.systemctl("stop", "hb-frr")
+        wait_for("Down", lambda: not sessions(a) and b.peer("a")["state"] == "down")
+
+
+def restarts_while_bfdd_hangs(a, b):
+    def stored():
+        return Unit.systemctl("show", "-pNFileDescriptorStore", "hb-frr")
+    with frr_on(a, b) as frr:
+        answer(b)
+        frr.begin()
+        frr.set("bfdd", PEER)
+        becomes(frr, "up")
+        before = stored()
+        frr.named["bfdd"].send_signal(signal.SIGSTOP)
+        for _ in range(3):
+            Unit.systemctl("restart", "hb-frr")
+        time.sleep(1)
+        check("connections", stored(), before)
+        frr.named["bfdd"].send_signal(signal.SIGCONT)
+        with b.silent():
+            becomes(frr, "down")
+        becomes(frr, "up")
 
 
 def link_local_on_two_devices(a, b):
@@ -375,5 +508,8 @@ if __name__ == "__main__":
         admin_down_resets_nothing, a_client_lets_go, ospf_and_isis_share_a_session,
         link_local_on_two_devices, multihop_in_a_vrf, a_neighbour_in_a_vrf,
         a_source_that_is_missing, a_router_of_the_cluster_file, more_than_a_buffer_holds,
-        *[a_static_route] * HAS_STATIC, a_new_module],
+        one_address_in_three_vrfs, a_stop_after_a_crash, restarts_while_bfdd_hangs,
+        *[a_static_route, a_static_route_after_admin_down, staticd_asks_first_after_a_restart,
+          a_twin_of_a_device_that_is_made_again, seamless_bfd_is_named] * HAS_STATIC,
+        a_new_module],
         routing_daemons.prepare))

@@ -91,7 +91,7 @@ TEST(which_clients_share_a_session)
 	CHECK(!key_overlaps(&any, &one));
 }
 
-TEST(only_the_first_request_of_bgpd_is_a_provisional)
+TEST(only_the_first_request_of_bgpd_is_provisional)
 {
 	struct bfd_key bgp = key(1, ""), ospf = key(0, "eth0");
 

@@ -107,8 +107,9 @@ static void on_reply(struct inquiry *inquiry, char *reply, int err)
 	free(errand);
 }
 
-static bool is_whole(const char *reply)
+static bool is_whole(const char *reply, size_t len)
 {
+	(void)len;
 	return bird_answer(reply, NULL, 0) != BIRD_PARTIAL;
 }
 

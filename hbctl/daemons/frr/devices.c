@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: GPL-2.0
+/* bfdd forgets the device or the VRF of a session for good when it is deleted,
+ * or when the device changes its VRF. It then passes the session's state to the
+ * clients of that address on all devices, or to none. But it looks both up
+ * again when the session moves to another connection.
+ */
+#include <errno.h>
+#include <string.h>
+#include <linux/rtnetlink.h>
+#include <netlink/attr.h>
+#include <netlink/msg.h>
+
+#include "daemons/frr/frr.h"
+
+/* bfdd hears of a device through zebra, and so later than hb-frr. */
+#define ZEBRA_NS	(200 * NS_PER_MS)
+#define RETRY_NS	NS_PER_SEC
+#define NEWS_MAX	32768
+
+/* NULL stands for all devices. */
+static void device_detach(struct frr *frr, const char *name)
+{
+	for_each_request(request, frr) {
+		const char *dev = key_device(&request->params.key);
+
+		if (!*dev || (name && strcmp(name, dev) != 0))
+			continue;
+		request->detached = true;
+		frr->attach_ns = hb_deadline(ZEBRA_NS);
+		daemon_wake(frr->daemon);
+	}
+}
+
+/* A device that is new or changes its VRF is down for a moment. */
+static void news_take(struct frr *frr, struct nlmsghdr *nlh)
+{
+	const struct ifinfomsg *info = nlmsg_data(nlh);
+	struct nlattr *name = nlmsg_find_attr(nlh, sizeof(*info), IFLA_IFNAME);
+
+	if (name &&
+	    (nlh->nlmsg_type == RTM_DELLINK || !(info->ifi_flags & IFF_UP)))
+		device_detach(frr, nla_get_string(name));
+}
+
+static int on_news(sd_event_source *source, int fd, uint32_t what, void *data)
+{
+	static struct nlmsghdr news[NEWS_MAX / sizeof(struct nlmsghdr)];
+	int len = (int)recv(fd, news, sizeof(news), 0);
+	struct frr *frr = data;
+
+	(void)source;
+	(void)what;
+	frr->net_ns = 0;
+	if (len < 0 && errno == ENOBUFS)
+		device_detach(frr, NULL);
+	for (struct nlmsghdr *nlh = news; len > 0 && nlmsg_ok(nlh, len);
+	     nlh = nlmsg_next(nlh, &len))
+		news_take(frr, nlh);
+	return 0;
+}
+
+int devices_watch(struct frr *frr)
+{
+	struct sockaddr_nl group = { AF_NETLINK, .nl_groups = RTMGRP_LINK };
+	int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC,
+			NETLINK_ROUTE);
+
+	if (fd < 0 || bind(fd, (struct sockaddr *)&group, sizeof(group)))
+		return hb_fail(HB_EXIT_KERNEL, "cannot watch the devices: %s",
+			       strerror(errno));
+	daemon_must(sd_event_add_io(frr->daemon->loop, NULL, fd, EPOLLIN,
+				    on_news, frr));
+	return 0;
+}
+
+bool device_is_detached(const struct bfd_key *key,
+			const struct dplane_message *message)
+{
+	if (!*key->dev)
+		return false;
+	return !*message->params.key.dev ||
+	       (message->ifindex &&
+		message->ifindex != if_nametoindex(key->dev));
+}
+
+void devices_attach(struct frr *frr)
+{
+	bool due = frr->attach_ns <= frr->daemon->now_ns;
+
+	for_each_request(request, frr) {
+		if (!request->detached || !request->session || !request->conn)
+			continue;
+		if (due) {
+			frr->attach_ns = frr->daemon->now_ns + RETRY_NS;
+			if (if_nametoindex(key_device(&request->params.key)))
+				conn_set_stale(request->conn);
+		}
+		daemon_wake_at(frr->daemon, frr->attach_ns);
+	}
+}

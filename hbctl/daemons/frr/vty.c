@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: GPL-2.0
+/* A command ends with a zero byte. Its reply ends with three, and a status. */
+#include <errno.h>
+#include <jansson.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "daemons/frr/vty.h"
+
+#define TRAILER_LEN	4UL
+/* The list is long, and bfdd passes on no state while it writes it. So a pause
+ * follows that is some times as long.
+ */
+#define PAUSE_FACTOR	4
+#define PAUSE_MAX_NS	NS_PER_SEC
+
+static const char commands[] = "enable\0show bfd peers json";
+
+/* The reply to the first command has only the trailer. */
+static bool is_whole(const char *reply, size_t len)
+{
+	return len >= 2 * TRAILER_LEN &&
+	       !memcmp(reply + len - TRAILER_LEN, "\0\0", TRAILER_LEN - 1);
+}
+
+static int sessions_take(struct vty *vty, const char *text)
+{
+	json_t *list = json_loads(text, 0, NULL);
+	int err = json_is_array(list) ? 0 : EBADMSG;
+
+	for (size_t i = 0; i < json_array_size(list); i++) {
+		const json_t *one = json_array_get(list, i);
+		const struct vty_session session = {
+			json_integer_value(json_object_get(one, "id")),
+			json_string_value(json_object_get(one, "vrf")) ?:
+			"default",
+			json_object_get(one, "bfd-name"),
+		};
+
+		vty->take(vty->inquiry.daemon, &session);
+	}
+	json_decref(list);
+	return err;
+}
+
+static void on_answer(struct inquiry *inquiry, char *reply, int err)
+{
+	struct vty *vty = (struct vty *)inquiry;
+	__u64 took_ns;
+
+	if (!err && !is_whole(reply, inquiry->len))
+		err = ECONNRESET;
+	vty->err = err ?: sessions_take(vty, reply + TRAILER_LEN);
+	free(reply);
+	took_ns = hb_clock_ns(CLOCK_MONOTONIC) - vty->asked_ns;
+	vty->next_ns = hb_deadline(MIN(PAUSE_FACTOR * took_ns, PAUSE_MAX_NS));
+	vty->asked_ns = 0;
+	vty->ended(inquiry->daemon);
+	daemon_wake(inquiry->daemon);
+}
+
+bool vty_ask(struct vty *vty)
+{
+	struct daemon *daemon = vty->inquiry.daemon;
+
+	if (vty->asked_ns)
+		return false;
+	if (vty->next_ns > daemon->now_ns) {
+		daemon_wake_at(daemon, vty->next_ns);
+		return false;
+	}
+	vty->asked_ns = daemon->now_ns;
+	vty->inquiry.answered = on_answer;
+	vty->inquiry.is_whole = is_whole;
+	inquiry_send(&vty->inquiry, commands, sizeof(commands));
+	return true;
+}

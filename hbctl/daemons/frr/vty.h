@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* What only bfdd's socket for vtysh tells about its sessions */
+#ifndef HB_FRR_VTY_H
+#define HB_FRR_VTY_H
+
+#include "clients/inquiry.h"
+
+/* VRF_NAMSIZ of FRR */
+#define VTY_VRF_MAX	36
+
+/* @lid is bfdd's number of the session. @seamless: it is one of RFC 7880. */
+struct vty_session {
+	__u32 lid;
+	const char *vrf;
+	bool seamless;
+};
+
+/**
+ * struct vty - the socket; the caller fills in the first three fields
+ * @inquiry: with the daemon and the address
+ * @take: gets each session of an answer
+ * @ended: follows each question, also one that has failed
+ * @asked_ns: when the open question was sent, or 0
+ * @next_ns: the earliest time for the next one
+ * @err: why the last one has failed, or 0
+ */
+struct vty {
+	struct inquiry inquiry;
+	void (*take)(struct daemon *daemon, const struct vty_session *session);
+	void (*ended)(struct daemon *daemon);
+	__u64 asked_ns, next_ns;
+	int err;
+};
+
+/* Ask for all sessions. If it is too early, return false, and cause a round
+ * when the time has come.
+ */
+bool vty_ask(struct vty *vty);
+
+#endif
