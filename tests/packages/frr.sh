@@ -134,7 +134,6 @@ ok "the new hb-frr runs" test "$(systemctl show --property MainPID --value hb-fr
 event "a crash of bfdd" "kill -KILL \$(< /run/frr/bfdd.pid)" "BFD 0, BGP 1,"
 event "a restart of FRR" "systemctl restart frr" "BFD 0, BGP 1, route 0"
 event "a new module" "modprobe -r hb" "BGP 0, route 0"
-ok "every block was used" all_used frr.rst
 
 ip link set web-2 nomaster
 ok "a pulled cable ends the route" timeout 2 sh -c 'while ip route | grep 192.0.2.2; do sleep 0.1; done'
@@ -145,5 +144,8 @@ systemctl stop frr
 ok "a stop of FRR reaches the neighbour" comes 2 "hbctl -j peer show | grep remote-down"
 ok "a removed package starts when it returns" sh -ec 'dpkg --remove hb-frr
 	dpkg -i /drill/hb-frr_*.deb; systemctl is-active hb-frr'
+ok "the way back" on 2 "$(block frr.rst "systemd-run")"
+ok "FRR's own BFD runs again" comes 2 "ss -ulpn | grep ':3784 .*bfdd'"
+ok "every block was used" all_used frr.rst
 ok "removal" sh -c 'dpkg --purge hb-frr 2>&1 | grep "remove --dplaneaddr"'
 ok "nothing runs" sh -c '! systemctl is-active hb-frr'
