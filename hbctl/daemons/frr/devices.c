@@ -20,6 +20,12 @@
 /* NULL stands for all devices. */
 static void device_detach(struct frr *frr, const char *name)
 {
+	for_each_session(session, frr) {
+		if (name && strcmp(name, session->params.key.dev) != 0)
+			continue;
+		session->due_ns = 0;
+		daemon_wake(frr->daemon);
+	}
 	for_each_request(request, frr) {
 		const char *dev = key_device(&request->params.key);
 

@@ -14,6 +14,9 @@
 #define REPLACE_NS	(200 * NS_PER_MS)
 #define RESOLVE_NS	NS_PER_SEC
 
+static const char ambiguous[] =
+	"several VRFs have its address or subnet, and FRR does not say which";
+
 static int compare(const void *va, const void *vb)
 {
 	const struct request *a = va, *b = vb;
@@ -198,9 +201,9 @@ static const char *key_resolve(struct frr *frr, struct request *request,
 		return NULL;
 	}
 	if (vrf_is_namespace(request->vrf))
-		return "its VRF is a network namespace, and hb-frr serves only VRF devices";
+		return "its VRF is a network namespace, and not a device";
 	if (!vrf_guess(frr, key))
-		return "several VRFs have its address or subnet, and FRR does not say which";
+		return ambiguous;
 	return NULL;
 }
 

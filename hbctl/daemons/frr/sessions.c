@@ -200,11 +200,25 @@ static bool is_awaited(struct frr *frr, const struct session *session)
 	return false;
 }
 
+/* In its new VRF, the device may have a second session with the router, and the
+ * two would disturb each other.
+ */
+static bool has_changed_vrf(struct frr *frr, const struct session *session)
+{
+	struct bfd_key key = session->params.key;
+
+	return *key.dev && vrf_refresh(frr) && vrf_guess(frr, &key) &&
+	       strcmp(key.vrf, session->params.key.vrf) != 0;
+}
+
 /* The hold time of an adopted session begins when bfdd has had its say. */
 static __u64 session_due_ns(struct frr *frr, struct session *session)
 {
 	if (session->requests)
 		return session->due_ns;
+	if (!session->due_ns && has_changed_vrf(frr, session))
+		session->end_ns = 0;
+	session->due_ns = NEVER;
 	if (session->end_ns == NEVER && !frr->conns.inherited)
 		session->end_ns = frr->daemon->now_ns + frr->hold_ns;
 	if (session->end_ns <= frr->daemon->now_ns && is_awaited(frr, session))

@@ -182,6 +182,21 @@ def a_device_moves_into_a_vrf(a, b):
         a.ip(f"link del {device}")
 
 
+def a_held_session_ends_when_its_device_changes_the_vrf(a, b):
+    plug(a, b, "eth1", 1)
+    with running(a, b, HB_FRR_HOLD="2min") as bfdd:
+        bfdd.say(session(1, to="10.1.0.2", dev=b"eth1"))
+        wait_for("the peer", a.peers)
+        bfdd.say(session(1, DELETE))
+        time.sleep(1)
+        check("held", len(a.peers()), 1)
+        for command in "link add red up type vrf table 7", "link set eth1 master red":
+            a.ip(command)
+        wait_for("its end", lambda: not a.peers())
+    for device in "red", "eth1":
+        a.ip(f"link del {device}")
+
+
 def in_two_vrfs(a, b, **fields):
     for table, name in (7, "red"), (8, "blue"):
         a.ip(f"link add {name} up type vrf table {table}")
@@ -296,5 +311,6 @@ if __name__ == "__main__":
         two_sessions_never_have_one_name, a_device_moves_into_a_vrf, an_address_in_two_vrfs,
         a_subnet_in_two_vrfs, a_vrf_that_bfdd_does_not_tell, a_vrf_that_is_a_namespace,
         bfdd_in_another_namespace, a_death_is_never_swallowed,
+        a_held_session_ends_when_its_device_changes_the_vrf,
         advice_refers_to_frr, changes_by_hand_are_undone,
         a_wrong_setting_and_a_second_daemon]))

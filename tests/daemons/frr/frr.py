@@ -301,7 +301,8 @@ def one_address_in_three_vrfs(a, b):
         becomes(frr, "up", "up", "up")
         Unit.replace("restart")
         with others["red"].silent("eth7"):
-            wait_for("the death", lambda: states() == {"default": "up", "red": "down", "blue": "up"})
+            wait_for("the death", lambda: states() ==
+                     {"default": "up", "red": "down", "blue": "up"})
         check("faults", faults(a, "hb-frr"), "")
     for table, (name, node) in enumerate(others.items(), 7):
         a.ip(f"link del eth{table}")
