@@ -290,8 +290,6 @@ void hb_source_choose(struct hb_peer_spec *peer,
 	const struct hb_addr *own;
 	unsigned int i;
 
-	if (self->own.source_by_routing.val)
-		return;
 	for (i = 0; i < far->n; i++) {
 		own = choose(direct, &far->v[i]);
 		if (known.v != inner->v && (!own || !hb_net_own(net, own, 0)))

@@ -261,7 +261,8 @@ static int peer_fit(struct hb_peer_spec *peer,
 	peer->by_name = now->features & HB_FEATURE_NETWORKS;
 	if (!peer->by_name)
 		return missing ? paths_keep_present(peer, missing) : 0;
-	hb_source_choose(peer, self, net, present);
+	if (!self->own.source_by_routing.val)
+		hb_source_choose(peer, self, net, present);
 	return 0;
 }
 

@@ -283,6 +283,8 @@ def the_source_is_the_address_of_the_node(x, y):
     apply(x, text + "Source=address")
     meet(x, y)
     check("the difference", apply(x, text + "Source=address", "--diff"), "")
+    apply(x, text.replace("Source=address", "Source=routing") + "Source=address")
+    check("local address, whatever [Cluster] says", x.path("r").get("local4"), "10.0.0.5")
 
 
 @fresh
