@@ -8,6 +8,9 @@
 #include "bfd/claim.h"
 #include "peer/origin.h"
 
+/* A packet that comes sooner may have left before our answer arrived. */
+#define HB_BFD_TURN_NS	(HB_BFD_SLOW_US / 2 * NSEC_PER_USEC)
+
 /* All zeros without a route */
 static struct in6_addr hb_bfd_source(struct hb_path *path)
 {
@@ -61,6 +64,25 @@ bool hb_bfd_is_foreign(const struct hb_path *path, const struct sk_buff *skb,
 	       (hb_bfd_session_is_up(s) && claim < HB_BFD_CLAIM_ADOPTED);
 }
 
+/* Has the present source had its time? Several packets of the peer can come at
+ * once, for example after they have waited for ARP.
+ */
+static bool hb_bfd_ends_turn(struct hb_bfd_path *bfd,
+			     const struct hb_bfd_pdu *pdu, u64 now)
+{
+	if (bfd->session.state != HB_BFD_STATE_INIT) {
+		bfd->turn_ns = now;
+		bfd->turned = false;
+		return false;
+	}
+	if (pdu->yours || pdu->state != HB_BFD_STATE_DOWN ||
+	    now - bfd->turn_ns < HB_BFD_TURN_NS)
+		return false;
+	bfd->turn_ns = now;
+	bfd->turned = true;
+	return true;
+}
+
 /* FRR drops the packets of a session that come from another address than it
  * sends to, and so do the filters of many routers. Routing's choice comes
  * first. While the peer does not hear our answers, the two take turns,
@@ -69,13 +91,16 @@ bool hb_bfd_is_foreign(const struct hb_path *path, const struct sk_buff *skb,
 static bool hb_bfd_choose_source(struct hb_path *path,
 				 const struct sk_buff *skb,
 				 const struct hb_bfd_pdu *pdu,
-				 enum hb_bfd_claim claim)
+				 enum hb_bfd_claim claim, u64 now)
 {
-	bool unheard = path->bfd.session.state == HB_BFD_STATE_INIT &&
-		       !pdu->yours && pdu->state == HB_BFD_STATE_DOWN;
+	bool unheard = hb_bfd_ends_turn(&path->bfd, pdu, now);
 	bool had_adopted = hb_bfd_has_adopted(path);
 	struct in6_addr to = hb_rx_receiver(skb);
 
+	/* After a turn, the peer may have heard either source. */
+	if (claim == HB_BFD_CLAIM_SENDER && pdu->state >= HB_BFD_STATE_INIT &&
+	    !had_adopted && !path->bfd.turned)
+		path->bfd.any_source = true;
 	if (claim == HB_BFD_CLAIM_ADOPTED && !unheard)
 		return false;
 	if (claim == HB_BFD_CLAIM_SENDER && unheard && !path->bfd.any_source) {
@@ -91,7 +116,8 @@ static bool hb_bfd_choose_source(struct hb_path *path,
 }
 
 bool hb_bfd_claim_take(struct hb_path *path, const struct sk_buff *skb,
-		       const struct hb_bfd_pdu *pdu, enum hb_bfd_claim claim)
+		       const struct hb_bfd_pdu *pdu, enum hb_bfd_claim claim,
+		       u64 now)
 {
 	const struct hb_bfd_session *s = &path->bfd.session;
 	bool up = hb_bfd_session_is_up(s);
@@ -100,8 +126,6 @@ bool hb_bfd_claim_take(struct hb_path *path, const struct sk_buff *skb,
 	if (!up || pdu->mine != s->remote.mine ||
 	    pdu->state < HB_BFD_STATE_INIT)
 		path->bfd.claim = claim;
-	if (up && path->bfd.claim == HB_BFD_CLAIM_SENDER)
-		path->bfd.any_source = true;
 	return !up && ipv6_addr_any(&path->route.local.v6) &&
-	       hb_bfd_choose_source(path, skb, pdu, claim);
+	       hb_bfd_choose_source(path, skb, pdu, claim, now);
 }

@@ -47,11 +47,13 @@ bool hb_bfd_is_foreign(const struct hb_path *path, const struct sk_buff *skb,
  * @skb: an authentic packet that is not foreign
  * @pdu: what it says
  * @claim: from hb_bfd_claim_of()
+ * @now: CLOCK_MONOTONIC in ns
  *
  * Return: true if another source is to be tried at once.
  */
 bool hb_bfd_claim_take(struct hb_path *path, const struct sk_buff *skb,
-		       const struct hb_bfd_pdu *pdu, enum hb_bfd_claim claim);
+		       const struct hb_bfd_pdu *pdu, enum hb_bfd_claim claim,
+		       u64 now);
 
 /* Is this the packet of another session, which has better addresses? */
 static inline bool hb_bfd_displaces(const struct hb_path *path,

@@ -292,7 +292,7 @@ static void hb_bfd_hear_news(struct hb_path *path, struct hb_effects *fx,
 
 	hb_bfd_accept(path, in);
 	changed = hb_bfd_age(path, in->now);
-	changed |= hb_bfd_claim_take(path, in->skb, &in->pdu, claim);
+	changed |= hb_bfd_claim_take(path, in->skb, &in->pdu, claim, in->now);
 	remote_was = s->remote.state;
 	changed |= hb_bfd_session_hear(s, &in->pdu);
 	path->bfd.heard_ns = in->now;

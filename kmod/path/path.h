@@ -129,7 +129,9 @@ struct hb_told {
  * @chosen: the source that routing had chosen, while the path sends from one
  *	that the peer has asked for; else all zeros
  * @claim: enum hb_bfd_claim of the session that was heard last
- * @any_source: a session was up although the peer sent to another address
+ * @any_source: the peer has heard routing's source while it sent to another one
+ * @turn_ns: since when this handshake tries the present source
+ * @turned: a turn of this handshake has ended without an answer
  * @number: of the session in its namespace; makes the source port
  * @begun: the timers are ready, so packets count
  * @suspected: the peer's discriminator when a timeout ended the session, until
@@ -155,9 +157,11 @@ struct hb_bfd_path {
 	u32 way;
 	int link;
 	struct in6_addr chosen;
+	u64 turn_ns;
 	int number;
 	u8 claim;
 	bool any_source;
+	bool turned;
 	bool begun;
 	u32 suspected;
 	struct hb_bfd_session session;

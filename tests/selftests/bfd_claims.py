@@ -88,13 +88,43 @@ def test_source_that_works_stays(a, first):
         usual, r.to = r.to, other
         r.up()
         for _ in range(3):
-            r.say(state=DOWN, yours=0)
+            r.answers(state=DOWN, yours=0)
         r.meet()
         check("source", r.next().source[0], usual)
         r.set(path=[r.way(**{"local6" if ":" in usual else "local4": usual})])
         for _ in range(4):
-            r.say(state=DOWN, yours=0)
+            r.answers(state=DOWN, yours=0)
         check("local address", {each.source[0] for each in r.heard(2 * S)}, {usual})
+
+
+def test_burst_changes_no_source(a, first):
+    """The router's packets have waited for ARP. At 1 s, no Poll follows the handshake."""
+    for r, other in each_kind(a, first):
+        usual, r.to = r.to, other
+        r.add(interval_us=1000000)
+        r.say()
+        r.say()
+        r.keep(state=UP, yours=r.next().mine, multiplier=3)
+        r.say()
+        check("source", has(r.next(), state=UP).source[0], usual)
+        sleep(4 * S)
+        r.keep(state=DOWN, yours=0)
+        for _ in range(3):
+            r.say()
+            check("source after a timeout", r.next().source[0], usual)
+
+
+def test_late_answer_proves_no_source(a, first):
+    """The router has heard the source that it expects, but its Down has crossed that packet."""
+    for r, planned in each_kind(a, first):
+        usual, r.to = r.to, planned
+        r.add()
+        for source in usual, planned, usual:
+            check("source", one(r.answers()).source[0], source)
+        r.say(state=UP, yours=r.path()["session"])
+        r.say()
+        check("sources", [one(r.answers(), state=INIT).source[0] for _ in range(2)],
+              [usual, planned])
 
 
 def test_stranger_behind_a_tunnel(a, r):
