@@ -178,6 +178,15 @@ static void hb_machine_tell_path(struct hb_path *path, struct net_device *dev,
 	}
 }
 
+/* A route can have moved to the device since the last packet of the path. The
+ * lookup corrects the index.
+ */
+static void hb_machine_find_route(struct hb_path *path, struct net_device *dev,
+				  const void *unused)
+{
+	hb_tx_device(path);
+}
+
 /* Tell the paths on @used, and on the VLANs and the like above it. The kernel
  * stacks at most MAX_NEST_DEV devices.
  */
@@ -223,6 +232,7 @@ static int hb_machine_netdev(struct notifier_block *nb, unsigned long event,
 	switch (event) {
 	case NETDEV_GOING_DOWN:
 	case NETDEV_CHANGE:
+		hb_index_some_unnamed(hb_machine_find_route, dev);
 		hb_machine_tell_stack(dev, dev, event);
 		break;
 	case NETDEV_DOWN:

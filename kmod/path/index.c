@@ -13,6 +13,10 @@
 #include "path/index.h"
 #include "path/path.h"
 
+/* The key of the empty name, and how many such paths one event may visit */
+#define HB_INDEX_UNNAMED	1
+#define HB_INDEX_UNNAMED_MAX	64
+
 static struct hb_path *hb_index_path(struct rb_node *node, enum hb_index_id id)
 {
 	return container_of(node - id, struct hb_path, route.entry.node[0]);
@@ -66,7 +70,9 @@ static void hb_index_move(struct hb_route *route, enum hb_index_id id, u32 key)
 
 static u32 hb_index_name_key(const char *name)
 {
-	return *name ? jhash(name, strlen(name), 0) ?: 1 : 0;
+	if (!*name)
+		return HB_INDEX_UNNAMED;
+	return max_t(u32, jhash(name, strlen(name), 0), HB_INDEX_UNNAMED + 1);
 }
 
 /* The VLANs of a trunk all have the same link-local address. */
@@ -148,8 +154,9 @@ static struct hb_path *hb_index_next(struct hb_path_index *index,
 	return next;
 }
 
-static void hb_index_walk(enum hb_index_id id, u32 key, hb_index_fn *fn,
-			  struct net_device *dev, const void *what)
+static void hb_index_walk(enum hb_index_id id, u32 key, unsigned int most,
+			  hb_index_fn *fn, struct net_device *dev,
+			  const void *what)
 {
 	struct hb_path_index *index = &hb_net_of(dev_net(dev))->path_index;
 	unsigned long place = 0;
@@ -166,20 +173,27 @@ static void hb_index_walk(enum hb_index_id id, u32 key, hb_index_fn *fn,
 		rcu_read_unlock();
 		if (id != HB_INDEX_SOURCE)
 			cond_resched();
-	} while (place);
+	} while (place && --most);
 }
 
 void hb_index_by_device(const struct net_device *used, hb_index_fn *fn,
 			struct net_device *dev, const void *what)
 {
 	if (net_eq(dev_net(used), dev_net(dev)))
-		hb_index_walk(HB_INDEX_DEVICE, used->ifindex, fn, dev, what);
+		hb_index_walk(HB_INDEX_DEVICE, used->ifindex, UINT_MAX, fn, dev,
+			      what);
 }
 
 void hb_index_by_name(hb_index_fn *fn, struct net_device *dev, const void *what)
 {
-	hb_index_walk(HB_INDEX_NAME, hb_index_name_key(dev->name), fn, dev,
-		      what);
+	hb_index_walk(HB_INDEX_NAME, hb_index_name_key(dev->name), UINT_MAX, fn,
+		      dev, what);
+}
+
+void hb_index_some_unnamed(hb_index_fn *fn, struct net_device *dev)
+{
+	hb_index_walk(HB_INDEX_NAME, HB_INDEX_UNNAMED, HB_INDEX_UNNAMED_MAX, fn,
+		      dev, NULL);
 }
 
 void hb_index_by_source(const struct hb_addr *addr, hb_index_fn *fn,
@@ -187,5 +201,6 @@ void hb_index_by_source(const struct hb_addr *addr, hb_index_fn *fn,
 {
 	hb_index_walk(HB_INDEX_SOURCE,
 		      hb_index_source_key(addr->family, &addr->v6,
-					  dev->ifindex), fn, dev, what);
+					  dev->ifindex),
+		      UINT_MAX, fn, dev, what);
 }

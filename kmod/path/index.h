@@ -69,6 +69,15 @@ void hb_index_by_name(hb_index_fn *fn, struct net_device *dev,
 		      const void *what);
 
 /**
+ * hb_index_some_unnamed() - visit a bounded number of paths that name no device
+ * @fn: as above
+ * @dev: handed to @fn; the paths are those of its namespace
+ *
+ * Context: process; may sleep.
+ */
+void hb_index_some_unnamed(hb_index_fn *fn, struct net_device *dev);
+
+/**
  * hb_index_by_source() - visit the paths that last sent from an address
  * @addr: the address
  * @fn: as above; a few other paths may be among them

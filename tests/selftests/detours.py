@@ -4,11 +4,12 @@
 # A path of hb's own protocol that names no device goes on over another route. If there is none,
 # the peer still learns that the silence is no death. Also, equal addresses in two VRFs.
 
+import subprocess
 import sys
 import time
 
-from cables import becomes, both_up, main, watch
-from nodes import check, plug
+from cables import becomes, both_up, changes, main, watch
+from nodes import check, plug, wait_for
 from promptly import PROGRAM, S, check_time, need_virtual_time, now, state
 
 # The networks of the loopback addresses, of eth0 and of eth1
@@ -88,6 +89,18 @@ def test_no_other_route(a, b):
         check_time("left", left.time() - began, S + 5 * PROGRAM, S - 3 * PROGRAM)
         check_time("overdue", overdue.time() - left.time(), 3 * S + PROGRAM, 3 * S)
         check_time("down", down.time() - began, 6 * S, 3 * S)
+
+
+def test_route_has_just_moved(a, b):
+    """Its new device goes down before the next heartbeat."""
+    for version in each_version(a, b):
+        own, _, second = NETS[version]
+        mesh(a, b, version)
+        subprocess.run(("ip", "-n", a.space, "-batch", "-"), text=True, check=True,
+                       input=f"route replace {own}2 via {second}2\nlink set eth1 down\n")
+        wait_for("a verdict", lambda: b.peer("a")["state"] != "up")
+        check("verdict", changes(b)[-1], ("left", "device"))
+        a.ip("link set eth1 up")
 
 
 def test_short_outage_is_no_death(a, b):
