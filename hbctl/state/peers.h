@@ -29,6 +29,10 @@ static inline bool hb_peer_is_withdrawn(const struct hb_rec *peer)
 
 bool hb_peer_is_excused(const struct hb_rec *peer);
 __u64 hb_peer_interval_ns(const struct hb_rec *peer);
+/* The detection time without extra time, which passes, and which the other end
+ * does not have.
+ */
+__u64 hb_peer_usual_detect_us(const struct hb_rec *peer);
 /* This sends a request, so call it before hb_request(). */
 bool hb_has_networks(struct hb_conn *conn);
 /* Say that the paths over this device have to wait for it. */

@@ -96,6 +96,17 @@ def test_extra_time_shrinks_and_is_shown(a, b):
     check("check", a.hbctl("check")[0], 0)
 
 
+def test_tune_leaves_extra_time_out(a, b):
+    """It passes, so it is no part of the present setting."""
+    watch(a, b, {"addr4": "10.0.0.2"}, multiplier=3, detect="adaptive", floor_us=300000,
+          ceiling_us=300000)
+    watch(b, a, {"addr4": "10.0.0.1"}, multiplier=3)
+    both_up(a, b)
+    hold(b, 2000)
+    assert a.peer("b")["detect-us"] > 2000000, a.peer("b")
+    check("present time", a.json("tune", "b")[0]["present"]["detect_us"], 300000)
+
+
 def test_pulled_cable_gives_no_more_time(a, b):
     """The kernel of b forgets its neighbour, and would keep the heartbeats meanwhile."""
     switch = Node("switch")

@@ -10,6 +10,7 @@
 #include "base/clock.h"
 #include "cli/doctor/doctor.h"
 #include "state/failover.h"
+#include "state/peers.h"
 
 /**
  * struct device - what is known of a device
@@ -76,7 +77,7 @@ static struct device *slowest_at(const struct hb_net *net, struct device *all,
 static __u64 slack_ns(const struct hb_rec *path)
 {
 	const struct hb_rec *peer = path->parent;
-	__u64 detect = hb_uint(peer, HB_A_PEER_DETECT_US);
+	__u64 detect = hb_peer_usual_detect_us(peer);
 	__u64 sends = hb_uint(path, HB_A_PATH_TX_INTERVAL_US);
 	__u64 hears = hb_uint(path, HB_A_PATH_REMOTE_INTERVAL_US);
 	__u64 asks = hb_peer_rx_interval_us((const struct hb_peer *)peer);

@@ -2,6 +2,7 @@
 /* What was measured of a peer, out of what the kernel told of it. */
 #include "cli/tune/model.h"
 #include "libhb/request.h"
+#include "state/peers.h"
 
 #define NS	1e9
 
@@ -78,7 +79,7 @@ void hb_tune_present(struct hb_tune_setting *s, const struct hb_rec *path)
 	s->detect = s->interval * s->multiplier;
 	s->adaptive = hb_uint(peer, HB_A_PEER_DETECT) == HB_DETECT_ADAPTIVE;
 	if (s->adaptive && peer->tb[HB_A_PEER_DETECT_US])
-		s->detect = hb_uint(peer, HB_A_PEER_DETECT_US) / 1e6;
+		s->detect = hb_peer_usual_detect_us(peer) / 1e6;
 }
 
 /* That more than a thousandth of the beats come earlier than they leave takes a

@@ -9,6 +9,7 @@
 
 #include "base/file.h"
 #include "daemons/kube/bridge.h"
+#include "state/peers.h"
 
 /* No event tells of a heartbeat, or of a kubelet that begins to wait. */
 #define POLL_NS		(200 * NS_PER_MS)
@@ -37,7 +38,8 @@ static bool is_present(const struct bridge *bridge)
 		peer = hb_peer_list_find(bridge->peers, hb_member_name(member));
 		heard += peer && hb_peer_state_id(peer) == HB_STATE_UP &&
 			 2 * hb_peer_silence_ns(peer) / NS_PER_US <
-			 hb_peer_detect_us(peer) + hb_peer_interval_us(peer);
+			 hb_peer_usual_detect_us((const struct hb_rec *)peer) +
+			 hb_peer_interval_us(peer);
 	}
 	return group && 2 * heard > hb_group_size(group);
 }
