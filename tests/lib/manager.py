@@ -31,6 +31,14 @@ CONFIG = """<busconfig><type>system</type><listen>systemd:</listen>
 <allow user="*"/><allow own="*"/><allow send_destination="*"/><allow eavesdrop="true"/>
 </policy></busconfig>"""
 
+# The units forbid ptrace, so the search for leaks would hang at the exit. They also hide /dev/kmsg,
+# to which tests/sanitizers sends the reports.
+SANITIZERS = """[Service]
+Environment=ASAN_OPTIONS=detect_leaks=0
+PrivateDevices=no
+ProtectKernelLogs=no
+"""
+
 
 def install_hb():
     """For User-Mode Linux: replace the units and modules of the host with those of hb."""
@@ -56,7 +64,9 @@ class Manager:
     def __init__(self):
         if not os.path.exists(SYSTEMD):
             skip("there is no systemd here")
-        os.makedirs(UNITS)
+        os.makedirs(f"{UNITS}/hb-.service.d")
+        with open(f"{UNITS}/hb-.service.d/sanitizers.conf", "w", encoding="ascii") as file:
+            file.write(SANITIZERS)
         os.makedirs("/run/dbus")
         for name, text in FILES.items():
             self.write(name, "[Unit]\nDefaultDependencies=no\n" + text)

@@ -161,9 +161,7 @@ class Unit:
         cls.upgrade()
         for unit in "hb-frr.service", "hb-frr-cleanup.service":
             shutil.copy(f"{ROOT}/hbctl/systemd/{unit}", UNITS)
-            # The search for leaks needs ptrace, which the unit forbids.
             manager.write(f"{unit}.d/test.conf", "[Service]\n"
-                          "Environment=ASAN_OPTIONS=detect_leaks=0\n"
                           f"NetworkNamespacePath=/run/netns/{node.space}\n"
                           f"StandardError=append:{LOG}\n")
         cls.systemctl("daemon-reload")
