@@ -84,6 +84,7 @@ def bgp_outlives_the_daemon(a, b):
         Unit.replace("kill", "--signal=KILL")
         Unit.upgrade()
         Unit.replace("restart")
+        Unit.systemctl("restart", "hb-frr", "hb-frr-cleanup")
         time.sleep(2)
         check("what changed", (frr.states(), frr.resets(), bird.saw(),
                                sessions(a)[0]["path"][0]["session"]),
