@@ -65,13 +65,15 @@ static const struct hb_link *by_address(const struct hb_net *net,
 	return several ? NULL : found;
 }
 
+/* A failure leaves no device, and is not repeated for each session. */
 bool vrf_refresh(struct frr *frr)
 {
-	if (frr->net_ns && frr->net_ns + FRESH_NS >= frr->daemon->now_ns)
-		return true;
-	hb_net_free(&frr->net);
-	frr->net_ns = hb_net_read(&frr->net) ? 0 : hb_clock_ns(CLOCK_MONOTONIC);
-	return frr->net_ns;
+	if (!frr->net_ns || frr->net_ns + FRESH_NS < frr->daemon->now_ns) {
+		hb_net_free(&frr->net);
+		hb_net_read(&frr->net);
+		frr->net_ns = hb_clock_ns(CLOCK_MONOTONIC);
+	}
+	return frr->net.n_links;
 }
 
 static void key_put(struct bfd_key *key, const struct hb_link *vrf)
