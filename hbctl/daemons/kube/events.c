@@ -3,7 +3,7 @@
 #include <stdarg.h>
 
 #include "base/array.h"
-#include "daemons/kube/bridge.h"
+#include "daemons/kube/controller.h"
 #include "runtime/log.h"
 
 /* The API takes at most 1 kB. */
@@ -27,12 +27,12 @@ void events_log(const char *node, const char *fmt, ...)
 }
 
 /* With a name of its own, an Event that is sent twice is stored once. */
-void events_post(struct bridge *bridge, const char *node, const char *reason,
+void events_post(struct controller *ctrl, const char *node, const char *reason,
 		 const char *fmt, ...)
 {
 	static unsigned int count;
 	char message[MESSAGE_SIZE], name[128];
-	struct outbox *box = &bridge->outbox;
+	struct outbox *box = &ctrl->outbox;
 	va_list args;
 
 	va_start(args, fmt);
@@ -44,17 +44,17 @@ void events_post(struct bridge *bridge, const char *node, const char *reason,
 	box->queue = box->queue ?: hb_need(json_array());
 	if (json_array_size(box->queue) < QUEUE_MAX)
 		json_array_append_new(box->queue,
-				      event_of(name, node, bridge->self, reason,
+				      event_of(name, node, ctrl->self, reason,
 					       message, clock_ms()));
-	daemon_wake(bridge->daemon);
+	daemon_wake(ctrl->daemon);
 }
 
 static void on_sent(void *data, const struct kube_reply *reply)
 {
-	struct bridge *bridge = data;
-	struct outbox *box = &bridge->outbox;
+	struct controller *ctrl = data;
+	struct outbox *box = &ctrl->outbox;
 
-	daemon_wake(bridge->daemon);
+	daemon_wake(ctrl->daemon);
 	if (reply->result == KUBE_FAILED && ++box->failures < TRIES) {
 		box->retry_ns = hb_deadline(RETRY_NS);
 		return;
@@ -65,20 +65,20 @@ static void on_sent(void *data, const struct kube_reply *reply)
 	json_array_remove(box->queue, 0);
 }
 
-bool events_tend(struct bridge *bridge)
+bool events_tend(struct controller *ctrl)
 {
-	struct outbox *box = &bridge->outbox;
+	struct outbox *box = &ctrl->outbox;
 	json_t *first = json_array_get(box->queue, 0);
 
 	if (!first || box->call.kube)
 		return first;
-	if (bridge->daemon->now_ns < box->retry_ns) {
-		daemon_wake_at(bridge->daemon, box->retry_ns);
+	if (ctrl->daemon->now_ns < box->retry_ns) {
+		daemon_wake_at(ctrl->daemon, box->retry_ns);
 		return false;
 	}
-	kube_call(&bridge->kube, &box->call, &(struct kube_request){
+	kube_call(&ctrl->kube, &box->call, &(struct kube_request){
 		"POST", "/api/v1/namespaces/default/events",
-		.body = json_incref(first), .done = on_sent, .data = bridge,
+		.body = json_incref(first), .done = on_sent, .data = ctrl,
 	});
 	return true;
 }

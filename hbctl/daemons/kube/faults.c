@@ -2,7 +2,7 @@
 /* An hb-kube that would write nothing after a death must not look healthy. */
 #include <string.h>
 
-#include "daemons/kube/bridge.h"
+#include "daemons/kube/controller.h"
 #include "runtime/status.h"
 
 /* The rest of a message can tell how long a try took. */
@@ -14,42 +14,42 @@
 #define NO_NODE \
 	"Kubernetes has no Node with the name of this node; a section [Node] must have exactly the name of its Node"
 
-static const char *api_fault(const struct bridge *bridge)
+static const char *api_fault(const struct controller *ctrl)
 {
-	const struct subject *subject;
+	const struct remote *remote;
 
-	if (*bridge->trouble)
-		return bridge->trouble;
-	if (*bridge->trial.fault)
-		return bridge->trial.fault;
-	for_each_subject(subject, bridge) {
-		if (*subject->takeover.fault)
-			return subject->takeover.fault;
-		if (*subject->marks.fault)
-			return subject->marks.fault;
-		if (*subject->sweep.fault)
-			return subject->sweep.fault;
+	if (*ctrl->trouble)
+		return ctrl->trouble;
+	if (*ctrl->trial.fault)
+		return ctrl->trial.fault;
+	for_each_remote(remote, ctrl) {
+		if (*remote->takeover.fault)
+			return remote->takeover.fault;
+		if (*remote->marks.fault)
+			return remote->marks.fault;
+		if (*remote->unmark.fault)
+			return remote->unmark.fault;
 	}
-	return bridge->own.job.fault;
+	return ctrl->own.job.fault;
 }
 
-static const char *ring_fault(const struct bridge *bridge)
+static const char *ring_fault(const struct controller *ctrl)
 {
-	if (!bridge->cluster.action_limit.val)
+	if (!ctrl->cluster.action_limit.val)
 		return NO_LIMIT;
-	if (!hb_group_list_size(bridge->groups) || bridge->n_nodes < 2)
+	if (!hb_group_list_size(ctrl->groups) || ctrl->n_nodes < 2)
 		return TOO_FEW;
-	if (bridge->own.job.missing)
+	if (ctrl->own.job.missing)
 		return NO_NODE;
 	return "";
 }
 
-void faults_publish(const struct bridge *bridge)
+void faults_publish(const struct controller *ctrl)
 {
 	const struct hb_fault all[] = {
-		{ HB_FAULT_FAILED, "kubernetes", api_fault(bridge) },
-		{ HB_FAULT_UNFIT, "members", ring_fault(bridge) },
-		{ HB_FAULT_FAILED, "lease", bridge->own.obstacle },
+		{ HB_FAULT_FAILED, "kubernetes", api_fault(ctrl) },
+		{ HB_FAULT_UNFIT, "members", ring_fault(ctrl) },
+		{ HB_FAULT_FAILED, "lease", ctrl->own.obstacle },
 	};
 	static char said[ARRAY_SIZE(all)][SAME];
 	struct hb_fault faults[ARRAY_SIZE(all)];
@@ -64,5 +64,5 @@ void faults_publish(const struct bridge *bridge)
 		snprintf(said[i], SAME, "%.*s", SAME - 1, all[i].why);
 	}
 	status_faults(faults, n);
-	status_trying(!bridge->trial.ended);
+	status_trying(!ctrl->trial.ended);
 }

@@ -5,7 +5,7 @@
 #include <sys/param.h>
 
 #include "base/array.h"
-#include "daemons/kube/bridge.h"
+#include "daemons/kube/controller.h"
 
 /* The pause after an error doubles. Conflicts get one if they do not end. */
 #define PAUSE_NS	(250 * NS_PER_MS)
@@ -37,7 +37,7 @@ static void pods_tell(struct job *job)
 	};
 
 	if (job->changed)
-		events_post(job->bridge, job->name, words[job->change][0],
+		events_post(job->ctrl, job->name, words[job->change][0],
 			    "%zu pod%s %s:%s", job->changed,
 			    job->changed > 1 ? "s" : "", words[job->change][1],
 			    job->names);
@@ -85,7 +85,7 @@ static bool is_conflict(enum kube_result result)
 
 bool job_answered(struct job *job, const struct kube_reply *reply)
 {
-	daemon_wake(job->bridge->daemon);
+	daemon_wake(job->ctrl->daemon);
 	job->result = MAX(job->result, reply->result);
 	if (reply->result && !is_conflict(reply->result))
 		memcpy(job->fault, reply->why, sizeof(job->fault));
@@ -141,7 +141,7 @@ enum flow job_switch(struct job *job, const step_t *steps)
 
 bool job_run(struct job *job, const step_t *steps, __u64 at_ns)
 {
-	struct daemon *daemon = job->bridge->daemon;
+	struct daemon *daemon = job->ctrl->daemon;
 	enum flow flow;
 
 	at_ns = MAX(at_ns, job->retry_ns);
@@ -173,7 +173,7 @@ bool job_run(struct job *job, const step_t *steps, __u64 at_ns)
 enum flow job_ask(struct job *job, struct kube_request request)
 {
 	request.data = job;
-	kube_call(&job->bridge->kube, &job->call, &request);
+	kube_call(&job->ctrl->kube, &job->call, &request);
 	return FLOW_NEXT;
 }
 
@@ -184,7 +184,7 @@ static void node_keep(struct job *job, const json_t *object)
 
 	kube_node_of(object, &job->node);
 	if (job->reason && node_shows(&job->node, &old, &job->meant))
-		events_post(job->bridge, job->name, job->reason, "%s",
+		events_post(job->ctrl, job->name, job->reason, "%s",
 			    job->message);
 	job->reason = NULL;
 	json_decref(job->taints);
@@ -311,7 +311,7 @@ static void on_changed(void *data, const struct kube_reply *reply)
 	const struct lane *lane = data;
 	struct job *job = lane->job;
 
-	daemon_wake(job->bridge->daemon);
+	daemon_wake(job->ctrl->daemon);
 	if (reply->result != KUBE_MISSING)
 		job_answered(job, reply);
 	if (!reply->result || reply->unsure)
@@ -328,7 +328,7 @@ static void lane_start(struct job *job, struct lane *lane)
 		 pod->space, pod->name, deletes ? "" : "/status");
 	lane->job = job;
 	lane->pod = pod;
-	kube_call(&job->bridge->kube, &lane->call, &(struct kube_request){
+	kube_call(&job->ctrl->kube, &lane->call, &(struct kube_request){
 		deletes ? "DELETE" : "PATCH", path,
 		deletes ? NULL : KUBE_STRATEGIC,
 		hb_need(deletes ? pod_deletion(pod) :

@@ -13,7 +13,7 @@
 /* Requests for pods at a time. More would only wait in the server. */
 #define JOB_WIDTH	8
 
-struct bridge;
+struct controller;
 struct job;
 
 enum flow {
@@ -37,7 +37,7 @@ struct lane {
 
 /**
  * struct job - its owner fills in the first three fields
- * @bridge: the daemon
+ * @ctrl: the daemon
  * @name: of the Node
  * @owner: for the steps
  * @step: the next one in a list that ends with NULL, or NULL between two tries
@@ -62,7 +62,7 @@ struct lane {
  * @names: ... and some of their names
  */
 struct job {
-	struct bridge *bridge;
+	struct controller *ctrl;
 	const char *name;
 	void *owner;
 	const step_t *step;

@@ -6,14 +6,14 @@
 #include <string.h>
 
 #include "base/array.h"
-#include "daemons/kube/bridge.h"
+#include "daemons/kube/controller.h"
 
-const struct kube_node *marked_find(const struct bridge *bridge,
+const struct kube_node *marked_find(const struct controller *ctrl,
 				    const char *name)
 {
 	const struct kube_node *node;
 
-	hb_for_each(node, bridge->marked, bridge->n_marked)
+	hb_for_each(node, ctrl->marked, ctrl->n_marked)
 		if (!strcmp(node->name, name))
 			return node;
 	return NULL;
@@ -21,56 +21,56 @@ const struct kube_node *marked_find(const struct bridge *bridge,
 
 static void on_listed(void *data, struct kube_node *v, size_t n)
 {
-	struct bridge *bridge = data;
+	struct controller *ctrl = data;
 
-	free(bridge->marked);
-	bridge->marked = NULL;
-	bridge->n_marked = 0;
+	free(ctrl->marked);
+	ctrl->marked = NULL;
+	ctrl->n_marked = 0;
 	for (size_t i = 0; i < n; i++)
-		*hb_append(bridge->marked, bridge->n_marked) = v[i];
-	own_touch(bridge);
-	daemon_wake(bridge->daemon);
+		*hb_append(ctrl->marked, ctrl->n_marked) = v[i];
+	own_touch(ctrl);
+	daemon_wake(ctrl->daemon);
 }
 
 static void on_changed(void *data, const struct kube_node *node, bool gone)
 {
-	struct bridge *bridge = data;
-	struct kube_node *old = bridge->marked;
-	size_t n = bridge->n_marked;
-	struct subject *subject;
+	struct controller *ctrl = data;
+	struct kube_node *old = ctrl->marked;
+	size_t n = ctrl->n_marked;
+	struct remote *remote;
 
-	bridge->marked = NULL;
-	bridge->n_marked = 0;
+	ctrl->marked = NULL;
+	ctrl->n_marked = 0;
 	for (size_t i = 0; i < n; i++)
 		if (strcmp(old[i].name, node->name) != 0)
-			*hb_append(bridge->marked, bridge->n_marked) = old[i];
+			*hb_append(ctrl->marked, ctrl->n_marked) = old[i];
 	free(old);
 	if (!gone)
-		*hb_append(bridge->marked, bridge->n_marked) = *node;
-	if (!gone && !strcmp(node->name, bridge->self))
-		own_touch(bridge);
+		*hb_append(ctrl->marked, ctrl->n_marked) = *node;
+	if (!gone && !strcmp(node->name, ctrl->self))
+		own_touch(ctrl);
 	/* A writer must not go on with the pods of a node that is back. */
-	for_each_subject(subject, bridge)
-		if (gone && !strcmp(subject->name, node->name))
-			job_stop(&subject->marks);
-	daemon_wake(bridge->daemon);
+	for_each_remote(remote, ctrl)
+		if (gone && !strcmp(remote->name, node->name))
+			job_stop(&remote->marks);
+	daemon_wake(ctrl->daemon);
 }
 
 static void on_trouble(void *data, const char *why)
 {
-	struct bridge *bridge = data;
+	struct controller *ctrl = data;
 
-	snprintf(bridge->trouble, sizeof(bridge->trouble), "%s", why ?: "");
-	daemon_wake(bridge->daemon);
+	snprintf(ctrl->trouble, sizeof(ctrl->trouble), "%s", why ?: "");
+	daemon_wake(ctrl->daemon);
 }
 
-void marked_open(struct bridge *bridge)
+void marked_open(struct controller *ctrl)
 {
 	static const struct kube_watch_ops ops = {
 		"labelSelector=" KUBE_DOWN "&", on_listed, on_changed,
 		on_trouble,
 	};
 
-	bridge->watch = (struct kube_watch){ &bridge->kube, &ops, bridge };
-	kube_watch_start(&bridge->watch);
+	ctrl->watch = (struct kube_watch){ &ctrl->kube, &ops, ctrl };
+	kube_watch_start(&ctrl->watch);
 }

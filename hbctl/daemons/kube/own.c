@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "base/file.h"
-#include "daemons/kube/bridge.h"
+#include "daemons/kube/controller.h"
 #include "state/peers.h"
 
 /* No event tells of a heartbeat, or of a kubelet that begins to wait. */
@@ -22,20 +22,20 @@
 #define CGROUP_NS	(120 * NS_PER_SEC)
 
 /* The others can find this node dead a moment before it misses them. */
-static bool is_present(const struct bridge *bridge)
+static bool is_present(const struct controller *ctrl)
 {
 	const struct hb_group *group = NULL, *each;
 	const struct hb_member *member = NULL;
 	const struct hb_peer *peer;
 	unsigned int heard = 1;
 
-	for (size_t i = 0; i < hb_group_list_size(bridge->groups); i++) {
-		each = hb_group_list_at(bridge->groups, i);
-		if (!strcmp(hb_group_subject(each), bridge->self))
+	for (size_t i = 0; i < hb_group_list_size(ctrl->groups); i++) {
+		each = hb_group_list_at(ctrl->groups, i);
+		if (!strcmp(hb_group_subject(each), ctrl->self))
 			group = each;
 	}
 	while (group && (member = hb_group_next_member(group, member))) {
-		peer = hb_peer_list_find(bridge->peers, hb_member_name(member));
+		peer = hb_peer_list_find(ctrl->peers, hb_member_name(member));
 		heard += peer && hb_peer_state_id(peer) == HB_STATE_UP &&
 			 2 * hb_peer_silence_ns(peer) / NS_PER_US <
 			 hb_peer_usual_detect_us((const struct hb_rec *)peer) +
@@ -45,15 +45,15 @@ static bool is_present(const struct bridge *bridge)
 }
 
 /* A group that has lost its MovePods can still have the lease of the Node. */
-static const struct hb_group *group_find(const struct bridge *bridge)
+static const struct hb_group *group_find(const struct controller *ctrl)
 {
-	const struct own *own = &bridge->own;
+	const struct own *own = &ctrl->own;
 	const struct hb_group *group;
 
 	if (own->section)
-		return hb_group_list_find(bridge->groups, own->section->name);
-	for (size_t i = 0; i < hb_group_list_size(bridge->groups); i++) {
-		group = hb_group_list_at(bridge->groups, i);
+		return hb_group_list_find(ctrl->groups, own->section->name);
+	for (size_t i = 0; i < hb_group_list_size(ctrl->groups); i++) {
+		group = hb_group_list_at(ctrl->groups, i);
 		if (!strcmp(hb_group_name(group), own->group) ||
 		    (own->job.node.lease &&
 		     own->job.node.lease == hb_group_lease(group)))
@@ -79,10 +79,10 @@ static bool is_misnamed(const char *cgroup, bool overdue)
 }
 
 /* The kernel takes any name, and a fence that kills nothing looks the same. */
-static void cgroup_check(struct bridge *bridge, const struct hb_group *group,
-			 struct standing *is)
+static void cgroup_check(struct controller *ctrl, const struct hb_group *group,
+			 struct own_status *is)
 {
-	__u64 now = bridge->daemon->now_ns;
+	__u64 now = ctrl->daemon->now_ns;
 	char path[256];
 	bool overdue;
 
@@ -90,19 +90,19 @@ static void cgroup_check(struct bridge *bridge, const struct hb_group *group,
 		 hb_group_fence_target(group));
 	overdue = !is->waits && access(path, F_OK);
 	if (!overdue)
-		bridge->own.cgroup_ns = now + CGROUP_NS;
-	is->astray = now >= bridge->own.cgroup_ns;
+		ctrl->own.cgroup_ns = now + CGROUP_NS;
+	is->astray = now >= ctrl->own.cgroup_ns;
 	is->misnamed = is_misnamed(path, overdue);
 }
 
-static struct standing standing_read(struct bridge *bridge)
+static struct own_status own_status_read(struct controller *ctrl)
 {
-	const struct hb_group *group = group_find(bridge);
-	struct own *own = &bridge->own;
-	struct standing is = {
-		.present = is_present(bridge),
-		.muted = bridge->cluster.dry_run.val,
-		.stopping = bridge->stop_ns,
+	const struct hb_group *group = group_find(ctrl);
+	struct own *own = &ctrl->own;
+	struct own_status is = {
+		.present = is_present(ctrl),
+		.muted = ctrl->cluster.dry_run.val,
+		.stopping = ctrl->stop_ns,
 	};
 
 	if (!group)
@@ -112,20 +112,20 @@ static struct standing standing_read(struct bridge *bridge)
 	is.dry = !hb_group_fence_acts(group);
 	is.quorum = hb_group_state_id(group) == HB_GROUP_STATE_QUORUM;
 	is.changing = hb_group_changing(group);
-	is.gated = is.member && gate_is_installed(own->section->move_pods);
-	is.waits = gate_waits();
+	is.drop_in = is.member && kubelet_has_drop_in(own->section->move_pods);
+	is.waits = kubelet_waits();
 	if (is.member && hb_group_fence_id(group) == HB_FENCE_CGROUP)
-		cgroup_check(bridge, group, &is);
+		cgroup_check(ctrl, group, &is);
 	is.state = hb_group_lease_state_id(group);
 	is.lease = hb_group_lease(group);
 	return is;
 }
 
-static bool differs(const struct standing *a, const struct standing *b)
+static bool differs(const struct own_status *a, const struct own_status *b)
 {
 	return a->present != b->present || a->member != b->member ||
 	       a->dry != b->dry || a->quorum != b->quorum ||
-	       a->changing != b->changing || a->gated != b->gated ||
+	       a->changing != b->changing || a->drop_in != b->drop_in ||
 	       a->waits != b->waits || a->astray != b->astray ||
 	       a->misnamed != b->misnamed || a->stopping != b->stopping ||
 	       a->state != b->state || a->lease != b->lease;
@@ -229,7 +229,7 @@ static enum flow number_remove(struct job *job)
 /* The next round sees the new state, and begins the job again. */
 static enum flow lease_change(struct job *job, bool request)
 {
-	struct hb_conn *conn = job->bridge->daemon->conn;
+	struct hb_conn *conn = job->ctrl->daemon->conn;
 	struct own *own = job->owner;
 	__u64 number = own->is.dry ? rule_number(&own->is, &job->node,
 						 clock_ms()) : own->written;
@@ -241,7 +241,7 @@ static enum flow lease_change(struct job *job, bool request)
 	if (request)
 		events_log(job->name, "%sit holds lease %llu",
 			   own->is.dry ? "dry run: " : "", number);
-	daemon_wake(job->bridge->daemon);
+	daemon_wake(job->ctrl->daemon);
 	return job_later(job, POLL_NS);
 }
 
@@ -260,11 +260,11 @@ static enum flow rejoin_request(struct job *job)
 	return lease_change(job, true);
 }
 
-static enum flow kubelet_restart(struct job *job)
+static enum flow restart_await(struct job *job)
 {
 	struct own *own = job->owner;
 	const char *unit = own->section->move_pods;
-	int err = own->restarted ? 0 : gate_restart(job->bridge->daemon, unit);
+	int err = own->restarted ? 0 : kubelet_restart(job->ctrl->daemon, unit);
 
 	if (!own->restarted && !err)
 		events_log(job->name, "it was fenced, so it restarts %s", unit);
@@ -283,7 +283,7 @@ static enum flow rest(struct job *job)
 
 	if (job->node.mark || !job->node.ready || rule_is_fenced(&own->is))
 		own->second_ns = 0;
-	if (own->second_ns && own->second_ns <= job->bridge->daemon->now_ns)
+	if (own->second_ns && own->second_ns <= job->ctrl->daemon->now_ns)
 		return job_switch(job, second);
 	return FLOW_DONE;
 }
@@ -308,7 +308,7 @@ static enum flow decide(struct job *job)
 	if (step == OWN_RELEASE || step == OWN_REQUEST)
 		return lease_change(job, step == OWN_REQUEST);
 	if (step == OWN_RESTART)
-		return kubelet_restart(job);
+		return restart_await(job);
 	if (step == OWN_REST)
 		return rest(job);
 	return job_switch(job, step == OWN_UNDO ? undo :
@@ -316,55 +316,56 @@ static enum flow decide(struct job *job)
 }
 
 /* Only a Node that has the number of the lease needs the API for a release. */
-static void stop_prepare(struct bridge *bridge)
+static void stop_prepare(struct controller *ctrl)
 {
-	struct own *own = &bridge->own;
+	struct own *own = &ctrl->own;
 
 	if (own->is.dry && own->is.state != HB_LEASE_STATE_NONE &&
-	    !hb_release_lease(bridge->daemon->conn, own->group))
+	    !hb_release_lease(ctrl->daemon->conn, own->group))
 		own->is.state = HB_LEASE_STATE_NONE;
 }
 
-bool own_is_free(const struct bridge *bridge)
+bool own_is_free(const struct controller *ctrl)
 {
-	return bridge->own.is.state != HB_LEASE_STATE_VALID;
+	return ctrl->own.is.state != HB_LEASE_STATE_VALID;
 }
 
-static void standing_take(struct bridge *bridge, const struct standing *is)
+static void own_status_take(struct controller *ctrl,
+			    const struct own_status *is)
 {
-	struct own *own = &bridge->own;
+	struct own *own = &ctrl->own;
 
 	if (is->state > HB_LEASE_STATE_VALID &&
 	    own->is.state == HB_LEASE_STATE_VALID)
-		events_log(bridge->self,
+		events_log(ctrl->self,
 			   "%slease %llu has expired, so the fence %s all its pods",
 			   is->dry ? "dry run: " : "", is->lease,
 			   is->dry ? "would have ended" : "ends");
 	/* After an outage, TCP would wait for its next retransmission. */
 	if (is->present && !own->is.present)
-		kube_watch_start(&bridge->watch);
+		kube_watch_start(&ctrl->watch);
 	if (is->state == HB_LEASE_STATE_VALID || is->waits)
 		own->restarted = false;
 	if (rule_is_fenced(is))
 		own->second_ns = 0;
 	job_stop(&own->job);
-	own_touch(bridge);
+	own_touch(ctrl);
 }
 
-void own_tend(struct bridge *bridge)
+void own_tend(struct controller *ctrl)
 {
 	static const step_t steps[] = { job_read_node, decide, NULL };
-	struct daemon *daemon = bridge->daemon;
-	struct own *own = &bridge->own;
-	struct standing is;
+	struct daemon *daemon = ctrl->daemon;
+	struct own *own = &ctrl->own;
+	struct own_status is;
 
-	own->section = gate_group(bridge);
-	is = standing_read(bridge);
+	own->section = kubelet_group(ctrl);
+	is = own_status_read(ctrl);
 	if (differs(&is, &own->is))
-		standing_take(bridge, &is);
+		own_status_take(ctrl, &is);
 	own->is = is;
 	if (is.stopping)
-		stop_prepare(bridge);
+		stop_prepare(ctrl);
 	if (own->second_ns > daemon->now_ns)
 		daemon_wake_at(daemon, own->second_ns);
 	else if (own->second_ns)
@@ -373,7 +374,7 @@ void own_tend(struct bridge *bridge)
 		own->look_ns = hb_deadline(LOOK_NS);
 		own->due = true;
 	}
-	if (own->due && *bridge->self && job_run(&own->job, steps, 0)) {
+	if (own->due && *ctrl->self && job_run(&own->job, steps, 0)) {
 		own->due = own->stale;
 		own->stale = false;
 		daemon_wake(daemon);

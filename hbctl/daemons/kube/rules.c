@@ -8,9 +8,9 @@
 #define MINUTE_MS	60000
 /* A time that is further ahead comes from a wrong clock. */
 #define AHEAD_MS	5000
-#define GATED \
+#define CONTROL_PLANE \
 	"it belongs to the control plane, so its kubelet must not wait for one; remove hb-kube.conf from that unit"
-#define UNGATED \
+#define NO_DROP_IN \
 	"its kubelet could start old pods, because the unit of MovePods does not exist or lacks hb-kube.conf; see 'man hb-kube'"
 #define ASTRAY \
 	"the cgroup of the fence does not exist; name the one in which the kubelet runs its pods"
@@ -117,20 +117,20 @@ bool node_shows(const struct kube_node *node, const struct kube_node *old,
 	return !strcmp(node->down_by, new->down_by);
 }
 
-bool rule_is_fenced(const struct standing *is)
+bool rule_is_fenced(const struct own_status *is)
 {
 	return is->state > HB_LEASE_STATE_VALID && !is->dry;
 }
 
-const char *rule_obstacle(const struct standing *is,
+const char *rule_obstacle(const struct own_status *is,
 			  const struct kube_node *node)
 {
 	if (!is->member)
 		return NULL;
 	if (node->control_plane)
-		return is->gated ? GATED : NULL;
-	if (!is->gated)
-		return UNGATED;
+		return is->drop_in ? CONTROL_PLANE : NULL;
+	if (!is->drop_in)
+		return NO_DROP_IN;
 	if (is->misnamed)
 		return MISNAMED;
 	if (is->astray)
@@ -141,7 +141,7 @@ const char *rule_obstacle(const struct standing *is,
 }
 
 /* No takeover matches a Node without the number, so the lease may end then. */
-static enum own_step withdraw(const struct standing *is,
+static enum own_step withdraw(const struct own_status *is,
 			      const struct kube_node *node)
 {
 	if (node->lease)
@@ -150,7 +150,7 @@ static enum own_step withdraw(const struct standing *is,
 }
 
 /* Its kubelet waits for no lease, so no takeover may go on. */
-static enum own_step unarmed(const struct standing *is,
+static enum own_step unarmed(const struct own_status *is,
 			     const struct kube_node *node, bool wants_lease)
 {
 	if (node->lease)
@@ -167,15 +167,15 @@ static enum own_step unarmed(const struct standing *is,
  * has ended. So the fence stays armed for as long as the Node has this number,
  * and the kubelet starts only when the Node has a new one.
  */
-enum own_step rule_own(const struct standing *is, const struct kube_node *node,
-		       __u64 written)
+enum own_step rule_own(const struct own_status *is,
+		       const struct kube_node *node, __u64 written)
 {
 	bool wants_lease = is->member && !is->stopping && !node->control_plane;
 	bool armed = wants_lease && !is->dry && !rule_obstacle(is, node);
 	bool valid = is->state == HB_LEASE_STATE_VALID;
 	/* The kubelet will wait, and a takeover may still delete pods. */
 	bool taken = node->mark == KUBE_FENCED && !valid && is->member &&
-		     is->gated && !is->dry && !is->muted;
+		     is->drop_in && !is->dry && !is->muted;
 
 	if (is->state == HB_LEASE_STATE_FENCING)
 		return OWN_REST;
@@ -184,8 +184,8 @@ enum own_step rule_own(const struct standing *is, const struct kube_node *node,
 		return OWN_UNDO;
 	/* A lease or a release would let the old kubelet start its pods. */
 	if ((rule_is_fenced(is) || taken) && !is->waits)
-		return is->member && is->gated && !is->stopping ? OWN_RESTART :
-								  OWN_REST;
+		return is->member && is->drop_in && !is->stopping ?
+		       OWN_RESTART : OWN_REST;
 	if (!armed)
 		return taken ? OWN_REST :
 		       unarmed(is, node, wants_lease && is->dry);
@@ -199,7 +199,7 @@ enum own_step rule_own(const struct standing *is, const struct kube_node *node,
 }
 
 /* The kernel forgets its number at a reboot, and the Node at a stop. */
-__u64 rule_number(const struct standing *is, const struct kube_node *node,
+__u64 rule_number(const struct own_status *is, const struct kube_node *node,
 		  __u64 now_ms)
 {
 	return MAX(MAX(is->lease, node->lease) + 1, now_ms);

@@ -50,14 +50,14 @@ bool node_shows(const struct kube_node *node, const struct kube_node *old,
 		const struct kube_node *new);
 
 /**
- * struct standing - what this machine knows of itself
+ * struct own_status - what this machine knows of itself
  * @present: it hears most of its observers
  * @member: it is in a group with MovePods
  * @dry: ... whose fence only reports
  * @muted: [Cluster] has DryRun
  * @quorum: the group has one here
  * @changing: a member recalls the leases, or has other settings
- * @gated: the kubelet waits for a lease whenever it starts
+ * @drop_in: the kubelet waits for a lease whenever it starts
  * @waits: ... and does so now
  * @astray: the fence names a cgroup that the kubelet does not make
  * @misnamed: the kubelet has made its cgroup under the other usual name
@@ -65,9 +65,9 @@ bool node_shows(const struct kube_node *node, const struct kube_node *old,
  * @state: of its lease
  * @lease: the number of its last lease
  */
-struct standing {
+struct own_status {
 	bool present, member, dry, muted, quorum, changing;
-	bool gated, waits, astray, misnamed, stopping;
+	bool drop_in, waits, astray, misnamed, stopping;
 	enum hb_lease_state state;
 	__u64 lease;
 };
@@ -82,16 +82,16 @@ enum own_step {
 	OWN_RELEASE,	/* give the lease back */
 };
 
-bool rule_is_fenced(const struct standing *is);
+bool rule_is_fenced(const struct own_status *is);
 /* Why a member holds no lease, or would not after the dry run, or NULL */
-const char *rule_obstacle(const struct standing *is,
+const char *rule_obstacle(const struct own_status *is,
 			  const struct kube_node *node);
 /* @is must not be older than @node. @written: the last number that this process
  * has written.
  */
-enum own_step rule_own(const struct standing *is, const struct kube_node *node,
-		       __u64 written);
-__u64 rule_number(const struct standing *is, const struct kube_node *node,
+enum own_step rule_own(const struct own_status *is,
+		       const struct kube_node *node, __u64 written);
+__u64 rule_number(const struct own_status *is, const struct kube_node *node,
 		  __u64 now_ms);
 
 #endif

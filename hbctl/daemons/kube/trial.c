@@ -6,7 +6,7 @@
 #include <sys/stat.h>
 
 #include "base/array.h"
-#include "daemons/kube/bridge.h"
+#include "daemons/kube/controller.h"
 
 #define TRIAL_NS	(600 * NS_PER_SEC)
 #define RETRIAL_NS	(15 * NS_PER_SEC)
@@ -28,79 +28,79 @@ static const struct right {
 
 #define LAST	(&rights[ARRAY_SIZE(rights) - 1])
 
-static void trial_end(struct bridge *bridge)
+static void trial_end(struct controller *ctrl)
 {
-	struct trial *trial = &bridge->trial;
+	struct trial *trial = &ctrl->trial;
 
 	trial->ended = true;
 	trial->at_ns = hb_deadline(*trial->fault ? RETRIAL_NS : TRIAL_NS);
-	daemon_wake(bridge->daemon);
+	daemon_wake(ctrl->daemon);
 }
 
 /* A conflict, or a Node that is missing, says nothing about the marks. */
 static void on_admitted(void *data, const struct kube_reply *reply)
 {
-	struct bridge *bridge = data;
-	struct trial *trial = &bridge->trial;
+	struct controller *ctrl = data;
+	struct trial *trial = &ctrl->trial;
 
 	*trial->fault = 0;
 	if (reply->result > KUBE_CONFLICT)
 		snprintf(trial->fault, sizeof(trial->fault),
 			 "a trial of the marks fails: %.*s",
 			 (int)sizeof(trial->fault) - 32, reply->why);
-	own_touch(bridge);
-	trial_end(bridge);
+	own_touch(ctrl);
+	trial_end(ctrl);
 }
 
 /* A policy or a webhook can refuse what the rights allow. */
 static void on_node(void *data, const struct kube_reply *reply)
 {
-	struct bridge *bridge = data;
+	struct controller *ctrl = data;
 	struct kube_node node, new;
 	char path[128];
 
 	if (!kube_node_of(reply->body, &node)) {
-		on_admitted(bridge, reply);
+		on_admitted(ctrl, reply);
 		return;
 	}
-	new = node_marking(node, bridge->self, clock_ms());
-	snprintf(path, sizeof(path), KUBE_NODES "/%s?dryRun=All", bridge->self);
-	kube_call(&bridge->kube, &bridge->trial.call, &(struct kube_request){
+	new = node_marking(node, ctrl->self, clock_ms());
+	snprintf(path, sizeof(path), KUBE_NODES "/%s?dryRun=All", ctrl->self);
+	kube_call(&ctrl->kube, &ctrl->trial.call, &(struct kube_request){
 		"PATCH", path, KUBE_MERGE,
 		hb_need(node_patch(&node, KUBE_GET(reply->body, "spec",
 						   "taints"), &new)),
-		.done = on_admitted, .data = bridge,
+		.done = on_admitted, .data = ctrl,
 	});
 }
 
-static void marks_try(struct bridge *bridge)
+static void marks_try(struct controller *ctrl)
 {
 	static const struct kube_reply nameless = { KUBE_MISSING };
 	char path[128];
 
-	snprintf(path, sizeof(path), KUBE_NODES "/%s", bridge->self);
-	if (!*bridge->self)
-		on_admitted(bridge, &nameless);
+	snprintf(path, sizeof(path), KUBE_NODES "/%s", ctrl->self);
+	if (!*ctrl->self)
+		on_admitted(ctrl, &nameless);
 	else
-		kube_call(&bridge->kube, &bridge->trial.call,
+		kube_call(&ctrl->kube, &ctrl->trial.call,
 			  &(struct kube_request){
-			.path = path, .done = on_node, .data = bridge,
+			.path = path, .done = on_node, .data = ctrl,
 		});
 }
 
 static void on_answer(void *data, const struct kube_reply *reply)
 {
-	struct bridge *bridge = data;
-	struct trial *trial = &bridge->trial;
+	struct controller *ctrl = data;
+	struct trial *trial = &ctrl->trial;
 	const struct right *right = &rights[trial->next];
-	size_t n = ARRAY_SIZE(rights) - !bridge->own.section;
+	size_t n = ARRAY_SIZE(rights) - !ctrl->own.section;
 
-	daemon_wake(bridge->daemon);
+	daemon_wake(ctrl->daemon);
 	if (json_is_true(KUBE_GET(reply->body, "status", "allowed"))) {
 		if (++trial->next < n)
 			return;
 		trial->next = 0;
-		marks_try(bridge);
+		marks_try(ctrl);
 		return;
 	}
 	if (reply->result) {
@@ -112,18 +112,18 @@ static void on_answer(void *data, const struct kube_reply *reply)
 			 right->part ?: "",
 			 right == LAST ? "move-pods" : "traffic");
 	}
-	trial_end(bridge);
+	trial_end(ctrl);
 }
 
 /* The open watch goes on with the old credentials, so it shows no mistake. */
-static void kubeconfig_follow(struct bridge *bridge)
+static void kubeconfig_follow(struct controller *ctrl)
 {
-	struct trial *trial = &bridge->trial;
+	struct trial *trial = &ctrl->trial;
 	struct stat st;
-	__u64 stamp = stat(bridge->kube.file, &st) ? 0 : st.st_ino +
+	__u64 stamp = stat(ctrl->kube.file, &st) ? 0 : st.st_ino +
 		      st.st_ctim.tv_sec * NS_PER_SEC + st.st_ctim.tv_nsec;
 
-	daemon_wake_at(bridge->daemon, hb_deadline(LOOK_NS));
+	daemon_wake_at(ctrl->daemon, hb_deadline(LOOK_NS));
 	if (stamp == trial->stamp)
 		return;
 	trial->stamp = stamp;
@@ -131,18 +131,18 @@ static void kubeconfig_follow(struct bridge *bridge)
 	trial->at_ns = 0;
 }
 
-void trial_tend(struct bridge *bridge)
+void trial_tend(struct controller *ctrl)
 {
-	struct trial *trial = &bridge->trial;
+	struct trial *trial = &ctrl->trial;
 	const struct right *right;
 	json_t *review;
 
 	if (trial->call.kube)
 		return;
-	kubeconfig_follow(bridge);
+	kubeconfig_follow(ctrl);
 	right = &rights[trial->next];
-	if (bridge->daemon->now_ns < trial->at_ns) {
-		daemon_wake_at(bridge->daemon, trial->at_ns);
+	if (ctrl->daemon->now_ns < trial->at_ns) {
+		daemon_wake_at(ctrl->daemon, trial->at_ns);
 		return;
 	}
 	review = json_pack("{s:{s:{s:s,s:s,s:s,s:s*,s:s*,s:s*}}}", "spec",
@@ -150,9 +150,9 @@ void trial_tend(struct bridge *bridge)
 			   "group", right->group, "resource", right->resource,
 			   "subresource", right->part,
 			   "namespace", right->space, "name", right->name);
-	kube_call(&bridge->kube, &trial->call, &(struct kube_request){
+	kube_call(&ctrl->kube, &trial->call, &(struct kube_request){
 		"POST",
 		"/apis/authorization.k8s.io/v1/selfsubjectaccessreviews",
-		.body = hb_need(review), .done = on_answer, .data = bridge,
+		.body = hb_need(review), .done = on_answer, .data = ctrl,
 	});
 }

@@ -10,8 +10,8 @@
 #define NOW	1000000ULL
 
 static const struct silence silence = { NOW - 2000, 1000, NOW };
-static const struct standing worker = {
-	.present = true, .member = true, .quorum = true, .gated = true,
+static const struct own_status worker = {
+	.present = true, .member = true, .quorum = true, .drop_in = true,
 };
 
 /* An apostrophe stands for a quote. The result is never freed. */
@@ -192,7 +192,7 @@ TEST(the_taints_of_others_stay)
 
 TEST(the_number_comes_before_the_lease_and_goes_before_it)
 {
-	struct standing is = worker;
+	struct own_status is = worker;
 	struct kube_node node = { .lease = 7 };
 
 	CHECK(rule_own(&is, &node, 0) == OWN_NUMBER);
@@ -210,7 +210,7 @@ TEST(the_number_comes_before_the_lease_and_goes_before_it)
 TEST(a_fenced_node_returns_with_a_new_kubelet)
 {
 	struct kube_node node = { .mark = KUBE_FENCED, .lease = 7 };
-	struct standing is = worker;
+	struct own_status is = worker;
 
 	is.state = HB_LEASE_STATE_EXPIRED;
 	is.lease = 7;
@@ -224,11 +224,11 @@ TEST(a_fenced_node_returns_with_a_new_kubelet)
 	CHECK(rule_own(&is, &node, 8) == OWN_UNDO);
 }
 
-static void promises_check(const struct standing *is,
+static void promises_check(const struct own_status *is,
 			   const struct kube_node *node, __u64 written)
 {
 	enum own_step step = rule_own(is, node, written);
-	bool real = is->member && is->gated && !is->dry && !is->muted;
+	bool real = is->member && is->drop_in && !is->dry && !is->muted;
 	bool taken = node->mark == KUBE_FENCED && real &&
 		     is->state != HB_LEASE_STATE_VALID;
 
@@ -251,7 +251,7 @@ static void promises_check(const struct standing *is,
 TEST(the_promises_hold_in_every_state)
 {
 	for (unsigned int i = 0; i < 1U << 19; i++) {
-		const struct standing is = {
+		const struct own_status is = {
 			i & 1, i & 2, i & 4, i & 8, i & 16, i & 32, i & 64,
 			i & 128, i & 256, false, i & 512, i >> 10 & 3,
 			i >> 12 & 1,
@@ -268,15 +268,15 @@ TEST(the_promises_hold_in_every_state)
 TEST(a_member_without_a_lease_says_why)
 {
 	struct kube_node node = { };
-	struct standing is = worker;
+	struct own_status is = worker;
 
 	CHECK(!rule_obstacle(&is, &node));
 	is.misnamed = true;
 	CHECK(strstr(rule_obstacle(&is, &node), "another cgroup"));
-	is.gated = false;
+	is.drop_in = false;
 	CHECK(strstr(rule_obstacle(&is, &node), "lacks hb-kube.conf"));
 	node.control_plane = true;
 	CHECK(!rule_obstacle(&is, &node) && rule_own(&is, &node, 0) == OWN_REST);
-	is.gated = true;
+	is.drop_in = true;
 	CHECK(strstr(rule_obstacle(&is, &node), "control plane"));
 }

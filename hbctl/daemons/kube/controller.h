@@ -2,8 +2,8 @@
 /* hb-kube tells Kubernetes what the kernel knows. Each file calls only the
  * files that follow it here, job.c, and the rules.
  */
-#ifndef HB_KUBE_BRIDGE_H
-#define HB_KUBE_BRIDGE_H
+#ifndef HB_KUBE_CONTROLLER_H
+#define HB_KUBE_CONTROLLER_H
 
 #include "clients/kube-watch.h"
 #include "cluster/cluster.h"
@@ -12,7 +12,7 @@
 #include "runtime/daemon.h"
 
 /**
- * struct subject - a peer; times with _ns are of CLOCK_MONOTONIC
+ * struct remote - another node; times with _ns are of CLOCK_MONOTONIC
  * @next: in the list of all
  * @name: of the peer and of its Node
  * @turn: how many others write about it before this node
@@ -34,16 +34,16 @@
  * @reset: ... its fence has ended the whole machine
  * @dry: ... or has only reported
  * @moved: the last such lease whose pods are gone
- * @swept_ms: the marks that the next fields are about
- * @swept_ns: ... since when they are known
+ * @unmark_ms: the marks that the next fields are about
+ * @unmark_ns: ... since when they are known
  * @renewal: ... the first time seen in the kubelet's Lease, or ""
  * @lives: ... it has changed since
  * @marks: takes the pods out of their Services
  * @takeover: deletes them
- * @sweep: takes the marks back if the kubelet lives
+ * @unmark: takes the marks back if the kubelet lives
  */
-struct subject {
-	struct subject *next;
+struct remote {
+	struct remote *next;
 	char name[HB_NAME_MAX + 1];
 	unsigned int turn, crowd;
 	bool down, stops, judged, withheld, over;
@@ -51,8 +51,8 @@ struct subject {
 	struct silence silence;
 	char writer[HB_NAME_MAX + 1], renewal[64];
 	__u64 due_ns, writer_ns, held_ns, acted_ns;
-	__u64 lease, ended, ended_ns, moved, swept_ms, swept_ns;
-	struct job marks, takeover, sweep;
+	__u64 lease, ended, ended_ns, moved, unmark_ms, unmark_ns;
+	struct job marks, takeover, unmark;
 };
 
 /**
@@ -71,7 +71,7 @@ struct subject {
  * @obstacle: why it holds no lease, or ""
  */
 struct own {
-	struct standing is;
+	struct own_status is;
 	const struct hb_group_section *section;
 	char group[HB_NAME_MAX + 1];
 	bool due, stale;
@@ -113,7 +113,7 @@ struct outbox {
 };
 
 /**
- * struct bridge - the daemon
+ * struct controller - the daemon
  * @daemon: its runtime
  * @cluster: the file
  * @kube: its client
@@ -125,14 +125,14 @@ struct outbox {
  * @marked: ... these Nodes
  * @n_marked: ... their number
  * @trouble: ... why it fails, or ""
- * @subjects: the first one
+ * @remotes: the first one
  * @own: see there
  * @trial: see there
  * @outbox: see there
  * @stop_ns: when to end at the latest, or 0
  * @reloads: it starts again instead
  */
-struct bridge {
+struct controller {
 	struct daemon *daemon;
 	struct hb_cluster cluster;
 	struct kube kube;
@@ -144,7 +144,7 @@ struct bridge {
 	struct kube_node *marked;
 	size_t n_marked;
 	char trouble[KUBE_WHY_SIZE];
-	struct subject *subjects;
+	struct remote *remotes;
 	struct own own;
 	struct trial trial;
 	struct outbox outbox;
@@ -152,9 +152,9 @@ struct bridge {
 	bool reloads;
 };
 
-#define for_each_subject(subject, bridge) \
-	for ((subject) = (bridge)->subjects; (subject); \
-	     (subject) = (subject)->next)
+#define for_each_remote(remote, ctrl) \
+	for ((remote) = (ctrl)->remotes; (remote); \
+	     (remote) = (remote)->next)
 
 static inline __u64 clock_ms(void)
 {
@@ -169,52 +169,52 @@ static inline bool peer_is_node(const struct hb_peer *peer)
 }
 
 /* faults.c: tell the journal and hbctl what keeps the daemon from its work. */
-void faults_publish(const struct bridge *bridge);
+void faults_publish(const struct controller *ctrl);
 
-/* subjects.c: decide for each peer which of its jobs may run. */
-void subjects_tend(struct bridge *bridge);
+/* remotes.c: decide for each peer which of its jobs may run. */
+void remotes_tend(struct controller *ctrl);
 /* The state of this peer has changed, or of any for NULL. */
-void subjects_touch(struct bridge *bridge, const char *name);
+void remotes_touch(struct controller *ctrl, const char *name);
 
 /* own.c: this node's return, and its lease */
-void own_tend(struct bridge *bridge);
+void own_tend(struct controller *ctrl);
 /* Whether the daemon can end without leaving a fence armed */
-bool own_is_free(const struct bridge *bridge);
+bool own_is_free(const struct controller *ctrl);
 
-/* duties.c: the steps of the jobs of a subject */
+/* reconcile.c: the steps of the jobs of a remote */
 extern const step_t marks_steps[], takeover_steps[];
-extern const step_t sweep_steps[];
+extern const step_t unmark_steps[];
 
 /* marked.c: follow the Nodes with hb's marks. */
-void marked_open(struct bridge *bridge);
-const struct kube_node *marked_find(const struct bridge *bridge,
+void marked_open(struct controller *ctrl);
+const struct kube_node *marked_find(const struct controller *ctrl,
 				    const char *name);
 /* Read this node's own Node soon. */
-static inline void own_touch(struct bridge *bridge)
+static inline void own_touch(struct controller *ctrl)
 {
-	bridge->own.due = true;
-	bridge->own.stale = bridge->own.job.step;
+	ctrl->own.due = true;
+	ctrl->own.stale = ctrl->own.job.step;
 }
 
 /* trial.c */
-void trial_tend(struct bridge *bridge);
+void trial_tend(struct controller *ctrl);
 
-/* gate.c: the kubelet of a member starts only with a lease. */
-const struct hb_group_section *gate_group(const struct bridge *bridge);
+/* kubelet.c: the kubelet of a member starts only with a lease. */
+const struct hb_group_section *kubelet_group(const struct controller *ctrl);
 /* Whether "hb-kube --wait" has no need to ask the kernel */
-bool gate_is_idle(const struct hb_cluster *cluster);
+bool kubelet_may_start(const struct hb_cluster *cluster);
 /* A round of "hb-kube --wait". Returns an exit code. */
-int gate_round(struct bridge *bridge);
-bool gate_is_installed(const char *unit);
-bool gate_waits(void);
+int kubelet_wait_round(struct controller *ctrl);
+bool kubelet_has_drop_in(const char *unit);
+bool kubelet_waits(void);
 /* Returns 0 or a negative errno, and does not wait. */
-int gate_restart(struct daemon *daemon, const char *unit);
+int kubelet_restart(struct daemon *daemon, const char *unit);
 
 /* events.c: a line in the journal, and the same as an Event of the Node */
 void __printf(2, 3) events_log(const char *node, const char *fmt, ...);
-void __printf(4, 5) events_post(struct bridge *bridge, const char *node,
+void __printf(4, 5) events_post(struct controller *ctrl, const char *node,
 				const char *reason, const char *fmt, ...);
 /* Returns whether Events are under way. */
-bool events_tend(struct bridge *bridge);
+bool events_tend(struct controller *ctrl);
 
 #endif

@@ -12,7 +12,7 @@
 
 #include "clients/systemd.h"
 #include "cluster/groups.h"
-#include "daemons/kube/bridge.h"
+#include "daemons/kube/controller.h"
 #include "plan/record.h"
 #include "plan/unit.h"
 #include "state/daemons.h"
@@ -30,13 +30,13 @@ static const struct hb_group_section *group_of(const struct hb_cluster *cluster,
 	return NULL;
 }
 
-const struct hb_group_section *gate_group(const struct bridge *bridge)
+const struct hb_group_section *kubelet_group(const struct controller *ctrl)
 {
-	return group_of(&bridge->cluster, bridge->self);
+	return group_of(&ctrl->cluster, ctrl->self);
 }
 
 /* If the unit does not exist, another one runs the kubelet. */
-bool gate_is_installed(const char *unit)
+bool kubelet_has_drop_in(const char *unit)
 {
 	char path[PATH_MAX];
 
@@ -54,7 +54,7 @@ static int file_open(int flags)
 	return fd;
 }
 
-bool gate_waits(void)
+bool kubelet_waits(void)
 {
 	struct flock lock = { .l_type = F_RDLCK };
 	int fd = file_open(O_RDONLY);
@@ -103,22 +103,22 @@ static bool any_is_armed(const struct hb_cluster *cluster)
 }
 
 /* In a dry run, a new kernel without the module must not stop the kubelet. */
-bool gate_is_idle(const struct hb_cluster *cluster)
+bool kubelet_may_start(const struct hb_cluster *cluster)
 {
 	return !any_is_armed(cluster) && access("/sys/module/hb", F_OK);
 }
 
 /* A node knows its name only when hb-ring has given it its groups. */
-static bool must_wait(const struct bridge *bridge,
+static bool must_wait(const struct controller *ctrl,
 		      const struct hb_cluster *cluster)
 {
 	const struct hb_group_section *section;
 	const struct hb_group *group;
 
-	if (!hb_group_list_size(bridge->groups))
+	if (!hb_group_list_size(ctrl->groups))
 		return any_is_armed(cluster);
-	section = group_of(cluster, bridge->self);
-	group = section ? hb_group_list_find(bridge->groups, section->name) :
+	section = group_of(cluster, ctrl->self);
+	group = section ? hb_group_list_find(ctrl->groups, section->name) :
 			  NULL;
 	if (group && hb_group_fence_acts(group) &&
 	    hb_group_lease_state_id(group) > HB_LEASE_STATE_VALID)
@@ -139,9 +139,9 @@ static bool is_applied(const char *file)
 /* The operator can end the step while a kubelet waits. Only an applied file
  * counts, because one that is half written can lack the group.
  */
-static bool must_still_wait(const struct bridge *bridge)
+static bool must_still_wait(const struct controller *ctrl)
 {
-	const char *file = bridge->cluster.file;
+	const char *file = ctrl->cluster.file;
 	struct hb_listener silent = { };
 	struct hb_cluster fresh = { };
 	bool counts, waits;
@@ -150,25 +150,25 @@ static bool must_still_wait(const struct bridge *bridge)
 	counts = is_applied(file) && !hb_cluster_read(&fresh, file) &&
 		 is_applied(file);
 	hb_unlisten(&silent);
-	waits = must_wait(bridge, counts ? &fresh : &bridge->cluster);
+	waits = must_wait(ctrl, counts ? &fresh : &ctrl->cluster);
 	hb_cluster_free(&fresh);
 	return waits;
 }
 
-int gate_round(struct bridge *bridge)
+int kubelet_wait_round(struct controller *ctrl)
 {
 	static bool told;
 
-	if (!must_still_wait(bridge)) {
-		daemon_exit(bridge->daemon, 0);
+	if (!must_still_wait(ctrl)) {
+		daemon_exit(ctrl->daemon, 0);
 		return 0;
 	}
 	if (!told)
 		hb_warn("the kubelet waits until this node holds a lease; 'hbctl check' says why it has none");
 	told = true;
-	lock_take(bridge->daemon);
+	lock_take(ctrl->daemon);
 	/* No event tells of a new group or file. */
-	daemon_wake_at(bridge->daemon, hb_deadline(NS_PER_SEC));
+	daemon_wake_at(ctrl->daemon, hb_deadline(NS_PER_SEC));
 	return 0;
 }
 
@@ -189,7 +189,7 @@ static int on_restart(sd_bus_message *reply, void *unit, sd_bus_error *error)
 }
 
 /* A kubelet that the operator has stopped stays stopped. */
-int gate_restart(struct daemon *daemon, const char *unit)
+int kubelet_restart(struct daemon *daemon, const char *unit)
 {
 	static struct systemd systemd = { on_nothing };
 	int err = systemd.bus ? 0 : systemd_open(&systemd, daemon->loop);

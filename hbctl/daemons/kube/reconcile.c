@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "base/array.h"
-#include "daemons/kube/bridge.h"
+#include "daemons/kube/controller.h"
 
 #define WAIT_NS		(200 * NS_PER_MS)
 #define LOOK_NS		(2 * NS_PER_SEC)
@@ -16,19 +16,19 @@
 /* The marks. The Node comes first, so that it tells of all marks on pods. */
 
 /* A writer that is no peer of this node counts as alive. */
-static bool must_wait(struct job *job, struct subject *subject)
+static bool must_wait(struct job *job, struct remote *remote)
 {
-	const struct bridge *bridge = job->bridge;
+	const struct controller *ctrl = job->ctrl;
 	const char *writer = job->node.down_by;
-	const struct hb_peer *peer = hb_peer_list_find(bridge->peers, writer);
-	__u64 now = bridge->daemon->now_ns;
+	const struct hb_peer *peer = hb_peer_list_find(ctrl->peers, writer);
+	__u64 now = ctrl->daemon->now_ns;
 
-	if (strcmp(subject->writer, writer) != 0) {
-		memcpy(subject->writer, writer, sizeof(subject->writer));
-		subject->writer_ns = now;
+	if (strcmp(remote->writer, writer) != 0) {
+		memcpy(remote->writer, writer, sizeof(remote->writer));
+		remote->writer_ns = now;
 	}
 	return (!peer || hb_peer_state_id(peer) == HB_STATE_UP) &&
-	       now < subject->writer_ns + rule_patience_ns(subject->turn);
+	       now < remote->writer_ns + rule_patience_ns(remote->turn);
 }
 
 static enum flow marks_tell(struct job *job)
@@ -44,18 +44,18 @@ static enum flow marks_begin(struct job *job)
 	static const step_t dry[] = {
 		job_list_cached_pods, marks_tell, NULL
 	};
-	struct subject *subject = job->owner;
-	enum progress progress = rule_progress(&job->node, &subject->silence);
-	const char *self = job->bridge->self;
+	struct remote *remote = job->owner;
+	enum progress progress = rule_progress(&job->node, &remote->silence);
+	const char *self = job->ctrl->self;
 	struct kube_node new = job->node;
 
 	if (job->missing)
 		events_log(job->name, "Kubernetes has no Node of this name");
 	if (job->missing || progress == DEATH_OVER)
 		return FLOW_DONE;
-	if (job->bridge->cluster.dry_run.val)
+	if (job->ctrl->cluster.dry_run.val)
 		return job_switch(job, dry);
-	if (progress == DEATH_NEW && subject->stops)
+	if (progress == DEATH_NEW && remote->stops)
 		return job_write_node(job, node_marking(new, self, clock_ms()),
 				      REASON_LOST,
 				      "its machine has said goodbye; the taint hb/down keeps new pods away");
@@ -63,13 +63,13 @@ static enum flow marks_begin(struct job *job)
 		return job_write_node(job, node_marking(new, self, clock_ms()),
 				      REASON_LOST,
 				      "a quorum has confirmed its death after %s of silence; the taint hb/down keeps new pods away",
-				      HB_DURATION((subject->silence.now_ms -
-						   subject->silence.heard_ms) *
+				      HB_DURATION((remote->silence.now_ms -
+						   remote->silence.heard_ms) *
 						  NS_PER_MS));
 	if (!strcmp(new.down_by, self))
 		return FLOW_NEXT;
-	if (must_wait(job, subject))
-		return job_later(job, (subject->turn + 1) * WAIT_NS);
+	if (must_wait(job, remote))
+		return job_later(job, (remote->turn + 1) * WAIT_NS);
 	memcpy(new.down_by, self, sizeof(new.down_by));
 	return job_write_node(job, new, "WriterChanged",
 			      "%s has not finished the marks, so %s goes on",
@@ -79,12 +79,12 @@ static enum flow marks_begin(struct job *job)
 static void on_other(void *data, const json_t *object)
 {
 	struct job *job = data;
-	struct subject *subject = job->owner;
+	struct remote *remote = job->owner;
 	struct kube_node other;
 
 	if (kube_node_of(object, &other))
-		subject->crowd += rule_crowd(&other, 1, job->name,
-					     job->node.down_ms) - 1;
+		remote->crowd += rule_crowd(&other, 1, job->name,
+					    job->node.down_ms) - 1;
 }
 
 static void on_counted(void *job, const struct kube_reply *reply)
@@ -98,13 +98,13 @@ static void on_counted(void *job, const struct kube_reply *reply)
  */
 static enum flow crowd_count(struct job *job)
 {
-	struct subject *subject = job->owner;
+	struct remote *remote = job->owner;
 	char path[192];
 
 	snprintf(path, sizeof(path),
 		 "%s?labelSelector=%s&resourceVersionMatch=NotOlderThan&resourceVersion=%s",
 		 KUBE_NODES, KUBE_DOWN, job->node.version);
-	subject->crowd = 1;
+	remote->crowd = 1;
 	return job_ask(job, (struct kube_request){
 		.path = path, .item = on_other, .done = on_counted,
 	});
@@ -112,23 +112,23 @@ static enum flow crowd_count(struct job *job)
 
 static enum flow marks_end(struct job *job)
 {
-	const struct subject *subject = job->owner;
-	__u64 limit = job->bridge->cluster.action_limit.val;
+	const struct remote *remote = job->owner;
+	__u64 limit = job->ctrl->cluster.action_limit.val;
 	struct kube_node new = job->node;
 
 	new.mark = KUBE_MARKED;
 	return job_write_node(job, new,
-			      subject->crowd > limit ? "MarksWithheld" : NULL,
+			      remote->crowd > limit ? "MarksWithheld" : NULL,
 			      "%u nodes died within a minute, and ActionLimit is %llu, so its pods are left to Kubernetes",
-			      subject->crowd, limit);
+			      remote->crowd, limit);
 }
 
 static enum flow crowd_judge(struct job *job)
 {
 	static const step_t end[] = { marks_end, NULL };
-	const struct subject *subject = job->owner;
+	const struct remote *remote = job->owner;
 
-	if (subject->crowd > job->bridge->cluster.action_limit.val)
+	if (remote->crowd > job->ctrl->cluster.action_limit.val)
 		return job_switch(job, end);
 	return job_list_cached_pods(job);
 }
@@ -150,35 +150,35 @@ const step_t marks_steps[] = {
  */
 static enum flow takeover_begin(struct job *job)
 {
-	const struct subject *subject = job->owner;
+	const struct remote *remote = job->owner;
 	const char *effect = "its pods move";
 	const struct pod *pod;
 	size_t kept = 0, n;
 
 	hb_for_each(pod, job->pods, job->n_pods)
 		kept += rule_must_go(pod, true);
-	n = job_choose_pods(job, POD_DELETE, subject->reset);
-	if (subject->dry)
+	n = job_choose_pods(job, POD_DELETE, remote->reset);
+	if (remote->dry)
 		events_log(job->name,
 			   "dry run: its fence would have acted, and %zu pods would move",
 			   n);
-	else if (job->node.lease != subject->ended)
+	else if (job->node.lease != remote->ended)
 		events_log(job->name,
 			   "lease %llu has ended, but its Node lacks this number, so no pod moves",
-			   subject->ended);
-	if (subject->dry || job->node.lease != subject->ended)
+			   remote->ended);
+	if (remote->dry || job->node.lease != remote->ended)
 		return FLOW_DONE;
-	if (subject->reset)
+	if (remote->reset)
 		effect = "the taint out-of-service frees its volumes";
 	else if (kept > n)
 		effect = "pods with volumes stay, because of Fence=cgroup";
 	if (job->node.mark == KUBE_FENCED)
 		return n ? FLOW_NEXT : FLOW_DONE;
-	return job_write_node(job, node_fenced(job->node, job->bridge->self,
-					       subject->reset, clock_ms()),
+	return job_write_node(job, node_fenced(job->node, job->ctrl->self,
+					       remote->reset, clock_ms()),
 			      "NodeFenced",
 			      "lease %llu has ended, and its fence has acted; %s",
-			      subject->ended, effect);
+			      remote->ended, effect);
 }
 
 /* The scheduler can have bound one more pod before the taint came. */
@@ -193,30 +193,30 @@ const step_t takeover_steps[] = {
 	takeover_repeat, NULL
 };
 
-/* The sweep. Only a change of the Lease counts, so no clock matters. */
+/* The unmarking. Only a change of the Lease counts, so no clock matters. */
 
 static void on_lease(void *data, const struct kube_reply *reply)
 {
 	const char *time = KUBE_TEXT(reply->body, "spec", "renewTime");
 	struct job *job = data;
-	struct subject *subject = job->owner;
-	char renewal[sizeof(subject->renewal)];
+	struct remote *remote = job->owner;
+	char renewal[sizeof(remote->renewal)];
 
-	daemon_wake(job->bridge->daemon);
+	daemon_wake(job->ctrl->daemon);
 	if (reply->result != KUBE_MISSING && !job_answered(job, reply))
 		return;
 	snprintf(renewal, sizeof(renewal), "at %s", time);
-	subject->lives = *subject->renewal && *time &&
-			 strcmp(subject->renewal, renewal) != 0;
-	memcpy(subject->renewal, renewal, sizeof(renewal));
+	remote->lives = *remote->renewal && *time &&
+			strcmp(remote->renewal, renewal) != 0;
+	memcpy(remote->renewal, renewal, sizeof(renewal));
 }
 
-static enum flow sweep_begin(struct job *job)
+static enum flow unmark_begin(struct job *job)
 {
-	const struct subject *subject = job->owner;
+	const struct remote *remote = job->owner;
 
 	if (!job->node.mark || job->node.mark == KUBE_FENCED ||
-	    job->node.down_ms != subject->swept_ms)
+	    job->node.down_ms != remote->unmark_ms)
 		return job_later(job, LOOK_NS);
 	return rule_restores(&job->node, NULL) ? job_list_pods(job) : FLOW_NEXT;
 }
@@ -227,7 +227,7 @@ static enum flow suspended_choose(struct job *job)
 	return FLOW_NEXT;
 }
 
-static enum flow sweep_end(struct job *job)
+static enum flow unmark_end(struct job *job)
 {
 	return job_write_node(job, node_back(job->node, clock_ms()),
 			      "KubeletAlive",
@@ -235,10 +235,10 @@ static enum flow sweep_end(struct job *job)
 }
 
 /* After a renewal, one more pause lets the kubelet tell of a reboot. */
-static enum flow sweep_pause(struct job *job)
+static enum flow unmark_pause(struct job *job)
 {
-	const struct subject *subject = job->owner;
-	unsigned int turn = subject->lives ? 0 : subject->turn;
+	const struct remote *remote = job->owner;
+	unsigned int turn = remote->lives ? 0 : remote->turn;
 
 	return job_later(job, (turn + 1) * LOOK_NS);
 }
@@ -246,13 +246,13 @@ static enum flow sweep_pause(struct job *job)
 static enum flow lease_read(struct job *job)
 {
 	static const step_t undo[] = {
-		job_read_node, sweep_begin, suspended_choose, job_change_pods,
-		sweep_end, sweep_pause, NULL
+		job_read_node, unmark_begin, suspended_choose, job_change_pods,
+		unmark_end, unmark_pause, NULL
 	};
-	const struct subject *subject = job->owner;
+	const struct remote *remote = job->owner;
 	char path[160];
 
-	if (subject->lives)
+	if (remote->lives)
 		return job_switch(job, undo);
 	snprintf(path, sizeof(path),
 		 "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/%s",
@@ -262,4 +262,4 @@ static enum flow lease_read(struct job *job)
 	});
 }
 
-const step_t sweep_steps[] = { lease_read, sweep_pause, NULL };
+const step_t unmark_steps[] = { lease_read, unmark_pause, NULL };
