@@ -15,6 +15,24 @@ void *hb_need(void *memory)
 	exit(hb_fail(HB_EXIT_KERNEL, "out of memory"));
 }
 
+char *hb_vprinted(const char *fmt, va_list args)
+{
+	char *text;
+
+	return hb_need(vasprintf(&text, fmt, args) < 0 ? NULL : text);
+}
+
+char *hb_printed(const char *fmt, ...)
+{
+	va_list args;
+	char *text;
+
+	va_start(args, fmt);
+	text = hb_vprinted(fmt, args);
+	va_end(args);
+	return text;
+}
+
 /* The space doubles whenever @n is a power of 2. */
 void *hb_array_grow(void *v, size_t n, size_t size)
 {

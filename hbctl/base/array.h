@@ -5,10 +5,16 @@
 #ifndef HB_BASE_ARRAY_H
 #define HB_BASE_ARRAY_H
 
+#include <stdarg.h>
 #include <stddef.h>
+
+#include "base/message.h"
 
 /* Returns the result of an allocation, and ends the program if it is NULL. */
 void *hb_need(void *memory);
+/* A new text, which needs free() */
+__printf(1, 2) char *hb_printed(const char *fmt, ...);
+__printf(1, 0) char *hb_vprinted(const char *fmt, va_list args);
 void *hb_array_grow(void *v, size_t n, size_t size);
 
 /* Add an element of zeros to the array @v of @n elements, and return a pointer

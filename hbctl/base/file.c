@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Small files, and errors about files */
 #include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 #include <sys/stat.h>
 
+#include "base/array.h"
 #include "base/file.h"
 #include "base/text.h"
 
@@ -28,6 +32,51 @@ const char *hb_file_line(const char *path, char *buf, size_t size)
 		buf[strcspn(buf, "\n")] = 0;
 	fclose(fp);
 	return buf;
+}
+
+FILE *hb_draft_open(struct hb_draft *draft)
+{
+	draft->fp = hb_need(open_memstream(&draft->text, &draft->size));
+	return draft->fp;
+}
+
+static bool draft_write(int fd, const struct hb_draft *draft)
+{
+	ssize_t n;
+
+	for (size_t done = 0; done < draft->size; done += n) {
+		n = write(fd, draft->text + done, draft->size - done);
+		if (n < 0)
+			return false;
+	}
+	return true;
+}
+
+/* The dot hides the new file from a pattern such as FOLDER/NAME*. */
+int hb_file_replace(const char *path, struct hb_draft *draft, int *locked)
+{
+	const char *name = basename(path);
+	char *next = hb_printed("%.*s.%s.XXXXXX", (int)(name - path), path,
+				name);
+	struct flock lock = { .l_type = F_WRLCK };
+	bool whole = !ferror(draft->fp);
+	int fd, err = 0;
+
+	if (fclose(draft->fp) || !whole)
+		hb_need(NULL);
+	fd = mkostemp(next, O_CLOEXEC);
+	if (fd < 0 || (locked && fcntl(fd, F_SETLK, &lock)) ||
+	    !draft_write(fd, draft) || fchmod(fd, 0644) || rename(next, path))
+		err = errno;
+	if (fd >= 0 && err)
+		unlink(next);
+	if (locked && !err)
+		*locked = fd;
+	else if (fd >= 0)
+		close(fd);
+	free(draft->text);
+	free(next);
+	return err;
 }
 
 int hb_file_refuse(const struct hb_place *at, int code, const char *path,

@@ -10,6 +10,23 @@
 /* Whether both paths lead to one file that exists */
 bool hb_file_is_same(const char *a, const char *b);
 const char *hb_file_line(const char *path, char *buf, size_t size);
+
+/* The next content of a file, in memory */
+struct hb_draft {
+	FILE *fp;
+	char *text;
+	size_t size;
+};
+
+/* Returns the stream that takes the content. */
+FILE *hb_draft_open(struct hb_draft *draft);
+/* Close @draft, and put it in the place of @path, with the mode 0644. A reader
+ * sees the whole old or the whole new file. Returns 0 or an errno, and prints
+ * nothing. Unless @locked is NULL, it gets the new file, open and with a write
+ * lock from before any other user could open it.
+ */
+int hb_file_replace(const char *path, struct hb_draft *draft, int *locked);
+
 /* These print "PATH: why", and return an exit code. The second reads errno. */
 int hb_file_refuse(const struct hb_place *at, int code, const char *path,
 		   const char *why);

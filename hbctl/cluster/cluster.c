@@ -50,7 +50,7 @@ char *hb_cluster_printf(struct hb_cluster *cluster, const char *fmt, ...)
 	char *text;
 
 	va_start(args, fmt);
-	text = hb_need(vasprintf(&text, fmt, args) < 0 ? NULL : text);
+	text = hb_vprinted(fmt, args);
 	va_end(args);
 	*hb_append(cluster->strings, cluster->n_strings) = text;
 	return text;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The roster as a file */
 #include <errno.h>
-#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/file.h"
 #include "base/message.h"
 #include "cluster/cluster.h"
 
@@ -93,21 +93,18 @@ void hb_roster_read_fresh(struct hb_roster *roster)
 int hb_roster_write(struct hb_roster *roster)
 {
 	const struct hb_listed *v;
-	char path[PATH_MAX];
-	FILE *fp;
+	struct hb_draft draft;
+	FILE *fp = hb_draft_open(&draft);
+	int err;
 
-	snprintf(path, sizeof(path), "%s.new", hb_roster_path());
-	fp = fopen(path, "we");
-	if (!fp)
-		return hb_fail(HB_EXIT_KERNEL, "%s: %s", path, strerror(errno));
 	roster->written_ns = hb_clock_ns(CLOCK_MONOTONIC);
 	fprintf(fp, "self %s %llu\n", roster->self, roster->written_ns);
 	for (v = roster->v; v < roster->v + roster->n; v++)
 		fprintf(fp, "%s %s %s %llu %d\n", v->name, v->address,
 			hb_roster_states[v->state], v->since_ns, v->seated);
-	if (fclose(fp) || rename(path, hb_roster_path()))
-		return hb_fail(HB_EXIT_KERNEL, "%s: %s", path, strerror(errno));
-	return 0;
+	err = hb_file_replace(hb_roster_path(), &draft, NULL);
+	return err ? hb_fail(HB_EXIT_KERNEL, "%s: %s", hb_roster_path(),
+			     strerror(err)) : 0;
 }
 
 void hb_roster_remove(void)

@@ -30,7 +30,7 @@ static void __printf(3, 4) line_add(struct writer *w, unsigned int place,
 	va_list args;
 
 	va_start(args, fmt);
-	line = hb_need(vasprintf(&line, fmt, args) < 0 ? NULL : line);
+	line = hb_vprinted(fmt, args);
 	va_end(args);
 	fprintf(w->fp, "%s\n", hb_fmt_text(line, safe, sizeof(safe)));
 	w->sum += mix(0, line, place);

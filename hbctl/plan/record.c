@@ -13,6 +13,7 @@
 #include <sys/stat.h>
 
 #include "base/clock.h"
+#include "base/file.h"
 #include "plan/loaded.h"
 #include "plan/record.h"
 #include "plan/review.h"
@@ -242,28 +243,23 @@ void hb_needs_of_node(struct hb_needs *needs, const struct hb_node_spec *spec)
 void hb_record_write(struct hb_conn *conn, const struct hb_cluster *cluster,
 		     const struct hb_needs *needs, __u64 begin_ns)
 {
-	char path[PATH_MAX], next[] = FOLDER "/.applied.XXXXXX";
+	struct hb_draft draft;
+	char path[PATH_MAX];
 	__u64 kernel;
 	FILE *fp;
-	int fd;
 
 	if (!hb_cluster_is_default(cluster->file) ||
 	    !kernel_digest(conn, &kernel))
 		return;
 	if (!mkdir(FOLDER, 0755))
 		chmod(FOLDER, 0755);
-	fd = mkstemp(next);
-	if (fd < 0)
-		return;
-	fchmod(fd, 0644);
-	fp = hb_need(fdopen(fd, "w"));
+	fp = hb_draft_open(&draft);
 	fprintf(fp, "%llx %d %d %s %s %s\n", kernel, needs->acts, needs->rings,
 		needs->act, needs->ring, needs->kube);
 	parts_note(fp, begin_ns);
 	keys_note(fp, cluster, begin_ns);
 	record_path(path);
-	if (fclose(fp) || rename(next, path))
-		unlink(next);
+	hb_file_replace(path, &draft, NULL);
 }
 
 /* A file that is hidden from this user counts as unchanged. */

@@ -20,10 +20,9 @@ static bool has_journal(const struct log_entry *entry)
 
 static struct iovec field(const char *name, const char *value)
 {
-	char *text;
-	int len = asprintf(&text, "%s=%s", name, value);
+	char *text = hb_printed("%s=%s", name, value);
 
-	return (struct iovec){ hb_need(len < 0 ? NULL : text), len };
+	return (struct iovec){ text, strlen(text) };
 }
 
 static bool journal_write(const struct log_entry *entry, const char *text)
@@ -52,7 +51,7 @@ void log_write(const struct log_entry *entry, const char *fmt, ...)
 	char *text;
 
 	va_start(args, fmt);
-	text = hb_need(vasprintf(&text, fmt, args) < 0 ? NULL : text);
+	text = hb_vprinted(fmt, args);
 	va_end(args);
 	if (!entry || !has_journal(entry) || !journal_write(entry, text))
 		fprintf(entry && entry->output ? stdout : stderr, "%s\n", text);

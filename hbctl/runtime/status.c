@@ -2,7 +2,6 @@
 /* Write the status of this daemon. The lock belongs to the process, so children
  * do not inherit it, and the reader learns the number of the process from it.
  */
-#include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <stdlib.h>
@@ -12,6 +11,7 @@
 
 #include "base/array.h"
 #include "base/clock.h"
+#include "base/file.h"
 #include "base/message.h"
 #include "base/text.h"
 #include "runtime/status.h"
@@ -51,37 +51,22 @@ static void folders_make(char *path)
 	umask(mask);
 }
 
-static bool text_write(int fd, const char *text)
-{
-	return !text || write(fd, text, strlen(text)) == (ssize_t)strlen(text);
-}
-
-/* Returns the locked file, or -errno. Others can open it only when it is
- * locked, because their read lock would stand in the way.
+/* Returns the locked file, or -errno. The read lock of another user must not
+ * come first, because it would stand in the way.
  */
 static int file_replace(const char *ending, char *const *parts, size_t n)
 {
 	char *path = hb_daemon_path(status.name, status.instance, ending);
-	char *next = hb_daemon_path(status.name, status.instance, ".new");
-	struct flock lock = { .l_type = F_WRLCK };
-	int fd, err;
-	bool ok;
+	struct hb_draft draft;
+	FILE *fp = hb_draft_open(&draft);
+	int fd = -1, err;
 
-	folders_make(next);
-	unlink(next);
-	errno = 0;
-	fd = open(next, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-	ok = fd >= 0 && !fcntl(fd, F_SETLK, &lock);
-	while (ok && n--)
-		ok = text_write(fd, *parts++);
-	ok = ok && !fchmod(fd, 0644) && !rename(next, path);
-	/* A short write sets no errno. */
-	err = errno ?: ENOSPC;
-	if (!ok && fd >= 0)
-		close(fd);
+	folders_make(path);
+	while (n--)
+		fputs(*parts++ ?: "", fp);
+	err = hb_file_replace(path, &draft, &fd);
 	free(path);
-	free(next);
-	return ok ? fd : -err;
+	return err ? -err : fd;
 }
 
 /* A status must not tell of the past. An empty one needs no room, and tells
@@ -123,16 +108,10 @@ static bool part_set(enum part part, char *text)
 	return status.name && !same && !status.inherited;
 }
 
-#define PRINTED(...) ({							\
-	char *printed;							\
-									\
-	(char *)hb_need(asprintf(&printed, __VA_ARGS__) < 0 ? NULL : printed); \
-})
-
 static void alive_set(void)
 {
-	part_set(ALIVE, PRINTED("alive=%012llu\n",
-				hb_clock_ns(CLOCK_MONOTONIC) / NS_PER_SEC));
+	part_set(ALIVE, hb_printed("alive=%012llu\n",
+				   hb_clock_ns(CLOCK_MONOTONIC) / NS_PER_SEC));
 }
 
 void status_renew(void)
@@ -179,33 +158,35 @@ void status_bequeath(void)
 
 void status_ready(void)
 {
-	if (part_set(READY, PRINTED("ready=yes\n")))
+	if (part_set(READY, hb_printed("ready=yes\n")))
 		publish();
 }
 
 void status_trying(bool trying)
 {
-	if (part_set(TRYING, PRINTED("trying=%s\n", trying ? "yes" : "no")))
+	if (part_set(TRYING,
+		     hb_printed("trying=%s\n", trying ? "yes" : "no")))
 		publish();
 }
 
 void status_targets(bool used)
 {
-	if (part_set(TARGETS, PRINTED("targets=%s\n", used ? "yes" : "no")))
+	if (part_set(TARGETS,
+		     hb_printed("targets=%s\n", used ? "yes" : "no")))
 		publish();
 }
 
 void status_exposed(const char *why)
 {
-	if (part_set(EXPOSED, PRINTED("exposed=%s\n", HB_TEXT(why))))
+	if (part_set(EXPOSED, hb_printed("exposed=%s\n", HB_TEXT(why))))
 		publish();
 }
 
 static bool reading_set(const char *refused)
 {
-	return part_set(READING, PRINTED("reading=%llu\nrefused=%s\n",
-					 hb_clock_ns(CLOCK_MONOTONIC),
-					 HB_TEXT(refused)));
+	return part_set(READING, hb_printed("reading=%llu\nrefused=%s\n",
+					    hb_clock_ns(CLOCK_MONOTONIC),
+					    HB_TEXT(refused)));
 }
 
 void status_refused(const char *why)
@@ -224,9 +205,9 @@ void status_loaded(const char *file, char *settings, const char *digest,
 		close(fd);
 	if (*file != '/' && realpath(file, path))
 		file = path;
-	part_set(LOADED, PRINTED("file=%s\ndigest=%s\ndry-run=%s\n",
-				 hb_fmt_text(file, safe, sizeof(safe)),
-				 digest, dry_run ? "yes" : "no"));
+	part_set(LOADED, hb_printed("file=%s\ndigest=%s\ndry-run=%s\n",
+				    hb_fmt_text(file, safe, sizeof(safe)),
+				    digest, dry_run ? "yes" : "no"));
 	reading_set("");
 	publish();
 }

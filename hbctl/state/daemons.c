@@ -20,13 +20,10 @@ const char *const hb_fault_kinds[] = { "failed", "unfit", "idle" };
 /* Network namespaces can share /run, and each has its own daemons. */
 char *hb_daemon_path(const char *name, const char *instance, const char *ending)
 {
-	char *path;
-	int len = asprintf(&path, "%s/%s%s%s.%llu%s",
-			   getenv("HB_DAEMONS") ?: HB_DAEMONS_FOLDER, name,
-			   instance ? "@" : "", instance ?: "",
-			   hb_process_netns(), ending);
-
-	return hb_need(len < 0 ? NULL : path);
+	return hb_printed("%s/%s%s%s.%llu%s",
+			  getenv("HB_DAEMONS") ?: HB_DAEMONS_FOLDER, name,
+			  instance ? "@" : "", instance ?: "",
+			  hb_process_netns(), ending);
 }
 
 /* Closes @fp. */

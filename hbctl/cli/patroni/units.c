@@ -118,22 +118,20 @@ static void etcd_print(FILE *out, const struct hb_cluster *cluster,
 
 static int drop_in(const char *unit, const char *text, bool write)
 {
-	char path[PATH_MAX], next[PATH_MAX], old[TEXT_MAX];
-	FILE *fp;
+	char path[PATH_MAX], folder[PATH_MAX], old[TEXT_MAX];
+	struct hb_draft draft;
 
 	snprintf(path, sizeof(path), HB_PATRONI_DROP_IN, unit);
 	if (text_read(path, old) && !strcmp(old, text))
 		return 0;
 	if (!write)
 		return HB_EXIT_FOUND;
-	snprintf(next, sizeof(next), HB_PATRONI_FOLDER, unit);
-	if (mkdir(next, 0755) && errno != EEXIST)
-		return hb_file_fail(NULL, next);
-	snprintf(next, sizeof(next), HB_PATRONI_DROP_IN ".new", unit);
-	fp = fopen(next, "we");
-	if (fp)
-		fputs(text, fp);
-	if (!fp || fclose(fp) || rename(next, path))
+	snprintf(folder, sizeof(folder), HB_PATRONI_FOLDER, unit);
+	if (mkdir(folder, 0755) && errno != EEXIST)
+		return hb_file_fail(NULL, folder);
+	fputs(text, hb_draft_open(&draft));
+	errno = hb_file_replace(path, &draft, NULL);
+	if (errno)
 		return hb_file_fail(NULL, path);
 	printf("wrote %s\n", path);
 	return 0;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* systemd removes the folder when the daemon ends, so the file is never old. */
+#include <errno.h>
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
@@ -15,15 +16,13 @@ static const char *yes(bool value)
 
 static void replace(const char *folder, const char *text)
 {
-	char path[PATH_MAX], next[PATH_MAX];
-	FILE *fp;
+	struct hb_draft draft;
+	char path[PATH_MAX];
 
 	snprintf(path, sizeof(path), "%s/status", folder);
-	snprintf(next, sizeof(next), "%s/status.new", folder);
-	fp = fopen(next, "we");
-	if (fp)
-		fputs(text, fp);
-	if (!fp || fclose(fp) || rename(next, path))
+	fputs(text, hb_draft_open(&draft));
+	errno = hb_file_replace(path, &draft, NULL);
+	if (errno)
 		hb_file_fail(NULL, path);
 }
 

@@ -139,7 +139,7 @@ def a_failed_write_is_repeated(*_):
     with gateways(2) as (host, one, _), Actor(host, routers(2)) as actor:
         all_up(host)
         for file in files:
-            os.mkdir(f"{file}.new")
+            os.mkdir(file)
         host.ip("nexthop add id 10 group 1,3/2")
         host.ip("route add 192.0.2.0/24 nhid 10")
         with one.silent("eth1"):
@@ -147,7 +147,7 @@ def a_failed_write_is_repeated(*_):
             time.sleep(3)
             check("warnings", actor.log().count("cannot save"), 2)
             for file in files:
-                os.rmdir(f"{file}.new")
+                os.rmdir(file)
             wait_for("both files", lambda: is_copied("192.0.2.0") and os.path.exists(files[1]))
 
 

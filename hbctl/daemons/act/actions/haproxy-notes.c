@@ -98,21 +98,18 @@ void notes_load(struct notes *notes, const char *socket)
 
 static int file_write(const struct notes *notes, const char *path)
 {
-	static const char next[] = FOLDER "/.new";
 	const struct note *note;
-	FILE *fp;
+	struct hb_draft draft;
+	FILE *fp = hb_draft_open(&draft);
 
 	mkdir(FOLDER, 0755);
-	fp = fopen(next, "we");
-	if (!fp)
-		return errno;
 	fprintf(fp, "%s\n", notes->socket);
 	for (note = notes->first; note; note = note->next)
 		if (note->flags & NOTES_KEPT)
 			fprintf(fp, "%x %s %s\n", note->flags & NOTES_KEPT,
 				note->server,
 				note->addr.len ? HB_ADDR(&note->addr) : "-");
-	return fclose(fp) || rename(next, path) ? errno : 0;
+	return hb_file_replace(path, &draft, NULL);
 }
 
 int notes_save(struct notes *notes)

@@ -9,6 +9,7 @@
 #include <sys/param.h>
 
 #include "base/array.h"
+#include "base/file.h"
 #include "daemons/act/actions/nexthop-notes.h"
 
 #define NOTES	"/run/hb/nexthops"
@@ -35,6 +36,7 @@ int absences_save(struct absences *all)
 {
 	struct absences kept = { };
 	const struct absence *one;
+	struct hb_draft draft;
 	FILE *fp;
 
 	hb_for_each(one, all->v, all->n)
@@ -44,14 +46,12 @@ int absences_save(struct absences *all)
 	*all = kept;
 	if (!all->n)
 		return unlink(NOTES) && errno != ENOENT ? errno : 0;
-	fp = fopen(NOTES ".new", "we");
-	if (!fp)
-		return errno;
+	fp = hb_draft_open(&draft);
 	hb_for_each(one, all->v, all->n)
 		fprintf(fp, "%u %u %d %zu %s\n", one->group, one->member.id,
 			1 + (one->member.weight_high << 8 | one->member.weight),
 			one->place, one->name);
-	return fclose(fp) || rename(NOTES ".new", NOTES) ? errno : 0;
+	return hb_file_replace(NOTES, &draft, NULL);
 }
 
 struct member *absences_room(const struct absences *all,

@@ -14,6 +14,7 @@
 #include <netlink/msg.h>
 
 #include "base/array.h"
+#include "base/file.h"
 #include "daemons/act/actions/nexthop-recipes.h"
 
 #define RECIPES		"/run/hb/nexthop-recipes"
@@ -265,19 +266,15 @@ void recipes_load(struct recipes *all)
 
 static int recipes_write(const struct recipes *all)
 {
-	bool whole = true;
+	struct hb_draft draft;
 	FILE *fp;
 
 	if (!all->n)
 		return unlink(RECIPES) && errno != ENOENT ? errno : 0;
-	fp = fopen(RECIPES ".new", "we");
-	if (!fp)
-		return errno;
-	for (size_t i = 0; i < all->n && whole; i++)
-		whole = fwrite(all->v[i], SIZE_OF(all->v[i]), 1, fp) == 1;
-	if (fclose(fp) || !whole || rename(RECIPES ".new", RECIPES))
-		return errno;
-	return 0;
+	fp = hb_draft_open(&draft);
+	for (size_t i = 0; i < all->n; i++)
+		fwrite(all->v[i], SIZE_OF(all->v[i]), 1, fp);
+	return hb_file_replace(RECIPES, &draft, NULL);
 }
 
 int recipes_save(struct recipes *all)
