@@ -21,26 +21,25 @@ bool hb_path_has_failed(const struct hb_rec *path)
 	return state == HB_STATE_INIT || state == HB_STATE_DOWN;
 }
 
-static void add(struct hb_exam *exam, const struct hb_advice *advice)
+static void add(struct hb_exam *exam, const struct hb_symptom *advice)
 {
 	if (advice->cause)
-		*hb_append(exam->v, exam->n) = *advice;
+		hb_symptoms_copy(&exam->found, advice);
 }
 
 /* A fault of this machine concerns many peers, but needs only one sentence.
  * With @any_text, the sentence about the first one stands for all.
  */
-static void add_once(struct hb_exam *exam, const struct hb_advice *advice,
+static void add_once(struct hb_exam *exam, const struct hb_symptom *advice,
 		     bool any_text)
 {
-	struct hb_advice *old;
-	size_t i;
+	struct hb_symptom *old;
 
-	for (i = 0; advice->cause && i < exam->n; i++) {
-		old = &exam->v[i];
-		if (old->grade != advice->grade ||
+	hb_for_each_symptom(old, &exam->found) {
+		if (!advice->cause || old->level != advice->level ||
+		    old->guess != advice->guess ||
 		    strcmp(old->cause, advice->cause) != 0 ||
-		    (!any_text && strcmp(old->text, advice->text) != 0))
+		    (!any_text && strcmp(old->what, advice->what) != 0))
 			continue;
 		old->more++;
 		return;
@@ -54,7 +53,7 @@ static void add_once(struct hb_exam *exam, const struct hb_advice *advice,
 /* Returns whether both machines still send. */
 static bool find_twin(struct hb_exam *exam, const struct hb_rec *peer)
 {
-	struct hb_advice advice = { .grade = HB_GRADE_CAUSE, .peer = peer };
+	struct hb_symptom advice = HB_ADVICE(.level = HB_NOTE, .peer = peer);
 	char from[HB_ADDR_SIZE], where[3 * HB_ADDR_SIZE] = "";
 	__u64 age = hb_uint(peer, HB_A_PEER_TWIN_NS);
 	const struct hb_rec *path = NULL;
@@ -70,7 +69,7 @@ static bool find_twin(struct hb_exam *exam, const struct hb_rec *peer)
 				 HB_ADDR(&addr), from);
 	}
 	if (age < TWIN_NS + 3 * hb_peer_interval_ns(peer)) {
-		advice.grade = HB_GRADE_WARNING;
+		advice.level = HB_WARNING;
 		hb_advise(&advice, "twin",
 			  "two machines use this name%s; stop hb on the copy, or give it a name and an address of its own",
 			  where);
@@ -80,13 +79,13 @@ static bool find_twin(struct hb_exam *exam, const struct hb_rec *peer)
 			  AGE(age), where);
 	}
 	add(exam, &advice);
-	return advice.grade == HB_GRADE_WARNING;
+	return advice.level == HB_WARNING;
 }
 
 /* Nobody has planned this goodbye, unless there is a maintenance. */
 static void find_cut_off(struct hb_exam *exam, const struct hb_rec *peer)
 {
-	struct hb_advice advice = { .grade = HB_GRADE_WARNING, .peer = peer };
+	struct hb_symptom advice = HB_ADVICE(.level = HB_WARNING, .peer = peer);
 	__u64 reason = hb_uint(peer, HB_A_PEER_REASON);
 
 	if (hb_uint(peer, HB_A_PEER_STATE) != HB_STATE_LEFT ||
@@ -104,7 +103,7 @@ static void find_cut_off(struct hb_exam *exam, const struct hb_rec *peer)
 
 static void find_shared(struct hb_exam *exam, const struct hb_rec *peer)
 {
-	struct hb_advice advice = { .grade = HB_GRADE_WARNING, .peer = peer };
+	struct hb_symptom advice = HB_ADVICE(.level = HB_WARNING, .peer = peer);
 
 	hb_shared_find(&exam->net, &advice);
 	add_once(exam, &advice, false);
@@ -113,7 +112,7 @@ static void find_shared(struct hb_exam *exam, const struct hb_rec *peer)
 /* Each session serves its own routes, so sessions may share a device. */
 static void find_router(struct hb_exam *exam, const struct hb_rec *peer)
 {
-	struct hb_advice advice = { .peer = peer };
+	struct hb_symptom advice = HB_ADVICE(.peer = peer);
 
 	hb_bfd_find(exam, &advice);
 	add_once(exam, &advice, false);
@@ -121,28 +120,28 @@ static void find_router(struct hb_exam *exam, const struct hb_rec *peer)
 
 /* A name that exists is a second name of the device, or that of its port. */
 static void find_renamed(struct hb_exam *exam, const struct hb_addr *to,
-			 struct hb_advice advice)
+			 struct hb_symptom advice)
 {
 	const struct hb_link *link = hb_net_link(&exam->net, to->ifindex);
 
 	if (!*to->dev || !link->index || !strcmp(link->name, to->dev) ||
 	    if_nametoindex(to->dev))
 		return;
-	advice.grade = HB_GRADE_WARNING;
+	advice.level = HB_WARNING;
 	hb_advise(&advice, "renamed",
 		  "the device %s is now called %s, so hb will not find it after a reboot; correct the name here or in the cluster file",
 		  HB_TEXT(to->dev), HB_TEXT(link->name));
 	add_once(exam, &advice, false);
 }
 
-static void find_refused(struct hb_exam *exam, struct hb_advice advice)
+static void find_refused(struct hb_exam *exam, struct hb_symptom advice)
 {
 	const struct hb_rec *path = advice.path;
 	__u64 age = hb_uint(path, HB_A_PATH_TX_REFUSED_NS);
 
 	if (!path->tb[HB_A_PATH_TX_REFUSED_NS])
 		return;
-	advice.grade = age < LATELY_NS ? HB_GRADE_CAUSE : HB_GRADE_NOTE;
+	advice.level = age < LATELY_NS ? HB_NOTE : HB_REMARK;
 	if (hb_conntrack_was_full(exam))
 		hb_advise(&advice, "refused",
 			  "this machine refused heartbeats, the last one %s ago, and its conntrack table has been full; if 'dmesg' shows that for this time, raise the sysctl %s%s, and otherwise look at the firewall",
@@ -183,7 +182,7 @@ static const struct hb_bad_queue *bad_queue(struct hb_exam *exam, size_t at)
 }
 
 /* A bad queue is only a risk, and doctor's business, until there is harm. */
-static void find_queue(struct hb_exam *exam, struct hb_advice advice)
+static void find_queue(struct hb_exam *exam, struct hb_symptom advice)
 {
 	const struct hb_rec *peer = advice.peer;
 	const struct hb_bad_queue *queue;
@@ -196,7 +195,7 @@ static void find_queue(struct hb_exam *exam, struct hb_advice advice)
 	queue = out->index ? bad_queue(exam, out - exam->net.links) : NULL;
 	if (!queue || !queue->kind)
 		return;
-	advice.grade = HB_GRADE_CAUSE;
+	advice.level = HB_NOTE;
 	hb_advise(&advice, "queue",
 		  "a false alarm may come from the queue %s on %s, which ignores priorities; replace it with fq_codel",
 		  queue->kind, HB_TEXT(queue->link->name));
@@ -204,13 +203,13 @@ static void find_queue(struct hb_exam *exam, struct hb_advice advice)
 }
 
 /* Both work, but a firewall that is added later may not expect them. */
-static void find_detour(struct hb_exam *exam, struct hb_advice advice)
+static void find_detour(struct hb_exam *exam, struct hb_symptom advice)
 {
 	const struct hb_rec *path = advice.path;
 	unsigned int in = hb_uint(path, HB_A_PATH_IN_IFINDEX);
 	unsigned int out = hb_uint(path, HB_A_PATH_OUT_IFINDEX);
 
-	advice.grade = HB_GRADE_NOTE;
+	advice.level = HB_REMARK;
 	if (hb_is_fresh(advice.peer, path, HB_A_PATH_FROM_NS)) {
 		hb_advise(&advice, "other-address",
 			  "its heartbeats come from %s; this is normal behind NAT",
@@ -231,11 +230,11 @@ static void find_detour(struct hb_exam *exam, struct hb_advice advice)
  * sends over another network can look dead.
  */
 static void find_suspects(struct hb_exam *exam, const struct hb_way *way,
-			  bool explained, struct hb_advice advice)
+			  bool explained, struct hb_symptom advice)
 {
 	const struct hb_link *link = hb_rp_suspect(&exam->net, way);
 
-	advice.grade = HB_GRADE_NOTE;
+	advice.level = HB_REMARK;
 	if (link)
 		hb_advise(&advice, "rp-filter",
 			  "if it runs and sends to the device %s, reverse path filtering drops its packets; see 'ip route get' on the peer, or set rp_filter=2 here",
@@ -246,7 +245,7 @@ static void find_suspects(struct hb_exam *exam, const struct hb_way *way,
 	add_once(exam, &advice, false);
 }
 
-static bool is_cause(const struct hb_advice *advice, const char *cause)
+static bool is_cause(const struct hb_symptom *advice, const char *cause)
 {
 	return advice->cause && !strcmp(advice->cause, cause);
 }
@@ -254,10 +253,12 @@ static bool is_cause(const struct hb_advice *advice, const char *cause)
 static void examine_path(struct hb_exam *exam, const struct hb_rec *path,
 			 bool twin)
 {
-	const struct hb_advice blank = { .peer = path->parent, .path = path };
+	const struct hb_symptom blank = HB_ADVICE(.peer = path->parent,
+						  .path = path);
 	__u64 state = hb_uint(path, HB_A_PATH_STATE);
 	struct hb_way way = { .path = path, .to = hb_path_to(path) };
-	struct hb_advice advice = blank;
+	struct hb_symptom advice = HB_ADVICE(.peer = path->parent,
+					     .path = path);
 
 	/* After its AdminDown, a router that is back says Down. */
 	if (hb_path_has_failed(path) ||
@@ -266,16 +267,15 @@ static void examine_path(struct hb_exam *exam, const struct hb_rec *path,
 		way = hb_way_of(path);
 		hb_cause_find(exam, &way, &advice);
 	} else if (state == HB_STATE_LEFT && hb_cause_moved(&way, &advice)) {
-		advice.grade = HB_GRADE_WARNING;
+		advice.level = HB_WARNING;
 	} else if (state == HB_STATE_UP && !twin) {
 		find_detour(exam, blank);
 		find_queue(exam, blank);
 	}
-	if (!twin || (advice.grade != HB_GRADE_GUESS &&
-		      !is_cause(&advice, "other-address")))
+	if (!twin || (!advice.guess && !is_cause(&advice, "other-address")))
 		add(exam, &advice);
 	if (hb_path_has_failed(path) &&
-	    (!advice.cause || advice.grade == HB_GRADE_GUESS))
+	    (!advice.cause || advice.guess))
 		find_suspects(exam, &way, advice.cause, blank);
 	if (!is_cause(&advice, "firewall") && !is_cause(&advice, "conntrack"))
 		find_refused(exam, blank);
@@ -283,25 +283,31 @@ static void examine_path(struct hb_exam *exam, const struct hb_rec *path,
 }
 
 /* These remedies change a setting of the peer, which its owner would undo. */
-static void refer_to_owner(struct hb_advice *advice)
+static void refer_to_owner(struct hb_symptom *advice)
 {
 	static const char *const causes[] = {
 		"hops", "multihop", "no-device", "other-address", "own-address",
 		"renamed", "source", "ttl", "vrf",
 	};
-	size_t i, len = strlen(advice->text);
+	char *text = advice->what;
+	size_t i;
 
-	for (i = 0; i < ARRAY_SIZE(causes); i++)
-		if (hb_peer_is_owned(advice->peer) &&
-		    is_cause(advice, causes[i]))
-			snprintf(advice->text + len, sizeof(advice->text) - len,
-				 ". The peer belongs to %s, so change its settings there, and not in hb",
-				 HB_ATTR(advice->peer, HB_A_PEER_OWNER));
+	for (i = 0; i < ARRAY_SIZE(causes); i++) {
+		if (!hb_peer_is_owned(advice->peer) ||
+		    !is_cause(advice, causes[i]))
+			continue;
+		advice->what = hb_printed("%s. The peer belongs to %s, so change its settings there, and not in hb",
+					  text, HB_ATTR(advice->peer,
+							HB_A_PEER_OWNER));
+		free(text);
+		return;
+	}
 }
 
 void hb_examine(struct hb_conn *conn, struct hb_rec *const *peers, size_t n,
 		bool quick, struct hb_exam *exam)
 {
+	struct hb_symptom *advice;
 	bool twin;
 	size_t i;
 
@@ -321,18 +327,16 @@ void hb_examine(struct hb_conn *conn, struct hb_rec *const *peers, size_t n,
 		else
 			find_shared(exam, peers[i]);
 	}
-	for (i = 0; i < exam->n; i++)
-		refer_to_owner(&exam->v[i]);
+	hb_for_each_symptom(advice, &exam->found)
+		refer_to_owner(advice);
 }
 
-bool hb_exam_is_open(const struct hb_exam *exam, enum hb_grade least)
+bool hb_exam_is_open(const struct hb_exam *exam, enum hb_level least)
 {
-	const struct hb_advice *advice;
-	size_t i;
+	const struct hb_symptom *advice;
 
-	for (i = 0; i < exam->n; i++) {
-		advice = &exam->v[i];
-		if (advice->grade >= least && advice->grade < HB_GRADE_CAUSE &&
+	hb_for_each_symptom(advice, &exam->found) {
+		if (advice->level >= least && !hb_advice_is_sure(advice) &&
 		    advice->path && hb_path_has_failed(advice->path) &&
 		    !is_cause(advice, "refused") &&
 		    !is_cause(advice, "unreachable"))
@@ -350,10 +354,10 @@ void hb_exam_free(struct hb_exam *exam)
 	free(exam->queues);
 	free(exam->neighbours[0].v);
 	free(exam->neighbours[1].v);
-	free(exam->v);
+	hb_symptoms_free(&exam->found);
 }
 
-const char *hb_advice_subject(const struct hb_advice *advice, char *buf,
+const char *hb_advice_subject(const struct hb_symptom *advice, char *buf,
 			      size_t size)
 {
 	char more[32] = "";

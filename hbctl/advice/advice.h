@@ -7,6 +7,7 @@
 
 #include <stdarg.h>
 
+#include "base/symptom.h"
 #include "print/fmt.h"
 #include "state/conntrack.h"
 #include "state/neighbours.h"
@@ -16,30 +17,21 @@
 #define HB_ADVICE_SIZE	640
 #define HB_NOTRACK	"the example notrack.nft (see 'man hbctl')"
 
-enum hb_grade {
-	HB_GRADE_NOTE,		/* no problem; only doctor shows it */
-	HB_GRADE_GUESS,		/* a path has failed, and nothing tells why */
-	HB_GRADE_CAUSE,		/* why something fails, or has just failed */
-	HB_GRADE_WARNING,	/* a problem that the states do not show */
-};
-
-/**
- * struct hb_advice - one finding
- * @grade: how much it matters
- * @cause: a word for programs; hbctl(8) lists these
- * @peer: whom it concerns
- * @path: the path that it concerns, or NULL
- * @more: for how many more peers or paths the same holds
- * @text: what is wrong, and after "; " what to do
+/* An advice is a symptom with a peer, and with a cause that hbctl(8) lists. Its
+ * text says what to do after "; ". The level HB_NOTE explains why something
+ * fails or has just failed, and HB_WARNING is a problem that the states do not
+ * show. HB_ADVICE() is one for hb_advise(), until the end of the block.
  */
-struct hb_advice {
-	enum hb_grade grade;
-	const char *cause;
-	const struct hb_rec *peer;
-	const struct hb_rec *path;
-	unsigned int more;
-	char text[HB_ADVICE_SIZE];
-};
+#define HB_ADVICE(...) ((struct hb_symptom){				\
+	.problem = HB_PROBLEM_NETWORK, .what = (char[HB_ADVICE_SIZE]) { }, \
+	__VA_ARGS__							\
+})
+
+/* Whether it names a fault, and is neither a remark nor a guess */
+static inline bool hb_advice_is_sure(const struct hb_symptom *advice)
+{
+	return advice->level > HB_REMARK && !advice->guess;
+}
 
 /* Whether this machine drops packets now; measured once, when it matters */
 enum hb_rp_drops {
@@ -60,8 +52,7 @@ enum hb_rp_drops {
  * @conntrack: the table of connection tracking, likewise
  * @has_conntrack: @conntrack has been read
  * @neighbours: the tables of IPv4 and of IPv6, likewise
- * @v: the findings
- * @n: number of findings
+ * @found: the advice
  */
 struct hb_exam {
 	struct hb_conn *conn;
@@ -75,8 +66,7 @@ struct hb_exam {
 	struct hb_conntrack conntrack;
 	bool has_conntrack;
 	struct hb_neighbours neighbours[2];
-	struct hb_advice *v;
-	size_t n;
+	struct hb_symptoms found;
 };
 
 /* Examine @n peers. The findings point into them. Unless @quick, this can wait
@@ -96,13 +86,13 @@ static inline const struct hb_rec *hb_exam_node(struct hb_exam *exam)
 	return exam->node.n ? exam->node.v[0] : NULL;
 }
 
-/* Whether a finding of at least this grade leaves a silence unexplained */
-bool hb_exam_is_open(const struct hb_exam *exam, enum hb_grade least);
+/* Whether an advice of at least this level leaves a silence unexplained */
+bool hb_exam_is_open(const struct hb_exam *exam, enum hb_level least);
 #define HB_ADVICE_DEEPER \
 	"A peer is silent; 'hbctl doctor' tells if this machine drops its packets"
 
 /* As in "web-2 at 10.0.0.2" or "web-2 and 3 more". Returns @buf. */
-const char *hb_advice_subject(const struct hb_advice *advice, char *buf,
+const char *hb_advice_subject(const struct hb_symptom *advice, char *buf,
 			      size_t size);
 /* Whether the state of a path is init or down */
 bool hb_path_has_failed(const struct hb_rec *path);
@@ -111,9 +101,9 @@ bool hb_path_has_failed(const struct hb_rec *path);
  * cause stays NULL if there is nothing to say.
  */
 void hb_cause_find(struct hb_exam *exam, const struct hb_way *way,
-		   struct hb_advice *advice);
+		   struct hb_symptom *advice);
 /* Whether the peer has lately sent from another address than the path names */
-bool hb_cause_moved(const struct hb_way *way, struct hb_advice *advice);
+bool hb_cause_moved(const struct hb_way *way, struct hb_symptom *advice);
 /* Whether the device that a path should take is down on this machine */
 bool hb_path_is_switched_off(const struct hb_rec *path);
 /* Whether this age shows something that goes on, at the pace of this peer */
@@ -125,41 +115,41 @@ bool hb_is_fresh(const struct hb_rec *peer, const struct hb_rec *rec,
 const char *hb_path_from(const struct hb_rec *path, char *buf, size_t size);
 
 /* bfd.c: the parts of hb_cause_find() that differ for a router */
-bool hb_bfd_by_hops(const struct hb_rec *path, struct hb_advice *advice);
+bool hb_bfd_by_hops(const struct hb_rec *path, struct hb_symptom *advice);
 bool hb_bfd_is_heard(const struct hb_rec *path);
 bool hb_bfd_by_obstacle(const struct hb_net *net, const struct hb_way *way,
-			struct hb_advice *advice);
-bool hb_bfd_by_session(const struct hb_way *way, struct hb_advice *advice);
-void hb_bfd_by_silence(const struct hb_way *way, struct hb_advice *advice);
+			struct hb_symptom *advice);
+bool hb_bfd_by_session(const struct hb_way *way, struct hb_symptom *advice);
+void hb_bfd_by_silence(const struct hb_way *way, struct hb_symptom *advice);
 /* Fill @advice if its router is withdrawn, or is slower than this node asks. */
-void hb_bfd_find(struct hb_exam *exam, struct hb_advice *advice);
+void hb_bfd_find(struct hb_exam *exam, struct hb_symptom *advice);
 
 /* rpfilter.c: whether reverse path filtering explains a silent path */
 bool hb_rp_explains(struct hb_exam *exam, const struct hb_way *way,
-		    struct hb_advice *advice);
+		    struct hb_symptom *advice);
 /* A device on which the filter would drop the packets of the peer, or NULL */
 const struct hb_link *hb_rp_suspect(const struct hb_net *net,
 				    const struct hb_way *way);
 
 /* tables.c: whether a full table explains that netfilter drops heartbeats */
 bool hb_conntrack_explains(struct hb_exam *exam, const struct hb_rec *path,
-			   struct hb_advice *advice);
+			   struct hb_symptom *advice);
 bool hb_conntrack_was_full(struct hb_exam *exam);
 /* Whether a path that has a route finds no room for its next hop */
 bool hb_neighbours_explain(struct hb_exam *exam, const struct hb_way *way,
-			   struct hb_advice *advice);
+			   struct hb_symptom *advice);
 
 /* shared.c: fill @advice if all paths to its peer depend on one device. */
-void hb_shared_find(const struct hb_net *net, struct hb_advice *advice);
+void hb_shared_find(const struct hb_net *net, struct hb_symptom *advice);
 /* Whether two devices in one subnet explain a failed path */
 bool hb_shared_subnet(const struct hb_net *net, const struct hb_way *way,
-		      struct hb_advice *advice);
+		      struct hb_symptom *advice);
 
 /* The name of a device, for a sentence */
 #define HB_DEVICE(net, index)	HB_TEXT(hb_net_link(net, index)->name)
 
 /* Fill in an advice. Returns true. */
-static inline bool __printf(3, 4) hb_advise(struct hb_advice *advice,
+static inline bool __printf(3, 4) hb_advise(struct hb_symptom *advice,
 					    const char *cause,
 					    const char *fmt, ...)
 {
@@ -167,7 +157,7 @@ static inline bool __printf(3, 4) hb_advise(struct hb_advice *advice,
 
 	advice->cause = cause;
 	va_start(args, fmt);
-	vsnprintf(advice->text, sizeof(advice->text), fmt, args);
+	vsnprintf(advice->what, HB_ADVICE_SIZE, fmt, args);
 	va_end(args);
 	return true;
 }

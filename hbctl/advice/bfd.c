@@ -26,7 +26,7 @@ static bool is_multihop(const struct hb_rec *path)
 	return hb_uint(path->parent, HB_A_PEER_MULTIHOP);
 }
 
-static bool by_ttl(const struct hb_rec *path, struct hb_advice *advice)
+static bool by_ttl(const struct hb_rec *path, struct hb_symptom *advice)
 {
 	__u64 ttl = hb_uint(path->parent, HB_A_PEER_MIN_TTL) ?: 255;
 
@@ -63,7 +63,7 @@ static const char *link_remedy(const struct hb_way *way, const char *dev,
  * under another address.
  */
 static bool by_gateway(const struct hb_net *net, const struct hb_way *way,
-		       struct hb_advice *advice)
+		       struct hb_symptom *advice)
 {
 	const struct hb_link *out;
 
@@ -90,7 +90,7 @@ static bool by_gateway(const struct hb_net *net, const struct hb_way *way,
 			 "the router is behind a gateway, and a single hop cannot reach it; set multihop on both ends, or use its address on this link");
 }
 
-bool hb_bfd_by_hops(const struct hb_rec *path, struct hb_advice *advice)
+bool hb_bfd_by_hops(const struct hb_rec *path, struct hb_symptom *advice)
 {
 	return hb_advise(advice, "hops",
 			 "the router sends %s BFD, but this peer is %s; set multihop on both ends, or on neither",
@@ -99,7 +99,7 @@ bool hb_bfd_by_hops(const struct hb_rec *path, struct hb_advice *advice)
 }
 
 bool hb_bfd_by_obstacle(const struct hb_net *net, const struct hb_way *way,
-			struct hb_advice *advice)
+			struct hb_symptom *advice)
 {
 	const struct hb_rec *path = way->path;
 	__u64 obstacle = hb_uint(path, HB_A_PATH_OBSTACLE);
@@ -136,7 +136,7 @@ static const char *source_text(const struct hb_way *way, char *buf, size_t size)
  * state. Of a pair of switches, the first forwards the packets for the second,
  * which then refuses their TTL.
  */
-bool hb_bfd_by_session(const struct hb_way *way, struct hb_advice *advice)
+bool hb_bfd_by_session(const struct hb_way *way, struct hb_symptom *advice)
 {
 	const struct hb_rec *path = way->path;
 	__u64 obstacle = hb_uint(path, HB_A_PATH_OBSTACLE);
@@ -164,7 +164,7 @@ bool hb_bfd_by_session(const struct hb_way *way, struct hb_advice *advice)
 			 ", and whether a pair of switches (MLAG, vPC) lowers the TTL on the way");
 }
 
-void hb_bfd_by_silence(const struct hb_way *way, struct hb_advice *advice)
+void hb_bfd_by_silence(const struct hb_way *way, struct hb_symptom *advice)
 {
 	if (hb_uint(way->path->parent, HB_A_PEER_PASSIVE))
 		hb_advise(advice, "silence",
@@ -180,7 +180,7 @@ void hb_bfd_by_silence(const struct hb_way *way, struct hb_advice *advice)
 }
 
 static void by_service(struct hb_exam *exam, const char *name,
-		       struct hb_advice *advice)
+		       struct hb_symptom *advice)
 {
 	const struct hb_rec *node = hb_exam_node(exam), *service;
 
@@ -192,7 +192,7 @@ static void by_service(struct hb_exam *exam, const char *name,
 				  node ? hb_str(node, HB_A_NODE_NAME) : "",
 				  name);
 	if (!service) {
-		advice->grade = HB_GRADE_WARNING;
+		advice->level = HB_WARNING;
 		hb_advise(advice, "withdrawn",
 			  "the session is withdrawn, because this node has no service %s; add the service, or take it from the peer",
 			  HB_TEXT(name));
@@ -200,18 +200,18 @@ static void by_service(struct hb_exam *exam, const char *name,
 	}
 	if (hb_uint(service, HB_A_SERVICE_STATE) ==
 	    HB_SERVICE_STATE_MAINTENANCE)
-		advice->grade = HB_GRADE_NOTE;
+		advice->level = HB_REMARK;
 	hb_advise(advice, "withdrawn",
 		  "the session is withdrawn, because the service %s has the state %s; it returns when the service is up",
 		  HB_TEXT(name), HB_ATTR(service, HB_A_SERVICE_STATE));
 }
 
 /* Some routers raise their intervals by themselves after a flap. */
-static void by_pace(const struct hb_rec *peer, struct hb_advice *advice)
+static void by_pace(const struct hb_rec *peer, struct hb_symptom *advice)
 {
 	__u64 own_us = hb_peer_rx_interval_us((const struct hb_peer *)peer);
 
-	advice->grade = HB_GRADE_NOTE;
+	advice->level = HB_REMARK;
 	hb_for_each_path(path, peer)
 		if (hb_uint(path, HB_A_PATH_STATE) == HB_STATE_UP &&
 		    hb_uint(path, HB_A_PATH_REMOTE_INTERVAL_US) > own_us)
@@ -222,11 +222,11 @@ static void by_pace(const struct hb_rec *peer, struct hb_advice *advice)
 				  HB_ATTR(peer, HB_A_PEER_DETECT_US));
 }
 
-void hb_bfd_find(struct hb_exam *exam, struct hb_advice *advice)
+void hb_bfd_find(struct hb_exam *exam, struct hb_symptom *advice)
 {
 	const struct hb_rec *peer = advice->peer;
 
-	advice->grade = HB_GRADE_CAUSE;
+	advice->level = HB_NOTE;
 	if (!hb_peer_is_withdrawn(peer))
 		by_pace(peer, advice);
 	else if (hb_uint(peer, HB_A_PEER_WITHDRAW))

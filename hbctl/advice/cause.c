@@ -85,7 +85,7 @@ bool hb_path_is_switched_off(const struct hb_rec *path)
 }
 
 static bool by_device(const struct hb_net *net, const struct hb_way *way,
-		      struct hb_advice *advice)
+		      struct hb_symptom *advice)
 {
 	const struct hb_link *link = meant_link(net, way);
 	const struct hb_link *master = hb_net_link(net, link->master);
@@ -116,7 +116,7 @@ static bool by_device(const struct hb_net *net, const struct hb_way *way,
 
 /* kube-ipvs0 or a forgotten floating address takes the packets for the peer. */
 static bool by_address_here(const struct hb_net *net, const struct hb_way *way,
-			    struct hb_advice *advice)
+			    struct hb_symptom *advice)
 {
 	const struct hb_own *own = hb_net_own(net, &way->to, way->to.ifindex);
 
@@ -137,7 +137,7 @@ static unsigned int own_port(struct hb_exam *exam, const struct hb_rec *path)
 }
 
 static bool by_firewall(struct hb_exam *exam, const struct hb_rec *path,
-			struct hb_advice *advice)
+			struct hb_symptom *advice)
 {
 	bool in = has_obstacle(path, HB_OBSTACLE_FIREWALL_IN);
 
@@ -154,7 +154,7 @@ static bool by_firewall(struct hb_exam *exam, const struct hb_rec *path,
 			 hb_uint(path, HB_A_PATH_PORT));
 }
 
-static bool by_mtu(const struct hb_way *way, struct hb_advice *advice)
+static bool by_mtu(const struct hb_way *way, struct hb_symptom *advice)
 {
 	socklen_t len = sizeof(int);
 	struct sockaddr_in6 self;
@@ -185,7 +185,7 @@ const char *hb_path_from(const struct hb_rec *path, char *buf, size_t size)
 }
 
 /* Behind NAT, the last packets before a silence come from elsewhere too. */
-bool hb_cause_moved(const struct hb_way *way, struct hb_advice *advice)
+bool hb_cause_moved(const struct hb_way *way, struct hb_symptom *advice)
 {
 	const struct hb_rec *path = way->path;
 
@@ -201,7 +201,7 @@ bool hb_cause_moved(const struct hb_way *way, struct hb_advice *advice)
 			 hb_uint(path, HB_A_PATH_PORT));
 }
 
-static bool by_obstacle(const struct hb_rec *path, struct hb_advice *advice)
+static bool by_obstacle(const struct hb_rec *path, struct hb_symptom *advice)
 {
 	const struct hb_attr *attr = &path->set->attrs[HB_A_PATH_OBSTACLE];
 	__u64 obstacle = hb_uint(path, HB_A_PATH_OBSTACLE);
@@ -239,7 +239,7 @@ static bool works_without(struct hb_exam *exam, const struct hb_addr *local)
 }
 
 static bool by_own_address(struct hb_exam *exam, const struct hb_way *way,
-			   struct hb_advice *advice)
+			   struct hb_symptom *advice)
 {
 	if (!way->local.len || !way->source.len ||
 	    hb_addr_same(&way->local, &way->source) ||
@@ -255,7 +255,7 @@ static bool by_own_address(struct hb_exam *exam, const struct hb_way *way,
 }
 
 static bool by_routes(struct hb_exam *exam, const struct hb_way *way,
-		      struct hb_advice *advice)
+		      struct hb_symptom *advice)
 {
 	bool in_use = is_peer_up(way->path) ||
 		      hb_uint(way->path, HB_A_PATH_STATE) == HB_STATE_INIT;
@@ -265,7 +265,7 @@ static bool by_routes(struct hb_exam *exam, const struct hb_way *way,
 }
 
 /* A cloud, for example, drops a source that it has not given to the machine. */
-static bool by_source(const struct hb_way *way, struct hb_advice *advice)
+static bool by_source(const struct hb_way *way, struct hb_symptom *advice)
 {
 	struct hb_addr routed;
 
@@ -291,7 +291,7 @@ static bool is_one_way(const struct hb_way *way)
 		!hb_uint(path->parent, HB_A_PEER_UPS));
 }
 
-static bool by_one_way(const struct hb_way *way, struct hb_advice *advice)
+static bool by_one_way(const struct hb_way *way, struct hb_symptom *advice)
 {
 	return is_one_way(way) &&
 	       hb_advise(advice, "one-way",
@@ -299,7 +299,7 @@ static bool by_one_way(const struct hb_way *way, struct hb_advice *advice)
 }
 
 /* A firewall that rejects a packet says that the port is closed. */
-static bool by_rejection(const struct hb_way *way, struct hb_advice *advice)
+static bool by_rejection(const struct hb_way *way, struct hb_symptom *advice)
 {
 	return has_obstacle(way->path, HB_OBSTACLE_PORT_CLOSED) &&
 	       is_one_way(way) &&
@@ -308,12 +308,12 @@ static bool by_rejection(const struct hb_way *way, struct hb_advice *advice)
 			 hb_uint(way->path, HB_A_PATH_PORT));
 }
 
-static void by_guess(const struct hb_way *way, struct hb_advice *advice)
+static void by_guess(const struct hb_way *way, struct hb_symptom *advice)
 {
 	const struct hb_rec *path = way->path;
 	bool unreachable = has_obstacle(path, HB_OBSTACLE_UNREACHABLE);
 
-	advice->grade = HB_GRADE_GUESS;
+	advice->guess = true;
 	if (unreachable && is_peer_up(path))
 		hb_advise(advice, "unreachable",
 			  "the address is unreachable; the peer is up, so check this network and the address, and run 'hbctl' there");
@@ -333,7 +333,7 @@ static void by_guess(const struct hb_way *way, struct hb_advice *advice)
 }
 
 static bool of_node(struct hb_exam *exam, const struct hb_way *way,
-		    struct hb_advice *advice)
+		    struct hb_symptom *advice)
 {
 	return by_mtu(way, advice) || hb_cause_moved(way, advice) ||
 	       by_rejection(way, advice) || by_obstacle(way->path, advice) ||
@@ -351,7 +351,7 @@ static bool is_obstacle_here(const struct hb_rec *path)
 }
 
 static bool of_router(struct hb_exam *exam, const struct hb_way *way,
-		      struct hb_advice *advice)
+		      struct hb_symptom *advice)
 {
 	if ((!hb_bfd_is_heard(way->path) || is_obstacle_here(way->path)) &&
 	    (hb_bfd_by_obstacle(&exam->net, way, advice) ||
@@ -362,9 +362,9 @@ static bool of_router(struct hb_exam *exam, const struct hb_way *way,
 }
 
 void hb_cause_find(struct hb_exam *exam, const struct hb_way *way,
-		   struct hb_advice *advice)
+		   struct hb_symptom *advice)
 {
-	advice->grade = HB_GRADE_CAUSE;
+	advice->level = HB_NOTE;
 	if (by_device(&exam->net, way, advice) ||
 	    by_address_here(&exam->net, way, advice) ||
 	    by_firewall(exam, way->path, advice) ||

@@ -107,7 +107,7 @@ const struct hb_link *hb_rp_suspect(const struct hb_net *net,
 }
 
 bool hb_rp_explains(struct hb_exam *exam, const struct hb_way *way,
-		    struct hb_advice *advice)
+		    struct hb_symptom *advice)
 {
 	const struct hb_net *net = &exam->net;
 	const struct hb_own *own = expected_at(net, way);

@@ -70,7 +70,7 @@ static unsigned int count_users(const struct hb_net *net,
  * Linux then answers ARP on both, and routes by the first.
  */
 bool hb_shared_subnet(const struct hb_net *net, const struct hb_way *way,
-		      struct hb_advice *advice)
+		      struct hb_symptom *advice)
 {
 	const struct hb_own *one = hb_net_near(net, &way->to, 0), *two;
 	unsigned int n = 0;
@@ -92,14 +92,14 @@ bool hb_shared_subnet(const struct hb_net *net, const struct hb_way *way,
 
 /* The operator has probably planned a bond, or a path for each protocol. */
 static void one_device(const struct hb_net *net, const struct hb_way *ways,
-		       unsigned int n, struct hb_advice *advice)
+		       unsigned int n, struct hb_symptom *advice)
 {
 	const struct hb_link *cable = cable_of(net, ways->out);
 	const char *what = cable->lower_ns ? "the device below" : "the device";
 	bool families = n == 2 && ways[0].to.len != ways[1].to.len;
 
 	if (is_bond(cable) || families)
-		advice->grade = HB_GRADE_NOTE;
+		advice->level = HB_REMARK;
 	if (is_bond(cable))
 		hb_advise(advice, "shared",
 			  "all paths share the device %s; it has to survive the loss of a cable by itself",
@@ -131,7 +131,7 @@ static unsigned int ways_read(const struct hb_rec *peer, struct hb_way *ways)
 	return n;
 }
 
-void hb_shared_find(const struct hb_net *net, struct hb_advice *advice)
+void hb_shared_find(const struct hb_net *net, struct hb_symptom *advice)
 {
 	struct hb_way ways[HB_PATHS_MAX], *way;
 	unsigned int n = ways_read(advice->peer, ways);

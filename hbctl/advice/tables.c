@@ -13,7 +13,7 @@ static const struct hb_conntrack *conntrack_of(struct hb_exam *exam)
 }
 
 bool hb_conntrack_explains(struct hb_exam *exam, const struct hb_rec *path,
-			   struct hb_advice *advice)
+			   struct hb_symptom *advice)
 {
 	const struct hb_conntrack *table = conntrack_of(exam);
 
@@ -68,7 +68,7 @@ static struct hb_addr next_hop(const struct hb_net *net,
 
 /* Each packet makes an entry if there is room, even for a dead neighbour. */
 bool hb_neighbours_explain(struct hb_exam *exam, const struct hb_way *way,
-			   struct hb_advice *advice)
+			   struct hb_symptom *advice)
 {
 	const struct hb_neighbours *table;
 	struct hb_addr hop;

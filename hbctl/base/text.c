@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Durations, times and names as text for people */
 #include <assert.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
@@ -10,6 +11,16 @@
 #include "base/typed.h"
 
 static_assert(sizeof(time_t) == 8, "32 bits end in 2038; see _TIME_BITS");
+
+const char *hb_fmt_printf(char *buf, size_t size, const char *fmt, ...)
+{
+	va_list args;
+
+	va_start(args, fmt);
+	vsnprintf(buf, size, fmt, args);
+	va_end(args);
+	return buf;
+}
 
 /* @val / @unit with up to three digits behind the point, no trailing zeros. */
 static void fmt_decimal(__u64 val, __u64 unit, const char *name, char *buf,

@@ -6,12 +6,17 @@
 #include <stddef.h>
 #include <linux/types.h>
 
+#include "base/message.h"
+
 /* Enough for any value: a name of which every byte is escaped. */
 #define HB_FMT_SIZE	320
 
 const char *hb_fmt_duration(__u64 ns, char *buf, size_t size);
 void hb_fmt_time(__u64 ns, char *buf, size_t size);
 const char *hb_fmt_text(const char *s, char *buf, size_t size);
+/* snprintf(), but it returns @buf. */
+__printf(3, 4) const char *hb_fmt_printf(char *buf, size_t size,
+					 const char *fmt, ...);
 unsigned int hb_fmt_utf8(const char *s);
 
 /* These return a text that lasts until the end of the caller's block. */

@@ -46,22 +46,23 @@ static bool is_state(const struct hb_symptom *symptom)
 /* Warnings come first, because nothing else in the line shows them. */
 static void advice_print(const struct hb_exam *exam)
 {
+	const struct hb_symptom *advice;
 	char subject[HB_ADVICE_SIZE];
-	unsigned int printed = 0, grade;
-	size_t i;
+	unsigned int printed = 0, level;
 
-	for (grade = HB_GRADE_WARNING; grade >= HB_GRADE_CAUSE; grade--) {
-		for (i = 0; i < exam->n; i++) {
-			if (exam->v[i].grade != grade || ++printed > ADVICE_MAX)
+	for (level = HB_WARNING; level >= HB_NOTE; level--) {
+		hb_for_each_symptom(advice, &exam->found) {
+			if (advice->level != level || advice->guess ||
+			    ++printed > ADVICE_MAX)
 				continue;
-			text_print(". ", hb_advice_subject(&exam->v[i], subject,
+			text_print(". ", hb_advice_subject(advice, subject,
 							   sizeof(subject)));
-			text_print(": ", exam->v[i].text);
+			text_print(": ", advice->what);
 		}
 	}
 	if (printed > ADVICE_MAX)
 		printf(". 'hbctl' explains %u more", printed - ADVICE_MAX);
-	if (hb_exam_is_open(exam, HB_GRADE_GUESS))
+	if (hb_exam_is_open(exam, HB_NOTE))
 		printf(". %s", HB_ADVICE_DEEPER);
 }
 

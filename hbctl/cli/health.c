@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Read what an examination needs, and print its result. */
+#include <string.h>
+
 #include "cli/health.h"
 
 /* More symptoms of one kind would push the others off the screen. */
@@ -40,13 +42,13 @@ bool hb_symptom_is_extra(const struct hb_symptom *symptom)
 void hb_symptoms_print(const struct hb_health *health, hb_symptom_test *test,
 		       hb_symptom_fn *print, void *arg)
 {
-	const struct hb_symptom *v = health->v;
-	size_t first, i, n;
+	const struct hb_symptom *v = health->found.v;
+	size_t all = health->found.n, first, i, n;
 	char text[32];
 
-	for (first = 0; first < health->n; first = i) {
+	for (first = 0; first < all; first = i) {
 		n = 0;
-		for (i = first; i < health->n && v[i].level == v[first].level &&
+		for (i = first; i < all && v[i].level == v[first].level &&
 		     v[i].problem == v[first].problem; i++)
 			if (test(&v[i]) && ++n <= SAME_MAX)
 				print(arg, v[i].what, &v[i]);
@@ -57,6 +59,22 @@ void hb_symptoms_print(const struct hb_health *health, hb_symptom_test *test,
 	}
 }
 
+const char *hb_full_stop(const char *text)
+{
+	return *text && text[strlen(text) - 1] == '?' ? "" : ".";
+}
+
+void hb_remedies_print(const struct hb_symptoms *all)
+{
+	const struct hb_symptom *symptom;
+
+	hb_for_each_symptom(symptom, all)
+		printf("%s%s%s\n    %s\n",
+		       symptom->level < HB_WARNING ? "Note: " : "",
+		       symptom->what, hb_full_stop(symptom->what),
+		       symptom->how);
+}
+
 void hb_health_json(struct hb_out *out, const char *key,
 		    const struct hb_health *health)
 {
@@ -65,7 +83,7 @@ void hb_health_json(struct hb_out *out, const char *key,
 	hb_out_obj(out, key);
 	hb_out_str(out, "status", NULL, hb_health_word(health));
 	hb_out_array(out, "symptoms");
-	hb_for_each(symptom, health->v, health->n) {
+	hb_for_each_symptom(symptom, &health->found) {
 		if (symptom->level == HB_REMARK)
 			continue;
 		hb_out_obj(out, NULL);

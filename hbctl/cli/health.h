@@ -25,6 +25,10 @@ hb_symptom_test hb_symptom_is_extra;
  */
 void hb_symptoms_print(const struct hb_health *health, hb_symptom_test *test,
 		       hb_symptom_fn *print, void *arg);
+/* What ends @text as a sentence */
+const char *hb_full_stop(const char *text);
+/* Each symptom as a sentence, with its remedy below it */
+void hb_remedies_print(const struct hb_symptoms *all);
 void hb_health_json(struct hb_out *out, const char *key,
 		    const struct hb_health *health);
 

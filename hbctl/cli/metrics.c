@@ -178,36 +178,36 @@ static void info_print(const struct hb_list *peers)
 	}
 }
 
-/* How often the cause of @first occurs, or 0 if an earlier finding has it */
-static unsigned int count_cause(const struct hb_exam *exam, size_t first)
+/* How often the cause of @first occurs, or 0 if an earlier advice has it */
+static unsigned int count_cause(const struct hb_exam *exam,
+				const struct hb_symptom *first)
 {
+	const struct hb_symptom *advice;
 	unsigned int n = 0;
-	size_t i;
 
-	for (i = 0; i < exam->n; i++) {
-		if (exam->v[i].grade < HB_GRADE_CAUSE ||
-		    strcmp(exam->v[i].cause, exam->v[first].cause) != 0)
+	hb_for_each_symptom(advice, &exam->found) {
+		if (!hb_advice_is_sure(advice) ||
+		    strcmp(advice->cause, first->cause) != 0)
 			continue;
-		if (i < first)
+		if (advice < first)
 			return 0;
-		n += 1 + exam->v[i].more;
+		n += 1 + advice->more;
 	}
 	return n;
 }
 
 static void problems_print(const struct hb_exam *exam)
 {
+	const struct hb_symptom *advice;
 	unsigned int n;
-	size_t i;
 
 	puts("# HELP hb_problems Peers and paths that hbctl has advice for.");
 	puts("# TYPE hb_problems gauge");
-	for (i = 0; i < exam->n; i++) {
-		n = exam->v[i].grade < HB_GRADE_CAUSE ? 0 :
-							count_cause(exam, i);
+	hb_for_each_symptom(advice, &exam->found) {
+		n = hb_advice_is_sure(advice) ? count_cause(exam, advice) : 0;
 		if (n)
-			printf("hb_problems{cause=\"%s\"} %u\n",
-			       exam->v[i].cause, n);
+			printf("hb_problems{cause=\"%s\"} %u\n", advice->cause,
+			       n);
 	}
 }
 
@@ -223,19 +223,19 @@ static int by_labels(const void *va, const void *vb)
 /* The exporter drops the whole file if two lines have the same labels. */
 static void health_print(struct hb_health *health)
 {
-	const struct hb_symptom *v = health->v;
-	size_t first, i;
+	struct hb_symptom *v = health->found.v;
+	size_t n = health->found.n, first, i;
 
 	puts("# HELP hb_health_status 0 is OK, 1 a warning, and 2 critical.");
 	puts("# TYPE hb_health_status gauge");
 	printf("hb_health_status %d\n", health->level - HB_NOTE);
 	puts("# HELP hb_symptoms What keeps hb from protecting this node.");
 	puts("# TYPE hb_symptoms gauge");
-	if (health->n)
-		qsort(health->v, health->n, sizeof(*v), by_labels);
-	for (first = 0; first < health->n && v[first].level > HB_REMARK;
+	if (n)
+		qsort(v, n, sizeof(*v), by_labels);
+	for (first = 0; first < n && v[first].level > HB_REMARK;
 	     first = i) {
-		for (i = first; i < health->n && !by_labels(v + i, v + first); )
+		for (i = first; i < n && !by_labels(v + i, v + first); )
 			i++;
 		printf("hb_symptoms");
 		label_print('{', "problem", hb_problem_words[v[first].problem]);

@@ -29,18 +29,18 @@ static const struct hb_field peer_columns[] = {
 void hb_advice_print(struct hb *hb, const struct hb_exam *exam, bool hint)
 {
 	char subject[HB_ADVICE_SIZE];
-	const struct hb_advice *advice;
+	const struct hb_symptom *advice;
 	const char *before = "\n";
 
-	hb_for_each(advice, exam->v, exam->n) {
-		if (advice->grade == HB_GRADE_NOTE)
+	hb_for_each_symptom(advice, &exam->found) {
+		if (advice->level == HB_REMARK)
 			continue;
 		hb_advice_subject(advice, subject, sizeof(subject));
 		fprintf(hb->out.fp, "%s%s: %s\n", before, subject,
-			advice->text);
+			advice->what);
 		before = "";
 	}
-	if (hint && hb_exam_is_open(exam, HB_GRADE_NOTE))
+	if (hint && hb_exam_is_open(exam, HB_REMARK))
 		fprintf(hb->out.fp, "%s%s\n", before, HB_ADVICE_DEEPER);
 }
 

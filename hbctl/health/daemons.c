@@ -32,37 +32,33 @@ struct duty {
 	const char *digest, *loss, *remedy;
 };
 
-static void action_add(struct hb_health *health, const struct hb_fault *fault)
+static void action_add(struct hb_health *health, const struct hb_symptom *fault)
 {
-	static const char *const verbs[] = {
-		[HB_FAULT_FAILED] = "fails",
-		[HB_FAULT_UNFIT] = "cannot work",
-		[HB_FAULT_IDLE] = "does nothing on this node",
-	};
-	bool idle = fault->kind == HB_FAULT_IDLE;
+	bool idle = fault->level == HB_REMARK;
+	bool unfit = fault->cause == hb_fault_kinds[HB_FAULT_UNFIT];
 
-	hb_symptom_add(health, idle ? HB_REMARK : HB_WARNING, HB_PROBLEM_ACTION,
-		       fault->action, idle ?
+	hb_symptom_add(health, fault->level, HB_PROBLEM_ACTION, fault->subject,
+		       idle ?
 		       "That is right if its program belongs on other nodes." :
 		       "Correct the action or its program. 'journalctl -u hb-act' has more.",
-		       "Action=%s %s: %s", fault->action, verbs[fault->kind],
-		       fault->why);
+		       "Action=%s %s: %s", fault->subject,
+		       idle ? "does nothing on this node" :
+		       unfit ? "cannot work" : "fails", fault->what);
 }
 
 /* The other daemons have no actions, but name the program that fails them. */
-static void fault_add(struct hb_health *health, const struct hb_fault *fault,
+static void fault_add(struct hb_health *health, const struct hb_symptom *fault,
 		      const char *name)
 {
 	char how[3 * HB_FMT_SIZE];
 
 	snprintf(how, sizeof(how), "'journalctl -u %s' has more.", name);
-	if (!strcmp(fault->action, "bfdd"))
+	if (!strcmp(fault->subject, "bfdd"))
 		snprintf(how, sizeof(how),
 			 "See 'systemctl status frr'. /etc/frr/daemons needs bfdd=yes, and --dplaneaddr in bfdd_options.");
-	hb_symptom_add(health,
-		       fault->kind == HB_FAULT_IDLE ? HB_REMARK : HB_WARNING,
+	hb_symptom_add(health, fault->level,
 		       HB_PROBLEM_DAEMON, name, how, "%s%s: %s", name,
-		       hb_fault_effect(fault), fault->why);
+		       hb_fault_effect(fault), fault->what);
 }
 
 static bool is_outdated(const struct duty *duty, const struct hb_daemon *daemon)
@@ -75,7 +71,7 @@ static bool is_outdated(const struct duty *duty, const struct hb_daemon *daemon)
 static void status_examine(struct hb_health *health, const struct duty *duty,
 			   const struct hb_daemon *daemon, const char *name)
 {
-	const struct hb_fault *fault;
+	const struct hb_symptom *fault;
 
 	if (daemon->mute)
 		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_DAEMON, name,
@@ -97,17 +93,17 @@ static void status_examine(struct hb_health *health, const struct duty *duty,
 			       "After the trial, remove DryRun from [Cluster], and run 'hbctl apply'.",
 			       "%s is in a dry run (DryRun=yes), so it only logs its actions",
 			       name);
-	hb_for_each(fault, daemon->faults, daemon->n_faults)
+	hb_for_each_symptom(fault, &daemon->faults)
 		if (strcmp(duty->name, "hb-act") != 0)
 			fault_add(health, fault, name);
 		else
 			action_add(health, fault);
-	if (daemon->reports && !daemon->ready && !daemon->n_faults &&
+	if (daemon->reports && !daemon->ready && !daemon->faults.n &&
 	    !strcmp(duty->name, "hb-ring"))
 		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_DAEMON, name,
 			       "'journalctl -u hb-ring' says whether its engine answers.",
 			       "hb-ring knows no members yet");
-	if (daemon->reports && !daemon->ready && !daemon->n_faults &&
+	if (daemon->reports && !daemon->ready && !daemon->faults.n &&
 	    !strcmp(duty->name, "hb-kube"))
 		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_DAEMON, name,
 			       "'journalctl -u hb-kube' says whether the API answers.",

@@ -3,7 +3,6 @@
  * While neither the files nor the kernel have changed, the record answers. Only
  * otherwise the file is read, as far as this user may.
  */
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 #include <linux/capability.h>
@@ -47,19 +46,19 @@ static void refused_add(struct hb_health *health, const char *why)
  * doctor looks at the neighbour table even without a file.
  */
 static void finding_add(struct hb_health *health,
-			const struct hb_finding *finding)
+			const struct hb_symptom *finding)
 {
-	bool sure = finding->grade == HB_FINDING_WARNING &&
-		    strcmp(finding->topic, "doubt") != 0 &&
-		    strcmp(finding->topic, "address") != 0;
+	bool sure = finding->level == HB_WARNING &&
+		    strcmp(finding->cause, "doubt") != 0 &&
+		    strcmp(finding->cause, "address") != 0;
 
 	if (health->flags & HB_HEALTH_THOROUGH &&
-	    strcmp(finding->topic, "neighbours") != 0)
+	    strcmp(finding->cause, "neighbours") != 0)
 		hb_symptom_add(health, sure ? HB_WARNING : HB_REMARK,
-			       HB_PROBLEM_FILE_UNFIT, finding->topic,
+			       HB_PROBLEM_FILE_UNFIT, finding->cause,
 			       sure ? "Correct this, and run 'hbctl apply'." :
 				      "If this is meant, there is nothing to do.",
-			       "%s", finding->text);
+			       "%s", finding->what);
 }
 
 enum reading { READING_GOOD, READING_REFUSED, READING_NONE };
@@ -67,27 +66,27 @@ enum reading { READING_GOOD, READING_REFUSED, READING_NONE };
 static enum reading review(struct hb_health *health, bool systemd, bool keys)
 {
 	enum reading result = READING_GOOD;
-	const struct hb_finding *finding;
-	struct hb_findings found;
+	const struct hb_symptom *finding;
+	struct hb_symptoms found;
 
 	if (access(HB_CLUSTER_FILE, R_OK) && geteuid())
 		return READING_NONE;
 	hb_plan_review(HB_CLUSTER_FILE,
 		       keys ? HB_REVIEW_KEYS : HB_REVIEW_MACHINE, &found);
-	hb_for_each(finding, found.v, found.n) {
-		if (finding->grade != HB_FINDING_ERROR ||
-		    (!systemd && !strcmp(finding->topic, "sandbox"))) {
+	hb_for_each_symptom(finding, &found) {
+		if (finding->level != HB_CRITICAL ||
+		    (!systemd && !strcmp(finding->cause, "sandbox"))) {
 			finding_add(health, finding);
 		} else if (geteuid() && finding->code == HB_EXIT_PERM &&
-			   !strcmp(finding->topic, "file")) {
+			   !strcmp(finding->cause, "file")) {
 			result = READING_NONE;
 			break;
 		} else if (result == READING_GOOD) {
-			refused_add(health, finding->text);
+			refused_add(health, finding->what);
 			result = READING_REFUSED;
 		}
 	}
-	free(found.v);
+	hb_symptoms_free(&found);
 	return result;
 }
 

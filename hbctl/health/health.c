@@ -9,25 +9,18 @@
 static void network_examine(struct hb_health *health)
 {
 	char subject[HB_ADVICE_SIZE];
-	const struct hb_advice *advice;
+	const struct hb_symptom *advice;
 
 	hb_examine(health->conn, health->peers->v, health->n_peers,
 		   health->flags & HB_HEALTH_QUICK, &health->exam);
-	hb_for_each(advice, health->exam.v, health->exam.n)
-		if (advice->grade == HB_GRADE_WARNING)
+	hb_for_each_symptom(advice, &health->exam.found)
+		if (advice->level == HB_WARNING)
 			hb_symptom_add(health, HB_WARNING, HB_PROBLEM_NETWORK,
 				       advice->cause, "Run 'hbctl doctor'.",
 				       "%s: %s",
 				       hb_advice_subject(advice, subject,
 							 sizeof(subject)),
-				       advice->text);
-}
-
-static void patroni_say(void *health, const char *group, bool note,
-			const char *what, const char *how)
-{
-	hb_symptom_add(health, note ? HB_REMARK : HB_WARNING,
-		       HB_PROBLEM_PATRONI, group, how, "%s", what);
+				       advice->what);
 }
 
 static int by_weight(const void *va, const void *vb)
@@ -41,11 +34,10 @@ static int by_weight(const void *va, const void *vb)
 
 void hb_health_examine(struct hb_health *health)
 {
-	const struct hb_patroni_ear ear = { patroni_say, health };
 	bool whole = !(health->flags & HB_HEALTH_SOME);
+	struct hb_symptoms *found = &health->found;
 	struct hb_machine machine = { };
 
-	health->level = HB_NOTE;
 	health->idle = hb_node_is_idle(health);
 	if (whole || health->idle)
 		hb_machine_examine(health, &machine);
@@ -59,8 +51,21 @@ void hb_health_examine(struct hb_health *health)
 		hb_groups_examine(health);
 		hb_overrun_examine(health);
 		if (!health->idle)
-			hb_patroni_check(health->conn, health->groups, &ear);
+			hb_patroni_check(health->conn, health->groups, found);
 	}
-	if (health->n)
-		qsort(health->v, health->n, sizeof(*health->v), by_weight);
+	if (found->n)
+		qsort(found->v, found->n, sizeof(*found->v), by_weight);
+	health->level = hb_symptoms_level(found);
+}
+
+const char *hb_health_word(const struct hb_health *health)
+{
+	return health->level > HB_NOTE ? hb_level_words[health->level] : "ok";
+}
+
+void hb_health_free(struct hb_health *health)
+{
+	hb_symptoms_free(&health->found);
+	hb_exam_free(&health->exam);
+	*health = (struct hb_health){ };
 }

@@ -13,69 +13,6 @@
 #define HB_CONFIGURE \
 	"Use 'hbctl node set' and 'hbctl peer add'. Or write a cluster file as in 'man hb.conf', and run 'hbctl apply'."
 
-enum hb_level {
-	HB_REMARK,	/* only doctor shows it */
-	HB_NOTE,	/* all commands show it, but the status stays OK */
-	HB_WARNING,
-	HB_CRITICAL,
-};
-
-/* The word for programs, and the key "check" of doctor. Among symptoms of one
- * level, this is the order. Documentation/monitoring.rst explains each word.
- */
-#define HB_PROBLEMS(X)							\
-	X(STOPPED, "stopped", "stopped")				\
-	X(UNCONFIGURED, "unconfigured", "config")			\
-	X(NO_PEERS, "no-peers", "no-peers")				\
-	X(PEER_DOWN, "peer-down", "peer")				\
-	X(PEER_SILENT, "peer-silent", "peer")				\
-	X(PEER_AWAY, "peer-away", "peer")				\
-	X(ALONE, "alone", "alone")					\
-	X(ENDLESS, "endless-maintenance", "maintenance")		\
-	X(MAINTENANCE, "maintenance", "maintenance")			\
-	X(FILE_REFUSED, "file-refused", "file")				\
-	X(FILE_DIFFERS, "file-differs", "file")				\
-	X(FILE_MISSING, "file-missing", "file")				\
-	X(FILE_UNFIT, "file-unfit", "file")				\
-	X(ADDRESS, "address", "address")				\
-	X(DAEMON, "daemon", "daemon")					\
-	X(ACTION, "action", "action")					\
-	X(DRY_RUN, "dry-run", "dry-run")				\
-	X(SERVICE, "service", "service")				\
-	X(GROUP, "group", "group")					\
-	X(OVERRUN, "overrun", "overrun")				\
-	X(PATRONI, "patroni", "patroni")				\
-	X(NOT_ENABLED, "not-enabled", "not-enabled")			\
-	X(NEXT_KERNEL, "next-kernel", "next-kernel")			\
-	X(OLD_MODULE, "old-module", "old-module")			\
-	X(OLD_METRICS, "old-metrics", "old-metrics")			\
-	X(EXTRA_TIME, "extra-time", "extra-time")			\
-	X(NETWORK, "network", "network")
-
-#define HB_PROBLEM_ID(id, word, check)	HB_PROBLEM_##id,
-enum hb_problem { HB_PROBLEMS(HB_PROBLEM_ID) };
-
-extern const char *const hb_problem_words[], *const hb_problem_checks[];
-extern const char *const hb_level_words[];
-
-/**
- * struct hb_symptom - one thing that is wrong; its texts are fit to print
- * @level: how much it matters
- * @problem: its kind
- * @subject: the peer, daemon, group or the like, or "" for the node itself
- * @what: what is wrong, without a full stop
- * @how: what to do, in whole sentences
- * @peer: the peer if @what only tells its state, as a table does too; or NULL
- * @order: in which it was found
- */
-struct hb_symptom {
-	enum hb_level level;
-	enum hb_problem problem;
-	char *subject, *what, *how;
-	const struct hb_rec *peer;
-	size_t order;
-};
-
 enum hb_health_flag {
 	/* Only these peers and their services count, and a stop of hb. */
 	HB_HEALTH_SOME = 0x1,
@@ -96,8 +33,8 @@ enum hb_health_flag {
  * @n_peers: how many of @peers count, from the first on
  * @services: of all nodes
  * @groups: of this node
- * @v: the symptoms, the worst first
- * @n: their number
+ * @found: the symptoms, the worst first. One with a peer only tells its state,
+ *	as a table does too.
  * @level: of the worst one, and at least HB_NOTE
  * @idle: hb is stopped or not configured, so the peers' states mean nothing
  * @has_frr: hb-frr runs or should run, so the node needs no cluster file
@@ -114,8 +51,7 @@ struct hb_health {
 	const struct hb_list *services;
 	const struct hb_groups *groups;
 
-	struct hb_symptom *v;
-	size_t n;
+	struct hb_symptoms found;
 	enum hb_level level;
 	bool idle, has_frr;
 	struct hb_exam exam;
@@ -127,8 +63,5 @@ void hb_next_kernel_examine(struct hb_health *health);
 void hb_health_free(struct hb_health *health);
 /* "ok", "warning" or "critical" */
 const char *hb_health_word(const struct hb_health *health);
-/* The first symptom of this kind, or NULL */
-const struct hb_symptom *hb_health_find(const struct hb_health *health,
-					enum hb_problem problem);
 
 #endif

@@ -66,11 +66,11 @@ static void unstarted_add(struct hb_health *health, enum hb_level level)
 
 	hb_daemon_read(&ring, "hb-ring", NULL);
 	hb_symptom_add(health, level, HB_PROBLEM_STOPPED, "",
-		       ring.n_faults ? "'journalctl -u hb-ring' has more." :
+		       ring.faults.n ? "'journalctl -u hb-ring' has more." :
 				       "'journalctl -u hb-ring' says why.",
 		       "hb has not started on this node, because hb-ring knows no members%s%s",
-		       ring.n_faults ? ": " : "",
-		       ring.n_faults ? ring.faults->why : "");
+		       ring.faults.n ? ": " : "",
+		       ring.faults.n ? ring.faults.v->what : "");
 	hb_daemon_free(&ring);
 }
 

@@ -8,19 +8,18 @@
 
 #include "health/patroni.h"
 
-void hb_patroni_say(const struct hb_patroni_exam *exam, bool note,
+void hb_patroni_say(const struct hb_patroni_exam *exam, enum hb_level level,
 		    const char *how, const char *fmt, ...)
 {
-	char what[3 * HB_FMT_SIZE], name[HB_FMT_SIZE];
+	const char *name = HB_TEXT(exam->group);
+	char what[3 * HB_FMT_SIZE];
 	va_list args;
-	int len;
 
-	hb_fmt_text(exam->group, name, sizeof(name));
-	len = snprintf(what, sizeof(what), "Group %s: ", name);
 	va_start(args, fmt);
-	vsnprintf(what + len, sizeof(what) - len, fmt, args);
+	vsnprintf(what, sizeof(what), fmt, args);
 	va_end(args);
-	exam->ear->say(exam->ear->arg, name, note, what, how);
+	hb_symptoms_add(exam->found, level, HB_PROBLEM_PATRONI, name, how,
+			"Group %s: %s", name, what);
 }
 
 #define problem(...)	hb_patroni_problem(__VA_ARGS__)
@@ -118,9 +117,9 @@ static void group_check(struct hb_conn *conn,
 }
 
 void hb_patroni_check(struct hb_conn *conn, const struct hb_groups *groups,
-		      const struct hb_patroni_ear *ear)
+		      struct hb_symptoms *found)
 {
-	struct hb_patroni_exam exam = { ear };
+	struct hb_patroni_exam exam = { found };
 
 	for (size_t i = 0; i < groups->list.n; i++) {
 		exam.group = hb_str(groups->list.v[i], HB_A_GROUP_NAME);

@@ -3,6 +3,7 @@
 #ifndef HB_HEALTH_PATRONI_H
 #define HB_HEALTH_PATRONI_H
 
+#include "base/symptom.h"
 #include "base/text.h"
 #include "state/groups.h"
 
@@ -20,28 +21,22 @@ struct hb_etcd_status {
 
 void hb_etcd_status_read(const char *group, struct hb_etcd_status *status);
 
-/* patroni.c: @say gets each problem, with its remedy. A note is no problem. */
-struct hb_patroni_ear {
-	void (*say)(void *arg, const char *group, bool note, const char *what,
-		    const char *how);
-	void *arg;
-};
-
-/* What the kernel and hb-etcd know. This needs no privileges. */
+/* patroni.c: what the kernel and hb-etcd know. This needs no privileges. */
 void hb_patroni_check(struct hb_conn *conn, const struct hb_groups *groups,
-		      const struct hb_patroni_ear *ear);
+		      struct hb_symptoms *found);
 bool hb_patroni_is_set_up(const char *group);
 
-/* Tell @ear something about @group. */
+/* Add a symptom of @group to @found. */
 struct hb_patroni_exam {
-	const struct hb_patroni_ear *ear;
+	struct hb_symptoms *found;
 	const char *group;
 };
 
 void __printf(4, 5) hb_patroni_say(const struct hb_patroni_exam *exam,
-				   bool note, const char *how, const char *fmt,
-				   ...);
-#define hb_patroni_problem(exam, ...)	hb_patroni_say(exam, false, __VA_ARGS__)
-#define hb_patroni_note(exam, ...)	hb_patroni_say(exam, true, __VA_ARGS__)
+				   enum hb_level level, const char *how,
+				   const char *fmt, ...);
+#define hb_patroni_problem(exam, ...) \
+	hb_patroni_say(exam, HB_WARNING, __VA_ARGS__)
+#define hb_patroni_note(exam, ...) hb_patroni_say(exam, HB_REMARK, __VA_ARGS__)
 
 #endif

@@ -11,11 +11,8 @@
 /* Rounded up to seconds */
 #define HB_SECONDS(ns)	HB_DURATION(((ns) / NS_PER_SEC + 1) * NS_PER_SEC)
 
-/* symptom.c: the result lasts until the next call. */
-__printf(6, 7) struct hb_symptom *
-hb_symptom_add(struct hb_health *health, enum hb_level level,
-	       enum hb_problem problem, const char *subject, const char *how,
-	       const char *fmt, ...);
+#define hb_symptom_add(health, ...) \
+	hb_symptoms_add(&(health)->found, __VA_ARGS__)
 
 /**
  * struct hb_machine - how this machine runs hb

@@ -129,17 +129,17 @@ static int unreported_reload(const char *name, pid_t pid)
 /* Only hb-act has actions. */
 static void faults_print(const char *name, const struct hb_daemon *daemon)
 {
-	const struct hb_fault *fault;
+	const struct hb_symptom *fault;
 
-	hb_for_each(fault, daemon->faults, daemon->n_faults) {
-		if (fault->kind == HB_FAULT_IDLE)
+	hb_for_each_symptom(fault, &daemon->faults) {
+		if (fault->level == HB_REMARK)
 			continue;
 		if (!strcmp(name, "hb-act"))
 			hb_warn("the action '%s' does not work: %s",
-				fault->action, fault->why);
+				fault->subject, fault->what);
 		else
 			hb_warn("%s%s: %s", name, hb_fault_effect(fault),
-				fault->why);
+				fault->what);
 	}
 }
 

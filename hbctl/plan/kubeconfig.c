@@ -25,7 +25,7 @@ void hb_review_kubeconfig(struct hb_review *r)
 
 	if (r->cluster->members.engine != HB_ENGINE_KUBERNETES)
 		return;
-	hb_review_topic(r, "kubeconfig", HB_FINDING_WARNING);
+	hb_review_topic(r, "kubeconfig", HB_WARNING);
 	err = stat(path, &st) ? errno : 0;
 	if (is_hidden(path))
 		hb_warn("systemd hides the kubeconfig %s from hb-ring and hb-kube; put it into /etc/hb",

@@ -18,24 +18,24 @@ static void take(void *arg, int code, const struct hb_place *at,
 {
 	struct hb_review *r = arg;
 	bool is_sandbox = !strcmp(r->topic, "sandbox");
-	enum hb_finding_grade grade = r->grade;
-	struct hb_finding *finding;
+	enum hb_level level = r->level;
+	struct hb_symptom *finding;
 	unsigned int alike = 0;
 
 	/* Without hb.service, its sandbox does no harm. */
-	if (code && is_sandbox && grade == HB_FINDING_WARNING)
-		grade = HB_FINDING_ERROR;
-	hb_for_each(finding, r->found->v, r->found->n)
-		alike += finding->grade == grade &&
-			 !strcmp(finding->topic, r->topic);
+	if (code && is_sandbox && level == HB_WARNING)
+		level = HB_CRITICAL;
+	hb_for_each_symptom(finding, r->found)
+		alike += finding->level == level &&
+			 !strcmp(finding->cause, r->topic);
 	if (alike >= TOPIC_MAX)
 		return;
-	finding = hb_append(r->found->v, r->found->n);
-	finding->grade = grade;
-	finding->topic = r->topic;
-	finding->code = grade == HB_FINDING_ERROR || is_sandbox ? code : 0;
-	snprintf(finding->text, sizeof(finding->text), "%s%s",
-		 HB_FMT(hb_place_text, at), text);
+	finding = hb_symptoms_add(r->found, level, level == HB_CRITICAL ?
+				  HB_PROBLEM_FILE_REFUSED :
+				  HB_PROBLEM_FILE_UNFIT, "", "", "%s%s",
+				  HB_FMT(hb_place_text, at), text);
+	finding->cause = r->topic;
+	finding->code = level == HB_CRITICAL || is_sandbox ? code : 0;
 }
 
 static void addresses_review(const struct hb_node_section *self)
@@ -85,20 +85,20 @@ static void self_review(struct hb_review *r)
 	const struct hb_present nothing = { };
 	const struct hb_peer_spec *peer;
 
-	hb_review_topic(r, "self", HB_FINDING_ERROR);
+	hb_review_topic(r, "self", HB_CRITICAL);
 	hb_spec_check_machine(spec->self);
 	hb_sessions_check(r->cluster, spec->self);
-	hb_review_topic(r, "self", HB_FINDING_WARNING);
+	hb_review_topic(r, "self", HB_WARNING);
 	hb_self_doubt(r->cluster, spec->self);
-	hb_review_topic(r, "address", HB_FINDING_WARNING);
+	hb_review_topic(r, "address", HB_WARNING);
 	if (spec->n_peers > spec->n_routers)
 		addresses_review(spec->self);
 	hb_for_each(peer, spec->peers, spec->n_peers)
 		if (peer->router && peer->router->local.n)
 			router_review(peer->router);
-	hb_review_topic(r, "device", HB_FINDING_WARNING);
+	hb_review_topic(r, "device", HB_WARNING);
 	hb_plan_warn_devices(&(struct hb_plan){ spec, &nothing }, r->cluster);
-	hb_review_topic(r, "user", HB_FINDING_WARNING);
+	hb_review_topic(r, "user", HB_WARNING);
 	hb_for_each(service, spec->services, spec->n_services)
 		user_review(service->section);
 	hb_review_programs(r);
@@ -111,7 +111,7 @@ static void machine_review(struct hb_review *r, struct hb_cluster *cluster,
 	hb_spec_locate_keys(spec, cluster);
 	hb_review_sandbox(r);
 	hb_review_kubeconfig(r);
-	hb_review_topic(r, "key", HB_FINDING_ERROR);
+	hb_review_topic(r, "key", HB_CRITICAL);
 	if (keys)
 		hb_spec_read_keys(spec, cluster);
 	else
@@ -133,7 +133,7 @@ static void cluster_review(struct hb_review *r, struct hb_cluster *cluster,
 	hb_ring_make(cluster, &roster);
 	if (!hb_peers_check(cluster, NULL)) {
 		/* The file can be meant for other machines. */
-		hb_review_topic(r, "self", HB_FINDING_WARNING);
+		hb_review_topic(r, "self", HB_WARNING);
 		if (here && (!cluster->members.engine || *roster.self))
 			self = hb_cluster_find(cluster, roster.self) ?:
 			       hb_cluster_self(cluster);
@@ -143,24 +143,24 @@ static void cluster_review(struct hb_review *r, struct hb_cluster *cluster,
 			machine_review(r, cluster, spec,
 				       depth == HB_REVIEW_KEYS);
 		hb_review_actions(r, here);
-		hb_review_topic(r, "doubt", HB_FINDING_WARNING);
+		hb_review_topic(r, "doubt", HB_WARNING);
 		hb_cluster_doubt(cluster);
 	}
 	free(roster.v);
 }
 
 int hb_plan_review(const char *file, enum hb_review_depth depth,
-		   struct hb_findings *found)
+		   struct hb_symptoms *found)
 {
 	struct hb_node_spec spec = { };
 	struct hb_cluster cluster;
 	struct hb_review r = {
-		found, &cluster, &spec, "file", HB_FINDING_ERROR,
+		found, &cluster, &spec, "file", HB_CRITICAL,
 	};
 	struct hb_listener listener = { take, &r };
-	const struct hb_finding *finding;
+	const struct hb_symptom *finding;
 
-	*found = (struct hb_findings){ };
+	*found = (struct hb_symptoms){ };
 	hb_listen(&listener);
 	if (!hb_cluster_read(&cluster, file) &&
 	    !hb_cluster_check_unlisted(&cluster))
@@ -168,36 +168,36 @@ int hb_plan_review(const char *file, enum hb_review_depth depth,
 	hb_unlisten(&listener);
 	hb_spec_free(&spec);
 	hb_cluster_free(&cluster);
-	hb_for_each(finding, found->v, found->n)
-		if (finding->grade == HB_FINDING_ERROR)
+	hb_for_each_symptom(finding, found)
+		if (finding->level == HB_CRITICAL)
 			return finding->code;
 	return 0;
 }
 
 int hb_plan_check(const char *file, enum hb_review_depth depth)
 {
-	const struct hb_finding *finding;
-	struct hb_findings found;
+	const struct hb_symptom *finding;
+	struct hb_symptoms found;
 	int code = 0;
 
 	hb_plan_review(file, depth, &found);
-	hb_for_each(finding, found.v, found.n)
+	hb_for_each_symptom(finding, &found)
 		code = code ?: finding->code;
 	/* Warnings would hide an error. */
-	hb_for_each(finding, found.v, found.n)
+	hb_for_each_symptom(finding, &found)
 		if (finding->code || !code)
-			hb_warn("%s", finding->text);
-	free(found.v);
+			hb_warn("%s", finding->what);
+	hb_symptoms_free(&found);
 	return code;
 }
 
 void hb_plan_foresee(const struct hb_cluster *cluster,
 		     const struct hb_node_spec *spec)
 {
-	struct hb_findings found = { };
+	struct hb_symptoms found = { };
 	struct hb_review r = { &found, cluster, spec };
 	struct hb_listener listener = { take, &r };
-	const struct hb_finding *finding;
+	const struct hb_symptom *finding;
 
 	hb_listen(&listener);
 	hb_review_sandbox(&r);
@@ -205,8 +205,8 @@ void hb_plan_foresee(const struct hb_cluster *cluster,
 	hb_review_actions(&r, false);
 	hb_review_neighbours(&r);
 	hb_unlisten(&listener);
-	hb_for_each(finding, found.v, found.n)
-		if (finding->grade != HB_FINDING_NOTE)
-			hb_warn("%s", finding->text);
-	free(found.v);
+	hb_for_each_symptom(finding, &found)
+		if (finding->level != HB_REMARK)
+			hb_warn("%s", finding->what);
+	hb_symptoms_free(&found);
 }

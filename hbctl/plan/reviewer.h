@@ -7,22 +7,22 @@
 #include "plan/review.h"
 #include "plan/spec.h"
 
-/* @spec has no node if it is unknown. @topic and @grade are for the next
- * warnings.
+/* @spec has no node if it is unknown. The next messages get @level, and
+ * @topic as their cause.
  */
 struct hb_review {
-	struct hb_findings *found;
+	struct hb_symptoms *found;
 	const struct hb_cluster *cluster;
 	const struct hb_node_spec *spec;
 	const char *topic;
-	enum hb_finding_grade grade;
+	enum hb_level level;
 };
 
 static inline void hb_review_topic(struct hb_review *r, const char *topic,
-				   enum hb_finding_grade grade)
+				   enum hb_level level)
 {
 	r->topic = topic;
-	r->grade = grade;
+	r->level = level;
 }
 
 /* sandbox.c: the files that hb.service could not read */

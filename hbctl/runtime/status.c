@@ -27,6 +27,7 @@ enum part { ALIVE, READY, TRYING, TARGETS, EXPOSED, LOADED, READING, FAULTS,
  * @name: of the daemon, or NULL before status_open()
  * @instance: as in hb_daemon_read()
  * @parts: some lines each, or NULL
+ * @faults: those that are not published yet
  * @fd: the file with the lock, or -1
  * @inherited: @fd has the status from before a reload, which still holds
  * @failed: the last try to write has failed, so @fd is empty
@@ -34,6 +35,7 @@ enum part { ALIVE, READY, TRYING, TARGETS, EXPOSED, LOADED, READING, FAULTS,
 static struct status {
 	const char *name, *instance;
 	char *parts[PARTS];
+	struct hb_draft faults;
 	int fd;
 	bool inherited, failed;
 } status = { .fd = -1 };
@@ -212,17 +214,18 @@ void status_loaded(const char *file, char *settings, const char *digest,
 	publish();
 }
 
-void status_faults(const struct hb_fault *faults, size_t n)
+void status_fault(enum hb_fault_kind kind, const char *subject, const char *why)
 {
-	const struct hb_fault *fault;
-	char *text = NULL;
-	size_t size;
-	FILE *fp = hb_need(open_memstream(&text, &size));
+	if (why && *why)
+		fprintf(status.faults.fp ?: hb_draft_open(&status.faults),
+			"%s=%s\t%s\n", hb_fault_kinds[kind], HB_TEXT(subject),
+			HB_TEXT(why));
+}
 
-	hb_for_each(fault, faults, n)
-		fprintf(fp, "%s=%s\t%s\n", hb_fault_kinds[fault->kind],
-			HB_TEXT(fault->action), HB_TEXT(fault->why));
-	fclose(fp);
-	if (part_set(FAULTS, hb_need(text)))
+void status_faults_publish(void)
+{
+	fclose(status.faults.fp ?: hb_draft_open(&status.faults));
+	status.faults.fp = NULL;
+	if (part_set(FAULTS, hb_need(status.faults.text)))
 		publish();
 }

@@ -21,8 +21,13 @@ void status_loaded(const char *file, char *settings, const char *digest,
 		   bool dry_run);
 /* It has read the file again, and keeps the old one. */
 void status_refused(const char *why);
-/* Replace all faults. */
-void status_faults(const struct hb_fault *faults, size_t n);
+/* Note a fault, unless @why is NULL or empty. @subject is the action or the
+ * part that has it, and has no second one. @why has no full stop.
+ */
+void status_fault(enum hb_fault_kind kind, const char *subject,
+		  const char *why);
+/* Publish the faults since the last call, instead of all earlier ones. */
+void status_faults_publish(void);
 /* Keep the status while the process executes its program again. */
 void status_bequeath(void);
 

@@ -65,6 +65,18 @@ static FILE *locked_open(const char *path, pid_t *pid)
 	return NULL;
 }
 
+static void fault_take(struct hb_daemon *daemon, enum hb_fault_kind kind,
+		       char *value)
+{
+	struct hb_symptom fault = {
+		kind == HB_FAULT_IDLE ? HB_REMARK : HB_WARNING,
+		HB_PROBLEM_DAEMON, hb_fault_kinds[kind], strsep(&value, "\t"),
+	};
+
+	fault.what = value ?: "";
+	hb_symptoms_copy(&daemon->faults, &fault);
+}
+
 static void line_take(struct hb_daemon *daemon, const char *key, char *value)
 {
 	unsigned int kind;
@@ -90,16 +102,9 @@ static void line_take(struct hb_daemon *daemon, const char *key, char *value)
 		daemon->refused = value;
 	else if (!strcmp(key, "exposed"))
 		daemon->exposed = value;
-	for (kind = 0; kind < HB_FAULT_KINDS; kind++) {
-		const char *action;
-
-		if (strcmp(key, hb_fault_kinds[kind]) != 0)
-			continue;
-		action = strsep(&value, "\t");
-		*hb_append(daemon->faults, daemon->n_faults) =
-			(struct hb_fault){ kind, action, value ?: "" };
-		return;
-	}
+	for (kind = 0; kind < HB_FAULT_KINDS; kind++)
+		if (!strcmp(key, hb_fault_kinds[kind]))
+			fault_take(daemon, kind, value);
 }
 
 void hb_daemon_read(struct hb_daemon *daemon, const char *name,
@@ -132,7 +137,7 @@ void hb_daemon_read(struct hb_daemon *daemon, const char *name,
 
 void hb_daemon_free(struct hb_daemon *daemon)
 {
-	free(daemon->faults);
+	hb_symptoms_free(&daemon->faults);
 	free(daemon->text);
 }
 
@@ -145,7 +150,7 @@ char *hb_daemon_settings(const char *name)
 	return fp ? text_read(fp) : NULL;
 }
 
-const char *hb_fault_effect(const struct hb_fault *fault)
+const char *hb_fault_effect(const struct hb_symptom *fault)
 {
-	return strcmp(fault->action, "lease") ? "" : " holds no lease";
+	return strcmp(fault->subject, "lease") ? "" : " holds no lease";
 }

@@ -9,6 +9,8 @@
 #include <stddef.h>
 #include <sys/types.h>
 
+#include "base/symptom.h"
+
 /* Tests name another folder in the variable HB_DAEMONS. */
 #define HB_DAEMONS_FOLDER	"/run/hb/daemons"
 /* The ending of the file with the settings that a daemon has loaded */
@@ -21,6 +23,7 @@
 /* Where bfdd waits for hb-frr, unless the operator has chosen another path */
 #define HB_FRR_SOCKET_PATH	"/run/frr/hb.sock"
 
+/* How a daemon knows of a fault. The first word of its line says this. */
 enum hb_fault_kind {
 	HB_FAULT_FAILED,	/* it was needed, and has failed */
 	HB_FAULT_UNFIT,		/* a trial shows that it would fail */
@@ -30,19 +33,8 @@ enum hb_fault_kind {
 
 extern const char *const hb_fault_kinds[HB_FAULT_KINDS];
 
-/**
- * struct hb_fault - an action without effect; the texts are fit to print
- * @kind: how this is known
- * @action: as in the file. No two faults of a daemon have the same.
- * @why: a sentence without a full stop
- */
-struct hb_fault {
-	enum hb_fault_kind kind;
-	const char *action, *why;
-};
-
 /* The words between the name of a daemon without actions and the reason */
-const char *hb_fault_effect(const struct hb_fault *fault);
+const char *hb_fault_effect(const struct hb_symptom *fault);
 
 /**
  * struct hb_daemon - a daemon; no text is NULL, and all are fit to print
@@ -60,8 +52,8 @@ const char *hb_fault_effect(const struct hb_fault *fault);
  * @reading: changes whenever it has read @file, with or without success
  * @refused: why its last reload failed, or ""
  * @exposed: why it lacks its priority or its locked memory, or ""
- * @faults: of its actions
- * @n_faults: their number
+ * @faults: each has one of hb_fault_kinds[] as its cause, and as its subject
+ *	the action or the part that it concerns
  * @text: what the texts point into
  */
 struct hb_daemon {
@@ -69,8 +61,7 @@ struct hb_daemon {
 	pid_t pid;
 	bool hangs, mute, reports, ready, trying, targets, dry_run;
 	const char *file, *digest, *reading, *refused, *exposed;
-	struct hb_fault *faults;
-	size_t n_faults;
+	struct hb_symptoms faults;
 	char *text;
 };
 

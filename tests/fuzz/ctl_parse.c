@@ -281,10 +281,10 @@ static void try_conf(const char *s)
 }
 
 /* The caller frees the result. With @windows, the file is saved there. */
-static struct hb_findings review(const char *s, bool windows)
+static struct hb_symptoms review(const char *s, bool windows)
 {
 	FILE *fp = fdopen(memfd_create("hb.conf", 0), "w");
-	struct hb_findings found;
+	struct hb_symptoms found;
 	char path[32];
 
 	FUZZ_CHECK(fp);
@@ -304,7 +304,7 @@ static struct hb_findings review(const char *s, bool windows)
 /* The whole file: each finding is one line, whichever editor has saved it. */
 static void try_cluster(const char *s)
 {
-	struct hb_findings unix_way, windows;
+	struct hb_symptoms unix_way, windows;
 
 	if (!strchr(s, '[') || strchr(s, '\r') || (unsigned char)*s >= 0xfe)
 		return;
@@ -312,12 +312,12 @@ static void try_cluster(const char *s)
 	windows = review(s, true);
 	FUZZ_CHECK(unix_way.n == windows.n);
 	for (size_t i = 0; i < windows.n; i++) {
-		fuzz_check_text(windows.v[i].text);
-		FUZZ_CHECK(!strchr(windows.v[i].text, '\n'));
-		FUZZ_CHECK(!strcmp(unix_way.v[i].text, windows.v[i].text));
+		fuzz_check_text(windows.v[i].what);
+		FUZZ_CHECK(!strchr(windows.v[i].what, '\n'));
+		FUZZ_CHECK(!strcmp(unix_way.v[i].what, windows.v[i].what));
 	}
-	free(unix_way.v);
-	free(windows.v);
+	hb_symptoms_free(&unix_way);
+	hb_symptoms_free(&windows);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

@@ -50,15 +50,14 @@ static void check_queue(struct hb_doctor *doc, const struct hb_link *link)
 	if (!kind)
 		return;
 	hb_fmt_text(link->name, name, sizeof(name));
-	hb_problem(doc, "queue",
-		   "The queue %s on %s ignores priorities, so heartbeats wait behind other traffic.",
-		   kind, name);
 	if (parent)
 		snprintf(place, sizeof(place), "parent %x:%x", parent >> 16,
 			 parent & 0xffff);
-	hb_remedy(doc,
-		  "Run 'tc qdisc replace dev %s %s fq_codel'. A rate limit above this place stays.",
-		  name, place);
+	hb_doctor_problem(doc, HB_PROBLEM_QUEUE,
+			  HB_HOW("Run 'tc qdisc replace dev %s %s fq_codel'. A rate limit above this place stays.",
+				 name, place),
+			  "The queue %s on %s ignores priorities, so heartbeats wait behind other traffic",
+			  kind, name);
 }
 
 /* For a card, and for a virtual device */
@@ -86,8 +85,8 @@ static void check_gasp(struct hb_doctor *doc, const struct hb_link *link,
 	if (use->n_mute > NAMES_MAX)
 		fprintf(fp, " and %zu more", use->n_mute - NAMES_MAX);
 	fclose(fp);
-	hb_problem(doc, NULL, "%s.", (char *)hb_need(text));
-	hb_remedy(doc, "%s", gasp_reasons[*link->kind != 0]);
+	hb_doctor_note(doc, HB_PROBLEM_NETWORK, gasp_reasons[*link->kind != 0],
+		       "%s", (char *)hb_need(text));
 	free(text);
 }
 

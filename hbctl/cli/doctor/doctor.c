@@ -4,6 +4,7 @@
  */
 #include <errno.h>
 #include <fcntl.h>
+#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 #include <unistd.h>
@@ -26,23 +27,53 @@ static int node_examine(struct hb_doctor *doc)
 	return 0;
 }
 
+/* Programs count the entries, so notes are only in the text. */
+static void json_print(struct hb_out *out, const struct hb_symptoms *found)
+{
+	const struct hb_symptom *symptom;
+	char *sentence;
+
+	hb_out_array(out, NULL);
+	hb_for_each_symptom(symptom, found) {
+		if (symptom->level < HB_WARNING)
+			continue;
+		sentence = hb_printed("%s%s", symptom->what,
+				      hb_full_stop(symptom->what));
+		hb_out_obj(out, NULL);
+		hb_out_str(out, "check", NULL,
+			   hb_problem_checks[symptom->problem]);
+		hb_out_str(out, "problem", NULL, sentence);
+		hb_out_str(out, "remedy", NULL, symptom->how);
+		if (symptom->cause)
+			hb_out_str(out, "cause", NULL, symptom->cause);
+		hb_out_obj_end(out);
+		free(sentence);
+	}
+	hb_out_array_end(out);
+}
+
 static int examine(struct hb *hb)
 {
 	struct hb_doctor doc = { hb };
 	int code = 0;
+	bool wrong;
 
 	/* The kernel loads the module now if it can. */
 	hb_request(hb->conn, HB_CMD_NODE_GET);
-	hb_out_array(&hb->out, NULL);
 	if (!access("/sys/module/hb", F_OK))
 		code = node_examine(&doc);
 	else
 		hb_doctor_machine(&doc, NULL);
-	hb_out_array_end(&hb->out);
-	if (!doc.n && !code && !hb->out.json)
+	if (hb->out.json)
+		json_print(&hb->out, &doc.found);
+	else
+		hb_remedies_print(&doc.found);
+	wrong = hb_symptoms_level(&doc.found) >= HB_WARNING;
+	hb_symptoms_free(&doc.found);
+	if (!wrong && !code && !hb->out.json)
 		puts(geteuid() ? "No problem found, but root can check more." :
 				 "No problem found on this machine.");
-	return code ?: doc.n ? HB_EXIT_FOUND : 0;
+	return code ?: wrong ? HB_EXIT_FOUND : 0;
 }
 
 static void report_module(struct hb *hb)

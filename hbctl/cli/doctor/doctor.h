@@ -5,28 +5,21 @@
 
 #include "cli/health.h"
 
-/**
- * struct hb_doctor - an examination
- * @hb: the session
- * @n: number of problems so far
- * @check: name of the finding that waits for its remedy, or NULL for a note
- * @cause: the word of its advice, or NULL
- * @problem: what is wrong
- */
+/* An examination. Its symptoms are printed in the order of @found. */
 struct hb_doctor {
 	struct hb *hb;
-	unsigned int n;
-	const char *check;
-	const char *cause;
-	char problem[4 * HB_ADVICE_SIZE];
+	struct hb_symptoms found;
 };
 
-/* finding.c: begin a finding, and print it with what to do. Without a @check it
- * is a note: information, and no problem.
- */
-void __printf(3, 4) hb_problem(struct hb_doctor *doc, const char *check,
-			       const char *fmt, ...);
-void __printf(2, 3) hb_remedy(struct hb_doctor *doc, const char *fmt, ...);
+/* Both take the remedy, and then the format of what is wrong. */
+#define hb_doctor_problem(doc, problem, ...) \
+	hb_symptoms_add(&(doc)->found, HB_WARNING, problem, "", __VA_ARGS__)
+#define hb_doctor_note(doc, problem, ...) \
+	hb_symptoms_add(&(doc)->found, HB_REMARK, problem, "", __VA_ARGS__)
+
+/* A remedy with a format, until the end of the caller's block */
+#define HB_HOW(...) \
+	hb_fmt_printf((char[HB_ADVICE_SIZE]) { }, HB_ADVICE_SIZE, __VA_ARGS__)
 
 /* symptoms.c: what the other commands show too */
 void hb_doctor_symptoms(struct hb_doctor *doc, const struct hb_health *health);

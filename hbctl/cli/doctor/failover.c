@@ -145,18 +145,20 @@ static void device_print(struct hb_doctor *doc, const struct hb_link *link,
 	if (device->more)
 		snprintf(more, sizeof(more), " and %zu more", device->more);
 	if (own->monitor == HB_MONITOR_NONE) {
-		hb_problem(doc, NULL,
-			   "The bond %s never gives up a failed port, so one cable can cut off %s%s.",
-			   HB_TEXT(link->name), name, more);
-		hb_remedy(doc, "Set miimon or arp_interval.");
+		hb_doctor_note(doc, HB_PROBLEM_NETWORK,
+			       "Set miimon or arp_interval.",
+			       "The bond %s never gives up a failed port, so one cable can cut off %s%s",
+			       HB_TEXT(link->name), name, more);
 		return;
 	}
-	hb_problem(doc, NULL,
-		   "The %s %s needs up to %s to replace a failed port (%s), so one cable can cause a false alarm for %s%s.",
-		   link->kind, HB_TEXT(link->name),
-		   HB_DURATION(own->ms * NS_PER_MS), own->settings, name, more);
-	hb_remedy(doc, "%s outlasts an outage of %s. %s", name,
-		  HB_DURATION(device->slack_ns), remedies[own->monitor]);
+	hb_doctor_note(doc, HB_PROBLEM_NETWORK,
+		       HB_HOW("%s outlasts an outage of %s. %s", name,
+			      HB_DURATION(device->slack_ns),
+			      remedies[own->monitor]),
+		       "The %s %s needs up to %s to replace a failed port (%s), so one cable can cause a false alarm for %s%s",
+		       link->kind, HB_TEXT(link->name),
+		       HB_DURATION(own->ms * NS_PER_MS), own->settings, name,
+		       more);
 }
 
 void hb_doctor_failover(struct hb_doctor *doc, const struct hb_net *net,

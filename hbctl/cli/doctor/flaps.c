@@ -60,12 +60,13 @@ static void ends_print(struct hb_doctor *doc, const struct hb_rec *peer,
 
 		if (i >= HB_PATHS_MAX || ends->n[i] < OFTEN)
 			continue;
-		hb_problem(doc, ends->last_ns[i] < HOUR_NS ? "network" : NULL,
-			   "Router %s: this node has ended the session with %s %u times within a day, because it lost its address or its device.",
-			   HB_ATTR(peer, HB_A_PEER_NAME),
-			   HB_FMT(hb_fmt_path, path), ends->n[i]);
-		hb_remedy(doc,
-			  "The router withdraws its routes each time. 'hbctl events' has the times, and 'ip -ts monitor address link' shows the next one. If a DHCP client removes the address at each renewal, use a static one.");
+		hb_symptoms_add(&doc->found,
+				ends->last_ns[i] < HOUR_NS ? HB_WARNING :
+				HB_REMARK, HB_PROBLEM_NETWORK, "",
+				"The router withdraws its routes each time. 'hbctl events' has the times, and 'ip -ts monitor address link' shows the next one. If a DHCP client removes the address at each renewal, use a static one.",
+				"Router %s: this node has ended the session with %s %u times within a day, because it lost its address or its device",
+				HB_ATTR(peer, HB_A_PEER_NAME),
+				HB_FMT(hb_fmt_path, path), ends->n[i]);
 	}
 }
 

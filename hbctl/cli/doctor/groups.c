@@ -19,21 +19,17 @@ static void check_group(struct hb_doctor *doc, const struct hb_rec *group,
 	const char *name = HB_ATTR(group, HB_A_GROUP_NAME);
 
 	if (hb_uint(group, HB_A_GROUP_NEEDED) &&
-	    hb_uint(group, HB_A_GROUP_LEASE_STATE) != HB_LEASE_STATE_VALID) {
-		hb_problem(doc, NULL,
-			   "The lease of group %s ends if this node stops.",
-			   name);
-		hb_remedy(doc,
-			  "Before a reboot, bring the other members back, or release the lease.");
-	}
+	    hb_uint(group, HB_A_GROUP_LEASE_STATE) != HB_LEASE_STATE_VALID)
+		hb_doctor_note(doc, HB_PROBLEM_GROUP,
+			       "Before a reboot, bring the other members back, or release the lease.",
+			       "The lease of group %s ends if this node stops",
+			       name);
 	if (hb_group_fences(group) &&
-	    !has_tokens(members, hb_str(group, HB_A_GROUP_NAME))) {
-		hb_problem(doc, NULL,
-			   "In group %s, a replaced machine that comes back would count as its successor.",
-			   name);
-		hb_remedy(doc,
-			  "Give each member the setting Machine, see 'man hb.conf'.");
-	}
+	    !has_tokens(members, hb_str(group, HB_A_GROUP_NAME)))
+		hb_doctor_note(doc, HB_PROBLEM_GROUP,
+			       "Give each member the setting Machine, see 'man hb.conf'.",
+			       "In group %s, a replaced machine that comes back would count as its successor",
+			       name);
 }
 
 void hb_doctor_groups(struct hb_doctor *doc, const struct hb_groups *groups)

@@ -36,8 +36,9 @@ static void check_module(struct hb_doctor *doc)
 
 	if (!access("/sys/module/hb", F_OK))
 		return;
-	hb_problem(doc, "module", "The module hb is not loaded.");
-	hb_remedy(doc, "%s", hb_module_remedy(remedy, sizeof(remedy)));
+	hb_doctor_problem(doc, HB_PROBLEM_MODULE,
+			  hb_module_remedy(remedy, sizeof(remedy)),
+			  "The module hb is not loaded");
 	hb_next_kernel_examine(&health);
 	hb_doctor_symptoms(doc, &health);
 	hb_health_free(&health);
@@ -57,17 +58,15 @@ static void check_config(struct hb_doctor *doc, const struct hb_health *health)
 {
 	if (!access(HB_CLUSTER_FILE, F_OK) || errno != ENOENT)
 		return;
-	if (!health || hb_health_find(health, HB_PROBLEM_UNCONFIGURED)) {
-		hb_problem(doc, "config", "This node is not configured.");
-		hb_remedy(doc, HB_CONFIGURE);
-	} else if (has_own_peers(health->peers) &&
-		   !hb_health_find(health, HB_PROBLEM_FILE_MISSING)) {
-		hb_problem(doc, NULL,
-			   "Commands have configured this node, so a reboot loses its peers.");
-		hb_remedy(doc,
-			  "To keep them, install hb, and save the output of 'hbctl config' as %s.",
-			  HB_CLUSTER_FILE);
-	}
+	if (!health ||
+	    hb_symptoms_find(&health->found, HB_PROBLEM_UNCONFIGURED))
+		hb_doctor_problem(doc, HB_PROBLEM_UNCONFIGURED, HB_CONFIGURE,
+				  "This node is not configured");
+	else if (has_own_peers(health->peers) &&
+		 !hb_symptoms_find(&health->found, HB_PROBLEM_FILE_MISSING))
+		hb_doctor_note(doc, HB_PROBLEM_UNCONFIGURED,
+			       "To keep them, install hb, and save the output of 'hbctl config' as " HB_CLUSTER_FILE ".",
+			       "Commands have configured this node, so a reboot loses its peers");
 }
 
 static void check_timers(struct hb_doctor *doc)
@@ -77,11 +76,10 @@ static void check_timers(struct hb_doctor *doc)
 	if (clock_getres(CLOCK_MONOTONIC, &res) ||
 	    (!res.tv_sec && res.tv_nsec == 1))
 		return;
-	hb_problem(doc, "timers",
-		   "Timers have a resolution of %ld us, so heartbeats are late.",
-		   res.tv_nsec / 1000);
-	hb_remedy(doc,
-		  "Boot without highres=off, and with a clock source that allows high resolution.");
+	hb_doctor_problem(doc, HB_PROBLEM_TIMERS,
+			  "Boot without highres=off, and with a clock source that allows high resolution.",
+			  "Timers have a resolution of %ld us, so heartbeats are late",
+			  res.tv_nsec / 1000);
 }
 
 static void check_clock(struct hb_doctor *doc)
@@ -92,11 +90,10 @@ static void check_clock(struct hb_doctor *doc)
 	if (strcmp(name, "hpet") != 0 && strcmp(name, "acpi_pm") != 0 &&
 	    strcmp(name, "jiffies") != 0)
 		return;
-	hb_problem(doc, "clock",
-		   "The clock source %s is slow. Heartbeats read it.",
-		   name);
-	hb_remedy(doc,
-		  "dmesg | grep -i tsc shows why the kernel rejected the faster one.");
+	hb_doctor_problem(doc, HB_PROBLEM_CLOCK,
+			  "dmesg | grep -i tsc shows why the kernel rejected the faster one.",
+			  "The clock source %s is slow. Heartbeats read it",
+			  name);
 }
 
 /* Whether a list like 0-2,5 has a CPU */
@@ -131,10 +128,10 @@ static void check_cpus(struct hb_doctor *doc)
 	}
 	if (all < 2 || others > 1)
 		return;
-	hb_problem(doc, "cpus",
-		   "All CPUs but one are isolated (%s), so no other CPU takes over late timers.",
-		   isolated);
-	hb_remedy(doc, "Leave two CPUs out of isolcpus.");
+	hb_doctor_problem(doc, HB_PROBLEM_CPUS,
+			  "Leave two CPUs out of isolcpus.",
+			  "All CPUs but one are isolated (%s), so no other CPU takes over late timers",
+			  isolated);
 }
 
 static void check_panic(struct hb_doctor *doc)
@@ -143,10 +140,9 @@ static void check_panic(struct hb_doctor *doc)
 	    is_line("/sys/module/kernel/parameters/crash_kexec_post_notifiers",
 		    "Y"))
 		return;
-	hb_problem(doc, "panic",
-		   "A crash kernel is loaded, and starts before hb can report a panic.");
-	hb_remedy(doc,
-		  "Boot with crash_kexec_post_notifiers. Without it, peers wait for the detection time.");
+	hb_doctor_problem(doc, HB_PROBLEM_PANIC,
+			  "Boot with crash_kexec_post_notifiers. Without it, peers wait for the detection time.",
+			  "A crash kernel is loaded, and starts before hb can report a panic");
 }
 
 /* Whether a kernel thread has no real-time priority. Returns false if there is
@@ -177,10 +173,9 @@ static void check_threads(struct hb_doctor *doc)
 		return;
 	if (!is_ordinary("ksoftirqd/0"))
 		return;
-	hb_problem(doc, "threads",
-		   "This kernel sends heartbeats in threads, which real-time processes can delay.");
-	hb_remedy(doc,
-		  "for pid in $(pgrep 'ksoftirqd|ktimers'); do chrt -f -p 50 $pid; done");
+	hb_doctor_problem(doc, HB_PROBLEM_THREADS,
+			  "for pid in $(pgrep 'ksoftirqd|ktimers'); do chrt -f -p 50 $pid; done",
+			  "This kernel sends heartbeats in threads, which real-time processes can delay");
 }
 
 void hb_doctor_machine(struct hb_doctor *doc, const struct hb_health *health)

@@ -73,11 +73,10 @@ static void groups_note(struct hb_doctor *doc, const struct ids *ids)
 	for (size_t i = 0; !code && i < ids->n; i++) {
 		if (!cluster_names(&cluster, ids->v[i]))
 			continue;
-		hb_problem(doc, NULL,
-			   "The resilient nexthop group %u has no unbalanced_timer, so on a busy host, a gateway that returns gets no traffic.",
-			   ids->v[i]);
-		hb_remedy(doc,
-			  "Add 'unbalanced_timer 60' to the command that makes the group, and repeat it with 'ip nexthop replace'.");
+		hb_doctor_note(doc, HB_PROBLEM_ACTION,
+			       "Add 'unbalanced_timer 60' to the command that makes the group, and repeat it with 'ip nexthop replace'.",
+			       "The resilient nexthop group %u has no unbalanced_timer, so on a busy host, a gateway that returns gets no traffic",
+			       ids->v[i]);
 	}
 	hb_cluster_free(&cluster);
 }

@@ -22,91 +22,89 @@ static void check_port(struct hb_doctor *doc, const struct hb_rec *node)
 
 	if (node->tb[HB_A_NODE_NAME] || !hb_port_is_taken(port))
 		return;
-	hb_problem(doc, "port", "Another program uses UDP port %u.", port);
-	hb_remedy(doc,
-		  "'ss -ulnp' shows this program. End it, or set another Port= in %s.",
-		  HB_CLUSTER_FILE);
+	hb_doctor_problem(doc, HB_PROBLEM_PORT,
+			  HB_HOW("'ss -ulnp' shows this program. End it, or set another Port= in %s.",
+				 HB_CLUSTER_FILE),
+			  "Another program uses UDP port %u", port);
 }
 
 /* Other causes look like a firewall too, such as reverse path filtering. */
 static bool is_explained(const struct hb_exam *exam, const struct hb_rec *path)
 {
-	size_t i;
+	const struct hb_symptom *advice;
 
-	for (i = 0; i < exam->n; i++)
-		if (exam->v[i].path == path &&
-		    exam->v[i].grade != HB_GRADE_NOTE &&
-		    (!strcmp(exam->v[i].cause, "rp-filter") ||
-		     !strcmp(exam->v[i].cause, "address-here") ||
-		     !strcmp(exam->v[i].cause, "shared")))
+	hb_for_each_symptom(advice, &exam->found)
+		if (advice->path == path && advice->level > HB_REMARK &&
+		    (!strcmp(advice->cause, "rp-filter") ||
+		     !strcmp(advice->cause, "address-here") ||
+		     !strcmp(advice->cause, "shared")))
 			return true;
 	return false;
 }
 
-static const char *check_of(const char *cause)
+static enum hb_problem problem_of(const char *cause)
 {
 	if (!strncmp(cause, "firewall", strlen("firewall")) ||
 	    !strcmp(cause, "conntrack"))
-		return "firewall";
-	return strcmp(cause, "mtu") ? "peer" : "mtu";
+		return HB_PROBLEM_FIREWALL;
+	return strcmp(cause, "mtu") ? HB_PROBLEM_PEER_SILENT : HB_PROBLEM_MTU;
 }
 
 /* The same words as hbctl prints */
-static void advice_print(struct hb_doctor *doc, const struct hb_advice *advice)
+static void advice_add(struct hb_doctor *doc, const struct hb_symptom *advice)
 {
-	const char *rest = strstr(advice->text, "; ") ?: "; ";
+	const char *rest = strstr(advice->what, "; ") ?: "; ";
 	const char *kind = hb_peer_is_bfd(advice->peer) ? "Router" : "Node";
-	bool note = advice->grade == HB_GRADE_NOTE;
-	char name[HB_ADVICE_SIZE];
+	int len = (int)(strlen(advice->what) - (rest[2] ? strlen(rest) : 0));
+	char name[HB_ADVICE_SIZE], how[HB_ADVICE_SIZE];
+	struct hb_symptom *added;
 
-	if (advice->path && hb_path_has_failed(advice->path) && !note &&
-	    advice->grade != HB_GRADE_WARNING &&
-	    strcmp(advice->cause, "refused") != 0) {
-		hb_problem(doc, check_of(advice->cause),
-			   "%s %s is not up at %s.", kind,
-			   HB_ATTR(advice->peer, HB_A_PEER_NAME),
-			   HB_FMT(hb_fmt_path, advice->path));
-		doc->cause = advice->cause;
-		hb_remedy(doc, "%s", advice->text);
-		return;
-	}
-	hb_problem(doc, note ? NULL : "network", "%s %s: %.*s.", kind,
-		   hb_advice_subject(advice, name, sizeof(name)),
-		   (int)(strlen(advice->text) - (rest[2] ? strlen(rest) : 0)),
-		   advice->text);
-	doc->cause = advice->cause;
-	snprintf(name, sizeof(name), "%s.", rest + 2);
-	hb_remedy(doc, "%c%s", toupper((unsigned char)*name), name + 1);
+	hb_advice_subject(advice, name, sizeof(name));
+	snprintf(how, sizeof(how), "%s.", rest + 2);
+	*how = (char)toupper((unsigned char)*how);
+	if (advice->path && hb_path_has_failed(advice->path) &&
+	    advice->level == HB_NOTE && strcmp(advice->cause, "refused") != 0)
+		added = hb_doctor_problem(doc, problem_of(advice->cause),
+					  advice->what, "%s %s is not up at %s",
+					  kind,
+					  HB_ATTR(advice->peer, HB_A_PEER_NAME),
+					  HB_FMT(hb_fmt_path, advice->path));
+	else
+		added = hb_doctor_problem(doc, HB_PROBLEM_NETWORK, how,
+					  "%s %s: %.*s", kind, name, len,
+					  advice->what);
+	if (advice->level == HB_REMARK)
+		added->level = HB_REMARK;
+	added->cause = advice->cause;
 }
 
-static void drop_print(struct hb_doctor *doc, struct hb_exam *exam,
-		       const struct hb_rec *path, bool own, unsigned int port)
+static void drop_add(struct hb_doctor *doc, struct hb_exam *exam,
+		     const struct hb_rec *path, bool own, unsigned int port)
 {
-	struct hb_advice advice = {
-		.peer = path->parent, .path = path, .grade = HB_GRADE_CAUSE,
-	};
+	struct hb_symptom advice = HB_ADVICE(.level = HB_NOTE, .path = path,
+					     .peer = path->parent);
+	struct hb_symptom *added;
 
 	if (hb_conntrack_explains(exam, path, &advice)) {
-		advice_print(doc, &advice);
+		advice_add(doc, &advice);
 		return;
 	}
-	hb_problem(doc, "firewall", own ?
-		   "This machine drops its own heartbeats to %s." :
-		   "This machine receives heartbeats of %s, but drops them.",
-		   HB_ATTR(path->parent, HB_A_PEER_NAME));
-	doc->cause = own ? "firewall" : "firewall-in";
-	hb_remedy(doc,
-		  "Open UDP port %u in the firewall. 'nft list ruleset' shows its rules. 'ip rule' and 'ip xfrm policy' can drop packets too.",
-		  hb_path_own_port(path, port));
+	added = hb_doctor_problem(doc, HB_PROBLEM_FIREWALL,
+				  HB_HOW("Open UDP port %u in the firewall. 'nft list ruleset' shows its rules. 'ip rule' and 'ip xfrm policy' can drop packets too.",
+					 hb_path_own_port(path, port)),
+				  own ?
+				  "This machine drops its own heartbeats to %s" :
+				  "This machine receives heartbeats of %s, but drops them",
+				  HB_ATTR(path->parent, HB_A_PEER_NAME));
+	added->cause = own ? "firewall" : "firewall-in";
 }
 
-static void mismatch_print(struct hb_doctor *doc, const struct hb_net *net,
-			   const struct hb_reach_result *reach)
+static void mismatch_add(struct hb_doctor *doc, const struct hb_net *net,
+			 const struct hb_reach_result *reach)
 {
-	struct hb_advice advice = {
-		.peer = reach->path->parent, .path = reach->path,
-		.grade = HB_GRADE_CAUSE,
-	};
+	struct hb_symptom advice = HB_ADVICE(.level = HB_NOTE,
+					     .path = reach->path,
+					     .peer = reach->path->parent);
 
 	if (reach->found == HB_REACH_HOPS)
 		hb_bfd_by_hops(reach->path, &advice);
@@ -114,7 +112,7 @@ static void mismatch_print(struct hb_doctor *doc, const struct hb_net *net,
 		hb_advise(&advice, "other-device",
 			  "the packets of the router arrive on %s; write this device after its address",
 			  HB_DEVICE(net, reach->device));
-	advice_print(doc, &advice);
+	advice_add(doc, &advice);
 }
 
 /* Returns the path whose silence the packets explain, or NULL. */
@@ -130,25 +128,25 @@ static const struct hb_rec *check_paths(struct hb_doctor *doc,
 			     is_explained(exam, reach.path)))
 		return NULL;
 	if (reach.found == HB_REACH_HOPS || reach.found == HB_REACH_DEVICE)
-		mismatch_print(doc, &exam->net, &reach);
+		mismatch_add(doc, &exam->net, &reach);
 	else
-		drop_print(doc, exam, reach.path,
-			   reach.found == HB_REACH_DROPS_TX, port);
+		drop_add(doc, exam, reach.path,
+			 reach.found == HB_REACH_DROPS_TX, port);
 	return reach.path;
 }
 
 static void check_peers(struct hb_doctor *doc, struct hb_health *health)
 {
 	struct hb_exam *exam = &health->exam;
-	const struct hb_advice *advice;
+	const struct hb_symptom *advice;
 	const struct hb_rec *explained;
 
 	explained = check_paths(doc, hb_uint(health->node, HB_A_NODE_PORT),
 				health->peers, exam);
-	hb_for_each(advice, exam->v, exam->n)
+	hb_for_each_symptom(advice, &exam->found)
 		if (advice->path != explained ||
 		    strcmp(advice->cause, "silence") != 0)
-			advice_print(doc, advice);
+			advice_add(doc, advice);
 	hb_doctor_devices(doc, &exam->net, health->peers);
 	hb_doctor_failover(doc, &exam->net, health->peers);
 	hb_doctor_tables(doc, health);
@@ -182,24 +180,14 @@ static void check_strangers(struct hb_doctor *doc)
 	if (!before || poll(NULL, 0, STRANGER_MS) ||
 	    strangers_count(doc->hb->conn) == before)
 		return;
-	hb_problem(doc, NULL,
-		   "A node that is no peer here sends heartbeats to this node.");
-	hb_remedy(doc,
-		  "If it is new, copy its cluster file to this node, and run 'hbctl apply'.%s",
-		  has_router(&doc->hb->peers) ? STRANGE_ROUTER : "");
-}
-
-static void patroni_say(void *doc, const char *group, bool note,
-			const char *what, const char *how)
-{
-	(void)group;
-	hb_problem(doc, note ? NULL : "patroni", "%s.", what);
-	hb_remedy(doc, "%s", how);
+	hb_doctor_note(doc, HB_PROBLEM_NETWORK,
+		       HB_HOW("If it is new, copy its cluster file to this node, and run 'hbctl apply'.%s",
+			      has_router(&doc->hb->peers) ? STRANGE_ROUTER : ""),
+		       "A node that is no peer here sends heartbeats to this node");
 }
 
 void hb_doctor_node(struct hb_doctor *doc, struct hb_health *health)
 {
-	const struct hb_patroni_ear ear = { patroni_say, doc };
 	struct hb *hb = doc->hb;
 
 	check_port(doc, health->node);
@@ -212,6 +200,6 @@ void hb_doctor_node(struct hb_doctor *doc, struct hb_health *health)
 	hb_doctor_groups(doc, &hb->groups);
 	hb_doctor_nexthops(doc);
 	if (hb->groups.list.n && !access(HB_CLUSTER_FILE, R_OK) &&
-	    !hb_health_find(health, HB_PROBLEM_FILE_REFUSED))
-		hb_patroni_check_files(hb->conn, &ear);
+	    !hb_symptoms_find(&health->found, HB_PROBLEM_FILE_REFUSED))
+		hb_patroni_check_files(hb->conn, &doc->found);
 }

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The symptoms of health/, as findings of doctor */
-#include <string.h>
 #include <unistd.h>
 
 #include "cli/doctor/doctor.h"
@@ -9,10 +8,10 @@
 /* doctor has printed the advice, which says more than the state. */
 static bool has_advice(const struct hb_exam *exam, const struct hb_rec *peer)
 {
-	const struct hb_advice *advice;
+	const struct hb_symptom *advice;
 
-	hb_for_each(advice, exam->v, exam->n)
-		if (advice->peer == peer && advice->grade != HB_GRADE_NOTE)
+	hb_for_each_symptom(advice, &exam->found)
+		if (advice->peer == peer && advice->level != HB_REMARK)
 			return true;
 	return false;
 }
@@ -25,25 +24,16 @@ static bool is_news(const struct hb_symptom *symptom)
 		!access(HB_CLUSTER_FILE, F_OK));
 }
 
-static bool is_question(const char *text)
-{
-	return *text && text[strlen(text) - 1] == '?';
-}
-
 void hb_doctor_symptoms(struct hb_doctor *doc, const struct hb_health *health)
 {
 	const struct hb_symptom *symptom;
 
-	hb_for_each(symptom, health->v, health->n) {
+	hb_for_each_symptom(symptom, &health->found) {
 		if (!is_news(symptom) ||
 		    (symptom->peer &&
 		     (symptom->level < HB_WARNING ||
 		      has_advice(&health->exam, symptom->peer))))
 			continue;
-		hb_problem(doc, symptom->level < HB_WARNING ? NULL :
-			   hb_problem_checks[symptom->problem], "%s%s",
-			   symptom->what,
-			   is_question(symptom->what) ? "" : ".");
-		hb_remedy(doc, "%s", symptom->how);
+		hb_symptoms_copy(&doc->found, symptom);
 	}
 }

@@ -10,9 +10,9 @@
 
 static bool has_cause(const struct hb_exam *exam, const char *cause)
 {
-	const struct hb_advice *advice;
+	const struct hb_symptom *advice;
 
-	hb_for_each(advice, exam->v, exam->n)
+	hb_for_each_symptom(advice, &exam->found)
 		if (!strcmp(advice->cause, cause))
 			return true;
 	return false;
@@ -43,12 +43,12 @@ static void check_conntrack(struct hb_doctor *doc, const struct hb_list *peers)
 	for (size_t i = 0; table.used && i < peers->n; i++) {
 		if (!is_tracked(peers->v[i]))
 			continue;
-		hb_problem(doc, NULL,
-			   "BFD needs room in the conntrack table, so its sessions end if connections fill it. %lu of %lu entries are in use.",
-			   table.used, table.limit);
-		hb_remedy(doc,
-			  "Let the firewall accept UDP ports %u and %u in any state, then load %s.",
-			  HB_BFD_PORT, HB_BFD_MULTIHOP_PORT, HB_NOTRACK);
+		hb_doctor_note(doc, HB_PROBLEM_NETWORK,
+			       HB_HOW("Let the firewall accept UDP ports %u and %u in any state, then load %s.",
+				      HB_BFD_PORT, HB_BFD_MULTIHOP_PORT,
+				      HB_NOTRACK),
+			       "BFD needs room in the conntrack table, so its sessions end if connections fill it. %lu of %lu entries are in use",
+			       table.used, table.limit);
 		return;
 	}
 }
@@ -73,10 +73,10 @@ static void check_neighbours(struct hb_doctor *doc, const struct hb_list *peers,
 	free(table.v);
 	if (!hb_table_is_crowded(table.used, table.limit))
 		return;
-	hb_problem(doc, NULL,
-		   "The neighbour table has %zu entries and a limit of %zu, so a path may find no room there.",
-		   table.used, table.limit);
-	hb_remedy(doc, "Raise the sysctl %s.", table.sysctl);
+	hb_doctor_note(doc, HB_PROBLEM_NETWORK,
+		       HB_HOW("Raise the sysctl %s.", table.sysctl),
+		       "The neighbour table has %zu entries and a limit of %zu, so a path may find no room there",
+		       table.used, table.limit);
 }
 
 void hb_doctor_tables(struct hb_doctor *doc, const struct hb_health *health)

@@ -27,9 +27,9 @@ static void watchdog_check(const struct hb_patroni_exam *exam)
 static void section_check(struct hb_conn *conn,
 			  const struct hb_cluster *cluster,
 			  const struct hb_group_section *section,
-			  const struct hb_patroni_ear *ear)
+			  struct hb_symptoms *found)
 {
-	const struct hb_patroni_exam exam = { ear, section->name };
+	const struct hb_patroni_exam exam = { found, section->name };
 
 	if (!hb_patroni_needs_rules(cluster))
 		note(&exam,
@@ -52,8 +52,7 @@ static void section_check(struct hb_conn *conn,
 	watchdog_check(&exam);
 }
 
-void hb_patroni_check_files(struct hb_conn *conn,
-			    const struct hb_patroni_ear *ear)
+void hb_patroni_check_files(struct hb_conn *conn, struct hb_symptoms *found)
 {
 	const struct hb_group_section *section;
 	struct hb_cluster cluster = { };
@@ -65,7 +64,7 @@ void hb_patroni_check_files(struct hb_conn *conn,
 			    hb_get_group(conn, section->name, &group))
 				continue;
 			hb_group_free(group);
-			section_check(conn, &cluster, section, ear);
+			section_check(conn, &cluster, section, found);
 		}
 	}
 	hb_cluster_free(&cluster);

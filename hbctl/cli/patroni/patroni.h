@@ -11,8 +11,7 @@
 #define HB_PATRONI_SETUP	"Run 'hbctl patroni setup'."
 
 /* chain.c: whether the units and the machine fit the cluster file */
-void hb_patroni_check_files(struct hb_conn *conn,
-			    const struct hb_patroni_ear *ear);
+void hb_patroni_check_files(struct hb_conn *conn, struct hb_symptoms *found);
 
 /* units.c. An int is an exit code, and the error has been printed. The first
  * tells whether an action of the file needs HB_PATRONI_RULES.

@@ -8,7 +8,7 @@
 #include <sys/stat.h>
 
 #include "base/clock.h"
-#include "cli/cmd.h"
+#include "cli/health.h"
 #include "cli/patroni/patroni.h"
 
 #define LOOK_US		100000
@@ -93,44 +93,29 @@ static int node_set_up(struct hb *hb, const struct hb_cluster *cluster)
 	return code;
 }
 
-static void finding_count(void *n, const char *group, bool note,
-			  const char *what, const char *how)
-{
-	(void)group;
-	(void)what;
-	(void)how;
-	*(unsigned int *)n += !note;
-}
-
-static void finding_print(void *n, const char *group, bool note,
-			  const char *what, const char *how)
-{
-	printf("%s%s.\n    %s\n", note ? "Note: " : "", what, how);
-	finding_count(n, group, note, what, how);
-}
-
 static int report(struct hb *hb)
 {
-	__u64 end = hb_deadline(SETTLE_NS);
-	struct hb_conn *conn = hb->conn;
-	unsigned int n;
-	struct hb_patroni_ear ear = { finding_count, &n };
 	int code = hb_read(hb, HB_GROUPS, "groups", NULL);
+	__u64 end = hb_deadline(SETTLE_NS);
+	struct hb_symptoms found = { };
+	bool wrong;
 
 	if (code)
 		return code;
 	do {
 		usleep(LOOK_US);
-		n = 0;
-		hb_patroni_check(conn, &hb->groups, &ear);
-	} while (n && hb_time_left(end));
-	n = 0;
-	ear.say = finding_print;
-	hb_patroni_check_files(conn, &ear);
-	hb_patroni_check(conn, &hb->groups, &ear);
-	puts(n ? "Run 'hbctl doctor' when all nodes are set up." :
-		 "This node is set up.");
-	return n ? HB_EXIT_FOUND : 0;
+		hb_patroni_check(hb->conn, &hb->groups, &found);
+		wrong = hb_symptoms_level(&found) >= HB_WARNING;
+		hb_symptoms_free(&found);
+	} while (wrong && hb_time_left(end));
+	hb_patroni_check_files(hb->conn, &found);
+	hb_patroni_check(hb->conn, &hb->groups, &found);
+	hb_remedies_print(&found);
+	wrong = hb_symptoms_level(&found) >= HB_WARNING;
+	hb_symptoms_free(&found);
+	puts(wrong ? "Run 'hbctl doctor' when all nodes are set up." :
+		     "This node is set up.");
+	return wrong ? HB_EXIT_FOUND : 0;
 }
 
 int hb_patroni_setup(struct hb *hb, int argc, char **argv)

@@ -46,7 +46,7 @@ void hb_top_examine(struct hb_top *top, const struct hb_rec *node)
 		top->n_symptoms = 0;
 	}
 	hb_unlisten(&silence);
-	hb_for_each(symptom, health.v, health.n) {
+	hb_for_each_symptom(symptom, &health.found) {
 		if (!is_missing(symptom))
 			continue;
 		if (top->n_symptoms < HB_TOP_SYMPTOMS)

@@ -9,9 +9,10 @@
 #include "daemons/act/act.h"
 #include "runtime/status.h"
 
-/* A fault that owns its texts. @name: of a node that has it */
+/* The worst fault of an action. @name: of a node that has it */
 struct item {
-	struct hb_fault fault;
+	enum hb_fault_kind kind;
+	char *action, *why;
 	const char *name;
 };
 
@@ -26,21 +27,21 @@ static int compare(const void *va, const void *vb)
 {
 	const struct item *a = va, *b = vb;
 
-	return strcmp(a->fault.action, b->fault.action);
+	return strcmp(a->action, b->action);
 }
 
 static void item_free(void *data)
 {
 	struct item *item = data;
 
-	free((char *)item->fault.action);
-	free((char *)item->fault.why);
+	free(item->action);
+	free(item->why);
 	free(item);
 }
 
 static struct item *item_find(const struct faults *all, const char *action)
 {
-	const struct item key = { .fault.action = action };
+	const struct item key = { .action = (char *)action };
 	struct item **found = tfind(&key, &all->tree, compare);
 
 	return found ? *found : NULL;
@@ -57,18 +58,18 @@ static void job_collect(struct faults *all, const struct job *job)
 			return;
 	hb_action_text(job->action, action, sizeof(action));
 	item = item_find(all, action);
-	if (item && item->fault.kind <= kind)
+	if (item && item->kind <= kind)
 		return;
 	if (!item) {
 		item = hb_need(calloc(1, sizeof(*item)));
-		item->fault.action = hb_need(strdup(action));
+		item->action = hb_need(strdup(action));
 		hb_need(tsearch(item, &all->tree, compare));
 		/* NOLINTNEXTLINE(bugprone-sizeof-expression): of pointers */
 		*hb_append(all->v, all->n) = item;
 	}
-	free((char *)item->fault.why);
-	item->fault.kind = kind;
-	item->fault.why = hb_need(strdup(job->faults[kind]));
+	free(item->why);
+	item->kind = kind;
+	item->why = hb_need(strdup(job->faults[kind]));
 	item->name = job->node->name;
 }
 
@@ -80,12 +81,12 @@ static void news_say(const struct faults *before, const struct faults *now)
 
 	for (i = 0; i < now->n; i++) {
 		item = now->v[i];
-		other = item_find(before, item->fault.action);
-		if (item->fault.kind == HB_FAULT_UNFIT &&
-		    (!other || strcmp(other->fault.why, item->fault.why) != 0))
+		other = item_find(before, item->action);
+		if (item->kind == HB_FAULT_UNFIT &&
+		    (!other || strcmp(other->why, item->why) != 0))
 			journal_say(JOURNAL_FAILED, item->name,
-				    "%s cannot work: %s", item->fault.action,
-				    item->fault.why);
+				    "%s cannot work: %s", item->action,
+				    item->why);
 	}
 }
 
@@ -94,7 +95,6 @@ static int on_touched(sd_event_source *source, uint64_t us, void *data)
 	static struct faults before;
 	struct faults now = { };
 	struct act *act = data;
-	struct hb_fault *list;
 	const struct node *node;
 	const struct job *job;
 	size_t i;
@@ -105,11 +105,9 @@ static int on_touched(sd_event_source *source, uint64_t us, void *data)
 	for_each_node(node, act)
 		for_each_job(job, node)
 			job_collect(&now, job);
-	list = hb_need(calloc(now.n + 1, sizeof(*list)));
 	for (i = 0; i < now.n; i++)
-		list[i] = now.v[i]->fault;
-	status_faults(list, now.n);
-	free(list);
+		status_fault(now.v[i]->kind, now.v[i]->action, now.v[i]->why);
+	status_faults_publish();
 	if (!act->trials && act->try_ns)
 		status_trying(false);
 	news_say(&before, &now);

@@ -30,23 +30,17 @@ static void replace(const char *folder, const char *text)
 static void faults_publish(const struct status *status, bool patroni)
 {
 	const char *lease = patroni ? "" : status->obstacle ?: "";
-	struct hb_fault faults[2];
-	size_t n = 0;
 
 	if (*status->trouble)
-		faults[n++] = (struct hb_fault){ HB_FAULT_FAILED, "etcd",
-						 status->trouble };
-	else if (*status->denial)
-		faults[n++] = (struct hb_fault){ HB_FAULT_UNFIT, "etcd",
-						 status->denial };
+		status_fault(HB_FAULT_FAILED, "etcd", status->trouble);
+	else
+		status_fault(HB_FAULT_UNFIT, "etcd", status->denial);
 	if (!patroni && status->stranger)
 		lease = "the leader is no member of the group";
 	if (*status->refusal)
 		lease = status->refusal;
-	if (*lease)
-		faults[n++] = (struct hb_fault){ HB_FAULT_FAILED, "lease",
-						 lease };
-	status_faults(faults, n);
+	status_fault(HB_FAULT_FAILED, "lease", lease);
+	status_faults_publish();
 }
 
 void status_write(const struct status *status, const struct facts *facts,

@@ -109,20 +109,15 @@ void faults_publish(struct frr *frr)
 		{ "sessions", requests_examine },
 		{ "vrfs", vrfs_examine },
 	};
-	struct hb_fault faults[ARRAY_SIZE(parts)];
-	char why[ARRAY_SIZE(parts)][WHY_SIZE];
-	size_t n = 0;
+	char why[WHY_SIZE];
 
 	presence_log(frr);
 	for (size_t i = 0; i < ARRAY_SIZE(parts); i++) {
-		*why[i] = 0;
-		parts[i].examine(frr, why[i]);
-		if (*why[i])
-			faults[n++] = (struct hb_fault){
-				HB_FAULT_FAILED, parts[i].subject, why[i],
-			};
+		*why = 0;
+		parts[i].examine(frr, why);
+		status_fault(HB_FAULT_FAILED, parts[i].subject, why);
 	}
-	status_faults(faults, n);
+	status_faults_publish();
 	/* Without sessions, nothing else would notice that bfdd hangs. */
 	daemon_wake_at(frr->daemon, frr->daemon->now_ns + HANGS_NS / 3);
 }

@@ -44,25 +44,24 @@ static const char *ring_fault(const struct controller *ctrl)
 	return "";
 }
 
+/* The journal gets it too, unless it has just been @said. */
+static void fault_tell(enum hb_fault_kind kind, const char *subject,
+		       const char *before, const char *why, char said[SAME])
+{
+	status_fault(kind, subject, why);
+	if (*why && strncmp(said, why, SAME - 1) != 0)
+		hb_warn("%s%s", before, why);
+	snprintf(said, SAME, "%.*s", SAME - 1, why);
+}
+
 void faults_publish(const struct controller *ctrl)
 {
-	const struct hb_fault all[] = {
-		{ HB_FAULT_FAILED, "kubernetes", api_fault(ctrl) },
-		{ HB_FAULT_UNFIT, "members", ring_fault(ctrl) },
-		{ HB_FAULT_FAILED, "lease", ctrl->own.obstacle },
-	};
-	static char said[ARRAY_SIZE(all)][SAME];
-	struct hb_fault faults[ARRAY_SIZE(all)];
-	size_t n = 0;
+	static char api[SAME], ring[SAME], lease[SAME];
 
-	for (size_t i = 0; i < ARRAY_SIZE(all); i++) {
-		if (*all[i].why)
-			faults[n++] = all[i];
-		if (*all[i].why && strncmp(said[i], all[i].why, SAME - 1) != 0)
-			hb_warn("%s%s", strcmp(all[i].action, "lease") ? "" :
-				"this node holds no lease: ", all[i].why);
-		snprintf(said[i], SAME, "%.*s", SAME - 1, all[i].why);
-	}
-	status_faults(faults, n);
+	fault_tell(HB_FAULT_FAILED, "kubernetes", "", api_fault(ctrl), api);
+	fault_tell(HB_FAULT_UNFIT, "members", "", ring_fault(ctrl), ring);
+	fault_tell(HB_FAULT_FAILED, "lease", "this node holds no lease: ",
+		   ctrl->own.obstacle, lease);
+	status_faults_publish();
 	status_trying(!ctrl->trial.ended);
 }

@@ -14,18 +14,9 @@ static bool is_new(const struct engine *engine, const char *why)
 
 static void faults_publish(const struct engine *engine)
 {
-	struct hb_fault faults[2];
-	size_t n = 0;
-
-	if (*engine->trouble)
-		faults[n++] = (struct hb_fault){
-			HB_FAULT_FAILED, engine->ops->name, engine->trouble
-		};
-	if (*engine->refusal)
-		faults[n++] = (struct hb_fault){
-			HB_FAULT_FAILED, "apply", engine->refusal
-		};
-	status_faults(faults, n);
+	status_fault(HB_FAULT_FAILED, engine->ops->name, engine->trouble);
+	status_fault(HB_FAULT_FAILED, "apply", engine->refusal);
+	status_faults_publish();
 }
 
 void engine_refusal(struct engine *engine, const char *why)

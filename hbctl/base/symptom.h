@@ -1,0 +1,121 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Something is wrong. The review of a file, the advice on the network, the
+ * faults of daemons, the health of a node and doctor all say so with this type.
+ */
+#ifndef HB_BASE_SYMPTOM_H
+#define HB_BASE_SYMPTOM_H
+
+#include <stdbool.h>
+
+#include "base/array.h"
+
+struct hb_rec;
+
+enum hb_level {
+	HB_REMARK,	/* can be right; only doctor and --check show it */
+	HB_NOTE,	/* all commands show it, but the status stays OK */
+	HB_WARNING,	/* hb protects less than it should */
+	HB_CRITICAL,	/* something is dead, or hb cannot run */
+};
+
+/* The word for programs, and the key "check" of doctor. Among symptoms of one
+ * level, this is the order. Documentation/monitoring.rst explains each word.
+ */
+#define HB_PROBLEMS(X)							\
+	X(STOPPED, "stopped", "stopped")				\
+	X(UNCONFIGURED, "unconfigured", "config")			\
+	X(NO_PEERS, "no-peers", "no-peers")				\
+	X(PEER_DOWN, "peer-down", "peer")				\
+	X(PEER_SILENT, "peer-silent", "peer")				\
+	X(PEER_AWAY, "peer-away", "peer")				\
+	X(ALONE, "alone", "alone")					\
+	X(ENDLESS, "endless-maintenance", "maintenance")		\
+	X(MAINTENANCE, "maintenance", "maintenance")			\
+	X(FILE_REFUSED, "file-refused", "file")				\
+	X(FILE_DIFFERS, "file-differs", "file")				\
+	X(FILE_MISSING, "file-missing", "file")				\
+	X(FILE_UNFIT, "file-unfit", "file")				\
+	X(ADDRESS, "address", "address")				\
+	X(DAEMON, "daemon", "daemon")					\
+	X(ACTION, "action", "action")					\
+	X(DRY_RUN, "dry-run", "dry-run")				\
+	X(SERVICE, "service", "service")				\
+	X(GROUP, "group", "group")					\
+	X(OVERRUN, "overrun", "overrun")				\
+	X(PATRONI, "patroni", "patroni")				\
+	X(NOT_ENABLED, "not-enabled", "not-enabled")			\
+	X(NEXT_KERNEL, "next-kernel", "next-kernel")			\
+	X(OLD_MODULE, "old-module", "old-module")			\
+	X(OLD_METRICS, "old-metrics", "old-metrics")			\
+	X(EXTRA_TIME, "extra-time", "extra-time")			\
+	X(NETWORK, "network", "network")				\
+	/* Only doctor looks for these. */				\
+	X(MODULE, "module", "module")					\
+	X(TIMERS, "timers", "timers")					\
+	X(CLOCK, "clock", "clock")					\
+	X(CPUS, "cpus", "cpus")						\
+	X(PANIC, "panic", "panic")					\
+	X(THREADS, "threads", "threads")				\
+	X(PORT, "port", "port")						\
+	X(QUEUE, "queue", "queue")					\
+	X(FIREWALL, "firewall", "firewall")				\
+	X(MTU, "mtu", "mtu")
+
+#define HB_PROBLEM_ID(id, word, check)	HB_PROBLEM_##id,
+enum hb_problem { HB_PROBLEMS(HB_PROBLEM_ID) };
+
+extern const char *const hb_problem_words[], *const hb_problem_checks[];
+extern const char *const hb_level_words[];
+
+/**
+ * struct hb_symptom - one thing that is wrong; its texts are fit to print
+ * @level: how much it matters
+ * @problem: its kind
+ * @cause: a word for programs that is more exact than @problem, or NULL
+ * @subject: the peer, daemon, group or the like, or "" for the node itself
+ * @what: what is wrong, without a full stop
+ * @how: what to do, in whole sentences; or "" if @what says that after "; "
+ * @peer: the peer whose state it tells or explains, or NULL
+ * @path: the path of @peer that it concerns, or NULL
+ * @more: for how many more peers or paths the same holds
+ * @guess: a path has failed, and nothing tells why
+ * @code: the exit code that it gives to "hbctl apply --check", or 0
+ * @order: in which it was found
+ */
+struct hb_symptom {
+	enum hb_level level;
+	enum hb_problem problem;
+	const char *cause;
+	char *subject, *what, *how;
+	const struct hb_rec *peer, *path;
+	unsigned int more;
+	bool guess;
+	int code;
+	size_t order;
+};
+
+/* A list begins as zeros, and owns the texts except for the causes. */
+struct hb_symptoms {
+	struct hb_symptom *v;
+	size_t n;
+};
+
+/* The result lasts until the next call. */
+__printf(6, 7) struct hb_symptom *
+hb_symptoms_add(struct hb_symptoms *all, enum hb_level level,
+		enum hb_problem problem, const char *subject, const char *how,
+		const char *fmt, ...);
+/* Add a copy. Its subject and its remedy can be NULL. */
+struct hb_symptom *hb_symptoms_copy(struct hb_symptoms *all,
+				    const struct hb_symptom *symptom);
+/* The level of the worst one, and at least HB_NOTE */
+enum hb_level hb_symptoms_level(const struct hb_symptoms *all);
+/* The first symptom of this kind, or NULL */
+const struct hb_symptom *hb_symptoms_find(const struct hb_symptoms *all,
+					  enum hb_problem problem);
+void hb_symptoms_free(struct hb_symptoms *all);
+
+#define hb_for_each_symptom(symptom, all) \
+	hb_for_each(symptom, (all)->v, (all)->n)
+
+#endif
