@@ -42,11 +42,6 @@ bool hb_unit_is_active(const char *unit)
 	return !systemctl("--quiet", "is-active", unit);
 }
 
-bool hb_unit_is_enabled(const char *unit)
-{
-	return !systemctl("--quiet", "is-enabled", unit);
-}
-
 static int command(const char *option, const char *verb, const char *unit)
 {
 	const char *space = unit ? " " : "";

@@ -6,7 +6,6 @@
 #include <stdbool.h>
 
 bool hb_unit_is_active(const char *unit);
-bool hb_unit_is_enabled(const char *unit);
 /* These print the command, and return an exit code. @unit can be NULL. */
 int hb_systemctl(const char *verb, const char *unit);
 /* Inside a unit, this does not wait, because @unit may wait for that one. */

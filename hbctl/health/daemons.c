@@ -9,9 +9,9 @@
 #include "cluster/roster.h"
 #include "health/patroni.h"
 #include "health/symptom.h"
-#include "plan/unit.h"
 #include "state/daemons.h"
 #include "state/port.h"
+#include "state/unit.h"
 
 #define FRR_UNIT	"hb-frr.service"
 #define NO_HB_FRR \
@@ -207,7 +207,7 @@ static void etcd_examine(struct hb_health *health,
 
 	snprintf(unit, sizeof(unit), HB_ETCD_UNIT, group);
 	etcd.needed = machine->systemd && !patroni &&
-		      hb_unit_starts_at_boot(unit);
+		      hb_unit_is_enabled(unit, HB_UNIT_AT_BOOT);
 	duty_examine(health, machine, &etcd);
 }
 
@@ -218,7 +218,7 @@ void hb_frr_examine(struct hb_health *health, const struct hb_machine *machine)
 	struct duty frr = {
 		"hb-frr", NULL,
 		hb_list_find(health->peers, HB_A_PEER_OWNER, HB_FRR_OWNER) ||
-		(installed && hb_unit_starts_at_boot(FRR_UNIT)) ||
+		(installed && hb_unit_is_enabled(FRR_UNIT, HB_UNIT_AT_BOOT)) ||
 		hb_socket_is_listed(HB_FRR_SOCKET_PATH),
 		.loss = "FRR learns of no failure",
 	};

@@ -39,10 +39,8 @@ void hb_module_examine(struct hb_health *health, bool managed);
 void hb_metrics_examine(struct hb_health *health);
 /* A symptom if this unit is installed, but will not start at the next boot */
 void hb_unit_examine(struct hb_health *health, const char *unit);
-bool hb_unit_starts_at_boot(const char *unit);
-/* Whether a unit waits for a target that hb-act starts */
+/* targets.c: whether a unit waits for a target that hb-act starts */
 bool hb_targets_are_used(void);
-/* targets.c */
 void hb_targets_examine(struct hb_health *health);
 
 /* What the kernel knows */

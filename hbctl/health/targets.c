@@ -3,17 +3,13 @@
  * a target without a word if a unit that it wants is masked or missing.
  */
 #include <errno.h>
-#include <glob.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "health/symptom.h"
-#include "plan/unit.h"
+#include "state/unit.h"
 
-#define LINKS \
-	"/{{etc,run,usr/local/lib,usr/lib}/systemd/system," \
-	"run/systemd/generator*}" \
-	"/hb-{down,left,up}@*.target.{wants,requires,upholds}/*"
+#define LINKS	"hb-{down,left,up}@*.target.{wants,requires,upholds}/*"
 #define BUS	"/run/dbus/system_bus_socket"
 
 static void loss_add(struct hb_health *health, const char *target,
@@ -25,7 +21,7 @@ static void loss_add(struct hb_health *health, const char *target,
 }
 
 /* Cuts @link into its parts. */
-static void link_examine(struct hb_health *health, char *link)
+static void link_examine(char *link, void *health)
 {
 	const char *unmask = "Run 'systemctl unmask' for it.";
 	bool dangles = access(link, F_OK) && errno == ENOENT;
@@ -35,13 +31,13 @@ static void link_examine(struct hb_health *health, char *link)
 	*unit++ = 0;
 	*strrchr(link, '.') = 0;
 	target = strrchr(link, '/') + 1;
-	found = hb_unit_file(unit);
+	found = hb_unit_file(unit, HB_UNIT_NOW);
 	if (found == HB_UNIT_MASKED)
 		loss_add(health, target, unit, "masked", unmask);
 	else if (found == HB_UNIT_MISSING && dangles)
 		loss_add(health, target, unit, "missing",
 			 "Install it, or remove the link in the folder of the target.");
-	else if (hb_unit_file(target) == HB_UNIT_MASKED)
+	else if (hb_unit_file(target, HB_UNIT_NOW) == HB_UNIT_MASKED)
 		loss_add(health, target, target, "masked", unmask);
 	else if (access(BUS, F_OK) && errno == ENOENT)
 		loss_add(health, target, "D-Bus", "missing",
@@ -50,10 +46,12 @@ static void link_examine(struct hb_health *health, char *link)
 
 void hb_targets_examine(struct hb_health *health)
 {
-	glob_t found = { };
+	hb_unit_paths(LINKS, link_examine, health);
+}
 
-	glob(LINKS, GLOB_BRACE, NULL, &found);
-	for (size_t i = 0; i < found.gl_pathc; i++)
-		link_examine(health, found.gl_pathv[i]);
-	globfree(&found);
+/* A drop-in of a target can name units too. */
+bool hb_targets_are_used(void)
+{
+	return hb_unit_path_exists("hb-{down,left,up}@*.target.*/*",
+				   HB_UNIT_NOW);
 }

@@ -1,62 +1,24 @@
 // SPDX-License-Identifier: GPL-2.0
-/* What the links of systemd say. A question to systemd itself would need D-Bus,
- * and would wait for as long as a reload takes.
- */
+/* Will the units start at the next boot, and does the timer of metrics work? */
 #include <errno.h>
-#include <glob.h>
-#include <limits.h>
-#include <string.h>
-#include <unistd.h>
 #include <sys/stat.h>
 
 #include "health/symptom.h"
+#include "state/unit.h"
 
-/* What is below /run does not outlast a reboot. */
-#define LASTING		"/{etc,lib,usr/lib,usr/local/lib}/systemd/system/"
 #define METRICS		"/var/lib/prometheus/node-exporter/hb.prom"
 #define TIMER_LINK \
 	"/etc/systemd/system/timers.target.wants/hb-metrics.timer"
 #define OLD_S		120
 
-static bool exists(const char *folders, const char *name)
-{
-	char pattern[PATH_MAX];
-	glob_t found = { };
-	int err;
-
-	snprintf(pattern, sizeof(pattern), "%s%s", folders, name);
-	err = glob(pattern, GLOB_BRACE | GLOB_NOSORT, NULL, &found);
-	globfree(&found);
-	return !err;
-}
-
-static bool is_masked(const char *unit)
-{
-	char path[PATH_MAX];
-	struct stat st;
-
-	snprintf(path, sizeof(path), "/etc/systemd/system/%s", unit);
-	return !stat(path, &st) && (S_ISCHR(st.st_mode) || !st.st_size);
-}
-
-bool hb_unit_starts_at_boot(const char *unit)
-{
-	return exists(LASTING "*.{wants,requires,upholds}/", unit) &&
-	       !is_masked(unit);
-}
-
-bool hb_targets_are_used(void)
-{
-	return exists("{" LASTING ",/run/systemd/{system,generator*}/}",
-		      "hb-{down,left,up}@*.target.*/*");
-}
-
 void hb_unit_examine(struct hb_health *health, const char *unit)
 {
-	bool masked = is_masked(unit);
+	enum hb_unit_file file = hb_unit_file(unit, HB_UNIT_AT_BOOT);
+	bool masked = file == HB_UNIT_MASKED;
 	char how[HB_ADVICE_SIZE];
 
-	if (hb_unit_starts_at_boot(unit) || !exists(LASTING, unit))
+	if (file == HB_UNIT_MISSING ||
+	    hb_unit_is_enabled(unit, HB_UNIT_AT_BOOT))
 		return;
 	snprintf(how, sizeof(how), masked ?
 		 "Run 'systemctl unmask %s', and enable it." :
@@ -88,7 +50,8 @@ void hb_metrics_examine(struct hb_health *health)
 	    (missing ? !enabled || errno != ENOENT : !is_old(&file)))
 		return;
 	/* An operator can have given the unit another folder. */
-	if (missing && exists(LASTING, "hb-metrics.service.d/*.conf"))
+	if (missing &&
+	    hb_unit_path_exists("hb-metrics.service.d/*.conf", HB_UNIT_AT_BOOT))
 		return;
 	hb_symptom_add(health, HB_WARNING, HB_PROBLEM_OLD_METRICS, "", enabled ?
 		       "See 'systemctl status hb-metrics.timer hb-metrics'." :

@@ -7,7 +7,7 @@
 
 #include "base/text.h"
 #include "plan/reviewer.h"
-#include "plan/unit.h"
+#include "state/unit.h"
 
 static bool is_hidden(const char *path)
 {

@@ -12,7 +12,7 @@
 #include "base/socket.h"
 #include "base/text.h"
 #include "plan/reviewer.h"
-#include "plan/unit.h"
+#include "state/unit.h"
 
 #define UNIT		"hb-act.service"
 

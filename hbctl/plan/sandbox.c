@@ -13,7 +13,7 @@
 
 #include "base/text.h"
 #include "plan/reviewer.h"
-#include "plan/unit.h"
+#include "state/unit.h"
 
 #define UNIT		"hb.service"
 #define WHY_SIZE	(2 * HB_FMT_SIZE + 128)

@@ -7,6 +7,7 @@
 #include "plan/daemons.h"
 #include "state/daemons.h"
 #include "state/process.h"
+#include "state/unit.h"
 
 static bool runs(const char *name)
 {
@@ -34,7 +35,7 @@ static bool has_actions(const struct hb_cluster *cluster)
 
 static int enabled_start(const char *unit)
 {
-	return hb_unit_is_enabled(unit) ? hb_unit_start(unit) : 0;
+	return hb_unit_is_enabled(unit, HB_UNIT_NOW) ? hb_unit_start(unit) : 0;
 }
 
 /* A stopped hb-act stays stopped, because this is how an operator stops all
@@ -48,7 +49,7 @@ int hb_units_start(const struct hb_cluster *cluster)
 	    !hb_process_is_here(1))
 		return 0;
 	if (!inside && !hb_unit_is_active("hb.service") &&
-	    hb_unit_is_enabled("hb.service"))
+	    hb_unit_is_enabled("hb.service", HB_UNIT_NOW))
 		return hb_unit_start("hb.service") ?:
 		       enabled_start("hb-act.service");
 	if (!inside && has_actions(cluster) && !runs("hb-act"))

@@ -14,8 +14,8 @@
 #include "cluster/groups.h"
 #include "daemons/kube/controller.h"
 #include "plan/record.h"
-#include "plan/unit.h"
 #include "state/daemons.h"
+#include "state/unit.h"
 
 #define RETRY_NS	(200 * NS_PER_MS)
 
@@ -42,7 +42,8 @@ bool kubelet_has_drop_in(const char *unit)
 
 	snprintf(path, sizeof(path), "/etc/systemd/system/%s.d/hb-kube.conf",
 		 unit);
-	return !access(path, F_OK) && hb_unit_file(unit) == HB_UNIT_PRESENT;
+	return !access(path, F_OK) &&
+	       hb_unit_file(unit, HB_UNIT_NOW) == HB_UNIT_PRESENT;
 }
 
 static int file_open(int flags)
