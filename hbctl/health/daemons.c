@@ -13,23 +13,19 @@
 #include "state/port.h"
 #include "state/unit.h"
 
-#define FRR_UNIT	"hb-frr.service"
-#define NO_HB_FRR \
-	"Install hb-frr, or remove --dplaneaddr from /etc/frr/daemons and restart FRR."
-
 /**
- * struct duty - what a daemon has to do here
- * @name: of the program
- * @group: the instance of hb-etcd, or NULL
- * @needed: it has work on this node
- * @digest: of the settings that it should have, or NULL
- * @loss: what does not happen without it
- * @remedy: for a daemon that does not run, if a start is none; or NULL
+ * struct instance - a daemon of this node
+ * @kind: its row in the table
+ * @need: what the cluster file asks of it
+ * @group: for HB_PER_GROUP, or else NULL
+ * @name: as in "hb-act" or "hb-etcd@db"
+ * @unit: of systemd
  */
-struct duty {
-	const char *name, *group;
-	bool needed;
-	const char *digest, *loss, *remedy;
+struct instance {
+	const struct hb_daemon_kind *kind;
+	const struct hb_need *need;
+	const char *group;
+	char name[2 * HB_FMT_SIZE], unit[2 * HB_FMT_SIZE];
 };
 
 static void action_add(struct hb_health *health, const struct hb_symptom *fault)
@@ -47,30 +43,32 @@ static void action_add(struct hb_health *health, const struct hb_symptom *fault)
 }
 
 /* The other daemons have no actions, but name the program that fails them. */
-static void fault_add(struct hb_health *health, const struct hb_symptom *fault,
-		      const char *name)
+static void fault_add(struct hb_health *health, const struct instance *it,
+		      const struct hb_symptom *fault)
 {
+	const struct hb_daemon_words *own = &it->kind->fault;
 	char how[3 * HB_FMT_SIZE];
 
-	snprintf(how, sizeof(how), "'journalctl -u %s' has more.", name);
-	if (!strcmp(fault->subject, "bfdd"))
-		snprintf(how, sizeof(how),
-			 "See 'systemctl status frr'. /etc/frr/daemons needs bfdd=yes, and --dplaneaddr in bfdd_options.");
-	hb_symptom_add(health, fault->level,
-		       HB_PROBLEM_DAEMON, name, how, "%s%s: %s", name,
+	snprintf(how, sizeof(how), "'journalctl -u %s' has more.", it->name);
+	hb_symptom_add(health, fault->level, HB_PROBLEM_DAEMON, it->name,
+		       own->what && !strcmp(own->what, fault->subject) ?
+		       own->how : how, "%s%s: %s", it->name,
 		       hb_fault_effect(fault), fault->what);
 }
 
-static bool is_outdated(const struct duty *duty, const struct hb_daemon *daemon)
+static bool is_outdated(const struct instance *it,
+			const struct hb_daemon *daemon)
 {
-	return duty->digest && strlen(duty->digest) > 1 && *daemon->digest &&
+	return *it->need->digest && *daemon->digest &&
 	       !strcmp(daemon->file, HB_CLUSTER_FILE) &&
-	       strcmp(duty->digest, daemon->digest) != 0;
+	       strcmp(it->need->digest, daemon->digest) != 0;
 }
 
-static void status_examine(struct hb_health *health, const struct duty *duty,
-			   const struct hb_daemon *daemon, const char *name)
+static void status_examine(struct hb_health *health, const struct instance *it,
+			   const struct hb_daemon *daemon)
 {
+	const struct hb_daemon_words *unready = &it->kind->unready;
+	const char *name = it->name;
 	const struct hb_symptom *fault;
 
 	if (daemon->mute)
@@ -83,7 +81,7 @@ static void status_examine(struct hb_health *health, const struct duty *duty,
 			       name, "Correct this, and run 'hbctl apply'.",
 			       "%s has refused the file, and keeps its old settings: %s",
 			       name, daemon->refused);
-	else if (is_outdated(duty, daemon))
+	else if (is_outdated(it, daemon))
 		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_FILE_DIFFERS,
 			       name, "Run 'hbctl apply'.",
 			       "%s does not do what " HB_CLUSTER_FILE " says",
@@ -94,20 +92,14 @@ static void status_examine(struct hb_health *health, const struct duty *duty,
 			       "%s is in a dry run (DryRun=yes), so it only logs its actions",
 			       name);
 	hb_for_each_symptom(fault, &daemon->faults)
-		if (strcmp(duty->name, "hb-act") != 0)
-			fault_add(health, fault, name);
-		else
+		if (it->kind->flags & HB_RUNS_ACTIONS)
 			action_add(health, fault);
+		else
+			fault_add(health, it, fault);
 	if (daemon->reports && !daemon->ready && !daemon->faults.n &&
-	    !strcmp(duty->name, "hb-ring"))
+	    unready->what)
 		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_DAEMON, name,
-			       "'journalctl -u hb-ring' says whether its engine answers.",
-			       "hb-ring knows no members yet");
-	if (daemon->reports && !daemon->ready && !daemon->faults.n &&
-	    !strcmp(duty->name, "hb-kube"))
-		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_DAEMON, name,
-			       "'journalctl -u hb-kube' says whether the API answers.",
-			       "hb-kube has not reached Kubernetes yet");
+			       unready->how, "%s %s", name, unready->what);
 	if (*daemon->exposed)
 		hb_symptom_add(health, HB_REMARK, HB_PROBLEM_DAEMON, name,
 			       "The unit of the package allows this, but a container may not.",
@@ -115,38 +107,39 @@ static void status_examine(struct hb_health *health, const struct duty *duty,
 			       daemon->exposed);
 }
 
-/* Returns whether the daemon works. */
-static bool duty_examine(struct hb_health *health,
-			 const struct hb_machine *machine,
-			 const struct duty *duty)
+static void absence_add(struct hb_health *health,
+			const struct hb_machine *machine,
+			const struct instance *it, bool hangs)
 {
-	char name[2 * HB_FMT_SIZE], how[3 * sizeof(name)];
-	struct hb_daemon daemon;
-	bool works;
+	char how[3 * sizeof(it->name)];
+	struct hb_daemon_words words = {
+		hangs ? "hangs" : "does not run", how,
+	};
 
-	snprintf(name, sizeof(name), "%s%s%s", duty->name,
-		 duty->group ? "@" : "", HB_TEXT(duty->group ?: ""));
-	hb_daemon_read(&daemon, duty->name, duty->group);
-	works = daemon.runs && !daemon.hangs;
 	snprintf(how, sizeof(how), machine->systemd ?
 		 "See 'journalctl -u %s', then run 'systemctl restart %s'." :
-		 "Start %s again; 'man %s' says how.", name,
-		 machine->systemd ? name : duty->name);
-	if (duty->remedy && !daemon.runs)
-		snprintf(how, sizeof(how), "%s", duty->remedy);
-	if (daemon.hangs || (duty->needed && !daemon.runs))
-		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_DAEMON, name, how,
-			       "%s %s, so %s", name,
-			       daemon.hangs ? "hangs" : "does not run",
-			       duty->loss);
-	status_examine(health, duty, &daemon, name);
-	hb_daemon_free(&daemon);
-	if (duty->needed && !duty->group && machine->managed &&
-	    machine->systemd) {
-		snprintf(name, sizeof(name), "%s.service", duty->name);
-		hb_unit_examine(health, name);
-	}
-	return works;
+		 "Start %s again; 'man %s' says how.", it->name,
+		 machine->systemd ? it->name : it->kind->name);
+	if (!hangs && it->kind->uninstalled.what && machine->systemd &&
+	    !hb_unit_is_installed(it->unit))
+		words = it->kind->uninstalled;
+	hb_symptom_add(health, HB_WARNING, HB_PROBLEM_DAEMON, it->name,
+		       words.how, "%s %s, so %s", it->name, words.what,
+		       it->kind->loss);
+}
+
+static void roster_examine(struct hb_health *health, const struct instance *it)
+{
+	struct hb_roster roster;
+
+	if (!hb_roster_read(&roster))
+		return;
+	free(roster.v);
+	if (hb_roster_is_stale(&roster))
+		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_DAEMON, it->name,
+			       it->kind->unready.how,
+			       "the list of members of %s is outdated",
+			       it->name);
 }
 
 static bool has_units(const struct hb_list *services)
@@ -159,79 +152,61 @@ static bool has_units(const struct hb_list *services)
 	return false;
 }
 
-static void ring_examine(struct hb_health *health,
-			 const struct hb_machine *machine)
+/* The check of Patroni says by itself that its hb-etcd does not run. */
+static bool has_work(const struct hb_health *health,
+		     const struct hb_machine *machine,
+		     const struct instance *it)
 {
-	const struct duty ring = {
-		"hb-ring", NULL, true, machine->needs.ring,
-		"the ring does not follow its members, and deaths are not passed on",
-	};
-	struct hb_roster roster;
+	const struct hb_daemon_kind *kind = it->kind;
 
-	if (!duty_examine(health, machine, &ring) || !hb_roster_read(&roster))
-		return;
-	free(roster.v);
-	if (hb_roster_is_stale(&roster))
-		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_DAEMON, ring.name,
-			       "'journalctl -u hb-ring' says whether its engine answers.",
-			       "the list of members of hb-ring is outdated");
+	return it->need->work ||
+	       (kind->flags & HB_FOR_TARGETS && machine->managed &&
+		machine->systemd && hb_targets_are_used()) ||
+	       (kind->flags & HB_FOR_UNITS && has_units(health->services)) ||
+	       (kind->flags & HB_IF_ENABLED && machine->systemd &&
+		hb_unit_is_enabled(it->unit, HB_UNIT_AT_BOOT) &&
+		!(it->group && hb_patroni_is_set_up(it->group))) ||
+	       (kind->owner &&
+		hb_list_find(health->peers, HB_A_PEER_OWNER, kind->owner)) ||
+	       (kind->socket && hb_socket_is_listed(kind->socket));
 }
 
-static void kube_examine(struct hb_health *health,
-			 const struct hb_machine *machine)
+/* Returns whether the daemon has work. */
+static bool instance_examine(struct hb_health *health,
+			     const struct hb_machine *machine,
+			     const struct hb_daemon_kind *kind,
+			     const char *group)
 {
-	const struct duty kube = {
-		"hb-kube", NULL, *machine->needs.kube, machine->needs.kube,
-		"Kubernetes does not learn of a death from this node",
+	struct instance it = {
+		kind, &machine->needs.of[kind - hb_daemon_kinds], group,
 	};
+	bool alone = kind->flags & HB_STANDS_ALONE, needed, works;
+	struct hb_daemon daemon;
 
-	if (kube.needed && machine->systemd &&
-	    !hb_unit_is_installed("hb-kube.service"))
-		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_DAEMON, kube.name,
-			       "Install the package hb-kube.",
-			       "hb-kube is not installed, so %s", kube.loss);
-	else
-		duty_examine(health, machine, &kube);
+	snprintf(it.name, sizeof(it.name), "%s%s%s", kind->name,
+		 group ? "@" : "", HB_TEXT(group ?: ""));
+	snprintf(it.unit, sizeof(it.unit), "%s%s%s.service", kind->name,
+		 group ? "@" : "", group ?: "");
+	needed = has_work(health, machine, &it);
+	if (!needed && kind->flags & HB_QUIET_WITHOUT_WORK)
+		return false;
+	hb_daemon_read(&daemon, kind->name, group);
+	works = daemon.runs && !daemon.hangs;
+	if (daemon.hangs || (needed && !daemon.runs))
+		absence_add(health, machine, &it, daemon.hangs);
+	status_examine(health, &it, &daemon);
+	hb_daemon_free(&daemon);
+	if (needed && !group && machine->systemd && (machine->managed || alone))
+		hb_unit_examine(health, it.unit);
+	if (works && kind->flags & HB_WRITES_ROSTER)
+		roster_examine(health, &it);
+	health->has_frr |= alone && (works || needed);
+	return needed;
 }
 
-/* The check of Patroni says by itself that hb-etcd does not run. */
-static void etcd_examine(struct hb_health *health,
-			 const struct hb_machine *machine, const char *group)
-{
-	bool patroni = machine->systemd && hb_patroni_is_set_up(group);
-	struct duty etcd = {
-		"hb-etcd", group,
-		.loss = "this node has no fence and no fast failover",
-	};
-	char unit[HB_FMT_SIZE];
-
-	snprintf(unit, sizeof(unit), HB_ETCD_UNIT, group);
-	etcd.needed = machine->systemd && !patroni &&
-		      hb_unit_is_enabled(unit, HB_UNIT_AT_BOOT);
-	duty_examine(health, machine, &etcd);
-}
-
-/* A removed package leaves the link that has enabled its unit. */
-void hb_frr_examine(struct hb_health *health, const struct hb_machine *machine)
-{
-	bool installed = machine->systemd && hb_unit_is_installed(FRR_UNIT);
-	struct duty frr = {
-		"hb-frr", NULL,
-		hb_list_find(health->peers, HB_A_PEER_OWNER, HB_FRR_OWNER) ||
-		(installed && hb_unit_is_enabled(FRR_UNIT, HB_UNIT_AT_BOOT)) ||
-		hb_socket_is_listed(HB_FRR_SOCKET_PATH),
-		.loss = "FRR learns of no failure",
-	};
-
-	if (machine->systemd && !installed)
-		frr.remedy = NO_HB_FRR;
-	health->has_frr = duty_examine(health, machine, &frr) || frr.needed;
-	/* With a cluster file, duty_examine() has done this. */
-	if (frr.needed && installed && !machine->managed)
-		hb_unit_examine(health, FRR_UNIT);
-}
-
-/* A daemon that cannot write its status looks like one without faults. */
+/* A daemon that cannot write its status looks like one without faults. This can
+ * be the cause of the other symptoms, so it comes first.
+ */
 static void room_examine(struct hb_health *health)
 {
 	struct statvfs fs;
@@ -241,36 +216,33 @@ static void room_examine(struct hb_health *health)
 		return;
 	hb_symptom_add(health, HB_WARNING, HB_PROBLEM_DAEMON, "/run",
 		       "Delete files there. 'df /run' and 'df -i /run' show what is used.",
-		       "/run is full, so the daemons cannot save their work or report their faults");
+		       "/run is full, so the daemons cannot save their work or report their faults")
+		->order = 0;
 }
 
 void hb_daemons_examine(struct hb_health *health,
 			const struct hb_machine *machine)
 {
 	const struct hb_list *groups = &health->groups->list;
-	const struct duty act = {
-		"hb-act", NULL,
-		machine->needs.acts ||
-		(machine->managed && machine->systemd && hb_targets_are_used()),
-		machine->needs.act, "no action follows a death",
-	}, units = {
-		"hb-units", NULL, true,
-		.loss = "no node learns what becomes of the units here",
-	};
+	const struct hb_daemon_kind *kind;
+	bool writes = groups->n;
 	struct hb_rec **group;
 
-	if (act.needed || machine->needs.rings || groups->n)
+	hb_for_each_daemon(kind) {
+		if (health->idle && !(kind->flags & HB_STANDS_ALONE))
+			continue;
+		if (!(kind->flags & HB_PER_GROUP)) {
+			writes |= instance_examine(health, machine, kind, NULL);
+			continue;
+		}
+		hb_for_each(group, groups->v, groups->n)
+			if (!(*group)->tb[HB_A_GROUP_SUBJECT])
+				instance_examine(health, machine, kind,
+						 hb_str(*group,
+							HB_A_GROUP_NAME));
+	}
+	if (writes && !health->idle)
 		room_examine(health);
-	duty_examine(health, machine, &act);
-	if (machine->managed && machine->systemd)
+	if (machine->managed && machine->systemd && !health->idle)
 		hb_targets_examine(health);
-	if (has_units(health->services))
-		duty_examine(health, machine, &units);
-	if (machine->needs.rings)
-		ring_examine(health, machine);
-	kube_examine(health, machine);
-	hb_for_each(group, groups->v, groups->n)
-		if (!(*group)->tb[HB_A_GROUP_SUBJECT])
-			etcd_examine(health, machine,
-				     hb_str(*group, HB_A_GROUP_NAME));
 }

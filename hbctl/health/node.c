@@ -59,12 +59,17 @@ bool hb_node_is_idle(const struct hb_health *health)
 		       !health->node || !health->node->tb[HB_A_NODE_NAME];
 }
 
+static bool has_ring(const struct hb_machine *machine)
+{
+	return machine->needs.of[HB_DAEMON_RING].work;
+}
+
 /* Nothing else looks at the daemons of an idle node. */
 static void unstarted_add(struct hb_health *health, enum hb_level level)
 {
 	struct hb_daemon ring;
 
-	hb_daemon_read(&ring, "hb-ring", NULL);
+	hb_daemon_read(&ring, hb_daemon_kinds[HB_DAEMON_RING].name, NULL);
 	hb_symptom_add(health, level, HB_PROBLEM_STOPPED, "",
 		       ring.faults.n ? "'journalctl -u hb-ring' has more." :
 				       "'journalctl -u hb-ring' says why.",
@@ -79,7 +84,7 @@ static void idle_examine(struct hb_health *health,
 {
 	enum hb_level level = planned ? HB_WARNING : HB_CRITICAL;
 
-	if (machine->needs.rings && !health->peers->n)
+	if (has_ring(machine) && !health->peers->n)
 		unstarted_add(health, level);
 	else if (machine->managed || health->peers->n)
 		hb_symptom_add(health, level, HB_PROBLEM_STOPPED, "",
@@ -121,7 +126,7 @@ void hb_node_examine(struct hb_health *health, const struct hb_machine *machine)
 			       health->has_frr ? ASK_FRR :
 			       "Add them with 'hbctl peer add'.",
 			       "this node has no peers");
-	else if (machine->needs.rings && !n.nodes)
+	else if (has_ring(machine) && !n.nodes)
 		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_NO_PEERS, "",
 			       "'journalctl -u hb-ring' says why.",
 			       "no other node is a peer, because hb-ring knows none");

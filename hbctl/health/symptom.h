@@ -32,8 +32,6 @@ void hb_file_examine(struct hb_health *health, struct hb_machine *machine,
 		     const struct hb_record *record);
 void hb_daemons_examine(struct hb_health *health,
 			const struct hb_machine *machine);
-/* daemons.c: this daemon has work even if hb is not configured. */
-void hb_frr_examine(struct hb_health *health, const struct hb_machine *machine);
 void hb_module_examine(struct hb_health *health, bool managed);
 /* units.c */
 void hb_metrics_examine(struct hb_health *health);

@@ -51,7 +51,7 @@ static int spec_make(struct work *w, const struct hb_roster *roster, bool keys)
 	if (code)
 		return code;
 	hb_spec_make(&w->spec, cluster, self);
-	hb_needs_of_node(&w->needs, &w->spec);
+	hb_needs_of_node(&w->needs, cluster, &w->spec);
 	return keys ? hb_spec_read_keys(&w->spec, cluster) ?:
 		      hb_spec_check_machine(self) : 0;
 }
@@ -186,7 +186,7 @@ static int routers_apply(struct work *w, struct hb_conn *conn,
 	w->spec.early = true;
 	hb_spec_make(&w->spec, cluster,
 		     hb_cluster_find(cluster, name) ?: &w->early);
-	hb_needs_of_node(&w->needs, &w->spec);
+	hb_needs_of_node(&w->needs, cluster, &w->spec);
 	return hb_spec_read_router_keys(&w->spec) ?: plan_apply(w, conn, flags);
 }
 

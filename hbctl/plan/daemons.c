@@ -10,7 +10,8 @@
 #include "base/clock.h"
 #include "base/file.h"
 #include "plan/daemons.h"
-#include "plan/loaded.h"
+#include "plan/kinds.h"
+#include "state/daemons.h"
 #include "state/process.h"
 
 #define PATIENCE_S	30
@@ -126,19 +127,19 @@ static int unreported_reload(const char *name, pid_t pid)
 	return code;
 }
 
-/* Only hb-act has actions. */
-static void faults_print(const char *name, const struct hb_daemon *daemon)
+static void faults_print(const struct hb_daemon_kind *kind,
+			 const struct hb_daemon *daemon)
 {
 	const struct hb_symptom *fault;
 
 	hb_for_each_symptom(fault, &daemon->faults) {
 		if (fault->level == HB_REMARK)
 			continue;
-		if (!strcmp(name, "hb-act"))
+		if (kind->flags & HB_RUNS_ACTIONS)
 			hb_warn("the action '%s' does not work: %s",
 				fault->subject, fault->what);
 		else
-			hb_warn("%s%s: %s", name, hb_fault_effect(fault),
+			hb_warn("%s%s: %s", kind->name, hb_fault_effect(fault),
 				fault->what);
 	}
 }
@@ -163,9 +164,10 @@ static int reload_judge(const char *name, const struct hb_daemon *before,
 	return strcmp(now->digest, digest) ? HB_EXIT_AGAIN : 0;
 }
 
-static int reload_await(const char *name, const struct hb_daemon *before,
-			const char *digest)
+static int reload_await(const struct hb_daemon_kind *kind,
+			const struct hb_daemon *before, const char *digest)
 {
+	const char *name = kind->name;
 	__u64 end = hb_deadline(PATIENCE_S * NS_PER_SEC), tried = 0;
 	struct hb_daemon now;
 	bool done = false;
@@ -182,7 +184,7 @@ static int reload_await(const char *name, const struct hb_daemon *before,
 		done = code ? code != HB_EXIT_AGAIN :
 			      !now.trying || !hb_time_left(tried);
 		if (done && !code)
-			faults_print(name, &now);
+			faults_print(kind, &now);
 		hb_daemon_free(&now);
 	}
 	return code;
@@ -204,13 +206,15 @@ static int other_file_tell(const char *name, const struct hb_daemon *daemon,
 	return 0;
 }
 
-/* hb-act always reloads, because it then repeats and tries its actions. hb-ring
- * would ask its engine for all members again.
+/* Only actions are worth a reload without a change. hb-ring would ask its
+ * engine for all members again.
  */
-static int reported_reload(const struct hb_cluster *cluster, const char *name,
+static int reported_reload(const struct hb_cluster *cluster,
+			   const struct hb_daemon_kind *kind,
 			   const struct hb_daemon *daemon)
 {
-	struct hb_loaded wanted = hb_loaded_make(cluster, name);
+	const char *name = kind->name;
+	struct hb_loaded wanted = hb_loaded_make(cluster, kind->settings);
 	struct change change = change_print(name, daemon, &wanted);
 	bool differs = change.settings || change.nodes;
 
@@ -220,16 +224,13 @@ static int reported_reload(const struct hb_cluster *cluster, const char *name,
 	if (!hb_file_is_same(daemon->file, cluster->file))
 		return other_file_tell(name, daemon, change);
 	if (!differs && !*daemon->refused &&
-	    (strcmp(name, "hb-act") != 0 || daemon->hangs || !daemon->pid ||
-	     kill(daemon->pid, 0)))
+	    (!(kind->flags & HB_RUNS_ACTIONS) || daemon->hangs ||
+	     !daemon->pid || kill(daemon->pid, 0)))
 		return 0;
-	/* Without its engine, such a daemon ends. */
-	if ((!strcmp(name, "hb-ring") && !cluster->members.engine) ||
-	    (!strcmp(name, "hb-kube") &&
-	     cluster->members.engine != HB_ENGINE_KUBERNETES))
+	if (kind->flags & HB_ON_DEMAND && !kind->has_work(cluster, NULL))
 		return hup(name, daemon->pid);
 	return hup(name, daemon->pid) ?:
-	       reload_await(name, daemon, wanted.digest);
+	       reload_await(kind, daemon, wanted.digest);
 }
 
 /* A drop-in can give a daemon a file of its own. That is no reason for
@@ -242,30 +243,31 @@ static bool is_on_its_own(const struct hb_cluster *cluster,
 	       hb_process_is_in_unit("hb.service");
 }
 
-static int own_file_reload(const char *name, const struct hb_daemon *daemon)
+static int own_file_reload(const struct hb_daemon_kind *kind,
+			   const struct hb_daemon *daemon)
 {
-	hb_warn("%s reads %s, and has the settings of that file", name,
+	hb_warn("%s reads %s, and has the settings of that file", kind->name,
 		daemon->file);
-	return strcmp(name, "hb-act") ? 0 :
-	       unreported_reload(name, daemon->pid);
+	return kind->flags & HB_RUNS_ACTIONS ?
+	       unreported_reload(kind->name, daemon->pid) : 0;
 }
-
-static const char *const names[] = { "hb-act", "hb-ring", "hb-kube" };
 
 int hb_daemons_reload(const struct hb_cluster *cluster)
 {
+	const struct hb_daemon_kind *kind;
 	struct hb_daemon daemon;
 	int code, worst = 0;
-	size_t i;
 
-	for (i = 0; i < ARRAY_SIZE(names); i++) {
-		hb_daemon_read(&daemon, names[i], NULL);
+	hb_for_each_daemon(kind) {
+		if (!kind->settings)
+			continue;
+		hb_daemon_read(&daemon, kind->name, NULL);
 		if (is_on_its_own(cluster, &daemon))
-			code = own_file_reload(names[i], &daemon);
+			code = own_file_reload(kind, &daemon);
 		else if (daemon.reports)
-			code = reported_reload(cluster, names[i], &daemon);
+			code = reported_reload(cluster, kind, &daemon);
 		else
-			code = daemon.runs ? unreported_reload(names[i],
+			code = daemon.runs ? unreported_reload(kind->name,
 							       daemon.pid) : 0;
 		worst = worst ?: code;
 		hb_daemon_free(&daemon);
@@ -275,17 +277,19 @@ int hb_daemons_reload(const struct hb_cluster *cluster)
 
 int hb_daemons_diff(const struct hb_cluster *cluster)
 {
+	const struct hb_daemon_kind *kind;
 	struct hb_loaded wanted;
 	struct hb_daemon daemon;
 	struct change change;
 	int code = 0;
-	size_t i;
 
-	for (i = 0; i < ARRAY_SIZE(names); i++) {
-		hb_daemon_read(&daemon, names[i], NULL);
+	hb_for_each_daemon(kind) {
+		if (!kind->settings)
+			continue;
+		hb_daemon_read(&daemon, kind->name, NULL);
 		if (daemon.reports) {
-			wanted = hb_loaded_make(cluster, names[i]);
-			change = change_print(names[i], &daemon, &wanted);
+			wanted = hb_loaded_make(cluster, kind->settings);
+			change = change_print(kind->name, &daemon, &wanted);
 			if (change.settings || change.nodes)
 				code = HB_EXIT_FOUND;
 			free(wanted.text);

@@ -5,13 +5,12 @@
 #include <limits.h>
 #include <stdarg.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "base/text.h"
 #include "plan/loaded.h"
 
 /* Sums do not depend on the order of the sections. */
-struct writer {
+struct hb_writer {
 	FILE *fp;
 	__u64 sum;
 };
@@ -23,7 +22,7 @@ static __u64 mix(__u64 hash, const char *text, __u64 number)
 }
 
 /* @place: of an action among those of its section */
-static void __printf(3, 4) line_add(struct writer *w, unsigned int place,
+static void __printf(3, 4) line_add(struct hb_writer *w, unsigned int place,
 				    const char *fmt, ...)
 {
 	char *line, safe[2 * PATH_MAX];
@@ -37,7 +36,7 @@ static void __printf(3, 4) line_add(struct writer *w, unsigned int place,
 	free(line);
 }
 
-static void actions_add(struct writer *w, const char *kind, const char *name,
+static void actions_add(struct hb_writer *w, const char *kind, const char *name,
 			const struct hb_actions *actions)
 {
 	char text[PATH_MAX];
@@ -76,7 +75,7 @@ static __u64 nodes_sum(const struct hb_cluster *cluster)
 	return sum;
 }
 
-static __u64 service_add(struct writer *w, const struct hb_cluster *cluster,
+static __u64 service_add(struct hb_writer *w, const struct hb_cluster *cluster,
 			 const struct hb_service_section *service)
 {
 	__u64 hash = mix(0, service->name, service->port.val);
@@ -91,7 +90,8 @@ static __u64 service_add(struct writer *w, const struct hb_cluster *cluster,
 	return hash;
 }
 
-static __u64 router_add(struct writer *w, const struct hb_node_section *router)
+static __u64 router_add(struct hb_writer *w,
+			const struct hb_node_section *router)
 {
 	if (router->own.act_on_leave.val)
 		line_add(w, 0, "[Router %s] ActOnLeave=yes", router->name);
@@ -99,7 +99,7 @@ static __u64 router_add(struct writer *w, const struct hb_node_section *router)
 	return addresses_mix(mix(0, router->name, 0), &router->addresses);
 }
 
-static void rules_add(struct writer *w, const struct hb_cluster *cluster)
+static void rules_add(struct hb_writer *w, const struct hb_cluster *cluster)
 {
 	if (cluster->dry_run.val)
 		line_add(w, 0, "[Cluster] DryRun=yes");
@@ -108,7 +108,7 @@ static void rules_add(struct writer *w, const struct hb_cluster *cluster)
 			 cluster->action_limit.val);
 }
 
-static void leave_add(struct writer *w, const struct hb_cluster *cluster,
+static void leave_add(struct hb_writer *w, const struct hb_cluster *cluster,
 		      const struct hb_node_section *node)
 {
 	__u64 on_leave = cluster->defaults.act_on_leave.val;
@@ -120,7 +120,7 @@ static void leave_add(struct writer *w, const struct hb_cluster *cluster,
 			 on_leave ? "no" : "yes");
 }
 
-static __u64 act_add(struct writer *w, const struct hb_cluster *cluster)
+__u64 hb_act_settings(struct hb_writer *w, const struct hb_cluster *cluster)
 {
 	__u64 sum = mix(!cluster->n_groups, NULL, cluster->members.engine);
 	const struct hb_service_section *service;
@@ -137,12 +137,12 @@ static __u64 act_add(struct writer *w, const struct hb_cluster *cluster)
 		sum += service_add(w, cluster, service);
 	for (size_t i = 0; i < cluster->n_routers; i++)
 		sum += router_add(w, &cluster->routers[i].node);
-	return sum;
+	return sum + nodes_sum(cluster);
 }
 
 #define ENGINE_NAME(name, place)	#name,
 
-static void ring_add(struct writer *w, const struct hb_cluster *cluster)
+static void ring_add(struct hb_writer *w, const struct hb_cluster *cluster)
 {
 	static const char *const engines[] = {
 		[HB_ENGINE_FILE] = NULL, HB_ENGINES(ENGINE_NAME)
@@ -154,8 +154,14 @@ static void ring_add(struct writer *w, const struct hb_cluster *cluster)
 			 cluster->members.place);
 }
 
+__u64 hb_ring_settings(struct hb_writer *w, const struct hb_cluster *cluster)
+{
+	ring_add(w, cluster);
+	return nodes_sum(cluster);
+}
+
 /* hb-kube finds its group by the members. The kernel tells it all else. */
-static __u64 kube_add(struct writer *w, const struct hb_cluster *cluster)
+__u64 hb_kube_settings(struct hb_writer *w, const struct hb_cluster *cluster)
 {
 	const struct hb_group_section *group;
 	const struct hb_node_section *node;
@@ -179,34 +185,15 @@ static __u64 kube_add(struct writer *w, const struct hb_cluster *cluster)
 }
 
 struct hb_loaded hb_loaded_make(const struct hb_cluster *cluster,
-				const char *name)
+				hb_settings_fn *settings)
 {
 	struct hb_loaded loaded = { };
-	__u64 sum = nodes_sum(cluster);
 	size_t size;
-	struct writer w = { hb_need(open_memstream(&loaded.text, &size)) };
+	struct hb_writer w = { hb_need(open_memstream(&loaded.text, &size)) };
 
-	if (!strcmp(name, "hb-act"))
-		sum += act_add(&w, cluster);
-	else if (!strcmp(name, "hb-kube"))
-		sum = kube_add(&w, cluster);
-	else
-		ring_add(&w, cluster);
-	line_add(&w, 0, HB_LOADED_NODES "%016llx", sum);
+	line_add(&w, 0, HB_LOADED_NODES "%016llx", settings(&w, cluster));
 	fclose(w.fp);
 	hb_need(loaded.text);
 	snprintf(loaded.digest, sizeof(loaded.digest), "%016llx", w.sum);
 	return loaded;
-}
-
-bool hb_loaded_differs(const struct hb_cluster *cluster, const char *name,
-		       const struct hb_daemon *daemon)
-{
-	struct hb_loaded loaded;
-
-	if (!*daemon->digest)
-		return false;
-	loaded = hb_loaded_make(cluster, name);
-	free(loaded.text);
-	return strcmp(loaded.digest, daemon->digest) != 0;
 }

@@ -6,7 +6,6 @@
 #define HB_PLAN_LOADED_H
 
 #include "cluster/cluster.h"
-#include "state/daemons.h"
 
 /**
  * struct hb_loaded - the settings of a daemon
@@ -22,11 +21,15 @@ struct hb_loaded {
 
 #define HB_LOADED_NODES	"nodes "
 
-/* @name is "hb-act", "hb-ring" or "hb-kube". */
+struct hb_writer;
+
+/* Writes the line of each setting, and returns a sum of all else. */
+typedef __u64 hb_settings_fn(struct hb_writer *w,
+			     const struct hb_cluster *cluster);
+
+hb_settings_fn hb_act_settings, hb_ring_settings, hb_kube_settings;
+
 struct hb_loaded hb_loaded_make(const struct hb_cluster *cluster,
-				const char *name);
-/* Whether the daemon is known to work with other settings than @cluster has */
-bool hb_loaded_differs(const struct hb_cluster *cluster, const char *name,
-		       const struct hb_daemon *daemon);
+				hb_settings_fn *settings);
 
 #endif

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The record as a file. Its first line is "KERNEL ACTS RINGS ACT RING [KUBE]".
+/* The record as a file. Its first line is "KERNEL WORK WORK DIGEST...", in the
+ * order of the table of daemons. The first two daemons have 1 as WORK if they
+ * have work, and the others a DIGEST that is not "0". "-" is an unknown one.
  * Each other line is "KIND STAMP PATH". KIND is c for the cluster file, and k
  * for a key.
  */
@@ -14,7 +16,6 @@
 
 #include "base/clock.h"
 #include "base/file.h"
-#include "plan/loaded.h"
 #include "plan/record.h"
 #include "plan/review.h"
 #include "state/peers.h"
@@ -23,6 +24,8 @@
 #define PREFIX		FOLDER "/applied."
 #define DROP_INS	HB_CLUSTER_FILE ".d"
 #define END		0
+/* So many daemons have a WORK. */
+#define FLAGGED		2
 
 static __u64 mix(__u64 hash, __u64 number)
 {
@@ -204,39 +207,65 @@ static void keys_note(FILE *fp, const struct hb_cluster *cluster,
 			file_note(fp, 'k', pair->keys.path[i], begin_ns);
 }
 
-static void digest_make(char digest[17], const struct hb_cluster *cluster,
-			const char *daemon)
-{
-	struct hb_loaded loaded = hb_loaded_make(cluster, daemon);
-
-	memcpy(digest, loaded.digest, sizeof(loaded.digest));
-	free(loaded.text);
-}
-
 void hb_needs_of_file(struct hb_needs *needs, const struct hb_cluster *cluster)
 {
-	const struct hb_service_section *service;
+	const struct hb_daemon_kind *kind;
+	struct hb_loaded loaded;
+	struct hb_need *need;
 
-	*needs = (struct hb_needs){
-		cluster->actions.n, cluster->members.engine, "-", "-"
-	};
-	hb_for_each(service, cluster->services, cluster->n_services)
-		needs->acts |= service->actions.n > 0;
-	if (!hb_cluster_is_default(cluster->file))
-		return;
-	if (cluster->members.engine == HB_ENGINE_KUBERNETES)
-		digest_make(needs->kube, cluster, "hb-kube");
-	digest_make(needs->act, cluster, "hb-act");
-	if (needs->rings)
-		digest_make(needs->ring, cluster, "hb-ring");
+	*needs = (struct hb_needs){ };
+	hb_needs_of_node(needs, cluster, &(struct hb_node_spec){ });
+	hb_for_each_daemon(kind) {
+		need = &needs->of[kind - hb_daemon_kinds];
+		if (!kind->settings || !hb_cluster_is_default(cluster->file) ||
+		    (kind->flags & HB_ON_DEMAND && !need->work))
+			continue;
+		loaded = hb_loaded_make(cluster, kind->settings);
+		memcpy(need->digest, loaded.digest, sizeof(need->digest));
+		free(loaded.text);
+	}
 }
 
-void hb_needs_of_node(struct hb_needs *needs, const struct hb_node_spec *spec)
+void hb_needs_of_node(struct hb_needs *needs, const struct hb_cluster *cluster,
+		      const struct hb_node_spec *spec)
 {
-	const struct hb_peer_spec *peer;
+	for (size_t i = 0; i < HB_DAEMON_KINDS; i++)
+		needs->of[i].work = hb_daemon_kinds[i].has_work &&
+				    hb_daemon_kinds[i].has_work(cluster, spec);
+}
 
-	hb_for_each(peer, spec->peers, spec->n_peers)
-		needs->acts |= peer->node->actions.n > 0;
+static void needs_print(FILE *fp, const struct hb_need *of)
+{
+	size_t n = HB_DAEMON_KINDS, i;
+
+	while (n > FLAGGED && !of[n - 1].work)
+		n--;
+	for (i = 0; i < FLAGGED; i++)
+		fprintf(fp, " %d", of[i].work);
+	for (i = 0; i < n; i++)
+		fprintf(fp, " %s", i >= FLAGGED && !of[i].work ? "0" :
+				   *of[i].digest ? of[i].digest : "-");
+	fputc('\n', fp);
+}
+
+/* Returns whether @text has all that is necessary. */
+static bool needs_parse(struct hb_need *of, char *text)
+{
+	const char *word;
+	size_t i;
+
+	for (i = 0; i < FLAGGED; i++)
+		of[i].work = strtoul(text, &text, 10);
+	for (i = 0; i < HB_DAEMON_KINDS; i++) {
+		word = strtok_r(text, " \n", &text);
+		if (!word)
+			break;
+		of[i].work |= i >= FLAGGED && strcmp(word, "0") != 0;
+		if (word[1])
+			snprintf(of[i].digest, sizeof(of[i].digest), "%s",
+				 word);
+	}
+	return i >= FLAGGED;
 }
 
 /* A failure does no harm: an old record only makes the readers look closer. */
@@ -254,8 +283,8 @@ void hb_record_write(struct hb_conn *conn, const struct hb_cluster *cluster,
 	if (!mkdir(FOLDER, 0755))
 		chmod(FOLDER, 0755);
 	fp = hb_draft_open(&draft);
-	fprintf(fp, "%llx %d %d %s %s %s\n", kernel, needs->acts, needs->rings,
-		needs->act, needs->ring, needs->kube);
+	fprintf(fp, "%llx", kernel);
+	needs_print(fp, needs->of);
 	parts_note(fp, begin_ns);
 	keys_note(fp, cluster, begin_ns);
 	record_path(path);
@@ -285,7 +314,6 @@ static void file_compare(struct hb_record *record, char *line)
 
 void hb_record_read(struct hb_record *record)
 {
-	struct hb_needs *needs = &record->needs;
 	char line[PATH_MAX + 32], *rest;
 	FILE *fp;
 
@@ -297,10 +325,7 @@ void hb_record_read(struct hb_record *record)
 	record->exists = fgets(line, sizeof(line), fp);
 	if (record->exists) {
 		record->kernel = strtoull(line, &rest, 16);
-		needs->acts = strtoul(rest, &rest, 10);
-		needs->rings = strtoul(rest, &rest, 10);
-		record->exists = sscanf(rest, "%16s %16s %16s", needs->act,
-					needs->ring, needs->kube) >= 2;
+		record->exists = needs_parse(record->needs.of, rest);
 	}
 	while (fgets(line, sizeof(line), fp))
 		if (*line)

@@ -8,25 +8,26 @@
 #define HB_PLAN_RECORD_H
 
 #include "base/text.h"
-#include "plan/spec.h"
+#include "plan/kinds.h"
 #include "state/groups.h"
 
 /**
- * struct hb_needs - what the cluster file asks of the daemons
- * @acts: it has actions that this node has to run
- * @rings: an engine names the members
- * @act: the digest of plan/loaded.h for hb-act, or "-" if it is unknown
- * @ring: the same for hb-ring
- * @kube: the same for hb-kube, or "" unless the engine is Kubernetes
+ * struct hb_needs - what the cluster file asks of each daemon
+ * @of: by enum hb_daemon_id
+ * @of.work: the file gives it work on this node
+ * @of.digest: of the settings that it should have, or "" if that is unknown
  */
 struct hb_needs {
-	bool acts, rings;
-	char act[17], ring[17], kube[17];
+	struct hb_need {
+		bool work;
+		char digest[17];
+	} of[HB_DAEMON_KINDS];
 };
 
 /* Call the first before hb_ring_make(), and the second after hb_spec_make(). */
 void hb_needs_of_file(struct hb_needs *needs, const struct hb_cluster *cluster);
-void hb_needs_of_node(struct hb_needs *needs, const struct hb_node_spec *spec);
+void hb_needs_of_node(struct hb_needs *needs, const struct hb_cluster *cluster,
+		      const struct hb_node_spec *spec);
 
 /**
  * struct hb_record - a record, compared with the files as they are now

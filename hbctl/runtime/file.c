@@ -2,7 +2,7 @@
 /* The cluster file in the status of a daemon */
 #include <stdlib.h>
 
-#include "plan/loaded.h"
+#include "plan/kinds.h"
 #include "runtime/file.h"
 #include "runtime/status.h"
 
@@ -12,7 +12,8 @@ void daemon_file_loaded(const struct hb_cluster *cluster, bool dry_run)
 
 	if (!status_name())
 		return;
-	loaded = hb_loaded_make(cluster, status_name());
+	loaded = hb_loaded_make(cluster,
+				hb_daemon_kind(status_name())->settings);
 	status_loaded(cluster->file, loaded.text, loaded.digest, dry_run);
 	free(loaded.text);
 }
