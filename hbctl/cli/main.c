@@ -11,21 +11,11 @@
 #include "base/array.h"
 #include "base/text.h"
 #include "cli/cmd.h"
+#include "cli/peer-words.h"
 
 #define PATH_WORDS	"addr ADDR[%DEV] [local ADDR] [wait-dev] [port PORT]"
-#define PEER_WORDS	"[local ADDR]... [wait-dev] "			       \
-			"[port PORT] [interval DUR] [multiplier N] "	       \
-			"[profile default|lan-fast|wan] "	       \
-			"[detect fixed|adaptive] [floor DUR] "	       \
-			"[ceiling DUR] [hold-up DUR] "		       \
-			"[return-within DUR] [device-return DUR] "	       \
-			"[auth none|node-key|peer-key] [key-file FILE|-] "     \
-			"[key-slot 1|2] [key-send 1|2] [owner NAME] " BFD_WORDS
-#define BFD_WORDS \
-	"[protocol native|bfd] [rx-interval DUR] [multihop yes|no] "	       \
-	"[min-ttl N] [passive yes|no] [c-bit yes|no] [service SERVICE] "       \
-	"[withdraw yes|no] [bfd-auth none|simple|keyed-md5|meticulous-md5|"    \
-	"keyed-sha1|meticulous-sha1] [bfd-key [ID:]FILE]... [bfd-key-send ID]"
+/* The words of a peer stand in the place of this mark. */
+#define PEER_WORDS	"@"
 
 #define SHOWS		(HB_OPT_DETAILS | HB_OPT_STATS)
 /* With --json, a command prints JSON itself, or it has one of these. */
@@ -178,12 +168,26 @@ static bool is_verb(const struct hb_cmd *cmd, const char *word)
 	return !cmd->verb || !strcasecmp(cmd->verb, hb_habit_verb(word));
 }
 
+/* The caller frees the result. */
+static char *syntax_of(const struct hb_cmd *cmd)
+{
+	const char *mark = strstr(cmd->args, PEER_WORDS);
+
+	if (!mark)
+		return hb_printed("%s", cmd->args);
+	return hb_printed("%.*s%s%s", (int)(mark - cmd->args), cmd->args,
+			  hb_peer_syntax(), mark + 1);
+}
+
 static void command_print(const struct hb_cmd *cmd)
 {
+	char *syntax = syntax_of(cmd);
+
 	printf("hbctl%s%s%s%s%s%s\n\t%s\n", cmd->object ? " " : "",
 	       cmd->object ? cmd->object : "", cmd->verb ? " " : "",
-	       cmd->verb ? cmd->verb : "", *cmd->args ? " " : "", cmd->args,
+	       cmd->verb ? cmd->verb : "", *syntax ? " " : "", syntax,
 	       cmd->help);
+	free(syntax);
 }
 
 static void help_print(void)
@@ -371,6 +375,7 @@ static int command_start(struct hb *hb, struct hb_line *line)
 {
 	const struct hb_cmd *cmd;
 	int code, took;
+	char *syntax;
 
 	if (hb->opts.version || is_word(line, 0, "version")) {
 		json_decline(hb);
@@ -393,7 +398,9 @@ static int command_start(struct hb *hb, struct hb_line *line)
 	cmd = command_find(line->n, line->v, &took, &code);
 	if (!cmd)
 		return code;
-	hb_line_tidy(line, took, cmd->args);
+	syntax = syntax_of(cmd);
+	hb_line_tidy(line, took, syntax);
+	free(syntax);
 	return options_check(hb, cmd) ?: netns_enter(hb, cmd) ?:
 	       command_run(hb, cmd, line->n - took, line->v + took);
 }

@@ -107,6 +107,57 @@ static const struct {
 	{ PEER_CMDS, { "owner", hb_param_text, FIELD(owner) } },
 };
 
+/* The words of rows[] stand behind the setting to which they belong. */
+static const char *neighbours_of(const struct hb_tunable *t)
+{
+	switch (t->attr) {
+	case HB_A_PEER_MULTIPLIER:
+		return " [profile default|lan-fast|wan]";
+	case HB_A_PEER_AUTH:
+		return " [key-file FILE|-] [key-slot 1|2] [key-send 1|2] [owner NAME]";
+	case HB_A_PEER_C_BIT:
+		return " [service SERVICE]";
+	case HB_A_PEER_BFD_AUTH:
+		return " [bfd-key [ID:]FILE]...";
+	}
+	return "";
+}
+
+static void value_print(FILE *fp, const struct hb_tunable *t)
+{
+	const struct hb_attr *attr = hb_tunable_attr(t);
+
+	if (attr->names)
+		for (unsigned int i = 0; i < attr->names->n; i++)
+			fprintf(fp, "%s%s", i ? "|" : "", attr->names->v[i]);
+	else
+		fputs(attr->kind == HB_KIND_US ? "DUR" :
+		      attr->kind == HB_KIND_BOOL ? "yes|no" :
+		      t->attr == HB_A_PEER_BFD_KEY_SEND ? "ID" : "N", fp);
+}
+
+const char *hb_peer_syntax(void)
+{
+	const struct hb_tunable *t;
+	static char *text;
+	size_t size;
+	FILE *fp;
+
+	if (text)
+		return text;
+	fp = hb_need(open_memstream(&text, &size));
+	fputs("[local ADDR]... [wait-dev] [port PORT]", fp);
+	hb_for_each_tunable(t) {
+		if (!t->word)
+			continue;
+		fprintf(fp, " [%s ", t->word);
+		value_print(fp, t);
+		fprintf(fp, "]%s", neighbours_of(t));
+	}
+	fclose(fp);
+	return hb_need(text);
+}
+
 static int words_read(struct hb_words *words, enum hb_words_of cmd, int argc,
 		      char **argv)
 {

@@ -35,5 +35,7 @@ void hb_words_fit(struct hb_words *words, struct hb_conn *conn);
 /* Add the attributes for the words to a request. */
 void hb_words_put_node(const struct hb_words *words, struct hb_conn *conn);
 void hb_words_put_peer(const struct hb_words *words, struct hb_conn *conn);
+/* The words that peer add and peer set share, for hb_line_tidy() and help */
+const char *hb_peer_syntax(void);
 
 #endif

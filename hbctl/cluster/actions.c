@@ -7,12 +7,10 @@
 
 #include "base/guess.h"
 #include "base/parse.h"
+#include "base/text.h"
 #include "base/typed.h"
 #include "cluster/actions.h"
 #include "libhb/request.h"
-
-#define KIND(id, ...)	{ __VA_ARGS__ }
-const struct hb_action_kind hb_action_kinds[] = { HB_ACTIONS(KIND) };
 
 #define NAME(id, name, ...)	name
 static const char *const names[] = { HB_ACTIONS(NAME) };
@@ -33,26 +31,44 @@ static bool names_action(const char *word)
 }
 
 /* A family is a word, so it has any case. A rule writes @ before a set. */
-static void nftables_tidy(struct hb_action *action, char *family)
+static int nftables_tidy(struct hb_action *action)
 {
-	for (; *family; family++)
+	for (char *family = (char *)action->arg[0]; *family; family++)
 		*family = (char)tolower((unsigned char)*family);
 	action->arg[2] += action->arg[2][0] == '@' && action->arg[2][1];
+	return 0;
 }
 
-static int group_check(const struct hb_place *at, const char *word)
+static const char *family_doubt(const struct hb_action *action, char *buf,
+				size_t size)
+{
+	static const char *const families[] = {
+		"ip", "ip6", "inet", "arp", "bridge", "netdev",
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(families); i++)
+		if (!strcmp(action->arg[0], families[i]))
+			return NULL;
+	return hb_fmt_printf(buf, size,
+			     "%s is no nftables family; write FAMILY TABLE SET, with ip, ip6, inet, arp, bridge or netdev first",
+			     HB_TEXT(action->arg[0]));
+}
+
+static int group_check(struct hb_action *action)
 {
 	__u64 id;
 
-	if (!hb_parse_uint(word, &id) && id && id <= UINT32_MAX)
+	if (!hb_parse_uint(action->arg[0], &id) && id && id <= UINT32_MAX)
 		return 0;
-	return hb_value_fail_at(at, "group", word,
+	return hb_value_fail_at(&action->at, "group", action->arg[0],
 				"must be its id, as 'ip nexthop show groups' prints it");
 }
 
 /* The name stands in quotes in a command, where * and ? would match others. */
-static int protocol_check(const struct hb_place *at, const char *word)
+static int protocol_check(struct hb_action *action)
 {
+	const struct hb_place *at = &action->at;
+	const char *word = action->arg[1];
 	bool node = false;
 
 	for (const char *c = word; *c; c++) {
@@ -67,10 +83,13 @@ static int protocol_check(const struct hb_place *at, const char *word)
 				"must have at most 64 bytes");
 }
 
+#define KIND(id, ...)	{ __VA_ARGS__ }
+const struct hb_action_kind hb_action_kinds[] = { HB_ACTIONS(KIND) };
+
 int hb_action_parse(const struct hb_place *at, struct hb_action *action,
 		    char *val, bool quotes)
 {
-	char *word = word_cut(&val, quotes) ?: "", *first = NULL;
+	char *word = word_cut(&val, quotes) ?: "";
 	const struct hb_action_kind *kind;
 	const char *wanted;
 	unsigned int n = 0;
@@ -87,7 +106,6 @@ int hb_action_parse(const struct hb_place *at, struct hb_action *action,
 	wanted = strchr(kind->args, ' ');
 	while ((word = word_cut(&val, quotes)) && *word && wanted &&
 	       n < HB_ACTION_ARGS) {
-		first = first ?: word;
 		action->arg[n++] = word;
 		wanted = strchr(wanted + 1, ' ');
 	}
@@ -96,13 +114,7 @@ int hb_action_parse(const struct hb_place *at, struct hb_action *action,
 				  "this action is written '%s%s'%s", kind->name,
 				  kind->args, names_action(word) ?
 				  "; each action needs a line of its own" : "");
-	if (first && !strcmp(kind->name, "nftables"))
-		nftables_tidy(action, first);
-	if (first && !strcmp(kind->name, "nexthop"))
-		return group_check(at, first);
-	if (action->arg[1] && !strcmp(kind->name, "bird"))
-		return protocol_check(at, action->arg[1]);
-	return 0;
+	return kind->check ? kind->check(action) : 0;
 }
 
 bool hb_action_same(const struct hb_action *a, const struct hb_action *b)

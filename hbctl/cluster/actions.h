@@ -19,15 +19,26 @@
 #define HB_ACTION_LIMIT	3
 
 /* The kinds of actions. X(id, ...) gets the fields of struct hb_action_kind,
- * and a file in daemons/act/actions/ defines id_action.
+ * whose functions are in actions.c. A file in daemons/act/actions/ defines
+ * id_action.
  */
 #define HB_ACTIONS(X)							\
 	X(tcp_abort, "tcp-abort", "", .by_address = true),		\
-	X(haproxy, "haproxy", " SOCKET", .by_address = true),		\
+	X(haproxy, "haproxy", " SOCKET", .by_address = true,		\
+	  .sign = "/run/haproxy.pid",					\
+	  .socket = "see 'stats socket' in haproxy.cfg"),		\
 	X(track_file, "track-file", " FILE", .file = true),		\
-	X(nftables, "nftables", " FAMILY TABLE SET", .by_address = true), \
-	X(nexthop, "nexthop", " GROUP"),				\
-	X(bird, "bird", " SOCKET PROTOCOL")
+	X(nftables, "nftables", " FAMILY TABLE SET", .by_address = true, \
+	  .check = nftables_tidy, .doubt = family_doubt),		\
+	X(nexthop, "nexthop", " GROUP", .check = group_check),		\
+	X(bird, "bird", " SOCKET PROTOCOL", .check = protocol_check,	\
+	  .sign = "/run/bird/bird.ctl",					\
+	  .socket = "Debian's BIRD has /run/bird/bird.ctl")
+
+#define HB_ACTION_ID(id, ...)	id##_kind
+enum { HB_ACTIONS(HB_ACTION_ID) };
+
+struct hb_action;
 
 /**
  * struct hb_action_kind - how an action is written
@@ -35,10 +46,19 @@
  * @args: the other words, each after a space
  * @by_address: it hits all services of a node unless it gets a port
  * @file: its second word is a file that holds the state of one node
+ * @socket: its second word is a socket, and this says where to find the path
+ * @sign: with @socket, a file that exists while that program runs
+ * @check: refuses wrong words with an exit code, and may tidy right ones
+ * @doubt: why the action can never work with these words, in @buf; or NULL.
+ *	This is only a warning, so a stricter check of old words belongs here.
  */
 struct hb_action_kind {
 	const char *name, *args;
 	bool by_address, file;
+	const char *socket, *sign;
+	int (*check)(struct hb_action *action);
+	const char *(*doubt)(const struct hb_action *action, char *buf,
+			     size_t size);
 };
 
 extern const struct hb_action_kind hb_action_kinds[];

@@ -119,42 +119,22 @@ static void track_file_review(const struct probe *p,
 		not_here(p, action, false, "its folder does not exist");
 }
 
-static void nftables_review(const struct probe *p,
-			    const struct hb_action *action)
-{
-	static const char *const families[] = {
-		"ip", "ip6", "inet", "arp", "bridge", "netdev",
-	};
-	char text[2 * HB_FMT_SIZE];
-
-	for (size_t i = 0; i < ARRAY_SIZE(families); i++)
-		if (!strcmp(action->arg[0], families[i]))
-			return;
-	snprintf(text, sizeof(text),
-		 "%s is no nftables family; write FAMILY TABLE SET, with ip, ip6, inet, arp, bridge or netdev first",
-		 HB_TEXT(action->arg[0]));
-	never(p, action, text);
-}
-
 static void actions_review(const struct probe *p, const struct hb_actions *all)
 {
+	const struct hb_action_kind *kind;
 	const struct hb_action *action;
-	const char *name;
+	char why[2 * HB_FMT_SIZE];
 
 	hb_for_each(action, all->v, all->n) {
-		name = hb_action_kinds[action->kind].name;
+		kind = &hb_action_kinds[action->kind];
 		if (!p->r->cluster->action_limit.val)
 			never(p, action, HB_NO_ACTION_ALLOWED);
-		else if (!strcmp(name, "haproxy"))
-			socket_review(p, action, "/run/haproxy.pid",
-				      "see 'stats socket' in haproxy.cfg");
-		else if (!strcmp(name, "bird"))
-			socket_review(p, action, "/run/bird/bird.ctl",
-				      "Debian's BIRD has /run/bird/bird.ctl");
-		else if (!strcmp(name, "track-file"))
+		else if (kind->doubt && kind->doubt(action, why, sizeof(why)))
+			never(p, action, why);
+		else if (kind->socket)
+			socket_review(p, action, kind->sign, kind->socket);
+		else if (kind->file)
 			track_file_review(p, action);
-		else if (!strcmp(name, "nftables"))
-			nftables_review(p, action);
 	}
 }
 

@@ -3,7 +3,6 @@
  * buckets to a gateway that returns, unless it has an unbalanced_timer.
  */
 #include <stdlib.h>
-#include <string.h>
 #include <linux/nexthop.h>
 #include <linux/rtnetlink.h>
 #include <netlink/attr.h>
@@ -41,7 +40,7 @@ static bool actions_name(const struct hb_actions *actions, __u32 id)
 	__u64 named;
 
 	hb_for_each(action, actions->v, actions->n)
-		if (!strcmp(hb_action_kinds[action->kind].name, "nexthop") &&
+		if (action->kind == nexthop_kind &&
 		    !hb_parse_uint(action->arg[0], &named) && named == id)
 			return true;
 	return false;
