@@ -282,6 +282,9 @@ static void examine_path(struct hb_exam *exam, const struct hb_rec *path,
 	find_renamed(exam, &way.to, blank);
 }
 
+#define OWNED \
+	"%s. The peer belongs to %s, so change its settings there, and not in hb"
+
 /* These remedies change a setting of the peer, which its owner would undo. */
 static void refer_to_owner(struct hb_symptom *advice)
 {
@@ -296,9 +299,9 @@ static void refer_to_owner(struct hb_symptom *advice)
 		if (!hb_peer_is_owned(advice->peer) ||
 		    !is_cause(advice, causes[i]))
 			continue;
-		advice->what = hb_printed("%s. The peer belongs to %s, so change its settings there, and not in hb",
-					  text, HB_ATTR(advice->peer,
-							HB_A_PEER_OWNER));
+		advice->what = hb_printed(OWNED, text,
+					  HB_ATTR(advice->peer,
+						  HB_A_PEER_OWNER));
 		free(text);
 		return;
 	}

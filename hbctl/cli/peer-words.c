@@ -13,6 +13,7 @@
 #define PEER_CMDS	(HB_WORDS_PEER_ADD | HB_WORDS_PEER_SET)
 #define PATH_CMDS	(HB_WORDS_PATH | PEER_CMDS)
 #define KEY_CMDS	(HB_WORDS_NODE_SET | PEER_CMDS)
+#define KEY_WORDS	" [key-file FILE|-] [key-slot 1|2] [key-send 1|2]"
 #define FIELD(name)	offsetof(struct hb_words, name)
 
 static int read_value(const struct hb_param *param, char *text, void *field)
@@ -114,7 +115,7 @@ static const char *neighbours_of(const struct hb_tunable *t)
 	case HB_A_PEER_MULTIPLIER:
 		return " [profile default|lan-fast|wan]";
 	case HB_A_PEER_AUTH:
-		return " [key-file FILE|-] [key-slot 1|2] [key-send 1|2] [owner NAME]";
+		return KEY_WORDS " [owner NAME]";
 	case HB_A_PEER_C_BIT:
 		return " [service SERVICE]";
 	case HB_A_PEER_BFD_AUTH:

@@ -216,8 +216,8 @@ static void room_examine(struct hb_health *health)
 		return;
 	hb_symptom_add(health, HB_WARNING, HB_PROBLEM_DAEMON, "/run",
 		       "Delete files there. 'df /run' and 'df -i /run' show what is used.",
-		       "/run is full, so the daemons cannot save their work or report their faults")
-		->order = 0;
+		       "/run is full, so the daemons cannot save their work or report their faults");
+	health->found.v[health->found.n - 1].order = 0;
 }
 
 void hb_daemons_examine(struct hb_health *health,

@@ -257,7 +257,7 @@ static bool needs_parse(struct hb_need *of, char *text)
 	for (i = 0; i < FLAGGED; i++)
 		of[i].work = strtoul(text, &text, 10);
 	for (i = 0; i < HB_DAEMON_KINDS; i++) {
-		word = strtok_r(text, " \n", &text);
+		word = strtok_r(text, "\n ", &text);
 		if (!word)
 			break;
 		of[i].work |= i >= FLAGGED && strcmp(word, "0") != 0;

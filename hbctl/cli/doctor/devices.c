@@ -8,6 +8,9 @@
 #include "base/array.h"
 #include "cli/doctor/doctor.h"
 
+#define REPLACE_QUEUE \
+	"Run 'tc qdisc replace dev %s %s fq_codel'. A rate limit above this place stays."
+
 /* Paths that a finding names */
 #define NAMES_MAX	8
 
@@ -54,8 +57,7 @@ static void check_queue(struct hb_doctor *doc, const struct hb_link *link)
 		snprintf(place, sizeof(place), "parent %x:%x", parent >> 16,
 			 parent & 0xffff);
 	hb_doctor_problem(doc, HB_PROBLEM_QUEUE,
-			  HB_HOW("Run 'tc qdisc replace dev %s %s fq_codel'. A rate limit above this place stays.",
-				 name, place),
+			  HB_HOW(REPLACE_QUEUE, name, place),
 			  "The queue %s on %s ignores priorities, so heartbeats wait behind other traffic",
 			  kind, name);
 }

@@ -13,6 +13,9 @@
 #include "cli/doctor/doctor.h"
 #include "cluster/cluster.h"
 
+#define SAVE_CONFIG \
+	"To keep them, install hb, and save the output of 'hbctl config' as " \
+	HB_CLUSTER_FILE "."
 #define CLOCK		"/sys/devices/system/clocksource/clocksource0/current_clocksource"
 
 static bool is_line(const char *path, const char *line)
@@ -64,8 +67,7 @@ static void check_config(struct hb_doctor *doc, const struct hb_health *health)
 				  "This node is not configured");
 	else if (has_own_peers(health->peers) &&
 		 !hb_symptoms_find(&health->found, HB_PROBLEM_FILE_MISSING))
-		hb_doctor_note(doc, HB_PROBLEM_UNCONFIGURED,
-			       "To keep them, install hb, and save the output of 'hbctl config' as " HB_CLUSTER_FILE ".",
+		hb_doctor_note(doc, HB_PROBLEM_UNCONFIGURED, SAVE_CONFIG,
 			       "Commands have configured this node, so a reboot loses its peers");
 }
 

@@ -10,6 +10,13 @@
 #include "cli/patroni/patroni.h"
 #include "state/port.h"
 
+#define END_PROGRAM \
+	"'ss -ulnp' shows this program. End it, or set another Port= in %s."
+#define OPEN_PORT \
+	"Open UDP port %u in the firewall. 'nft list ruleset' shows its rules. 'ip rule' and 'ip xfrm policy' can drop packets too."
+#define COPY_FILE \
+	"If it is new, copy its cluster file to this node, and run 'hbctl apply'.%s"
+
 /* A node that hears nothing sends a packet each second. */
 #define STRANGER_MS	1500
 #define STRANGE_ROUTER \
@@ -23,8 +30,7 @@ static void check_port(struct hb_doctor *doc, const struct hb_rec *node)
 	if (node->tb[HB_A_NODE_NAME] || !hb_port_is_taken(port))
 		return;
 	hb_doctor_problem(doc, HB_PROBLEM_PORT,
-			  HB_HOW("'ss -ulnp' shows this program. End it, or set another Port= in %s.",
-				 HB_CLUSTER_FILE),
+			  HB_HOW(END_PROGRAM, HB_CLUSTER_FILE),
 			  "Another program uses UDP port %u", port);
 }
 
@@ -83,6 +89,9 @@ static void drop_add(struct hb_doctor *doc, struct hb_exam *exam,
 {
 	struct hb_symptom advice = HB_ADVICE(.level = HB_NOTE, .path = path,
 					     .peer = path->parent);
+	const char *what = own ?
+		"This machine drops its own heartbeats to %s" :
+		"This machine receives heartbeats of %s, but drops them";
 	struct hb_symptom *added;
 
 	if (hb_conntrack_explains(exam, path, &advice)) {
@@ -90,12 +99,9 @@ static void drop_add(struct hb_doctor *doc, struct hb_exam *exam,
 		return;
 	}
 	added = hb_doctor_problem(doc, HB_PROBLEM_FIREWALL,
-				  HB_HOW("Open UDP port %u in the firewall. 'nft list ruleset' shows its rules. 'ip rule' and 'ip xfrm policy' can drop packets too.",
+				  HB_HOW(OPEN_PORT,
 					 hb_path_own_port(path, port)),
-				  own ?
-				  "This machine drops its own heartbeats to %s" :
-				  "This machine receives heartbeats of %s, but drops them",
-				  HB_ATTR(path->parent, HB_A_PEER_NAME));
+				  what, HB_ATTR(path->parent, HB_A_PEER_NAME));
 	added->cause = own ? "firewall" : "firewall-in";
 }
 
@@ -181,8 +187,8 @@ static void check_strangers(struct hb_doctor *doc)
 	    strangers_count(doc->hb->conn) == before)
 		return;
 	hb_doctor_note(doc, HB_PROBLEM_NETWORK,
-		       HB_HOW("If it is new, copy its cluster file to this node, and run 'hbctl apply'.%s",
-			      has_router(&doc->hb->peers) ? STRANGE_ROUTER : ""),
+		       HB_HOW(COPY_FILE, has_router(&doc->hb->peers) ?
+			      STRANGE_ROUTER : ""),
 		       "A node that is no peer here sends heartbeats to this node");
 }
 

@@ -8,6 +8,9 @@
 #include "base/array.h"
 #include "cli/doctor/doctor.h"
 
+#define UNTRACK \
+	"Let the firewall accept UDP ports %u and %u in any state, then load %s."
+
 static bool has_cause(const struct hb_exam *exam, const char *cause)
 {
 	const struct hb_symptom *advice;
@@ -44,9 +47,8 @@ static void check_conntrack(struct hb_doctor *doc, const struct hb_list *peers)
 		if (!is_tracked(peers->v[i]))
 			continue;
 		hb_doctor_note(doc, HB_PROBLEM_NETWORK,
-			       HB_HOW("Let the firewall accept UDP ports %u and %u in any state, then load %s.",
-				      HB_BFD_PORT, HB_BFD_MULTIHOP_PORT,
-				      HB_NOTRACK),
+			       HB_HOW(UNTRACK, HB_BFD_PORT,
+				      HB_BFD_MULTIHOP_PORT, HB_NOTRACK),
 			       "BFD needs room in the conntrack table, so its sessions end if connections fill it. %lu of %lu entries are in use",
 			       table.used, table.limit);
 		return;
