@@ -163,8 +163,8 @@ static const struct hb_names bfd_auth_names = {
 } };
 
 static const struct hb_names feature_names = {
-	"feature", 5, (const char *const[]){
-	"base", "networks", "fences", "peer-keys", "bfd"
+	"feature", 6, (const char *const[]){
+	"base", "networks", "fences", "peer-keys", "bfd", "extra-since"
 } };
 
 static const struct hb_set key_set = {
@@ -310,7 +310,8 @@ static const struct hb_set path_set = {
 	  .needs = HB_FEATURE_BFD },
 	{ "source-port", HB_KIND_UINT, 2,
 	  .needs = HB_FEATURE_BFD },
-	{ "extra-since-ns", HB_KIND_NS },
+	{ "extra-since-ns", HB_KIND_NS,
+	  .needs = HB_FEATURE_EXTRA_SINCE },
 } };
 
 static const struct hb_set peer_set = {

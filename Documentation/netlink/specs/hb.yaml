@@ -737,6 +737,9 @@ definitions:
       -
         name: bfd
         doc: A peer can speak BFD, and can have an owner.
+      -
+        name: extra-since
+        doc: A path says for how long it has had extra time.
 
 attribute-sets:
   -
@@ -1230,8 +1233,8 @@ attribute-sets:
         name: extra-since-ns
         type: uint
         doc: |
-          For how long the path has had extra-us, in nanoseconds. Older modules
-          omit it.
+          For how long the path has had extra-us, in nanoseconds. Needs the
+          feature extra-since.
   -
     name: peer
     attributes:

@@ -500,6 +500,7 @@ enum hb_bfd_auth {
  *   reset the machine.
  * @HB_FEATURE_PEER_KEYS: A request can ask which slots of a peer hold a key.
  * @HB_FEATURE_BFD: A peer can speak BFD, and can have an owner.
+ * @HB_FEATURE_EXTRA_SINCE: A path says for how long it has had extra time.
  */
 enum hb_feature {
 	HB_FEATURE_BASE = 1,
@@ -507,9 +508,10 @@ enum hb_feature {
 	HB_FEATURE_FENCES = 4,
 	HB_FEATURE_PEER_KEYS = 8,
 	HB_FEATURE_BFD = 16,
+	HB_FEATURE_EXTRA_SINCE = 32,
 
 	/* private: */
-	HB_FEATURE_MASK = 31,
+	HB_FEATURE_MASK = 63,
 };
 
 enum {
