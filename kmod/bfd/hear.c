@@ -9,6 +9,7 @@
 #include "bfd/say.h"
 #include "bfd/stall.h"
 #include "bfd/table.h"
+#include "bfd/tunnel.h"
 #include "node/trace.h"
 #include "path/tx.h"
 #include "peer/life.h"
@@ -359,6 +360,26 @@ static int hb_bfd_hear(struct hb_path *path, struct hb_effects *fx,
 	return 0;
 }
 
+/* If the link may have more than two ends, the sender may be a stranger, so its
+ * packet must not count. A passive session then calls the peer's own address
+ * once. Only the peer can answer with our discriminator.
+ */
+static struct hb_path *hb_bfd_guess_by_link(struct hb_net *hn,
+					    const struct sk_buff *skb)
+{
+	struct hb_path *path = hb_bfd_find_link(hn, skb);
+	bool alone;
+
+	if (!path)
+		return NULL;
+	spin_lock(&path->peer->lock);
+	alone = hb_tunnel_ends_at(hn->net, &path->route.to);
+	if (!alone && !hb_bfd_session_may_send(&path->bfd.session))
+		path->bfd.probe = true;
+	spin_unlock(&path->peer->lock);
+	return alone ? path : NULL;
+}
+
 /* The session of a packet without our discriminator */
 static noinline struct hb_path *
 hb_bfd_guess(struct hb_net *hn, const struct sk_buff *skb, u8 listener)
@@ -368,7 +389,7 @@ hb_bfd_guess(struct hb_net *hn, const struct sk_buff *skb, u8 listener)
 	struct hb_path *path = hb_bfd_find_sender(hn, skb, listener);
 
 	if (!path && listener == HB_LISTENER_BFD)
-		path = hb_bfd_find_link(hn, skb);
+		path = hb_bfd_guess_by_link(hn, skb);
 	/* The caller refuses this one, and tells the operator why. */
 	return path ?: hb_bfd_find_sender(hn, skb, other);
 }

@@ -33,8 +33,10 @@ void hb_bfd_say(struct hb_path *path, struct hb_effects *fx, bool final,
 		bfd->final_ns = now;
 	else
 		bfd->sent_ns = now;
-	if (path->hushed || !hb_bfd_session_may_send(&bfd->session))
+	if (path->hushed ||
+	    (!hb_bfd_session_may_send(&bfd->session) && !bfd->probe))
 		return;
+	bfd->probe = false;
 	hb_bfd_session_say(&bfd->session, final, &pdu);
 	hb_bfd_encode(&pdu, &fx->bfd);
 	if (keys)

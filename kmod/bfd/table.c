@@ -23,7 +23,7 @@
  * @by_id: the paths by our discriminator
  * @by_addr: the paths by the address of their peer
  * @by_way: the paths by &hb_bfd_path.way; also written under a peer's lock
- * @by_link: one path for each family and link with two ends; likewise
+ * @by_link: one path for each family and point-to-point device; likewise
  * @seed: of the hashes of ways; constant
  * @numbers: &hb_bfd_path.number of all paths
  * @users: number of paths, by enum hb_listener_id
@@ -182,7 +182,7 @@ void hb_bfd_table_follow(struct hb_path *path)
 	hb_bfd_table_set_way(path, hb_bfd_hash_way(path->hn->bfd,
 						   &path->bfd.addr,
 						   &route->local.v6, ifindex));
-	if (!route->on_link || !hb_tunnel_ends_at(path->hn->net, &route->to))
+	if (!route->on_link || !hb_tunnel_is(path->hn->net, ifindex))
 		ifindex = 0;
 	hb_bfd_table_set_link(path, ifindex);
 }

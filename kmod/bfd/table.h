@@ -74,7 +74,7 @@ struct hb_path *hb_bfd_find_sender(struct hb_net *hn, const struct sk_buff *skb,
 				   u8 listener);
 
 /**
- * hb_bfd_find_link() - look up the session of a link with two ends
+ * hb_bfd_find_link() - look up the session of a point-to-point device
  * @hn: a namespace that listens for BFD
  * @skb: a packet for a single hop, whose sender is no peer
  *

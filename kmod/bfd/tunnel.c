@@ -49,6 +49,18 @@ static bool hb_tunnel_names6(const struct net_device *dev,
 	return named;
 }
 
+bool hb_tunnel_is(struct net *net, int ifindex)
+{
+	const struct net_device *dev;
+	bool is;
+
+	rcu_read_lock();
+	dev = dev_get_by_index_rcu(net, ifindex);
+	is = dev && dev->flags & IFF_POINTOPOINT;
+	rcu_read_unlock();
+	return is;
+}
+
 bool hb_tunnel_ends_at(struct net *net, const struct hb_addr *peer)
 {
 	const struct net_device *dev;

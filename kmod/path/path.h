@@ -133,6 +133,7 @@ struct hb_told {
  * @turn_ns: since when this handshake tries the present source
  * @turned: a turn of this handshake has ended without an answer
  * @number: of the session in its namespace; makes the source port
+ * @probe: a passive session sends its next packet all the same
  * @begun: the timers are ready, so packets count
  * @suspected: the peer's discriminator when a timeout ended the session, until
  *	the next packet
@@ -162,6 +163,7 @@ struct hb_bfd_path {
 	u8 claim;
 	bool any_source;
 	bool turned;
+	bool probe;
 	bool begun;
 	u32 suspected;
 	struct hb_bfd_session session;

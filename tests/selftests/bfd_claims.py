@@ -157,14 +157,44 @@ def datagram(source, to, data):
     return head + struct.pack(">H", -sum(struct.unpack(">9H", head + ends)) % 0xffff) + ends + udp
 
 
-def test_addresses_tell_the_ends_of_a_tunnel(a, r):
+def tun_of(node):
     """WireGuard and ovpn have the same type and flags as tun."""
     subprocess.run(("modprobe", "-q", "tun"), check=False)
-    enter(f"/run/netns/{a.space}")
-    with open("/dev/net/tun", "r+b", buffering=0) as tun:
-        enter("/proc/1/ns/net")
-        fcntl.ioctl(tun, TUNSETIFF, struct.pack("16sH22x", b"tun0", IFF_TUN | IFF_NO_PI))
-        a.ip("link set tun0 up")
+    enter(f"/run/netns/{node.space}")
+    tun = os.fdopen(os.open("/dev/net/tun", os.O_RDWR | os.O_NONBLOCK), "r+b", buffering=0)
+    enter("/proc/1/ns/net")
+    fcntl.ioctl(tun, TUNSETIFF, struct.pack("16sH22x", b"tun0", IFF_TUN | IFF_NO_PI))
+    node.ip("link set tun0 up")
+    return tun
+
+
+def test_passive_on_a_tunnel_with_a_wide_subnet(a, r):
+    """Nothing tells that it has two ends, and the router sends from another address."""
+    def sent(header):
+        packets = iter(lambda: tun.read(1500), None)
+        return [packet[header + 8:] for packet in packets
+                if packet[header + 2:header + 4] == struct.pack(">H", PORT)]
+
+    with tun_of(a) as tun:
+        for version, net, prefix, header in (4, "10.5.0.", 24, 20), (6, "fd05::", 64, 40):
+            a.ip(f"addr add {net}1/{prefix} dev tun0")
+            r.add(path=[{f"addr{version}": f"{net}2", "ifname": "tun0"}], passive=1)
+            sleep(3 * S)
+            check("packets before the router calls", sent(header), [])
+            tun.write(datagram(f"{net}9", f"{net}1", r.packet(state=DOWN, yours=0)))
+            sleep(3 * S)
+            [mine] = [int.from_bytes(packet[4:8], "big") for packet in sent(header)]
+            check("heard without the discriminator", "remote-session" in r.path(), False)
+            tun.write(datagram(f"{net}9", f"{net}1", r.packet(state=INIT, yours=mine)))
+            sleep(AT_ONCE)
+            check("state", r.path()["bfd-state"], "up")
+            a.do("peer-del", {"name": "r"})
+            sleep(10 * S)
+            sent(header)
+
+
+def test_addresses_tell_the_ends_of_a_tunnel(a, r):
+    with tun_of(a) as tun:
         for version, net, wide, narrow in (4, "10.5.0.", 24, 30), (6, "fd05::", 64, 126):
             for addresses, is_heard in (
                     ([f"/{wide}"], False), ([""], False), ([f" peer {net}3"], False),
