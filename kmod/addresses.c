@@ -48,8 +48,9 @@ static void hb_addresses_tell_path(struct hb_path *path, struct net_device *dev,
 	hb_route_doubt(&path->route);
 }
 
-/* An address that moves to a bridge is often added there first. The table of
- * local routes would still have the one that goes.
+/* An address that moves to a bridge is often added there first. The kernel's
+ * lookup spares the walk if no device has the address. But it knows no VRFs,
+ * and falls back on the local routes, which still have the one that goes.
  */
 static bool hb_addresses_has4(const struct net_device *loser, __be32 addr)
 {
@@ -59,9 +60,11 @@ static bool hb_addresses_has4(const struct net_device *loser, __be32 addr)
 
 	rcu_read_lock();
 	vrf = l3mdev_master_ifindex_rcu(loser);
-	for_each_netdev_rcu(dev_net(loser), dev)
-		has |= hb_device_has4(dev, addr) &&
-		       l3mdev_master_ifindex_rcu(dev) == vrf;
+	dev = __ip_dev_find(dev_net(loser), addr, false);
+	if (dev && hb_device_has4(dev, addr))
+		for_each_netdev_rcu(dev_net(loser), dev)
+			has |= hb_device_has4(dev, addr) &&
+			       l3mdev_master_ifindex_rcu(dev) == vrf;
 	rcu_read_unlock();
 	return has;
 }
