@@ -6,7 +6,6 @@
 #include <net/route.h>
 
 #include "path/beat.h"
-#include "path/detect.h"
 #include "peer/detour.h"
 
 /* This runs for each path under RTNL, and a trunk can have thousands of VLANs.
@@ -125,22 +124,4 @@ void hb_detour_watch(struct hb_path *path, u64 now)
 	} else if (path->bfd.detour_ns == HB_DETOUR_SOON) {
 		path->bfd.detour_ns = now;
 	}
-}
-
-/* BFD acknowledges nothing, so there it is enough that the peer was heard. */
-bool hb_detour_is_unproven(const struct hb_path *path)
-{
-	if (hb_path_is_bfd(path))
-		return path->rx_ns < path->bfd.detour_ns &&
-		       hb_bfd_session_is_up(&path->bfd.session);
-	return path->detour_seq && path->remote.heard_seq <= path->detour_seq &&
-	       hb_session_live(&path->session);
-}
-
-/* The device may still have carried heartbeats for a while. */
-bool hb_detour_was_told(const struct hb_path *path)
-{
-	return !hb_path_is_bfd(path) && path->warned_ns &&
-	       path->rx_ns < path->warned_ns + hb_detect_ns(path) &&
-	       hb_session_live(&path->session);
 }

@@ -7,6 +7,7 @@
 #ifndef _HB_DETOUR_H
 #define _HB_DETOUR_H
 
+#include "path/detect.h"
 #include "path/protocol.h"
 
 /* The device is not down yet. */
@@ -30,20 +31,26 @@ bool hb_detour_begin(struct hb_path *path, struct hb_effects *fx, u64 now);
  */
 void hb_detour_watch(struct hb_path *path, u64 now);
 
-/**
- * hb_detour_is_unproven() - has a session not worked since it lost its device?
- * @path: the path
- *
- * Return: true if the device explains a silence.
+/* Has a session not worked since it lost its device? That explains a silence.
+ * BFD acknowledges nothing, so there it is enough that the peer was heard.
  */
-bool hb_detour_is_unproven(const struct hb_path *path);
+static inline bool hb_detour_is_unproven(const struct hb_path *path)
+{
+	if (hb_path_is_bfd(path))
+		return path->rx_ns < path->bfd.detour_ns &&
+		       hb_bfd_session_is_up(&path->bfd.session);
+	return path->detour_seq && path->remote.heard_seq <= path->detour_seq &&
+	       hb_session_live(&path->session);
+}
 
-/**
- * hb_detour_was_told() - has the peer warned of a silence?
- * @path: a silent path
- *
- * Return: true if the silence stands for a goodbye with the reason device.
+/* Does a silence stand for a goodbye, because the peer has warned of it? Its
+ * device may still have carried heartbeats for a while.
  */
-bool hb_detour_was_told(const struct hb_path *path);
+static inline bool hb_detour_was_told(const struct hb_path *path)
+{
+	return !hb_path_is_bfd(path) && path->warned_ns &&
+	       path->rx_ns < path->warned_ns + hb_detect_ns(path) &&
+	       hb_session_live(&path->session);
+}
 
 #endif /* _HB_DETOUR_H */
