@@ -28,8 +28,15 @@ def without_prose(item):
             for key, value in item.items()}
 
 
-def objects(lines):
-    return [json.loads(line, object_hook=without_prose) for line in lines
+def objects(lines, released):
+    """A later version may add notes and warnings of kinds that @released does not name."""
+    def comparable(item):
+        if isinstance(item.get("symptoms"), list):
+            item["symptoms"] = [symptom for symptom in item["symptoms"]
+                                if symptom["level"] == "critical"
+                                or f'"{symptom["problem"]}"' in released]
+        return without_prose(item)
+    return [json.loads(line, object_hook=comparable) for line in lines
             if line.startswith(("{", "[{", "[]"))]
 
 
@@ -60,7 +67,7 @@ def compare(old, new):
         if exit_code(was) != exit_code(now):
             yield f"hbctl {command}: the exit code was {exit_code(was)}, and is {exit_code(now)}"
         elif command not in CORRECTED:
-            for place in lost(objects(was), objects(now)):
+            for place in lost(objects(was, old), objects(now, old)):
                 yield f"hbctl {command}: {place}"
             for fact in sorted(set(facts(command, was)) - set(facts(command, now))):
                 yield f"hbctl {command}: no more {fact[:200]}"
