@@ -111,6 +111,11 @@ fill()
 	busywait has_line "$TMP/fill" full || fail "$(< "$TMP/fill.err")"
 }
 
+was_refused()
+{
+	[[ $(hb "$A" -j peer show) == *tx-refused* ]]
+}
+
 test_conntrack_and_routers()
 {
 	local text="conntrack table of this machine is full at 64 entries" since
@@ -129,6 +134,8 @@ test_conntrack_and_routers()
 	advises "$A" conntrack 2 "$text"
 	refuse 0 "$text" as_nobody "$A"
 	check_not "a rule is blamed" shows "$A" "own firewall"
+	# Chance decides which entry the kernel evicts first, and that of one direction ends a session.
+	slowwait was_refused || return
 
 	check "the rules" in_ns "$A" nft -f "$NOTRACK"
 	check "the rules again" in_ns "$A" nft -f "$NOTRACK"
