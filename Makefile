@@ -77,7 +77,7 @@ deb:
 	bash debian/make
 
 demo:
-	@echo 'make demo takes about 15 seconds, or 90 seconds the first time.'
+	@echo 'make demo takes about 10 seconds, or a minute the first time.'
 	@if [ -t 0 ] && [ -t 1 ]; then set -- --tty top.sh; else set -- --icount demo.sh; fi; \
 	tests/guest/run --demo --quiet --timeout 300 "$$1" $(DEMO_KERNEL) -- \
 		env INTERVAL=$(INTERVAL) bash "tests/demo/$$2"

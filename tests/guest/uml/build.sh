@@ -26,7 +26,7 @@ build()
 	out=$1
 	source=$(tests/guest/uml/source.sh)
 	configure um "${fragments[@]}"
-	say "building User-Mode Linux (seven minutes on two cores)"
+	say "building User-Mode Linux (about ten minutes on two cores)"
 	um -j "$(nproc)" KCFLAGS=$flags linux modules
 	find "$out" -name '*.[ao]' ! -path "$out/scripts/*" -delete
 	rm "$out"/.tmp_vmlinux* "$out/vmlinux.unstripped"
