@@ -101,8 +101,8 @@ static inline void request_report(struct request *request, enum report report)
  * @shared: the peer is somebody else's, and hb-frr only reads it
  * @path: the index of its path in that peer
  * @known: @state has been read since the last request has joined
- * @fresh: the peer has not been up yet
- * @left: the router has said goodbye
+ * @path_state: hb's state of that path, which is init until its first Up, and
+ *	left after the router's goodbye
  * @just_failed: it had only just failed when this hb-frr adopted it
  * @state: for bfdd
  * @refused: why the kernel has refused @params, or NULL
@@ -116,7 +116,9 @@ struct session {
 	char name[HB_NAME_MAX + 1];
 	bool shared;
 	unsigned int path;
-	bool known, fresh, left, just_failed;
+	bool known;
+	enum hb_state path_state;
+	bool just_failed;
 	struct dplane_state state;
 	char *refused;
 	__u64 due_ns, end_ns;

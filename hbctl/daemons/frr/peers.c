@@ -70,11 +70,10 @@ static void state_take(struct session *session, const struct hb_rec *path)
 
 	session->known = true;
 	session->path = hb_uint(path, HB_A_PATH_INDEX);
-	session->fresh = hb_uint(path, HB_A_PATH_STATE) == HB_STATE_INIT;
+	session->path_state = hb_uint(path, HB_A_PATH_STATE);
 	state->state = rules_state(hb_uint(path, HB_A_PATH_BFD_STATE),
-				   hb_uint(path, HB_A_PATH_STATE),
+				   session->path_state,
 				   hb_uint(path, HB_A_PATH_REASON));
-	session->left = hb_uint(path, HB_A_PATH_STATE) == HB_STATE_LEFT;
 	state->discriminator = hb_uint(path, HB_A_PATH_REMOTE_SESSION);
 	if (!path->tb[HB_A_PATH_REMOTE_BFD_STATE])
 		return;
@@ -319,7 +318,7 @@ int peer_update(struct frr *frr, struct session *session)
 		*session->name = 0;
 		session->shared = false;
 		session->known = true;
-		session->fresh = true;
+		session->path_state = HB_STATE_INIT;
 		session->state.state = HB_BFD_STATE_DOWN;
 		session->state.discriminator = 0;
 		err = peer_make(frr, session);

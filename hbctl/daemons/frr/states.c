@@ -31,7 +31,7 @@ struct batch {
 
 static bool has_left(const struct session *session)
 {
-	return session && session->left &&
+	return session && session->path_state == HB_STATE_LEFT &&
 	       session->state.state == HB_BFD_STATE_ADMIN_DOWN;
 }
 
@@ -47,7 +47,7 @@ static void item_translate(struct report_item *item, __u64 now_ns)
 
 	/* A new peer is no failure of the router (RFC 5882, section 3.3). */
 	if (!request->params.enabled ||
-	    (session && session->fresh &&
+	    (session && session->path_state == HB_STATE_INIT &&
 	     request->reported.state == HB_BFD_STATE_UP)) {
 		*state = HB_BFD_STATE_ADMIN_DOWN;
 	} else if (has_left(session)) {
@@ -63,7 +63,7 @@ static void item_translate(struct report_item *item, __u64 now_ns)
 					  HB_BFD_STATE_INIT;
 	} else if (*state == HB_BFD_STATE_DOWN || *state == HB_BFD_STATE_INIT) {
 		item->up_first = request->withheld && session &&
-				 !session->fresh;
+				 session->path_state != HB_STATE_INIT;
 	}
 }
 
