@@ -71,7 +71,7 @@ static void conn_ping(struct conn *conn)
 	struct daemon *daemon = conn->all->daemon;
 	unsigned char echo[DPLANE_ECHO_LEN];
 
-	if (!conn->awaited || conn->closing)
+	if (!conn->awaited || conn->state == CONN_CLOSING)
 		return;
 	if (conn->ping_ns <= daemon->now_ns) {
 		dplane_write_echo(echo, conn->awaited);
@@ -95,7 +95,8 @@ static void conn_end(struct conn *conn)
 		all->notify = NULL;
 		all->states_lost = true;
 	}
-	all->renewing = true;
+	if (all->renewal == RENEWAL_NONE)
+		all->renewal = RENEWAL_QUIET;
 	all->ended(conn);
 	shutdown(fd_of(conn), SHUT_RDWR);
 	sd_event_source_disable_unref(conn->io);
@@ -124,7 +125,8 @@ static bool message_take(struct conn *conn,
 		return false;
 	}
 	if (message->type == DPLANE_ECHO_REPLY) {
-		conn->listed = true;
+		if (conn->state == CONN_NEW)
+			conn->state = conn->heard_ns ? CONN_USED : CONN_EMPTY;
 		if (message->serial == conn->awaited) {
 			conn->awaited = 0;
 			conn->all->answered = true;
@@ -132,10 +134,11 @@ static bool message_take(struct conn *conn,
 		return false;
 	}
 	if (message->type == DPLANE_ADD || message->type == DPLANE_DELETE) {
-		conn->used = true;
+		if (conn->state == CONN_EMPTY)
+			conn->state = CONN_USED;
 		conn->heard_ns = hb_clock_ns(CLOCK_MONOTONIC);
 		/* In FRR 10.3, sessions that have waited lack their device. */
-		if (!conn->listed)
+		if (conn->state == CONN_NEW)
 			conn_set_stale(conn);
 	}
 	return conn->all->take(conn, message);
@@ -161,7 +164,7 @@ static ssize_t bytes_take(struct conn *conn, const unsigned char *data,
 		return -1;
 	/* bfdd's buffer was full. That loses nothing if sessions only move. */
 	if (len + DPLANE_SESSION_LEN > DPLANE_BUFFER &&
-	    (changes || !conn->all->renewing || conn->all->forced))
+	    (changes || conn->all->renewal != RENEWAL_QUIET))
 		conn_set_stale(conn);
 	if (done == data)
 		return (ssize_t)len;
@@ -238,9 +241,8 @@ void conns_inherit(struct conns *all)
 	all->serial = all->daemon->now_ns;
 	for (int fd = SD_LISTEN_FDS_START; fd < end; fd++) {
 		conn = conn_add(all, fd);
-		conn->listed = true;
+		conn->state = CONN_USED;
 		conn->inherited = true;
-		conn->used = true;
 		conn_set_stale(conn);
 		conn_sync(conn);
 		all->inherited++;
@@ -319,7 +321,7 @@ static bool conns_open(struct conns *all, size_t sessions)
 	for_each_conn(conn, all) {
 		n++;
 		valid += !conn->stale_ns;
-		empty = !conn->used && !conn->stale_ns;
+		empty = conn->state < CONN_USED && !conn->stale_ns;
 	}
 	wanted = MIN(wanted, CONNS_MAX / 2);
 	for (; n < CONNS_MAX && (valid < wanted || !empty); n++, valid++) {
@@ -340,8 +342,8 @@ static void notify_choose(struct conns *all)
 
 	while (last && last->next)
 		last = last->next;
-	if (!last || !last->listed || last->closing || last == all->notify ||
-	    (last->inherited && !all->answered))
+	if (!last || last->state == CONN_NEW || last->state == CONN_CLOSING ||
+	    last == all->notify || (last->inherited && !all->answered))
 		return;
 	if (all->notify && all->unconfirmed) {
 		all->unconfirmed = false;
@@ -359,7 +361,8 @@ static void conns_renew(struct conns *all)
 	__u64 quiet_ns = 0, late_ns = ~0ULL;
 
 	for_each_conn(conn, all) {
-		if (!conn->listed || (conn == all->notify && conn->next))
+		if (conn->state == CONN_NEW ||
+		    (conn == all->notify && conn->next))
 			return;
 		quiet_ns = MAX(quiet_ns, conn->heard_ns + QUIET_NS);
 		if (conn->stale_ns)
@@ -371,12 +374,13 @@ static void conns_renew(struct conns *all)
 		daemon_wake_at(all->daemon, MIN(quiet_ns, late_ns));
 		return;
 	}
-	all->renewing = true;
-	all->forced = quiet_ns > all->daemon->now_ns;
+	all->renewal = quiet_ns > all->daemon->now_ns ? RENEWAL_FORCED :
+							RENEWAL_QUIET;
 	for_each_conn(conn, all) {
-		conn->closing = conn->stale_ns;
-		if (conn->closing)
-			shutdown(fd_of(conn), SHUT_WR);
+		if (!conn->stale_ns)
+			continue;
+		conn->state = CONN_CLOSING;
+		shutdown(fd_of(conn), SHUT_WR);
 	}
 }
 
@@ -385,11 +389,11 @@ static void renewal_end(struct conns *all)
 	bool stale = false;
 
 	for_each_conn(conn, all) {
-		if (conn->closing || conn->awaited)
+		if (conn->state == CONN_CLOSING || conn->awaited)
 			return;
 		stale |= conn->stale_ns;
 	}
-	all->renewing = false;
+	all->renewal = RENEWAL_NONE;
 	if (!stale)
 		all->inherited = 0;
 }
@@ -399,9 +403,9 @@ void conns_tend(struct conns *all, size_t sessions)
 	bool enough = conns_open(all, sessions);
 
 	notify_choose(all);
-	if (all->renewing)
+	if (all->renewal != RENEWAL_NONE)
 		renewal_end(all);
-	if (enough && !all->renewing)
+	if (enough && all->renewal == RENEWAL_NONE)
 		conns_renew(all);
 	for_each_conn(conn, all)
 		conn_ping(conn);
@@ -424,7 +428,8 @@ bool conns_notify(struct conns *all, const void *data, size_t len)
 {
 	struct conn *notify = all->notify;
 
-	if (!notify || notify->closing || !conn_write(notify, data, len))
+	if (!notify || notify->state == CONN_CLOSING ||
+	    !conn_write(notify, data, len))
 		return false;
 	all->unconfirmed = true;
 	return true;

@@ -14,16 +14,29 @@
  */
 #define CONN_WRITE_MAX	2048
 
+/* A connection goes through these states in their order, and can skip some. */
+enum conn_state {
+	CONN_NEW,	/* bfdd still sends the sessions that were waiting */
+	CONN_EMPTY,	/* it has never had a session */
+	CONN_USED,
+	CONN_CLOSING,	/* closed for writing, and bfdd has yet to close it */
+};
+
+/* In a renewal, sessions are on their way from closed connections to others. */
+enum renewal {
+	RENEWAL_NONE,
+	RENEWAL_QUIET,
+	RENEWAL_FORCED,	/* it began while bfdd was still changing sessions */
+};
+
 /**
  * struct conn - a connection
  * @all: the list that it is in
  * @next: the next younger one
  * @io: its socket
  * @reader: a message that has come in part
- * @listed: bfdd has sent the sessions that were waiting for a connection
+ * @state: how far it has come
  * @inherited: it comes from the last hb-frr
- * @used: bfdd has put a session on it
- * @closing: it is closed for writing, and bfdd has yet to close it
  * @warned: the journal knows that it has brought a short message
  * @stale_ns: since when it needs a renewal, or 0
  * @heard_ns: when its last message about a session came
@@ -36,7 +49,8 @@ struct conn {
 	struct conn *next;
 	sd_event_source *io;
 	struct dplane_reader reader;
-	bool listed, inherited, used, closing, warned;
+	enum conn_state state;
+	bool inherited, warned;
 	__u64 stale_ns, heard_ns, awaited, ping_ns, pause_ns;
 };
 
@@ -55,8 +69,7 @@ struct conn {
  * @inherited: number of those from the last hb-frr, until their sessions are in
  * @answered: bfdd has answered an echo since this hb-frr began
  * @foreign: bfdd runs in another network namespace
- * @renewing: sessions are on their way from closed connections to others
- * @forced: the last renewal began while bfdd was still changing sessions
+ * @renewal: the one that is under way
  * @serial: of the last echo
  * @connect_ns: when the next try to connect may come
  * @folder: tells when bfdd makes its socket, or NULL
@@ -72,7 +85,8 @@ struct conns {
 	struct conn *first, *notify;
 	bool unconfirmed, states_lost;
 	size_t inherited;
-	bool answered, foreign, renewing, forced;
+	bool answered, foreign;
+	enum renewal renewal;
 	__u64 serial, connect_ns;
 	sd_event_source *folder;
 	__u64 eager_ns;

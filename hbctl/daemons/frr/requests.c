@@ -119,14 +119,14 @@ bool requests_take(struct conn *conn, const struct dplane_message *message)
 	/* What a closing connection brings comes again, and may have come
 	 * already.
 	 */
-	if (message->type != DPLANE_ADD || conn->closing)
+	if (message->type != DPLANE_ADD || conn->state == CONN_CLOSING)
 		return message->type == DPLANE_DELETE;
 	request = request ?: request_add(frr, message->lid);
 	if (!request)
 		return false;
 	request_change(frr, request, message);
 	request->conn = conn;
-	if (request->state == REQUEST_INCOMPLETE && conn->listed &&
+	if (request->state == REQUEST_INCOMPLETE && conn->state != CONN_NEW &&
 	    !conn->inherited && !had)
 		request->state = REQUEST_NEW;
 	return had;
@@ -256,7 +256,7 @@ void requests_tend(struct frr *frr)
 		struct request *request = *at;
 
 		if (request->state == REQUEST_DELETED ||
-		    (!request->conn && !frr->conns.renewing)) {
+		    (!request->conn && frr->conns.renewal == RENEWAL_NONE)) {
 			request_free(frr, at);
 			continue;
 		}
