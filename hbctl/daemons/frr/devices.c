@@ -17,6 +17,13 @@
 #define RETRY_NS	NS_PER_SEC
 #define NEWS_MAX	32768
 
+void request_detach(struct frr *frr, struct request *request)
+{
+	request->detached = true;
+	frr->attach_ns = hb_deadline(ZEBRA_NS);
+	daemon_wake(frr->daemon);
+}
+
 /* NULL stands for all devices. */
 static void device_detach(struct frr *frr, const char *name)
 {
@@ -29,11 +36,8 @@ static void device_detach(struct frr *frr, const char *name)
 	for_each_request(request, frr) {
 		const char *dev = key_device(&request->params.key);
 
-		if (!*dev || (name && strcmp(name, dev) != 0))
-			continue;
-		request->detached = true;
-		frr->attach_ns = hb_deadline(ZEBRA_NS);
-		daemon_wake(frr->daemon);
+		if (*dev && (!name || !strcmp(name, dev)))
+			request_detach(frr, request);
 	}
 }
 

@@ -86,6 +86,12 @@ static inline const char *request_refusal(const struct request *request)
 	return request->invalid ?: request->unsupported;
 }
 
+/* Was its session up when bfdd last heard of it? */
+static inline bool request_was_up(const struct request *request)
+{
+	return request->withheld || request->reported.state == HB_BFD_STATE_UP;
+}
+
 static inline void request_report(struct request *request, enum report report)
 {
 	if (request->report < report)
@@ -215,6 +221,8 @@ void peer_count(struct frr *frr, const struct session *session, __u64 *received,
 
 /* devices.c: follow the kernel's news of devices. Returns an exit code. */
 int devices_watch(struct frr *frr);
+/* bfdd may forget its device or its VRF. */
+void request_detach(struct frr *frr, struct request *request);
 /* Does this message show that bfdd lacks the present device of @key? */
 bool device_is_detached(const struct bfd_key *key,
 			const struct dplane_message *message);

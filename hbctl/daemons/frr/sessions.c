@@ -265,6 +265,20 @@ static bool has_failed(const struct session *session,
 		 hb_uint(event, HB_A_EVENT_PATH) == session->path));
 }
 
+/* hb tells of a device that goes down before rtnetlink does. */
+static void failure_note(struct frr *frr, struct session *session,
+			 const struct hb_rec *event)
+{
+	session->known = false;
+	for_each_request_of(request, session) {
+		if (request_was_up(request))
+			request_report(request, REPORT_FAILURE);
+		if (*request->params.key.vrf &&
+		    hb_uint(event, HB_A_EVENT_REASON) == HB_REASON_DEVICE)
+			request_detach(frr, request);
+	}
+}
+
 void sessions_note(struct frr *frr, const struct hb_event *event)
 {
 	const char *name = event ? hb_event_peer(event) : NULL;
@@ -273,13 +287,8 @@ void sessions_note(struct frr *frr, const struct hb_event *event)
 		if (event && strcmp(name, session->name) != 0)
 			continue;
 		session->due_ns = 0;
-		if (!event || !has_failed(session, hb_event_rec(event)))
-			continue;
-		session->known = false;
-		for_each_request_of(request, session)
-			if (request->withheld ||
-			    request->reported.state == HB_BFD_STATE_UP)
-				request_report(request, REPORT_FAILURE);
+		if (event && has_failed(session, hb_event_rec(event)))
+			failure_note(frr, session, hb_event_rec(event));
 	}
 }
 

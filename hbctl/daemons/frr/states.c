@@ -67,6 +67,16 @@ static void item_translate(struct report_item *item, __u64 now_ns)
 	}
 }
 
+/* staticd hears nothing more once its VRF has been deleted, so a Down just
+ * before would remove its routes for good. The failure can wait until bfdd has
+ * found the VRF again, because zebra itself follows a device that goes down.
+ */
+static bool may_lose_vrf(const struct request *request)
+{
+	return request->detached && request->session &&
+	       *request->params.key.vrf && request_was_up(request);
+}
+
 /* Returns false if the request needs no message now. */
 static bool item_make(struct report_item *item, struct request *request,
 		      __u64 now_ns)
@@ -78,6 +88,11 @@ static bool item_make(struct report_item *item, struct request *request,
 	item->state.discriminator = 0;
 	if (request->state == REQUEST_DELETED)
 		return false;
+	if (may_lose_vrf(request)) {
+		item->state.state = HB_BFD_STATE_ADMIN_DOWN;
+		item->withheld = true;
+		return request->reported.state != HB_BFD_STATE_ADMIN_DOWN;
+	}
 	if (request->report == REPORT_FAILURE) {
 		item->up_first = request->withheld;
 		return true;

@@ -197,6 +197,31 @@ def a_held_session_ends_when_its_device_changes_the_vrf(a, b):
         a.ip(f"link del {device}")
 
 
+def a_device_in_a_vrf_goes_down(a, b):
+    """staticd would keep a Down for ever if the VRF is being deleted."""
+    request = session(1, to="10.1.0.2", dev=b"eth1")
+
+    def states_after(command):
+        bfdd.hears(1, UP)
+        before = len(bfdd.states(1))
+        a.ip(command)
+        time.sleep(1)
+        states = bfdd.states(1)[before:]
+        return states[states.index(ADMIN_DOWN):], DOWN in states
+    plug(a, b, "eth1", 1)
+    for command in "link add red up type vrf table 7", "link set eth1 master red":
+        a.ip(command)
+    with running(a, b) as bfdd, vty({1: "red"}):
+        b.do("peer-new", {"name": "a1", "protocol": "bfd", "path": [{"addr4": "10.1.0.1"}]})
+        bfdd.say(request)
+        with bfdd.lock:
+            bfdd.sessions[bfdd.oldest()] = request
+        check("the VRF stays", states_after("link set eth1 down")[0][:3], [ADMIN_DOWN, UP, DOWN])
+        a.ip("link set eth1 up")
+        check("the VRF goes", states_after("link del red"), ([ADMIN_DOWN], False))
+    a.ip("link del eth1")
+
+
 def in_two_vrfs(a, b, **fields):
     for table, name in (7, "red"), (8, "blue"):
         a.ip(f"link add {name} up type vrf table {table}")
@@ -311,6 +336,6 @@ if __name__ == "__main__":
         two_sessions_never_have_one_name, a_device_moves_into_a_vrf, an_address_in_two_vrfs,
         a_subnet_in_two_vrfs, a_vrf_that_bfdd_does_not_tell, a_vrf_that_is_a_namespace,
         bfdd_in_another_namespace, a_death_is_never_swallowed,
-        a_held_session_ends_when_its_device_changes_the_vrf,
+        a_held_session_ends_when_its_device_changes_the_vrf, a_device_in_a_vrf_goes_down,
         advice_refers_to_frr, changes_by_hand_are_undone,
         a_wrong_setting_and_a_second_daemon]))
