@@ -3,8 +3,7 @@
 #
 # Play the same events twice, with FRR's own BFD and with hb-frr. When an event has settled, hb-frr
 # has no route to a dead router that FRR's own BFD has removed, and lacks no route to a living one
-# that FRR's own BFD has. SEEDS=FIRST-LAST and EVENTS say how much is played. With VRFS=1, the VRF
-# is made again too, from which FRR itself does not always recover.
+# that FRR's own BFD has. SEEDS=FIRST-LAST and EVENTS say how much is played.
 #
 #                     +--- eth0 ---------- r0 10.0.0.2     hb answers BFD, and BIRD speaks BGP and
 #   a  FRR  10.0.0.1 -+                                    OSPF. Their own timers never expire, so
@@ -189,6 +188,28 @@ class Play:
         self.frr.node.ip("link add red up type vrf table 7")
         self.frr.node.ip("link set eth1 master red")
 
+    def device_flaps(self, event):
+        self.frr.node.ip(f"link set eth{event.router} down")
+        time.sleep(event.pause)
+        self.frr.node.ip(f"link set eth{event.router} up")
+
+    def address_is_added_again(self, event):
+        self.frr.node.ip(f"addr del 10.0.0.1/24 dev eth{event.router}")
+        time.sleep(event.pause)
+        self.frr.node.ip(f"addr add 10.0.0.1/24 dev eth{event.router}")
+
+    def bgp_asks_again(self, event):
+        """frr-reload.py does this to a neighbour that has a profile."""
+        context = f"router bgp 65001 {self.routers[event.router].vrf}"
+        self.frr.set("bgpd", f"{context}\nno neighbor 10.0.0.2 bfd")
+        time.sleep(event.pause)
+        self.frr.set("bgpd", f"{context}\nneighbor 10.0.0.2 bfd")
+
+    def client_crashes(self, event):
+        self.frr.end(f"{event.clients[0]}d", number=signal.SIGKILL)
+        time.sleep(event.pause)
+        getattr(self, event.clients[0])()
+
     def dies(self, event):
         self.routers[event.router].dies()
 
@@ -223,7 +244,7 @@ class Play:
 
 
 def events_of(seed):
-    """A kind that has been played less often is more likely."""
+    """A kind that has been played less often is more likely. Deaths show what the rest did."""
     dice, played = random.Random(seed), collections.Counter()
     states = [{"alive": True, "enabled": True} for _ in range(2)]
     effects = {"dies": {"alive": False}, "dies_while_frr_starts": {"alive": False},
@@ -232,19 +253,18 @@ def events_of(seed):
     for number in range(1 + EVENTS):
         router = dice.randrange(2)
         kinds = ["frr_starts", "bfdd_restarts", "hb_frr_restarts", "device_is_made_again",
-                 *["vrf_is_made_again"] * router]
+                 "device_flaps", "address_is_added_again", "bgp_asks_again", "client_crashes",
+                 *["vrf_is_made_again"] * 2 * router]
         if not states[router]["alive"]:
-            kinds += ["returns"] * 4
+            kinds += ["returns"] * 9
         elif states[router]["enabled"]:
-            kinds += ["dies", "dies", "dies_while_frr_starts", "says_admin_down"]
+            kinds += ["dies"] * 4 + ["dies_while_frr_starts", "says_admin_down"]
         else:
-            kinds += ["dies", "dies", "ends_admin_down", "ends_admin_down"]
+            kinds += ["dies", "ends_admin_down"] * 4
         kind = "frr_starts"
         if number:
             kind, = dice.choices(kinds, [1 / (1 + played[each]) ** 2 for each in kinds])
-        played[kind] += 1
-        if kind == "vrf_is_made_again" and not os.environ.get("VRFS"):
-            kind = "device_is_made_again"
+        played[kind] += kind not in ("dies", "returns")
         states[router].update(effects.get(kind, {}))
         yield Event(kind, router, dice.sample(PROTOCOLS, len(PROTOCOLS)), dice.choice((0, 1, 4)))
 
