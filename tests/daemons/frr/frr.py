@@ -241,10 +241,11 @@ def staticd_asks_first_after_a_restart(a, b):
         saw = bird.saw()
         frr.end(*reversed(frr.named), number=signal.SIGKILL)
         forget_routes(a)
+        start = time.monotonic()
         frr.begin()
         frr.daemon("staticd")
         frr.set("mgmtd", f"ip route {STATIC} 10.0.0.2 bfd")
-        time.sleep(5)
+        time.sleep(start + 5 - time.monotonic())
         assert has_route(a, STATIC), "the static route waits"
         frr.bgp()
         wait_for("BGP", lambda: has_route(a))
@@ -254,7 +255,7 @@ def staticd_asks_first_after_a_restart(a, b):
             wait_for("the end of both", lambda: not has_route(a) and not has_route(a, STATIC))
 
 
-def a_twin_of_a_device_that_is_made_again(a, b):
+def a_twin_of_a_device_that_returns(a, b):
     def cable(number):
         plug(a, b, f"eth{number}", number)
         for node, address in (a, 1), (b, 2):
@@ -263,6 +264,15 @@ def a_twin_of_a_device_that_is_made_again(a, b):
     def devices():
         shown = subprocess.getoutput(f"ip -n {a.space} -6 route show 2001:db8::/32")
         return [name for name in ("eth1", "eth2") if name in shown]
+
+    def renamed():
+        a.ip("link set eth1 name other")
+        time.sleep(1)
+        a.ip("link set other name eth1")
+
+    def made_again():
+        a.ip("link del eth1")
+        cable(1)
     with frr_on(a, b) as frr:
         frr.begin()
         frr.daemon("staticd")
@@ -272,14 +282,14 @@ def a_twin_of_a_device_that_is_made_again(a, b):
                                      "ifname": f"eth{number}"})
             frr.set("mgmtd", f"ipv6 route 2001:db8::/32 fe80::2 eth{number} bfd source fe80::1")
         wait_for("both routes", lambda: frr.states() == ["up"] * 2 and len(devices()) == 2)
-        a.ip("link del eth1")
-        cable(1)
-        time.sleep(8)
-        check("routes over the new device", devices(), ["eth1", "eth2"])
-        with b.silent("eth2"):
-            wait_for("the death", lambda: "down" in frr.states())
-            time.sleep(3)
-            check("routes", devices(), ["eth1"])
+        for change in renamed, made_again:
+            change()
+            time.sleep(8)
+            check(f"routes when {change.__name__}", devices(), ["eth1", "eth2"])
+            with b.silent("eth2"):
+                wait_for("the death", lambda: "down" in frr.states())
+                time.sleep(3)
+                check(f"routes when {change.__name__}, after a death", devices(), ["eth1"])
     for number in 1, 2:
         a.ip(f"link del eth{number}")
 
@@ -512,6 +522,6 @@ if __name__ == "__main__":
         a_source_that_is_missing, a_router_of_the_cluster_file, more_than_a_buffer_holds,
         one_address_in_three_vrfs, a_stop_after_a_crash, restarts_while_bfdd_hangs,
         *[a_static_route, a_static_route_after_admin_down, staticd_asks_first_after_a_restart,
-          a_twin_of_a_device_that_is_made_again, seamless_bfd_is_named] * HAS_STATIC,
+          a_twin_of_a_device_that_returns, seamless_bfd_is_named] * HAS_STATIC,
         a_new_module],
         routing_daemons.prepare))
