@@ -20,6 +20,7 @@
 void request_detach(struct frr *frr, struct request *request)
 {
 	request->detached = true;
+	request->vrf_stays = false;
 	frr->attach_ns = hb_deadline(ZEBRA_NS);
 	daemon_wake(frr->daemon);
 }
@@ -93,6 +94,16 @@ bool device_is_detached(const struct bfd_key *key,
 		message->ifindex != if_nametoindex(key->dev));
 }
 
+static void request_attach(struct request *request)
+{
+	const struct bfd_key *key = &request->params.key;
+
+	if (if_nametoindex(key_device(key)))
+		conn_set_stale(request->conn);
+	else if (*key->vrf)
+		request->vrf_stays = if_nametoindex(key->vrf);
+}
+
 void devices_attach(struct frr *frr)
 {
 	bool due = frr->attach_ns <= frr->daemon->now_ns;
@@ -102,8 +113,7 @@ void devices_attach(struct frr *frr)
 			continue;
 		if (due) {
 			frr->attach_ns = frr->daemon->now_ns + RETRY_NS;
-			if (if_nametoindex(key_device(&request->params.key)))
-				conn_set_stale(request->conn);
+			request_attach(request);
 		}
 		daemon_wake_at(frr->daemon, frr->attach_ns);
 	}

@@ -56,6 +56,7 @@ enum report {
  * @echo: it asks for BFD echoes
  * @inherited: it has come while bfdd gave back the requests of the last hb-frr
  * @detached: bfdd may have forgotten its device, see devices.c
+ * @vrf_stays: that is because the device was deleted, and its VRF was not
  * @joined_ns: when it got @session
  * @provisional_ns: until when bgpd may replace it, see sessions.c, or 0
  * @report: what is due
@@ -72,7 +73,7 @@ struct request {
 	struct params params;
 	char vrf[VTY_VRF_MAX + 1];
 	const char *invalid, *unsupported;
-	bool echo, inherited, detached;
+	bool echo, inherited, detached, vrf_stays;
 	__u64 joined_ns, provisional_ns;
 	enum report report;
 	struct dplane_state reported;

@@ -73,7 +73,7 @@ static void item_translate(struct report_item *item, __u64 now_ns)
  */
 static bool may_lose_vrf(const struct request *request)
 {
-	return request->detached && request->session &&
+	return request->detached && !request->vrf_stays && request->session &&
 	       *request->params.key.vrf && request_was_up(request);
 }
 
@@ -192,12 +192,20 @@ void states_repeat(struct frr *frr)
 	}
 }
 
-/* The routers have heard AdminDown too. */
-void states_revoke(struct frr *frr)
+static void states_force(struct frr *frr, __u8 state)
 {
 	for_each_session(session, frr) {
-		session->state.state = HB_BFD_STATE_ADMIN_DOWN;
+		session->state.state = state;
 		session->known = true;
 	}
 	states_report(frr);
+}
+
+/* The routers have heard AdminDown too. The Down is for staticd alone, whose
+ * routes would otherwise stay while nothing watches them.
+ */
+void states_revoke(struct frr *frr)
+{
+	states_force(frr, HB_BFD_STATE_ADMIN_DOWN);
+	states_force(frr, HB_BFD_STATE_DOWN);
 }

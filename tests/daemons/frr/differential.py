@@ -101,7 +101,7 @@ class Neighbour:
         self.node.do("peer-set", {"name": "a", "enabled": int(enabled)})
 
     def should_have(self, protocol):
-        """Only a wait ends early by this. The oracle is FRR's own BFD."""
+        """None where only the timers of BGP and OSPF can tell. The oracle is FRR's own BFD."""
         if protocol == "static":
             return self.alive and self.enabled
         return None if self.unwatched else self.alive

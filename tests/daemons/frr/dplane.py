@@ -202,24 +202,26 @@ def a_device_in_a_vrf_goes_down(a, b):
     request = session(1, to="10.1.0.2", dev=b"eth1")
 
     def states_after(command):
-        bfdd.hears(1, UP)
-        before = len(bfdd.states(1))
-        a.ip(command)
-        time.sleep(1)
-        states = bfdd.states(1)[before:]
-        return states[states.index(ADMIN_DOWN):], DOWN in states
+        for each in "link add red up type vrf table 7", "link set eth1 up master red":
+            a.ip(each)
+        with running(a, b) as bfdd, vty({1: "red"}):
+            b.do("peer-new", {"name": "a1", "protocol": "bfd", "path": [{"addr4": "10.1.0.1"}]})
+            bfdd.say(request)
+            with bfdd.lock:
+                bfdd.sessions[bfdd.oldest()] = request
+            bfdd.hears(1, UP)
+            before = len(bfdd.states(1))
+            a.ip(command)
+            time.sleep(1)
+            states = bfdd.states(1)[before:]
+        if command != "link del red":
+            a.ip("link del red")
+        return states[states.index(ADMIN_DOWN):][:3], DOWN in states
+    failure = [ADMIN_DOWN, UP, DOWN], True
     plug(a, b, "eth1", 1)
-    for command in "link add red up type vrf table 7", "link set eth1 master red":
-        a.ip(command)
-    with running(a, b) as bfdd, vty({1: "red"}):
-        b.do("peer-new", {"name": "a1", "protocol": "bfd", "path": [{"addr4": "10.1.0.1"}]})
-        bfdd.say(request)
-        with bfdd.lock:
-            bfdd.sessions[bfdd.oldest()] = request
-        check("the VRF stays", states_after("link set eth1 down")[0][:3], [ADMIN_DOWN, UP, DOWN])
-        a.ip("link set eth1 up")
-        check("the VRF goes", states_after("link del red"), ([ADMIN_DOWN], False))
-    a.ip("link del eth1")
+    check("the VRF stays", states_after("link set eth1 down"), failure)
+    check("a Down when the VRF goes", states_after("link del red")[1], False)
+    check("the device goes", states_after("link del eth1"), failure)
 
 
 def in_two_vrfs(a, b, **fields):

@@ -501,7 +501,12 @@ def more_than_a_buffer_holds(a, b):
 
 def a_new_module(a, b):
     with bgp_with_bird(a, b) as (frr, _):
+        if HAS_STATIC:
+            frr.daemon("staticd")
+            frr.set("mgmtd", f"ip route {STATIC} 10.0.0.2 eth0 bfd")
+            wait_for("the static route", lambda: has_route(a, STATIC))
         run("rmmod", "hb")
+        wait_for("the end of what nothing watches", lambda: not has_route(a, STATIC))
         run("insmod", os.environ["HB_KO"])
         sys.modules["lib.ynl"].GenlProtocol.genl_family_name_to_id = {}
         Node.family = None
@@ -510,6 +515,8 @@ def a_new_module(a, b):
             node.ynl = node.client()
         wait_for("the new session", lambda: sessions(a))
         wait_for_bgp(a, b, frr)
+        wait_for("the static route again", lambda: has_route(a, STATIC) == HAS_STATIC)
+        check("resets", frr.resets(), 0)
 
 
 if __name__ == "__main__":
