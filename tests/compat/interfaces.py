@@ -111,7 +111,8 @@ def options():
 
 def names_in_programs():
     """Variables, fields and identities of the journal, and paths. The released daemons contain
-    nearly all of hbctl, so a name of hbctl says nothing about them."""
+    nearly all of hbctl, so a name of hbctl says nothing about them. A file *.new exists only until
+    it is renamed."""
     def names(program):
         return set(re.findall(
             r"\b(?:HB|ETCDCTL|SERF)_[A-Z_]+|\b[0-9a-f]{32}\b|/(?:run|etc|dev)/hb/[\w./]*\w",
@@ -119,7 +120,8 @@ def names_in_programs():
     of_hbctl = names(OLD / "usr/sbin/hbctl")
     return gone(lambda build: (
         f"{name} in {program.name}" for program in build.glob("usr/sbin/*")
-        for name in names(program) if program.name == "hbctl" or name not in of_hbctl))
+        for name in names(program) if not name.endswith(".new")
+        and (program.name == "hbctl" or name not in of_hbctl)))
 
 
 def installed_files():
