@@ -45,9 +45,10 @@ const char *hb_parse_bool(const char *s, bool *val)
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(words); i++) {
-		*val = i % 2;
-		if (!strcasecmp(s, words[i]))
+		if (!strcasecmp(s, words[i])) {
+			*val = i % 2;
 			return NULL;
+		}
 	}
 	return "must be yes or no";
 }

@@ -43,6 +43,7 @@ struct hb_addr {
 /* Each returns NULL, or says what is wrong in a few words. */
 const char *hb_parse_digits(const char **s, __u64 *val);
 const char *hb_parse_uint(const char *s, __u64 *val);
+/* A wrong word leaves *@val alone. */
 const char *hb_parse_bool(const char *s, bool *val);
 const char *hb_parse_size(const char *s, __u64 *bytes);
 const char *hb_parse_unit(const char *s, char full[HB_UNIT_MAX + 1]);

@@ -47,7 +47,7 @@ static int parse_value(const struct hb_line *line, void *field)
 
 static int parse_yes(const struct hb_line *line, void *field)
 {
-	bool yes;
+	bool yes = false;
 	const char *why = hb_parse_bool(line->text, &yes);
 
 	*(struct hb_value *)field = (struct hb_value){ yes, true };
