@@ -113,7 +113,7 @@ fill()
 
 was_refused()
 {
-	[[ $(hb "$A" -j peer show) == *tx-refused* ]]
+	[[ $(hb "$A" -j peer show) == *tx_refused* ]]
 }
 
 test_conntrack_and_routers()
