@@ -93,8 +93,10 @@ static bool token_line(struct kube *kube, const char *url, char **line)
 
 	if (strncmp(url, "https:", 6) != 0 || (!token && !file))
 		return true;
-	token = token ?: hb_file_line(file, text, sizeof(text));
-	if (!kubeconfig_is_token(token)) {
+	/* Only the file is rotated, so it comes first. */
+	if (file && kubeconfig_is_token(hb_file_line(file, text, sizeof(text))))
+		token = text;
+	if (!token) {
 		snprintf(kube->flaw, sizeof(kube->flaw),
 			 "the tokenFile %.200s is missing, or has no token",
 			 HB_TEXT(file));

@@ -24,7 +24,7 @@ struct kube_server {
  * @n: their number, at least 1
  * @tls: whom to trust, and who this end is
  * @token: another proof of who it is
- * @token_file: where to read that proof, if there is no @token
+ * @token_file: where to read that proof instead
  * @strings: all that the texts point to
  * @n_strings: their number
  */

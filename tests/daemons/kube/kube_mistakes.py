@@ -54,8 +54,11 @@ def test_the_kubeconfig_breaks_while_hb_runs(cluster):
     KUBECONFIG.write_text(re.sub("token: .*", "token: wrong", good))
     wait_for("the warning", lambda: re.search("hb-kube: [^;]*Unauthorized",
                                               cluster.hbctl(node, "check")[1]))
-    KUBECONFIG.write_text(good)
+    # A tokenFile comes before that token.
+    KUBECONFIG.with_name("token").write_text(re.search("token: (.*)", good)[1])
+    KUBECONFIG.write_text(re.sub("token: .*", "token: wrong\n      tokenFile: token", good))
     wait_for("its end", lambda: not cluster.hbctl(node, "check")[0])
+    KUBECONFIG.write_text(good)
 
 
 def test_hb_is_removed_while_a_node_is_marked(cluster):
