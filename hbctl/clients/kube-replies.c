@@ -187,8 +187,10 @@ static void marks_read(const json_t *object, struct kube_node *node)
 		if (!kube_taint_is_ours(taint))
 			continue;
 		node->mark = node->mark ?: KUBE_MARKED;
-		node->out_of_service |= !strcmp(KUBE_TEXT(taint, "key"),
-						KUBE_OUT_OF_SERVICE);
+		if (!strcmp(KUBE_TEXT(taint, "key"), KUBE_DOWN))
+			node->tainted = true;
+		else
+			node->out_of_service = true;
 	}
 	if (node->out_of_service)
 		node->mark = KUBE_FENCED;

@@ -82,6 +82,7 @@ extern const char *const kube_marks[];
  * @missed: ... or unknown, because Kubernetes misses its kubelet
  * @control_plane: it has the label of this role
  * @ignored: its labels say that it has no hb
+ * @tainted: it has the taint KUBE_DOWN
  * @out_of_service: it has hb's taint of this name
  * @mark: how far hb has got with its death
  * @down_ms: ... when it began, in milliseconds since 1970
@@ -93,7 +94,7 @@ extern const char *const kube_marks[];
 struct kube_node {
 	char name[KUBE_NAME_SIZE], version[KUBE_VERSION_SIZE];
 	char address[64], address6[64], boot[64];
-	bool ready, missed, control_plane, ignored, out_of_service;
+	bool ready, missed, control_plane, ignored, tainted, out_of_service;
 	enum kube_mark mark;
 	__u64 down_ms;
 	char down_by[64], down_boot[64];

@@ -68,6 +68,13 @@ static const struct kube_server *server_at(const struct kube *kube, size_t at)
 				     &kube->found[at - kube->config.n];
 }
 
+const char *kube_place(const struct kube *kube, size_t number)
+{
+	if (!kube->config.n || number > servers_count(kube))
+		return NULL;
+	return server_at(kube, number - 1)->place;
+}
+
 static void config_renew(struct kube *kube)
 {
 	const struct stat *old = &kube->stamp;
@@ -256,6 +263,8 @@ static bool failure_take(struct kube_call *call, struct kube_reply *reply)
 {
 	struct kube *kube = call->kube;
 
+	if (call->request.only)
+		return false;
 	kube_note(kube, call->at, &call->transfer, reply);
 	if (reply->result == KUBE_THROTTLED)
 		return ++call->pauses < PAUSES_MAX;
@@ -301,10 +310,13 @@ static int on_due(sd_event_source *source, uint64_t us, void *data)
 	struct kube_reply reply = { KUBE_REFUSED };
 	char *path = PRINTED("%s%s", call->path, call->page ?:
 			     request->cached ? "&resourceVersion=0" : "");
+	size_t usual = call->kube->at;
 	const char *flaw;
 
 	(void)source;
 	(void)us;
+	if (request->only)
+		call->kube->at = request->only - 1;
 	flaw = kube_send(call->kube, &call->transfer, path, request->type,
 			 (struct http_request){
 		.method = request->method, .body = call->body,
@@ -313,6 +325,8 @@ static int on_due(sd_event_source *source, uint64_t us, void *data)
 	});
 	free(path);
 	call->at = call->kube->at;
+	if (request->only)
+		call->kube->at = usual;
 	if (flaw) {
 		snprintf(reply.why, sizeof(reply.why), "%s", flaw);
 		call_end(call, &reply);

@@ -21,6 +21,7 @@
  * @body: which the client frees, or NULL
  * @item: makes it a list, whose @path has a query. Gets each of its objects.
  * @cached: the list may be a little old, which spares etcd
+ * @only: ask no server but this one, counted from 1, unless it is 0
  * @done: gets the reply, of a list the last page. The client frees it.
  * @data: for both callbacks
  *
@@ -31,6 +32,7 @@ struct kube_request {
 	json_t *body;
 	void (*item)(void *data, const json_t *object);
 	bool cached;
+	size_t only;
 	void (*done)(void *data, const struct kube_reply *reply);
 	void *data;
 };
@@ -98,6 +100,8 @@ void kube_init(struct kube *kube, sd_event *loop, const char *file);
 void kube_call(struct kube *kube, struct kube_call *call,
 	       const struct kube_request *request);
 void kube_cancel(struct kube_call *call);
+/* The address of a server, counted from 1, or NULL after the last one */
+const char *kube_place(const struct kube *kube, size_t number);
 /* Ask the cluster for its other API servers. */
 void kube_search(struct kube *kube);
 /* The machine with this address is dead, so begin with another server. */

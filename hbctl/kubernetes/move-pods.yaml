@@ -5,6 +5,7 @@ kind: ClusterRole
 metadata: {name: hb-move-pods}
 rules:
   - {apiGroups: [""], resources: [pods], verbs: [delete]}
+  - {apiGroups: [""], resources: [nodes/status], verbs: [patch]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -41,7 +41,7 @@ static void object_try(const json_t *object)
 		word_check(node.name);
 		word_check(node.version);
 		word_check(node.down_by);
-		new = node_fenced(node, "w", true, 1);
+		new = node_fenced(node, "w", 1);
 		patch_check(node_patch(&node, KUBE_GET(object, "spec", "taints"),
 				       &new));
 	}
@@ -50,8 +50,10 @@ static void object_try(const json_t *object)
 		word_check(pod.name);
 		FUZZ_CHECK(!pod.ready || !pod.suspended);
 		patch_check(pod_patch(&pod, false, 1));
+		patch_check(pod_failure(&pod, 1));
 		patch_check(pod_deletion(&pod));
 	}
+	FUZZ_CHECK(lease_renewed_ms(object) < 1ULL << 60);
 	for (size_t n = kube_servers_of(object, &servers); n--;)
 		FUZZ_CHECK(kubeconfig_is_token(servers[n].place));
 	free(servers);

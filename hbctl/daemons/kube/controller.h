@@ -1,6 +1,23 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* hb-kube tells Kubernetes what the kernel knows. Each file calls only the
- * files that follow it here, job.c, and the rules.
+/* hb-kube tells Kubernetes what the kernel knows. It has these objects:
+ *
+ * A Node carries all that the daemons tell each other. Each write fails if the
+ * Node has changed since it was read. Its label hb/down has four states:
+ *
+ *	none	the node lives, or its marks were taken back
+ *	marking	an observer has claimed the death, and counts for ActionLimit
+ *	marked	its pods are not ready and it has the taint hb/down, unless that
+ *		count was too high
+ *	fenced	its lease has ended, and its pods are being deleted. They are
+ *		gone when the annotation hb/lease is gone too.
+ *
+ * A pod is ready, suspended by hb, failed by hb, or deleted: struct pod.
+ * A remote is another node, in a state of enum remote_state.
+ * This node takes the steps of enum own_step.
+ * A job is a series of requests about one Node, and has one step at a time.
+ * The controller owns all of them, and tends each in every round.
+ *
+ * Each file calls only the files that follow it here, job.c, and the rules.
  */
 #ifndef HB_KUBE_CONTROLLER_H
 #define HB_KUBE_CONTROLLER_H
@@ -11,33 +28,36 @@
 #include "daemons/kube/rules.h"
 #include "runtime/daemon.h"
 
+/* Any state returns to the first when the peer is heard again. */
+enum remote_state {
+	REMOTE_ALIVE,		/* or never heard, or it has only stopped hb */
+	REMOTE_DOWN,		/* dead, and not judged yet */
+	REMOTE_WITHHELD,	/* the safety rules hold its marks back */
+	REMOTE_ALLOWED,		/* they allow them, once a quorum agrees */
+	REMOTE_DONE,		/* nothing is left to write about this death */
+};
+
 /**
  * struct remote - another node; times with _ns are of CLOCK_MONOTONIC
  * @next: in the list of all
  * @name: of the peer and of its Node
  * @turn: how many others write about it before this node
- * @down: its death is known here, and the next fields are about that death
- * @stops: ... it has announced that itself, so it needs no quorum
- * @silence: ... when it began
- * @judged: ... the safety rules allow its marks
- * @withheld: ... or else the journal has been told why not
- * @due_ns: ... since when it is confirmed too, or 0
- * @over: ... nothing is left to write
+ * @state: see there
+ * @silence: of its last death
+ * @due_ns: ... since when its marks are allowed and confirmed, or 0
  * @writer: ... the other node that has begun to write
  * @writer_ns: ... and since when this is known
- * @crowd: ... the deaths of the whole cluster that count for ActionLimit
  * @held_ns: when the safety rules last held its marks back
  * @acted_ns: when they last allowed them
  * @lease: in a dry run, the number of its last lease, or 0
  * @ended: the number of its last lease that has ended, or 0
  * @ended_ns: ... since when this is known
- * @reset: ... its fence has ended the whole machine
- * @dry: ... or has only reported
- * @moved: the last such lease whose pods are gone
+ * @fence: ... what has ended its pods
+ * @empty_ns: ... since when they are deleted, or 0
+ * @used: the last such lease whose takeover is over
  * @unmark_ms: the marks that the next fields are about
  * @unmark_ns: ... since when they are known
- * @renewal: ... the first time seen in the kubelet's Lease, or ""
- * @lives: ... it has changed since
+ * @renewed_ms: ... the first time seen in the kubelet's Lease, or 0
  * @marks: takes the pods out of their Services
  * @takeover: deletes them
  * @unmark: takes the marks back if the kubelet lives
@@ -45,13 +65,14 @@
 struct remote {
 	struct remote *next;
 	char name[HB_NAME_MAX + 1];
-	unsigned int turn, crowd;
-	bool down, stops, judged, withheld, over;
-	bool reset, dry, lives;
+	unsigned int turn;
+	enum remote_state state;
 	struct silence silence;
-	char writer[HB_NAME_MAX + 1], renewal[64];
+	char writer[HB_NAME_MAX + 1];
 	__u64 due_ns, writer_ns, held_ns, acted_ns;
-	__u64 lease, ended, ended_ns, moved, unmark_ms, unmark_ns;
+	__u64 lease, ended, ended_ns, empty_ns, used;
+	struct fence fence;
+	__u64 unmark_ms, unmark_ns, renewed_ms;
 	struct job marks, takeover, unmark;
 };
 
@@ -67,6 +88,8 @@ struct remote {
  * @cgroup_ns: until when the cgroup of the fence may be missing
  * @second_ns: when to look for marks on pods that have come late, or 0
  * @look_ns: when a member of that group reads its Node again
+ * @server: the last one whose cache was compared with the pods
+ * @resets: the fence of its group stops the whole machine
  * @restarted: systemd has been asked to restart the kubelet
  * @obstacle: why it holds no lease, or ""
  */
@@ -77,7 +100,8 @@ struct own {
 	bool due, stale;
 	struct job job;
 	__u64 written, cgroup_ns, second_ns, look_ns;
-	bool restarted;
+	size_t server;
+	bool resets, restarted;
 	char obstacle[KUBE_WHY_SIZE];
 };
 
@@ -89,6 +113,7 @@ struct own {
  * @stamp: of the kubeconfig with which it asks
  * @ended: there has been a result
  * @fault: ... and this is wrong, or ""
+ * @note: ... or this could be better, or NULL
  */
 struct trial {
 	struct kube_call call;
@@ -96,6 +121,7 @@ struct trial {
 	__u64 at_ns, stamp;
 	bool ended;
 	char fault[KUBE_WHY_SIZE];
+	const char *note;
 };
 
 /**
@@ -124,6 +150,8 @@ struct outbox {
  * @watch: of the Nodes with hb's marks
  * @marked: ... these Nodes
  * @n_marked: ... their number
+ * @deaths: ... those of the last minute, also if their marks are gone
+ * @n_deaths: ... their number
  * @trouble: ... why it fails, or ""
  * @remotes: the first one
  * @own: see there
@@ -143,6 +171,8 @@ struct controller {
 	struct kube_watch watch;
 	struct kube_node *marked;
 	size_t n_marked;
+	struct kube_node *deaths;
+	size_t n_deaths;
 	char trouble[KUBE_WHY_SIZE];
 	struct remote *remotes;
 	struct own own;
@@ -181,14 +211,18 @@ void own_tend(struct controller *ctrl);
 /* Whether the daemon can end without leaving a fence armed */
 bool own_is_free(const struct controller *ctrl);
 
-/* reconcile.c: the steps of the jobs of a remote */
-extern const step_t marks_steps[], takeover_steps[];
-extern const step_t unmark_steps[];
+/* reconcile.c and takeover.c: the steps of the jobs of a remote */
+extern const step_t marks_steps[], unmark_steps[], takeover_steps[];
+
+/* caches.c: a step of this node's job, after a list of its pods */
+enum flow caches_compare(struct job *job);
 
 /* marked.c: follow the Nodes with hb's marks. */
 void marked_open(struct controller *ctrl);
 const struct kube_node *marked_find(const struct controller *ctrl,
 				    const char *name);
+/* Count this Node for ActionLimit, for a minute after it has got its marks. */
+void marked_count(struct controller *ctrl, const struct kube_node *node);
 /* Read this node's own Node soon. */
 static inline void own_touch(struct controller *ctrl)
 {

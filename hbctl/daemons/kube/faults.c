@@ -56,12 +56,13 @@ static void fault_tell(enum hb_fault_kind kind, const char *subject,
 
 void faults_publish(const struct controller *ctrl)
 {
-	static char api[SAME], ring[SAME], lease[SAME];
+	static char api[SAME], ring[SAME], lease[SAME], rights[SAME];
 
 	fault_tell(HB_FAULT_FAILED, "kubernetes", "", api_fault(ctrl), api);
 	fault_tell(HB_FAULT_UNFIT, "members", "", ring_fault(ctrl), ring);
 	fault_tell(HB_FAULT_FAILED, "lease", "this node holds no lease: ",
 		   ctrl->own.obstacle, lease);
+	fault_tell(HB_FAULT_IDLE, "rights", "", ctrl->trial.note ?: "", rights);
 	status_faults_publish();
 	status_trying(!ctrl->trial.ended);
 }

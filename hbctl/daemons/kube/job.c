@@ -33,7 +33,9 @@ static void pods_tell(struct job *job)
 	static const char *const words[][2] = {
 		[POD_SUSPEND] = { "PodsNotReady", "marked as not ready" },
 		[POD_RESUME] = { "PodsReady", "marked as ready again" },
+		[POD_FAIL] = { "PodsFailed", "marked as failed" },
 		[POD_DELETE] = { "PodsDeleted", "deleted by force" },
+		[POD_COLLECT] = { "PodsDeleted", "deleted by force" },
 	};
 
 	if (job->changed)
@@ -105,6 +107,12 @@ static enum flow back_off(struct job *job)
 	job->retry_ns = hb_deadline(PAUSE_NS << MIN(job->failures, DOUBLINGS));
 	job->failures++;
 	return FLOW_LATER;
+}
+
+enum flow job_again(struct job *job)
+{
+	(void)job;
+	return FLOW_AGAIN;
 }
 
 enum flow job_later(struct job *job, __u64 pause_ns)
@@ -221,10 +229,35 @@ static void on_written(void *data, const struct kube_reply *reply)
 		job->reason = NULL;
 }
 
+static enum flow node_write(struct job *job, const char *part,
+			    void (*done)(void *, const struct kube_reply *))
+{
+	char path[128];
+
+	snprintf(path, sizeof(path), KUBE_NODES "/%s%s", job->name, part);
+	return job_ask(job, (struct kube_request){
+		"PATCH", path, KUBE_MERGE,
+		hb_need(node_patch(&job->node, job->taints, &job->meant)),
+		.done = done,
+	});
+}
+
+/* An account can lack the right for the status. */
+static void on_status_written(void *job, const struct kube_reply *reply)
+{
+	if (reply->result == KUBE_REFUSED)
+		node_write(job, "", on_written);
+	else
+		on_written(job, reply);
+}
+
+/* The kubelet waits for the number, and a webhook for Nodes can wait for the
+ * kubelet. So the number takes the way of the kubelet's own reports, which
+ * changes annotations of the same object, but no taints.
+ */
 enum flow job_write_node(struct job *job, struct kube_node new,
 			 const char *reason, const char *fmt, ...)
 {
-	char path[128];
 	va_list args;
 
 	va_start(args, fmt);
@@ -232,11 +265,30 @@ enum flow job_write_node(struct job *job, struct kube_node new,
 	va_end(args);
 	job->reason = reason;
 	job->meant = new;
-	snprintf(path, sizeof(path), KUBE_NODES "/%s", job->name);
+	if (new.lease != job->node.lease &&
+	    new.out_of_service == job->node.out_of_service)
+		return node_write(job, "/status", on_status_written);
+	return node_write(job, "", on_written);
+}
+
+static void on_lease(void *data, const struct kube_reply *reply)
+{
+	struct job *job = data;
+
+	daemon_wake(job->ctrl->daemon);
+	if (reply->result == KUBE_MISSING || job_answered(job, reply))
+		job->renewed_ms = lease_renewed_ms(reply->body);
+}
+
+enum flow job_read_lease(struct job *job)
+{
+	char path[160];
+
+	snprintf(path, sizeof(path),
+		 "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/%s",
+		 job->name);
 	return job_ask(job, (struct kube_request){
-		"PATCH", path, KUBE_MERGE,
-		hb_need(node_patch(&job->node, job->taints, &new)),
-		.done = on_written,
+		.path = path, .done = on_lease,
 	});
 }
 
@@ -254,14 +306,19 @@ static void on_listed(void *job, const struct kube_reply *reply)
 	job_answered(job, reply);
 }
 
+void job_pods_path(const struct job *job, char *path, size_t size)
+{
+	snprintf(path, size,
+		 "/api/v1/pods?fieldSelector=spec.nodeName%%3D%s&limit=250",
+		 job->name);
+}
+
 static enum flow pods_list(struct job *job, bool cached)
 {
 	char path[160];
 
 	pods_drop(job);
-	snprintf(path, sizeof(path),
-		 "/api/v1/pods?fieldSelector=spec.nodeName%%3D%s&limit=250",
-		 job->name);
+	job_pods_path(job, path, sizeof(path));
 	return job_ask(job, (struct kube_request){
 		.path = path, .item = on_pod, .cached = cached,
 		.done = on_listed,
@@ -289,15 +346,29 @@ static int by_urgency(const void *va, const void *vb)
 	return b->stateful - a->stateful ?: strcmp(a->name, b->name);
 }
 
+static bool needs(const struct pod *pod, enum pod_change change, bool reset)
+{
+	switch (change) {
+	case POD_SUSPEND:
+		return pod->ready;
+	case POD_RESUME:
+		return pod->suspended;
+	case POD_FAIL:
+		return rule_must_go(pod, reset) && !pod->failed;
+	case POD_DELETE:
+		return rule_must_go(pod, reset);
+	default:
+		return pod->failed && !pod->deleted;
+	}
+}
+
 size_t job_choose_pods(struct job *job, enum pod_change change, bool reset)
 {
 	struct pod *pod;
 	size_t n = 0;
 
 	hb_for_each(pod, job->pods, job->n_pods)
-		if (change == POD_SUSPEND ? pod->ready :
-		    change == POD_RESUME ? pod->suspended :
-					   rule_must_go(pod, reset))
+		if (needs(pod, change, reset))
 			job->pods[n++] = *pod;
 	if (n)
 		qsort(job->pods, n, sizeof(*job->pods), by_urgency);
@@ -310,31 +381,59 @@ static void on_changed(void *data, const struct kube_reply *reply)
 {
 	const struct lane *lane = data;
 	struct job *job = lane->job;
+	bool gone = reply->result == KUBE_MISSING;
+	/* The controller of a StatefulSet deletes a failed pod too. */
+	bool done = !reply->result ||
+		    (lane->failed && (gone || reply->result == KUBE_CONFLICT));
 
 	daemon_wake(job->ctrl->daemon);
-	if (reply->result != KUBE_MISSING)
+	if (!gone && !done)
 		job_answered(job, reply);
-	if (!reply->result || reply->unsure)
-		pod_note(job, lane->pod, !reply->result);
+	if (done || reply->unsure)
+		pod_note(job, lane->pod, done);
+}
+
+/* Without a @patch for its status, the pod is deleted. */
+static void lane_send(struct lane *lane, json_t *patch,
+		      void (*done)(void *, const struct kube_reply *))
+{
+	const struct pod *pod = lane->pod;
+	char path[512];
+
+	snprintf(path, sizeof(path), "/api/v1/namespaces/%s/pods/%s%s",
+		 pod->space, pod->name, patch ? "/status" : "");
+	kube_call(&lane->job->ctrl->kube, &lane->call, &(struct kube_request){
+		patch ? "PATCH" : "DELETE", path, patch ? KUBE_STRATEGIC : NULL,
+		patch ?: hb_need(pod_deletion(pod)), .done = done, .data = lane,
+	});
+}
+
+/* A policy that refuses the phase must not keep the pod on its node. */
+static void on_failed(void *data, const struct kube_reply *reply)
+{
+	struct lane *lane = data;
+
+	lane->failed = !reply->result;
+	if (lane->failed && lane->job->change == POD_FAIL)
+		on_changed(lane, reply);
+	else
+		lane_send(lane, NULL, on_changed);
 }
 
 static void lane_start(struct job *job, struct lane *lane)
 {
 	const struct pod *pod = &job->pods[job->next++];
-	bool deletes = job->change == POD_DELETE;
-	char path[512];
+	bool ready = job->change == POD_RESUME;
 
-	snprintf(path, sizeof(path), "/api/v1/namespaces/%s/pods/%s%s",
-		 pod->space, pod->name, deletes ? "" : "/status");
-	lane->job = job;
-	lane->pod = pod;
-	kube_call(&job->ctrl->kube, &lane->call, &(struct kube_request){
-		deletes ? "DELETE" : "PATCH", path,
-		deletes ? NULL : KUBE_STRATEGIC,
-		hb_need(deletes ? pod_deletion(pod) :
-			pod_patch(pod, job->change == POD_RESUME, clock_ms())),
-		.done = on_changed, .data = lane,
-	});
+	*lane = (struct lane){ job, pod };
+	if (ready || job->change == POD_SUSPEND)
+		lane_send(lane, hb_need(pod_patch(pod, ready, clock_ms())),
+			  on_changed);
+	else if (pod->failed)
+		lane_send(lane, NULL, on_changed);
+	else
+		lane_send(lane, hb_need(pod_failure(pod, clock_ms())),
+			  on_failed);
 }
 
 /* If the request before this step has failed, no pod changes. */

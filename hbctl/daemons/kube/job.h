@@ -26,12 +26,19 @@ enum flow {
 
 typedef enum flow (*step_t)(struct job *job);
 
-enum pod_change { POD_SUSPEND, POD_RESUME, POD_DELETE };
+enum pod_change {
+	POD_SUSPEND,	/* the condition Ready becomes false */
+	POD_RESUME,	/* ... and true again */
+	POD_FAIL,	/* the phase Failed, or a deletion if that is refused */
+	POD_DELETE,	/* that phase, and a deletion by force */
+	POD_COLLECT,	/* the deletion of pods that have got that phase */
+};
 
-/* A request for one pod */
+/* The requests for one pod. @failed: it has got the phase Failed from them. */
 struct lane {
 	struct job *job;
 	const struct pod *pod;
+	bool failed;
 	struct kube_call call;
 };
 
@@ -53,6 +60,7 @@ struct lane {
  * @missing: there is no such Node
  * @node: as it was read or written last
  * @taints: ... and all its taints
+ * @renewed_ms: of its kubelet's Lease, as that was read last, or 0
  * @pods: of the Node
  * @n_pods: their number
  * @next: the first one that was not looked at
@@ -77,6 +85,7 @@ struct job {
 	bool missing;
 	struct kube_node node;
 	json_t *taints;
+	__u64 renewed_ms;
 	struct pod *pods;
 	size_t n_pods, next;
 	enum pod_change change;
@@ -92,8 +101,11 @@ void job_stop(struct job *job);
 
 /* Steps, and what they are made of */
 enum flow job_read_node(struct job *job);
+enum flow job_read_lease(struct job *job);
 enum flow job_list_pods(struct job *job);
 enum flow job_list_cached_pods(struct job *job);
+/* The path of these lists */
+void job_pods_path(const struct job *job, char *path, size_t size);
 enum flow job_ask(struct job *job, struct kube_request request);
 /* For the callback of such a request. Returns whether it has succeeded. */
 bool job_answered(struct job *job, const struct kube_reply *reply);
@@ -104,6 +116,7 @@ enum flow __printf(4, 5) job_write_node(struct job *job, struct kube_node new,
 /* Drop the pods that need no change. Returns how many are left. */
 size_t job_choose_pods(struct job *job, enum pod_change change, bool reset);
 enum flow job_change_pods(struct job *job);
+enum flow job_again(struct job *job);
 enum flow job_later(struct job *job, __u64 pause_ns);
 /* Go on with another list of steps. */
 enum flow job_switch(struct job *job, const step_t *steps);

@@ -3,6 +3,7 @@
  * after a takeover. Kubernetes' own detection goes on, so without this process
  * everything takes as long as it does without hb.
  */
+#include <signal.h>
 #include <string.h>
 
 #include "daemons/kube/controller.h"
@@ -92,6 +93,21 @@ static void controller_event(struct daemon *daemon,
 		own_touch(ctrl);
 }
 
+/* The pods end with the machine, so the number and the lease stay, and a
+ * takeover follows. The unit sends this signal.
+ */
+static int on_shutdown(sd_event_source *source,
+		       const struct signalfd_siginfo *info, void *data)
+{
+	struct controller *ctrl = data;
+
+	(void)source;
+	(void)info;
+	events_log(ctrl->self, "the machine stops, so its lease stays armed");
+	daemon_exit(ctrl->daemon, 0);
+	return 0;
+}
+
 static int controller_start(struct daemon *daemon)
 {
 	struct controller *ctrl = daemon->data;
@@ -111,6 +127,7 @@ static int controller_start(struct daemon *daemon)
 	} else if (!daemon->option) {
 		kube_init(&ctrl->kube, daemon->loop, cluster->members.place);
 		marked_open(ctrl);
+		daemon_signal(daemon, SIGUSR1, on_shutdown, ctrl);
 	}
 	return 0;
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 #include <string.h>
+#include <sys/param.h>
 #include <time.h>
 
 #include "base/parse.h"
@@ -19,6 +20,20 @@ static bool tolerates(const json_t *toleration)
 	       (is(toleration, "key", KUBE_OUT_OF_SERVICE) ||
 		(exists && is(toleration, "key", ""))) &&
 	       (exists || is(toleration, "value", "hb"));
+}
+
+/* Kubernetes takes the first one that matches. With tolerationSeconds, a pod
+ * waits whether its node returns, but the fence has ended it.
+ */
+static bool tolerates_for_ever(const json_t *list)
+{
+	const json_t *one;
+
+	for (size_t i = 0; (one = json_array_get(list, i)); i++)
+		if (tolerates(one))
+			return !json_is_integer(KUBE_GET(one,
+							 "tolerationSeconds"));
+	return false;
 }
 
 /* A kind of volume that is not known here may be storage. */
@@ -63,6 +78,42 @@ static bool is_suspended(const json_t *pod, const json_t *ready)
 	       has_open_gates(pod);
 }
 
+/* The API writes all times in UTC. Anything else is 0. */
+static __u64 ms_of(const char *text)
+{
+	struct tm tm = { };
+	const char *rest = strptime(text, "%Y-%m-%dT%H:%M:%S", &tm);
+	__u64 ms;
+
+	if (!rest || tm.tm_year < 70)
+		return 0;
+	ms = 1000ULL * timegm(&tm);
+	if (*rest++ != '.')
+		return ms;
+	for (int unit = 100; *rest >= '0' && *rest <= '9'; unit /= 10)
+		ms += (__u64)unit * (*rest++ - '0');
+	return ms;
+}
+
+__u64 lease_renewed_ms(const json_t *lease)
+{
+	return ms_of(KUBE_TEXT(lease, "spec", "renewTime"));
+}
+
+static __u64 alive_ms_of(const json_t *pod, bool ready)
+{
+	const json_t *all = KUBE_GET(pod, "status", "containerStatuses"), *one;
+	const char *made = KUBE_TEXT(pod, "metadata", "creationTimestamp");
+	__u64 ms = ready ? ms_of(made) : 0, started_ms;
+
+	for (size_t i = 0; (one = json_array_get(all, i)); i++) {
+		started_ms = ms_of(KUBE_TEXT(one, "state", "running",
+					     "startedAt"));
+		ms = MAX(ms, started_ms);
+	}
+	return ms;
+}
+
 bool pod_of(const json_t *object, struct pod *pod)
 {
 	const json_t *meta = KUBE_GET(object, "metadata");
@@ -70,6 +121,9 @@ bool pod_of(const json_t *object, struct pod *pod)
 	const json_t *ready = kube_condition(object, "Ready");
 	const json_t *status = KUBE_GET(object, "status");
 	const json_t *spec = KUBE_GET(object, "spec");
+	bool failed = is(status, "phase", "Failed");
+	bool ours = is(kube_condition(object, "DisruptionTarget"), "reason",
+		       REASON_FENCED);
 
 	*pod = (struct pod){
 		.ready = is(ready, "status", "True"),
@@ -77,12 +131,14 @@ bool pod_of(const json_t *object, struct pod *pod)
 		.stays = KUBE_GET(meta, "annotations",
 				  "kubernetes.io/config.mirror") ||
 			 is(status, "phase", "Succeeded") ||
-			 is(status, "phase", "Failed") ||
-			 any(KUBE_GET(spec, "tolerations"), tolerates),
+			 (failed && !ours) ||
+			 tolerates_for_ever(KUBE_GET(spec, "tolerations")),
+		.failed = failed && ours,
 		.deleted = json_is_integer(grace) && !json_integer_value(grace),
 		.has_volume = any(KUBE_GET(spec, "volumes"), is_storage),
 		.stateful = KUBE_GET(meta, "labels",
 				     "statefulset.kubernetes.io/pod-name"),
+		.alive_ms = alive_ms_of(object, is(ready, "status", "True")),
 	};
 	return kube_word(pod->space, sizeof(pod->space),
 			 KUBE_TEXT(meta, "namespace")) &&
@@ -115,6 +171,18 @@ json_t *pod_patch(const struct pod *pod, bool ready, __u64 now_ms)
 			 "lastTransitionTime", time_of(now_ms));
 }
 
+/* A Job waits for this phase, and its policy can ask for this condition. */
+json_t *pod_failure(const struct pod *pod, __u64 now_ms)
+{
+	return json_pack("{s:{s:s},s:{s:s,s:[{s:s,s:s,s:s,s:s,s:o}]}}",
+			 "metadata", "uid", pod->uid, "status",
+			 "phase", "Failed", "conditions",
+			 "type", "DisruptionTarget", "status", "True",
+			 "reason", REASON_FENCED,
+			 "message", "The fence of its node has ended it.",
+			 "lastTransitionTime", time_of(now_ms));
+}
+
 json_t *pod_deletion(const struct pod *pod)
 {
 	return json_pack("{s:i,s:{s:s}}", "gracePeriodSeconds", 0,
@@ -137,7 +205,7 @@ static json_t *taints_of(const json_t *old, const struct kube_node *new)
 		    is(taint, "effect", "NoExecute"))
 			out_of_service = false;
 	}
-	if (new->mark)
+	if (new->tainted)
 		json_array_append_new(taints,
 				      json_pack("{s:s,s:s}", "key", KUBE_DOWN,
 						"effect", "NoSchedule"));

@@ -7,6 +7,8 @@
 
 /* Of the condition Ready of a pod, and of an Event */
 #define REASON_LOST	"HeartbeatLost"
+/* Of its condition DisruptionTarget, and of an Event */
+#define REASON_FENCED	"NodeFenced"
 
 /**
  * struct pod - a pod
@@ -16,22 +18,30 @@
  * @version: its resourceVersion
  * @ready: it gets traffic
  * @suspended: it would, if hb had not marked it
- * @stays: it is static, has ended, or tolerates the taint out-of-service
+ * @stays: it is static, has ended by itself, or tolerates the taint
+ *	out-of-service for ever
+ * @failed: hb has given it the phase Failed, so no kubelet starts it
  * @deleted: by force, so only a finalizer keeps it
  * @has_volume: it can write to storage that outlasts it
  * @stateful: it belongs to a StatefulSet
+ * @alive_ms: the last time at which it provably ran, or 0
  */
 struct pod {
 	char space[64], name[KUBE_NAME_SIZE], uid[64];
 	char version[KUBE_VERSION_SIZE];
-	bool ready, suspended, stays, deleted, has_volume, stateful;
+	bool ready, suspended, stays, failed, deleted, has_volume, stateful;
+	__u64 alive_ms;
 };
 
 /* False if no request could name it */
 bool pod_of(const json_t *object, struct pod *pod);
 /* The bodies of requests. Each fails if its object is no longer the same. */
 json_t *pod_patch(const struct pod *pod, bool ready, __u64 now_ms);
+json_t *pod_failure(const struct pod *pod, __u64 now_ms);
 json_t *pod_deletion(const struct pod *pod);
+
+/* When a kubelet has renewed this Lease, or 0 */
+__u64 lease_renewed_ms(const json_t *lease);
 
 /* Make a Node that is @old and has @taints into @new. */
 json_t *node_patch(const struct kube_node *old, const json_t *taints,

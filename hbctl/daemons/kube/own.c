@@ -114,7 +114,8 @@ static struct own_status own_status_read(struct controller *ctrl)
 	is.changing = hb_group_changing(group);
 	is.drop_in = is.member && kubelet_has_drop_in(own->section->move_pods);
 	is.waits = kubelet_waits();
-	if (is.member && hb_group_fence_id(group) == HB_FENCE_CGROUP)
+	own->resets = hb_group_fence_id(group) != HB_FENCE_CGROUP;
+	if (is.member && !own->resets)
 		cgroup_check(ctrl, group, &is);
 	is.state = hb_group_lease_state_id(group);
 	is.lease = hb_group_lease(group);
@@ -129,12 +130,6 @@ static bool differs(const struct own_status *a, const struct own_status *b)
 	       a->waits != b->waits || a->astray != b->astray ||
 	       a->misnamed != b->misnamed || a->stopping != b->stopping ||
 	       a->state != b->state || a->lease != b->lease;
-}
-
-static enum flow again(struct job *job)
-{
-	(void)job;
-	return FLOW_AGAIN;
 }
 
 static enum flow hindered(struct job *job, const char *why, const char *detail)
@@ -192,13 +187,23 @@ static enum flow leftovers_list(struct job *job)
 	return job->node.mark == KUBE_FENCED ? job_list_pods(job) : FLOW_NEXT;
 }
 
-/* The kubelet does not run, so this node can finish its own takeover. */
+/* The kubelet does not run, and starts no pod that has failed. A deletion could
+ * need a webhook, and so that kubelet.
+ */
 static enum flow leftovers_choose(struct job *job)
 {
-	static const step_t delete[] = { job_change_pods, again, NULL };
+	static const step_t fail[] = { job_change_pods, job_again, NULL };
+	const struct own *own = job->owner;
 
-	if (job_choose_pods(job, POD_DELETE, job->node.out_of_service))
-		return job_switch(job, delete);
+	if (job_choose_pods(job, POD_FAIL,
+			    own->resets || job->node.out_of_service))
+		return job_switch(job, fail);
+	return FLOW_NEXT;
+}
+
+static enum flow failed_choose(struct job *job)
+{
+	job_choose_pods(job, POD_COLLECT, false);
 	return FLOW_NEXT;
 }
 
@@ -245,6 +250,11 @@ static enum flow lease_change(struct job *job, bool request)
 	return job_later(job, POLL_NS);
 }
 
+static enum flow lease_request(struct job *job)
+{
+	return lease_change(job, true);
+}
+
 /* Only the kubelet makes a deleted Node again, so this lease comes before its
  * number. A takeover from before the deletion could still delete pods, so these
  * must be gone. Kubernetes deletes the pods of a missing Node by itself.
@@ -253,7 +263,7 @@ static enum flow rejoin_request(struct job *job)
 {
 	struct own *own = job->owner;
 
-	if (job_choose_pods(job, POD_DELETE, true))
+	if (job_choose_pods(job, POD_FAIL, true))
 		return hindered(job, "its Node is deleted, but still has pods",
 				"; Kubernetes removes them in about a minute");
 	own->written = rule_number(&own->is, &job->node, clock_ms());
@@ -291,11 +301,15 @@ static enum flow rest(struct job *job)
 static enum flow decide(struct job *job)
 {
 	static const step_t undo[] = {
-		undo_begin, suspended_choose, job_change_pods, undo_end, again,
-		NULL
+		undo_begin, suspended_choose, job_change_pods, undo_end,
+		job_again, NULL
+	}, unfence[] = {
+		undo_begin, undo_end, job_list_pods, failed_choose,
+		job_change_pods, job_again, NULL
 	}, number[] = {
-		leftovers_list, leftovers_choose, number_write, again, NULL
-	}, withdraw[] = { number_remove, again, NULL };
+		leftovers_list, leftovers_choose, number_write, job_again, NULL
+	}, request[] = { job_list_pods, caches_compare, lease_request, NULL };
+	static const step_t withdraw[] = { number_remove, job_again, NULL };
 	static const step_t rejoin[] = { job_list_pods, rejoin_request, NULL };
 	struct own *own = job->owner;
 	enum own_step step = rule_own(&own->is, &job->node, own->written);
@@ -305,6 +319,11 @@ static enum flow decide(struct job *job)
 	if (job->missing && step == OWN_NUMBER)
 		return own->is.waits && own->is.state != HB_LEASE_STATE_VALID ?
 		       job_switch(job, rejoin) : rest(job);
+	own->server = 0;
+	if (job->node.mark == KUBE_FENCED && step == OWN_REQUEST)
+		return job_switch(job, request);
+	if (job->node.mark == KUBE_FENCED && step == OWN_UNDO)
+		return job_switch(job, unfence);
 	if (step == OWN_RELEASE || step == OWN_REQUEST)
 		return lease_change(job, step == OWN_REQUEST);
 	if (step == OWN_RESTART)

@@ -69,7 +69,7 @@ void remotes_touch(struct controller *ctrl, const char *name)
 
 	for_each_remote(remote, ctrl)
 		if (!name || !strcmp(remote->name, name))
-			remote->down = false;
+			remote->state = REMOTE_ALIVE;
 }
 
 static unsigned int turn_in(const struct hb_group *group, const char *self,
@@ -126,7 +126,7 @@ static struct witness witness_of(const struct controller *ctrl,
 	return (struct witness){
 		.up = hb_peer_state_id(peer) == HB_STATE_UP,
 		.down = hb_peer_state_id(peer) == HB_STATE_DOWN,
-		.withheld = its && its->withheld,
+		.withheld = its && its->state == REMOTE_WITHHELD,
 		.silence = hb_peer_silence_ns(peer),
 		.interval = hb_peer_interval_us(peer) * NS_PER_US,
 		.acted_at = its ? its->acted_ns : 0,
@@ -165,8 +165,8 @@ static struct decision judge(const struct controller *ctrl,
 		return decision;
 	return judge_hearsay(&(struct hearsay){
 		death.history, .tcp_ms = TCP_NONE,
-		.died = rule_crowd(ctrl->marked, ctrl->n_marked,
-				   remote->name, clock_ms()),
+		.died = rule_deaths(ctrl->deaths, ctrl->n_deaths, remote->name,
+				    clock_ms()),
 	});
 }
 
@@ -179,14 +179,16 @@ static void decision_take(struct controller *ctrl, struct remote *remote,
 		daemon_wake_at(daemon, hb_deadline(UNSURE_NS));
 		return;
 	}
-	remote->judged = decision.verdict == VERDICT_GO;
+	if (decision.verdict == VERDICT_GO) {
+		remote->state = REMOTE_ALLOWED;
+		return;
+	}
 	if (decision.verdict == VERDICT_HOLD)
 		remote->held_ns = daemon->now_ns;
-	if (!remote->judged && !remote->withheld)
+	if (remote->state != REMOTE_WITHHELD)
 		events_log(remote->name, "no marks: %s", decision.why);
-	remote->withheld = !remote->judged;
-	if (remote->withheld)
-		daemon_wake_at(daemon, hb_deadline(WITHHELD_NS));
+	remote->state = REMOTE_WITHHELD;
+	daemon_wake_at(daemon, hb_deadline(WITHHELD_NS));
 }
 
 static void servers_avoid(struct controller *ctrl, const struct hb_peer *peer)
@@ -212,9 +214,7 @@ static void death_begin(struct controller *ctrl, struct remote *remote,
 			const struct hb_peer *peer)
 {
 	job_stop(&remote->marks);
-	remote->judged = false;
-	remote->withheld = false;
-	remote->over = false;
+	remote->state = REMOTE_DOWN;
 	remote->due_ns = 0;
 	*remote->writer = 0;
 	/* What the kubelet did before this death proves nothing. */
@@ -251,37 +251,44 @@ static bool death_tend(struct controller *ctrl, struct remote *remote,
 {
 	const struct hb_peer *peer = hb_peer_list_at(ctrl->peers, index);
 	const struct kube_node *mark = marked_find(ctrl, remote->name);
-	bool was_down = remote->down, confirmed;
+	bool stops = is_stopping(ctrl, peer);
 	struct death death = { };
+	bool confirmed = groups_ask(ctrl, remote, &death) || stops;
 
-	remote->stops = is_stopping(ctrl, peer);
-	confirmed = groups_ask(ctrl, remote, &death) || remote->stops;
-	remote->down = hb_peer_state_id(peer) == HB_STATE_DOWN ||
-		       remote->stops;
 	if (hb_peer_state_id(peer) == HB_STATE_UP)
 		remote->held_ns = 0;
-	if (!remote->down)
+	if (hb_peer_state_id(peer) != HB_STATE_DOWN && !stops) {
+		remote->state = REMOTE_ALIVE;
 		return false;
-	if (!was_down)
+	}
+	if (remote->state == REMOTE_ALIVE)
 		death_begin(ctrl, remote, peer);
 	/* No event tells of the end of a maintenance. */
-	if (hb_peer_excused(peer) && !remote->stops) {
+	if (hb_peer_excused(peer) && !stops) {
 		daemon_wake_at(ctrl->daemon, hb_deadline(WITHHELD_NS));
 		return false;
 	}
-	if (remote->over)
+	if (remote->state == REMOTE_DONE)
 		return false;
 	remote->silence.now_ms = clock_ms();
 	decision_take(ctrl, remote, judge(ctrl, remote, death, index));
-	if (!remote->judged || !confirmed) {
+	if (remote->state != REMOTE_ALLOWED || !confirmed) {
 		remote->due_ns = 0;
 		return false;
 	}
 	remote->due_ns = remote->due_ns ?: ctrl->daemon->now_ns;
 	remote->acted_ns = remote->due_ns;
-	remote->over = mark && !remote->marks.step &&
-		       rule_progress(mark, &remote->silence) == DEATH_OVER;
-	return !remote->over;
+	if (mark && !remote->marks.step &&
+	    rule_progress(mark, &remote->silence) == DEATH_OVER)
+		remote->state = REMOTE_DONE;
+	return remote->state != REMOTE_DONE;
+}
+
+/* From the last heartbeat of a member until its fence is done */
+static __u64 fence_wait_ns(const struct hb_group *group)
+{
+	return NS_PER_US * (hb_group_lease_time_us(group) +
+			    hb_group_fence_time_us(group));
 }
 
 /* A dry run has no takeover, so this tells when one would have come. The kernel
@@ -293,8 +300,7 @@ static __u64 dry_takeover(struct controller *ctrl, struct remote *remote,
 {
 	const struct hb_peer *peer = hb_peer_list_find(ctrl->peers,
 						       hb_member_name(member));
-	__u64 wait_ns = NS_PER_US * (hb_group_lease_time_us(group) +
-				     hb_group_fence_time_us(group));
+	__u64 wait_ns = fence_wait_ns(group);
 
 	if (hb_member_lease(member) ||
 	    hb_member_state_id(member) == HB_MEMBER_STATE_UP)
@@ -306,6 +312,25 @@ static __u64 dry_takeover(struct controller *ctrl, struct remote *remote,
 	daemon_wake_at(ctrl->daemon,
 		       hb_deadline(wait_ns - hb_peer_silence_ns(peer)));
 	return 0;
+}
+
+/* Fills in @remote->fence. Returns false if the node was heard after it. */
+static bool fence_read(const struct controller *ctrl, struct remote *remote,
+		       const struct hb_group *group,
+		       const struct hb_member *member)
+{
+	const struct hb_peer *peer = hb_peer_list_find(ctrl->peers,
+						       remote->name);
+	__u64 silence_ns = hb_peer_silence_ns(peer);
+
+	remote->fence = (struct fence){
+		clock_ms() - silence_ns / NS_PER_MS +
+			fence_wait_ns(group) / NS_PER_MS,
+		.reset = hb_group_fence_id(group) != HB_FENCE_CGROUP,
+		.dry = hb_group_dry_run(group) || ctrl->cluster.dry_run.val,
+	};
+	return hb_member_state_id(member) == HB_MEMBER_STATE_TAKEOVER ||
+	       silence_ns >= fence_wait_ns(group);
 }
 
 /* The kernel keeps the number, so a lost event does no harm. No safety rule
@@ -324,21 +349,23 @@ static bool takeover_tend(struct controller *ctrl, struct remote *remote)
 
 	if (member && hb_group_dry_run(group))
 		ended = dry_takeover(ctrl, remote, group, member);
-	if (ended != remote->ended || !ended || ended == remote->moved) {
+	/* A node that is back finishes its own takeover. */
+	if (ended && !fence_read(ctrl, remote, group, member))
+		remote->used = ended;
+	if (ended != remote->ended || !ended || ended == remote->used) {
 		job_stop(&remote->takeover);
 		remote->ended = ended;
 		remote->ended_ns = ctrl->daemon->now_ns;
+		remote->empty_ns = 0;
 	}
-	if (!ended || ended == remote->moved)
+	if (!ended || ended == remote->used)
 		return false;
-	remote->reset = hb_group_fence_id(group) != HB_FENCE_CGROUP;
-	remote->dry = hb_group_dry_run(group) || ctrl->cluster.dry_run.val;
-	turn_ns = mark && mark->mark == KUBE_FENCED &&
+	turn_ns = mark && mark->mark == KUBE_FENCED && !remote->empty_ns &&
 		  !remote->takeover.restarts ? SLOW_TURN_NS : TURN_NS;
 	if (job_run(&remote->takeover, takeover_steps, remote->ended_ns +
 		    turn_ns * turn_in(group, ctrl->self, remote->name)))
-		remote->moved = ended;
-	return ended != remote->moved;
+		remote->used = ended;
+	return ended != remote->used;
 }
 
 /* A kubelet that returns tells Kubernetes, so no request is needed before. */
@@ -348,13 +375,12 @@ static void unmark_tend(struct controller *ctrl, struct remote *remote)
 	bool wanted = mark && mark->mark != KUBE_FENCED && !mark->missed;
 
 	/* The watch can tell of this job's write before its reply does. */
-	if (!mark && remote->lives && remote->unmark.reason) {
+	if (!mark && remote->renewed_ms && remote->unmark.reason) {
 		wanted = true;
 	} else if (!wanted || !remote->unmark_ns ||
 		   remote->unmark_ms != mark->down_ms) {
 		job_stop(&remote->unmark);
-		*remote->renewal = 0;
-		remote->lives = false;
+		remote->renewed_ms = 0;
 		remote->unmark_ms = mark ? mark->down_ms : 0;
 		remote->unmark_ns = ctrl->daemon->now_ns;
 	}
@@ -378,10 +404,9 @@ void remotes_tend(struct controller *ctrl)
 		due = death_tend(ctrl, remote, i);
 		if (takeover_tend(ctrl, remote) || !due)
 			job_stop(&remote->marks);
-		else
-			remote->over = job_run(&remote->marks, marks_steps,
-					       remote->due_ns +
-					       remote->turn * TURN_NS);
+		else if (job_run(&remote->marks, marks_steps,
+				 remote->due_ns + remote->turn * TURN_NS))
+			remote->state = REMOTE_DONE;
 		unmark_tend(ctrl, remote);
 	}
 }

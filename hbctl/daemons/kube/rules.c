@@ -8,6 +8,10 @@
 #define MINUTE_MS	60000
 /* A time that is further ahead comes from a wrong clock. */
 #define AHEAD_MS	5000
+/* The clocks of two nodes differ by less. */
+#define SKEW_MS		1000
+/* All observers have had their turn by then. */
+#define LATE_MS		2000
 #define CONTROL_PLANE \
 	"it belongs to the control plane, so its kubelet must not wait for one; remove hb-kube.conf from that unit"
 #define NO_DROP_IN \
@@ -39,15 +43,32 @@ __u64 rule_patience_ns(unsigned int turn)
 	return (4 + turn) * NS_PER_SEC;
 }
 
-unsigned int rule_crowd(const struct kube_node *marked, size_t n,
-			const char *name, __u64 at_ms)
+bool rule_is_late(const struct silence *silence)
+{
+	return silence->now_ms >
+	       silence->heard_ms + silence->detect_ms + LATE_MS;
+}
+
+/* A node also lives between its last heartbeat and its death. */
+bool rule_has_renewed(const struct silence *silence, __u64 renewed_ms)
+{
+	return renewed_ms >
+	       silence->heard_ms + silence->detect_ms / 2 + SKEW_MS;
+}
+
+bool rule_is_recent(__u64 down_ms, __u64 at_ms)
+{
+	return down_ms < at_ms + MINUTE_MS && at_ms < down_ms + MINUTE_MS;
+}
+
+unsigned int rule_deaths(const struct kube_node *marked, size_t n,
+			 const char *name, __u64 at_ms)
 {
 	unsigned int count = 1;
 
 	for (size_t i = 0; i < n; i++)
 		count += strcmp(marked[i].name, name) != 0 &&
-			 marked[i].down_ms < at_ms + MINUTE_MS &&
-			 at_ms < marked[i].down_ms + MINUTE_MS;
+			 rule_is_recent(marked[i].down_ms, at_ms);
 	return count;
 }
 
@@ -69,6 +90,24 @@ bool rule_must_go(const struct pod *pod, bool reset)
 	return !pod->stays && !pod->deleted && (reset || !pod->has_volume);
 }
 
+/* The kubelet outlives a fence that only kills the pods. */
+const char *rule_life(const struct fence *fence, const struct kube_node *node,
+		      __u64 renewed_ms, const struct pod *pods, size_t n)
+{
+	__u64 after_ms = fence->ended_ms + SKEW_MS;
+
+	if (*node->down_boot && strcmp(node->down_boot, node->boot) != 0)
+		return "its kubelet has reported a new boot";
+	if (node->mark == KUBE_FENCED && !node->tainted)
+		return "somebody has removed the taint hb/down";
+	if (fence->reset && renewed_ms > after_ms)
+		return "its kubelet has renewed its Lease";
+	for (size_t i = 0; i < n; i++)
+		if (pods[i].alive_ms > after_ms)
+			return "a pod has started there";
+	return NULL;
+}
+
 struct kube_node node_marking(struct kube_node node, const char *writer,
 			      __u64 now_ms)
 {
@@ -80,13 +119,12 @@ struct kube_node node_marking(struct kube_node node, const char *writer,
 }
 
 struct kube_node node_fenced(struct kube_node node, const char *writer,
-			     bool reset, __u64 now_ms)
+			     __u64 now_ms)
 {
 	if (!node.mark)
 		node = node_marking(node, writer, now_ms);
 	node.mark = KUBE_FENCED;
-	node.out_of_service = reset;
-	*node.down_boot = 0;
+	node.tainted = true;
 	return node;
 }
 
@@ -95,6 +133,7 @@ struct kube_node node_back(struct kube_node node, __u64 now_ms)
 {
 	node.back_ms = MAX(now_ms, node.down_ms);
 	node.mark = KUBE_UNMARKED;
+	node.tainted = false;
 	node.out_of_service = false;
 	node.down_ms = 0;
 	*node.down_by = 0;
@@ -167,8 +206,8 @@ static enum own_step unarmed(const struct own_status *is,
  * has ended. So the fence stays armed for as long as the Node has this number,
  * and the kubelet starts only when the Node has a new one.
  */
-enum own_step rule_own(const struct own_status *is,
-		       const struct kube_node *node, __u64 written)
+static enum own_step lease_step(const struct own_status *is,
+				const struct kube_node *node, __u64 written)
 {
 	bool wants_lease = is->member && !is->stopping && !node->control_plane;
 	bool armed = wants_lease && !is->dry && !rule_obstacle(is, node);
@@ -177,10 +216,7 @@ enum own_step rule_own(const struct own_status *is,
 	bool taken = node->mark == KUBE_FENCED && !valid && is->member &&
 		     is->drop_in && !is->dry && !is->muted;
 
-	if (is->state == HB_LEASE_STATE_FENCING)
-		return OWN_REST;
-	if (node->mark == KUBE_FENCED ? armed && valid :
-					node->mark && is->present)
+	if (node->mark == KUBE_FENCED && armed && valid)
 		return OWN_UNDO;
 	/* A lease or a release would let the old kubelet start its pods. */
 	if ((rule_is_fenced(is) || taken) && !is->waits)
@@ -196,6 +232,23 @@ enum own_step rule_own(const struct own_status *is,
 		return OWN_REST;
 	return node->lease == written && written > is->lease ? OWN_REQUEST :
 							       OWN_NUMBER;
+}
+
+/* A webhook can refuse the removal of a taint until its own pod runs again. So
+ * a kubelet that does not run gets its lease first.
+ */
+enum own_step rule_own(const struct own_status *is,
+		       const struct kube_node *node, __u64 written)
+{
+	enum own_step step = lease_step(is, node, written);
+
+	if (is->state == HB_LEASE_STATE_FENCING)
+		return OWN_REST;
+	if (step != OWN_REST && (is->waits || rule_is_fenced(is)))
+		return step;
+	if (node->mark && node->mark != KUBE_FENCED && is->present)
+		return OWN_UNDO;
+	return step;
 }
 
 /* The kernel forgets its number at a reboot, and the Node at a stop. */

@@ -28,9 +28,15 @@ enum progress rule_progress(const struct kube_node *node,
 			    const struct silence *silence);
 /* How long to wait for another writer, if that one still sends heartbeats */
 __u64 rule_patience_ns(unsigned int turn);
-/* The nodes that count for ActionLimit, if @name was marked at @at_ms */
-unsigned int rule_crowd(const struct kube_node *marked, size_t n,
-			const char *name, __u64 at_ms);
+/* Whether a death is so old that its kubelet can have outlived it */
+bool rule_is_late(const struct silence *silence);
+/* Whether it has, if it has renewed its Lease at this time */
+bool rule_has_renewed(const struct silence *silence, __u64 renewed_ms);
+/* Whether marks of @down_ms count for ActionLimit at @at_ms */
+bool rule_is_recent(__u64 down_ms, __u64 at_ms);
+/* The nodes that count for it, if @name was marked at @at_ms */
+unsigned int rule_deaths(const struct kube_node *marked, size_t n,
+			 const char *name, __u64 at_ms);
 
 /* Whether the pods of a marked node still run as they did before. @boot is the
  * boot ID of that machine, or NULL if another node asks.
@@ -39,11 +45,28 @@ bool rule_restores(const struct kube_node *node, const char *boot);
 /* Whether a takeover deletes the pod. @reset: the machine has stopped. */
 bool rule_must_go(const struct pod *pod, bool reset);
 
+/**
+ * struct fence - what has ended the pods of another node
+ * @ended_ms: it was done by then
+ * @reset: it has stopped the whole machine
+ * @dry: it has only reported
+ */
+struct fence {
+	__u64 ended_ms;
+	bool reset, dry;
+};
+
+/* What shows that the node has lived after its fence, or NULL. @renewed_ms is
+ * of the kubelet's Lease.
+ */
+const char *rule_life(const struct fence *fence, const struct kube_node *node,
+		      __u64 renewed_ms, const struct pod *pods, size_t n);
+
 /* The Node as it is to become */
 struct kube_node node_marking(struct kube_node node, const char *writer,
 			      __u64 now_ms);
 struct kube_node node_fenced(struct kube_node node, const char *writer,
-			     bool reset, __u64 now_ms);
+			     __u64 now_ms);
 struct kube_node node_back(struct kube_node node, __u64 now_ms);
 /* Whether @node has got the write that was to make @old into @new */
 bool node_shows(const struct kube_node *node, const struct kube_node *old,
@@ -76,7 +99,7 @@ enum own_step {
 	OWN_REST,
 	OWN_UNDO,	/* take back the marks on the Node and its pods */
 	OWN_RESTART,	/* let the kubelet forget its pods */
-	OWN_NUMBER,	/* finish a takeover, and write a new number */
+	OWN_NUMBER,	/* end what a takeover has left, and write a number */
 	OWN_REQUEST,	/* ask the kernel for the lease */
 	OWN_WITHDRAW,	/* remove the number */
 	OWN_RELEASE,	/* give the lease back */

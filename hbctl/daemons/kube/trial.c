@@ -11,8 +11,10 @@
 #define TRIAL_NS	(600 * NS_PER_SEC)
 #define RETRIAL_NS	(15 * NS_PER_SEC)
 #define LOOK_NS		(5 * NS_PER_SEC)
+#define NO_STATUS \
+	"the user of the kubeconfig may not patch nodes/status, so a webhook for Nodes can keep the kubelet from starting; run 'kubectl apply -f /usr/share/hb/kubernetes/move-pods.yaml'"
 
-/* Only a group with MovePods needs the last one. */
+/* Only a group with MovePods needs the last two, and works without the last. */
 static const struct right {
 	const char *verb, *group, *resource, *part, *space, *name;
 } rights[] = {
@@ -24,6 +26,7 @@ static const struct right {
 	{ "get", "discovery.k8s.io", "endpointslices", .space = "default",
 	  .name = "kubernetes" },
 	{ "delete", "", "pods" },
+	{ "patch", "", "nodes", "status" },
 };
 
 #define LAST	(&rights[ARRAY_SIZE(rights) - 1])
@@ -64,6 +67,7 @@ static void on_node(void *data, const struct kube_reply *reply)
 		return;
 	}
 	new = node_marking(node, ctrl->self, clock_ms());
+	new.tainted = true;
 	snprintf(path, sizeof(path), KUBE_NODES "/%s?dryRun=All", ctrl->self);
 	kube_call(&ctrl->kube, &ctrl->trial.call, &(struct kube_request){
 		"PATCH", path, KUBE_MERGE,
@@ -93,10 +97,15 @@ static void on_answer(void *data, const struct kube_reply *reply)
 	struct controller *ctrl = data;
 	struct trial *trial = &ctrl->trial;
 	const struct right *right = &rights[trial->next];
-	size_t n = ARRAY_SIZE(rights) - !ctrl->own.section;
+	size_t n = ARRAY_SIZE(rights) - (ctrl->own.section ? 0 : 2);
+	bool allowed = json_is_true(KUBE_GET(reply->body, "status", "allowed"));
 
 	daemon_wake(ctrl->daemon);
-	if (json_is_true(KUBE_GET(reply->body, "status", "allowed"))) {
+	if (right == LAST && !reply->result) {
+		trial->note = allowed ? NULL : NO_STATUS;
+		allowed = true;
+	}
+	if (allowed) {
 		if (++trial->next < n)
 			return;
 		trial->next = 0;
@@ -110,7 +119,7 @@ static void on_answer(void *data, const struct kube_reply *reply)
 			 "the user of the kubeconfig may not %s %s%s%s; run 'kubectl apply -f /usr/share/hb/kubernetes/%s.yaml'",
 			 right->verb, right->resource, right->part ? "/" : "",
 			 right->part ?: "",
-			 right == LAST ? "move-pods" : "traffic");
+			 right == LAST - 1 ? "move-pods" : "traffic");
 	}
 	trial_end(ctrl);
 }

@@ -97,8 +97,25 @@ TEST(the_limit_counts_the_marks_of_one_minute)
 		{ "late", .down_ms = NOW + 60000 },
 	};
 
-	CHECK(rule_crowd(marked, 5, "self", NOW) == 3);
-	CHECK(rule_crowd(NULL, 0, "self", NOW) == 1);
+	CHECK(rule_deaths(marked, 5, "self", NOW) == 3);
+	CHECK(rule_deaths(NULL, 0, "self", NOW) == 1);
+}
+
+static __u64 renewed(const char *time)
+{
+	char text[128];
+
+	snprintf(text, sizeof(text), "{'spec':{'renewTime':'%s'}}", time);
+	return lease_renewed_ms(parse(text));
+}
+
+TEST(a_renewal_proves_life_only_beyond_the_skew_of_clocks)
+{
+	CHECK(renewed("1970-01-02T00:00:01.234567Z") == 86401234);
+	CHECK(renewed("1970-01-01T00:01:00Z") == 60000);
+	CHECK(!renewed("") && !renewed("1969-01-01T00:00:00Z"));
+	CHECK(!rule_has_renewed(&silence, silence.heard_ms + 1500));
+	CHECK(rule_has_renewed(&silence, silence.heard_ms + 1501));
 }
 
 TEST(only_pods_that_still_run_are_restored)
@@ -110,7 +127,7 @@ TEST(only_pods_that_still_run_are_restored)
 	CHECK(!rule_restores(&node, "c"));
 	other.boot[0] = 'c';
 	CHECK(!rule_restores(&other, "c") && !rule_restores(&other, NULL));
-	other = node_fenced(node, "w", false, NOW);
+	other = node_fenced(node, "w", NOW);
 	CHECK(!rule_restores(&other, "b"));
 	node.lease = 5;
 	CHECK(rule_restores(&node, "b") && !rule_restores(&node, NULL));
@@ -155,10 +172,15 @@ TEST(a_takeover_spares_some_pods)
 	CHECK(!goes(",'annotations':{'kubernetes.io/config.mirror':''}", claim,
 		    true));
 	CHECK(!goes("", "'status':{'phase':'Succeeded'}", true));
+	CHECK(!goes("", "'status':{'phase':'Failed'}", true));
+	CHECK(goes("", "'status':{'phase':'Failed','conditions':[{'type':'DisruptionTarget','reason':'NodeFenced'}]}",
+		   true));
 	CHECK(!goes(",'deletionGracePeriodSeconds':0", claim, true));
 	CHECK(goes(",'deletionGracePeriodSeconds':30", claim, true));
 	CHECK(TOLERATES("'operator':'Exists'") && TOLERATES(OUT "'value':'hb'"));
 	CHECK(!TOLERATES(OUT "'value':'nodeshutdown'"));
+	CHECK(!TOLERATES("'operator':'Exists','tolerationSeconds':30"));
+	CHECK(TOLERATES("'operator':'Exists','tolerationSeconds':null"));
 	CHECK(!TOLERATES("'operator':'Exists','effect':'NoSchedule'"));
 	CHECK(!TOLERATES("'operator':'Exists','key':'other'"));
 }
@@ -179,8 +201,9 @@ TEST(each_write_has_a_precondition)
 TEST(the_taints_of_others_stay)
 {
 	const struct kube_node old = { .version = "3", .lease = 9 };
-	struct kube_node new = node_fenced(old, "w", true, 5);
+	struct kube_node new = node_fenced(old, "w", 5);
 
+	new.out_of_service = true;
 	CHECK(is_equal(node_patch(&old, parse("[" THEIRS "]"), &new),
 		       "{'metadata':{'resourceVersion':'3','labels':{'hb/down':'fenced'},'annotations':{'hb/down-at':'5','hb/down-by':'w','hb/down-boot':null,'hb/back-at':null,'hb/lease':'9'}},'spec':{'taints':["
 		       THEIRS "," DOWN "]}}"));
@@ -243,6 +266,11 @@ static void promises_check(const struct own_status *is,
 	if ((rule_is_fenced(is) || taken) && !is->waits)
 		CHECK(step == OWN_REST || step == OWN_RESTART ||
 		      step == OWN_UNDO);
+	/* A kubelet that can get its lease waits for no removal of a taint. */
+	if (is->waits && real && is->quorum && !rule_obstacle(is, node) &&
+	    !node->control_plane && !is->stopping && !is->changing &&
+	    is->state != HB_LEASE_STATE_VALID)
+		CHECK(step != OWN_UNDO);
 	CHECK(!taken || step != OWN_UNDO);
 	CHECK(step != OWN_UNDO || node->mark == KUBE_FENCED || is->present);
 	CHECK(step != OWN_RESTART || is->member);
