@@ -18,6 +18,8 @@ from plane import NODES, PODS, SHARED
 
 GATE = "/etc/systemd/system/kubelet-n1.service.d/hb-kube.conf"
 LOG, PLACE = pathlib.Path("/run/db.log"), pathlib.Path("/run/db.place")
+# The UIDs that the pod has had on the other nodes
+REPLACEMENTS = set()
 KUBELET = f"""
 echo start >> {LOG}
 while sleep 0.2; do
@@ -33,10 +35,13 @@ def follow_the_pod(cluster):
     """Tells the script where the pod is, and plays the pod on the other nodes."""
     while True:
         time.sleep(0.1)
-        place = cluster.place_of("db-0") or ""
+        pod = cluster.view.items[PODS].get("db-0")
+        runs = pod and pod["status"]["phase"] != "Failed"
+        place = pod["spec"].get("nodeName", "") if runs else ""
         write(f"{PLACE}.new", place)
         os.rename(f"{PLACE}.new", PLACE)
         if place not in ("", "n1"):
+            REPLACEMENTS.add(pod["metadata"]["uid"])
             with LOG.open("a") as file:
                 file.write("new\n")
 
@@ -81,12 +86,19 @@ def add_step_2(cluster):
 
 @contextlib.contextmanager
 def database(cluster):
-    """The pod runs on n1, and has written."""
+    """The pod runs on n1, which is full, and has written. Nothing may disturb its replacement."""
+    REPLACEMENTS.clear()
     LOG.write_text("")
     cluster.stateful_set("db", cluster.nodes[0])
     wait_for("its writes", lambda: "n1" in LOG.read_text())
     wait_for("its status", lambda: is_ready(cluster.view.items[PODS]["db-0"]))
+    for i in range(110 - sum(pod["spec"].get("nodeName") == "n1" for pod in cluster.view[PODS])):
+        cluster.pod(f"filler-{i}", cluster.nodes[0], "filler")
+    wait_for("a full node", lambda: sum(pod["spec"].get("nodeName") == "n1" and is_ready(pod)
+                                        for pod in cluster.view[PODS]) == 110)
     yield
+    assert len(REPLACEMENTS) <= 1, "the replacement was replaced"
+    cluster.api("DELETE", f"{PODS}?labelSelector=app%3Dfiller", {"gracePeriodSeconds": 0})
     cluster.api("DELETE", "/apis/apps/v1/namespaces/default/statefulsets/db")
     cluster.api("DELETE", f"{PODS}/db-0")
     wait_for("its end", lambda: not PLACE.read_text())

@@ -40,10 +40,10 @@ class Cluster(Crowd):
         super().__init__(folder)
         self.daemons, self.workers, self.written, self.units = {}, {}, 0, units
 
-    def boot(self, count):
+    def boot(self, count, plane=Plane):
         """The machines, with the packages installed, and an API server"""
         install_hb()
-        self.api = Plane(self)
+        self.api = plane(self)
         self.certificate = self.api.kubeconfig("hb")
         enter(f"/run/netns/{self.grow(count)[0].space}")
         self.systemd = Manager()

@@ -32,7 +32,7 @@ def test_the_step_starts_as_a_dry_run(cluster):
     with database(cluster):
         with cluster.outage(victim):
             wait_for("the lines", lambda: "would have ended all its pods" in cluster.said(victim)
-                     and "and 2 pods would move" in cluster.said(cluster.nodes[1]))
+                     and "and 110 pods would move" in cluster.said(cluster.nodes[1]))
         check("deletions", [write for write in cluster.writes() if write[1] == "delete"], [])
         check("the pod", (cluster.place_of("db-0"), "start" in LOG.read_text()), ("n1", False))
 
@@ -175,9 +175,11 @@ def test_a_loss_of_power(cluster):
     with database(cluster):
         with power_off(cluster):
             wait_for("the new pod", lambda: "new" in LOG.read_text() and
-                     not cluster.place_of("disk"))
+                     not cluster.place_of("disk") and len(cluster.taints(victim)) > 1)
             check("taints", cluster.taints(victim),
                   ["hb/down", "node.kubernetes.io/out-of-service"])
+            # The eviction controller would need so long for a full node.
+            time.sleep(15)
         time.sleep(2)
         check("late writes, and the tolerant pod", (late_writes(), cluster.place_of("tolerant")),
               (0, "n1"))

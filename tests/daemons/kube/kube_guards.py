@@ -1,0 +1,415 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: GPL-2.0
+#
+# Each guard of hb-kube, with the real module and a played API server, in virtual time. n1 is the
+# worker, and has a systemd for its kubelet. n2 writes. n3 votes, and can run the hb-kube of the
+# release in RELEASED.
+
+import contextlib
+import os
+import shutil
+import signal
+import time
+
+from kube_cluster import main
+from kube_fence import GATE, group, lease
+from kubelets import BOOT, node_of
+from nodes import check, wait_for
+from plane import NODES, SHARED, Refused, start
+from played_api import PlayedApi, merge
+
+KUBE, OUT = ["hb-kube"], "node.kubernetes.io/out-of-service"
+READY = {"status": {"conditions": [{"type": kind, "status": "True"}
+                                   for kind in ("Ready", "ContainersReady")]}}
+VOLUME = {"spec": {"volumes": [{"persistentVolumeClaim": {}}]}}
+
+
+def stamp(ahead=0):
+    return time.strftime("%Y-%m-%dT%H:%M:%S.000000Z", time.gmtime(time.time() + ahead))
+
+
+def marks(label, age=0, **notes):
+    return {"metadata": {"labels": {"hb/down": label}, "annotations": {
+        "hb/down-at": str(int((time.time() - age) * 1000)),
+        **{f"hb/{name.replace('_', '-')}": value for name, value in notes.items()}}}}
+
+
+def pod(cluster, name, more=None):
+    cluster.api.store("pods", name, merge(
+        {"metadata": {"creationTimestamp": stamp(-3600)}, "spec": {"nodeName": "n1"}, **READY},
+        more or {}))
+
+
+def renew(cluster, ahead=0):
+    cluster.api.store("leases", "n1", {"spec": {"renewTime": stamp(ahead)}})
+
+
+def label(cluster):
+    return cluster.api.items["nodes"]["n1"]["metadata"]["labels"].get("hb/down")
+
+
+def number(cluster):
+    return cluster.api.items["nodes"]["n1"]["metadata"].get("annotations", {}).get("hb/lease")
+
+
+def changes(cluster, kind="pods"):
+    return [request for request in cluster.api.log if request.kind == kind]
+
+
+def hears(cluster, node, text):
+    wait_for(f"'{text}'", lambda: text in cluster.said(node))
+
+
+def restart(cluster, node):
+    if (node.name, "hb-kube") in cluster.daemons:
+        cluster.kill(node, KUBE)
+    os.truncate(f"{cluster.folder}/{node.name}.log", 0)
+    cluster.launch(node, KUBE)
+
+
+@contextlib.contextmanager
+def released(cluster, node):
+    """The hb-kube of the last release"""
+    process = start(node, f"{cluster.folder}/{node.name}.log",
+                    f"{os.environ['RELEASED']}/usr/sbin/hb-kube", cluster.file_of(node))
+    try:
+        yield process
+    finally:
+        process.kill()
+        process.wait()
+
+
+def begin(cluster, fence=None):
+    """A healthy cluster in which n2 remembers nothing. Returns n1 and n2."""
+    api, (worker, writer, _) = cluster.api, cluster.nodes
+    api.admit, api.denied, api.cache = lambda request: None, set(), None
+    for name in set(api.items["nodes"]) - {"n1", "n2", "n3"}:
+        api.store("nodes", name, None)
+    api.items["pods"].clear()
+    api("PATCH", f"{NODES}/n1", merge(READY, {"status": {"nodeInfo": {"bootID": BOOT}}}))
+    renew(cluster)
+    if fence and fence != cluster.fence:
+        group(cluster, f"Fence={fence}\nDryRun=no", 2)
+        cluster.fence = fence
+    if ("n1", "hb-kube") not in cluster.daemons:
+        restart(cluster, worker)
+    wait_for("the peers", lambda: all([peer["state"] for peer in node.peers()] == ["up"] * 2
+                                      for node in cluster.nodes))
+    wait_for("the return", lambda: not label(cluster) and (not fence or lease(cluster)))
+    restart(cluster, writer)
+    wait_for("the daemon", lambda: cluster.is_ready(writer))
+    # A node that has returned looks at its pods once more.
+    time.sleep(2)
+    pod(cluster, "web")
+    api.items["events"].clear()
+    api.log.clear()
+    return worker, writer
+
+
+@contextlib.contextmanager
+def power_off(cluster):
+    """All nodes share one kernel, so the lease is released unheard. Yields its number."""
+    worker, old = cluster.nodes[0], number(cluster)
+    with cluster.dead([worker]):
+        if ("n1", "hb-kube") in cluster.daemons:
+            cluster.kill(worker, KUBE)
+        check("release", worker.hbctl("lease", "workers", "release")[0], 0)
+        cluster.systemctl("stop", "kubelet-n1")
+        yield old
+    cluster.systemctl("start", "--no-block", "kubelet-n1")
+
+
+def kubelet_runs(cluster):
+    return cluster.systemd.is_active("kubelet-n1.service")
+
+
+def refusal(test):
+    """For PlayedApi.admit"""
+    def admit(request):
+        if test(request):
+            raise Refused(500, "failed calling webhook")
+    return admit
+
+
+def prepare(cluster):
+    cluster.boot(3, PlayedApi)
+    cluster.fence = None
+    shutil.copy(cluster.certificate, "/etc/hb/kubeconfig")
+    os.chmod("/etc/hb/kubeconfig", 0o600)
+    os.makedirs("/sys/fs/cgroup/kubepods", exist_ok=True)
+    os.makedirs(os.path.dirname(GATE))
+    shutil.copy(f"{SHARED}/hb-kube.conf", GATE)
+    cluster.systemd.write("kubelet-n1.service", "[Service]\nExecStart=/bin/sleep infinity\n")
+    for node in cluster.nodes:
+        role = {} if node.name == "n1" else {"node-role.kubernetes.io/control-plane": ""}
+        cluster.api.store("nodes", node.name, merge(node_of(node.name, node.address), {
+            "metadata": {"labels": role}, "spec": {}, **READY}))
+        cluster.apply(node)
+        cluster.launch(node, ["hb-ring"])
+    cluster.systemctl("start", "kubelet-n1")
+
+
+def test_no_taint_above_the_limit(cluster):
+    """Three writers far away are a moment earlier, and no watch has told of them yet."""
+    worker, _ = begin(cluster)
+    for i in range(3):
+        cluster.api.store("nodes", f"far-{i}", marks("marking"), watched=False)
+    with cluster.dead([worker]):
+        wait_for("the end", lambda: label(cluster) == "marked")
+        check("taints and pods", (cluster.taints(worker), changes(cluster)), ([], []))
+
+
+def test_no_marks_in_waves(cluster):
+    """Marks that were taken back count, and the kubelet has shown itself before they end."""
+    worker, writer = begin(cluster)
+    for i in range(3):
+        cluster.api.store("nodes", f"far-{i}", marks("marked", age=55))
+        cluster.api("PATCH", f"{NODES}/far-{i}",
+                    {"metadata": {"labels": None, "annotations": None}})
+    with cluster.dead([worker]):
+        hears(cluster, writer, "4 nodes died within a minute")
+        time.sleep(3)
+        renew(cluster)
+        hears(cluster, writer, "no marks: its kubelet has renewed its Lease")
+        check("writes", cluster.api.log, [])
+
+
+def test_a_late_mark(cluster):
+    """The last renewal came before the death. Only a Node that Kubernetes misses needs no taint."""
+    for status, taints in ("True", ["hb/down"]), ("Unknown", []):
+        worker, writer = begin(cluster)
+        cluster.kill(writer, KUBE)
+        cluster.api("PATCH", f"{NODES}/n1",
+                    {"status": {"conditions": [{"type": "Ready", "status": status}]}})
+        with cluster.dead([worker]):
+            renew(cluster)
+            time.sleep(4)
+            restart(cluster, writer)
+            wait_for("the marks", lambda: label(cluster) == "marked")
+            check("taints and pods", (cluster.taints(worker), len(changes(cluster))), (taints, 1))
+
+
+def test_a_living_kubelet_wins(cluster):
+    worker, _ = begin(cluster)
+    with cluster.dead([worker]):
+        wait_for("the marks", lambda: label(cluster) == "marked")
+        time.sleep(9)
+        check("without a renewal", label(cluster), "marked")
+        renew(cluster)
+        wait_for("their end", lambda: "KubeletAlive" in cluster.story(worker))
+        check("taints and pods", (cluster.taints(worker), len(changes(cluster))), ([], 2))
+
+
+def test_the_takeover_of_a_full_node(cluster):
+    """A controller replaces db-0 as soon as it has failed, and the phase of one pod is refused."""
+    def admit(request):
+        if request.name == "web" and "phase" in request.body.get("status", {}):
+            raise Refused(403, "a policy")
+        if (request.method, request.name) == ("DELETE", "db-0"):
+            pod(cluster, "db-0", {"spec": {"nodeName": "n2"}})
+
+    worker, writer = begin(cluster, "reboot")
+    api, anything = cluster.api, {"operator": "Exists"}
+    pod(cluster, "db-0", merge(VOLUME, {"metadata": {"labels": {
+        "statefulset.kubernetes.io/pod-name": "db-0"}}}))
+    pod(cluster, "for-ever", {"spec": {"tolerations": [anything]}})
+    pod(cluster, "for-30s", {"spec": {"tolerations": [{**anything, "tolerationSeconds": 30}]}})
+    for i in range(106):
+        pod(cluster, f"app-{i}", {"status": {"conditions": [{"type": "Ready", "status": "False"}]}})
+    api.admit = admit
+    with power_off(cluster):
+        wait_for("the taint", lambda: OUT in cluster.taints(worker))
+        before, last = changes(cluster)[-1], api.log[-1]
+        check("pods that are left", sorted(api.items["pods"]), ["db-0", "for-ever"])
+        check("the last write", (last.kind, number(cluster)), ("nodes", None))
+        check("writes with the taint", sum(OUT in str(each.body) for each in api.log), 1)
+        assert last.at - before.at >= 1, "the cache of the controllers has no time"
+        status, deletion = (request for request in api.log if request.name == "app-0")
+        check("its end", (status.body["status"]["phase"], deletion.method,
+                          status.body["status"]["conditions"][0]["type"]),
+              ("Failed", "DELETE", "DisruptionTarget"))
+        check("the replacement", api.items["pods"]["db-0"]["status"], READY["status"])
+
+        # It is used once, also by a daemon that has forgotten it, or that is older.
+        pod(cluster, "later")
+        api.log.clear()
+        restart(cluster, writer)
+        with released(cluster, cluster.nodes[2]):
+            hears(cluster, cluster.nodes[2], "lacks this number")
+            time.sleep(3)
+        check("writes", api.log, [])
+
+
+def test_no_takeover_after_a_new_life(cluster):
+    """The takeover of the last release has left its number. Without a sign of life, it goes on."""
+    worker, writer = begin(cluster, "reboot")
+    api, running = cluster.api, {"state": {"running": {"startedAt": stamp(100)}}}
+    signs = {
+        "renewed its Lease": lambda: renew(cluster),
+        "a new boot": lambda: api("PATCH", f"{NODES}/n1", marks("fenced", down_boot="earlier")),
+        "removed the taint": lambda: api("PATCH", f"{NODES}/n1", {"spec": {"taints": None}}),
+        "a pod has started": lambda: pod(cluster, "web",
+                                         {"status": {"containerStatuses": [running]}}),
+        "pod has started": lambda: pod(cluster, "web",
+                                       {"metadata": {"creationTimestamp": stamp()}}),
+        "1 pod deleted": lambda: None}
+    cluster.kill(writer, KUBE)
+    with power_off(cluster) as old:
+        with released(cluster, cluster.nodes[2]):
+            wait_for("the old takeover", lambda: not api.items["pods"])
+        time.sleep(5)
+        left = cluster.item(worker)
+        check("its number", number(cluster), old)
+        for words, sign in signs.items():
+            api.log.clear()
+            api.store("nodes", "n1", left)
+            pod(cluster, "web")
+            renew(cluster, -3600)
+            sign()
+            restart(cluster, writer)
+            wait_for("the end", lambda: not number(cluster))
+            hears(cluster, writer, words)
+            check(words, bool(changes(cluster)), "deleted" in words)
+
+
+def test_no_takeover_of_another_number(cluster):
+    """The worker has a new number before the takeover, or while its first pods are deleted."""
+    def renumber():
+        api("PATCH", f"{NODES}/n1", {"metadata": {"annotations": {"hb/lease": str(int(old) + 1)}}})
+
+    def admit(request):
+        if request.method == "DELETE":
+            renumber()
+            time.sleep(0.2)
+
+    _, writer = begin(cluster, "reboot")
+    api = cluster.api
+    with power_off(cluster) as old:
+        renumber()
+        hears(cluster, writer, "lacks this number")
+        check("pods", list(api.items["pods"]), ["web"])
+        for i in range(30):
+            pod(cluster, f"app-{i}")
+        api("PATCH", f"{NODES}/n1", {"metadata": {"annotations": {"hb/lease": old}}})
+        api.admit = admit
+        restart(cluster, writer)
+        hears(cluster, writer, "deleted by force")
+        time.sleep(3)
+        assert len(api.items["pods"]) >= 31 - 8, "more deletions than were under way"
+
+
+def test_no_takeover_of_a_node_that_is_heard_again(cluster):
+    worker, writer = begin(cluster, "reboot")
+    cluster.kill(writer, KUBE)
+    with power_off(cluster):
+        check("takeover", cluster.hbctl(writer, "wait", "takeover", "n1"), (0, ""))
+    wait_for("its heartbeats", lambda: writer.peer(worker.name)["state"] == "up")
+    restart(cluster, writer)
+    wait_for("the daemon", lambda: cluster.is_ready(writer))
+    time.sleep(3)
+    check("writes", cluster.api.log, [])
+
+
+def test_a_worker_of_the_last_release(cluster):
+    worker, _ = begin(cluster, "reboot")
+    cluster.kill(worker, KUBE, signal.SIGTERM)
+    with released(cluster, worker) as process:
+        wait_for("the lease", lambda: lease(cluster))
+        process.kill()
+    with power_off(cluster):
+        wait_for("the takeover", lambda: OUT in cluster.taints(worker))
+    with released(cluster, worker) as process:
+        wait_for("its return", lambda: kubelet_runs(cluster) and not cluster.taints(worker))
+        process.terminate()
+        process.wait()
+
+
+def test_the_kubelet_needs_no_webhook(cluster):
+    """The webhook ends in the middle of a takeover, so the worker finishes that."""
+    worker, _ = begin(cluster, "reboot")
+    api = cluster.api
+    pod(cluster, "disk", VOLUME)
+    api.admit = refusal(lambda request: request.method == "DELETE" or
+                        "phase" in request.body.get("status", {}))
+    with power_off(cluster):
+        wait_for("the claim", lambda: label(cluster) == "fenced")
+        cluster.kill(cluster.nodes[1], KUBE)
+    api.admit = refusal(lambda request: request.method != "GET" and not request.part)
+    restart(cluster, worker)
+    wait_for("the kubelet", lambda: kubelet_runs(cluster))
+    check("its pods", [each["status"].get("phase") for each in api.items["pods"].values()],
+          ["Failed"] * 2)
+    pod(cluster, "new")
+    api.admit = lambda request: None
+    wait_for("the rest", lambda: not cluster.taints(worker) and len(api.items["pods"]) < 2)
+    check("pods", list(api.items["pods"]), ["new"])
+
+
+def test_the_kubelet_needs_no_webhook_after_marks(cluster):
+    """The webhook ends with the fence, so no takeover begins."""
+    worker, _ = begin(cluster, "cgroup kubepods")
+    old = lease(cluster)
+    with cluster.dead([worker]):
+        wait_for("the marks", lambda: label(cluster) == "marked")
+        cluster.api.admit = refusal(lambda request: request.method != "GET" and not request.part)
+        hears(cluster, worker, "has expired")
+    wait_for("the kubelet", lambda: lease(cluster) not in (old, False) and kubelet_runs(cluster))
+
+
+def test_a_stale_server_holds_the_kubelet(cluster):
+    """The kubelet outlives this fence, and a pod with a volume stays."""
+    worker, _ = begin(cluster, "cgroup kubepods")
+    api = cluster.api
+    pod(cluster, "disk", VOLUME)
+    api.cache = dict(api.items["pods"])
+    renew(cluster, 100)
+    with cluster.dead([worker]):
+        wait_for("the takeover", lambda: not number(cluster))
+        check("pods and taints", (list(api.items["pods"]), cluster.taints(worker)),
+              (["disk"], ["hb/down"]))
+    hears(cluster, worker, ":8081 still lists the old pod default/web")
+    time.sleep(5)
+    assert not kubelet_runs(cluster)
+    api.cache = None
+    wait_for("the kubelet", lambda: kubelet_runs(cluster))
+
+
+def test_the_account_of_the_last_release(cluster):
+    worker, _ = begin(cluster, "cgroup kubepods")
+    cluster.api.denied = {("nodes", "status")}
+    cluster.kill(worker, KUBE, signal.SIGTERM)
+    check("the number", number(cluster), None)
+    restart(cluster, worker)
+    wait_for("the lease", lambda: lease(cluster) and cluster.is_ready(worker))
+    assert "may not patch nodes/status" in cluster.hbctl(worker, "doctor")[1]
+
+
+def test_a_shutdown_moves_the_pods(cluster):
+    worker, _ = begin(cluster, "cgroup kubepods")
+    cluster.kill(worker, KUBE, signal.SIGUSR1)
+    check("leave", cluster.hbctl(worker, "leave", "shutdown")[0], 0)
+    wait_for("the takeover", lambda: not cluster.api.items["pods"] and not number(cluster))
+    check("the fence", [each["lease-state"] for each in worker.ynl.dump("group-get", {})
+                        if each["name"] == "workers"], ["expired"])
+    check("apply", cluster.hbctl(worker, "apply")[0], 0)
+
+
+def test_the_unit_knows_a_shutdown(cluster):
+    """It ends after the other units. This systemd has a PID namespace, so n1 needs no lease."""
+    worker, _ = begin(cluster)
+    cluster.kill(worker, KUBE, signal.SIGTERM)
+    cluster.apply(worker)
+    cluster.systemd.write("slow.service", "[Service]\nExecStart=/bin/sleep infinity\n"
+                          f"ExecStop=/bin/sh -c 'sleep 5; echo slow >> {cluster.folder}/n1.log'\n")
+    cluster.systemd.write("played-poweroff.target", "[Unit]\n" + "".join(
+        f"{key}=slow.service hb-kube.service\n" for key in ("Conflicts", "After")))
+    for words, kept in (("stop", "hb-kube"), False), (("start", "played-poweroff.target"), True):
+        cluster.systemctl("start", "slow", "hb-kube")
+        wait_for("the daemon", lambda: cluster.is_ready(worker))
+        cluster.systemctl(*words)
+        check("its last words", cluster.said(worker).endswith(
+            "slow\nn1: the machine stops, so its lease stays armed\n"), kept)
+
+
+if __name__ == "__main__":
+    main(globals(), prepare, units=False)
