@@ -12,6 +12,8 @@
 /* Pods reach every API server under this name, so each certificate has it. */
 #define COMMON_URL	"https://kubernetes.default.svc"
 #define SERVERS_MAX	16
+/* A slice has addresses of one family, so this annotation has the other. */
+#define ADDRESS6	"hb/address6"
 #define ROLE		"node-role.kubernetes.io/"
 
 const char *const kube_marks[] = { "", "marking", "marked", "fenced" };
@@ -204,23 +206,24 @@ static void marks_read(const json_t *object, struct kube_node *node)
 }
 
 /* A link-local address is of no use without its device. */
-static void addresses_read(const json_t *list, struct kube_node *node)
+static void address_take(struct kube_node *node, const char *text)
 {
 	struct in6_addr bytes;
-	const char *text;
+
+	if (!*node->address && inet_pton(AF_INET, text, &bytes) == 1)
+		kube_word(node->address, sizeof(node->address), text);
+	if (!*node->address6 && inet_pton(AF_INET6, text, &bytes) == 1 &&
+	    !IN6_IS_ADDR_LINKLOCAL(&bytes))
+		kube_word(node->address6, sizeof(node->address6), text);
+}
+
+static void addresses_read(const json_t *list, struct kube_node *node)
+{
 	const json_t *one;
 
-	for (size_t i = 0; (one = json_array_get(list, i)); i++) {
-		text = KUBE_TEXT(one, "address");
-		if (strcmp(KUBE_TEXT(one, "type"), "InternalIP") != 0)
-			continue;
-		if (!*node->address && inet_pton(AF_INET, text, &bytes) == 1)
-			kube_word(node->address, sizeof(node->address), text);
-		if (!*node->address6 &&
-		    inet_pton(AF_INET6, text, &bytes) == 1 &&
-		    !IN6_IS_ADDR_LINKLOCAL(&bytes))
-			kube_word(node->address6, sizeof(node->address6), text);
-	}
+	for (size_t i = 0; (one = json_array_get(list, i)); i++)
+		if (!strcmp(KUBE_TEXT(one, "type"), "InternalIP"))
+			address_take(node, KUBE_TEXT(one, "address"));
 	if (!*node->address)
 		memcpy(node->address, node->address6, sizeof(node->address6));
 }
@@ -250,6 +253,8 @@ bool kube_node_of(const json_t *object, struct kube_node *node)
 	addresses_read(KUBE_GET(object, "status", "addresses"), node);
 	kube_word(node->boot, sizeof(node->boot),
 		  KUBE_TEXT(object, "status", "nodeInfo", "bootID"));
+	kube_word(node->uid, sizeof(node->uid),
+		  KUBE_TEXT(object, "metadata", "uid"));
 	marks_read(object, node);
 	/* Only its peers can take the marks back. */
 	node->ignored = lacks_hb(labels) && !node->mark;
@@ -257,6 +262,51 @@ bool kube_node_of(const json_t *object, struct kube_node *node)
 			 KUBE_TEXT(object, "metadata", "name")) &&
 	       kube_word(node->version, sizeof(node->version),
 			 KUBE_TEXT(object, "metadata", "resourceVersion"));
+}
+
+/* kube-proxy does not watch a slice of a headless Service. */
+json_t *kube_slice_make(const struct kube_node *node)
+{
+	json_t *labels = json_pack("{s:s,s:s,s:s}",
+				   KUBE_SERVICE_NAME, KUBE_MEMBERS,
+				   "service.kubernetes.io/headless", "",
+				   "endpointslice.kubernetes.io/managed-by",
+				   "hb-ring");
+	json_t *meta = json_pack("{s:s+,s:o,s:{s:s},s:[{s:s,s:s,s:s,s:s}]}",
+				 "name", KUBE_MEMBERS "-", node->name,
+				 "labels", labels,
+				 "annotations", ADDRESS6, node->address6,
+				 "ownerReferences", "apiVersion", "v1",
+				 "kind", "Node", "name", node->name,
+				 "uid", node->uid);
+
+	return json_pack("{s:s,s:s,s:o,s:s,s:[{s:[s],s:s}]}",
+			 "apiVersion", "discovery.k8s.io/v1",
+			 "kind", "EndpointSlice", "metadata", meta,
+			 "addressType",
+			 strchr(node->address, ':') ? "IPv6" : "IPv4",
+			 "endpoints", "addresses", node->address,
+			 "nodeName", node->name);
+}
+
+bool kube_slice_of(const json_t *slice, struct kube_node *node)
+{
+	const json_t *meta = KUBE_GET(slice, "metadata");
+	const json_t *end = json_array_get(KUBE_GET(slice, "endpoints"), 0);
+	const json_t *address = json_array_get(KUBE_GET(end, "addresses"), 0);
+	const json_t *owners = KUBE_GET(meta, "ownerReferences");
+	const char *name = KUBE_TEXT(meta, "name");
+
+	*node = (struct kube_node){ };
+	address_take(node, json_string_value(address) ?: "");
+	address_take(node, KUBE_TEXT(meta, "annotations", ADDRESS6));
+	if (!*node->address)
+		memcpy(node->address, node->address6, sizeof(node->address6));
+	kube_word(node->uid, sizeof(node->uid),
+		  KUBE_TEXT(json_array_get(owners, 0), "uid"));
+	return !strncmp(name, KUBE_MEMBERS "-", sizeof(KUBE_MEMBERS)) &&
+	       kube_word(node->name, sizeof(node->name),
+			 name + sizeof(KUBE_MEMBERS));
 }
 
 size_t kube_servers_of(const json_t *slice, struct kube_server **servers)

@@ -25,6 +25,10 @@
 /* This taint is hb's own only if it has the value "hb". */
 #define KUBE_OUT_OF_SERVICE	"node.kubernetes.io/out-of-service"
 
+/* The EndpointSlices of the members have this label, with this value. */
+#define KUBE_SERVICE_NAME	"kubernetes.io/service-name"
+#define KUBE_MEMBERS		"hb-members"
+
 enum kube_result {
 	KUBE_OK,
 	KUBE_MISSING,		/* there is no such object */
@@ -75,6 +79,7 @@ extern const char *const kube_marks[];
  * struct kube_node - a Node; what it lacks is "" or 0
  * @name: its name
  * @version: its resourceVersion
+ * @uid: its UID
  * @address: its first InternalIP of IPv4, or else @address6
  * @address6: ... and of IPv6
  * @boot: the boot ID that its kubelet has reported last
@@ -92,7 +97,7 @@ extern const char *const kube_marks[];
  * @lease: the number of the lease under which its pods run
  */
 struct kube_node {
-	char name[KUBE_NAME_SIZE], version[KUBE_VERSION_SIZE];
+	char name[KUBE_NAME_SIZE], version[KUBE_VERSION_SIZE], uid[40];
 	char address[64], address6[64], boot[64];
 	bool ready, missed, control_plane, ignored, tainted, out_of_service;
 	enum kube_mark mark;
@@ -103,6 +108,9 @@ struct kube_node {
 
 /* False if it lacks a name or a version */
 bool kube_node_of(const json_t *object, struct kube_node *node);
+/* The EndpointSlice of a member, and what it tells of the Node */
+json_t *kube_slice_make(const struct kube_node *node);
+bool kube_slice_of(const json_t *slice, struct kube_node *node);
 bool kube_taint_is_ours(const json_t *taint);
 /* The servers in the EndpointSlice "kubernetes". The caller frees them. */
 size_t kube_servers_of(const json_t *slice, struct kube_server **servers);

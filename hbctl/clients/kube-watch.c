@@ -67,6 +67,12 @@ static void stream_fail(struct kube_watch *watch, struct kube_reply *reply)
 	fail(watch, reply, of_all);
 }
 
+static bool node_read(const struct kube_watch *watch, const json_t *object,
+		      struct kube_node *node)
+{
+	return (watch->ops->read ?: kube_node_of)(object, node);
+}
+
 static void line_take(void *data, const char *line)
 {
 	struct kube_watch *watch = data;
@@ -84,7 +90,7 @@ static void line_take(void *data, const char *line)
 	}
 	kube_word(watch->version, sizeof(watch->version),
 		  KUBE_TEXT(reply.body, "metadata", "resourceVersion"));
-	if (change != KUBE_BOOKMARK && kube_node_of(reply.body, &node))
+	if (change != KUBE_BOOKMARK && node_read(watch, reply.body, &node))
 		watch->ops->changed(watch->data, &node, change == KUBE_DELETED);
 	json_decref(reply.body);
 }
@@ -126,11 +132,12 @@ static void stream_open(struct kube_watch *watch)
 	struct kube_reply reply = { KUBE_REFUSED };
 	struct kube *kube = watch->kube;
 	const char *flaw;
-	char path[256];
+	char path[384];
 
 	snprintf(path, sizeof(path),
 		 "%s?%swatch=1&allowWatchBookmarks=true&timeoutSeconds=%ld&resourceVersion=%s",
-		 KUBE_NODES, watch->ops->query, seconds, watch->version);
+		 watch->ops->collection ?: KUBE_NODES, watch->ops->query,
+		 seconds, watch->version);
 	flaw = kube_send(kube, &watch->stream, path, NULL,
 			 (struct http_request){
 		.timeout_ms = (seconds + GRACE_S) * 1000,
@@ -151,7 +158,7 @@ static void item_take(void *data, const json_t *object)
 	struct kube_watch *watch = data;
 	struct kube_node node;
 
-	if (kube_node_of(object, &node))
+	if (node_read(watch, object, &node))
 		*hb_append(watch->v, watch->n) = node;
 }
 
@@ -178,7 +185,7 @@ static void list_end(void *data, const struct kube_reply *reply)
 static int on_due(sd_event_source *source, uint64_t us, void *data)
 {
 	struct kube_watch *watch = data;
-	char path[128];
+	char path[256];
 
 	(void)source;
 	(void)us;
@@ -186,8 +193,8 @@ static int on_due(sd_event_source *source, uint64_t us, void *data)
 		stream_open(watch);
 		return 0;
 	}
-	snprintf(path, sizeof(path), KUBE_NODES "?%slimit=%d",
-		 watch->ops->query, PAGE);
+	snprintf(path, sizeof(path), "%s?%slimit=%d",
+		 watch->ops->collection ?: KUBE_NODES, watch->ops->query, PAGE);
 	kube_call(watch->kube, &watch->list, &(struct kube_request){
 		.path = path, .item = item_take, .done = list_end,
 		.data = watch,

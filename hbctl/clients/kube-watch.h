@@ -11,12 +11,16 @@
  * @listed: these are all Nodes now. It may change them.
  * @changed: one Node has changed, or is gone
  * @trouble: why nothing is learned, fit to print, or NULL when that has ended
+ * @collection: the path of other objects that stand for Nodes, or NULL
+ * @read: ... and what replaces kube_node_of() for them
  */
 struct kube_watch_ops {
 	const char *query;
 	void (*listed)(void *data, struct kube_node *v, size_t n);
 	void (*changed)(void *data, const struct kube_node *node, bool gone);
 	void (*trouble)(void *data, const char *why);
+	const char *collection;
+	bool (*read)(const json_t *object, struct kube_node *node);
 };
 
 /**

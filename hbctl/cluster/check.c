@@ -228,6 +228,10 @@ static int common_check(const struct hb_cluster *cluster)
 	if (cluster->members.engine && !cluster->ring.val)
 		return refuse(&cluster->at,
 			      "Members needs a ring; add Watch=ring 8");
+	if (cluster->endpoint_slices.val &&
+	    cluster->members.engine != HB_ENGINE_KUBERNETES)
+		return refuse(&cluster->at,
+			      "EndpointSlices needs Members=kubernetes");
 	if (!cluster->n_nodes && !cluster->members.engine)
 		return refuse(&cluster->at,
 			      "the file needs a section [Node NAME] for each node");

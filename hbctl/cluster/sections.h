@@ -174,6 +174,7 @@ struct hb_cluster {
 	struct hb_key_files keys;
 	struct hb_value ring;
 	struct hb_members_setting members;
+	struct hb_value endpoint_slices;
 	struct hb_value dry_run;
 	struct hb_value action_limit;
 	struct hb_actions actions;

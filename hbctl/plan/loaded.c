@@ -152,6 +152,8 @@ static void ring_add(struct hb_writer *w, const struct hb_cluster *cluster)
 		line_add(w, 0, "[Cluster] Members=%s %s",
 			 engines[cluster->members.engine],
 			 cluster->members.place);
+	if (cluster->endpoint_slices.val)
+		line_add(w, 0, "[Cluster] EndpointSlices=yes");
 }
 
 __u64 hb_ring_settings(struct hb_writer *w, const struct hb_cluster *cluster)

@@ -45,6 +45,10 @@ static void object_try(const json_t *object)
 		patch_check(node_patch(&node, KUBE_GET(object, "spec", "taints"),
 				       &new));
 	}
+	if (kube_slice_of(object, &node)) {
+		word_check(node.name);
+		patch_check(kube_slice_make(&node));
+	}
 	if (pod_of(object, &pod)) {
 		word_check(pod.space);
 		word_check(pod.name);

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The Nodes of Kubernetes as members. This only reads: the marks that hb-kube
- * puts on a dead Node are the news for those who do not observe it.
+/* The Nodes of Kubernetes as members. The marks that hb-kube puts on a dead
+ * Node are the news for those who do not observe it.
  */
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/array.h"
-#include "clients/kube-watch.h"
 #include "daemons/ring/engine.h"
 #include "daemons/ring/identity.h"
+#include "daemons/ring/kubernetes_slices.h"
 #include "runtime/environment.h"
 
 /**
@@ -17,6 +17,7 @@
  * @engine: for whom it works
  * @kube: the client
  * @watch: of all Nodes
+ * @slices: replaces it with EndpointSlices=yes
  * @name: what this machine is probably called there
  * @trouble: why the watch fails, or ""
  * @absent: no Node is this machine
@@ -27,6 +28,7 @@ struct follower {
 	struct engine *engine;
 	struct kube kube;
 	struct kube_watch watch;
+	struct slices slices;
 	char name[256], trouble[KUBE_WHY_SIZE];
 	bool absent, only_v6;
 	__u64 order;
@@ -37,8 +39,9 @@ static void trouble_tell(struct follower *f)
 	char why[2 * HB_FMT_SIZE];
 
 	snprintf(why, sizeof(why),
-		 "Kubernetes has no Node with an InternalIP that is called %s, or has an address of this machine; join the cluster, remove the label hb/ignore, or set HB_NAME",
-		 HB_TEXT(f->name));
+		 "Kubernetes has no Node with an InternalIP that is called %s%s; join the cluster, remove the label hb/ignore, or set HB_NAME",
+		 HB_TEXT(f->name),
+		 f->slices.kube ? "" : ", or has an address of this machine");
 	engine_trouble(f->engine, *f->trouble ? f->trouble :
 				  f->absent ? why : NULL);
 }
@@ -185,6 +188,14 @@ static void on_listed(void *data, struct kube_node *v, size_t n)
 	engine_heard(f->engine);
 }
 
+static void relist(struct follower *f)
+{
+	if (f->slices.kube)
+		slices_list(&f->slices);
+	else
+		kube_watch_list(&f->watch);
+}
+
 static void on_changed(void *data, const struct kube_node *node, bool gone)
 {
 	struct follower *f = data;
@@ -193,7 +204,7 @@ static void on_changed(void *data, const struct kube_node *node, bool gone)
 	gone |= node->ignored;
 	if (!nodes->complete) {
 		if (!gone && self_among(f, node, 1))
-			kube_watch_list(&f->watch);
+			relist(f);
 		return;
 	}
 	if (!strcmp(node->name, nodes->host)) {
@@ -202,7 +213,7 @@ static void on_changed(void *data, const struct kube_node *node, bool gone)
 		if (!gone && *node->address &&
 		    has_only_v6(node) != f->only_v6) {
 			f->only_v6 = !f->only_v6;
-			kube_watch_list(&f->watch);
+			relist(f);
 		}
 	}
 	/* A kubelet can report its address after it has made the Node. */
@@ -234,6 +245,11 @@ static void kubernetes_open(struct engine *engine, const char *place)
 	hb_for_each(node, engine->nodes->v, engine->nodes->n)
 		node->marked = node->said.news == HB_ROSTER_DOWN;
 	kube_init(&f->kube, engine->daemon->loop, place);
+	if (engine->nodes->cluster->endpoint_slices.val) {
+		f->slices = (struct slices){ &f->kube, &ops, f, f->name };
+		slices_start(&f->slices);
+		return;
+	}
 	f->watch = (struct kube_watch){ &f->kube, &ops, f };
 	kube_watch_start(&f->watch);
 }

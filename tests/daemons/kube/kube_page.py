@@ -9,11 +9,15 @@
 # misses a kubelet, which also proves that all changes are hb's, and hb waits for 20 s.
 
 import os
+import pathlib
+import re
 
 from kube_cluster import main, marked
 from nodes import check, wait_for
 from pages import blocks
-from plane import CONTROLLERS, SHARED
+from plane import CONTROLLERS, NODES, SHARED, name_of, start
+
+MEMBERS = "/apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices"
 
 
 def test_from_a_running_cluster_to_step_1(cluster):
@@ -41,6 +45,62 @@ def test_from_a_running_cluster_to_step_1(cluster):
         assert "hb/down:NoSchedule" in said and "1 pod marked as not ready: default/web-n1" in said
         assert "n1" in cluster.api.shell("kubectl get nodes -l hb/down")
     wait_for("the return", lambda: cluster.endpoints(victim) and not cluster.taints(victim))
+
+
+def test_members_from_endpoint_slices(cluster):
+    """Of three more Nodes, the last never runs hb."""
+    api, rings = cluster.api, []
+    vars(cluster).pop("file_of", None)
+    nodes = cluster.grow(3)
+    first, second, _ = nodes
+
+    def sees(**states):
+        wait_for(f"the members {states}", lambda: cluster.roster(first) == states)
+
+    def slice_of(node):
+        return next((item for item in api("GET", MEMBERS)["items"]
+                     if name_of(item) == f"hb-members-{node.name}"), None)
+
+    def change(node, part, **fields):
+        api("PATCH", f"{NODES}/{node.name}/status", {part: fields})
+
+    for file in "traffic", "members":
+        api.apply(f"{file}.yaml")
+    for node in nodes:
+        cluster.kubelets.add(node.name, node.address)
+        cluster.configure(node, "EndpointSlices=yes\nInterval=2s\n")
+    try:
+        for node in first, second:
+            rings.append(start(node, f"{cluster.folder}/{node.name}.log", "hb-ring",
+                               cluster.file_of(node), HB_NAME=node.name,
+                               HB_MEMBERS=cluster.use_roster_of(node)))
+        sees(n6="up", n7="up")
+        check("the owner", slice_of(second)["metadata"]["ownerReferences"][0]["uid"],
+              cluster.item(second)["metadata"]["uid"])
+        change(second, "metadata", labels={"hb/ignore": ""})
+        sees(n6="up", n7="left")
+        change(second, "metadata", labels={"hb/ignore": None})
+        sees(n6="up", n7="up")
+        cluster.kubelets.stop(second.name)
+        change(second, "status", addresses=[{"$patch": "replace"},
+                                            {"type": "InternalIP", "address": "fd00::7"}])
+        wait_for("the other family", lambda: "fd00::7" in str(slice_of(second)) and "fd00::7" in
+                 pathlib.Path(cluster.use_roster_of(first)).read_text())
+        rings.pop().kill()
+        change(second, "metadata", labels={"hb/down": "marked"})
+        sees(n6="up", n7="down")
+        change(second, "metadata", labels={"hb/down": None})
+        sees(n6="up", n7="up")
+        api("DELETE", f"{MEMBERS}/hb-members-n6")
+        wait_for("a new slice", lambda: slice_of(first))
+        check("what it watches", {re.match(r".*/(\w+\?\w+=[\w./-]+)", line["requestURI"])[1]
+                                  for line in api.requests() if line["verb"] == "watch" and
+                                  line["sourceIPs"] == [first.address]},
+              {"nodes?fieldSelector=metadata.name", "nodes?labelSelector=hb/down",
+               "endpointslices?labelSelector=kubernetes.io/service-name"})
+    finally:
+        for ring in rings:
+            ring.kill()
 
 
 if __name__ == "__main__":

@@ -8,6 +8,7 @@ import http.client
 import json
 import os
 import pathlib
+import re
 import ssl
 import subprocess
 import threading
@@ -168,11 +169,20 @@ class Plane:
         return False
 
     def apply(self, file):
-        """As kubectl does, which first reads all schemas and is slow"""
-        for item in yaml.safe_load_all(pathlib.Path(f"{SHARED}/{file}").read_text()):
-            space = item["metadata"].get("namespace")
-            self("POST", (RBAC if "/" in item["apiVersion"] else "/api/v1") +
-                 (f"/namespaces/{space}" if space else "") + f"/{item['kind'].lower()}s", item)
+        self.create(pathlib.Path(f"{SHARED}/{file}").read_text())
+
+    def create(self, text):
+        """As kubectl does, which first reads all schemas and is slow. An object may exist."""
+        for item in filter(None, yaml.safe_load_all(text)):
+            version, space = item["apiVersion"], item["metadata"].get("namespace")
+            kinds = re.sub("y$", "ie", item["kind"].lower()) + "s"
+            try:
+                self("POST", f"/{'apis' if '/' in version else 'api'}/{version}" +
+                     (f"/namespaces/{space}" if space else "") + f"/{kinds}?fieldValidation=Strict",
+                     item)
+            except Refused as refused:
+                if refused.args[0] != 409:
+                    raise
 
     def shell(self, text):
         """Run commands of the administrator, and return their output."""
