@@ -12,12 +12,12 @@ import os
 import pathlib
 import re
 
+import accounts
+from accounts import MEMBERS, PACKAGES
 from kube_cluster import main, marked
 from nodes import check, wait_for
 from pages import blocks
 from plane import CONTROLLERS, NODES, SHARED, name_of, start
-
-MEMBERS = "/apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices"
 
 
 def test_from_a_running_cluster_to_step_1(cluster):
@@ -47,6 +47,17 @@ def test_from_a_running_cluster_to_step_1(cluster):
     wait_for("the return", lambda: cluster.endpoints(victim) and not cluster.taints(victim))
 
 
+def test_the_policies_confine_the_account(cluster):
+    for file in "traffic", "members", "policy":
+        cluster.api.apply(f"{file}.yaml")
+    for user in PACKAGES, ("hb", "hb:nodes"):
+        accounts.is_confined(cluster.api, user, "hb")
+    cluster.api.apply("move-pods.yaml")
+    wait_for("the takeover", lambda: not any(accounts.refusal(cluster.api, PACKAGES, *write)
+                                             for write in (*accounts.TAKEOVER, accounts.NUMBER)))
+    accounts.is_refused(cluster.api, PACKAGES, (*accounts.UNWANTED, accounts.NODE_STATUS))
+
+
 def test_members_from_endpoint_slices(cluster):
     """Of three more Nodes, the last never runs hb."""
     api, rings = cluster.api, []
@@ -64,7 +75,7 @@ def test_members_from_endpoint_slices(cluster):
     def change(node, part, **fields):
         api("PATCH", f"{NODES}/{node.name}/status", {part: fields})
 
-    for file in "traffic", "members":
+    for file in "traffic", "members", "policy":
         api.apply(f"{file}.yaml")
     for node in nodes:
         cluster.kubelets.add(node.name, node.address)

@@ -20,6 +20,7 @@ from statuses import faults
 
 def prepare(cluster):
     cluster.prepare()
+    cluster.api.apply("policy.yaml")
     cluster.set_up()
     add_step_2(cluster)
 
