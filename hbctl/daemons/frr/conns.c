@@ -424,6 +424,14 @@ bool conns_are_idle(struct conns *all)
 	return true;
 }
 
+bool conns_are_settled(struct conns *all)
+{
+	for_each_conn(conn, all)
+		if (conn->awaited || conn->stale_ns)
+			return false;
+	return !all->first || conns_are_idle(all);
+}
+
 bool conns_notify(struct conns *all, const void *data, size_t len)
 {
 	struct conn *notify = all->notify;

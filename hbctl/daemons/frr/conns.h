@@ -102,6 +102,8 @@ void conns_tend(struct conns *all, size_t sessions);
 void conn_set_stale(struct conn *conn);
 /* Has bfdd read everything, so that a repeated state delays no new one? */
 bool conns_are_idle(struct conns *all);
+/* Is bfdd gone, or has it sent all its sessions and read all states? */
+bool conns_are_settled(struct conns *all);
 /* Returns false if the states must wait. */
 bool conns_notify(struct conns *all, const void *data, size_t len);
 void conn_answer(struct conn *conn, const void *data, size_t len);

@@ -137,6 +137,7 @@ struct session {
  * @conns: the connections
  * @vty: the socket for questions
  * @hold_ns: how long a session outlives its last request
+ * @exit_ns: when hb-frr --stopped waits no longer for bfdd
  * @wrong: what is wrong with a setting, or ""
  * @requests: the first one
  * @tree: all requests by their number, for tsearch()
@@ -155,7 +156,7 @@ struct frr {
 	struct daemon *daemon;
 	struct conns conns;
 	struct vty vty;
-	__u64 hold_ns;
+	__u64 hold_ns, exit_ns;
 	char wrong[2 * HB_FMT_SIZE];
 	struct request *requests;
 	void *tree;

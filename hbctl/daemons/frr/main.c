@@ -11,6 +11,9 @@
 #define HOLD_NS		(10 * NS_PER_SEC)
 /* A held session hides a dead FRR from the router. */
 #define HOLD_MAX_NS	(120 * NS_PER_SEC)
+/* How long a stop waits for a bfdd that hangs, and how often it looks */
+#define STOP_MAX_NS	(3 * NS_PER_SEC)
+#define STOP_LOOK_NS	(10 * NS_PER_MS)
 
 /* An exit would leave the sessions without a daemon, so the default holds. */
 static void setting_refuse(struct frr *frr, const char *name, const char *why)
@@ -73,9 +76,12 @@ static int frr_start(struct daemon *daemon)
 		.inquiry.daemon = daemon, .take = requests_describe,
 		.ended = requests_answered,
 	};
-	if (daemon->option)
-		return 0;
 	settings_read(frr);
+	if (daemon->option) {
+		frr->hold_ns = 0;
+		frr->exit_ns = hb_deadline(STOP_MAX_NS);
+		return 0;
+	}
 	conns_inherit(&frr->conns);
 	/* hbctl looks at the daemons only on a node with a name. An error comes
 	 * again with the first session.
@@ -89,14 +95,25 @@ static void frr_event(struct daemon *daemon, const struct hb_event *event)
 	sessions_note(daemon->data, event);
 }
 
-/* Nobody would end the sessions when FRR dies, so they end now. */
+/* Nobody would end the sessions when FRR dies, so they end now. A bfdd without
+ * connections fails only those that it takes for Up, and the static routes of
+ * the others would stay while nothing watches them. So each one gets a Down.
+ */
 static int stopped_round(struct frr *frr)
 {
 	int code = sessions_tend(frr);
 
-	if (!frr->sessions)
+	if (code || frr->sessions)
+		return code;
+	conns_tend(&frr->conns, frr->n_requests);
+	for_each_request(request, frr)
+		request->unsupported = "hb-frr has stopped";
+	states_report(frr);
+	if (conns_are_settled(&frr->conns) ||
+	    frr->exit_ns <= frr->daemon->now_ns)
 		daemon_exit(frr->daemon, 0);
-	return code;
+	daemon_wake_at(frr->daemon, hb_deadline(STOP_LOOK_NS));
+	return 0;
 }
 
 static int frr_round(struct daemon *daemon)

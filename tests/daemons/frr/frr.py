@@ -255,6 +255,29 @@ def staticd_asks_first_after_a_restart(a, b):
             wait_for("the end of both", lambda: not has_route(a) and not has_route(a, STATIC))
 
 
+def a_stop_removes_static_routes(a, b):
+    """Also while the session shows `shutdown` after a restart of FRR, which bfdd never fails."""
+    def static_route(words, state):
+        frr.begin()
+        frr.daemon("staticd")
+        frr.set("mgmtd", f"ip route {STATIC} 10.0.0.2 {words}")
+        wait_for("the route", lambda: frr.states() == [state] and has_route(a, STATIC))
+
+    def stop():
+        Unit.systemctl("stop", "hb-frr")
+        wait_for("its end", lambda: not has_route(a, STATIC))
+    with frr_on(a, b, "2min") as frr:
+        answer(b)
+        static_route("eth0 bfd", "up")
+        frr.end(*reversed(frr.named), number=signal.SIGKILL)
+        forget_routes(a)
+        static_route("bfd", "shutdown")
+        stop()
+        Unit.systemctl("start", "hb-frr")
+        wait_for("its return", lambda: frr.states() == ["up"] and has_route(a, STATIC))
+        stop()
+
+
 def a_twin_of_a_device_that_returns(a, b):
     def cable(number):
         plug(a, b, f"eth{number}", number)
@@ -531,6 +554,7 @@ if __name__ == "__main__":
         a_source_that_is_missing, a_router_of_the_cluster_file, more_than_a_buffer_holds,
         one_address_in_three_vrfs, a_stop_after_a_crash, restarts_while_bfdd_hangs,
         *[a_static_route, a_static_route_after_admin_down, staticd_asks_first_after_a_restart,
-          a_twin_of_a_device_that_returns, seamless_bfd_is_named] * HAS_STATIC,
+          a_stop_removes_static_routes, a_twin_of_a_device_that_returns,
+          seamless_bfd_is_named] * HAS_STATIC,
         a_new_module],
         routing_daemons.prepare))
