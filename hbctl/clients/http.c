@@ -95,11 +95,15 @@ static void finish(struct http_transfer *transfer)
 	struct http_running *run = transfer->running;
 	const char *error = *run->error ? run->error :
 					  curl_easy_strerror(run->result);
-	curl_off_t retry_s = 0;
+	curl_off_t retry_s = 0, tls_us = 0;
 	char *address = NULL;
+	long connects = 0;
 
 	curl_easy_getinfo(run->easy, CURLINFO_RETRY_AFTER, &retry_s);
 	transfer->retry_s = retry_s;
+	curl_easy_getinfo(run->easy, CURLINFO_APPCONNECT_TIME_T, &tls_us);
+	curl_easy_getinfo(run->easy, CURLINFO_NUM_CONNECTS, &connects);
+	transfer->after_tls = tls_us && connects;
 	curl_easy_getinfo(run->easy, CURLINFO_RESPONSE_CODE, &transfer->status);
 	curl_easy_getinfo(run->easy, CURLINFO_LOCAL_IP, &address);
 	snprintf(transfer->own_address, sizeof(transfer->own_address), "%s",

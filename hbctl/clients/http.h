@@ -10,24 +10,10 @@
 #include <netinet/in.h>
 #include <systemd/sd-event.h>
 
+#include "base/tls.h"
+
 /* The connections that stay open between transfers */
 struct http;
-
-/**
- * struct http_tls - the first three are names of files, or NULL
- * @ca: the only authorities to trust, instead of those of the system
- * @cert: who this end is
- * @key: ... and its proof
- * @trust_all: accept any certificate
- * @ca_pem: the text of @ca instead of its file, or NULL
- * @cert_pem: the same for @cert
- * @key_pem: the same for @key
- */
-struct http_tls {
-	const char *ca, *cert, *key;
-	bool trust_all;
-	const char *ca_pem, *cert_pem, *key_pem;
-};
 
 enum http_failure {
 	HTTP_ANSWERED,		/* with any status */
@@ -78,6 +64,7 @@ struct http_request {
  * @own_address: this end of the last connection
  * @running: NULL unless a transfer runs
  * @retry_s: the Retry-After of the last reply, or 0
+ * @after_tls: the last transfer has made a new connection with TLS
  */
 struct http_transfer {
 	enum http_failure failure;
@@ -85,6 +72,7 @@ struct http_transfer {
 	char own_address[INET6_ADDRSTRLEN];
 	struct http_running *running;
 	long long retry_s;
+	bool after_tls;
 };
 
 struct http *http_new(sd_event *loop);

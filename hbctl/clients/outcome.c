@@ -16,6 +16,9 @@
 	"if this lasts, etcd refuses its own JSON gateway; its --cert-file must also be valid for a client"
 #define WANTS_CERT \
 	"etcd wants an ETCDCTL_CERT that its --trusted-ca-file has signed"
+#define NO_REPLY \
+	"if etcd has --listen-client-http-urls, " \
+	"put those into HB_ETCD_ENDPOINTS; or perhaps " WANTS_CERT
 
 struct cause {
 	enum outcome_kind kind;
@@ -123,7 +126,7 @@ static const char *difference(const struct etcdctl *settings,
 
 static struct cause cause_of_failure(const struct etcdctl *settings,
 				     const struct etcd_endpoint *endpoint,
-				     enum http_failure failure,
+				     const struct http_transfer *transfer,
 				     const char *error)
 {
 	static const char *const remedies[] = {
@@ -148,13 +151,17 @@ static struct cause cause_of_failure(const struct etcdctl *settings,
 	if (strstr(error, "alert") &&
 	    (strstr(error, "certificate") || strstr(error, "unknown ca")))
 		return unfit(WANTS_CERT);
-	switch (failure) {
+	switch (transfer->failure) {
 	case HTTP_LATE:
 		other = other ?:
 			"if etcd is only slow, set ETCDCTL_COMMAND_TIMEOUT";
 		return (struct cause){ OUTCOME_DOWN, other };
 	case HTTP_UNREACHED:
-		/* With TLS 1.3, the end of a connection can hide an alert. */
+		/* Newer versions of gRPC end a connection that has not chosen
+		 * HTTP/2. With TLS 1.3, the end can also hide an alert.
+		 */
+		if (!other && transfer->after_tls && !transfer->status)
+			return unfit(NO_REPLY);
 		if (!other && !strstr(error, "onnect to"))
 			other = tls ? "perhaps " WANTS_CERT :
 				"if etcd wants TLS, write https:// instead";
@@ -164,7 +171,7 @@ static struct cause cause_of_failure(const struct etcdctl *settings,
 	case HTTP_NO_TLS:
 		return unfit("if etcd has no TLS, write http:// instead");
 	default:
-		return unfit(remedies[failure]);
+		return unfit(remedies[transfer->failure]);
 	}
 }
 
@@ -198,8 +205,7 @@ struct outcome outcome_of(const struct etcdctl *settings,
 
 	if (error) {
 		explain(&outcome, error,
-			cause_of_failure(settings, endpoint, transfer->failure,
-					 error));
+			cause_of_failure(settings, endpoint, transfer, error));
 		return outcome;
 	}
 	/* A stream such as lease/keepalive can go on after its first reply. */

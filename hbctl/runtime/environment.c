@@ -29,10 +29,12 @@ static void *mended;
  * @from: the next character
  * @to: where the next character of the value goes
  * @odd: systemd reads this line in another way
+ * @exports: the line begins with "export", so it can set several variables
+ * @more: another NAME= has followed the last value
  */
 struct reader {
 	char *from, *to;
-	bool odd;
+	bool odd, exports, more;
 };
 
 /* A password can contain anything, so only a comment behind quotes ends it. */
@@ -82,13 +84,41 @@ static bool comment_begins(struct reader *r)
 	return true;
 }
 
+/* Behind "export" and its blanks, or @text without this word */
+static const char *export_skip(const char *text)
+{
+	if (strncasecmp(text, "export", 6) != 0 || !strspn(text + 6, HB_BLANKS))
+		return text;
+	return text + 6 + strspn(text + 6, HB_BLANKS);
+}
+
+/* Whether the value ends here, because another variable begins. A password can
+ * have a blank and a =, but hardly a name with a _ between them.
+ */
+static bool variable_begins(struct reader *r, bool secret)
+{
+	size_t blanks = strspn(r->from, HB_BLANKS), len;
+	const char *name = export_skip(r->from + blanks);
+
+	len = strspn(name, LETTERS);
+	if (!blanks || !len || name[len] != '=' ||
+	    (secret && !memchr(name, '_', len)))
+		return false;
+	r->more = true;
+	return r->exports;
+}
+
 static void bare_read(struct reader *r, bool secret)
 {
-	char *end = r->to;
+	char *start = r->to, *end = r->to;
 
 	while (!strchr(ENDS, *r->from) && (secret || !comment_begins(r))) {
 		bool blank = strchr(HB_BLANKS, *r->from);
 
+		if (variable_begins(r, secret)) {
+			end -= end > start && end[-1] == ';';
+			break;
+		}
 		if (line_joins(r)) {
 			end = r->to;
 			continue;
@@ -104,7 +134,8 @@ static void bare_read(struct reader *r, bool secret)
 static bool value_read(struct reader *r, bool secret)
 {
 	for (bool quoted = false; ; quoted = true) {
-		if ((quoted || !secret) && comment_begins(r))
+		if (((quoted || !secret) && comment_begins(r)) ||
+		    variable_begins(r, secret))
 			return true;
 		r->from += strspn(r->from, HB_BLANKS);
 		if (*r->from != '"' && *r->from != '\'')
@@ -117,18 +148,17 @@ static bool value_read(struct reader *r, bool secret)
 }
 
 /* Returns NULL if @text is no name. */
-static char *name_read(char *text, bool *odd)
+static char *name_read(struct reader *r, char *text)
 {
 	char *name = hb_typed_trim(text);
 	size_t len = strlen(name);
 
 	name = hb_typed_plain(name);
-	if (!strncasecmp(name, "export", 6) && name[6] &&
-	    strchr(HB_BLANKS, name[6]))
-		name = hb_typed_trim(name + 6);
-	*odd = strlen(name) != len;
+	r->exports |= export_skip(name) != name;
+	name += export_skip(name) - name;
+	r->odd = r->exports || strlen(name) != len;
 	for (char *c = name; *c; c++) {
-		*odd |= islower((unsigned char)*c) != 0;
+		r->odd |= islower((unsigned char)*c) != 0;
 		*c = (char)toupper((unsigned char)*c);
 	}
 	return *name && !name[strspn(name, LETTERS)] ? name : NULL;
@@ -160,7 +190,9 @@ static void line_take(struct reader *r, const struct hb_place *at)
 	char first = *hb_typed_plain(copy);
 
 	memcpy(copy, r->from, key);
-	name = key < len ? name_read(copy, &r->odd) : NULL;
+	r->exports &= r->more;
+	r->more = false;
+	name = key < len ? name_read(r, copy) : NULL;
 	if (name) {
 		value = r->from + key;
 		r->to = value;
@@ -169,6 +201,13 @@ static void line_take(struct reader *r, const struct hb_place *at)
 			hb_warn_at(at, "%s lacks its closing quote", name);
 		*r->to = 0;
 		variable_set(name, value, r->odd);
+		if (!strcmp(name, "ENVIRONMENT") && strchr(value, '='))
+			hb_warn_at(at,
+				   "this is a line of a unit, and has no effect here; omit Environment=, and give each variable a line");
+		else if (r->more && !r->exports)
+			hb_warn_at(at,
+				   "a second NAME= counts as a part of %s; give each variable a line",
+				   name);
 	} else {
 		if ((first || key < len) && first != '#' && first != ';')
 			hb_warn_at(at,
@@ -193,6 +232,11 @@ void environment_take(const char *file, char *text)
 	free(original);
 }
 
+static const char *notepad_name(const char *file, char *buf, size_t size)
+{
+	return hb_fmt_printf(buf, size, "%s.txt", file);
+}
+
 static void file_load(const char *file)
 {
 	FILE *fp = fopen(file, "re");
@@ -203,6 +247,9 @@ static void file_load(const char *file)
 	if (!fp) {
 		if (errno != ENOENT)
 			hb_file_fail(NULL, file);
+		else if (!access(HB_FMT(notepad_name, file), F_OK))
+			hb_warn("%s.txt is ignored; remove .txt from its name",
+				HB_TEXT(file));
 		return;
 	}
 	text = hb_need(malloc(FILE_MAX + 1));

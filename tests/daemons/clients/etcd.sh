@@ -6,7 +6,10 @@
 set -eu
 cd "$(dirname "$0")/../../.."
 . tests/guest/cache.sh
+# The lists of apt for the kernels lack Debian's unstable, so it gets lists of its own.
+[[ $1 != sid ]] || HB_CACHE+=/$1
 . tests/guest/apt.sh
+[[ $1 != sid ]] || APT_SUITES=("$1")
 
 unpack()
 {

@@ -10,6 +10,7 @@ import json
 import os
 import re
 import socket
+import ssl
 import subprocess
 import sys
 import tempfile
@@ -285,6 +286,51 @@ def test_separate_ports_for_json():
         for theirs, ours in (PLAIN, f"http://{HERE}:81"), (TLS, f"https://{HERE}:82"):
             only_etcdctl_works("HB_ETCD_ENDPOINTS", ENDPOINTS=theirs, CACERT="server.crt")
             both_work(ENDPOINTS=theirs, HB_ETCD_ENDPOINTS=ours, CACERT="server.crt")
+
+
+def test_a_port_that_ends_the_connection_after_tls():
+    """The port for gRPC of etcd 3.5.30 does this."""
+    def close():
+        with contextlib.suppress(OSError), \
+                context.wrap_socket(listener.accept()[0], server_side=True) as conn:
+            conn.recv(4096)
+
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain("server.crt", "server.key")
+    with socket.create_server((HERE, 2391)) as listener:
+        threading.Thread(target=close, daemon=True).start()
+        hb_says("HB_ETCD_ENDPOINTS", ENDPOINTS=f"https://{HERE}:2391", CACERT="server.crt")
+
+
+def test_environment_files():
+    """Without systemd, hb alone reads them."""
+    def from_file(text):
+        with open("etcd.env", "wb") as file:
+            file.write(text if isinstance(text, bytes) else text.encode())
+        return hb(HB_ENVIRONMENT_FILES="etcd.env")
+
+    where, who = f"ETCDCTL_ENDPOINTS={PLAIN}", "ETCDCTL_USER=root:a B=c"
+    clean = f"# Dr\xe9i\n{where}\n{who}\n"
+    with etcd():
+        subprocess.run(("etcdctl", "--endpoints", PLAIN, "user", "add", "root:a B=c"), check=True,
+                       capture_output=True)
+        for words in "user grant-role root root", "auth enable":
+            etcdctl(words, ENDPOINTS=PLAIN).check_returncode()
+        for text in (clean, clean.rstrip(), clean.encode("latin-1"), clean.replace("\n", "\r"),
+                     "\ufeff" + clean.replace("\n", "\r\n") + "\x1a",
+                     f"\xa0{where}\u200b\xa0\n{who}", f"export ETCDCTL_API=3 {where}\n{who}",
+                     f"export {who} {where}", f"export {where}; export {who}",
+                     f"export A= B='1 2' C=\"3\"\t{where} # all\n{who}"):
+            answer, journal = from_file(text)
+            assert answer == f"ok {PLAIN}\n" and not journal, (text, answer, journal)
+    for text, cause in (
+            (f"ETCDCTL_API=3 {where}", "etcd.env:1: a second NAME= counts as a part of"),
+            (f"export A=1\nB=2 {where}", "etcd.env:2: a second NAME="),
+            (f"Environment={where}", "omit Environment="), (clean.encode("utf-16"), "UTF-16"),
+            (f'Environment="A=1" "{where}"', "omit Environment=")):
+        assert cause in from_file(text)[1], text
+    os.rename("etcd.env", "etcd.env.txt")
+    assert "etcd.env.txt is ignored" in hb(HB_ENVIRONMENT_FILES="etcd.env")[1]
 
 
 def test_proxies_and_records_of_dns():
