@@ -35,7 +35,7 @@ MSGPACK	= $(shell $(PKG_CONFIG) --exists msgpack-c && echo msgpack-c || echo msg
 libs	= $(shell $(PKG_CONFIG) --libs $(patsubst msgpack,$(MSGPACK),$(filter-out -%,$(1)))) \
 	$(filter -%,$(1))
 LIB_LIBS := libnl-3.0 libnl-genl-3.0
-LIBS	:= $(LIB_LIBS) ncursesw
+LIBS	:= $(LIB_LIBS) ncursesw yaml-0.1
 
 CFLAGS	?= -O2 -g
 # our linux/hb.h comes before any that is installed
@@ -69,7 +69,7 @@ $(O)/%.a: $$(call objects,$$*) %/.
 
 $(O)/hbctl: $(call objects,cli) $(filter-out %/safety.a %/runtime.a %/clients.a,$(ARCHIVES))
 	$(call say,LD,$(@F))
-	$(Q)$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(call libs,$(LIBS) -lm)
+	$(Q)$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(call libs,$(LIBS) -lresolv -lm)
 
 # A daemon takes from the archives only the files that it needs.
 $(DAEMONS:%=$(O)/%): $(O)/hb-%: $$(call objects,daemons/$$*) $(ARCHIVES) daemons/%/libraries

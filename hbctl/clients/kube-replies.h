@@ -6,7 +6,8 @@
 #include <jansson.h>
 #include <linux/types.h>
 
-#include "clients/kubeconfig.h"
+#include "base/kubeconfig.h"
+#include "clients/http.h"
 
 #define KUBE_NAME_SIZE		254
 #define KUBE_VERSION_SIZE	64

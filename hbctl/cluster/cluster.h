@@ -90,6 +90,8 @@ size_t hb_ring_around(const struct hb_cluster *cluster,
 bool hb_pair_is_linked(const struct hb_cluster *cluster,
 		       const struct hb_node_section *a,
 		       const struct hb_node_section *b);
+/* Warn if its routers give a node too many peers. */
+void hb_peers_doubt(const struct hb_cluster *cluster);
 /* Refuse @node, or any node for NULL, if it has too many peers. A ring must be
  * made before.
  */

@@ -176,6 +176,28 @@ static unsigned int only_family(const struct hb_node_section *node)
 	return node->external.n ? 0 : node->addresses.v->len;
 }
 
+/* The one node of such a file has no other node as a peer. */
+static void only_routers_doubt(const struct hb_cluster *cluster)
+{
+	const struct hb_node_section *node = cluster->nodes;
+	const struct hb_tunable *t;
+	bool common;
+
+	if (cluster->actions.n)
+		hb_warn_at(&cluster->actions.v->at,
+			   "an Action in [Cluster] is only for nodes, so it never runs here; write it below [Router NAME]");
+	hb_for_each_tunable(t) {
+		common = hb_tuned(&cluster->defaults.tuning, t)->set;
+		if (!t->key || t->scope != HB_OF_BOTH ||
+		    (!common && !hb_tuned(&node->own.tuning, t)->set))
+			continue;
+		hb_warn_at(common ? &cluster->at : &node->at,
+			   "the timing of this section is only for nodes, so no router takes it; write %s below [Router NAME]",
+			   t->key);
+		return;
+	}
+}
+
 void hb_cluster_doubt(const struct hb_cluster *cluster)
 {
 	const struct hb_node_section *v, *ip4 = NULL, *ip6 = NULL;
@@ -185,10 +207,10 @@ void hb_cluster_doubt(const struct hb_cluster *cluster)
 	if (cluster->emptied.file)
 		hb_warn_at(&cluster->emptied,
 			   "this empty value takes back the same setting above it; remove one of them");
-	if (cluster->actions.n && cluster->n_routers && cluster->n_nodes == 1 &&
+	if (cluster->n_routers && cluster->n_nodes == 1 &&
 	    !cluster->members.engine)
-		hb_warn_at(&cluster->actions.v->at,
-			   "an Action in [Cluster] is only for nodes, so it never runs here; write it below [Router NAME]");
+		only_routers_doubt(cluster);
+	hb_peers_doubt(cluster);
 	if (cluster->literal.file)
 		hb_warn_at(&cluster->literal,
 			   "quotes, ; and invisible characters are a part of this value, as in version 0.2.0; remove them unless you mean them");

@@ -58,6 +58,9 @@ static int address_add(const struct hb_line *line, struct hb_addrs *addrs,
 	const struct hb_addr *old;
 
 	addr.at.col += word - line->text;
+	if (!strcasecmp(word, "dev") || !strcasecmp(word, "interface"))
+		return hb_fail_at(&addr.at, HB_EXIT_USAGE, "%s",
+				  HB_DEVICE_HINT);
 	if (why)
 		return hb_value_fail_at(&addr.at, line->key, word, why);
 	why = hb_address_refuse(&addr);
@@ -153,6 +156,7 @@ static int parse_bfd_keys(const struct hb_line *line, void *field)
 	struct hb_bfd_key_files *keys = field;
 	const struct hb_bfd_key_file *old;
 
+	key.path = hb_typed_unquote(hb_typed_trim((char *)key.path));
 	if (!why && *key.path != '/')
 		why = NO_PATH;
 	hb_for_each(old, keys->v, keys->n) {

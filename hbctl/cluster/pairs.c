@@ -34,14 +34,70 @@ bool hb_pair_is_linked(const struct hb_cluster *cluster,
 	return watches(cluster, a, b) || watches(cluster, b, a);
 }
 
-static int node_check(const struct hb_cluster *cluster,
-		      const struct hb_node_section *node)
+static size_t links_count(const struct hb_cluster *cluster,
+			  const struct hb_node_section *node)
 {
 	const struct hb_node_section *other;
 	size_t n = 0;
 
 	hb_for_each_node(other, cluster)
 		n += hb_pair_is_linked(cluster, node, other);
+	return n;
+}
+
+/* Add 1 to the number of each node in @list. */
+static void list_count(const struct hb_cluster *cluster,
+		       const struct hb_node_list *list, size_t *numbers)
+{
+	const struct hb_node_section *node;
+
+	for (size_t i = 0; i < list->n; i++) {
+		node = hb_cluster_find(cluster, list->v[i]);
+		if (node)
+			numbers[node - cluster->nodes]++;
+	}
+}
+
+/* The first node with too many peers, or NULL. @routers has the number of each
+ * node, or is NULL. To count takes a look at every node, so an upper bound
+ * comes first.
+ */
+static const struct hb_node_section *
+crowded_find(const struct hb_cluster *cluster, const size_t *routers)
+{
+	size_t *listed = hb_need(calloc(cluster->n_nodes + 1, sizeof(*listed)));
+	const struct hb_node_section *node, *found = NULL;
+	size_t watch_all = 0, most, more;
+
+	hb_for_each_node(node, cluster) {
+		list_count(cluster, &node->watch, listed);
+		watch_all += !node->watch.text && !cluster->seats;
+	}
+	for (size_t i = 0; !found && i < cluster->n_nodes; i++) {
+		node = &cluster->nodes[i];
+		more = routers ? routers[i] : 0;
+		most = cluster->n_nodes - 1;
+		if (node->watch.text || cluster->seats)
+			most = MIN(most, listed[i] + watch_all + node->watch.n +
+					 cluster->ring.val +
+					 node->n_groups * HB_MEMBERS_MAX);
+		if (most + more > HB_PEERS_MAX &&
+		    links_count(cluster, node) + more > HB_PEERS_MAX)
+			found = node;
+	}
+	free(listed);
+	return found;
+}
+
+int hb_peers_check(const struct hb_cluster *cluster,
+		   const struct hb_node_section *node)
+{
+	size_t n;
+
+	if (cluster->n_nodes <= HB_PEERS_MAX + 1)
+		return 0;
+	node = node ?: crowded_find(cluster, NULL);
+	n = node ? links_count(cluster, node) : 0;
 	if (n <= HB_PEERS_MAX)
 		return 0;
 	return hb_fail_at(&node->at, HB_EXIT_USAGE,
@@ -51,31 +107,30 @@ static int node_check(const struct hb_cluster *cluster,
 			  "with Watch=ring 8 in [Cluster], each node has 8");
 }
 
-/* To count takes a look at every node, so an upper bound comes first. */
-int hb_peers_check(const struct hb_cluster *cluster,
-		   const struct hb_node_section *node)
+void hb_peers_doubt(const struct hb_cluster *cluster)
 {
-	size_t *listed, i;
-	int code = 0;
+	const struct hb_router_section *router;
+	const struct hb_node_section *node;
+	size_t *routers, common = 0, n;
 
-	if (cluster->n_nodes <= HB_PEERS_MAX + 1)
-		return 0;
-	if (node)
-		return node_check(cluster, node);
-	listed = hb_need(calloc(cluster->n_nodes, sizeof(*listed)));
-	hb_for_each_node(node, cluster)
-		for (i = 0; i < node->watch.n; i++)
-			listed[hb_cluster_find(cluster, node->watch.v[i]) -
-			       cluster->nodes]++;
-	for (i = 0; !code && i < cluster->n_nodes; i++) {
-		node = &cluster->nodes[i];
-		if ((!node->watch.text && !cluster->seats) ||
-		    listed[i] + node->watch.n + cluster->ring.val +
-		    node->n_groups * HB_MEMBERS_MAX > HB_PEERS_MAX)
-			code = node_check(cluster, node);
+	if (!cluster->n_routers)
+		return;
+	routers = hb_need(calloc(cluster->n_nodes + 1, sizeof(*routers)));
+	hb_for_each_router(router, cluster) {
+		common += !router->nodes.text;
+		list_count(cluster, &router->nodes, routers);
 	}
-	free(listed);
-	return code;
+	for (size_t i = 0; i < cluster->n_nodes; i++)
+		routers[i] += common;
+	node = crowded_find(cluster, routers);
+	n = node ? routers[node - cluster->nodes] : common;
+	if (node || n > HB_PEERS_MAX)
+		hb_warn_at(HB_AT(cluster->file),
+			   "%s would have %zu peers with its routers, but the limit is %u; give each router its Nodes",
+			   node ? node->name : "each node",
+			   n + (node ? links_count(cluster, node) : 0),
+			   HB_PEERS_MAX);
+	free(routers);
 }
 
 struct hb_pair_section *hb_pair_find(const struct hb_cluster *cluster,

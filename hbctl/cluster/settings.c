@@ -162,8 +162,13 @@ static size_t setting_find(const char *key, enum hb_section_kind kind)
 static const char *foreign_hint(const char *key)
 {
 	static const char *const hints[][2] = {
-		{ " Host Hostname IP Addr ",
-		  "write Address= below [Node NAME]" },
+		{ " Host Hostname IP Addr Neighbor Neighbour ",
+		  "write Address= below [Node NAME] or [Router NAME]" },
+		{ " Device Dev Interface ", HB_DEVICE_HINT },
+		{ " TxInterval MinTxInterval TransmitInterval ",
+		  "Interval= says how often this node sends" },
+		{ " MinRxInterval ReceiveInterval ",
+		  "RxInterval= says how often a router may send" },
 		{ " Timeout DetectionTime DeadTime ",
 		  "a node is down after Interval x Multiplier, so set these" },
 		{ " KeyFile AuthKey Secret Password ",
@@ -193,6 +198,9 @@ static int key_fail(const struct hb_place *at, enum hb_section_kind kind,
 		if (setting_find(key, home) < SETTINGS)
 			len += sprintf(homes + len, "%s[%s]", len ? " or " : "",
 				       hb_section_kinds.v[home]);
+	if (kind == HB_SECTION_ROUTER && !strcasecmp(key, "Profile"))
+		return hb_fail_at(at, HB_EXIT_USAGE,
+				  "a Profile is only for nodes; give a router Interval and Multiplier");
 	if (len)
 		return hb_fail_at(at, HB_EXIT_USAGE,
 				  "the setting '%s' belongs in %s, not in [%s]",

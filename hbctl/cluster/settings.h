@@ -28,6 +28,9 @@ struct hb_block {
 
 extern const struct hb_names hb_section_kinds;
 
+#define HB_DEVICE_HINT \
+	"write the device after the address, as in Address=10.0.0.254%eth0"
+
 /* settings.c: put the setting at @ini into the section of @block. */
 int hb_setting_take(struct hb_block *block, const struct hb_ini *ini);
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The numbers that say how a node watches a peer */
 #include <stdint.h>
-#include <strings.h>
+#include <string.h>
 
 #include "base/parse.h"
 #include "cluster/tuning.h"
@@ -103,6 +103,30 @@ static const char *time_parse(const struct hb_attr *attr, const char *text,
 	return !why && ns % 1000 ? "is finer than a microsecond" : why;
 }
 
+/* Routers part the words in other ways, and some write "keyed" in each. */
+static const char *bfd_auth_word(const char *text)
+{
+	static const char *const words[][2] = {
+		{ "simplepassword", "simple" },
+		{ "keyedmd5", "keyed-md5" },
+		{ "keyedsha1", "keyed-sha1" },
+		{ "meticulousmd5", "meticulous-md5" },
+		{ "meticulouskeyedmd5", "meticulous-md5" },
+		{ "meticuloussha1", "meticulous-sha1" },
+		{ "meticulouskeyedsha1", "meticulous-sha1" },
+	};
+	char letters[32] = "";
+	size_t n = 0;
+
+	for (const char *c = text; *c && n < sizeof(letters) - 1; c++)
+		if (!strchr(" \t-_", *c))
+			letters[n++] = *c;
+	for (size_t i = 0; i < ARRAY_SIZE(words); i++)
+		if (!strcasecmp(letters, words[i][0]))
+			return words[i][1];
+	return text;
+}
+
 int hb_value_parse(const struct hb_place *at, const char *name,
 		   const struct hb_attr *attr, const char *text,
 		   struct hb_value *value)
@@ -111,6 +135,9 @@ int hb_value_parse(const struct hb_place *at, const char *name,
 	const char *why;
 
 	value->set = true;
+	if (attr ==
+	    &hb_operations[HB_CMD_PEER_SET].set->attrs[HB_A_PEER_BFD_AUTH])
+		text = bfd_auth_word(text);
 	if (attr->names)
 		return hb_enum_word_at(at, attr->names, text, &value->val);
 	if (attr->kind == HB_KIND_US) {

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
-/* What shows of a kubeconfig without opening it. Its daemons report the rest,
- * but only after they have started.
- */
+/* What hb-ring and hb-kube will make of the kubeconfig */
 #include <errno.h>
+#include <unistd.h>
 #include <sys/stat.h>
 
-#include "base/text.h"
+#include "base/kubeconfig.h"
 #include "plan/reviewer.h"
 #include "state/unit.h"
 
@@ -15,6 +14,36 @@ static bool is_hidden(const char *path)
 		hb_path_is_below(path, "/home")) &&
 	       hb_unit_is_installed("hb-ring.service") &&
 	       !hb_unit_is_changed("hb-ring.service", "ProtectHome");
+}
+
+static void file_review(const char *kubeconfig, const char *path)
+{
+	if (path && is_hidden(path))
+		hb_warn_at(HB_AT(kubeconfig),
+			   "systemd hides %s from hb-ring and hb-kube; put it into /etc/hb",
+			   HB_TEXT(path));
+	else if (path && access(path, F_OK) && errno == ENOENT)
+		hb_warn_at(HB_AT(kubeconfig), "there is no file %s",
+			   HB_TEXT(path));
+}
+
+static void content_review(struct hb_review *r, const char *path)
+{
+	struct kubeconfig config;
+	char why[KUBE_WHY_SIZE];
+
+	if (!kubeconfig_read(&config, path, why)) {
+		hb_warn("hb-ring and hb-kube refuse %s", why);
+		return;
+	}
+	hb_review_topic(r, "doubt", HB_WARNING);
+	file_review(path, config.tls.ca);
+	file_review(path, config.tls.cert);
+	file_review(path, config.tls.key);
+	file_review(path, config.token_file);
+	if (config.doubt)
+		hb_warn_at(HB_AT(path), "%s", config.doubt);
+	kubeconfig_free(&config);
 }
 
 void hb_review_kubeconfig(struct hb_review *r)
@@ -36,4 +65,6 @@ void hb_review_kubeconfig(struct hb_review *r)
 	else if (!err && st.st_mode & 077)
 		hb_warn("mode %04o gives other users the kubeconfig %s, and so power over all pods; chmod 600",
 			st.st_mode & 07777, HB_TEXT(path));
+	if (!err && S_ISREG(st.st_mode) && !access(path, R_OK))
+		content_review(r, path);
 }

@@ -12,6 +12,7 @@
 #include <sys/xattr.h>
 
 #include "base/text.h"
+#include "base/typed.h"
 #include "plan/reviewer.h"
 #include "state/unit.h"
 
@@ -170,7 +171,25 @@ static void parts_review(const struct hb_cluster *cluster)
 	}
 }
 
-/* Editors and package managers add to the name of a file that they keep. */
+/* Editors and package managers add to the name of a file that they keep, but
+ * Notepad and TextEdit add to the name of the file itself.
+ */
+static bool seems_meant(const char *name)
+{
+	static const char *const added[] = { ".txt", ".rtf", "ig" };
+	const char *rest = strstr(name, ".conf");
+	char plain[NAME_MAX + 1];
+
+	if (!rest)
+		return !strcasestr(name, "readme") && !strcasestr(name, "key");
+	rest += strlen(".conf");
+	for (size_t i = 0; i < ARRAY_SIZE(added); i++)
+		if (!strcasecmp(rest, added[i]))
+			return true;
+	snprintf(plain, sizeof(plain), "%s", rest);
+	return *rest && !*hb_typed_plain(plain);
+}
+
 static void ignored_review(const struct hb_cluster *cluster)
 {
 	const struct dirent *entry;
@@ -182,9 +201,7 @@ static void ignored_review(const struct hb_cluster *cluster)
 	if (!dir)
 		return;
 	while ((entry = readdir(dir)))
-		if (*entry->d_name != '.' && !strstr(entry->d_name, ".conf") &&
-		    !strcasestr(entry->d_name, "readme") &&
-		    !strcasestr(entry->d_name, "key"))
+		if (*entry->d_name != '.' && seems_meant(entry->d_name))
 			hb_warn_at(HB_AT(folder),
 				   "%s is ignored, because its name does not end with .conf",
 				   HB_TEXT(entry->d_name));

@@ -18,7 +18,7 @@ FLAGS	:= -g -O1 -std=gnu2x -fno-builtin -Wall -Wno-pointer-sign -MMD -MP \
 	$(SANITIZE:-fsanitize=fuzzer%=-fsanitize=fuzzer-no-link%)
 
 # hbctl without its main(), which is in played_kernel.c
-LIBNL	:= libnl-3.0 libnl-genl-3.0 ncursesw jansson
+LIBNL	:= libnl-3.0 libnl-genl-3.0 ncursesw jansson yaml-0.1
 TOOL	:= $(patsubst %.c,$(O)/tool/%.o,$(filter-out cli/main.c,\
 	$(shell MAKEFLAGS= $(MAKE) -s --no-print-directory -C $(ROOT)/hbctl sources)))
 TOOL_FLAGS := -I$(ROOT)/hbctl -I$(ROOT)/hbctl/libhb -I$(ROOT)/include/uapi -D_GNU_SOURCE \
@@ -27,7 +27,7 @@ TOOL_FLAGS := -I$(ROOT)/hbctl -I$(ROOT)/hbctl/libhb -I$(ROOT)/include/uapi -D_GN
 include ../lib/wrap.mk
 
 $(CORE): LIBS := $(KERNEL_LIBS)
-$(O)/ctl_parse $(O)/ctl_main: LIBS := $(shell pkg-config --libs $(LIBNL)) -lm
+$(O)/ctl_parse $(O)/ctl_main: LIBS := $(shell pkg-config --libs $(LIBNL)) -lresolv -lm
 $(O)/ctl_main: LIBS += $(WRAP)
 
 $(CORE): %: %.o $(O)/core.o
@@ -46,14 +46,14 @@ READERS	:= $(patsubst %,$(O)/tool/%.o,runtime/environment runtime/log \
 	$(addprefix clients/,etcd etcdctl haproxy-replies http outcome) \
 	clients/bird daemons/frr/dplane daemons/frr/rules \
 	daemons/etcd/key daemons/etcd/patroni \
-	clients/kubeconfig clients/kube-replies daemons/kube/objects daemons/kube/rules \
+	clients/kube-replies daemons/kube/objects daemons/kube/rules \
 	$(addprefix daemons/ring/,etcd_keys journal nodes rules serf_reply))
 MSGPACK	:= $(shell pkg-config --exists msgpack-c && echo msgpack-c || echo msgpack)
 
 all: $(DAEMONS)
 $(DAEMONS): %: %.o $(O)/readers.a
 	@$(CC) $(SANITIZE) -o $@ $^ $(LIBS) -lresolv -lm \
-		$(shell pkg-config --libs $(LIBNL) libcurl libsystemd yaml-0.1 $(MSGPACK))
+		$(shell pkg-config --libs $(LIBNL) libcurl libsystemd $(MSGPACK))
 $(O)/readers.a: $(READERS) $(filter-out $(O)/tool/cli/%,$(TOOL))
 	@rm -f $@ && ar qcs $@ $^
 $(DAEMONS:=.o) $(READERS): FLAGS += $(TOOL_FLAGS)

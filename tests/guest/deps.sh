@@ -13,7 +13,7 @@ declare -A groups=(
 		libmsgpack-dev libyaml-dev kmod rsync"
 	[demo]="gcc make libc6-dev pkg-config libnl-3-dev libnl-genl-3-dev libncurses-dev
 		libsystemd-dev kmod rsync qemu-system-x86 busybox-static cpio xz-utils iproute2 python3
-		debian-archive-keyring"
+		libyaml-dev debian-archive-keyring"
 	[tool]="python3 python3-jsonschema"
 	[uml]="gcc make libc6-dev patch bc bison flex xz-utils rsync kmod iproute2
 		busybox-static debian-archive-keyring"
@@ -31,7 +31,7 @@ declare -A groups=(
 	[coverage]="gcovr"
 	[unit]="gcc make libc6-dev pkg-config libb2-dev libsodium-dev"
 	[fuzz]="clang libclang-rt-dev make libc6-dev pkg-config libnl-3-dev
-		libnl-genl-3-dev libncurses-dev libb2-dev libsodium-dev libjansson-dev"
+		libnl-genl-3-dev libncurses-dev libb2-dev libsodium-dev libjansson-dev libyaml-dev"
 	[speakers]="jq"
 	[recipes]="haproxy keepalived nftables"
 	[patroni]="etcd-server etcd-client openssl patroni postgresql python3-etcd python3-psycopg2"

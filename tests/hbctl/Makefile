@@ -3,7 +3,7 @@
 
 ROOT	:= $(CURDIR)/../..
 O	:= $(ROOT)/build/ctl
-LIBNL	:= libnl-3.0 libnl-genl-3.0 ncursesw
+LIBNL	:= libnl-3.0 libnl-genl-3.0 ncursesw yaml-0.1
 CHECKS	:= -fsanitize=address,undefined -fno-sanitize-recover=all
 FLAGS	:= -g -O1 -std=gnu11 -fno-builtin -Wall -MMD -MP $(CHECKS) \
 	-I$(ROOT)/hbctl -I$(ROOT)/hbctl/libhb -I$(ROOT)/include/uapi \
@@ -25,7 +25,7 @@ $(O)/tool/cli/main.o: FLAGS += -Dmain=hbctl_main
 $(O)/values: $(O)/values.o $(O)/ctl_parse.o $(TOOL)
 $(O)/golden $(O)/released: LIBS := $(WRAP) -Wl,--wrap=newterm,--wrap=wgetch,--wrap=time
 $(O)/golden $(O)/values $(O)/released $(O)/reader:
-	@$(CC) $(CHECKS) -o $@ $^ $(LIBS) $(shell pkg-config --libs $(LIBNL)) -lm
+	@$(CC) $(CHECKS) -o $@ $^ $(LIBS) $(shell pkg-config --libs $(LIBNL)) -lresolv -lm
 
 # For tests/compat: the kernel has the tables of the release, and hbctl has its own.
 $(O)/released: $(O)/released.o $(O)/screen.o $(O)/played_kernel.o $(TOOL)

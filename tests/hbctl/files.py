@@ -62,6 +62,7 @@ Fence=cgroup db.slice
 Key=/etc/hb/a-b.key
 """
 SMALL = "[Cluster]\nKey=key\n[Node a]\nAddress=10.0.0.1\n[Node b]\nAddress=10.0.0.2\n"
+WIDE = "utf-16", "utf-16-le", "utf-16-be", "utf-32"
 KEY = base64.b64encode(bytes(range(200, 232))).decode()
 
 
@@ -115,15 +116,21 @@ def test_the_clean_file():
     says(CLEAN, 0)
 
 
+def resaved(text):
+    """As other editors save it. The first line of @text is a comment."""
+    return ("\ufeff" + text, "\ufeff" + text.replace("\n", "\r\n") + "\x1a", text.rstrip(),
+            text.replace("\n", "\r"), text.replace("\n", "\r") + "\n# more\n",
+            text.replace("\n", "\r\r\n"), "\n\n" + text + " \n",
+            text.replace("#", "# Dr\xe9i", 1).encode("latin-1"))
+
+
 def test_saved_by_other_editors():
-    same("\ufeff" + CLEAN, "\ufeff" + CLEAN.replace("\n", "\r\n") + "\x1a", CLEAN.rstrip(),
-         CLEAN.replace("\n", "\r"), CLEAN.replace("\n", "\r") + "\n# more\n",
-         CLEAN.replace("\n", "\r\r\n"), CLEAN.replace("\n\n", "\n\f\n"),
+    same(*resaved(CLEAN), CLEAN.replace("\n\n", "\n\f\n"),
          CLEAN.replace("[Node", "\ufeff[Node"), CLEAN.replace(" ", "\t"),
          CLEAN.replace("Three", "Dr\xe9i").replace("\n", "\xa0\n").encode("latin-1"),
          *(each_line("^|$|(?==)|(?<==)", blank) for blank in " \t\xa0\u200b\u202f\u3000"),
          CLEAN.replace(" ", "\xa0"), CLEAN.replace(".0.", ".\u200b0."))
-    for encoding in "utf-16", "utf-16-le", "utf-16-be", "utf-32":
+    for encoding in WIDE:
         says(CLEAN.encode(encoding), 2, encoding[:6].upper())
     says(CLEAN.encode() + b"\0", 2, "not a text file")
     says("\ufeff" + changed("Port=80", "Port=x").replace("\n", "\r"), 2, "hb.conf:34:6: Port 'x'")
@@ -268,6 +275,27 @@ def test_drop_ins():
          .replace("Watch=\n", ""))
 
 
+def test_drop_ins_saved_by_other_editors():
+    head, tail = CLEAN.split("[Service web]")
+    tail = "# More\n[Service web]" + tail
+    clean = meaning(CLEAN)
+    for text in resaved(tail):
+        write(text, "hb.conf.d/a.conf")
+        assert meaning(head) == clean, text
+    for encoding in WIDE:
+        write(tail.encode(encoding), "hb.conf.d/a.conf")
+        says(head, 2, "a.conf: ", encoding[:6].upper())
+    os.remove("hb.conf.d/a.conf")
+    for name in "a.conf.bak", "a.conf~", "a.conf.dpkg-old", "a.conf.off", "README.txt", "a.key":
+        write("", f"hb.conf.d/{name}")
+    says(ROUTER, 0, option="--check")
+    for name in ("a.conf.txt", "keys.conf.TXT", "a.conf.rtf", "a.config", "a.conf ", "a.conf\xa0",
+                 "a.cfg", "a.CONF"):
+        write("", f"hb.conf.d/{name}")
+        says(ROUTER, 0, name[:5], "is ignored", option="--check")
+        os.remove(f"hb.conf.d/{name}")
+
+
 def test_key_files():
     def check(key, code, *causes):
         write(key, "key")
@@ -384,7 +412,10 @@ def test_keys_of_routers():
             ("\n", "is empty"), ("x" * 21, "more than 20"), ("hex:" + "0a" * 21, "more than 20"),
             ("x" * 17, "only SHA1", "simple"), ("x" * 17, "only SHA1", "meticulous-md5"),
             ("hex:abc", "two hexadecimal"), ("hex:0g", "two hexadecimal"), ("hex:", "no digits"),
-            ("a\nb", "more than one line"), ("\ufeffa", "not plain ASCII"), ("a \n", "a blank"),
+            ("a\nb", "more than one line"), ("\xe4", "not plain ASCII"), ("a \n", "a blank"),
+            ("a\t\n", "invisible"), ("a\xa0\n", "invisible"), ("hex:61\u200b", "invisible"),
+            ("# note\n#a\n", "alone in its file"), ("a\n" + "#" * 5000, "too long"),
+            *(("secret\n".encode(encoding), encoding[:6].upper()) for encoding in WIDE),
             ("$ANSIBLE_VAULT;1.1\n61", "ansible-vault")):
         code, said = judged(secret, *auth)
         assert code == 2 and cause in said, (secret, said)
@@ -394,6 +425,88 @@ def test_keys_of_routers():
     for words in ("apply", "--syntax", "hb.conf"), ("peer", "set", "r", "bfd-key", "1:sesame"):
         code, said = reader(*words)
         assert code == 2 and "contains the secret" in said and "sesame" not in said, said
+
+
+def router_with(lines):
+    return meaning(f"{ROUTER}{lines}\n").split("router <r>")[1]
+
+
+def test_secrets_saved_by_other_editors():
+    lines = f"Auth=keyed-md5\nKey=3:{os.getcwd()}/secret"
+    for text in (*resaved("# Ansible managed\nse #cret\n"), "\ufeffse #cret\r\n",
+                 "#\n\ufeffse #cret\n  # old"):
+        write(text, "secret")
+        assert "secret <se #cret>" in router_with(lines), text
+    for text in "#a", '"a"':
+        write(f"\ufeff{text}\r\n\r\n", "secret")
+        assert f"secret <{text}>" in router_with(lines)
+
+
+def test_routers_in_the_words_of_other_programs():
+    clean = router_with("Auth=meticulous-sha1\nKey=2:/no/a b")
+    assert "Key 2 </no/a b>" in clean
+    for auth, key in (("meticulous keyed sha1", '2:"/no/a b"'),
+                      ("meticulous-keyed-sha-1", "2: /no/a b"),
+                      ("Meticulous SHA1", "2: '/no/a b'")):
+        assert router_with(f"Auth={auth}\nKey={key}") == clean, (auth, key)
+    assert router_with("Auth=keyed md5\nKey=/k") == router_with("Auth=keyed-md5\nKey=/k")
+    for line, cause in (
+            ("TxInterval=50ms", "; Interval= says"), ("ReceiveInterval=1s", "; RxInterval= says"),
+            ("Device=eth0", "%eth0"), ("Address=10.0.1.254 dev eth0", "%eth0"),
+            ("Neighbor=10.0.1.254", "[Router NAME]"), ("Profile=wan", "Interval and Multiplier"),
+            ("Auth=sha256", "known: none")):
+        says(ROUTER + line, 2, cause)
+
+
+def test_timing_that_no_router_takes():
+    for head, key in (("[Cluster]\nProfile=lan-fast", "Interval"),
+                      ("[Cluster]\nHoldUp=1s", "HoldUp"),
+                      ("[Node a]\nAddress=10.0.0.1\nMultiplier=4", "Multiplier")):
+        says(f"{head}\n{ROUTER}", 0, "hb.conf:1: ", f"write {key} below [Router NAME]")
+    says(SMALL.replace("=key", "=key\nProfile=lan-fast") + ROUTER, 0)
+
+
+KUBECONFIG = """# Of hb
+current-context: c
+contexts:
+- name: c
+  context: {cluster: a, user: u}
+clusters:
+- name: a
+  cluster:
+    server: https://10.0.0.1:6443
+users:
+- name: u
+  user:
+    token: sesame
+"""
+
+
+def test_check_reads_the_kubeconfig():
+    def judged(text):
+        write(text, "kubeconfig")
+        code, said = reader("apply", "--check", "hb.conf")
+        assert code == 0 and "sesame" not in said, (text, said)
+        return "".join(line for line in said.splitlines() if "/kubeconfig" in line)
+
+    write(KEY, "key")
+    write(f"[Cluster]\nKey=key\nWatch=ring 4\nMembers=kubernetes {os.getcwd()}/kubeconfig\n")
+    marked, dos, *others, latin = resaved(KUBECONFIG)
+    for text in (marked, dos[:-1], *others, KUBECONFIG.encode("utf-16"),
+                 "a: &a {token: t}\n" + KUBECONFIG.replace("token: sesame", "<<: *a")):
+        assert not judged(text), text
+    for text, cause in (
+            (dos, "line 14 is no YAML"), (latin, "line 1 is no YAML"),
+            *((KUBECONFIG.encode(encoding), encoding[:6].upper()) for encoding in WIDE[1:]),
+            (KUBECONFIG.replace("server: ", "server:\xa0"), "line 9 has an invisible"),
+            (KUBECONFIG.replace("    server", "\tserver"), "line 9 is no YAML"),
+            ("$ANSIBLE_VAULT;1.1;AES256\n6162\n", "ansible-vault"),
+            (KUBECONFIG + "    exec: {command: aws}", "hb cannot use 'exec'"),
+            (KUBECONFIG.replace("    token", "  token"), "indented below 'user:'"),
+            (KUBECONFIG + "    tokenFile: /no/token", "there is no file /no/token"),
+            (KUBECONFIG.replace("6443", "6443\n    insecure-skip-tls-verify: ja"),
+             "counts as false")):
+        assert cause in judged(text), (text, judged(text))
 
 
 def nodes(count, more=""):
@@ -407,6 +520,10 @@ def test_limits():
     says(head + nodes(10002), 2, "10001 peers, but the limit is 10000", "Watch=ring 8")
     says(head + nodes(10002, "Watch=n7\n"), 2, "node n7 would have 10001 peers")
     says(head + "Watch=ring 8\n" + nodes(10002), 0)
+    routers = "".join(f"[Router r{i}]\nAddress=10.9.{i >> 8}.{i & 255}\n" for i in range(9999))
+    says(SMALL + routers, 0)
+    says(SMALL + routers + ROUTER + "Nodes=b", 0, "b would have 10001 peers", "limit is 10000")
+    says(routers + ROUTER + "[Router q]\nAddress=10.0.1.254", 0, "10001 peers")
     says(head + "".join(f"[Service s{i}]\n" for i in range(250001)), 2, "the limit is 250000")
     write(SMALL)
     write(b"#" * (65 << 20), "hb.conf.d/a.conf")

@@ -101,6 +101,23 @@ static void group_print(const struct hb_group_section *group)
 	text("MovePods", group->move_pods);
 }
 
+static void router_print(const struct hb_router_section *router)
+{
+	const struct hb_bfd_key_file *file;
+	struct hb_listener silent = { };
+	struct hb_bfd_key key;
+
+	text("router", router->node.name);
+	number("Auth", router->node.own.tuning.bfd_auth);
+	hb_listen(&silent);
+	hb_for_each(file, router->keys.v, router->keys.n) {
+		printf("Key %u <%s>\n", file->id, file->path);
+		if (!hb_bfd_key_read(NULL, file->path, &key))
+			printf("secret <%.*s>\n", key.len, key.secret);
+	}
+	hb_unlisten(&silent);
+}
+
 static void cluster_print(struct hb_cluster *cluster)
 {
 	size_t i;
@@ -118,6 +135,8 @@ static void cluster_print(struct hb_cluster *cluster)
 		service_print(&cluster->services[i]);
 	for (i = 0; i < cluster->n_groups; i++)
 		group_print(&cluster->groups[i]);
+	for (i = 0; i < cluster->n_routers; i++)
+		router_print(&cluster->routers[i]);
 	for (i = 0; i < cluster->n_pairs; i++) {
 		text("pair", cluster->pairs[i].name);
 		keys(cluster, &cluster->pairs[i].keys);

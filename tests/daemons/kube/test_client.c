@@ -3,8 +3,8 @@
  * test is the server, on loopback.
  */
 // Links: clients/kube.c clients/kube-watch.c clients/kube-replies.c
-// Links: clients/kubeconfig.c clients/http.c base/array.c base/clock.c
-// Links: base/file.c base/message.c base/text.c base/typed.c
+// Links: base/kubeconfig.c clients/http.c base/array.c base/clock.c
+// Links: base/file.c base/message.c base/text.c base/typed.c base/parse.c
 // Links: -lcurl -lsystemd -ljansson -lyaml -lresolv
 #include <poll.h>
 #include <string.h>
@@ -77,6 +77,38 @@ TEST(the_cluster_of_another_context_is_no_spare_server)
 		    "- {name: b, cluster: {server: o, certificate-authority: ca}}\n"));
 	CHECK(config.n == 1);
 	kubeconfig_free(&config);
+}
+
+static bool trusts_all(const char *text)
+{
+	struct kubeconfig config;
+	bool all = parse(&config, text) && config.tls.trust_all;
+
+	kubeconfig_free(&config);
+	return all;
+}
+
+#define SKIP(text) \
+	CONTEXT USER("") CLUSTER("server: h, insecure-skip-tls-verify: " text)
+
+TEST(a_kubeconfig_has_the_booleans_of_kubectl)
+{
+	CHECK(trusts_all(SKIP("true")) && trusts_all(SKIP("yes")));
+	CHECK(trusts_all(SKIP("On")) && !trusts_all(SKIP("no")));
+	CHECK(!trusts_all(SKIP("ja")));
+	CHECK(!trusts_all(SKIP("yes, certificate-authority: ca")));
+}
+
+TEST(a_kubeconfig_can_merge_mappings)
+{
+	struct kubeconfig config;
+
+	CHECK(parse(&config, CONTEXT SERVER
+		    "x: [&a {tokenFile: /a}, &b {<<: *a, token: b}, &c {token: c, tokenFile: /c}]\n"
+		    USER("<<: [*b, *c], token: own")));
+	CHECK(!strcmp(config.token, "own") && !strcmp(config.token_file, "/a"));
+	kubeconfig_free(&config);
+	CHECK(is_refused("&a {<<: [*a, *a]}", "no current-context"));
 }
 
 TEST(a_wrong_kubeconfig_names_its_mistake)

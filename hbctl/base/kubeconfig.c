@@ -6,12 +6,22 @@
 #include <stdlib.h>
 #include <string.h>
 #include <yaml.h>
+#include <sys/param.h>
 
 #include "base/array.h"
+#include "base/kubeconfig.h"
 #include "base/parse.h"
-#include "clients/kubeconfig.h"
+#include "base/typed.h"
 
+#define NO_BOOLEAN \
+	"insecure-skip-tls-verify is neither true nor false, so it counts as false"
+#define CONTRADICTION \
+	"insecure-skip-tls-verify contradicts certificate-authority; remove one of them"
+#define NO_USER \
+	"its context has no user with a token or a client certificate; these must be indented below 'user:'"
 #define FILE_MAX	(1024 * 1024UL)
+/* An alias can lead in a circle. */
+#define MERGES_MAX	32
 #define HOST_CHARS \
 	"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_."
 
@@ -38,8 +48,8 @@ static const char *text_of(const yaml_node_t *node)
 	return text;
 }
 
-static yaml_node_t *field(struct reader *r, const yaml_node_t *map,
-			  const char *key)
+static yaml_node_t *own_field(struct reader *r, const yaml_node_t *map,
+			      const char *key)
 {
 	const yaml_node_pair_t *pair;
 
@@ -51,6 +61,31 @@ static yaml_node_t *field(struct reader *r, const yaml_node_t *map,
 			    key))
 			return yaml_document_get_node(&r->doc, pair->value);
 	return NULL;
+}
+
+/* "<<" names a mapping, or a list of them, with the fields that @map lacks. */
+static yaml_node_t *field(struct reader *r, const yaml_node_t *map,
+			  const char *key)
+{
+	const yaml_node_t *todo[MERGES_MAX] = { map };
+	const yaml_node_item_t *item;
+	yaml_node_t *found = NULL;
+	size_t n = 1;
+
+	for (size_t steps = 0; !found && n && steps < MERGES_MAX; steps++) {
+		map = todo[--n];
+		if (steps && map && map->type == YAML_SEQUENCE_NODE) {
+			for (item = map->data.sequence.items.top;
+			     item > map->data.sequence.items.start &&
+			     n < MERGES_MAX;)
+				todo[n++] = yaml_document_get_node(&r->doc,
+								   *--item);
+		} else if (map) {
+			found = own_field(r, map, key);
+			todo[n++] = own_field(r, map, "<<");
+		}
+	}
+	return found;
 }
 
 static const char *text(struct reader *r, const yaml_node_t *map,
@@ -97,14 +132,10 @@ static char *keep(struct reader *r, char *string)
 
 static const char *path_of(struct reader *r, const char *name)
 {
-	char *path;
-
 	if (!*name)
 		return NULL;
-	if (asprintf(&path, "%s%s%s", *name == '/' ? "" : r->folder,
-		     *name == '/' ? "" : "/", name) < 0)
-		path = NULL;
-	return keep(r, path);
+	return keep(r, hb_printed("%s%s%s", *name == '/' ? "" : r->folder,
+				  *name == '/' ? "" : "/", name));
 }
 
 /* KEY-data has the text in base64, and wins over the file in KEY. */
@@ -211,6 +242,22 @@ static bool has_context(struct reader *r, const char *cluster)
 	return false;
 }
 
+/* kubectl knows the yes and the on of YAML 1.1, but refuses them next to an
+ * authority. So the authority counts then.
+ */
+static void trust_take(struct reader *r, const char *word)
+{
+	struct http_tls *tls = &r->config->tls;
+	bool yes = false;
+
+	if (*word && hb_parse_bool(word, &yes))
+		r->config->doubt = NO_BOOLEAN;
+	tls->trust_all = !strcasecmp(word, "true") ||
+			 (yes && !tls->ca && !tls->ca_pem);
+	if (yes && (tls->ca || tls->ca_pem))
+		r->config->doubt = CONTRADICTION;
+}
+
 static bool cluster_take(struct reader *r, const yaml_node_t *cluster)
 {
 	struct http_tls *tls = &r->config->tls;
@@ -219,11 +266,10 @@ static bool cluster_take(struct reader *r, const yaml_node_t *cluster)
 
 	if (!cluster)
 		return false;
-	tls->trust_all = !strcasecmp(text(r, cluster,
-					  "insecure-skip-tls-verify"), "true");
 	ok = server_add(r, cluster) &&
 	     pem_take(r, cluster, "certificate-authority", &tls->ca,
 		      &tls->ca_pem);
+	trust_take(r, text(r, cluster, "insecure-skip-tls-verify"));
 	for (size_t i = 0; ok && (one = entry(r, "clusters", i)); i++) {
 		other = field(r, one, "cluster");
 		if (other != cluster && has_same_authority(r, cluster, other) &&
@@ -271,6 +317,7 @@ static bool context_take(struct reader *r)
 {
 	const char *name = text(r, yaml_document_get_root_node(&r->doc),
 				"current-context");
+	struct kubeconfig *config = r->config;
 	const yaml_node_t *context;
 
 	if (!*name)
@@ -280,7 +327,45 @@ static bool context_take(struct reader *r)
 	    !cluster_take(r, named(r, "cluster", text(r, context, "cluster"))))
 		return false;
 	name = text(r, context, "user");
-	return !*name || user_take(r, named(r, "user", name));
+	if (*name && !user_take(r, named(r, "user", name)))
+		return false;
+	if (!config->token && !config->token_file && !config->tls.cert &&
+	    !config->tls.cert_pem &&
+	    !strncmp(config->servers->url, "https:", 6))
+		config->doubt = NO_USER;
+	return true;
+}
+
+static size_t line_of(const char *text, size_t offset)
+{
+	size_t line = 1;
+
+	for (size_t i = 0; i < offset; i++)
+		line += text[i] == '\n';
+	return line;
+}
+
+/* The way in which a file was saved says more than what it then lacks. */
+static void saving_explain(const char *text, size_t len, char *why)
+{
+	bool marked = len >= 2 && (!memcmp(text, "\xff\xfe", 2) ||
+				   !memcmp(text, "\xfe\xff", 2));
+	const char *encoding = hb_typed_refuse(text, len);
+	char *copy = hb_need(strndup(text, len)), *c = copy;
+
+	/* YAML knows UTF-16 by its mark. */
+	if (encoding && (!marked || strstr(encoding, "32")))
+		snprintf(why, KUBE_WHY_SIZE, "it %s", encoding);
+	else if (!strncmp(copy, HB_VAULT, strlen(HB_VAULT)))
+		snprintf(why, KUBE_WHY_SIZE, "it " HB_IN_VAULT);
+	else if (!encoding)
+		for (c += hb_typed_invisible(c); *c && !hb_typed_invisible(c);)
+			c += hb_fmt_utf8(c) ?: 1;
+	if (c > copy && *c)
+		snprintf(why + strlen(why), KUBE_WHY_SIZE - strlen(why),
+			 "; line %zu has an invisible character",
+			 line_of(copy, c - copy));
+	free(copy);
 }
 
 bool kubeconfig_parse(struct kubeconfig *config, const char *text, size_t len,
@@ -299,13 +384,17 @@ bool kubeconfig_parse(struct kubeconfig *config, const char *text, size_t len,
 		yaml_document_delete(&r.doc);
 	} else {
 		ok = refuse(&r, "line %zu is no YAML: %s",
+			    parser.error == YAML_READER_ERROR ?
+			    line_of(text, MIN(parser.problem_offset, len)) :
 			    parser.problem_mark.line + 1,
 			    parser.problem ?: "out of memory");
 	}
 	yaml_parser_delete(&parser);
-	if (!ok)
-		kubeconfig_free(config);
-	return ok;
+	if (ok)
+		return true;
+	saving_explain(text, len, why);
+	kubeconfig_free(config);
+	return false;
 }
 
 bool kubeconfig_read(struct kubeconfig *config, const char *file,

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /* How to reach Kubernetes, from the file that kubectl reads too */
-#ifndef HB_CLIENTS_KUBECONFIG_H
-#define HB_CLIENTS_KUBECONFIG_H
+#ifndef HB_BASE_KUBECONFIG_H
+#define HB_BASE_KUBECONFIG_H
 
 #include "base/text.h"
-#include "clients/http.h"
+#include "base/tls.h"
 
 #define KUBE_WHY_SIZE	HB_FMT_SIZE
 #define KUBE_PLACE_SIZE	264
@@ -25,6 +25,7 @@ struct kube_server {
  * @tls: whom to trust, and who this end is
  * @token: another proof of who it is
  * @token_file: where to read that proof instead
+ * @doubt: what the file probably does not mean, or NULL
  * @strings: all that the texts point to
  * @n_strings: their number
  */
@@ -32,7 +33,7 @@ struct kubeconfig {
 	struct kube_server *servers;
 	size_t n;
 	struct http_tls tls;
-	const char *token, *token_file;
+	const char *token, *token_file, *doubt;
 	char **strings;
 	size_t n_strings;
 };
