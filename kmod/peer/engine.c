@@ -22,8 +22,17 @@
 typedef void hb_engine_fn(struct hb_path *path, struct hb_effects *fx, int arg,
 			  u64 now);
 
-/* While hb cannot follow a unit, for example during a restart of hb-units, the
- * service counts as what it was before.
+/* What the operator decides while the machine goes to sleep holds when it is
+ * awake: a heartbeat after the goodbye would begin a session that can only end
+ * by timeout.
+ */
+static bool hb_engine_is_enabled(const struct hb_peer *peer)
+{
+	return peer->cfg.enabled && !READ_ONCE(peer->hn->asleep);
+}
+
+/* While hb cannot follow a unit, for example during a restart of hb-units, a
+ * session goes on. But none begins, because the unit may have failed meanwhile.
  */
 static bool hb_engine_is_withdrawn(struct hb_peer *peer)
 {
@@ -34,16 +43,10 @@ static bool hb_engine_is_withdrawn(struct hb_peer *peer)
 		state = hb_services_state(peer->hn, bfd->service);
 	if (state != HB_SERVICE_STATE_UNKNOWN)
 		peer->serves = state == HB_SERVICE_STATE_UP;
+	else if (peer->state == HB_STATE_ADMIN_DOWN &&
+		 hb_engine_is_enabled(peer))
+		peer->serves = false;
 	return hb_peer_is_withdrawn(peer);
-}
-
-/* What the operator decides while the machine goes to sleep holds when it is
- * awake: a heartbeat after the goodbye would begin a session that can only end
- * by timeout.
- */
-static bool hb_engine_is_enabled(const struct hb_peer *peer)
-{
-	return peer->cfg.enabled && !READ_ONCE(peer->hn->asleep);
 }
 
 /* Why is a peer admin-down after a change with this reason? HB_REASON_NONE if

@@ -94,7 +94,8 @@ struct hb_peer_cfg {
  *	@lock. Nothing is sent, cancelled or multicast under @lock.
  * @dead: removed; nothing may be armed any more
  * @returned: the mistake of the last death was counted
- * @serves: the service of @cfg.bfd was up when its state was last known
+ * @serves: the service of @cfg.bfd was up when its state was last known, and
+ *	no session has been due to begin since
  * @state: enum hb_state
  * @reason: enum hb_reason of the last change
  * @cfg: what the operator decides

@@ -249,6 +249,26 @@ def test_a_unit_that_nobody_follows(a, r):
     has(r.peer(), reason="withdrawn")
 
 
+def test_no_session_begins_for_an_unknown_unit(a, r):
+    """As at a restart of hb, or at the end of a drain. The unit may have failed meanwhile."""
+    unit = {"name": "dns", "unit": "dns.service"}
+    a.do("service-new", unit)
+    r.add(service="dns")
+    a.do("service-set", {**unit, "state": "up"})
+    for off, on, state in (({"enabled": 0}, {"enabled": 1}, ADMIN_DOWN),
+                           ({"withdraw": 1}, {"withdraw": 0}, DOWN)):
+        r.meet()
+        a.do("service-set", {**unit, "state": "unknown"})
+        with r.causes(state=state):
+            r.set(**off)
+        r.set(**on)
+        has(r.peer(), state="admin-down", reason="withdrawn")
+        r.say(state=DOWN)
+        check("states", {each.state for each in r.heard(3 * S)}, {DOWN})
+        with r.causes(state=DOWN, diag=0):
+            a.do("service-set", {**unit, "state": "up"})
+
+
 def test_a_process(a, r):
     """It freezes, works again, and is killed."""
     a.do("service-new", {"name": "dns", "detect-us": 2000000})
