@@ -193,17 +193,15 @@ static int reload_await(const struct hb_daemon_kind *kind,
 /* A daemon reads only its own file, because it would return to that file at its
  * next start.
  */
-static int other_file_tell(const char *name, const struct hb_daemon *daemon,
-			   struct change change)
+static void other_file_tell(const char *name, const struct hb_daemon *daemon,
+			    struct change change)
 {
 	if (change.settings)
-		return hb_fail(HB_EXIT_KERNEL,
-			       "%s reads %s, and keeps the settings of that file; copy this file there, and run 'hbctl apply'",
-			       name, daemon->file);
-	if (change.nodes)
+		hb_warn("%s reads %s, and keeps the settings of that file; copy this file there, and run 'hbctl apply'",
+			name, daemon->file);
+	else if (change.nodes)
 		hb_warn("%s reads %s, and keeps the nodes and services of that file",
 			name, daemon->file);
-	return 0;
 }
 
 /* Only actions are worth a reload without a change. hb-ring would ask its
@@ -221,8 +219,10 @@ static int reported_reload(const struct hb_cluster *cluster,
 	free(wanted.text);
 	if (!*daemon->file)
 		return unreported_reload(name, daemon->pid);
-	if (!hb_file_is_same(daemon->file, cluster->file))
-		return other_file_tell(name, daemon, change);
+	if (!hb_file_is_same(daemon->file, cluster->file)) {
+		other_file_tell(name, daemon, change);
+		return 0;
+	}
 	if (!differs && !*daemon->refused &&
 	    (!(kind->flags & HB_RUNS_ACTIONS) || daemon->hangs ||
 	     !daemon->pid || kill(daemon->pid, 0)))

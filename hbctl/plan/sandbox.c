@@ -107,7 +107,7 @@ bool hb_plan_is_barred(const char *path, char *buf, size_t size)
 	return true;
 }
 
-/* A file on trial is not meant for the service yet, but for a command. */
+/* The service reads only the default file. Any other one is on trial. */
 static void path_review(const struct hb_place *at, const char *path, bool trial)
 {
 	char why[WHY_SIZE];
@@ -122,22 +122,6 @@ static void path_review(const struct hb_place *at, const char *path, bool trial)
 			   HB_TEXT(path), why);
 }
 
-/* A copy in a scratch folder, or one that has its keys with it */
-static bool is_on_trial(const struct hb_cluster *cluster, const char *key)
-{
-	char folder[PATH_MAX];
-
-	if (hb_cluster_is_default(cluster->file))
-		return false;
-	if (geteuid() || *key != '/' || hb_path_is_below(key, "/tmp") ||
-	    hb_path_is_below(key, "/var/tmp") ||
-	    !realpath(cluster->file, folder))
-		return true;
-	*strrchr(folder, '/') = 0;
-	return *folder && !hb_path_is_below(key, "/etc/hb") &&
-	       hb_path_is_below(key, folder);
-}
-
 /* A message must not repeat a key that stands in the place of its file. */
 static void keys_review(const struct hb_cluster *cluster,
 			const struct hb_key_files *keys)
@@ -145,7 +129,7 @@ static void keys_review(const struct hb_cluster *cluster,
 	for (unsigned int i = 0; i < keys->n; i++)
 		if (!hb_key_is_text(keys->path[i]))
 			path_review(&keys->at[i], keys->path[i],
-				    is_on_trial(cluster, keys->path[i]));
+				    !hb_cluster_is_default(cluster->file));
 }
 
 static void router_review(const struct hb_cluster *cluster,
@@ -155,7 +139,7 @@ static void router_review(const struct hb_cluster *cluster,
 
 	hb_for_each(key, router->keys.v, router->keys.n)
 		path_review(&key->at, key->path,
-			    is_on_trial(cluster, key->path));
+			    !hb_cluster_is_default(cluster->file));
 }
 
 static void parts_review(const struct hb_cluster *cluster)

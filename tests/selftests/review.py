@@ -72,10 +72,14 @@ def test_check_refuses_hidden_keys(a, _b):
     for folder in "/root", "/home", "/tmp", "/var/tmp", "/run/user":
         conf(*NODES, key=f"{folder}/hb-test/key")
         says(a, "apply --check", 5, f"systemd hides {folder} ")
-    # A copy that waits for its installation
-    conf(*NODES, key=os.path.expanduser("~root/hb-test/key"))
+    # hb.service never reads another file.
+    conf(*NODES, key="/root/hb-test/key")
     shutil.copy(FILE, "/run/new.conf")
-    says(a, "apply --check /run/new.conf", 5, "systemd hides /root ")
+    os.makedirs("/root/hb-test")
+    shutil.copy(KEY, "/root/hb-test/key")
+    says(a, "apply --check /run/new.conf", 0, "could not read", "systemd hides /root ")
+    says(a, "apply --check", 5, "cannot read", "systemd hides /root ")
+    shutil.rmtree("/root/hb-test")
     hidden = f"/tmp/hb-test-{os.getpid()}.key"
     shutil.copy(KEY, hidden)
     try:

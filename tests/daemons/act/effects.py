@@ -90,7 +90,7 @@ def test_apply_of_another_file(fleet):
         with open(other, "a", encoding="ascii") as file:
             file.write("Action=tcp-abort\n")
         code, said = apply(fleet, other)
-        check(said, (code, f"hb-act reads {fleet.file}" in said[-1]), (1, True))
+        check(said, (code, f"hb-act reads {fleet.file}" in said[-1]), (0, True))
 
 
 def test_hb_service_accepts_a_daemon_with_its_own_file(fleet):
