@@ -18,6 +18,7 @@
  * @node: for whom
  * @down: it was last asked to act, and not to undo that
  * @in_force: it has acted, and has not undone that yet
+ * @inherited: an earlier hb-act has acted, and this one has not undone that yet
  * @runs: it waits for another program
  * @tries: a trial waits for another program
  * @routed: routes.c has decided on it since hb-act began
@@ -27,7 +28,7 @@
 struct job {
 	const struct hb_action *action;
 	struct node *node;
-	bool down, in_force, runs, tries, routed;
+	bool down, in_force, inherited, runs, tries, routed;
 	__u64 retry_ns;
 	char *faults[HB_FAULT_KINDS];
 };
@@ -98,6 +99,7 @@ struct node {
  * @targets: NULL without systemd
  * @round: counts the rounds
  * @dry_run: print actions instead
+ * @first: since the boot, at most hb-act 0.2.0 has run, which has no status
  * @incarnation: of this node
  * @saved: the event that /run/hb names as the next one
  * @keep_ns: when to look whether actions have been erased
@@ -117,7 +119,7 @@ struct act {
 	void *tree;
 	struct targets *targets;
 	__u64 round;
-	bool dry_run;
+	bool dry_run, first;
 	__u64 incarnation, saved;
 	__u64 keep_ns, try_ns;
 	size_t trials;

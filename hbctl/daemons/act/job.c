@@ -85,6 +85,7 @@ static void job_end(const struct task *task, enum outcome outcome)
 		job_fail(task);
 	} else {
 		job->in_force = job->down;
+		job->inherited &= job->down;
 		fault_set(job, HB_FAULT_FAILED, NULL);
 	}
 	if (outcome == OUTCOME_DONE && task->down && !job->down)
@@ -146,6 +147,7 @@ static void task_report(const struct task *task, enum outcome outcome)
 
 /* The search for shared addresses is slow, and only an action in force has
  * anything to spare. The address of a member that has moved is shared already.
+ * hb-act 0.2.0 has spared no address.
  */
 static struct task task_of(struct job *job, enum purpose purpose)
 {
@@ -153,7 +155,8 @@ static struct task task_of(struct job *job, enum purpose purpose)
 	const struct node *node = job->node;
 	enum scope scope = job->down ? kind->down : kind->up;
 
-	if (!job->down && (!job->in_force || node_is_gone(node)))
+	if (!job->down &&
+	    (!job->in_force || job->inherited || node_is_gone(node)))
 		scope = SCOPE_ALL;
 	return (struct task){
 		.purpose = purpose,
@@ -162,6 +165,7 @@ static struct task task_of(struct job *job, enum purpose purpose)
 		.node = node->section->name,
 		.down = job->down,
 		.was_down = job->in_force,
+		.inherited = job->inherited,
 		.answers = !state_rules[node->host->state].dead,
 		.dry_run = node->act->dry_run,
 		.sample = node->act->cluster.members.engine,

@@ -4,16 +4,28 @@
  * then, so the death of a node that is back already causes no action.
  */
 #include <signal.h>
+#include <stdlib.h>
 
 #include "daemons/act/act.h"
 #include "runtime/file.h"
 #include "runtime/status.h"
+
+#define USAGE	"[--dry-run] [FILE] | --stopped"
 
 static void events_lost(void *arg, __u64 from, __u64 to, bool lost)
 {
 	(void)arg;
 	if (lost)
 		hb_warn("events %llu to %llu are lost", from, to);
+}
+
+static bool is_first(void)
+{
+	char *settings = hb_daemon_settings("hb-act");
+	bool first = !settings;
+
+	free(settings);
+	return first;
 }
 
 static int act_start(struct daemon *daemon)
@@ -28,6 +40,7 @@ static int act_start(struct daemon *daemon)
 	if (code)
 		return code;
 	act->dry_run = daemon->option || act->cluster.dry_run.val;
+	act->first = is_first();
 	status_trying(true);
 	daemon_file_loaded(&act->cluster, act->dry_run);
 	/* A dry run in a pipeline ends with its reader. */
@@ -80,19 +93,40 @@ static void act_reload(struct daemon *daemon)
 	daemon_restart(daemon);
 }
 
+/* This needs neither the file nor the module. */
+static int stopped_start(struct daemon *daemon)
+{
+	struct hb_daemon other;
+
+	hb_daemon_read(&other, "hb-act", NULL);
+	hb_daemon_free(&other);
+	if (other.reports)
+		return hb_fail(HB_EXIT_KERNEL,
+			       "hb-act runs, and would pause the checks again; stop it first");
+	daemon_exit(daemon, haproxy_release(daemon));
+	return 0;
+}
+
 int main(int argc, char **argv)
 {
 	static const struct daemon_ops ops = {
 		.name = "hb-act",
-		.usage = "[--dry-run] [FILE]",
+		.usage = USAGE,
 		.option = "--dry-run",
 		.most = 1,
 		.start = act_start,
 		.event = act_event,
 		.round = act_round,
 		.reload = act_reload,
+	}, stopped = {
+		.name = "hb-act",
+		.usage = USAGE,
+		.option = "--stopped",
+		.start = stopped_start,
 	};
 	static struct act act;
 
+	if (argc > 1 && !strcmp(argv[1], stopped.option))
+		return daemon_main(&stopped, NULL, argc, argv);
 	return daemon_main(&ops, &act, argc, argv);
 }

@@ -94,6 +94,9 @@ static void node_load(struct node *node)
 	for_each_job(job, node) {
 		job->in_force = has[MARK_DEAD] || has[MARK_OUT];
 		job->down = job->in_force;
+		/* 0.2.0 has left no other trace of an unfinished undo. */
+		job->inherited = job->in_force ||
+				 (node->act->first && node->state == NODE_OPEN);
 	}
 }
 

@@ -613,8 +613,10 @@ def test_the_command_line(_fleet):
         return done.returncode, done.stdout + done.stderr
     version = subprocess.check_output((HBCTL, "--version"), text=True)
     check("version", call("--version"), (0, version.replace("hbctl", "hb-act")))
-    for words in ("-x",), ("a", "b"), ("--dry-run", "--dry-run"), ("a", "--dry-run"):
-        check(words, call(*words), (2, "hb-act: usage: hb-act [--dry-run] [FILE]\n"))
+    for words in ("-x",), ("a", "b"), ("--dry-run", "--dry-run"), ("a", "--dry-run"), \
+            ("--stopped", "a"):
+        check(words, call(*words),
+              (2, "hb-act: usage: hb-act [--dry-run] [FILE] | --stopped\n"))
 
 
 def test_only_the_address_for_this_site(fleet):

@@ -15,7 +15,7 @@ import sys
 import tempfile
 import time
 
-from actor import Actor, faults, is_idle
+from actor import ACT, Actor, faults, is_idle
 from fleet import Fleet
 from nodes import Node, check, skip, wait_for
 from servers import client, served
@@ -337,6 +337,61 @@ def test_the_released_daemon_has_acted(fleet):
         os.rename("/run/hb/alive/n2:web", "/run/hb/dead/n2:web")
         fleet.actor = start(fleet)
         proxy.wait(n2=UP)
+
+
+def test_the_released_daemon_is_replaced_during_a_failure(fleet):
+    """It has also set down the servers at an address that two nodes share."""
+    for guest in [], ["[Node guest]", "Address=10.0.0.2", "Port=7702"]:
+        with balancing(fleet, PLAIN, None, SOCKET) as proxy:
+            fleet.actor.end()
+            fleet.sections += guest
+            fleet.write(fleet.keys[:1])
+            with fleet.nodes[1].silent():
+                wait_for("the death", lambda: fleet.nodes[0].peer("n2")["state"] == "down")
+                proxy.ask("set server web/n2 health down")
+                os.rename("/run/hb/alive/n2", "/run/hb/dead/n2")
+                fleet.actor = start(fleet)
+                proxy.stays(n2=DOWN)
+            proxy.wait(n2=UP)
+
+
+def test_the_released_daemon_has_failed_to_undo(fleet):
+    """A later daemon has notes, so after it such a server is the operator's."""
+    with balancing(fleet, PLAIN) as proxy:
+        fleet.actor.end()
+        proxy.ask("set server web/n2 health down")
+        open("/run/hb/retry/n2:web", "wb").close()
+        fleet.actor = Actor(fleet, ready=False)
+        proxy.stays(n2=DOWN)
+        fleet.actor.end()
+        open("/run/hb/retry/n2:web", "wb").close()
+        fleet.actor = start(fleet)
+        proxy.wait(n2=UP)
+
+
+def test_a_stop_resumes_the_checks(fleet):
+    """The next hb-act still knows which server the operator has set down."""
+    def stopped():
+        return subprocess.run(("ip", "netns", "exec", fleet.nodes[0].space, ACT, "--stopped"),
+                              check=False, capture_output=True, text=True)
+
+    with balancing(fleet, CHECKED + """server plain 10.0.0.2:80
+            server sick 10.0.0.2:80
+            server paused 10.0.0.2:80 check
+            server agent 10.0.0.2:80 agent-check agent-port 81
+            """) as proxy:
+        proxy.ask("disable health web/paused;set server web/sick health down")
+        put(fleet, "maintenance")
+        proxy.wait(n2=HELD, agent="down mute")
+        assert "hb-act runs" in stopped().stderr
+        fleet.actor.end()
+        done = stopped()
+        check("the release", (done.returncode, done.stderr), (0, ""))
+        proxy.wait(n2=UP, agent=DOWN, paused=HELD, plain=DOWN)
+        fleet.actor = start(fleet)
+        proxy.wait(n2=HELD)
+        put(fleet, "up")
+        proxy.stays(n2=UP, agent=UP, paused="up paused", plain=UP, sick=DOWN)
 
 
 def test_many_servers(fleet):

@@ -65,6 +65,8 @@ enum outcome {
  * @node: NODE
  * @down: the action is to be in force, or else undone
  * @was_down: it has been in force until now
+ * @inherited: an earlier hb-act has begun it, and may have done more than this
+ *	one would
  * @answers: the node itself may answer checks, although it must not be used
  * @dry_run: change nothing
  * @sample: the other tasks cover only some of the nodes, as in a ring
@@ -80,7 +82,7 @@ struct task {
 	enum purpose purpose;
 	const char *const *arg;
 	const char *name, *node;
-	bool down, was_down, answers, dry_run, sample;
+	bool down, was_down, inherited, answers, dry_run, sample;
 	struct aim aim;
 	struct hb_addrs dead_paths;
 	char why[HB_FMT_SIZE];
@@ -134,6 +136,9 @@ static inline char *task_word(const struct task *task, unsigned int index,
 long long tcp_silence(const struct aim *aim);
 /* Let the kernel load its modules for this now, and not when a node dies. */
 void tcp_prepare(void);
+
+/* haproxy.c: resume the checks that hb-act has paused. Returns an exit code. */
+int haproxy_release(struct daemon *daemon);
 
 #define ACTION_NAME(id, ...)	id##_action
 extern const struct action_ops

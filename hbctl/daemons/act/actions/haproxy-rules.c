@@ -64,6 +64,10 @@ unsigned int server_note_before(const struct haproxy_server *server,
 				unsigned int wish, unsigned int note,
 				unsigned int orders)
 {
+	/* hb-act 0.2.0 has set it down, and has left no note. */
+	if ((wish & WISH_ADOPT) && !(note & NOTE_SEEN) && !server->up &&
+	    !server->maint)
+		note |= NOTE_DOWN;
 	if (wish & WISH_DOWN)
 		note |= NOTE_SEEN;
 	if (orders & ORDER(DOWN))
@@ -77,10 +81,10 @@ unsigned int server_note_before(const struct haproxy_server *server,
 	return note;
 }
 
+/* Until the address is back, a later hb-act has to know who has set it down. */
 unsigned int server_note_after(unsigned int wish, unsigned int note)
 {
 	if (wish & WISH_DOWN)
 		return note & NOTES_KEPT;
-	return !(wish & WISH_BACK) && (note & NOTE_DOWN) ?
-	       NOTE_SEEN | NOTE_DOWN : 0;
+	return wish & WISH_BACK ? 0 : note & (NOTE_SEEN | NOTE_DOWN);
 }

@@ -103,9 +103,11 @@ static unsigned int wish_of(const struct claim *claim)
 	const struct task *task = &claim->task;
 
 	if (!task->down)
-		return WISH_BACK | (task->was_down ? WISH_UNDO : 0);
+		return WISH_BACK |
+		       (task->was_down || task->inherited ? WISH_UNDO : 0);
 	return WISH_DOWN | (task->answers ? WISH_HOLD : 0) |
-	       (claim->fresh ? WISH_FRESH : 0);
+	       (claim->fresh ? WISH_FRESH : 0) |
+	       (task->inherited ? WISH_ADOPT : 0);
 }
 
 static void claims_wish(struct pass *pass)
@@ -187,10 +189,14 @@ static enum outcome success_judge(struct pass *pass, struct task *task,
 	return n.changed ? OUTCOME_DONE : OUTCOME_NONE;
 }
 
+static bool is_absent(const struct pass *pass)
+{
+	return pass->err == ENOENT || pass->err == ECONNREFUSED;
+}
+
 static void claim_report(struct pass *pass, struct claim *claim,
 			 const char *why, bool serves)
 {
-	bool absent = pass->err == ENOENT || pass->err == ECONNREFUSED;
 	struct task *task = &claim->task;
 	enum outcome outcome;
 	unsigned int i;
@@ -204,7 +210,7 @@ static void claim_report(struct pass *pass, struct claim *claim,
 		task->purpose = i;
 		if (!why)
 			outcome = success_judge(pass, task, serves);
-		else if (absent)
+		else if (is_absent(pass))
 			outcome = absence_judge(task);
 		else
 			outcome = task_fail(task, "%s", why);
@@ -346,6 +352,35 @@ static void socket_resume(const char *socket, void *data)
 static void sockets_resume(struct daemon *daemon)
 {
 	notes_list(socket_resume, daemon);
+}
+
+static int release_code;
+
+static void release_end(struct pass *pass, const char *why)
+{
+	if (why && !is_absent(pass))
+		release_code = hb_fail(HB_EXIT_KERNEL,
+				       "checks may still be paused: %s", why);
+}
+
+/* Without claims, a pass resumes all checks, and brings no server up. */
+static void socket_release(const char *socket, void *data)
+{
+	struct daemon *daemon = data;
+	struct proxy *proxy = proxy_need(daemon, socket);
+
+	if (proxy->wrong)
+		return;
+	proxy->pass.ended = release_end;
+	pass_begin(&proxy->pass);
+	while (proxy->pass.runs)
+		daemon_must(sd_event_run(daemon->loop, UINT64_MAX));
+}
+
+int haproxy_release(struct daemon *daemon)
+{
+	notes_list(socket_release, daemon);
+	return release_code;
 }
 
 const struct action_ops haproxy_action = {
