@@ -324,7 +324,8 @@ static void print_router(const struct hb_rec *peer, const struct hb_rec *node)
 		print_attr(node, HB_A_NODE_NAME, "Nodes");
 	print_sessions(peer);
 	hb_for_each_tunable(t)
-		if (t->key && t->scope & HB_OF_ROUTER && peer->tb[t->attr] &&
+		if (t->key && t->scope & HB_OF_ROUTER && !t->optional &&
+		    peer->tb[t->attr] &&
 		    word_of(peer, t) != hb_router_fallback(t))
 			print_word(t, word_of(peer, t));
 	if (peer->tb[HB_A_PEER_BFD_KEY_SEND])

@@ -62,12 +62,20 @@ static int words_send(struct hb *hb, struct hb_words *words, bool add,
 	return hb_ask(hb, NULL, verb, name);
 }
 
+static void drain_explain(const char *name)
+{
+	hb_warn("the drain of %s ends with 'withdraw no', and also with a reboot or a reload of the module; Withdraw=yes below [Router %s] in the file of this node keeps it",
+		HB_TEXT(name), HB_TEXT(name));
+}
+
 static int peer_send(struct hb *hb, enum hb_words_of cmd, int argc, char **argv)
 {
 	struct hb_words words = { };
 	int code = hb_words_parse(&words, cmd, argc - 1, argv + 1) ?:
 		   words_send(hb, &words, cmd == HB_WORDS_PEER_ADD, argv[0]);
 
+	if (!code && words.peer.tuning.withdraw.val)
+		drain_explain(argv[0]);
 	explicit_bzero(&words, sizeof(words));
 	return code;
 }

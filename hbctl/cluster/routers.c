@@ -31,7 +31,7 @@ static void router_finish(struct hb_router_section *router)
 	hb_list_finish(&router->nodes);
 	hb_for_each_tunable(t) {
 		value = hb_tuned(&own->tuning, t);
-		if (t->scope & HB_OF_ROUTER && !value->set)
+		if (t->scope & HB_OF_ROUTER && !t->optional && !value->set)
 			*value = (struct hb_value){
 				hb_router_fallback(t), true
 			};

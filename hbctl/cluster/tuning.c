@@ -41,7 +41,8 @@ const struct hb_tunable hb_tunables[] = {
 	  "Passive" },
 	{ FIELD(c_bit), HB_A_PEER_C_BIT, HB_OF_ROUTER, "c-bit", "CBit", true },
 	/* hb-ring applies the file at any time, and must not end a drain. */
-	{ FIELD(withdraw), HB_A_PEER_WITHDRAW, 0, "withdraw" },
+	{ FIELD(withdraw), HB_A_PEER_WITHDRAW, HB_OF_ROUTER, "withdraw",
+	  "Withdraw", .optional = true },
 	{ FIELD(bfd_auth), HB_A_PEER_BFD_AUTH, HB_OF_ROUTER, "bfd-auth",
 	  "Auth" },
 	/* In the file, the order of the keys says this. */

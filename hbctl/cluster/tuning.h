@@ -53,6 +53,7 @@ enum hb_scope {
  * @key: its name in the cluster file, or NULL
  * @fallback: its value if the file has none, but see hb_router_fallback()
  * @of_pair: both nodes of a pair must have the same value
+ * @optional: it has no fallback, so the file leaves it alone unless it names it
  */
 struct hb_tunable {
 	size_t offset;
@@ -62,6 +63,7 @@ struct hb_tunable {
 	const char *key;
 	__u64 fallback;
 	bool of_pair;
+	bool optional;
 };
 
 #define HB_TUNABLES	(sizeof(struct hb_tuning) / sizeof(struct hb_value))
