@@ -93,6 +93,7 @@ int hb_since_find(struct hb *hb, int argc, char **argv, __u64 *seq);
 int hb_events_read(struct hb *hb, __u64 since, struct hb_list *pages);
 /* monitor.c. HB_NOW begins with a snapshot. */
 int hb_monitor_from(struct hb *hb, __u64 since);
+void hb_subscriber_protect(struct hb *hb);
 
 void hb_roster_brief(void);
 void hb_peers_print(struct hb *hb, const char *key);

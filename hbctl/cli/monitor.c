@@ -6,13 +6,13 @@
 #include <limits.h>
 #include <poll.h>
 #include <signal.h>
-#include <spawn.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 
 #include "base/clock.h"
 #include "base/parse.h"
+#include "base/protect.h"
 #include "cli/cmd.h"
 #include "print/event.h"
 #include "print/fmt.h"
@@ -137,8 +137,6 @@ static void event_exec(const struct hb_rec *event, const char *command)
 		{ "HB_QUORUM", HB_A_EVENT_QUORUM },
 		{ "HB_SEQ", HB_A_EVENT_SEQ },
 	};
-	const char *const argv[] = { "sh", "-c", command, NULL };
-	const struct sigaction reap = { .sa_flags = SA_NOCLDWAIT };
 	char text[HB_FMT_SIZE];
 	unsigned int i;
 	int err;
@@ -150,9 +148,7 @@ static void event_exec(const struct hb_rec *event, const char *command)
 				    sizeof(text));
 		setenv(vars[i].name, text, 1);
 	}
-	sigaction(SIGCHLD, &reap, NULL);
-	err = posix_spawn(NULL, "/bin/sh", NULL, NULL, (char *const *)argv,
-			  environ);
+	err = hb_shell_start(command);
 	if (err)
 		hb_warn("--exec: %s", strerror(err));
 }
@@ -235,11 +231,19 @@ static void set_rcvbuf(int fd, __u64 size)
 		setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &bytes, sizeof(bytes));
 }
 
+/* Most users may not, and the command works all the same. */
+void hb_subscriber_protect(struct hb *hb)
+{
+	if (hb_protection_is_wanted())
+		hb_protect(hb->conn);
+}
+
 int hb_monitor_from(struct hb *hb, __u64 since)
 {
 	struct monitor m = { .hb = hb };
 	__u64 next;
 
+	hb_subscriber_protect(hb);
 	set_rcvbuf(hb_fd(hb->conn), hb->opts.rcvbuf);
 	hb_on_gap(hb->conn, gap_print, &m);
 	if (hb_subscribe(hb->conn, since))

@@ -135,6 +135,7 @@ static int wait_for(struct hb *hb, look_fn *look, __u64 state, int argc,
 {
 	__u64 deadline = hb_deadline(hb->opts.duration_ns);
 	char late[2 * HB_FMT_SIZE + 16];
+	bool waits = false;
 	int code, left;
 
 	if (hb_subscribe(hb->conn, HB_NOW))
@@ -144,6 +145,9 @@ static int wait_for(struct hb *hb, look_fn *look, __u64 state, int argc,
 		code = look(hb, state, argc, argv, late, sizeof(late));
 		if (code || !*late)
 			return code;
+		if (!waits)
+			hb_subscriber_protect(hb);
+		waits = true;
 		/* Votes that count again cause no second event. */
 		if (look == look_at_members && (left < 0 || left > 100))
 			left = 100;

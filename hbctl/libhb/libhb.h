@@ -319,6 +319,11 @@ void hb_peer_config_set_bfd_auth(struct hb_peer_config *config,
 int hb_peer_config_add_bfd_key(struct hb_peer_config *config, unsigned int id,
 			       const void *secret, size_t size);
 
+/* The functions below have the version HB_0.4. */
+
+/* Hear of events at once under any load. */
+int hb_protect(struct hb_conn *conn);
+
 #ifdef __cplusplus
 }
 #endif

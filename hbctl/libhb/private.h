@@ -84,6 +84,10 @@ void *hb_list_reduce(struct hb_list *list, struct hb_rec *keep);
 struct hb_rec *hb_rec_copy(const struct hb_rec *rec);
 void hb_rec_free(struct hb_rec *rec);
 
+/* These return NULL, or else what the process lacks. */
+const char *hb_memory_lock(void);
+const char *hb_priority_take(enum hb_role role);
+
 int hb_check_version(struct hb_conn *conn);
 int hb_check_needs(struct hb_conn *conn);
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The one event loop of all daemons */
 #include <errno.h>
+#include <fcntl.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -10,11 +11,12 @@
 #include <systemd/sd-daemon.h>
 
 #include "base/array.h"
-#include "base/parse.h"
+#include "base/file.h"
+#include "base/protect.h"
 #include "base/remedy.h"
 #include "base/text.h"
+#include "libhb/request.h"
 #include "runtime/daemon.h"
-#include "runtime/protect.h"
 #include "runtime/status.h"
 
 #define NEVER		(~0ULL)
@@ -22,6 +24,8 @@
 #define AGAIN_NS	(10 * NS_PER_MS)
 #define AGAIN_WARN	100
 #define RENEW_NS	(HB_DAEMON_HANGS_S * NS_PER_SEC / 3)
+/* Last, but not exempt, because a leak of locked memory must end somewhere */
+#define OOM_SCORE	"-900"
 
 /**
  * struct runtime - what only this file knows of a daemon
@@ -258,24 +262,29 @@ static int on_renewal(sd_event_source *source, uint64_t us, void *data)
 	return 0;
 }
 
-/* A container often refuses both, and the daemon works all the same. */
-static void process_protect(void)
+static void oom_score_lower(void)
 {
-	const char *wish = getenv("HB_PROTECT"), *memory, *priority;
-	char why[HB_FMT_SIZE];
-	bool wanted = true;
+	static const char path[] = "/proc/self/oom_score_adj";
+	char now[16];
+	int fd;
 
-	if (wish && hb_parse_bool(wish, &wanted))
-		hb_warn("HB_PROTECT '%s' is neither yes nor no", HB_TEXT(wish));
-	if (!wanted)
+	if (strcmp(hb_file_line(path, now, sizeof(now)), "0") != 0)
 		return;
-	memory = memory_protect();
-	priority = priority_take();
-	if (!memory && !priority)
+	fd = open(path, O_WRONLY | O_CLOEXEC);
+	if (fd < 0)
 		return;
-	snprintf(why, sizeof(why), "%s%s%s", priority ?: "",
-		 priority && memory ? "; " : "", memory ?: "");
-	status_exposed(why);
+	dprintf(fd, OOM_SCORE);
+	close(fd);
+}
+
+/* A container often refuses this, and the daemon works all the same. */
+static void process_protect(struct hb_conn *conn)
+{
+	if (!hb_protection_is_wanted())
+		return;
+	oom_score_lower();
+	if (hb_protect_as(conn, HB_ROLE_DAEMON))
+		status_exposed(hb_strerror(conn));
 }
 
 static void process_prepare(struct runtime *run)
@@ -299,16 +308,9 @@ static void process_prepare(struct runtime *run)
 	if (!daemon->option) {
 		status_open(run->ops->name,
 			    run->ops->least ? daemon->words[0] : NULL);
-		process_protect();
+		process_protect(daemon->conn);
 	}
 	daemon->now_ns = hb_clock_ns(CLOCK_MONOTONIC);
-}
-
-static uint64_t sleep_us(void)
-{
-	__u64 at_ns = priority_tend();
-
-	return at_ns ? hb_time_left(at_ns) * 1000ULL : UINT64_MAX;
 }
 
 static int loop_run(struct runtime *run)
@@ -323,7 +325,7 @@ static int loop_run(struct runtime *run)
 	round_run(run);
 	on_renewal(NULL, 0, run);
 	while (run->code < 0)
-		daemon_must(sd_event_run(daemon->loop, sleep_us()));
+		daemon_must(sd_event_run(daemon->loop, UINT64_MAX));
 	return run->code;
 }
 

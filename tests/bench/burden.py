@@ -14,7 +14,6 @@ import ctypes
 import os
 import resource
 import signal
-import struct
 import subprocess
 import sys
 import tempfile
@@ -25,13 +24,13 @@ sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../lib"))
 import loads                                            # noqa: E402
 from actor import ACT, Actor, content, is_idle, status  # noqa: E402
 from fleet import Fleet                                 # noqa: E402
+from loads import SCHED_DEADLINE, hurry                 # noqa: E402
 from nodes import HELPERS, Node, check, enter, load_helper, run, wait_for   # noqa: E402
 from outcomes import HAPROXY, aborted, blocked, proxied, tracked  # noqa: E402
 
 DEATHS = int(os.environ.get("DEATHS") or 1)
 NAMES = (os.environ.get("LOADS") or "fifo-99").split(",")
 LIMIT_MS = 10
-SCHED_DEADLINE, SCHED_SETATTR, RESET_ON_FORK, RECLAIM = 6, 314, 1, 2
 MCL_CURRENT, MCL_FUTURE, PROT_READ, MAP_SHARED = 1, 2, 1, 1
 # The number of the node that dies, and its effect
 EFFECTS = {"tcp-abort": (2, aborted), "track-file": (3, tracked), "nftables": (4, blocked),
@@ -40,18 +39,12 @@ SWAPPER = """pages = bytearray(300 << 20)
 while True:
     pages[::4096] = b"x" * (len(pages) // 4096)"""
 loads.LOADS.update({
-    "fifo-99": [loads.hog(cpu).replace("-f 50", "-f 99") for cpu in range(os.cpu_count())],
+    "fifo-99": [loads.hog(cpu, 99) for cpu in range(os.cpu_count())],
     "swap": [f"python3 -c '{SWAPPER}'"] * 2,
     "flood": [f"case {{node}} in *n7*) ip netns exec {{node}} {HELPERS}/flood eth0 ;; "
               "*) sleep infinity ;; esac"],
 })
 libc = ctypes.CDLL(None, use_errno=True)
-
-
-def hurry(pid):
-    attr = struct.pack("IIQiIQQQ", 48, SCHED_DEADLINE, RESET_ON_FORK | RECLAIM, 0, 0,
-                       10 ** 7, 10 ** 8, 10 ** 8)
-    check("sched_setattr", libc.syscall(SCHED_SETATTR, pid, attr, 0), 0)
 
 
 def swapped_in():

@@ -164,7 +164,8 @@ class Hb(Detector):
 
     def start(self, node, other):
         name_hb(node)
-        node.spawn(("hbctl", "-n", node.name, "-j", "monitor"),
+        # Like its rivals, the monitor gets only the priority of the ladder.
+        node.spawn(("env", "HB_PROTECT=no", "hbctl", "-n", node.name, "-j", "monitor"),
                    priority=self.priority)
         nodes.run("hbctl", "-n", node.name, "peer", "add", other.name, "addr", other.addr,
                   "interval", f"{int(self.interval_ms * 1000)}us",

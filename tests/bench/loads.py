@@ -2,15 +2,26 @@
 #
 # The loads of the ladder
 
+import ctypes
 import os
+import struct
 import subprocess
 
 SPIN = "while :; do :; done"
 STALL = "/sys/module/hb_stall/parameters/stall"
+SCHED_DEADLINE, SCHED_SETATTR, RESET_ON_FORK, RECLAIM = 6, 314, 1, 2
 
 
-def hog(cpu):
-    return f"taskset -c {cpu} chrt -f 50 bash -c '{SPIN}'"
+def hurry(pid):
+    """The process comes before all loads, with a tenth of a CPU."""
+    attr = struct.pack("IIQiIQQQ", 48, SCHED_DEADLINE, RESET_ON_FORK | RECLAIM, 0, 0,
+                       10 ** 7, 10 ** 8, 10 ** 8)
+    if ctypes.CDLL(None, use_errno=True).syscall(SCHED_SETATTR, pid, attr, 0):
+        raise OSError(ctypes.get_errno(), "sched_setattr")
+
+
+def hog(cpu, priority=50):
+    return f"taskset -c {cpu} chrt -f {priority} bash -c '{SPIN}'"
 
 
 def stall(ms):

@@ -62,8 +62,8 @@ def detection_under_load(figures):
     prompt = detection_ms(*figures.records("realtime", detector="hb"))
     yield paragraph(
         f"hb's kernel had decided after {ms(min(decided))} to {ms(max(decided))} ms. The rest is "
-        "the time that ``hbctl monitor`` waited for a CPU. With a real-time priority, it "
-        f"reported all {len(prompt)} failures within {ms(max(prompt))} ms.")
+        "the time that ``hbctl monitor`` waited for a CPU as an ordinary process. With a "
+        f"real-time priority, it reported all {len(prompt)} failures within {ms(max(prompt))} ms.")
 
 
 @in_page
@@ -229,14 +229,24 @@ def actions(figures):
                  for how, name in times if how == "hb-act"])
 
 
-@in_page
-def burden(figures):
+def by_load_and_name(figures, part):
     times = {(load, name): f"{float(median):.1f}; {float(most):.1f}"
              for load, name, median, most in figures.matches(
-                 "burden", r"^# (\S+), (.*): median (\S+) ms, maximum (\S+) ms")}
+                 part, r"^# (\S+), (.*): median (\S+) ms, maximum (\S+) ms")}
     loads, names = (list(dict.fromkeys(words)) for words in zip(*times))
-    yield table(("load", *(f"``{name}``" for name in names)),
-                [(f"``{load}``", *(times[load, name] for name in names)) for load in loads])
+    return table(("load", *(f"``{name}``" for name in names)),
+                 [(f"``{load}``", *(times.get((load, name), "") for name in names))
+                  for load in loads])
+
+
+@in_page
+def burden(figures):
+    yield by_load_and_name(figures, "burden")
+
+
+@in_page
+def subscribers(figures):
+    yield by_load_and_name(figures, "subscribers")
 
 
 @in_page

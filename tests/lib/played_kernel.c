@@ -38,9 +38,8 @@ int __wrap_connect(int fd, const struct sockaddr *sa, socklen_t len);
 int __wrap_getsockname(int fd, struct sockaddr *sa, socklen_t *len);
 int __wrap_clock_gettime(clockid_t clock, struct timespec *ts);
 int __wrap_poll(struct pollfd *pfd, nfds_t n, int timeout);
-int __wrap_posix_spawn(pid_t *pid, const char *path, const void *actions,
-		       const void *attrs, char *const argv[],
-		       char *const envp[]);
+int __wrap_hb_shell_start(const char *command);
+int __wrap_hb_protect(struct hb_conn *conn);
 int __wrap_genl_ctrl_resolve(struct nl_sock *sk, const char *name);
 int __wrap_genl_ctrl_resolve_grp(struct nl_sock *sk, const char *family,
 				 const char *group);
@@ -186,16 +185,15 @@ int __wrap_poll(struct pollfd *pfd, nfds_t n, int timeout)
 	return unloaded;
 }
 
-int __wrap_posix_spawn(pid_t *pid, const char *path, const void *actions,
-		       const void *attrs, char *const argv[],
-		       char *const envp[])
+int __wrap_hb_protect(struct hb_conn *conn)
 {
-	(void)pid;
-	(void)path;
-	(void)actions;
-	(void)attrs;
-	(void)envp;
-	printf("starts %s for %s %s: %s -> %s%s (%s)", argv[2],
+	(void)conn;
+	return 0;
+}
+
+int __wrap_hb_shell_start(const char *command)
+{
+	printf("starts %s for %s %s: %s -> %s%s (%s)", command,
 	       getenv("HB_PEER"), getenv("HB_SERVICE"), getenv("HB_FROM"),
 	       getenv("HB_STATE"), getenv("HB_SERVICE_STATE"),
 	       getenv("HB_REASON"));

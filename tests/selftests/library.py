@@ -4,15 +4,18 @@
 # The functions of libhb for cluster managers, from the installed header and library. The
 # kernel's own netlink client says what is true. The first test finds a function without a test.
 
+import concurrent.futures
 import contextlib
 import ctypes
 import errno
 import os
 import re
+import signal
 import socket
 import struct
 import subprocess
 import sys
+import traceback
 
 import leases
 from leases import FENCE, numbers, set_group
@@ -151,6 +154,37 @@ def events(conn):
 
 def test_each_function_has_a_test(_fleet):
     check("untested", set(hb.new) - set(re.findall(r"\bhb\.(\w+)", content(__file__))), set())
+
+
+def test_protect(_fleet):
+    """In a child, because it lasts. tests/bench/subscribers.py shows what it is good for."""
+    def in_child(function):
+        if not (pid := os.fork()):
+            try:
+                function(hb.open())
+                os._exit(0)
+            finally:
+                traceback.print_exc()
+                os._exit(1)
+        check(function.__name__, os.waitpid(pid, 0)[1], 0)
+
+    def twice(conn):
+        check("results", (hb.protect(conn), hb.protect(conn)), (0, 0))
+        check("policy", os.sched_getscheduler(0), 6 | os.SCHED_RESET_ON_FORK)
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            check("another thread", pool.submit(hb.protect, conn).result(), -errno.EPERM)
+
+    def with_a_handler(conn):
+        signal.signal(signal.SIGURG, print)
+        check("result", (hb.protect(conn), "SIGURG" in hb.strerror(conn)), (-errno.EPERM, True))
+
+    def as_nobody(conn):
+        os.setuid(65534)
+        check("result", (hb.protect(conn), "priority is refused" in hb.strerror(conn)),
+              (-errno.EPERM, True))
+
+    for function in twice, with_a_handler, as_nobody:
+        in_child(function)
 
 
 def test_node_and_connection(fleet):

@@ -11,6 +11,9 @@ int main(void)
 	const struct hb_event *event;
 	const struct hb_peer *peer;
 
+	/* Without privileges, this fails, and load can delay the output. */
+	if (ret >= 0)
+		hb_protect(conn);
 	while (ret >= 0) {
 		ret = hb_next_event(conn, &event);
 		if (ret == HB_READ_PEERS) {

@@ -1,39 +1,18 @@
-// SPDX-License-Identifier: GPL-2.0
-/* Never wait for a disk. The code of an action has often never run when a node
- * dies, so all that is mapped is loaded now.
+// SPDX-License-Identifier: LGPL-2.1-or-later
+/* Never wait for a disk. The code that handles a death has often never run when
+ * a node dies, so all that is mapped is loaded now.
  */
-#include <fcntl.h>
 #include <malloc.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
-#include <string.h>
-#include <unistd.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
 
-#include "base/file.h"
-#include "runtime/protect.h"
+#include "private.h"
 
-/* Free memory that the daemon keeps, so that a round needs no new pages */
+/* Free memory that the process keeps, so that an event needs no new pages */
 #define SPARE		(256 << 10)
-/* Last, but not exempt, because a leak of locked memory must end somewhere */
-#define OOM_SCORE	"-900"
-
-static void oom_score_lower(void)
-{
-	static const char path[] = "/proc/self/oom_score_adj";
-	char now[16];
-	int fd;
-
-	if (strcmp(hb_file_line(path, now, sizeof(now)), "0") != 0)
-		return;
-	fd = open(path, O_WRONLY | O_CLOEXEC);
-	if (fd < 0)
-		return;
-	dprintf(fd, OOM_SCORE);
-	close(fd);
-}
 
 /* Under a limit, an allocation would fail later. Only a trial tells whether
  * CAP_IPC_LOCK lifts the limit, because it does not in a user namespace.
@@ -58,11 +37,10 @@ static bool is_unlimited(void)
 /* Later mappings, such as the stack of a thread, are locked only where they are
  * used.
  */
-const char *memory_protect(void)
+const char *hb_memory_lock(void)
 {
 	void *volatile spare;
 
-	oom_score_lower();
 	if (!is_unlimited())
 		return "its locked memory is limited, so swapping can delay it";
 	mallopt(M_MMAP_THRESHOLD, 2 * SPARE);

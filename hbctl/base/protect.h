@@ -1,0 +1,13 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* What programs need around hb_protect() of libhb */
+#ifndef HB_BASE_PROTECT_H
+#define HB_BASE_PROTECT_H
+
+#include <stdbool.h>
+
+/* Whether HB_PROTECT allows it. This warns about a wrong value. */
+bool hb_protection_is_wanted(void);
+/* Start a shell command, and do not wait for it. Returns 0 or an errno. */
+int hb_shell_start(const char *command);
+
+#endif

@@ -1,0 +1,127 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: GPL-2.0
+#
+# The time from the verdict that a node is dead until a subscriber has reported it, in a virtual
+# machine with virtual time. The node dies DEATHS times for each subscriber and each of the LOADS.
+# A load fails if a report takes more than 10 ms. "bare-" before a load shows hbctl without its
+# protection, and asserts nothing. This process comes before the load too.
+
+import contextlib
+import os
+import subprocess
+import sys
+import time
+
+sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../lib"))
+import loads                                            # noqa: E402
+from nodes import HBCTL, HELPERS, add_both, check, run_tests, sets_up, wait_for     # noqa: E402
+
+DEATHS = int(os.environ.get("DEATHS") or 1)
+NAMES = (os.environ.get("LOADS") or "fifo-99").split(",")
+LIMIT_MS = 10
+MONITOR = HBCTL, "monitor"
+SUBSCRIBERS = {"monitor": MONITOR, "monitor --exec": (*MONITOR, "--exec", "true"),
+               "wait": (HBCTL, "wait", "down", "b"), "libhb": (f"{HELPERS}/follow",)}
+loads.LOADS["fifo-99"] = [loads.hog(cpu, 99) for cpu in range(os.cpu_count())]
+
+
+def policy(pid):
+    return os.sched_getscheduler(pid) & ~os.SCHED_RESET_ON_FORK
+
+
+def sleeps(pid):
+    with open(f"/proc/{pid}/wchan", encoding="ascii") as file:
+        return "poll" in file.read()
+
+
+@contextlib.contextmanager
+def subscribed(node, command, protect="yes"):
+    with subprocess.Popen(("nsenter", f"--net=/run/netns/{node.space}", *command), text=True,
+                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                          env={**os.environ, "HB_PROTECT": protect}) as process:
+        try:
+            wait_for("the subscription", lambda: sleeps(process.pid))
+            yield process
+        finally:
+            process.kill()
+
+
+def hears(process):
+    """`hbctl wait` prints nothing, and ends."""
+    for line in process.stdout:
+        if "down" in line:
+            break
+    return time.monotonic_ns()
+
+
+def one_death(a, b, command, name):
+    """Milliseconds"""
+    load_name = name.removeprefix("bare-")
+    wait_for("up", lambda: a.peer("b")["state"] == b.peer("a")["state"] == "up")
+    since = a.ynl.dump("event-get", {})[0]["next"]
+    with subscribed(a, command, "yes" if name == load_name else "no") as process, b.silent():
+        load = loads.Load(load_name, [])
+        try:
+            wait_for("the load", lambda: all(policy(hog.pid) == os.SCHED_FIFO
+                                             for hog in load.processes))
+            loaded = time.monotonic_ns()
+            heard = hears(process)
+        finally:
+            load.end()
+    verdict = next(event["monotonic-ns"] for event in a.events(since)
+                   if event["type"] == "state" and event["to"] == "down")
+    assert loaded < verdict < heard, (loaded, verdict, heard)
+    return (heard - verdict) / 1e6
+
+
+def load_test(name):
+    def test(a, b):
+        late = {}
+        for who, command in SUBSCRIBERS.items():
+            if name.startswith("bare-") and command[0] != HBCTL:
+                continue
+            times = sorted(one_death(a, b, command, name) for _ in range(DEATHS))
+            print(f"# {name}, {who}: median {times[len(times) // 2]:.2f} ms, "
+                  f"maximum {times[-1]:.2f} ms", flush=True)
+            if times[-1] > LIMIT_MS:
+                late[who] = times[-1]
+        assert not late or name.startswith("bare-"), f"late: {late}"
+    return name, test
+
+
+@sets_up
+def prepare(a, b):
+    add_both(a, b, interval_us=50000, multiplier=10)
+    loads.hurry(0)
+
+
+def commands_are_ordinary_unless_asked(a, b):
+    """The fields 19 and 41 are the nice value and the policy."""
+    command = (*MONITOR, "--exec", "echo ran $(cut -d' ' -f19,41 /proc/$$/stat)")
+    for before, protect, own, said in (((), "yes", loads.SCHED_DEADLINE, "ran 0 0\n"),
+                                       ((), "no", os.SCHED_OTHER, "ran 0 0\n"),
+                                       (("chrt", "-f", "7"), "yes", os.SCHED_FIFO, "ran 0 1\n")):
+        wait_for("up", lambda: a.peer("b")["state"] == "up")
+        with subscribed(a, (*before, *command), protect) as process, b.silent():
+            check("the monitor", policy(process.pid), own)
+            check("the command", next(line for line in process.stdout if "ran" in line), said)
+
+
+def subscribers_leave_time_for_daemons(a, _b):
+    """Twenty of them would reserve a whole CPU."""
+    with contextlib.ExitStack() as stack:
+        policies = {policy(stack.enter_context(subscribed(a, MONITOR)).pid)
+                    for _ in range(20 * os.cpu_count())}
+        check("policies", policies, {loads.SCHED_DEADLINE, os.SCHED_FIFO})
+        for _ in range(4):
+            loads.hurry(stack.enter_context(subscribed(a, MONITOR, "no")).pid)
+
+
+def any_user_can_subscribe(a, _b):
+    with subscribed(a, ("setpriv", "--reuid", "65534", *MONITOR)) as process:
+        check("policy", policy(process.pid), os.SCHED_OTHER)
+        assert "SNAPSHOT" in (line := process.stdout.readline()).upper(), line
+
+
+sys.exit(run_tests([prepare, *map(load_test, NAMES), commands_are_ordinary_unless_asked,
+                    subscribers_leave_time_for_daemons, any_user_can_subscribe]))
