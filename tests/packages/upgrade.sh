@@ -1,0 +1,259 @@
+# SPDX-License-Identifier: GPL-2.0
+# shellcheck shell=bash
+#
+# A part of drill.sh: upgrade the packages of each release in /drill/releases, as
+# Documentation/compatibility.rst says, in the middle of trouble. web-3 is dead, the service of web-2
+# has failed, the router tor is drained, web-1 holds a lease, and each action is in force. All
+# namespaces share one module, so the other nodes change their version together with web-1.
+
+SOCKET=/run/haproxy/admin.sock
+
+# Each step needs those before it, and would only wait in vain after a failure.
+step()
+{
+	local began=$SECONDS
+	ok "${release##*/}: $1" "${@:2}" | tee /drill/step
+	! grep -q '^not ok' /drill/step || finish
+	echo "# $((SECONDS - began)) s"
+}
+
+# comes COMMAND...: it succeeds within three minutes
+comes()
+{
+	local end=$((SECONDS + 180))
+	until "$@" &> /drill/last; do
+		if ((SECONDS > end)); then
+			cat /drill/last
+			hbctl
+			journalctl -n 40 -u 'hb*'
+			return 1
+		fi
+		sleep 1
+	done
+}
+
+# install_from FOLDER: DKMS takes the module that was built in the chroot.
+install_from()
+{
+	echo "MAKE[0]='cp $1/hb.ko kmod/hb.ko'" > /etc/dkms/hb.conf
+	dpkg -i "$1"/{hb-dkms,hbctl,libhb0}_*.deb
+}
+
+# runs_module FOLDER
+runs_module()
+{
+	[[ $(< /sys/module/hb/srcversion) == "$(modinfo -F srcversion "$1/hb.ko")" ]]
+}
+
+surroundings()
+{
+	local node
+	cp "$(modinfo -n hb)" /drill/hb.ko
+	systemctl stop others
+	ip netns add tor
+	ip link add tor up master br0 type veth peer name eth0 netns tor
+	ip -n tor addr add 10.0.0.254/24 dev eth0
+	ip -n tor link set eth0 up
+	ip nexthop add id 2 via 10.0.0.2 dev br0
+	ip nexthop add id 3 via 10.0.0.3 dev br0
+	ip nexthop add id 10 group 2/3
+	nft 'table ip hb { set dead { type ipv4_addr; }; }'
+	cat > /etc/haproxy/haproxy.cfg <<- EOF
+		global
+		maxconn 100
+		stats socket $SOCKET level admin
+		defaults
+		timeout connect 1m
+		timeout client 1m
+		timeout server 1m
+		frontend unused
+		bind 127.0.0.1:81
+		backend web
+		server node 10.0.0.3:80
+		server service 10.0.0.2:80
+		server checked 10.0.0.2:80 check inter 2s rise 1 fall 100
+	EOF
+	echo 'router id 10.0.0.1; protocol static uplink { ipv4; }' > /etc/bird/bird.conf
+	printf '%s\n' '[Unit]' BindsTo=hb-down@web-3.target After=hb-down@web-3.target \
+		'[Service]' 'ExecStart=/bin/sleep infinity' > /etc/systemd/system/standby.service
+	for node in web-2 web-3; do
+		ip netns exec $node socat TCP-LISTEN:80,fork,reuseaddr PIPE &> /dev/null &
+	done
+	systemctl start haproxy bird &&
+		systemd-run --unit db --slice db.slice sleep infinity
+}
+
+# The release 0.2.0 has no routers, and no actions on routes.
+configure()
+{
+	hbctl key generate /etc/hb/key
+	install -m 0600 /dev/stdin /etc/hb/hb.conf <<- EOF
+		[Cluster]
+		Key=/etc/hb/key
+		Interval=500ms
+		[Node web-1]
+		Address=10.0.0.1
+		[Node web-2]
+		Address=10.0.0.2
+		[Service web]
+		Nodes=web-2
+		Port=80
+		Action=haproxy $SOCKET
+		Action=track-file /run/hb/service-%n
+		[Group db]
+		Nodes=web-1 web-2 web-3
+		LeaseTime=15s
+		Fence=cgroup db.slice
+		[Node web-3]
+		Address=10.0.0.3
+		Action=tcp-abort
+		Action=haproxy $SOCKET
+		Action=track-file /run/hb/node
+		Action=nftables ip hb dead
+	EOF
+	[[ ! $routes ]] || cat >> /etc/hb/hb.conf <<- EOF
+		Action=nexthop 10
+		Action=bird /run/bird/bird.ctl uplink
+		[Router tor]
+		Nodes=web-1
+		Address=10.0.0.254
+		Interval=1s
+		Multiplier=10
+	EOF
+	systemctl add-wants hb-down@web-3.target standby.service &&
+		systemctl start hb hb-act && start_others && hbctl -n web-2 service set web state up &&
+		hbctl wait up all --timeout 3m && comes test -e /run/hb/alive/web-2:web
+}
+
+start_others()
+{
+	hbctl -n web-2 apply && hbctl -n web-3 apply || return
+	[[ ! $routes ]] ||
+		hbctl -n tor peer add web-1 addr 10.0.0.1 protocol bfd interval 1s multiplier 10
+}
+
+# A word for each effect that is in force
+effects()
+{
+	echo "show servers state web" | socat -t 60 - "UNIX-CONNECT:$SOCKET" |
+		awk '$2 == "web" && $6 == 0 && $4 != "checked" { print "haproxy-" $4 }
+			$2 == "web" && $4 == "checked" && int($14 / 4) % 2 == 0 { print "pause" }'
+	! grep -qs 1 /run/hb/node || echo track-node
+	! grep -qs 1 /run/hb/service-web-2 || echo track-service
+	! nft list set ip hb dead | grep -q 10.0.0.3 || echo nftables
+	! systemctl -q is-active standby || echo standby
+	[[ $routes ]] || return 0
+	ip nexthop show id 10 | grep -q 'group 2/3' || echo nexthop
+	hbctl -n tor -j peer show web-1 | grep -q '"state":"up"' || echo drain
+}
+
+# in_force WORD...: these effects, and no others
+in_force()
+{
+	diff <(effects | sort) <(printf '%s\n' "$@" | grep . | sort)
+}
+
+trouble()
+{
+	local connection
+	comes hbctl lease db request 1 || return
+	exec {connection}<> /dev/tcp/10.0.0.3/80 || return
+	ip link set web-3 nomaster
+	hbctl -n web-2 service set web state failed
+	[[ ! $routes ]] || hbctl peer set tor withdraw yes
+	comes in_force "${lasting[@]}" ${routes:+pause} &&
+		comes sh -c '! ss -Htn dst 10.0.0.3 | grep .' || return
+	exec {connection}>&-
+	[[ ! $routes ]] || comes journalctl -u hb-act --grep 'bird .*: done'
+}
+
+# The lease, its application and the life of the peer are those from before.
+nothing_has_ended()
+{
+	hbctl -j group | grep '"lease_state":"valid"' && systemctl is-active db && is_up &&
+		runs_module "$release"
+}
+
+daemons_are_new()
+{
+	local unit
+	for unit in hb-act hb-units; do
+		[[ /proc/$(systemctl show --value -p MainPID $unit)/exe -ef /usr/sbin/$unit ]] || return
+	done
+}
+
+# A user who cannot read the file depends on what the release has recorded.
+file_is_applied()
+{
+	! setpriv --reuid nobody hbctl check | grep -E 'does not do what|has changed'
+}
+
+new_module()
+{
+	local said
+	if [[ $routes ]]; then
+		printf '[Router tor]\nWithdraw=yes\n' |
+			install -D -m 0644 /dev/stdin /etc/hb/hb.conf.d/drain.conf
+	fi
+	hbctl lease db release || return
+	said=$(bash -ec "$(block compatibility.rst "modprobe -r hb"); hbctl" 2>&1)
+	set -- $?
+	echo "$said"
+	[[ $1 -eq 0 && $said != *"does not run"* ]] && runs_module /drill && start_others
+}
+
+all_returns()
+{
+	ip link set web-3 master br0
+	hbctl -n web-2 service set web state up
+	if [[ $routes ]]; then
+		hbctl wait up web-3 --timeout 3m && comes in_force drain || return
+		rm /etc/hb/hb.conf.d/drain.conf
+		hbctl apply && hbctl peer set tor withdraw no
+	fi
+	comes in_force && comes hbctl check
+}
+
+# systemd gives the unit another invocation whenever it has stopped.
+a_restart_resumes_nothing()
+{
+	local before
+	hbctl -n web-2 service set web state failed
+	comes in_force haproxy-service track-service pause || return
+	before=$(systemctl show -p InvocationID hb-act-cleanup)
+	systemctl restart hb-act && systemctl kill -s KILL hb-act &&
+		comes sh -c 'systemctl show hb-act | grep -cxE "NRestarts=1|SubState=running" | grep 2' &&
+		[[ $(systemctl show -p InvocationID hb-act-cleanup) == "$before" ]]
+}
+
+a_stop_resumes_the_check()
+{
+	systemctl kill -s KILL hb-act && systemctl stop hb-act &&
+		comes in_force haproxy-service track-service && systemctl start hb-act &&
+		comes in_force haproxy-service track-service pause
+}
+
+release=/drill/surroundings
+step "HAProxy, BIRD and a router" surroundings
+for release in /drill/releases/*; do
+	step "no hb" dpkg --purge hb-kube hbctl hb-dkms libhb-dev libhb0
+	step "its packages" install_from "$release"
+	routes=$(hbctl help | grep -om1 withdraw)
+	lasting=(haproxy-{node,service} track-{node,service} nftables standby ${routes:+nexthop drain})
+	step "a cluster" configure
+	step "trouble" trouble
+	step "step 1" install_from /drill
+	step "the new daemons run" daemons_are_new
+	step "heartbeats and the lease go on" nothing_has_ended
+	step "all actions are in force" comes in_force "${lasting[@]}" pause
+	step "the file counts as applied" file_is_applied
+	step "steps 2 and 3" new_module
+	step "all actions are still in force" comes in_force "${lasting[@]}" pause
+	step "all returns, and each effect ends" all_returns
+done
+release=/drill/hb-act
+step "a restart resumes no check" a_restart_resumes_nothing
+step "a stop does, even after a crash" a_stop_resumes_the_check
+step "the removal" dpkg --remove hbctl
+routes=
+step "it has resumed the check" in_force haproxy-service track-service
