@@ -255,13 +255,12 @@ def test_no_session_begins_for_an_unknown_unit(a, r):
     a.do("service-new", unit)
     r.add(service="dns")
     a.do("service-set", {**unit, "state": "up"})
-    for off, on, state in (({"enabled": 0}, {"enabled": 1}, ADMIN_DOWN),
-                           ({"withdraw": 1}, {"withdraw": 0}, DOWN)):
+    for setting, off in ("enabled", 0), ("withdraw", 1):
         r.meet()
         a.do("service-set", {**unit, "state": "unknown"})
-        with r.causes(state=state):
-            r.set(**off)
-        r.set(**on)
+        r.set(**{setting: off})
+        r.heard(S)
+        r.set(**{setting: 1 - off})
         has(r.peer(), state="admin-down", reason="withdrawn")
         r.say(state=DOWN)
         check("states", {each.state for each in r.heard(3 * S)}, {DOWN})

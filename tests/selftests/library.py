@@ -4,7 +4,6 @@
 # The functions of libhb for cluster managers, from the installed header and library. The
 # kernel's own netlink client says what is true. The first test finds a function without a test.
 
-import concurrent.futures
 import contextlib
 import ctypes
 import errno
@@ -15,6 +14,7 @@ import socket
 import struct
 import subprocess
 import sys
+import threading
 import traceback
 
 import leases
@@ -171,8 +171,11 @@ def test_protect(_fleet):
     def twice(conn):
         check("results", (hb.protect(conn), hb.protect(conn)), (0, 0))
         check("policy", os.sched_getscheduler(0), 6 | os.SCHED_RESET_ON_FORK)
-        with concurrent.futures.ThreadPoolExecutor() as pool:
-            check("another thread", pool.submit(hb.protect, conn).result(), -errno.EPERM)
+        results = []
+        other = threading.Thread(target=lambda: results.append(hb.protect(conn)))
+        other.start()
+        other.join()
+        check("another thread", results, [-errno.EPERM])
 
     def with_a_handler(conn):
         signal.signal(signal.SIGURG, print)
