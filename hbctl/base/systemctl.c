@@ -8,6 +8,7 @@
 #include <unistd.h>
 #include <sys/wait.h>
 
+#include "base/array.h"
 #include "base/message.h"
 #include "base/systemctl.h"
 
@@ -40,6 +41,43 @@ static int systemctl(const char *option, const char *verb, const char *unit)
 bool hb_unit_is_active(const char *unit)
 {
 	return !systemctl("--quiet", "is-active", unit);
+}
+
+/* popen() would need a shell. */
+static FILE *output_open(const char *const argv[], pid_t *pid)
+{
+	posix_spawn_file_actions_t files;
+	int fds[2], err;
+
+	if (pipe2(fds, O_CLOEXEC))
+		return NULL;
+	posix_spawn_file_actions_init(&files);
+	posix_spawn_file_actions_adddup2(&files, fds[1], STDOUT_FILENO);
+	err = posix_spawnp(pid, *argv, &files, NULL, (char **)argv, environ);
+	posix_spawn_file_actions_destroy(&files);
+	close(fds[1]);
+	if (!err)
+		return hb_need(fdopen(fds[0], "r"));
+	close(fds[0]);
+	return NULL;
+}
+
+bool hb_unit_is_changing(const char *unit)
+{
+	const char *const argv[] = {
+		"systemctl", "show", "--property=ActiveState,Result", "--",
+		unit, NULL
+	};
+	char text[128];
+	pid_t pid;
+	FILE *fp = output_open(argv, &pid);
+
+	if (!fp)
+		return false;
+	text[fread(text, 1, sizeof(text) - 1, fp)] = 0;
+	fclose(fp);
+	waitpid(pid, NULL, 0);
+	return strstr(text, "activating\n") && strstr(text, "=success\n");
 }
 
 static int command(const char *option, const char *verb, const char *unit)

@@ -6,6 +6,8 @@
 #include <stdbool.h>
 
 bool hb_unit_is_active(const char *unit);
+/* It is starting, stopping or about to restart, but not after a failure. */
+bool hb_unit_is_changing(const char *unit);
 /* These print the command, and return an exit code. @unit can be NULL. */
 int hb_systemctl(const char *verb, const char *unit);
 /* Inside a unit, this does not wait, because @unit may wait for that one. */
