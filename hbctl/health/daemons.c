@@ -42,6 +42,18 @@ static void action_add(struct hb_health *health, const struct hb_symptom *fault)
 		       unfit ? "cannot work" : "fails", fault->what);
 }
 
+static void unit_add(struct hb_health *health, const struct hb_symptom *fault)
+{
+	char how[2 * HB_FMT_SIZE];
+
+	snprintf(how, sizeof(how),
+		 "'systemd-analyze verify %s' names the mistake. Then run 'systemctl daemon-reload'.",
+		 fault->subject);
+	hb_symptom_add(health, fault->level, HB_PROBLEM_ACTION, fault->subject,
+		       how, "%s has a mistake in its file, so its target cannot start it",
+		       fault->subject);
+}
+
 /* The other daemons have no actions, but name the program that fails them. */
 static void fault_add(struct hb_health *health, const struct instance *it,
 		      const struct hb_symptom *fault)
@@ -92,7 +104,9 @@ static void status_examine(struct hb_health *health, const struct instance *it,
 			       "%s is in a dry run (DryRun=yes), so it only logs its actions",
 			       name);
 	hb_for_each_symptom(fault, &daemon->faults)
-		if (it->kind->flags & HB_RUNS_ACTIONS)
+		if (fault->cause == hb_fault_kinds[HB_FAULT_UNLOADABLE])
+			unit_add(health, fault);
+		else if (it->kind->flags & HB_RUNS_ACTIONS)
 			action_add(health, fault);
 		else
 			fault_add(health, it, fault);

@@ -135,7 +135,9 @@ static void faults_print(const struct hb_daemon_kind *kind,
 	hb_for_each_symptom(fault, &daemon->faults) {
 		if (fault->level == HB_REMARK)
 			continue;
-		if (kind->flags & HB_RUNS_ACTIONS)
+		if (fault->cause == hb_fault_kinds[HB_FAULT_UNLOADABLE])
+			hb_warn("%s: %s", fault->subject, fault->what);
+		else if (kind->flags & HB_RUNS_ACTIONS)
 			hb_warn("the action '%s' does not work: %s",
 				fault->subject, fault->what);
 		else

@@ -15,7 +15,9 @@
 #include "state/daemons.h"
 #include "state/process.h"
 
-const char *const hb_fault_kinds[] = { "failed", "unfit", "idle" };
+const char *const hb_fault_kinds[] = {
+	"failed", "unfit", "idle", "unloadable",
+};
 
 /* Network namespaces can share /run, and each has its own daemons. */
 char *hb_daemon_path(const char *name, const char *instance, const char *ending)

@@ -28,6 +28,7 @@ enum hb_fault_kind {
 	HB_FAULT_FAILED,	/* it was needed, and has failed */
 	HB_FAULT_UNFIT,		/* a trial shows that it would fail */
 	HB_FAULT_IDLE,		/* its program does not run on this machine */
+	HB_FAULT_UNLOADABLE,	/* it is a unit that systemd cannot load */
 	HB_FAULT_KINDS,
 };
 

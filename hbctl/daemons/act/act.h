@@ -12,6 +12,8 @@
 #include "state/daemons.h"
 #include "state/groups.h"
 
+struct sd_bus;
+
 /**
  * struct job - one action for one node
  * @action: what to do
@@ -106,6 +108,8 @@ struct node {
  * @try_ns: when to try all actions, or 0 before the first time
  * @trials: that have not ended
  * @touched: publishes the faults, or NULL if none has changed
+ * @unloadable: the units of targets that systemd cannot load
+ * @n_unloadable: their number
  * @roster: as it was last read
  * @roster_round: one more than the last round that has looked at its file
  * @roster_is_new: the members have not got its addresses yet
@@ -124,6 +128,8 @@ struct act {
 	__u64 keep_ns, try_ns;
 	size_t trials;
 	sd_event_source *touched;
+	char **unloadable;
+	size_t n_unloadable;
 	struct hb_roster roster;
 	__u64 roster_round;
 	bool roster_is_new, roster_is_watched;
@@ -185,15 +191,24 @@ void jobs_tend(struct act *act);
 /* Continue where the last hb-act has ended. */
 void jobs_resume(struct act *act);
 
-/* faults.c: @why is NULL if the job does not have this fault. */
-void fault_set(struct job *job, enum hb_fault_kind kind, const char *why);
-/* Publish the faults soon. */
-void faults_touch(struct act *act);
-
 /* targets.c: the targets of systemd; without systemd, nothing happens. */
 void targets_open(struct act *act);
 void target_wish(struct node *node, enum target target, bool start);
 void targets_send(struct act *act);
+
+/* links.c: the units that are linked to the targets. Clear the list, add the
+ * folder @name of each target, and then try them, now and after each change.
+ */
+void links_clear(void);
+void links_add(const struct act *act, const char *parent, const char *name);
+void links_try(struct act *act, struct sd_bus *bus);
+
+/* faults.c: @why is NULL if the job does not have this fault. */
+void fault_set(struct job *job, enum hb_fault_kind kind, const char *why);
+/* Replace @act->unloadable, which takes over the list and its names. */
+void faults_of_units(struct act *act, char **units, size_t n);
+/* Publish the faults soon. */
+void faults_touch(struct act *act);
 
 /* addresses.c: what an action for this node may hit */
 struct aim addresses_find(const struct node *node, enum scope scope);

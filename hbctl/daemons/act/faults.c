@@ -47,6 +47,30 @@ static struct item *item_find(const struct faults *all, const char *action)
 	return found ? *found : NULL;
 }
 
+static struct item *item_add(struct faults *all, const char *action)
+{
+	struct item *item = hb_need(calloc(1, sizeof(*item)));
+
+	item->action = hb_need(strdup(action));
+	hb_need(tsearch(item, &all->tree, compare));
+	/* NOLINTNEXTLINE(bugprone-sizeof-expression): of pointers */
+	*hb_append(all->v, all->n) = item;
+	return item;
+}
+
+/* Several targets can want one unit. */
+static void unit_collect(struct faults *all, const char *unit)
+{
+	struct item *item;
+
+	if (item_find(all, unit))
+		return;
+	item = item_add(all, unit);
+	item->kind = HB_FAULT_UNLOADABLE;
+	item->why = hb_printed("systemd cannot load it");
+	item->name = "";
+}
+
 static void job_collect(struct faults *all, const struct job *job)
 {
 	char action[HB_FMT_SIZE];
@@ -60,13 +84,8 @@ static void job_collect(struct faults *all, const struct job *job)
 	item = item_find(all, action);
 	if (item && item->kind <= kind)
 		return;
-	if (!item) {
-		item = hb_need(calloc(1, sizeof(*item)));
-		item->action = hb_need(strdup(action));
-		hb_need(tsearch(item, &all->tree, compare));
-		/* NOLINTNEXTLINE(bugprone-sizeof-expression): of pointers */
-		*hb_append(all->v, all->n) = item;
-	}
+	if (!item)
+		item = item_add(all, action);
 	free(item->why);
 	item->kind = kind;
 	item->why = hb_need(strdup(job->faults[kind]));
@@ -82,7 +101,8 @@ static void news_say(const struct faults *before, const struct faults *now)
 	for (i = 0; i < now->n; i++) {
 		item = now->v[i];
 		other = item_find(before, item->action);
-		if (item->kind == HB_FAULT_UNFIT &&
+		if ((item->kind == HB_FAULT_UNFIT ||
+		     item->kind == HB_FAULT_UNLOADABLE) &&
 		    (!other || strcmp(other->why, item->why) != 0))
 			journal_say(JOURNAL_FAILED, item->name,
 				    "%s cannot work: %s", item->action,
@@ -105,6 +125,8 @@ static int on_touched(sd_event_source *source, uint64_t us, void *data)
 	for_each_node(node, act)
 		for_each_job(job, node)
 			job_collect(&now, job);
+	for (i = 0; i < act->n_unloadable; i++)
+		unit_collect(&now, act->unloadable[i]);
 	for (i = 0; i < now.n; i++)
 		status_fault(now.v[i]->kind, now.v[i]->action, now.v[i]->why);
 	status_faults_publish();
@@ -130,4 +152,14 @@ void fault_set(struct job *job, enum hb_fault_kind kind, const char *why)
 	free(job->faults[kind]);
 	job->faults[kind] = why ? hb_need(strdup(why)) : NULL;
 	faults_touch(job->node->act);
+}
+
+void faults_of_units(struct act *act, char **units, size_t n)
+{
+	while (act->n_unloadable)
+		free(act->unloadable[--act->n_unloadable]);
+	free(act->unloadable);
+	act->unloadable = units;
+	act->n_unloadable = n;
+	faults_touch(act);
 }

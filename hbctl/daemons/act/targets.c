@@ -56,7 +56,7 @@ static void set_remove(void **set, const char *name)
 }
 
 /* Units that are enabled for a target have a link in its folder. */
-static void folder_read(struct targets *targets, const char *folder)
+static void folder_read(struct act *act, const char *folder)
 {
 	DIR *dir = opendir(folder);
 	struct dirent *entry;
@@ -64,8 +64,9 @@ static void folder_read(struct targets *targets, const char *folder)
 	while (dir && (entry = readdir(dir))) {
 		if (fnmatch("hb-*@*.target.*", entry->d_name, 0))
 			continue;
+		links_add(act, folder, entry->d_name);
 		*strrchr(entry->d_name, '.') = 0;
-		set_add(&targets->used, entry->d_name);
+		set_add(&act->targets->used, entry->d_name);
 	}
 	if (dir)
 		closedir(dir);
@@ -74,16 +75,19 @@ static void folder_read(struct targets *targets, const char *folder)
 /* The folders of systemd include those of generators, which come and go. */
 static int on_folders(sd_bus_message *reply, void *data, sd_bus_error *error)
 {
-	struct targets *targets = data;
+	struct act *act = data;
+	struct targets *targets = act->targets;
 	const char *folder;
 
 	systemd_expect(reply, NULL, error);
 	tdestroy(targets->used, free);
 	targets->used = NULL;
+	links_clear();
 	daemon_must(sd_bus_message_enter_container(reply, 'v', "as"));
 	daemon_must(sd_bus_message_enter_container(reply, 'a', "s"));
 	while (daemon_must(sd_bus_message_read(reply, "s", &folder)))
-		folder_read(targets, folder);
+		folder_read(act, folder);
+	links_try(act, targets->systemd.bus);
 	return 0;
 }
 
@@ -150,7 +154,7 @@ static void list_ask(void *data)
 	daemon_must(sd_bus_call_method_async(targets->systemd.bus, NULL,
 					     SYSTEMD, SYSTEMD_OBJECT,
 					     SYSTEMD_PROPERTIES, "Get",
-					     on_folders, targets, "ss",
+					     on_folders, act, "ss",
 					     SYSTEMD_MANAGER, "UnitPath"));
 	daemon_must(systemd_call(&targets->systemd, "ListUnitsByPatterns",
 				 on_list, act, "asas", 0, 1, "hb-*@*.target"));
