@@ -231,7 +231,7 @@ void hb_bfd_find(struct hb_exam *exam, struct hb_symptom *advice)
 		by_pace(peer, advice);
 	else if (hb_uint(peer, HB_A_PEER_WITHDRAW))
 		hb_advise(advice, "withdrawn",
-			  "the session is withdrawn by a command; run 'hbctl peer set %s withdraw no' to end this",
+			  "the session is withdrawn by a command or by Withdraw=yes; to end this, delete any such line, and run 'hbctl peer set %s withdraw no'",
 			  HB_ATTR(peer, HB_A_PEER_NAME));
 	else
 		by_service(exam, hb_str(peer, HB_A_PEER_SERVICE), advice);

@@ -6,6 +6,7 @@
 #include "cli/health.h"
 #include "cli/peer-words.h"
 #include "cluster/roster.h"
+#include "plan/record.h"
 #include "state/token.h"
 
 static const struct hb_field node_line[] = {
@@ -67,6 +68,8 @@ int hb_node_set(struct hb *hb, int argc, char **argv)
 			hb_nest_end(hb->conn);
 		code = hb_ask(hb, NULL, "node set", NULL);
 	}
+	if (!code && words.has_key)
+		hb_record_key_set();
 	explicit_bzero(&words, sizeof(words));
 	return code;
 }
@@ -99,9 +102,15 @@ int hb_leave(struct hb *hb, int argc, char **argv)
 	return hb_ask(hb, NULL, "leave", NULL);
 }
 
+static const char *level_text(enum hb_level level)
+{
+	return level == HB_CRITICAL ? "CRITICAL: " :
+	       level == HB_WARNING ? "WARNING: " : "";
+}
+
 static void remedy_flush(const char **how)
 {
-	if (*how)
+	if (*how && **how)
 		printf("    %s\n", *how);
 	*how = NULL;
 }
@@ -116,9 +125,33 @@ static void symptom_print(void *arg, const char *what,
 		putchar('\n');
 	else if (strcmp(*how, symptom->how) != 0)
 		remedy_flush(how);
-	printf("%s%s\n", symptom->level == HB_CRITICAL ? "CRITICAL: " :
-	       symptom->level == HB_WARNING ? "WARNING: " : "", what);
+	printf("%s%s\n", level_text(symptom->level), what);
 	*how = symptom->how;
+}
+
+/* The table and the advice do not say how much they matter. So if they have the
+ * worst symptoms, the list begins with one of those, and has the status of
+ * "hbctl check". Returns whether it has begun.
+ */
+static bool status_print(const struct hb_health *health)
+{
+	const struct hb_symptom *symptom;
+	size_t n = 0;
+
+	if (health->level < HB_WARNING)
+		return false;
+	hb_for_each_symptom(symptom, &health->found) {
+		if (symptom->level != health->level)
+			break;
+		if (hb_symptom_is_extra(symptom))
+			return false;
+		n++;
+	}
+	printf("\n%s%s", level_text(health->level), health->found.v->what);
+	if (n > 1)
+		printf(", and %zu more", n - 1);
+	putchar('\n');
+	return true;
 }
 
 static bool has_owned(const struct hb_list *peers)
@@ -141,6 +174,8 @@ static void overview_print(struct hb *hb, const struct hb_health *health)
 	    hb->opts.given & (HB_OPT_DETAILS | HB_OPT_STATS))
 		hb_peers_print(hb, "peers");
 	hb_advice_print(hb, &health->exam, true);
+	if (status_print(health))
+		how = "";
 	hb_symptoms_print(health, hb_symptom_is_extra, symptom_print, &how);
 	remedy_flush(&how);
 	hb_roster_brief();

@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "cli/cmd.h"
 #include "cli/peer-words.h"
+#include "plan/record.h"
 
 /* The kernel would take any name, and keep the session down for good. */
 static int service_check(struct hb *hb, const char *verb, const char *name)
@@ -74,6 +75,8 @@ static int peer_send(struct hb *hb, enum hb_words_of cmd, int argc, char **argv)
 	int code = hb_words_parse(&words, cmd, argc - 1, argv + 1) ?:
 		   words_send(hb, &words, cmd == HB_WORDS_PEER_ADD, argv[0]);
 
+	if (!code && (words.has_key || words.peer.bfd_keys.n))
+		hb_record_key_set();
 	if (!code && words.peer.tuning.withdraw.val)
 		drain_explain(argv[0]);
 	explicit_bzero(&words, sizeof(words));

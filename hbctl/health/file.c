@@ -28,6 +28,14 @@ static void changed_add(struct hb_health *health, const char *path)
 		       "%s has changed since it was applied", path);
 }
 
+static void key_set_add(struct hb_health *health)
+{
+	hb_symptom_add(health, HB_WARNING, HB_PROBLEM_FILE_DIFFERS, "",
+		       "To keep the new key, first write it into the file that Key= names. Then run 'hbctl apply'.",
+		       "a command has set a key, but a reboot brings back that of %s",
+		       HB_CLUSTER_FILE);
+}
+
 static void differs_add(struct hb_health *health)
 {
 	hb_symptom_add(health, HB_WARNING, HB_PROBLEM_FILE_DIFFERS, "", DIFF,
@@ -119,6 +127,8 @@ static void compare(struct hb_health *health, struct hb_machine *machine,
 		differs_add(health);
 	if (*record->changed_key && (!keys || code == HB_EXIT_FOUND))
 		changed_add(health, record->changed_key);
+	if (record->key_set && (!keys || code == HB_EXIT_FOUND))
+		key_set_add(health);
 	if (*found.astray)
 		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_ADDRESS, "",
 			       "Correct the address on this machine or in the file, unless NAT translates it.",
@@ -130,10 +140,8 @@ void hb_file_examine(struct hb_health *health, struct hb_machine *machine,
 		     const struct hb_record *record)
 {
 	bool runs = record->exists && health->node &&
-		    record->kernel == hb_record_digest(health->node,
-						       health->peers,
-						       health->services,
-						       health->groups);
+		    hb_record_fits(record, health->node, health->peers,
+				   health->services, health->groups);
 	const char *changed = *record->changed ? record->changed :
 						 record->changed_key;
 	enum reading reading = READING_NONE;
@@ -149,8 +157,8 @@ void hb_file_examine(struct hb_health *health, struct hb_machine *machine,
 		return;
 	}
 	machine->needs = record->needs;
-	if (!record->exists || *changed || (!runs && !health->idle) ||
-	    health->flags & HB_HEALTH_THOROUGH)
+	if (!record->exists || *changed || record->key_set ||
+	    (!runs && !health->idle) || health->flags & HB_HEALTH_THOROUGH)
 		reading = review(health, machine->systemd, keys);
 	if (reading == READING_GOOD)
 		compare(health, machine, record, keys);
@@ -159,6 +167,8 @@ void hb_file_examine(struct hb_health *health, struct hb_machine *machine,
 	/* root can apply by hand what the service cannot read. */
 	if (machine->systemd && *record->barred)
 		refused_add(health, record->barred);
+	if (record->key_set && !health->idle)
+		key_set_add(health);
 	if (*changed)
 		changed_add(health, changed);
 	else if (record->exists && !runs && !health->idle)

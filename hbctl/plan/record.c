@@ -3,9 +3,10 @@
  * order of the table of daemons. The first two daemons have 1 as WORK if they
  * have work, and the others a DIGEST that is not "0". "-" is an unknown one.
  * Each other line is "KIND STAMP PATH". KIND is c for the cluster file, and k
- * for a key.
+ * for a key. A line "!" says that a command has set a key since.
  */
 #include <errno.h>
+#include <fcntl.h>
 #include <glob.h>
 #include <limits.h>
 #include <stdlib.h>
@@ -24,6 +25,7 @@
 #define PREFIX		FOLDER "/applied."
 #define DROP_INS	HB_CLUSTER_FILE ".d"
 #define END		0
+#define KEY_SET		"!\n"
 /* So many daemons have a WORK. */
 #define FLAGGED		2
 
@@ -51,23 +53,18 @@ static __u64 rec_digest(__u64 hash, const struct hb_rec *rec,
 #define DIGEST(hash, rec, ...) \
 	rec_digest(hash, rec, (const unsigned int[]){ __VA_ARGS__, END })
 
-/* The floor and the ceiling are missing, because they follow the other node. */
-static __u64 peer_digest(const struct hb_rec *peer)
+static __u64 peer_digest(const struct hb_rec *peer, bool optional)
 {
-	__u64 own = DIGEST(0, peer, HB_A_PEER_NAME, HB_A_PEER_ENABLED,
-			   HB_A_PEER_INTERVAL_US, HB_A_PEER_MULTIPLIER,
-			   HB_A_PEER_DETECT, HB_A_PEER_HOLD_UP_US,
-			   HB_A_PEER_RETURN_WITHIN_US,
-			   HB_A_PEER_DEVICE_RETURN_US, HB_A_PEER_AUTH);
+	__u64 own = DIGEST(0, peer, HB_A_PEER_NAME, HB_A_PEER_SERVICE,
+			   HB_A_PEER_KEYS_SET, HB_A_PEER_KEY_SEND);
+	const struct hb_tunable *t;
 	__u64 sum = 0;
 
 	if (hb_peer_is_owned(peer))
 		return 0;
-	if (hb_peer_is_bfd(peer))
-		own = DIGEST(own, peer, HB_A_PEER_RX_INTERVAL_US,
-			     HB_A_PEER_MIN_TTL, HB_A_PEER_PASSIVE,
-			     HB_A_PEER_C_BIT, HB_A_PEER_SERVICE,
-			     HB_A_PEER_BFD_AUTH, HB_A_PEER_BFD_KEY_SEND);
+	hb_for_each_tunable(t)
+		if (optional || !t->optional)
+			own = DIGEST(own, peer, t->attr);
 	hb_for_each_nested(key, peer, HB_A_PEER_BFD_KEY)
 		sum += DIGEST(own, key, HB_A_BFD_KEY_ID);
 	hb_for_each_path(path, peer)
@@ -77,17 +74,19 @@ static __u64 peer_digest(const struct hb_rec *peer)
 	return sum;
 }
 
-/* A sum does not depend on the order of the lists. */
-__u64 hb_record_digest(const struct hb_rec *node, const struct hb_list *peers,
+/* A sum does not depend on the order of the lists. The @optional settings count
+ * only if the file names one, because a command may change them otherwise.
+ */
+static __u64 digest_of(const struct hb_rec *node, const struct hb_list *peers,
 		       const struct hb_list *services,
-		       const struct hb_groups *groups)
+		       const struct hb_groups *groups, bool optional)
 {
 	__u64 sum = DIGEST(0, node, HB_A_NODE_NAME, HB_A_NODE_PORT,
 			   HB_A_NODE_KEYS_SET, HB_A_NODE_KEY_SEND);
 	struct hb_rec **rec;
 
 	hb_for_each(rec, peers->v, peers->n)
-		sum += peer_digest(*rec);
+		sum += peer_digest(*rec, optional);
 	hb_for_each(rec, services->v, services->n)
 		if (hb_uint(*rec, HB_A_SERVICE_LISTED))
 			sum += DIGEST(0, *rec, HB_A_SERVICE_NAME,
@@ -104,6 +103,29 @@ __u64 hb_record_digest(const struct hb_rec *node, const struct hb_list *peers,
 	return sum;
 }
 
+bool hb_record_fits(const struct hb_record *record, const struct hb_rec *node,
+		    const struct hb_list *peers, const struct hb_list *services,
+		    const struct hb_groups *groups)
+{
+	__u64 had = record->kernel;
+
+	return had == digest_of(node, peers, services, groups, false) ||
+	       had == digest_of(node, peers, services, groups, true);
+}
+
+static bool names_optional(const struct hb_cluster *cluster)
+{
+	const struct hb_router_section *router;
+	const struct hb_tunable *t;
+
+	hb_for_each_router(router, cluster)
+		hb_for_each_tunable(t)
+			if (t->optional &&
+			    hb_tuned(&router->node.own.tuning, t)->set)
+				return true;
+	return false;
+}
+
 static bool dump(struct hb_conn *conn, unsigned int cmd, struct hb_list *list)
 {
 	int err;
@@ -113,7 +135,7 @@ static bool dump(struct hb_conn *conn, unsigned int cmd, struct hb_list *list)
 	return !err || err == -EOPNOTSUPP;
 }
 
-static bool kernel_digest(struct hb_conn *conn, __u64 *digest)
+static bool kernel_digest(struct hb_conn *conn, bool optional, __u64 *digest)
 {
 	struct hb_list node = { }, peers = { }, services = { };
 	struct hb_groups groups = { };
@@ -124,8 +146,8 @@ static bool kernel_digest(struct hb_conn *conn, __u64 *digest)
 		  dump(conn, HB_CMD_MEMBER_GET, &groups.members);
 
 	if (ok)
-		*digest = hb_record_digest(node.v[0], &peers, &services,
-					   &groups);
+		*digest = digest_of(node.v[0], &peers, &services, &groups,
+				    optional);
 	hb_groups_free(&groups);
 	hb_list_free(&services);
 	hb_list_free(&peers);
@@ -278,7 +300,7 @@ void hb_record_write(struct hb_conn *conn, const struct hb_cluster *cluster,
 	FILE *fp;
 
 	if (!hb_cluster_is_default(cluster->file) ||
-	    !kernel_digest(conn, &kernel))
+	    !kernel_digest(conn, names_optional(cluster), &kernel))
 		return;
 	if (!mkdir(FOLDER, 0755))
 		chmod(FOLDER, 0755);
@@ -289,6 +311,19 @@ void hb_record_write(struct hb_conn *conn, const struct hb_cluster *cluster,
 	keys_note(fp, cluster, begin_ns);
 	record_path(path);
 	hb_file_replace(path, &draft, NULL);
+}
+
+void hb_record_key_set(void)
+{
+	char path[PATH_MAX];
+	int fd;
+
+	record_path(path);
+	fd = open(path, O_WRONLY | O_APPEND | O_CLOEXEC);
+	if (fd < 0)
+		return;
+	dprintf(fd, KEY_SET);
+	close(fd);
 }
 
 /* A file that is hidden from this user counts as unchanged. */
@@ -328,7 +363,9 @@ void hb_record_read(struct hb_record *record)
 		record->exists = needs_parse(record->needs.of, rest);
 	}
 	while (fgets(line, sizeof(line), fp))
-		if (*line)
+		if (!strcmp(line, KEY_SET))
+			record->key_set = true;
+		else if (*line)
 			file_compare(record, line);
 	fclose(fp);
 }

@@ -33,7 +33,8 @@ void hb_needs_of_node(struct hb_needs *needs, const struct hb_cluster *cluster,
  * struct hb_record - a record, compared with the files as they are now
  * @exists: otherwise, all else is empty
  * @needs: of the file at that time
- * @kernel: the result of hb_record_digest() at that time
+ * @kernel: a digest of the kernel's settings at that time
+ * @key_set: a command has given the kernel a key since
  * @changed: a part of the cluster file that has changed since, or ""
  * @changed_key: likewise, a key file
  * @barred: why hb.service cannot read one of the files, or ""
@@ -42,6 +43,7 @@ struct hb_record {
 	bool exists;
 	struct hb_needs needs;
 	__u64 kernel;
+	bool key_set;
 	char changed[HB_FMT_SIZE], changed_key[HB_FMT_SIZE];
 	char barred[4 * HB_FMT_SIZE];
 };
@@ -54,9 +56,11 @@ void hb_record_write(struct hb_conn *conn, const struct hb_cluster *cluster,
 void hb_record_read(struct hb_record *record);
 /* Whether any network namespace has a record */
 bool hb_record_exists(void);
-/* A digest of the settings in the kernel that come from the cluster file */
-__u64 hb_record_digest(const struct hb_rec *node, const struct hb_list *peers,
-		       const struct hb_list *services,
-		       const struct hb_groups *groups);
+/* The kernel shows no key, so the command that sets one has to tell. */
+void hb_record_key_set(void);
+/* Whether the settings that come from the cluster file are still the same */
+bool hb_record_fits(const struct hb_record *record, const struct hb_rec *node,
+		    const struct hb_list *peers, const struct hb_list *services,
+		    const struct hb_groups *groups);
 
 #endif

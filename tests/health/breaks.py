@@ -132,6 +132,7 @@ def observe(name, row, dead):
     out = sh("hbctl", NOBODY)[1]
     # The table shows the state of a peer in other words.
     assert row.text in out or row.status == "CRITICAL" and "down" in row.text, out
+    check(out, next((word for word in STATUS[::-1] if f"\n{word}: " in out), "OK"), row.status)
 
 
 def breaks(function):
@@ -308,6 +309,21 @@ def key_not_applied():
 
 
 @breaks
+def key_by_command():
+    """``hbctl node set key-file`` replaces the key on all nodes"""
+    do("hbctl key generate /run/new.key")
+    do("hbctl node set key-file /run/new.key")
+    for name in PEERS:
+        on(name, "node set key-file /run/new.key")
+    yield
+    apply()
+    apply_on_peers()
+    # Only root can see that this one is the same.
+    do(f"hbctl node set key-file {KEY}")
+    await_check("OK", "HB OK", user=())
+
+
+@breaks
 def typo():
     """the file gets a typo"""
     write(CONF, conf().replace("Address", "Adress"))
@@ -412,6 +428,25 @@ def standby_masked():
     os.remove(f"{UNITS}/standby@.service")
     await_check("WARNING", "standby@db.service is missing")
     shutil.rmtree("/etc/systemd/system/hb-down@web-2.target.wants")
+
+
+@breaks
+def standby_with_a_typo():
+    """that unit has a typo in its file"""
+    right, wrong = (f"[Service]\n{key}=/bin/true\n" for key in ("ExecStart", "Execstart"))
+    write(f"{UNITS}/standby.service", wrong)
+    do("systemctl add-wants hb-down@web-2.target standby.service")
+    yield
+    write(f"{UNITS}/standby.service", right)
+    is_well()
+    write(f"{UNITS}/standby@.service", wrong)
+    os.makedirs(wants := "/etc/systemd/system/hb-down@.target.wants")
+    os.symlink(f"{UNITS}/standby@.service", f"{wants}/standby@.service")
+    do("systemctl daemon-reload")
+    await_check("WARNING", "standby@web-1.service has a mistake")
+    for folder in wants, "/etc/systemd/system/hb-down@web-2.target.wants":
+        shutil.rmtree(folder)
+    do("systemctl daemon-reload")
 
 
 @breaks
@@ -592,6 +627,16 @@ def no_module(_a, _b):
     print("# row no_module", name)
     run("insmod", os.environ["HB_KO"])
     apply()
+    apply_on_peers()
+    is_well()
+
+
+def new_module(_a, _b):
+    """Step 3 of an upgrade. systemd is about to restart the daemons."""
+    run("rmmod", "hb")
+    run("insmod", os.environ["HB_KO"])
+    said = do("hbctl apply") + do("hbctl")
+    assert "does not run" not in said, said
     apply_on_peers()
     is_well()
 
@@ -821,4 +866,4 @@ if not os.environ.get("HB_VEHICLE", "").startswith("uml"):
 sys.exit(run_tests([never_configured, silence_means_well, closed_file, key_of_a_pair,
                     no_reading_while_nothing_changes, top_shows_it, wrong_address, new_node,
                     new_port, other_namespace, full_run, clock_goes_back, linked_file, *BREAKS,
-                    no_module]))
+                    new_module, no_module]))

@@ -8,6 +8,7 @@ import contextlib
 import ctypes
 import functools
 import os
+import re
 import shutil
 import socket
 import subprocess
@@ -185,6 +186,56 @@ def test_the_key_of_a_pair_changes_without_a_flap(a, b):
     conf(*NODES)
     says(b, "apply", 0, "~ peer a auth")
     wait_for("a refusal of the common key", lambda: life(a, "b")[0] == "down")
+
+
+def test_check_sees_each_setting_that_a_command_changes(a, _b):
+    """The usage follows from the table of settings, so a new row needs a change here."""
+    run(HBCTL, "key", "generate", OWN)
+    for name in "one", "two":
+        write(f"/etc/hb/{name}", name)
+        os.chmod(f"/etc/hb/{name}", 0o600)
+    conf("Detect=adaptive", "Floor=300ms", "Ceiling=2s", *NODES, "[Pair a b]", f"Key={OWN}",
+         f"Key={KEY}", "[Service s]", "[Router r]", "Address=10.0.0.9", "Withdraw=no",
+         "Auth=keyed-md5", "Key=1:/etc/hb/one", "Key=2:/etc/hb/two")
+    changes = ("b addr 10.0.0.3", "b addr 10.0.0.2 local 10.0.0.7", "b addr 10.0.0.2 port 99",
+               "b interval 90ms", "b multiplier 9", "b profile lan-fast", "b detect fixed",
+               "b floor 1s", "b ceiling 60s", "b hold-up 5s", "b return-within 1h",
+               "b device-return 1h", "b auth node-key", f"b key-file {KEY} key-slot 1",
+               "b key-send 2", "b key-clear 2", "r rx-interval 1s", "r min-ttl 7", "r passive yes",
+               "r c-bit no", "r service s", "r withdraw yes", "r bfd-auth simple",
+               "r bfd-key 1:/etc/hb/two bfd-key 2:/etc/hb/one", "r bfd-key-send 2")
+    # These are no settings, or the kernel never changes them.
+    others = "wait-dev", "owner", "protocol", "multihop"
+    usage = next(line for line in says(a, "help", 0).splitlines() if "hbctl peer set" in line)
+    check("untested", set(re.findall(r"\[(\w[\w-]*)", usage)) - {"ID"} -
+          {*others, *" ".join(changes).split()}, set())
+    for command in *(f"peer set {words}" for words in changes), "peer disable b":
+        says(a, "apply", 0)
+        assert "does not do what" not in a.hbctl("check")[1]
+        says(a, command, 0)
+        assert "does not do what" in a.hbctl("check")[1], command
+
+
+def test_a_drain_in_the_file(a, b):
+    """Without the line, the file leaves a drain alone. It is no fault for check or for doctor."""
+    conf(*NODES, "[Router r]", "Nodes=a", "Address=10.0.0.9")
+    start(a, b)
+    says(a, "peer set r withdraw yes", 0, "also with a reboot", "Withdraw=yes below [Router r]")
+    os.chmod(FILE, 0o600)
+    says(a, "apply", 0)
+    says(a, "check", 0, "r admin-down (withdrawn)")
+    assert "Note: Router r: the session is withdrawn" in a.hbctl("doctor")[1]
+    assert "withdrawn" not in a.hbctl("-j", "doctor")[1]
+    says(a, "peer set r withdraw no", 0)
+    assert "does not do what" not in subprocess.getoutput(
+        f"ip netns exec {a.space} setpriv --reuid 65534 {HBCTL} check")
+    write(f"{FILE}.d/drain.conf", "[Router r]", "Withdraw=yes")
+    says(a, "peer del r", 0)
+    says(a, "apply", 0)
+    check("as after a reboot", a.peer("r")["reason"], "withdrawn")
+    write(f"{FILE}.d/drain.conf", "[Router r]", "Withdraw=no")
+    says(a, "apply", 0)
+    check("its end", a.peer("r")["state"], "init")
 
 
 def test_a_new_name_with_the_key_of_a_pair(a, b):

@@ -57,7 +57,8 @@ static enum hb_problem problem_of(const char *cause)
 }
 
 /* The same words as hbctl prints */
-static void advice_add(struct hb_doctor *doc, const struct hb_symptom *advice)
+static struct hb_symptom *advice_add(struct hb_doctor *doc,
+				     const struct hb_symptom *advice)
 {
 	const char *rest = strstr(advice->what, "; ") ?: "; ";
 	const char *kind = hb_peer_is_bfd(advice->peer) ? "Router" : "Node";
@@ -82,6 +83,7 @@ static void advice_add(struct hb_doctor *doc, const struct hb_symptom *advice)
 	if (advice->level == HB_REMARK)
 		added->level = HB_REMARK;
 	added->cause = advice->cause;
+	return added;
 }
 
 static void drop_add(struct hb_doctor *doc, struct hb_exam *exam,
@@ -141,6 +143,30 @@ static const struct hb_rec *check_paths(struct hb_doctor *doc,
 	return reach.path;
 }
 
+static bool is_in_trouble(const struct hb_health *health,
+			  const struct hb_rec *peer)
+{
+	const struct hb_symptom *symptom;
+
+	hb_for_each_symptom(symptom, &health->found)
+		if (symptom->peer == peer && symptom->level >= HB_WARNING)
+			return true;
+	return false;
+}
+
+/* Advice that only explains a state matters no more than that state, unless it
+ * blames the firewall or the MTU.
+ */
+static void advice_rate(struct hb_doctor *doc, const struct hb_health *health,
+			const struct hb_symptom *advice)
+{
+	struct hb_symptom *added = advice_add(doc, advice);
+
+	if (advice->level == HB_NOTE && !is_in_trouble(health, advice->peer) &&
+	    problem_of(advice->cause) == HB_PROBLEM_PEER_SILENT)
+		added->level = HB_NOTE;
+}
+
 static void check_peers(struct hb_doctor *doc, struct hb_health *health)
 {
 	struct hb_exam *exam = &health->exam;
@@ -152,7 +178,7 @@ static void check_peers(struct hb_doctor *doc, struct hb_health *health)
 	hb_for_each_symptom(advice, &exam->found)
 		if (advice->path != explained ||
 		    strcmp(advice->cause, "silence") != 0)
-			advice_add(doc, advice);
+			advice_rate(doc, health, advice);
 	hb_doctor_devices(doc, &exam->net, health->peers);
 	hb_doctor_failover(doc, &exam->net, health->peers);
 	hb_doctor_tables(doc, health);
