@@ -74,13 +74,14 @@ def test_check_refuses_hidden_keys(a, _b):
         conf(*NODES, key=f"{folder}/hb-test/key")
         says(a, "apply --check", 5, f"systemd hides {folder} ")
     # hb.service never reads another file.
-    conf(*NODES, key="/root/hb-test/key")
+    home = os.path.join("/root", "hb-test")
+    conf(*NODES, key=f"{home}/key")
     shutil.copy(FILE, "/run/new.conf")
-    os.makedirs("/root/hb-test")
-    shutil.copy(KEY, "/root/hb-test/key")
+    os.makedirs(home)
+    shutil.copy(KEY, f"{home}/key")
     says(a, "apply --check /run/new.conf", 0, "could not read", "systemd hides /root ")
     says(a, "apply --check", 5, "cannot read", "systemd hides /root ")
-    shutil.rmtree("/root/hb-test")
+    shutil.rmtree(home)
     hidden = f"/tmp/hb-test-{os.getpid()}.key"
     shutil.copy(KEY, hidden)
     try:
