@@ -321,8 +321,14 @@ int hb_peer_config_add_bfd_key(struct hb_peer_config *config, unsigned int id,
 
 /* The functions below have the version HB_0.4. */
 
+/* A daemon may take the last time of SCHED_DEADLINE. */
+enum hb_role {
+	HB_ROLE_SUBSCRIBER,
+	HB_ROLE_DAEMON,
+};
+
 /* Hear of events at once under any load. */
-int hb_protect(struct hb_conn *conn);
+int hb_protect(struct hb_conn *conn, enum hb_role role);
 
 #ifdef __cplusplus
 }

@@ -4,18 +4,16 @@
 
 #include "private.h"
 
-int hb_protect_as(struct hb_conn *conn, enum hb_role role)
+int hb_protect(struct hb_conn *conn, enum hb_role role)
 {
-	const char *memory = hb_memory_lock();
-	const char *priority = hb_priority_take(role);
+	const char *memory, *priority;
 
+	if (role != HB_ROLE_SUBSCRIBER && role != HB_ROLE_DAEMON)
+		return hb_faultf(conn, EINVAL, "there is no role %u", role);
+	memory = hb_memory_lock();
+	priority = hb_priority_take(role);
 	if (!memory && !priority)
 		return 0;
 	return hb_faultf(conn, EPERM, "%s%s%s", priority ?: "",
 			 priority && memory ? "; " : "", memory ?: "");
-}
-
-int hb_protect(struct hb_conn *conn)
-{
-	return hb_protect_as(conn, HB_ROLE_SUBSCRIBER);
 }

@@ -285,12 +285,6 @@ void hb_features_text(__u64 features, char *buf, size_t size);
 /* The timeout of a watchdog for a fence time, or 0 if that is too short */
 int hb_watchdog_seconds(__u64 fence_us);
 
-/* A daemon may take the last time of SCHED_DEADLINE. */
-enum hb_role { HB_ROLE_SUBSCRIBER, HB_ROLE_DAEMON };
-
-/* hb_protect() is this for a subscriber. */
-int hb_protect_as(struct hb_conn *conn, enum hb_role role);
-
 /* The attributes of an event; they are valid as long as the event */
 struct hb_rec *hb_event_rec(const struct hb_event *event);
 

@@ -15,7 +15,6 @@
 #include "base/protect.h"
 #include "base/remedy.h"
 #include "base/text.h"
-#include "libhb/request.h"
 #include "runtime/daemon.h"
 #include "runtime/status.h"
 
@@ -283,7 +282,7 @@ static void process_protect(struct hb_conn *conn)
 	if (!hb_protection_is_wanted())
 		return;
 	oom_score_lower();
-	if (hb_protect_as(conn, HB_ROLE_DAEMON))
+	if (hb_protect(conn, HB_ROLE_DAEMON))
 		status_exposed(hb_strerror(conn));
 }
 

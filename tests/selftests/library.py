@@ -169,21 +169,21 @@ def test_protect(_fleet):
         check(function.__name__, os.waitpid(pid, 0)[1], 0)
 
     def twice(conn):
-        check("results", (hb.protect(conn), hb.protect(conn)), (0, 0))
+        check("results", [hb.protect(conn, role) for role in (2, 0, 1)], [-errno.EINVAL, 0, 0])
         check("policy", os.sched_getscheduler(0), 6 | os.SCHED_RESET_ON_FORK)
         results = []
-        other = threading.Thread(target=lambda: results.append(hb.protect(conn)))
+        other = threading.Thread(target=lambda: results.append(hb.protect(conn, 0)))
         other.start()
         other.join()
         check("another thread", results, [-errno.EPERM])
 
     def with_a_handler(conn):
         signal.signal(signal.SIGURG, print)
-        check("result", (hb.protect(conn), "SIGURG" in hb.strerror(conn)), (-errno.EPERM, True))
+        check("result", (hb.protect(conn, 0), "SIGURG" in hb.strerror(conn)), (-errno.EPERM, True))
 
     def as_nobody(conn):
         os.setuid(65534)
-        check("result", (hb.protect(conn), "priority is refused" in hb.strerror(conn)),
+        check("result", (hb.protect(conn, 0), "priority is refused" in hb.strerror(conn)),
               (-errno.EPERM, True))
 
     for function in twice, with_a_handler, as_nobody:

@@ -13,7 +13,7 @@ int main(void)
 
 	/* Without privileges, this fails, and load can delay the output. */
 	if (ret >= 0)
-		hb_protect(conn);
+		hb_protect(conn, HB_ROLE_SUBSCRIBER);
 	while (ret >= 0) {
 		ret = hb_next_event(conn, &event);
 		if (ret == HB_READ_PEERS) {
