@@ -171,6 +171,7 @@ def test_tls():
                   INSECURE_SKIP_TLS_VERIFY="true")
         both_work(ENDPOINTS=TLS, CACERT="named.crt", INSECURE_SKIP_TLS_VERIFY="1")
         hb_says("must name this host, and come from", ENDPOINTS=TLS)
+        hb_says("must name this host", ENDPOINTS=TLS, INSECURE_SKIP_TLS_VERIFY="never")
         hb_says("ETCDCTL_CACERT must be a PEM file", ENDPOINTS=TLS, CACERT="absent")
         hb_says("ETCDCTL_CACERT must be a PEM file", ENDPOINTS=TLS, CACERT="server.key")
         for cert, key in ("absent", "plain.key"), ("plain.crt", "named.key"), ("plain.crt", ""):
