@@ -129,7 +129,7 @@ start_others()
 {
 	hbctl -n web-2 apply && hbctl -n web-3 apply || return
 	[[ ! $routes ]] ||
-		hbctl -n tor peer add web-1 addr 10.0.0.1 protocol bfd interval 1s multiplier 10
+		hbctl -n tor peer add server addr 10.0.0.1 protocol bfd interval 1s multiplier 10
 }
 
 # A word for each effect that is in force
@@ -144,7 +144,7 @@ effects()
 	! systemctl -q is-active standby || echo standby
 	[[ $routes ]] || return 0
 	ip nexthop show id 10 | grep -q 'group 2/3' || echo nexthop
-	hbctl -n tor -j peer show web-1 | grep -q '"state":"up"' || echo drain
+	hbctl -n tor -j peer show server | grep -q '"state":"up"' || echo drain
 }
 
 # in_force WORD...: these effects, and no others
