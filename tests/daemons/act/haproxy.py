@@ -379,19 +379,21 @@ def test_a_stop_resumes_the_checks(fleet):
             server sick 10.0.0.2:80
             server paused 10.0.0.2:80 check
             server agent 10.0.0.2:80 agent-check agent-port 81
+            server probe 10.0.0.2:82 check port 80
+            server tracks 10.0.0.2:80 track probe
             """) as proxy:
         proxy.ask("disable health web/paused;set server web/sick health down")
         put(fleet, "maintenance")
-        proxy.wait(n2=HELD, agent="down mute")
+        proxy.wait(n2=HELD, agent="down mute", tracks=MAINT)
         assert "hb-act runs" in stopped().stderr
         fleet.actor.end()
         done = stopped()
         check("the release", (done.returncode, done.stderr), (0, ""))
-        proxy.wait(n2=UP, agent=DOWN, paused=HELD, plain=DOWN)
+        proxy.wait(n2=UP, agent=DOWN, paused=HELD, plain=DOWN, tracks=MAINT)
         fleet.actor = start(fleet)
         proxy.wait(n2=HELD)
         put(fleet, "up")
-        proxy.stays(n2=UP, agent=UP, paused="up paused", plain=UP, sick=DOWN)
+        proxy.stays(n2=UP, agent=UP, paused="up paused", plain=UP, sick=DOWN, tracks=UP)
 
 
 def test_many_servers(fleet):

@@ -56,6 +56,9 @@ unsigned int server_orders(const struct haproxy_server *server,
 {
 	if (note & NOTE_GONE)
 		return 0;
+	if (wish & WISH_RESUME)
+		return up_orders(server, wish, note) &
+		       (ORDER(RESUME_CHECK) | ORDER(RESUME_AGENT));
 	return wish & WISH_DOWN ? down_orders(server, wish, note) :
 				  up_orders(server, wish, note);
 }
@@ -86,5 +89,7 @@ unsigned int server_note_after(unsigned int wish, unsigned int note)
 {
 	if (wish & WISH_DOWN)
 		return note & NOTES_KEPT;
+	if (wish & WISH_RESUME)
+		return note & NOTES_KEPT & ~(NOTE_CHECK | NOTE_AGENT);
 	return wish & WISH_BACK ? 0 : note & (NOTE_SEEN | NOTE_DOWN);
 }

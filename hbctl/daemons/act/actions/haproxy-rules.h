@@ -12,7 +12,8 @@ enum server_wish {
 	WISH_FRESH = 0x04,	/* the action has only just begun */
 	WISH_BACK = 0x08,	/* its address is alive, or new */
 	WISH_UNDO = 0x10,	/* ... whose action was in force until now */
-	WISH_ADOPT = 0x20,	/* an earlier hb-act has begun the action */
+	WISH_ADOPT = 0x20,	/* hb-act 0.2.0 has begun the action */
+	WISH_RESUME = 0x40,	/* only its checks, as hb-act has ended */
 };
 
 /* What hb-act knows of a server. The numbers in NOTES_KEPT are in a file. */

@@ -363,7 +363,12 @@ static void release_end(struct pass *pass, const char *why)
 				       "checks may still be paused: %s", why);
 }
 
-/* Without claims, a pass resumes all checks, and brings no server up. */
+static void release_wish(struct pass *pass)
+{
+	for (size_t i = 0; i < pass->servers.n; i++)
+		pass->wishes[i] = WISH_RESUME;
+}
+
 static void socket_release(const char *socket, void *data)
 {
 	struct daemon *daemon = data;
@@ -371,6 +376,7 @@ static void socket_release(const char *socket, void *data)
 
 	if (proxy->wrong)
 		return;
+	proxy->pass.wish = release_wish;
 	proxy->pass.ended = release_end;
 	pass_begin(&proxy->pass);
 	while (proxy->pass.runs)
