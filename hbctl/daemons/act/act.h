@@ -20,7 +20,7 @@ struct sd_bus;
  * @node: for whom
  * @down: it was last asked to act, and not to undo that
  * @in_force: it has acted, and has not undone that yet
- * @inherited: an earlier hb-act has acted, and this one has not undone that yet
+ * @inherited: hb-act 0.2.0 has acted, and no later one has undone that yet
  * @runs: it waits for another program
  * @tries: a trial waits for another program
  * @routed: routes.c has decided on it since hb-act began
@@ -220,6 +220,7 @@ void marks_load(struct act *act);
 void mark_set(const struct node *node, enum mark mark, bool exists);
 /* Save whether something is left to do for the node. */
 void mark_busy_update(const struct node *node);
+void mark_inherited_update(const struct node *node);
 /* The next event that the journal needs */
 __u64 marks_event_load(struct act *act);
 void marks_event_save(struct act *act);

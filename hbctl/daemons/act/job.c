@@ -74,6 +74,16 @@ static void job_fail(const struct task *task)
 	fault_set(job, HB_FAULT_FAILED, why);
 }
 
+static void job_settle(struct job *job)
+{
+	job->in_force = job->down;
+	fault_set(job, HB_FAULT_FAILED, NULL);
+	if (job->down || !job->inherited)
+		return;
+	job->inherited = false;
+	mark_inherited_update(job->node);
+}
+
 static void job_end(const struct task *task, enum outcome outcome)
 {
 	struct job *job = task->job;
@@ -81,13 +91,10 @@ static void job_end(const struct task *task, enum outcome outcome)
 	bool waited = job->runs;
 
 	job->runs = false;
-	if (outcome == OUTCOME_FAILED) {
+	if (outcome == OUTCOME_FAILED)
 		job_fail(task);
-	} else {
-		job->in_force = job->down;
-		job->inherited &= job->down;
-		fault_set(job, HB_FAULT_FAILED, NULL);
-	}
+	else
+		job_settle(job);
 	if (outcome == OUTCOME_DONE && task->down && !job->down)
 		journal_say(JOURNAL_ACTION, name,
 			    "%s: done because %s was down", TEXT(job), name);
@@ -198,8 +205,7 @@ void job_start(struct job *job, bool down)
 	job->retry_ns = 0;
 	job->down = down;
 	if (!down && job_kind(job)->once) {
-		job->in_force = false;
-		fault_set(job, HB_FAULT_FAILED, NULL);
+		job_settle(job);
 		return;
 	}
 	task = task_of(job, PURPOSE_ACT);

@@ -122,6 +122,14 @@ def start(fleet):
     return actor
 
 
+def restart(fleet):
+    """The new daemon finds the status of the last one."""
+    fleet.actor.end()
+    fleet.actor = Actor(fleet, ready=False)
+    time.sleep(3)
+    wait_for("hb-act", lambda: is_idle() and faults(fleet) is not None)
+
+
 @contextlib.contextmanager
 def balancing(fleet, text, of_service=SOCKET, of_node=None):
     put(fleet, "up")
@@ -351,8 +359,28 @@ def test_the_released_daemon_is_replaced_during_a_failure(fleet):
                 proxy.ask("set server web/n2 health down")
                 os.rename("/run/hb/alive/n2", "/run/hb/dead/n2")
                 fleet.actor = start(fleet)
+                proxy.wait(n2=DOWN)
+                restart(fleet)
                 proxy.stays(n2=DOWN)
             proxy.wait(n2=UP)
+            wait_for("no mark", lambda: not os.listdir("/run/hb/inherited"))
+
+
+def test_a_restart_during_a_failure_adopts_nothing(fleet):
+    """The operator has set the server down, and hb-act has spared it or had no action yet."""
+    for guest, before in (["[Node guest]", "Address=10.0.0.2", "Port=7702"], SOCKET), ([], None):
+        with balancing(fleet, PLAIN, None, before) as proxy:
+            proxy.ask("set server web/n2 health down")
+            fleet.sections += guest
+            fleet.write(fleet.keys[:1])
+            restart(fleet)
+            with fleet.nodes[1].silent():
+                wait_for("the death", lambda: os.path.exists("/run/hb/dead/n2") and is_idle())
+                fleet.of_node["n2"] = [f"Action=haproxy {SOCKET}"]
+                fleet.write(fleet.keys[:1])
+                restart(fleet)
+            wait_for("the return", lambda: os.path.exists("/run/hb/alive/n2") and is_idle())
+            proxy.stays(n2=DOWN)
 
 
 def test_the_released_daemon_has_failed_to_undo(fleet):

@@ -65,8 +65,8 @@ enum outcome {
  * @node: NODE
  * @down: the action is to be in force, or else undone
  * @was_down: it has been in force until now
- * @inherited: an earlier hb-act has begun it, and may have done more than this
- *	one would
+ * @inherited: hb-act 0.2.0 has begun it, and may have done more than this one
+ *	would
  * @answers: the node itself may answer checks, although it must not be used
  * @dry_run: change nothing
  * @sample: the other tasks cover only some of the nodes, as in a ring
