@@ -5,8 +5,12 @@
 
 #include <stdbool.h>
 
+#include "libhb/libhb.h"
+
 /* Whether HB_PROTECT allows it. This warns about a wrong value. */
 bool hb_protection_is_wanted(void);
+/* For a subscriber, which also works as an ordinary process */
+void hb_protect_if_allowed(struct hb_conn *conn);
 /* Start a shell command, and do not wait for it. Returns 0 or an errno. */
 int hb_shell_start(const char *command);
 

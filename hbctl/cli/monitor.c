@@ -235,7 +235,7 @@ static void set_rcvbuf(int fd, __u64 size)
 void hb_subscriber_protect(struct hb *hb)
 {
 	if (hb_protection_is_wanted())
-		hb_protect(hb->conn, HB_ROLE_SUBSCRIBER);
+		hb_protect_if_allowed(hb->conn);
 }
 
 int hb_monitor_from(struct hb *hb, __u64 since)

@@ -7,7 +7,9 @@
 # protection, and asserts nothing. This process comes before the load too.
 
 import contextlib
+import ctypes
 import os
+import struct
 import subprocess
 import sys
 import time
@@ -19,6 +21,7 @@ from nodes import HBCTL, HELPERS, add_both, check, run_tests, sets_up, wait_for 
 DEATHS = int(os.environ.get("DEATHS") or 1)
 NAMES = (os.environ.get("LOADS") or "fifo-99").split(",")
 LIMIT_MS = 10
+PR_SET_SECCOMP, SECCOMP_MODE_FILTER, SYS_REBOOT, SYS_SCHED_SETATTR = 22, 2, 169, 314
 MONITOR = HBCTL, "monitor"
 SUBSCRIBERS = {"monitor": MONITOR, "monitor --exec": (*MONITOR, "--exec", "true"),
                "wait": (HBCTL, "wait", "down", "b"), "libhb": (f"{HELPERS}/follow",)}
@@ -35,10 +38,10 @@ def sleeps(pid):
 
 
 @contextlib.contextmanager
-def subscribed(node, command, protect="yes"):
+def subscribed(node, command, protect="yes", **more):
     with subprocess.Popen(("nsenter", f"--net=/run/netns/{node.space}", *command), text=True,
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                          env={**os.environ, "HB_PROTECT": protect}) as process:
+                          env={**os.environ, "HB_PROTECT": protect}, **more) as process:
         try:
             wait_for("the subscription", lambda: sleeps(process.pid))
             yield process
@@ -100,6 +103,8 @@ def commands_are_ordinary_unless_asked(a, b):
     command = (*MONITOR, "--exec", "echo ran $(cut -d' ' -f19,41 /proc/$$/stat)")
     for before, protect, own, said in (((), "yes", loads.SCHED_DEADLINE, "ran 0 0\n"),
                                        ((), "no", os.SCHED_OTHER, "ran 0 0\n"),
+                                       (("nice", "-n", "5"), "yes", loads.SCHED_DEADLINE,
+                                        "ran 5 0\n"),
                                        (("chrt", "-f", "7"), "yes", os.SCHED_FIFO, "ran 0 1\n")):
         wait_for("up", lambda: a.peer("b")["state"] == "up")
         with subscribed(a, (*before, *command), protect) as process, b.silent():
@@ -117,6 +122,23 @@ def subscribers_leave_time_for_daemons(a, _b):
             loads.hurry(stack.enter_context(subscribed(a, MONITOR, "no")).pid)
 
 
+def forbid(call):
+    """As SystemCallFilter= of systemd: load the number, compare it, and kill or allow."""
+    rules = ctypes.create_string_buffer(struct.pack(
+        "HBBI" * 4, 0x20, 0, 0, 0, 0x15, 0, 1, call, 6, 0, 0, 0x80000000, 6, 0, 0, 0x7fff0000))
+    program = struct.pack("HP", 4, ctypes.addressof(rules))
+    assert not ctypes.CDLL(None).prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, program)
+
+
+def a_filter_of_system_calls_kills_no_subscriber(a, b):
+    for call, own in (SYS_SCHED_SETATTR, os.SCHED_OTHER), (SYS_REBOOT, loads.SCHED_DEADLINE):
+        wait_for("up", lambda: a.peer("b")["state"] == "up")
+        with subscribed(a, SUBSCRIBERS["wait"], preexec_fn=lambda call=call: forbid(call)) as wait:
+            check("policy", policy(wait.pid), own)
+            with b.silent():
+                check("exit code", wait.wait(), 0)
+
+
 def any_user_can_subscribe(a, _b):
     with subscribed(a, ("setpriv", "--reuid", "65534", *MONITOR)) as process:
         check("policy", policy(process.pid), os.SCHED_OTHER)
@@ -124,4 +146,5 @@ def any_user_can_subscribe(a, _b):
 
 
 sys.exit(run_tests([prepare, *map(load_test, NAMES), commands_are_ordinary_unless_asked,
-                    subscribers_leave_time_for_daemons, any_user_can_subscribe]))
+                    subscribers_leave_time_for_daemons, any_user_can_subscribe,
+                    a_filter_of_system_calls_kills_no_subscriber]))

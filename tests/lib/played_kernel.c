@@ -39,7 +39,7 @@ int __wrap_getsockname(int fd, struct sockaddr *sa, socklen_t *len);
 int __wrap_clock_gettime(clockid_t clock, struct timespec *ts);
 int __wrap_poll(struct pollfd *pfd, nfds_t n, int timeout);
 int __wrap_hb_shell_start(const char *command);
-int __wrap_hb_protect(struct hb_conn *conn, enum hb_role role);
+void __wrap_hb_protect_if_allowed(struct hb_conn *conn);
 int __wrap_genl_ctrl_resolve(struct nl_sock *sk, const char *name);
 int __wrap_genl_ctrl_resolve_grp(struct nl_sock *sk, const char *family,
 				 const char *group);
@@ -185,11 +185,9 @@ int __wrap_poll(struct pollfd *pfd, nfds_t n, int timeout)
 	return unloaded;
 }
 
-int __wrap_hb_protect(struct hb_conn *conn, enum hb_role role)
+void __wrap_hb_protect_if_allowed(struct hb_conn *conn)
 {
 	(void)conn;
-	(void)role;
-	return 0;
 }
 
 int __wrap_hb_shell_start(const char *command)
