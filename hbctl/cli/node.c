@@ -69,7 +69,7 @@ int hb_node_set(struct hb *hb, int argc, char **argv)
 		code = hb_ask(hb, NULL, "node set", NULL);
 	}
 	if (!code && words.has_key)
-		hb_record_key_set();
+		hb_record_key_set(hb->conn, NULL);
 	explicit_bzero(&words, sizeof(words));
 	return code;
 }

@@ -76,7 +76,7 @@ static int peer_send(struct hb *hb, enum hb_words_of cmd, int argc, char **argv)
 		   words_send(hb, &words, cmd == HB_WORDS_PEER_ADD, argv[0]);
 
 	if (!code && (words.has_key || words.peer.bfd_keys.n))
-		hb_record_key_set();
+		hb_record_key_set(hb->conn, argv[0]);
 	if (!code && words.peer.tuning.withdraw.val)
 		drain_explain(argv[0]);
 	explicit_bzero(&words, sizeof(words));

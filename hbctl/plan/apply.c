@@ -110,6 +110,15 @@ static int left_check(const struct work *w)
 	return 0;
 }
 
+static bool sets_keys(const struct hb_plan *plan)
+{
+	bool sets = plan->node;
+
+	for (size_t i = 0; i < plan->n_peers; i++)
+		sets |= plan->peers[i].keys;
+	return sets;
+}
+
 static int plan_apply(struct work *w, struct hb_conn *conn, unsigned int flags)
 {
 	int code = plan_make(w, conn, flags);
@@ -121,6 +130,9 @@ static int plan_apply(struct work *w, struct hb_conn *conn, unsigned int flags)
 	if (code && code != HB_EXIT_FOUND)
 		return code;
 	hb_plan_print(&w->plan);
+	if (!diff && sets_keys(&w->plan) &&
+	    !hb_cluster_is_default(w->cluster.file))
+		hb_record_key_set(conn, NULL);
 	if (diff && w->now.keys_unknown)
 		hb_warn("the loaded module cannot compare the keys of pairs, so 'hbctl apply' always sets them");
 	if (!diff) {

@@ -313,7 +313,16 @@ void hb_record_write(struct hb_conn *conn, const struct hb_cluster *cluster,
 	hb_file_replace(path, &draft, NULL);
 }
 
-void hb_record_key_set(void)
+static bool has_owner(struct hb_conn *conn, const char *name)
+{
+	struct hb_peer *peer;
+	bool has = !hb_get_peer(conn, name, &peer) && *hb_peer_owner(peer);
+
+	hb_peer_free(peer);
+	return has;
+}
+
+void hb_record_key_set(struct hb_conn *conn, const char *peer)
 {
 	char path[PATH_MAX];
 	int fd;
@@ -322,7 +331,8 @@ void hb_record_key_set(void)
 	fd = open(path, O_WRONLY | O_APPEND | O_CLOEXEC);
 	if (fd < 0)
 		return;
-	dprintf(fd, KEY_SET);
+	if (!peer || !has_owner(conn, peer))
+		dprintf(fd, KEY_SET);
 	close(fd);
 }
 

@@ -56,8 +56,10 @@ void hb_record_write(struct hb_conn *conn, const struct hb_cluster *cluster,
 void hb_record_read(struct hb_record *record);
 /* Whether any network namespace has a record */
 bool hb_record_exists(void);
-/* The kernel shows no key, so the command that sets one has to tell. */
-void hb_record_key_set(void);
+/* The kernel shows no key, so the command that sets one has to tell. @peer can
+ * be NULL. The key of a peer with an owner is no business of the file.
+ */
+void hb_record_key_set(struct hb_conn *conn, const char *peer);
 /* Whether the settings that come from the cluster file are still the same */
 bool hb_record_fits(const struct hb_record *record, const struct hb_rec *node,
 		    const struct hb_list *peers, const struct hb_list *services,

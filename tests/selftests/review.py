@@ -40,6 +40,13 @@ def says(node, words, code, *causes):
     return said
 
 
+def check_as_nobody(node):
+    said = subprocess.run(("ip", "netns", "exec", node.space, "setpriv", "--reuid", "65534", HBCTL,
+                           "check"), check=False, text=True, capture_output=True)
+    assert said.stdout.startswith("HB "), said
+    return said.stdout
+
+
 def quiet(node, words):
     check(words, node.hbctl(*words.split()), (0, ""))
 
@@ -217,6 +224,34 @@ def test_check_sees_each_setting_that_a_command_changes(a, _b):
         assert "does not do what" in a.hbctl("check")[1], command
 
 
+def test_check_sees_the_keys_of_another_file(a, _b):
+    """A peer with an owner has keys of its own. Only root can compare keys."""
+    def warns(what, wanted):
+        said = check_as_nobody(a)
+        check(f"{what}: {said}", "has set a key" in said, wanted)
+
+    run(HBCTL, "key", "generate", OWN)
+    write("/etc/hb/secret", "secret")
+    os.chmod("/etc/hb/secret", 0o600)
+    for lines, key in (NODES, OWN), ((*NODES, "[Pair a b]", f"Key={OWN}"), KEY):
+        conf(*lines, key=key)
+        shutil.copy(FILE, "/run/other.conf")
+        conf(*(line.replace(OWN, KEY) for line in lines))
+        says(a, "apply", 0)
+        shutil.copy(FILE, "/run/same.conf")
+        says(a, "apply /run/same.conf", 0)
+        warns("the same keys", False)
+        says(a, "apply /run/other.conf", 0)
+        warns("other keys", True)
+        assert "has set a key" in a.hbctl("check")[1]
+    says(a, "apply", 0)
+    says(a, "peer add x addr 10.0.0.9 protocol bfd owner me bfd-auth simple "
+         "bfd-key /etc/hb/secret", 0)
+    says(a, "peer set x bfd-key 7:/etc/hb/secret", 0)
+    warns("with an owner", False)
+    says(a, "peer del x", 0)
+
+
 def test_a_drain_in_the_file(a, b):
     """Without the line, the file leaves a drain alone. It is no fault for check or for doctor."""
     conf(*NODES, "[Router r]", "Nodes=a", "Address=10.0.0.9")
@@ -228,8 +263,7 @@ def test_a_drain_in_the_file(a, b):
     assert "Note: Router r: the session is withdrawn" in a.hbctl("doctor")[1]
     assert "withdrawn" not in a.hbctl("-j", "doctor")[1]
     says(a, "peer set r withdraw no", 0)
-    assert "does not do what" not in subprocess.getoutput(
-        f"ip netns exec {a.space} setpriv --reuid 65534 {HBCTL} check")
+    assert "does not do what" not in check_as_nobody(a)
     write(f"{FILE}.d/drain.conf", "[Router r]", "Withdraw=yes")
     says(a, "peer del r", 0)
     says(a, "apply", 0)
