@@ -439,6 +439,14 @@ def standby_with_a_typo():
     yield
     write(f"{UNITS}/standby.service", right)
     is_well()
+    os.mkdir(drop_ins := f"{UNITS}/standby.service.d")
+    for need in "Requires", "BindsTo":
+        write(f"{drop_ins}/a.conf", f"[Unit]\n{need}=hb-units.service hb-unit.service\n")
+        do("systemctl daemon-reload")
+        await_check("WARNING", "standby.service has a mistake")
+        write(f"{drop_ins}/a.conf", f"[Unit]\n{need}=hb-units.service\nWants=hb-unit.service\n")
+        is_well()
+    shutil.rmtree(drop_ins)
     write(f"{UNITS}/standby@.service", wrong)
     os.makedirs(wants := "/etc/systemd/system/hb-down@.target.wants")
     os.symlink(f"{UNITS}/standby@.service", f"{wants}/standby@.service")

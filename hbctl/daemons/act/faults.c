@@ -67,7 +67,7 @@ static void unit_collect(struct faults *all, const char *unit)
 		return;
 	item = item_add(all, unit);
 	item->kind = HB_FAULT_UNLOADABLE;
-	item->why = hb_printed("systemd cannot load it");
+	item->why = hb_printed("systemd cannot load it or a unit it needs");
 	item->name = "";
 }
 
