@@ -97,28 +97,27 @@ static const char *export_skip(const char *text)
  */
 static bool variable_begins(struct reader *r, bool secret)
 {
-	size_t blanks = strspn(r->from, HB_BLANKS), len;
-	const char *name = export_skip(r->from + blanks);
+	size_t gap = strspn(r->from, r->exports ? HB_BLANKS ";" : HB_BLANKS);
+	const char *name = export_skip(r->from + gap);
+	size_t len = strspn(name, LETTERS);
 
-	len = strspn(name, LETTERS);
-	if (!blanks || !len || name[len] != '=' ||
+	if (!gap || !len || name[len] != '=' ||
 	    (secret && !memchr(name, '_', len)))
 		return false;
 	r->more = true;
+	if (r->exports)
+		r->from += gap;
 	return r->exports;
 }
 
 static void bare_read(struct reader *r, bool secret)
 {
-	char *start = r->to, *end = r->to;
+	char *end = r->to;
 
-	while (!strchr(ENDS, *r->from) && (secret || !comment_begins(r))) {
+	while (!strchr(ENDS, *r->from) && !variable_begins(r, secret) &&
+	       (secret || !comment_begins(r))) {
 		bool blank = strchr(HB_BLANKS, *r->from);
 
-		if (variable_begins(r, secret)) {
-			end -= end > start && end[-1] == ';';
-			break;
-		}
 		if (line_joins(r)) {
 			end = r->to;
 			continue;
@@ -134,8 +133,8 @@ static void bare_read(struct reader *r, bool secret)
 static bool value_read(struct reader *r, bool secret)
 {
 	for (bool quoted = false; ; quoted = true) {
-		if (((quoted || !secret) && comment_begins(r)) ||
-		    variable_begins(r, secret))
+		if (variable_begins(r, secret) ||
+		    ((quoted || !secret) && comment_begins(r)))
 			return true;
 		r->from += strspn(r->from, HB_BLANKS);
 		if (*r->from != '"' && *r->from != '\'')
