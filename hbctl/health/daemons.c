@@ -6,12 +6,16 @@
 #include <string.h>
 #include <sys/statvfs.h>
 
+#include "base/systemctl.h"
 #include "cluster/roster.h"
 #include "health/patroni.h"
 #include "health/symptom.h"
 #include "state/daemons.h"
 #include "state/port.h"
 #include "state/unit.h"
+
+#define CHANGING \
+	"systemd is starting or stopping it, so look again in a moment."
 
 /**
  * struct instance - a daemon of this node
@@ -50,7 +54,8 @@ static void unit_add(struct hb_health *health, const struct hb_symptom *fault)
 		 "'systemd-analyze verify %s' names the mistake. Then run 'systemctl daemon-reload'.",
 		 fault->subject);
 	hb_symptom_add(health, fault->level, HB_PROBLEM_ACTION, fault->subject,
-		       how, "%s has a mistake in its file, so its target cannot start it",
+		       how,
+		       "%s has a mistake in its file, so its target cannot start it",
 		       fault->subject);
 }
 
@@ -137,6 +142,8 @@ static void absence_add(struct hb_health *health,
 	if (!hangs && it->kind->uninstalled.what && machine->systemd &&
 	    !hb_unit_is_installed(it->unit))
 		words = it->kind->uninstalled;
+	else if (!hangs && machine->systemd && hb_unit_is_changing(it->unit))
+		words.how = CHANGING;
 	hb_symptom_add(health, HB_WARNING, HB_PROBLEM_DAEMON, it->name,
 		       words.how, "%s %s, so %s", it->name, words.what,
 		       it->kind->loss);

@@ -649,6 +649,20 @@ def new_module(_a, _b):
     is_well()
 
 
+def slow_start(_a, _b):
+    """The node is not protected yet, but needs no restart."""
+    os.makedirs(folder := "/etc/systemd/system/hb-act.service.d", exist_ok=True)
+    write(f"{folder}/slow.conf", "[Service]\nExecStartPre=/bin/sleep 20\n")
+    do("systemctl daemon-reload")
+    do("systemctl stop hb-act")
+    do("systemctl start --no-block hb-act")
+    wait_for("the advice", lambda: "look again in a moment" in sh("hbctl")[1])
+    os.remove(f"{folder}/slow.conf")
+    do("systemctl daemon-reload")
+    do("systemctl start hb-act")
+    is_well()
+
+
 def silence_means_well(_a, _b):
     """Also after changes that mean nothing"""
     write(CONF, "# a comment\n" + conf().replace("500ms", "0.5s"))
@@ -874,4 +888,4 @@ if not os.environ.get("HB_VEHICLE", "").startswith("uml"):
 sys.exit(run_tests([never_configured, silence_means_well, closed_file, key_of_a_pair,
                     no_reading_while_nothing_changes, top_shows_it, wrong_address, new_node,
                     new_port, other_namespace, full_run, clock_goes_back, linked_file, *BREAKS,
-                    new_module, no_module]))
+                    slow_start, new_module, no_module]))
