@@ -32,7 +32,7 @@ static bool hb_engine_is_enabled(const struct hb_peer *peer)
 }
 
 /* While hb cannot follow a unit, for example during a restart of hb-units, a
- * session goes on. But none begins, because the unit may have failed meanwhile.
+ * peer goes on. But none leaves admin-down, because the unit may have failed.
  */
 static bool hb_engine_is_withdrawn(struct hb_peer *peer)
 {
