@@ -55,7 +55,7 @@ static void object_try(const json_t *object)
 		FUZZ_CHECK(!pod.ready || !pod.suspended);
 		patch_check(pod_patch(&pod, false, 1));
 		patch_check(pod_failure(&pod, 1));
-		patch_check(pod_deletion(&pod));
+		patch_check(pod_deletion(&pod, pod.failed));
 	}
 	FUZZ_CHECK(lease_renewed_ms(object) < 1ULL << 60);
 	for (size_t n = kube_servers_of(object, &servers); n--;)

@@ -398,13 +398,15 @@ static void lane_send(struct lane *lane, json_t *patch,
 		      void (*done)(void *, const struct kube_reply *))
 {
 	const struct pod *pod = lane->pod;
+	bool failed = pod->failed || lane->failed;
 	char path[512];
 
 	snprintf(path, sizeof(path), "/api/v1/namespaces/%s/pods/%s%s",
 		 pod->space, pod->name, patch ? "/status" : "");
 	kube_call(&lane->job->ctrl->kube, &lane->call, &(struct kube_request){
 		patch ? "PATCH" : "DELETE", path, patch ? KUBE_STRATEGIC : NULL,
-		patch ?: hb_need(pod_deletion(pod)), .done = done, .data = lane,
+		patch ?: hb_need(pod_deletion(pod, failed)),
+		.done = done, .data = lane,
 	});
 }
 

@@ -175,7 +175,7 @@ json_t *pod_patch(const struct pod *pod, bool ready, __u64 now_ms)
 json_t *pod_failure(const struct pod *pod, __u64 now_ms)
 {
 	return json_pack("{s:{s:s},s:{s:s,s:[{s:s,s:s,s:s,s:s,s:o}]}}",
-			 "metadata", "uid", pod->uid, "status",
+			 "metadata", "resourceVersion", pod->version, "status",
 			 "phase", "Failed", "conditions",
 			 "type", "DisruptionTarget", "status", "True",
 			 "reason", REASON_FENCED,
@@ -183,10 +183,12 @@ json_t *pod_failure(const struct pod *pod, __u64 now_ms)
 			 "lastTransitionTime", time_of(now_ms));
 }
 
-json_t *pod_deletion(const struct pod *pod)
+/* A pod that has changed can run again, unless it has failed. */
+json_t *pod_deletion(const struct pod *pod, bool failed)
 {
-	return json_pack("{s:i,s:{s:s}}", "gracePeriodSeconds", 0,
-			 "preconditions", "uid", pod->uid);
+	return json_pack("{s:i,s:{s:s,s:s*}}", "gracePeriodSeconds", 0,
+			 "preconditions", "uid", pod->uid,
+			 "resourceVersion", failed ? NULL : pod->version);
 }
 
 /* A patch replaces the whole list. Kubernetes refuses a second taint with the

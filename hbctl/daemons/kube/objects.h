@@ -38,7 +38,7 @@ bool pod_of(const json_t *object, struct pod *pod);
 /* The bodies of requests. Each fails if its object is no longer the same. */
 json_t *pod_patch(const struct pod *pod, bool ready, __u64 now_ms);
 json_t *pod_failure(const struct pod *pod, __u64 now_ms);
-json_t *pod_deletion(const struct pod *pod);
+json_t *pod_deletion(const struct pod *pod, bool failed);
 
 /* When a kubelet has renewed this Lease, or 0 */
 __u64 lease_renewed_ms(const json_t *lease);

@@ -15,7 +15,7 @@ from kube_cluster import main
 from kube_fence import GATE, group, lease
 from kubelets import BOOT, node_of
 from nodes import check, wait_for
-from plane import NODES, SHARED, Refused, start
+from plane import NODES, PODS, SHARED, Refused, start
 from played_api import PlayedApi, merge
 
 KUBE, OUT = ["hb-kube"], "node.kubernetes.io/out-of-service"
@@ -308,6 +308,25 @@ def test_no_takeover_of_a_node_that_is_heard_again(cluster):
     wait_for("the daemon", lambda: cluster.is_ready(writer))
     time.sleep(3)
     check("writes", cluster.api.log, [])
+
+
+def test_a_late_request_spares_a_pod_that_runs_again(cluster):
+    """A worker of the last release keeps its pods with volumes if it returns before the taint.
+    Here it does so while the API server holds a request, and the writer has no news of it."""
+    def admit(request):
+        if "phase" in request.body.get("status", {}):
+            api.store("nodes", "n1", merge(cluster.item(worker), {
+                "metadata": {"annotations": {"hb/lease": "1"}}}), watched=False)
+            api("PATCH", f"{PODS}/{request.name}", READY)
+
+    worker, _ = begin(cluster, "reboot")
+    api = cluster.api
+    pod(cluster, "web", VOLUME)
+    api.admit = admit
+    with power_off(cluster):
+        wait_for("the new number", lambda: number(cluster) == "1")
+        time.sleep(3)
+        check("the pod", api.items["pods"]["web"]["status"].get("phase"), None)
 
 
 def test_a_worker_of_the_last_release(cluster):

@@ -189,7 +189,9 @@ TEST(each_write_has_a_precondition)
 {
 	struct pod pod = pod_with("", "'spec':{}");
 
-	CHECK(is_equal(pod_deletion(&pod),
+	CHECK(is_equal(pod_deletion(&pod, false),
+		       "{'gracePeriodSeconds':0,'preconditions':{'uid':'u','resourceVersion':'7'}}"));
+	CHECK(is_equal(pod_deletion(&pod, true),
 		       "{'gracePeriodSeconds':0,'preconditions':{'uid':'u'}}"));
 	CHECK(is_equal(pod_patch(&pod, true, 1000),
 		       "{'metadata':{'resourceVersion':'7'},'status':{'conditions':[{'type':'Ready','status':'True','reason':null,'message':null,'lastTransitionTime':'1970-01-01T00:00:01Z'}]}}"));
