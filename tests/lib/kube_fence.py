@@ -14,7 +14,7 @@ import time
 from crowd import write
 from kubelets import is_ready
 from nodes import check, wait_for
-from plane import NODES, PODS, SHARED
+from plane import NODES, PODS, SHARED, name_of
 
 GATE = "/etc/systemd/system/kubelet-n1.service.d/hb-kube.conf"
 LOG, PLACE = pathlib.Path("/run/db.log"), pathlib.Path("/run/db.place")
@@ -69,7 +69,27 @@ def armed(cluster, fence, lease_s=3):
     cluster.calm()
 
 
+def fill(cluster, node, count=110, **spec):
+    """Add or delete pods until the node has so many."""
+    def names():
+        return {name_of(pod) for pod in cluster.view[PODS]
+                if pod["spec"].get("nodeName") == node.name}
+
+    pods = {name_of(pod) for pod in
+            cluster.api("GET", f"{PODS}?fieldSelector=spec.nodeName%3D{node.name}")["items"]}
+    fillers = [f"filler-{node.name}-{i}" for i in range(110)]
+    for name in fillers:
+        if len(pods) < count and name not in pods:
+            cluster.pod(name, node, "filler", **spec)
+            pods.add(name)
+        elif len(pods) > count and name in pods:
+            cluster.api("DELETE", f"{PODS}/{name}", {"gracePeriodSeconds": 0})
+            pods.remove(name)
+    wait_for("a full node", lambda: names() == pods)
+
+
 def add_step_2(cluster):
+    fill(cluster, cluster.nodes[0])
     cluster.api.apply("move-pods.yaml")
     for node in cluster.nodes[1:]:
         cluster.api("PATCH", f"{NODES}/{node.name}",
@@ -89,16 +109,13 @@ def database(cluster):
     """The pod runs on n1, which is full, and has written. Nothing may disturb its replacement."""
     REPLACEMENTS.clear()
     LOG.write_text("")
+    fill(cluster, cluster.nodes[0], 109)
     cluster.stateful_set("db", cluster.nodes[0])
     wait_for("its writes", lambda: "n1" in LOG.read_text())
-    wait_for("its status", lambda: is_ready(cluster.view.items[PODS]["db-0"]))
-    for i in range(110 - sum(pod["spec"].get("nodeName") == "n1" for pod in cluster.view[PODS])):
-        cluster.pod(f"filler-{i}", cluster.nodes[0], "filler")
     wait_for("a full node", lambda: sum(pod["spec"].get("nodeName") == "n1" and is_ready(pod)
                                         for pod in cluster.view[PODS]) == 110)
     yield
     assert len(REPLACEMENTS) <= 1, "the replacement was replaced"
-    cluster.api("DELETE", f"{PODS}?labelSelector=app%3Dfiller", {"gracePeriodSeconds": 0})
     cluster.api("DELETE", "/apis/apps/v1/namespaces/default/statefulsets/db")
     cluster.api("DELETE", f"{PODS}/db-0")
     wait_for("its end", lambda: not PLACE.read_text())
@@ -109,6 +126,7 @@ def database(cluster):
     if not cluster.place_of("web-n1"):
         cluster.pod("web-n1", cluster.nodes[0])
     cluster.correct(cluster.nodes[0])
+    fill(cluster, cluster.nodes[0])
     cluster.calm()
 
 
