@@ -136,6 +136,8 @@ def test_a_write_without_a_reply_has_its_event(cluster):
 @contextlib.contextmanager
 def three_far_deaths(cluster):
     far = [f"far-{i}" for i in range(3)]
+    # The deaths of earlier tests count for a minute.
+    time.sleep(60)
     for name in far:
         item = node_of(name, "")
         item["status"] = {}
