@@ -53,7 +53,8 @@ enum remote_state {
  * @ended: the number of its last lease that has ended, or 0
  * @ended_ns: ... since when this is known
  * @fence: ... what has ended its pods
- * @empty_ns: ... since when they are deleted, or 0
+ * @deleted_ns: ... since when they are deleted, or 0
+ * @stateful: ... the last list of them had a pod of a StatefulSet
  * @used: the last such lease whose takeover is over
  * @unmark_ms: the marks that the next fields are about
  * @unmark_ns: ... since when they are known
@@ -70,8 +71,9 @@ struct remote {
 	struct silence silence;
 	char writer[HB_NAME_MAX + 1];
 	__u64 due_ns, writer_ns, held_ns, acted_ns;
-	__u64 lease, ended, ended_ns, empty_ns, used;
+	__u64 lease, ended, ended_ns, deleted_ns, used;
 	struct fence fence;
+	bool stateful;
 	__u64 unmark_ms, unmark_ns, renewed_ms;
 	struct job marks, takeover, unmark;
 };

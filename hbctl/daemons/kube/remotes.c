@@ -356,11 +356,11 @@ static bool takeover_tend(struct controller *ctrl, struct remote *remote)
 		job_stop(&remote->takeover);
 		remote->ended = ended;
 		remote->ended_ns = ctrl->daemon->now_ns;
-		remote->empty_ns = 0;
+		remote->deleted_ns = 0;
 	}
 	if (!ended || ended == remote->used)
 		return false;
-	turn_ns = mark && mark->mark == KUBE_FENCED && !remote->empty_ns &&
+	turn_ns = mark && mark->mark == KUBE_FENCED && !remote->deleted_ns &&
 		  !remote->takeover.restarts ? SLOW_TURN_NS : TURN_NS;
 	if (job_run(&remote->takeover, takeover_steps, remote->ended_ns +
 		    turn_ns * turn_in(group, ctrl->self, remote->name)))

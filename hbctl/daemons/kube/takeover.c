@@ -3,17 +3,20 @@
  * pods were listed, none of them has run under a later lease. Once the Node is
  * marked as fenced, its kubelet does not start before they have all failed.
  *
- * The job deletes what it finds, and begins again until it finds nothing,
- * because the scheduler can have bound one more pod before the taint came.
+ * The job deletes what it finds, and looks again a moment later, because the
+ * scheduler can have bound one more pod before the taint came.
  */
 #include "base/array.h"
 #include "daemons/kube/controller.h"
 
 /* The taint out-of-service makes Kubernetes delete each pod that its cache has
  * for the Node. It does so slowly and by name, and a name can belong to a
- * replacement by then. So the taint waits until that cache has none.
+ * replacement by then. So the taint waits until that cache has no pod of a
+ * StatefulSet. The wait is bounded, because only this taint keeps a controller
+ * from putting a pod that tolerates hb/down on the Node again.
  */
 #define CACHE_NS	NS_PER_SEC
+#define PATIENCE_NS	(5 * NS_PER_SEC)
 
 #define VOLUMES_MOVE \
 	"its pods move, and then the taint out-of-service frees their volumes"
@@ -89,21 +92,30 @@ static enum flow takeover_claim(struct job *job)
 
 static enum flow pods_choose(struct job *job)
 {
-	static const step_t end[] = { takeover_end, NULL };
+	struct remote *remote = job->owner;
+	const struct pod *pod;
+
+	remote->stateful = false;
+	hb_for_each(pod, job->pods, job->n_pods)
+		remote->stateful |= pod->stateful && !pod->stays;
+	job_choose_pods(job, POD_DELETE, remote->fence.reset);
+	return FLOW_NEXT;
+}
+
+static enum flow caches_await(struct job *job)
+{
 	struct remote *remote = job->owner;
 	__u64 now = job->ctrl->daemon->now_ns;
+	bool named = remote->stateful && remote->fence.reset;
 
-	if (job_choose_pods(job, POD_DELETE, remote->fence.reset)) {
-		remote->empty_ns = 0;
-		return FLOW_NEXT;
-	}
-	remote->empty_ns = remote->empty_ns ?: now;
-	if (now < remote->empty_ns + CACHE_NS)
+	remote->deleted_ns = remote->deleted_ns ?: now;
+	if (now < remote->deleted_ns + (named ? PATIENCE_NS : CACHE_NS))
 		return job_later(job, CACHE_NS);
-	return job_switch(job, end);
+	return FLOW_NEXT;
 }
 
 const step_t takeover_steps[] = {
 	job_list_pods, job_read_lease, job_read_node, takeover_judge,
-	takeover_claim, pods_choose, job_change_pods, job_again, NULL
+	takeover_claim, pods_choose, job_change_pods, caches_await,
+	takeover_end, NULL
 };

@@ -22,6 +22,7 @@ KUBE, OUT = ["hb-kube"], "node.kubernetes.io/out-of-service"
 READY = {"status": {"conditions": [{"type": kind, "status": "True"}
                                    for kind in ("Ready", "ContainersReady")]}}
 VOLUME = {"spec": {"volumes": [{"persistentVolumeClaim": {}}]}}
+STATEFUL = {"metadata": {"labels": {"statefulset.kubernetes.io/pod-name": "db-0"}}}
 
 
 def stamp(ahead=0):
@@ -210,8 +211,7 @@ def test_the_takeover_of_a_full_node(cluster):
 
     worker, writer = begin(cluster, "reboot")
     api, anything = cluster.api, {"operator": "Exists"}
-    pod(cluster, "db-0", merge(VOLUME, {"metadata": {"labels": {
-        "statefulset.kubernetes.io/pod-name": "db-0"}}}))
+    pod(cluster, "db-0", merge(VOLUME, STATEFUL))
     pod(cluster, "for-ever", {"spec": {"tolerations": [anything]}})
     pod(cluster, "for-30s", {"spec": {"tolerations": [{**anything, "tolerationSeconds": 30}]}})
     for i in range(106):
@@ -238,6 +238,23 @@ def test_the_takeover_of_a_full_node(cluster):
             hears(cluster, cluster.nodes[2], "lacks this number")
             time.sleep(3)
         check("writes", api.log, [])
+
+
+def test_pods_that_come_back_do_not_hold_the_takeover(cluster):
+    """They tolerate hb/down, as flannel does. Only a StatefulSet uses a name again."""
+    def admit(request):
+        if request.method == "DELETE":
+            pod(cluster, f"{request.name}x", more)
+
+    for more, least in ({}, 1), (STATEFUL, 5):
+        begin(cluster, "reboot")
+        api = cluster.api
+        pod(cluster, "web", more)
+        api.admit = admit
+        with power_off(cluster):
+            wait_for("the taint", lambda: OUT in cluster.taints(cluster.nodes[0]))
+            first = next(request for request in api.log if request.method == "DELETE")
+            check("seconds until the taint", int(api.log[-1].at - first.at), least)
 
 
 def test_no_takeover_after_a_new_life(cluster):
