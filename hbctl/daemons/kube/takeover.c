@@ -33,11 +33,18 @@ static enum flow takeover_end(struct job *job)
 	return job_write_node(job, new, NULL, "its takeover is over");
 }
 
-static const char *life_of(const struct job *job)
+/* The fence was done when the kernel told of it. It was done sooner if this
+ * node has heard the worker to the end, which only a majority must have.
+ */
+static const char *life_of(const struct job *job, bool sure)
 {
 	const struct remote *remote = job->owner;
+	__u64 known_ns = job->ctrl->daemon->now_ns - remote->ended_ns;
+	struct fence fence = remote->fence;
 
-	return rule_life(&remote->fence, &job->node, job->renewed_ms, job->pods,
+	if (sure)
+		fence.ended_ms = clock_ms() - known_ns / NS_PER_MS;
+	return rule_life(&fence, &job->node, job->renewed_ms, job->pods,
 			 job->n_pods);
 }
 
@@ -48,12 +55,26 @@ static enum flow takeover_drop(struct job *job)
 	new.lease = 0;
 	return job_write_node(job, new, "LeaseWithdrawn",
 			      "lease %llu has ended, but since then %s, so no pod moves",
-			      job->node.lease, life_of(job));
+			      job->node.lease, life_of(job, true));
+}
+
+static enum flow life_judge(struct job *job)
+{
+	static const step_t drop[] = { takeover_drop, NULL };
+
+	if (life_of(job, true))
+		return job_switch(job, drop);
+	if (!life_of(job, false))
+		return FLOW_NEXT;
+	if (!job->retry_ns)
+		events_log(job->name,
+			   "since its last heartbeat here, %s, so only a member that has heard it longer moves its pods",
+			   life_of(job, false));
+	return job_later(job, PATIENCE_NS);
 }
 
 static enum flow takeover_judge(struct job *job)
 {
-	static const step_t drop[] = { takeover_drop, NULL };
 	const struct remote *remote = job->owner;
 
 	if (remote->fence.dry) {
@@ -64,7 +85,7 @@ static enum flow takeover_judge(struct job *job)
 		return FLOW_DONE;
 	}
 	if (job->node.lease == remote->ended)
-		return life_of(job) ? job_switch(job, drop) : FLOW_NEXT;
+		return life_judge(job);
 	if (job->node.mark != KUBE_FENCED)
 		events_log(job->name,
 			   "lease %llu has ended, but its Node lacks this number, so no pod moves",

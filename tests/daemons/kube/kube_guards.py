@@ -262,13 +262,13 @@ def test_no_takeover_after_a_new_life(cluster):
     worker, writer = begin(cluster, "reboot")
     api, running = cluster.api, {"state": {"running": {"startedAt": stamp(100)}}}
     signs = {
-        "renewed its Lease": lambda: renew(cluster),
+        "renewed its Lease": lambda: renew(cluster, 100),
         "a new boot": lambda: api("PATCH", f"{NODES}/n1", marks("fenced", down_boot="earlier")),
         "removed the taint": lambda: api("PATCH", f"{NODES}/n1", {"spec": {"taints": None}}),
         "a pod has started": lambda: pod(cluster, "web",
                                          {"status": {"containerStatuses": [running]}}),
         "pod has started": lambda: pod(cluster, "web",
-                                       {"metadata": {"creationTimestamp": stamp()}}),
+                                       {"metadata": {"creationTimestamp": stamp(100)}}),
         "1 pod deleted": lambda: None}
     cluster.kill(writer, KUBE)
     with power_off(cluster) as old:
@@ -287,6 +287,24 @@ def test_no_takeover_after_a_new_life(cluster):
             wait_for("the end", lambda: not number(cluster))
             hears(cluster, writer, words)
             check(words, bool(changes(cluster)), "deleted" in words)
+
+
+def test_a_member_that_has_lost_the_worker_earlier(cluster):
+    """It neither moves the pods nor removes the number, so a member that knows more can act."""
+    worker, writer = begin(cluster, "reboot")
+    cluster.nft(*(f"add rule ip t loss ip saddr {a.address} ip daddr {b.address} drop"
+                  for a, b in ((worker, writer), (writer, worker))))
+    time.sleep(8)
+    renew(cluster)
+    time.sleep(2)
+    with power_off(cluster) as old:
+        hears(cluster, writer, "a member that has heard it longer")
+        time.sleep(6)
+        check("the number and the pods", (number(cluster), changes(cluster)), (old, []))
+        restart(cluster, cluster.nodes[2])
+        wait_for("the takeover", lambda: OUT in cluster.taints(worker))
+        cluster.kill(cluster.nodes[2], KUBE)
+        cluster.nft("flush chain ip t loss")
 
 
 def test_no_takeover_of_another_number(cluster):
