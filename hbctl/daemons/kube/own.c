@@ -182,9 +182,16 @@ static enum flow second_end(struct job *job)
 
 /* The lease */
 
+/* Without its number or its taint, a takeover is over, and the pods can have
+ * run since.
+ */
 static enum flow leftovers_list(struct job *job)
 {
-	return job->node.mark == KUBE_FENCED ? job_list_pods(job) : FLOW_NEXT;
+	const struct kube_node *node = &job->node;
+
+	if (node->mark == KUBE_FENCED && node->lease && node->tainted)
+		return job_list_pods(job);
+	return FLOW_NEXT;
 }
 
 /* The kubelet does not run, and starts no pod that has failed. A deletion could

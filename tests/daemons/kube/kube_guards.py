@@ -289,6 +289,19 @@ def test_no_takeover_after_a_new_life(cluster):
             check(words, bool(changes(cluster)), "deleted" in words)
 
 
+def test_the_worker_repeats_no_takeover(cluster):
+    """It has run pods without hb, and the label is left. The last release left the number too."""
+    for notes, taints in ({}, [{"key": "hb/down"}]), ({"lease": "1"}, None):
+        worker, _ = begin(cluster, "reboot")
+        cluster.kill(worker, KUBE, signal.SIGTERM)
+        cluster.api("PATCH", f"{NODES}/n1",
+                    {**marks("fenced", **notes), "spec": {"taints": taints}})
+        cluster.systemctl("restart", "--no-block", "kubelet-n1")
+        restart(cluster, worker)
+        wait_for("its return", lambda: lease(cluster) and not label(cluster))
+        check("pods", changes(cluster), [])
+
+
 def test_a_member_that_has_lost_the_worker_earlier(cluster):
     """It neither moves the pods nor removes the number, so a member that knows more can act."""
     worker, writer = begin(cluster, "reboot")
