@@ -3,14 +3,19 @@
  * after a takeover. Kubernetes' own detection goes on, so without this process
  * everything takes as long as it does without hb.
  */
+#include <errno.h>
 #include <signal.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
+#include "base/file.h"
 #include "daemons/kube/controller.h"
 #include "runtime/file.h"
 #include "runtime/status.h"
 
 #define STOP_NS		(10 * NS_PER_SEC)
+#define KEEPS_LEASE	"/run/hb/keeps-lease"
 
 static int kernel_read(struct controller *ctrl)
 {
@@ -94,7 +99,8 @@ static void controller_event(struct daemon *daemon,
 }
 
 /* The pods end with the machine, so the number and the lease stay, and a
- * takeover follows. The unit sends this signal.
+ * takeover follows. The unit sends this signal. With the file, hb.service
+ * leaves the goodbye to the kernel, so that no slow shutdown is fenced.
  */
 static int on_shutdown(sd_event_source *source,
 		       const struct signalfd_siginfo *info, void *data)
@@ -103,6 +109,9 @@ static int on_shutdown(sd_event_source *source,
 
 	(void)source;
 	(void)info;
+	if (!own_is_free(ctrl) && !ctrl->own.is.dry &&
+	    mknod(KEEPS_LEASE, S_IFREG | 0644, 0) && errno != EEXIST)
+		hb_file_fail(NULL, KEEPS_LEASE);
 	events_log(ctrl->self, "the machine stops, so its lease stays armed");
 	daemon_exit(ctrl->daemon, 0);
 	return 0;
@@ -128,6 +137,8 @@ static int controller_start(struct daemon *daemon)
 		kube_init(&ctrl->kube, daemon->loop, cluster->members.place);
 		marked_open(ctrl);
 		daemon_signal(daemon, SIGUSR1, on_shutdown, ctrl);
+		/* A soft reboot keeps /run. */
+		unlink(KEEPS_LEASE);
 	}
 	return 0;
 }

@@ -141,6 +141,10 @@ def prepare(cluster):
     os.makedirs(os.path.dirname(GATE))
     shutil.copy(f"{SHARED}/hb-kube.conf", GATE)
     cluster.systemd.write("kubelet-n1.service", "[Service]\nExecStart=/bin/sleep infinity\n")
+    cluster.systemd.write("slow.service", "[Service]\nExecStart=/bin/sleep infinity\n"
+                          f"ExecStop=/bin/sh -c 'sleep 5; echo slow >> {cluster.folder}/n1.log'\n")
+    cluster.systemd.write("played-poweroff.target", "[Unit]\n" + "".join(
+        f"{key}=slow.service hb.service hb-kube.service\n" for key in ("Conflicts", "After")))
     for node in cluster.nodes:
         role = {} if node.name == "n1" else {"node-role.kubernetes.io/control-plane": ""}
         cluster.api.store("nodes", node.name, merge(node_of(node.name, node.address), {
@@ -453,7 +457,13 @@ def test_the_account_of_the_last_release(cluster):
 
 def test_a_shutdown_moves_the_pods(cluster):
     worker, _ = begin(cluster, "cgroup kubepods")
+    cluster.systemctl("start", "hb")
     cluster.kill(worker, KUBE, signal.SIGUSR1)
+    cluster.systemctl("start", "played-poweroff.target")
+    time.sleep(5)
+    assert lease(cluster) and not cluster.systemd.is_active("hb.service")
+    cluster.systemctl("stop", "played-poweroff.target")
+    # As the kernel does at the very end
     check("leave", cluster.hbctl(worker, "leave", "shutdown")[0], 0)
     wait_for("the takeover", lambda: not cluster.api.items["pods"] and not number(cluster))
     check("the fence", [each["lease-state"] for each in worker.ynl.dump("group-get", {})
@@ -466,10 +476,6 @@ def test_the_unit_knows_a_shutdown(cluster):
     worker, _ = begin(cluster)
     cluster.kill(worker, KUBE, signal.SIGTERM)
     cluster.apply(worker)
-    cluster.systemd.write("slow.service", "[Service]\nExecStart=/bin/sleep infinity\n"
-                          f"ExecStop=/bin/sh -c 'sleep 5; echo slow >> {cluster.folder}/n1.log'\n")
-    cluster.systemd.write("played-poweroff.target", "[Unit]\n" + "".join(
-        f"{key}=slow.service hb-kube.service\n" for key in ("Conflicts", "After")))
     for words, kept in (("stop", "hb-kube"), False), (("start", "played-poweroff.target"), True):
         cluster.systemctl("start", "slow", "hb-kube")
         wait_for("the daemon", lambda: cluster.is_ready(worker))
