@@ -46,7 +46,7 @@ declare -A groups=(
 	[arm64]="gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-system-arm"
 	[bench]="debian-archive-keyring"
 	[test]="g++ iproute2 gojq nftables ethtool stress-ng procps python3
-		python3-nftables python3-pyroute2"
+		python3-nftables"
 )
 
 # The unit that a package enables. The tests start their own servers, in guests.

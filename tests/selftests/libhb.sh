@@ -6,12 +6,19 @@
 # shellcheck source-path=SCRIPTDIR
 . "$(dirname "$0")/lib.sh"
 
-# expect LINE...: each program prints this. The one in Python knows no first state.
+# expect LINE...: each program prints this
 expect()
 {
 	printed follow "b is up" "$@"
 	printed follow++ "b is up" "$@"
-	printed follow.py "Waiting for changes" "${@%%,*}"
+	printed follow.py "b is up, reason: none" "${@/ now/}"
+}
+
+# follow_in_python FILE: $! is its number
+follow_in_python()
+{
+	background "$TMP/$1" env LD_LIBRARY_PATH="$O/libhb/usr/lib" nsenter --net="/run/netns/$A" \
+		/usr/bin/python3 "$ROOT/hbctl/libhb/examples/follow.py"
 }
 
 # printed PROGRAM LINE...: nothing else
@@ -29,8 +36,7 @@ test_a_peer_dies_and_returns()
 {
 	background "$TMP/follow" nsenter --net="/run/netns/$A" follow
 	background "$TMP/follow++" nsenter --net="/run/netns/$A" follow++
-	background "$TMP/follow.py" nsenter --net="/run/netns/$A" \
-		/usr/bin/python3 "$ROOT/hbctl/libhb/examples/follow.py"
+	follow_in_python follow.py
 	expect
 	silence "$B"
 	expect "b is now down, reason: timeout"
@@ -56,14 +62,60 @@ test_a_process_reports_and_sees_services()
 	return 0
 }
 
+# toggle N: 2 * N events of the peer c
+toggle()
+{
+	numbered "$1" $'peer-set name=s:c enabled=u32:1\npeer-set name=s:c enabled=u32:0' |
+		in_ns "$A" genl - > /dev/null
+}
+
+# A socket that has dropped a message takes none until its program has read all others.
+# shellcheck disable=SC2016 # for awk
+fill_socket()
+{
+	toggle 500
+	in_ns "$A" awk -v "pid=$1" 'NR > 1 && $3 % 4194304 == pid && $9 { full = 1 } END { exit !full }' \
+		/proc/net/netlink
+}
+
+test_python_learns_of_a_death_among_lost_events()
+{
+	local pid
+	meet
+	hb "$A" peer add c addr 10.0.0.3
+	follow_in_python lost
+	pid=$!
+	busywait has_line "$TMP/lost" "b is up"
+	kill -STOP $pid
+	busywait fill_socket $pid
+	silence "$B"
+	wait_for "$A" b down
+	toggle 4200
+	check_not "the kernel still has the death" grep -q '"peer":"b"' <(hb "$A" -j events)
+	kill -CONT $pid
+	busywait has_line "$TMP/lost" "b is down, reason: timeout"
+	unsilence "$B"
+	hb "$A" peer del c
+}
+
 # The last test, as it unloads the module
 test_the_module_is_unloaded()
 {
+	meet
+	follow_in_python reload
+	printed reload "b is up, reason: none"
 	background "$TMP/follow" nsenter --net="/run/netns/$A" follow
 	printed follow "b is up"
 	unload_module || fail "the module is in use"
 	busywait content_is "$TMP/follow.err" "module hb was unloaded" ||
 		fail "$(< "$TMP/follow.err")"
+	busywait has_line "$TMP/reload.err" "no state is known"
+	need_module
+	hb "$A" node set name a "${node_key[@]}"
+	hb "$B" node set name b "${node_key[@]}"
+	meet
+	silence "$B"
+	busywait has_line "$TMP/reload" "b is down, reason: timeout"
 }
 
 need_module

@@ -1,29 +1,81 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Print each change of a peer. Needs Debian's python3-pyroute2, but not libhb."""
+"""Print the state of each peer, then each change. Needs only libhb; see libhb(3)."""
 
-from pyroute2.netlink import genlmsg, nla
-from pyroute2.netlink.generic import GenericNetlinkSocket
+import ctypes
+import errno
+import select
+import sys
+import time
+from ctypes import POINTER, byref, c_char_p, c_int, c_uint64, c_void_p
 
-STATES = ("init", "up", "down", "left", "admin-down")
-TYPE_STATE = 0
+HB_NOW = 2**64 - 1
+HB_ROLE_SUBSCRIBER = 0
+HB_NONE, HB_EVENT, HB_READ_PEERS = range(3)
+
+# Without these types, ctypes would cut pointers to 32 bits.
+lib = ctypes.CDLL("libhb.so.0")
+for names, result, arguments in (
+    ("open", c_void_p, []),
+    ("protect", c_int, [c_void_p, c_int]),
+    ("subscribe", c_int, [c_void_p, c_uint64]),
+    ("next_event", c_int, [c_void_p, POINTER(c_void_p)]),
+    ("fd reconnect read_peers", c_int, [c_void_p]),
+    ("next_peer", c_void_p, [c_void_p]),
+    ("strerror peer_name peer_state peer_reason", c_char_p, [c_void_p]),
+    ("event_peer event_state event_reason", c_char_p, [c_void_p]),
+):
+    for name in names.split():
+        function = getattr(lib, f"hb_{name}")
+        function.restype, function.argtypes = result, arguments
 
 
-# The numbers are those of linux/hb.h. They never change.
-class Events(genlmsg):
-    nla_map = ((4, "event", "event"),)
-
-    class event(nla):
-        nla_map = ((2, "type", "uint32"), (5, "peer", "asciiz"), (12, "to", "uint32"))
+def on_state(peer: bytes, state: bytes, reason: bytes) -> None:
+    """Put your own code here. After lost events and after a reload of the module, it gets the
+    present state of each peer, so it has to accept a state that it knows already."""
+    print(f"{peer.decode()} is {state.decode()}, reason: {reason.decode()}", flush=True)
 
 
-with GenericNetlinkSocket() as sock:
-    sock.bind("hb", Events)
-    sock.add_membership("events")
-    print("Waiting for changes", flush=True)
-    while True:
-        for message in sock.get():
-            for event in message.get_attrs("event"):
-                if event.get_attr("type") == TYPE_STATE:
-                    print(event.get_attr("peer"), "is now", STATES[event.get_attr("to")],
-                          flush=True)
+def follow(conn: int) -> int:
+    """Return a negative errno when libhb fails."""
+    event, ret = c_void_p(), 0
+    while ret >= 0:
+        ret = lib.hb_next_event(conn, byref(event))
+        if ret == HB_READ_PEERS:
+            ret = lib.hb_read_peers(conn)
+            while peer := lib.hb_next_peer(conn):
+                on_state(lib.hb_peer_name(peer), lib.hb_peer_state(peer), lib.hb_peer_reason(peer))
+        elif ret == HB_EVENT and (state := lib.hb_event_state(event)):
+            on_state(lib.hb_event_peer(event), state, lib.hb_event_reason(event))
+        elif ret == HB_NONE:
+            select.select([lib.hb_fd(conn)], [], [])
+    return ret
+
+
+def module_is_live() -> bool:
+    """A request would load the module, while somebody perhaps replaces it."""
+    try:
+        with open("/sys/module/hb/initstate", encoding="ascii") as file:
+            return file.read() == "live\n"
+    except OSError:
+        return False
+
+
+def main() -> None:
+    conn = lib.hb_open()
+    if not conn:
+        sys.exit("out of memory")
+    # Without privileges, this fails, and load can delay the output.
+    lib.hb_protect(conn, HB_ROLE_SUBSCRIBER)
+    ret = lib.hb_subscribe(conn, HB_NOW) or follow(conn)
+    while ret == -errno.ENOPKG:
+        print("no state is known until the module hb is loaded", file=sys.stderr, flush=True)
+        time.sleep(0.1)
+        while not module_is_live():
+            time.sleep(0.1)
+        ret = lib.hb_reconnect(conn) or follow(conn)
+    sys.exit(lib.hb_strerror(conn).decode())
+
+
+if __name__ == "__main__":
+    main()

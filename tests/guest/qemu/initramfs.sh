@@ -30,10 +30,10 @@ modules=(
 )
 # What the tests in Python and the kernel's YNL import
 python="argparse, base64, collections, contextlib, ctypes, encodings.ascii, enum, fcntl,
-	functools, glob, importlib, io, ipaddress, json, os, pty, pyroute2.netlink.generic,
+	functools, glob, importlib.util, io, ipaddress, json, logging, os, pathlib, pickle, pty,
 	pyte, queue, random, re, resource, select, selectors, shutil, signal, socket, struct,
 	subprocess, sys, tarfile, tempfile, termios, textwrap, time, traceback, typing,
-	hashlib, statistics, uuid, yaml"
+	hashlib, statistics, string, urllib.parse, uuid, yaml"
 data=(/etc/iproute2 /usr/share/iproute2 /usr/lib/tc /lib/terminfo /usr/share/terminfo
 	/usr/lib/locale/C.utf8)
 
@@ -78,13 +78,11 @@ copy_files()
 }
 
 # Debian's own, with no more of its library than is imported, compiled for all
-# times, as the times of files get lost here. Entry points would load all of pyroute2.
+# times, as the times of files get lost here.
 copy_python()
 {
 	local root=$1 files
-	mapfile -t files < <(/usr/bin/python3 -sEc "import importlib.metadata
-importlib.metadata.entry_points = dict
-import ${python//[$'\n\t']/}
+	mapfile -t files < <(/usr/bin/python3 -sEc "import ${python//[$'\n\t']/}
 for m in list(sys.modules.values()):
     if os.path.exists(getattr(m, '__file__', None) or ''):
         print(m.__file__)" | sort -u)
