@@ -28,8 +28,8 @@ static bool hb_gate_used;
  * @other: the last cgroup at the target's level that had another name
  */
 struct hb_cgroup_memo {
-	const struct cgroup *found;
-	const struct cgroup *other;
+	struct cgroup *found;
+	struct cgroup *other;
 };
 
 #ifdef CONFIG_CGROUPS
@@ -43,7 +43,7 @@ static bool hb_cgroup_is(const char *name, struct cgroup *cgroup)
 
 static struct hb_cgroup_memo hb_cgroup_recall(const struct hb_cgroup *target)
 {
-	const struct cgroup *known = rcu_dereference(target->known);
+	struct cgroup *known = rcu_dereference(target->known);
 	struct hb_cgroup_memo memo = {};
 
 	if (known && READ_ONCE(known->self.flags) & CSS_ONLINE)
@@ -51,22 +51,26 @@ static struct hb_cgroup_memo hb_cgroup_recall(const struct hb_cgroup *target)
 	return memo;
 }
 
-/* Users can nest cgroups very deeply, so only a short path is computed. */
+/* Users can nest cgroups very deeply, so only a short path is computed. Older
+ * kernels also take a step for each level to find an ancestor.
+ */
 static bool hb_cgroup_has(const struct hb_cgroup *target,
 			  struct task_struct *task, struct hb_cgroup_memo *memo)
 {
-	struct cgroup *cgroup;
+	struct cgroup *cgroup = task_dfl_cgroup(task);
 
 	if (!*target->name)
 		return true;
-	cgroup = cgroup_ancestor(task_dfl_cgroup(task), target->level);
-	if (!cgroup || cgroup == memo->other)
+	if (memo->found)
+		return cgroup_is_descendant(cgroup, memo->found);
+	if (memo->other && cgroup_is_descendant(cgroup, memo->other))
 		return false;
-	if (!memo->found && hb_cgroup_is(target->name, cgroup))
+	cgroup = cgroup_ancestor(cgroup, target->level);
+	if (cgroup && hb_cgroup_is(target->name, cgroup))
 		memo->found = cgroup;
-	if (cgroup != memo->found)
+	else if (cgroup)
 		memo->other = cgroup;
-	return cgroup == memo->found;
+	return memo->found;
 }
 
 /* Only a threaded cgroup can hold a part of a process. */
@@ -75,11 +79,16 @@ static bool hb_cgroup_holds_whole(const struct hb_cgroup_memo *memo)
 	return memo->found && READ_ONCE(memo->found->dom_cgrp) == memo->found;
 }
 
-/* A container sees only a part of the tree, with other names. */
+/* A container sees only a part of the tree, with other names. Older kernels
+ * would look the name up in the whole tree all the same.
+ */
 static struct cgroup *hb_cgroup_get(const char *name)
 {
-	struct cgroup *cgroup = cgroup_get_from_path(name);
+	struct cgroup *cgroup;
 
+	if (cgroup_parent(current->nsproxy->cgroup_ns->root_cset->dfl_cgrp))
+		return NULL;
+	cgroup = cgroup_get_from_path(name);
 	if (IS_ERR(cgroup))
 		return NULL;
 	if (hb_cgroup_is(name, cgroup))
