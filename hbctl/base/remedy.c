@@ -36,6 +36,21 @@ bool hb_module_find(const char *release, char *file, size_t size)
 	return found;
 }
 
+/* The command that installs the headers of a kernel on this distribution */
+const char *hb_headers_command(const char *release, char *buf, size_t size)
+{
+	const char *flavour = strrchr(release, '-');
+
+	if (!access("/usr/bin/dnf", F_OK))
+		snprintf(buf, size, "dnf install kernel-devel-%s", release);
+	else if (!access("/usr/bin/zypper", F_OK))
+		snprintf(buf, size, "zypper install kernel%s-devel",
+			 flavour ?: "-default");
+	else
+		snprintf(buf, size, "apt install linux-headers-%s", release);
+	return buf;
+}
+
 /* Secure Boot sets the lockdown. */
 static bool needs_signature(void)
 {
@@ -56,13 +71,13 @@ const char *hb_module_remedy(char *buf, size_t size)
 	uname(&name);
 	if (!hb_module_find(name.release, file, sizeof(file)))
 		snprintf(buf, size,
-			 "Install hb-dkms and linux-headers-%s, then run 'dkms autoinstall'.",
-			 name.release);
+			 "Install hb-dkms, then run '%s' and 'dkms autoinstall'.",
+			 hb_headers_command(name.release, file, sizeof(file)));
 	else if (!needs_signature())
 		snprintf(buf, size, "Run 'modprobe hb'.");
 	else if (access(key, F_OK))
 		snprintf(buf, size,
-			 "Secure Boot needs a signed module. Install hb-dkms, which signs it.");
+			 "Secure Boot or lockdown needs a signed module. Install hb-dkms, which signs it.");
 	else
 		snprintf(buf, size,
 			 "Secure Boot does not trust the key of this module. Run 'mokutil --import %s', reboot, and choose 'Enroll MOK'.",

@@ -7,6 +7,7 @@
 #include <stddef.h>
 
 bool hb_module_find(const char *release, char *file, size_t size);
+const char *hb_headers_command(const char *release, char *buf, size_t size);
 const char *hb_module_remedy(char *buf, size_t size);
 /* The text and the exit code for an errno of libhb */
 void hb_error_remedy(int code, char *buf, size_t size);

@@ -110,13 +110,12 @@ static bool next_kernel_lacks(char *newest, size_t size)
 /* The newest kernel boots next. */
 void hb_next_kernel_examine(struct hb_health *health)
 {
-	char newest[256], how[2 * sizeof(newest) + 64];
+	char newest[256], command[300], how[640];
 
 	if (!next_kernel_lacks(newest, sizeof(newest)))
 		return;
-	snprintf(how, sizeof(how),
-		 "Install linux-headers-%s, then run 'dkms autoinstall -k %s'.",
-		 newest, newest);
+	snprintf(how, sizeof(how), "Run '%s', then 'dkms autoinstall -k %s'.",
+		 hb_headers_command(newest, command, sizeof(command)), newest);
 	hb_symptom_add(health, HB_WARNING, HB_PROBLEM_NEXT_KERNEL, "", how,
 		       "Kernel %s has no module hb, and probably boots next",
 		       HB_TEXT(newest));
