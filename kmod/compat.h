@@ -121,6 +121,160 @@ static inline int nla_put_uint(struct sk_buff *skb, int type, u64 value)
 #define HB_DROP_SOCKET
 #endif
 
+/* 6.1: NLA_BE32, and the name of a missing attribute in an error */
+#include <net/netlink.h>
+#ifndef HB_HAVE_NLA_BE32
+#define NLA_BE32 NLA_U32
+#endif
+#ifndef NL_SET_ERR_ATTR_MISS
+#define NL_SET_ERR_ATTR_MISS(extack, nest, type) \
+	((void)(extack), (void)(nest), (void)(type))
+#endif
+
+/* 6.0: dma_opt_mapping_size(). Before, each IOMMU shows in get_dma_ops(). */
+#ifndef HB_HAVE_DMA_OPT_SIZE
+#define dma_opt_mapping_size dma_max_mapping_size
+#endif
+
+/* 6.0: netdev_hold() */
+#include <linux/netdevice.h>
+#ifndef HB_HAVE_NETDEV_HOLD
+#define netdev_hold(dev, ...)	dev_hold(dev)
+#define netdev_put(dev, ...)	dev_put(dev)
+#endif
+
+/* 5.19: DEBUG_NET_WARN_ON_ONCE() */
+#ifndef DEBUG_NET_WARN_ON_ONCE
+#define DEBUG_NET_WARN_ON_ONCE BUILD_BUG_ON_INVALID
+#endif
+
+/* 5.19: skb->alloc_cpu, the CPU that took a packet from the card. Without it,
+ * each CPU can be this one if the machine steers packets.
+ */
+#ifdef HB_HAVE_ALLOC_CPU
+#define compat_alloc_cpu(skb)		((skb)->alloc_cpu)
+#define compat_is_alloc_cpu(cpu, noted)	((cpu) == (noted))
+#define COMPAT_LACKS_ALLOC_CPU		""
+#else
+#ifdef HB_HAVE_RPS_H
+#include <net/rps.h>
+#endif
+#ifdef CONFIG_RPS
+#define compat_steers()			static_branch_unlikely(&rps_needed)
+#else
+#define compat_steers()			false
+#endif
+#define compat_alloc_cpu(skb)		((void)(skb), raw_smp_processor_id())
+#define compat_is_alloc_cpu(cpu, noted)	((cpu) == (noted) || compat_steers())
+#define COMPAT_LACKS_ALLOC_CPU		" packet-cpu"
+#endif
+
+/* 5.18: the tracepoint kfree_skb says that netfilter has dropped a packet.
+ * Without that, its probe is never registered.
+ */
+#ifdef HB_HAVE_DROP_NETFILTER
+#define COMPAT_LACKS_DROP_REASON	""
+#else
+#include <trace/events/skb.h>
+#define SKB_DROP_REASON_NETFILTER_DROP	0
+#define register_trace_kfree_skb(probe, ...)	((void)(probe), -EOPNOTSUPP)
+#define unregister_trace_kfree_skb(probe, ...)	((void)(probe))
+#define COMPAT_LACKS_DROP_REASON	" drop-reasons"
+#endif
+
+/* 5.18: HK_TYPE_* */
+#ifndef HB_HAVE_HK_TYPE
+#define HK_TYPE_TIMER	HK_FLAG_TIMER
+#define HK_TYPE_DOMAIN	HK_FLAG_DOMAIN
+#endif
+
+/* 5.17: enum skb_drop_reason */
+#ifndef HB_HAVE_DROP_ENUM
+enum skb_drop_reason { SKB_DROP_REASON_NOT_SPECIFIED };
+#endif
+
+/* 5.17: netdevice_tracker */
+#ifndef HB_HAVE_NETDEV_TRACKER
+#define netdevice_tracker char
+#endif
+
+/* 5.14: inet_sdif() takes a const packet. */
+#ifndef HB_HAVE_CONST_SDIF
+#include <net/ip.h>
+#define inet_sdif(skb) inet_sdif((struct sk_buff *)(skb))
+#endif
+
+/* 5.14: a header for the notifiers of a panic, before that linux/kernel.h */
+#ifdef HB_HAVE_PANIC_NOTIFIER_H
+#include <linux/panic_notifier.h>
+#endif
+
+/* 5.14: task_struct.__state, and task_is_running() */
+#ifndef HB_HAVE_TASK_STATE
+#define __state state
+#endif
+#ifndef task_is_running
+#define task_is_running(task)	(READ_ONCE((task)->__state) == TASK_RUNNING)
+#endif
+
+/* 5.14: modules can choose the policy of a thread. Before, there is only one
+ * real-time priority in the middle.
+ */
+#ifdef HB_LACKS_SCHED_SETATTR
+#include <uapi/linux/sched/types.h>
+
+static inline int compat_sched_setattr(struct task_struct *thread,
+				       const struct sched_attr *attr)
+{
+	if (attr->sched_policy != SCHED_FIFO)
+		return -EOPNOTSUPP;
+	sched_set_fifo(thread);
+	return 0;
+}
+
+#define sched_setattr_nocheck		compat_sched_setattr
+#define COMPAT_LACKS_SCHED_SETATTR	" deadline-threads"
+#else
+#define COMPAT_LACKS_SCHED_SETATTR	""
+#endif
+
+/* 5.14: modules can name the cgroup that pays for memory in softirq. */
+#ifdef HB_LACKS_SOFTIRQ_MEMCG
+#include <linux/sched/mm.h>
+
+static inline struct mem_cgroup *compat_set_active_memcg(struct mem_cgroup *new)
+{
+	if (!in_interrupt())
+		swap(current->active_memcg, new);
+	return new;
+}
+
+#define set_active_memcg		compat_set_active_memcg
+#define COMPAT_LACKS_SOFTIRQ_MEMCG	" softirq-memcg"
+#else
+#define COMPAT_LACKS_SOFTIRQ_MEMCG	""
+#endif
+
+/* 5.12: napi_build_skb() */
+#ifndef HB_HAVE_NAPI_BUILD_SKB
+#define napi_build_skb build_skb
+#endif
+
+/* 5.12: threads that poll cards */
+#ifdef HB_HAVE_NAPI_THREADS
+#define compat_napi_thread(napi)	READ_ONCE((napi)->thread)
+#else
+#define compat_napi_thread(napi)	((void)(napi), NULL)
+#define NAPI_STATE_THREADED		0
+#endif
+
+/* 5.11: INIT_CSD() */
+#include <linux/smp.h>
+#ifndef INIT_CSD
+#define INIT_CSD(csd, f, i) \
+	(*(csd) = (call_single_data_t) { .func = (f), .info = (i) })
+#endif
+
 /* A kernel without MMU notifiers: registration fails. */
 #ifndef CONFIG_MMU_NOTIFIER
 #include <linux/errno.h>
@@ -136,6 +290,15 @@ static inline void mmu_notifier_unregister(struct mmu_notifier *mn,
 					   struct mm_struct *mm)
 {
 }
+
+#define COMPAT_LACKS_MMU_NOTIFIER	" mmu-notifiers"
+#else
+#define COMPAT_LACKS_MMU_NOTIFIER	""
 #endif
+
+/* What no shim can replace; a blank comes before each word. */
+#define COMPAT_LACKS	(COMPAT_LACKS_ALLOC_CPU COMPAT_LACKS_DROP_REASON \
+			 COMPAT_LACKS_SCHED_SETATTR COMPAT_LACKS_SOFTIRQ_MEMCG \
+			 COMPAT_LACKS_MMU_NOTIFIER)
 
 #endif /* _HB_COMPAT_H */

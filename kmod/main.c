@@ -25,6 +25,10 @@
 
 unsigned int hb_net_id __read_mostly;
 
+static char *lacks = COMPAT_LACKS;
+module_param(lacks, charp, 0444);
+MODULE_PARM_DESC(lacks, "what this kernel cannot give, for hbctl doctor");
+
 /* Why a namespace ends; written once, before the module takes them all away */
 static u8 hb_net_end_reason = HB_REASON_NAMESPACE;
 

@@ -239,7 +239,7 @@ static bool hb_drain_may_pass(struct hb_drain *drain,
 	bool sends = query->dev && query->dev->netdev_ops->ndo_get_peer_dev &&
 		     cpu != smp_processor_id();
 
-	if ((cpu == drain->first_cpu && !drain->hops) ||
+	if ((compat_is_alloc_cpu(cpu, drain->first_cpu) && !drain->hops) ||
 	    cpu + 1 == drain->holder)
 		return true;
 	return (sends && hb_timer_is_behind(cpu, query->deadline)) ||
@@ -310,7 +310,7 @@ static int hb_drain_see_threads(struct net_device *dev,
 	const struct napi_struct *napi;
 
 	list_for_each_entry_rcu(napi, &dev->napi_list, dev_list) {
-		thread = READ_ONCE(napi->thread);
+		thread = compat_napi_thread(napi);
 		/* One queue can be switched without the others, so
 		 * dev->threaded would not tell.
 		 */

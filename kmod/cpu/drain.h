@@ -57,7 +57,7 @@ static inline void hb_drain_note(struct hb_drain *drain,
 				 const struct sk_buff *skb)
 {
 	drain->hash = skb->hash;
-	drain->first_cpu = skb->alloc_cpu;
+	drain->first_cpu = compat_alloc_cpu(skb);
 }
 
 /**

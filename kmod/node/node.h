@@ -6,7 +6,7 @@
 #include <linux/atomic.h>
 #include <linux/in6.h>
 #include <linux/mutex.h>
-#include <linux/rbtree_types.h>
+#include <linux/rbtree.h>
 #include <linux/rhashtable-types.h>
 #include <linux/socket.h>
 #include <linux/spinlock.h>

@@ -10,7 +10,8 @@
  * - passes the frame to no other device, whose queueing discipline has a lock.
  *
  * The functions in the table, and what they call in their driver, were checked
- * against this in Linux 6.1, 6.12 and 7.3. These drivers fail the check:
+ * against this in Linux 6.1, 6.12 and 7.3. In 5.10, a search of the same calls
+ * found no further lock. These drivers fail the check:
  *
  * - vmxnet3, xen-netfront and gve share a lock with the completion of packets.
  * - hv_netvsc passes frames to a virtual function, which can come at any time.

@@ -34,7 +34,6 @@
 #include <linux/if_arp.h>
 #include <linux/moduleparam.h>
 #include <linux/netdevice.h>
-#include <linux/panic_notifier.h>
 #include <linux/rculist.h>
 #include <linux/rtnetlink.h>
 #include <linux/skbuff.h>

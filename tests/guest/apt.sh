@@ -10,6 +10,11 @@
 APT_SUITES=(bookworm bookworm-backports trixie trixie-backports)
 APT_KEYRING=/usr/share/keyrings/debian-archive-keyring.gpg
 APT_HOME=$HB_CACHE/apt
+# Mirrors drop old suites. With lists of its own, such a suite cannot make the others fail.
+if [[ ${APT_OLD_SUITE:-} ]]; then
+	APT_SUITES=("$APT_OLD_SUITE")
+	APT_HOME+=-$APT_OLD_SUITE
+fi
 APT_MAX_AGE=7		# days before the lists are read again
 
 apt_options=(

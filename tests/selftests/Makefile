@@ -71,6 +71,7 @@ TEST_PROGS += replies.py
 TEST_PROGS += restart.sh
 TEST_PROGS += review.py
 TEST_PROGS += rollout.py
+TEST_PROGS += safeguards.sh
 TEST_PROGS += services.py
 TEST_PROGS += settings.py
 TEST_PROGS += shortage.sh

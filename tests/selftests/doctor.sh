@@ -188,6 +188,35 @@ test_secure_boot()
 	check remedy grep "mokutil --import /var/lib/dkms/mok.pub" "$TMP/json"
 }
 
+# remedy_with PROGRAM: for a kernel without hb, where this program installs packages
+remedy_with()
+{
+	mkdir -p "$TMP/$1/bin"
+	touch "$TMP/$1/bin/$1"
+	pretend "mkdir -p /boot; mount -t tmpfs none /boot; touch /boot/vmlinuz-9.1-2-azure
+		mount -t tmpfs none /sys/module; mount --bind $TMP/$1/bin /usr/bin" > /dev/null
+	cat "$TMP/json"
+}
+
+test_remedies_fit_the_distribution()
+{
+	check apt grep -q "'apt install linux-headers-9.1-2-azure'" <(remedy_with apt)
+	check dnf grep -q "'dnf install kernel-devel-9.1-2-azure'" <(remedy_with dnf)
+	check zypper grep -q "'zypper install kernel-azure-devel'" <(remedy_with zypper)
+}
+
+test_what_the_kernel_lacks()
+{
+	local lacks=/sys/module/hb/parameters/lacks
+	check_eq "notes" "$("$HBCTL" doctor | grep -c '^Note: This kernel')" "$(wc -w < $lacks)"
+	# A probe of kmod/compat.mk that misses its feature would cost a safeguard.
+	case ${HB_VEHICLE:-} in
+	qemu-5.10) check_eq lacks "$(xargs < $lacks)" \
+		"packet-cpu drop-reasons deadline-threads softirq-memcg" ;;
+	qemu-[67]*) check_eq lacks "$(< $lacks)" "" ;;
+	esac
+}
+
 test_a_report_has_no_key()
 {
 	meet

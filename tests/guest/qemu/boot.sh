@@ -25,11 +25,14 @@ use_kvm()
 	esac
 }
 
+# Tests of cryptography and keys of modules take four tenths of the boot's time. FIPS mode
+# panics without the keys.
+spared=jent_mod_init,init_encrypted
+[[ ${HB_APPEND:-} == *fips=1* ]] || spared+=,load_system_certificate_list
 append=(
 	# a program at another address is translated anew: 2 to 3 times slower
 	norandmaps
-	# tests of cryptography and keys of modules: four tenths of the boot's time
-	"initcall_blacklist=jent_mod_init,load_system_certificate_list,init_encrypted"
+	"initcall_blacklist=$spared"
 	cryptomgr.notests
 	# The kernel's loop for entropy can starve the other CPUs in virtual time.
 	random.trust_cpu=on

@@ -8,10 +8,11 @@
 set -eu
 cd "$(dirname "$0")/../../.."
 . tests/guest/cache.sh
+[[ ${1:-} != 5.10 ]] || APT_OLD_SUITE=bullseye
 . tests/guest/apt.sh
 
 declare -A suites=(
-	[6.1]=bookworm [6.12]=bookworm-backports [7.3]=trixie-backports
+	[5.10]=bullseye [6.1]=bookworm [6.12]=bookworm-backports [7.3]=trixie-backports
 	[6.12-rt]=bookworm-backports
 )
 

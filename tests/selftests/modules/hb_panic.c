@@ -8,7 +8,6 @@
 #include <linux/limits.h>
 #include <linux/module.h>
 #include <linux/netdevice.h>
-#include <linux/panic_notifier.h>
 #include <linux/rtnetlink.h>
 
 static int hb_panic_stop(struct notifier_block *nb, unsigned long event,
