@@ -18,24 +18,26 @@ PKG_CONFIG ?= pkg-config
 
 # The folders that programs share, from the top down; see README.md
 SHARED	:= safety clients runtime health plan advice cluster state print base libhb
-DAEMONS	:= $(patsubst daemons/%/main.c,hb-%,$(wildcard daemons/*/main.c))
+ALL_DAEMONS := $(patsubst daemons/%/main.c,hb-%,$(sort $(wildcard daemons/*/main.c)))
+ALL_UNITS := $(notdir $(wildcard $(addprefix systemd/*.,service target timer)))
+include libraries.mk
+DAEMONS	:= $(filter-out $(LEFT_OUT),$(ALL_DAEMONS))
 PROGRAMS := hbctl $(DAEMONS)
-UNITS	:= $(notdir $(wildcard $(addprefix systemd/*.,service target timer)))
+UNITS	:= $(filter-out $(LEFT_OUT:=%),$(ALL_UNITS))
 LIB	:= libhb.so.0
 
 # $(call objects,FOLDER...)
-objects	= $(patsubst %.c,$(O)/%.o,$(filter-out libhb/examples/%,\
+objects	= $(patsubst %.c,$(O)/%.o,$(filter-out libhb/examples/% $(SKIPPED),\
 	$(wildcard $(1:=/*.c) $(1:=/*/*.c))))
 OBJS	:= $(call objects,cli $(wildcard daemons/*) $(SHARED))
 LIB_OBJS := $(call objects,libhb)
 ARCHIVES := $(patsubst %,$(O)/%.a,$(wildcard $(SHARED)))
 
 # $(call libs,NAME...): a name is a package of pkg-config, or an option of the linker.
-MSGPACK	= $(shell $(PKG_CONFIG) --exists msgpack-c && echo msgpack-c || echo msgpack)
-libs	= $(shell $(PKG_CONFIG) --libs $(patsubst msgpack,$(MSGPACK),$(filter-out -%,$(1)))) \
-	$(filter -%,$(1))
-LIB_LIBS := libnl-3.0 libnl-genl-3.0
-LIBS	:= $(LIB_LIBS) ncursesw yaml-0.1
+libs	= $(shell $(PKG_CONFIG) --libs $(call packages,$(1))) $(filter -%,$(1))
+# glibc has timers and dlopen() in libraries of their own before version 2.34.
+LIB_LIBS := libnl-3.0 libnl-genl-3.0 -lrt -ldl
+LIBS	:= $(LIB_LIBS) $(filter-out $(MISSING),ncursesw yaml-0.1)
 
 CFLAGS	?= -O2 -g
 # our linux/hb.h comes before any that is installed
@@ -43,7 +45,7 @@ CFLAGS	?= -O2 -g
 HB_CPPFLAGS := -I. -I../include/uapi -D_GNU_SOURCE \
 	-D_FILE_OFFSET_BITS=64 -D_TIME_BITS=64 \
 	-D__SANE_USERSPACE_TYPES__ -DHB_VERSION='"$(VERSION)"' \
-	$(shell $(PKG_CONFIG) --cflags $(LIBS))
+	$(WITHOUT) $(shell $(PKG_CONFIG) --cflags $(filter-out -%,$(LIBS)))
 HB_CFLAGS := -std=gnu11 -Wall -Wextra -Wshadow -Wstrict-prototypes \
 	-Wmissing-prototypes -Wno-missing-field-initializers -MMD -MP
 
@@ -62,6 +64,12 @@ daemons: $(DAEMONS:%=$(O)/%)
 
 .SECONDEXPANSION:
 
+# What depends on the missing libraries is built again when one of them comes or goes.
+STAMP	:= $(O)/.without$(subst $() ,,$(MISSING:%=-%))
+$(ARCHIVES) $(O)/cli/main.o $(O)/plan/kubeconfig.o: $(STAMP)
+$(STAMP):
+	$(Q)mkdir -p $(O) && rm -f $(O)/.without* && touch $@
+
 # A folder is newer than its archive if a file has been removed.
 $(O)/%.a: $$(call objects,$$*) %/.
 	$(call say,AR,$(@F))
@@ -75,7 +83,7 @@ $(O)/hbctl: $(call objects,cli) $(filter-out %/safety.a %/runtime.a %/clients.a,
 $(DAEMONS:%=$(O)/%): $(O)/hb-%: $$(call objects,daemons/$$*) $(ARCHIVES) daemons/%/libraries
 	$(call say,LD,$(@F))
 	$(Q)$(CC) $(CFLAGS) $(LDFLAGS) -Wl,--as-needed,-z,now -o $@ $(filter %.o %.a,$^) \
-		$(call libs,$(LIB_LIBS) $(file < daemons/$*/libraries) -lm)
+		$(call libs,$(LIB_LIBS) $(call needs,$*) -lm)
 
 $(O)/$(LIB): $(LIB_OBJS) libhb/libhb.map
 	$(call say,LD,$(@F))
@@ -126,16 +134,16 @@ install-doc:
 
 # The links are those of 'systemctl enable'.
 uninstall:
-	rm -f $(addprefix $(DESTDIR),$(PROGRAMS:%=$(SBINDIR)/%) $(BINDIR)/hbctl \
+	rm -f $(addprefix $(DESTDIR),$(addprefix $(SBINDIR)/,hbctl $(ALL_DAEMONS)) $(BINDIR)/hbctl \
 		$(addprefix $(LIBDIR)/,$(LIB) libhb.so pkgconfig/libhb.pc) \
 		$(addprefix $(PREFIX)/include/,libhb.h linux/hb.h) $(MANDIR)/man3/libhb.3 \
 		$(foreach n,5 7 8,$(patsubst man/%,$(MANDIR)/man$(n)/%,$(wildcard man/*.$(n)))) \
-		$(UNITS:%=$(UNITDIR)/%) $(TMPFILESDIR)/hb.conf $(COMPDIR)/hbctl)
+		$(ALL_UNITS:%=$(UNITDIR)/%) $(TMPFILESDIR)/hb.conf $(COMPDIR)/hbctl)
 	rm -rf $(addprefix $(DESTDIR),$(DATADIR) $(DOCDIR)/Documentation $(DOCDIR)/examples) \
 		$(addprefix $(DESTDIR)$(DOCDIR)/,README.md SECURITY.md)
 	[ ! -d $(DESTDIR)$(DOCDIR) ] || rmdir --ignore-fail-on-non-empty $(DESTDIR)$(DOCDIR)
 	[ ! -d $(DESTDIR)/etc/systemd/system ] || find $(DESTDIR)/etc/systemd/system \
-		\( $(UNITS:%=-lname $(UNITDIR)/% -o) -false \) -delete
+		\( $(ALL_UNITS:%=-lname $(UNITDIR)/% -o) -false \) -delete
 
 # For tests/lint
 flags:

@@ -29,6 +29,17 @@
 #define NO_PROGRAM \
 	"say the service and the command, as in 'pg -- postgres -D data'"
 
+#ifdef HB_WITHOUT_NCURSES
+int hb_top(struct hb *hb, int argc, char **argv)
+{
+	(void)hb;
+	(void)argc;
+	(void)argv;
+	return hb_fail(HB_EXIT_USAGE,
+		       "this hbctl was built without ncurses, which top needs");
+}
+#endif
+
 /**
  * struct hb_cmd - a command
  * @object: first word, NULL for no word at all

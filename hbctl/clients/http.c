@@ -4,6 +4,8 @@
 #include <netinet/tcp.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
 
 #include "base/array.h"
 #include "base/clock.h"
@@ -261,6 +263,44 @@ static void configure_pem(CURL *easy, CURLoption option, const char *pem)
 		curl_easy_setopt(easy, option, &blob);
 }
 
+#if CURL_AT_LEAST_VERSION(7, 77, 0)
+static void configure_authority(CURL *easy, const struct http_tls *tls)
+{
+	configure_pem(easy, CURLOPT_CAINFO_BLOB, tls->ca_pem);
+	curl_easy_setopt(easy, CURLOPT_CAINFO, tls->ca);
+}
+#else
+/* This libcurl reads authorities only from files. It reuses a connection for
+ * the same name, so each text keeps its file for ever.
+ */
+static const char *file_of(const char *pem)
+{
+	static struct authority {
+		struct authority *next;
+		char *pem, file[32];
+	} *all;
+	struct authority *each;
+	int fd;
+
+	for (each = all; each; each = each->next)
+		if (!strcmp(each->pem, pem))
+			return each->file;
+	fd = memfd_create("authority", MFD_CLOEXEC);
+	must(fd >= 0 && write(fd, pem, strlen(pem)) == (ssize_t)strlen(pem));
+	each = hb_need(malloc(sizeof(*each)));
+	*each = (struct authority){ all, hb_need(strdup(pem)) };
+	snprintf(each->file, sizeof(each->file), "/proc/self/fd/%d", fd);
+	all = each;
+	return each->file;
+}
+
+static void configure_authority(CURL *easy, const struct http_tls *tls)
+{
+	curl_easy_setopt(easy, CURLOPT_CAINFO,
+			 tls->ca_pem ? file_of(tls->ca_pem) : tls->ca);
+}
+#endif
+
 static void configure_tls(CURL *easy, const struct http_tls *tls)
 {
 	curl_easy_setopt(easy, CURLOPT_SSLCERT, tls->cert);
@@ -269,9 +309,8 @@ static void configure_tls(CURL *easy, const struct http_tls *tls)
 	curl_easy_setopt(easy, CURLOPT_KEYPASSWD, "");
 	configure_pem(easy, CURLOPT_SSLCERT_BLOB, tls->cert_pem);
 	configure_pem(easy, CURLOPT_SSLKEY_BLOB, tls->key_pem);
-	configure_pem(easy, CURLOPT_CAINFO_BLOB, tls->ca_pem);
 	if (tls->ca || tls->ca_pem) {
-		curl_easy_setopt(easy, CURLOPT_CAINFO, tls->ca);
+		configure_authority(easy, tls);
 		/* libcurl can have the system's folder built in. */
 		curl_easy_setopt(easy, CURLOPT_CAPATH, NULL);
 	}

@@ -242,11 +242,17 @@ void hb_nest_begin(struct hb_conn *conn, unsigned int attr)
 
 void hb_nest_end(struct hb_conn *conn)
 {
-	conn->set = conn->nests[--conn->depth].outer;
-	/* libnl drops a nest of more than 64 KiB from the request. */
-	if (!conn->error.code &&
-	    nla_nest_end_keep_empty(conn->msg, conn->nests[conn->depth].nla))
+	struct nlattr *nest = conn->nests[--conn->depth].nla;
+	size_t len;
+
+	conn->set = conn->nests[conn->depth].outer;
+	if (conn->error.code)
+		return;
+	/* nla_nest_end() would drop an empty nest. */
+	len = (char *)nlmsg_tail(nlmsg_hdr(conn->msg)) - (char *)nest;
+	if (len > UINT16_MAX)
 		hb_fault(conn, EMSGSIZE, "the request is too long");
+	nest->nla_len = len;
 }
 
 static int on_valid(struct nl_msg *msg, void *arg)

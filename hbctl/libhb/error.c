@@ -10,6 +10,7 @@
 #include <netlink/genl/genl.h>
 
 #include "private.h"
+#include "uapi.h"
 
 /* Append an attribute to the path. Returns the set in this attribute. */
 static const struct hb_set *path_append(struct hb_error *error,
@@ -103,10 +104,10 @@ static void read_limits(struct hb_error *error, struct nlattr *policy)
 static void read_tlvs(struct hb_error *error, const struct nlmsghdr *req,
 		      const void *head, int len)
 {
-	struct nlattr *tb[NLMSGERR_ATTR_MAX + 1];
+	struct nlattr *tb[NLMSGERR_ATTR_MISS_NEST + 1];
 
-	if (len <= 0 || nla_parse(tb, NLMSGERR_ATTR_MAX, (struct nlattr *)head,
-				  len, NULL) < 0)
+	if (len <= 0 || nla_parse(tb, NLMSGERR_ATTR_MISS_NEST,
+				  (struct nlattr *)head, len, NULL) < 0)
 		return;
 	snprintf(error->text, sizeof(error->text), "%s",
 		 hb_nla_str(tb[NLMSGERR_ATTR_MSG]));

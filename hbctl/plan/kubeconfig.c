@@ -16,6 +16,14 @@ static bool is_hidden(const char *path)
 	       !hb_unit_is_changed("hb-ring.service", "ProtectHome");
 }
 
+#ifdef HB_WITHOUT_YAML
+/* This build has no daemon that reads a kubeconfig. */
+static void content_review(struct hb_review *r, const char *path)
+{
+	(void)r;
+	(void)path;
+}
+#else
 static void file_review(const char *kubeconfig, const char *path)
 {
 	if (path && is_hidden(path))
@@ -45,6 +53,7 @@ static void content_review(struct hb_review *r, const char *path)
 		hb_warn_at(HB_AT(path), "%s", config.doubt);
 	kubeconfig_free(&config);
 }
+#endif
 
 void hb_review_kubeconfig(struct hb_review *r)
 {

@@ -17,6 +17,7 @@
 
 #include "base/clock.h"
 #include "base/file.h"
+#include "libhb/uapi.h"
 #include "plan/record.h"
 #include "plan/review.h"
 #include "state/peers.h"
@@ -155,15 +156,21 @@ static bool kernel_digest(struct hb_conn *conn, bool optional, __u64 *digest)
 	return ok;
 }
 
-/* Unlike its inode, the cookie of a namespace is never used again. */
+/* Unlike its inode, the cookie of a namespace is never used again. Kernels
+ * before 5.14 do not tell it.
+ */
 static void record_path(char path[PATH_MAX])
 {
 	int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_GENERIC);
 	socklen_t len = sizeof(__u64);
 	__u64 cookie = 0;
+	struct stat st;
 
 	if (fd >= 0) {
-		getsockopt(fd, SOL_SOCKET, SO_NETNS_COOKIE, &cookie, &len);
+		if (getsockopt(fd, SOL_SOCKET, SO_NETNS_COOKIE, &cookie,
+			       &len) &&
+		    errno == ENOPROTOOPT && !stat("/proc/self/ns/net", &st))
+			cookie = st.st_ino;
 		close(fd);
 	}
 	snprintf(path, PATH_MAX, PREFIX "%llu", cookie);

@@ -9,6 +9,7 @@
 #include <netlink/attr.h>
 #include <netlink/msg.h>
 
+#include "libhb/uapi.h"
 #include "state/failover.h"
 
 /* The short and the long timeout of IEEE 802.1AX */

@@ -44,6 +44,9 @@ declare -A groups=(
 	[model]="spin gcc libc6-dev"
 	[packages]="debhelper dh-dkms dpkg-dev fakeroot lintian mmdebstrap uidmap e2fsprogs"
 	[arm64]="gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-system-arm"
+	[s390x]="gcc-s390x-linux-gnu libc6-dev-s390x-cross qemu-system-misc"
+	[rpm]="rpm rpmlint mmdebstrap uidmap e2fsprogs"
+	[old-libraries]="openssl python3 debian-archive-keyring"
 	[bench]="debian-archive-keyring"
 	[test]="g++ iproute2 gojq nftables ethtool stress-ng procps python3
 		python3-nftables"

@@ -97,7 +97,7 @@ def circles(graph):
 
 def faults(files, includes, calls):
     for path in TOP.iterdir():
-        if path.is_file() and path.name not in ("Makefile", "README.md"):
+        if path.is_file() and path.name not in ("Makefile", "libraries.mk", "README.md"):
             yield f"{path.name} belongs in a folder"
     for file in files:
         if not folder_of(file):

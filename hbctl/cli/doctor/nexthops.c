@@ -11,6 +11,7 @@
 #include "base/array.h"
 #include "cli/doctor/doctor.h"
 #include "cluster/cluster.h"
+#include "libhb/uapi.h"
 
 /* The ids of groups */
 struct ids {

@@ -16,6 +16,7 @@
 #include "base/array.h"
 #include "base/file.h"
 #include "daemons/act/actions/nexthop-recipes.h"
+#include "libhb/uapi.h"
 
 #define RECIPES		"/run/hb/nexthop-recipes"
 #define REQUEST_MAX	4096

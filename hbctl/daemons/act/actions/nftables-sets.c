@@ -13,6 +13,7 @@
 
 #include "base/array.h"
 #include "daemons/act/actions/nftables-sets.h"
+#include "libhb/uapi.h"
 
 /* The numbers of nft, from its datatype.h, and from udata.h of libnftnl */
 #define TYPE_IPV4	7

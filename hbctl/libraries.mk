@@ -1,0 +1,45 @@
+# SPDX-License-Identifier: GPL-2.0
+# Which libraries this machine lacks, and what the Makefile leaves out for that. Packages name their
+# files, so they cannot be built without one.
+
+MSGPACK	= $(shell $(PKG_CONFIG) --exists msgpack-c && echo msgpack-c || echo msgpack)
+# $(call packages,NAME...): the names for pkg-config, without the options of the linker
+packages = $(patsubst msgpack,$(MSGPACK),$(filter-out -%,$(1)))
+needs	= $(file < daemons/$(1:hb-%=%)/libraries)
+lacking	= $(shell $(PKG_CONFIG) --exists $(1) 2> /dev/null || \
+	for name in $(1); do $(PKG_CONFIG) --exists $$name 2> /dev/null || echo $$name; done)
+
+REQUIRED := libnl-genl-3.0 libsystemd
+MISSING	:= $(call lacking,$(sort $(REQUIRED) ncursesw \
+	$(call packages,$(foreach daemon,$(ALL_DAEMONS),$(call needs,$(daemon))))))
+LEFT_OUT := $(foreach daemon,$(ALL_DAEMONS),$(if $(filter $(MISSING),$(call needs,$(daemon))),$(daemon)))
+
+# The files that use a library, outside of the daemons' own folders
+files-ncursesw	:= cli/top/%
+files-libcurl	:= clients/http.c
+files-jansson	:= clients/etcd.c clients/outcome.c clients/kube%
+files-yaml-0.1	:= base/kubeconfig.c
+SKIPPED	:= $(foreach name,$(MISSING),$(files-$(name)))
+WITHOUT	:= $(if $(filter ncursesw,$(MISSING)),-DHB_WITHOUT_NCURSES) \
+	$(if $(filter yaml-0.1,$(MISSING)),-DHB_WITHOUT_YAML)
+
+# dnf and zypper find a package by its name for pkg-config.
+deb-jansson	:= libjansson-dev
+deb-libcurl	:= libcurl4-openssl-dev
+deb-libnftables	:= libnftables-dev
+deb-libnl-genl-3.0 := libnl-genl-3-dev pkg-config
+deb-libsystemd	:= libsystemd-dev
+deb-msgpack	:= libmsgpack-dev
+deb-ncursesw	:= libncurses-dev
+deb-yaml-0.1	:= libyaml-dev
+INSTALLER := $(notdir $(firstword $(wildcard /usr/bin/dnf /usr/bin/zypper) apt))
+GET_MISSING := $(INSTALLER) install $(if $(filter apt,$(INSTALLER)),$(foreach \
+	name,$(MISSING),$(deb-$(name))),$(MISSING:%='pkgconfig(%)'))
+
+ifneq ($(and $(MISSING),$(filter all hbctl daemons install,$(or $(MAKECMDGOALS),all))),)
+ifneq ($(filter $(REQUIRED),$(MISSING)),)
+$(error hbctl needs $(filter $(REQUIRED),$(MISSING)). Run: $(GET_MISSING))
+endif
+$(info Left out for lack of libraries: $(strip $(LEFT_OUT) \
+	$(if $(filter ncursesw,$(MISSING)),'hbctl top')). To get everything, run: $(GET_MISSING))
+endif
