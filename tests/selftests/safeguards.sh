@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # Where a safeguard relies on the inner behaviour of the kernel. Unlike fences.py and processes.py,
-# this needs only hbctl, so `make test-kernel` runs it. The nodes a, b and c share a bridge in S.
+# this needs only hbctl. The nodes a, b and c share a bridge in S.
 
 # shellcheck source-path=SCRIPTDIR
 . "$(dirname "$0")/lib.sh"
