@@ -4,6 +4,7 @@
 KDIR ?= /lib/modules/$(shell uname -r)/build
 DEMO_KERNEL ?= qemu-6.12
 PREFIX ?= /usr/local
+HTML ?= build/html
 
 ROOT = $(abspath $(DESTDIR))
 KERNEL = $(shell cut -s -d'"' -f2 $(KDIR)/include/generated/utsrelease.h)
@@ -34,6 +35,7 @@ help:
 	@echo 'make selftests-install INSTALL_PATH=FOLDER'
 	@echo '                 install the selftests for run_kselftest.sh, to test a spare machine'
 	@echo 'make bench       measure hb next to other failure detectors'
+	@echo 'make html        build the manual as a site in $(HTML)'
 	@echo 'make regen       generate the netlink files from the YAML specification'
 	@echo 'make clean       remove what was built here, but not ~/.cache/hb'
 	@echo 'tests/README.md explains how to run, add and debug one test.'
@@ -94,6 +96,11 @@ selftests-install:
 bench:
 	@tests/bench/run $(if $(RESUME),--resume)
 
+html:
+	@tests/guest/deps.sh html
+	/usr/bin/python3 -m sphinx -q -W --keep-going -E -d build/doctrees Documentation $(HTML)
+	@echo 'Open $(HTML)/index.html in a browser.'
+
 regen:
 	tests/lint/generate.sh "$$(tests/guest/uml/source.sh tools)" .
 
@@ -103,4 +110,4 @@ clean:
 	cd kmod && $(RM) *.o *.ko *.mod *.mod.c .*.cmd */*.o */.*.cmd
 
 .PHONY: all help headers modules modules_install hbctl install uninstall deb demo shell \
-	check test test-ci test-full selftests-install bench regen clean
+	check test test-ci test-full selftests-install bench html regen clean

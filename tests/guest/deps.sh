@@ -24,7 +24,8 @@ declare -A groups=(
 	[alerts]="gojq debian-archive-keyring"
 	[lint]="sparse shellcheck mandoc codespell perl pyflakes3 xz-utils
 		python3 python3-yaml python3-jsonschema python3-docutils python3-markdown-it
-		clang-tidy mypy patch systemd"
+		clang-tidy mypy python3-sphinx patch systemd"
+	[html]="python3-sphinx python3-myst-parser furo mandoc"
 	[locks]="python3 fakeroot systemd"
 	[compat]="abigail-tools binutils git etcd-server etcd-client python3 python3-yaml
 		python3-jsonschema xz-utils"

@@ -3,9 +3,11 @@
 #
 # links.py PAGE...: each .rst page parses without a warning, and each link or image in a .md
 # or .rst page leads to a file and to an anchor there. Links to other sites are not followed.
+# The index of the manual names each page, and each man page.
 
 import collections
 import functools
+import glob
 import io
 import os
 import re
@@ -73,4 +75,14 @@ def problems(path):
             yield f"{path}: {link}: the page has no such anchor"
 
 
-sys.exit("\n".join(problem for path in sys.argv[1:] for problem in problems(path)) or 0)
+def not_in_the_index(pages):
+    links = parse("Documentation/index.rst").links
+    for path in *pages, *glob.glob("hbctl/man/*"):
+        link = os.path.relpath(path, "Documentation")
+        if link not in ("index.rst", *links):
+            yield f"{path}: add this line to a list in Documentation/index.rst: " \
+                  f"- `TITLE <{link}>`__"
+
+
+sys.exit("\n".join((*(problem for path in sys.argv[1:] for problem in problems(path)),
+                    *not_in_the_index(sys.argv[1:]))) or 0)
