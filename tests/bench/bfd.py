@@ -1,8 +1,8 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0
 #
-# bfd.py WHAT: BFD of hb next to its rivals and to the released module. release.sh starts the
-# guest. Prints a JSON object for each figure.
+# bfd.py WHAT: BFD of hb next to its rivals. bfd.sh starts the guest.
+# Prints a JSON object for each figure.
 #
 #   bfd-cost      instructions and timer interrupts per packet, with 100 peers (virtual time)
 #   bfd-latency   from a deadline to the end of its report (virtual time)
@@ -24,7 +24,6 @@ import detectors
 import ladder
 import many
 import nodes
-import release
 import sessions
 
 PEERS = 100
@@ -38,6 +37,10 @@ FIRST = {"bird": 400, "frr": 100, "hb-bfd": 1100}
 HOGS_MS = 3.3
 HOGS_SESSIONS = 10
 TRACING = pathlib.Path(many.TRACING)
+
+
+def tell(**figure):
+    print(json.dumps(figure), flush=True)
 
 
 def timer_interrupts():
@@ -57,14 +60,9 @@ def cost_of(measure, name, seconds=cost.MANY_S):
 
 def bfd_cost():
     measure = cost.Cost(60)
-    for module in release.modules():
-        release.tell(module, **cost_of(measure, "hb"))
-        if module == "release":
-            continue
-        for name in "hb-bfd", "hb-bfd-sha1":
-            release.tell(module, **cost_of(measure, name))
-        release.tell(module, **measure.of_pair("tipc"))
-        release.tell(module, **cost_of(measure, "bird", 3))
+    for name in "hb-bfd", "hb-bfd-sha1":
+        tell(**cost_of(measure, name))
+    tell(**cost_of(measure, "bird", 3))
 
 
 def ages_ns(judge):
@@ -90,18 +88,15 @@ def latency_of(kind):
         judge.spawn(("hbctl", "-n", judge.name, "monitor"), log=False)
         nodes.run("tc", "-n", victim.name, "qdisc", "add", "dev", "eth0", "root", "netem", "loss",
                   "40%")
-        time.sleep(120 if kind is detectors.HbBfd else 30)
+        time.sleep(120)
         ages = sorted(ages_ns(judge))
     return {"detector": kind.name, "deaths": len(ages), "median_ns": ages[len(ages) // 2]}
 
 
 def bfd_latency():
     (TRACING / "trace_clock").write_text("mono")
-    for module in release.modules():
-        many.Hb.trace("type == 0 && to == 2", 1)
-        for kind in (detectors.Hb, detectors.HbBfd)[:1 + (module == "present")]:
-            release.tell(module, **latency_of(kind))
-        many.Hb.trace("0", 0)
+    many.Hb.trace("type == 0 && to == 2", 1)
+    tell(**latency_of(detectors.HbBfd))
 
 
 def private_bytes(network):
@@ -113,17 +108,16 @@ def private_bytes(network):
 
 def bytes_of(name, peers):
     with contextlib.closing(sessions.KINDS[name](peers, 1000)) as network:
-        before = release.object_bytes()
+        before = many.object_bytes()
         network.add_peers()
-        return release.object_bytes() - before + private_bytes(network)
+        return many.object_bytes() - before + private_bytes(network)
 
 
 def bfd_memory():
     """The difference between two numbers of sessions leaves out what a node needs once."""
-    nodes.run("insmod", release.MODULES["present"])
     for name, few, more in ("hb-bfd", 10, 1010), ("hb-bfd-sha1", 10, 1010), ("bird", 10, 60):
         each = (bytes_of(name, more) - bytes_of(name, few)) // (2 * (more - few))
-        release.tell("present", detector=name, sessions=more, bytes_per_session=each)
+        tell(detector=name, sessions=more, bytes_per_session=each)
 
 
 def flaps_of(name, count):
@@ -138,20 +132,18 @@ def flaps_of(name, count):
 
 def bfd_capacity(*wanted):
     """NAME=COUNT measures only this speaker, from this many sessions on."""
-    nodes.run("insmod", release.MODULES["present"])
     # Above the rivals, which would keep this program from ending them
     os.sched_setscheduler(0, os.SCHED_FIFO, os.sched_param(detectors.REALTIME + 1))
     for name, first in dict(word.split("=") for word in wanted).items() or FIRST.items():
         for count in STEPS[STEPS.index(int(first)):]:
             figure = flaps_of(name, count)
-            release.tell("present", detector=name, sessions=count, seconds=CAPACITY_S, **figure)
+            tell(detector=name, sessions=count, seconds=CAPACITY_S, **figure)
             if figure["up"] < count or figure["flaps"]:
                 break
 
 
 def bfd_hogs(seconds="60"):
     """The loops end by themselves, because nothing else runs meanwhile."""
-    nodes.run("insmod", release.MODULES["present"])
     ladder.unleash(int(seconds))
     with contextlib.closing(sessions.Hb(HOGS_SESSIONS, HOGS_MS)) as network:
         network.add_peers()
@@ -164,12 +156,13 @@ def bfd_hogs(seconds="60"):
             sys.exit("a loop did not run")
         rate = (network.watcher.packets() - before) / (time.monotonic() - began)
         up, flaps = network.count()
-    release.tell("present", detector="hb-bfd", sessions=HOGS_SESSIONS, up=up, flaps=flaps,
-                 interval_ms=HOGS_MS, seconds=int(seconds), beats_per_s=round(rate))
+    tell(detector="hb-bfd", sessions=HOGS_SESSIONS, up=up, flaps=flaps,
+         interval_ms=HOGS_MS, seconds=int(seconds), beats_per_s=round(rate))
 
 
 PARTS = {"bfd-cost": bfd_cost, "bfd-latency": bfd_latency, "bfd-memory": bfd_memory,
          "bfd-capacity": bfd_capacity, "bfd-hogs": bfd_hogs}
 
 if __name__ == "__main__":
+    nodes.run("insmod", os.environ["HB_KO"])
     PARTS[sys.argv[1]](*sys.argv[2:])

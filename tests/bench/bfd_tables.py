@@ -12,20 +12,16 @@ LINE_CARD = ((8000, 50), (600, 3.3))
 INSTRUCTIONS_PER_S = 2e9
 
 
-def cost_of(figures, detector, module="present"):
-    return figures.one("bfd-cost", module=module, detector=detector)
+def cost_of(figures, detector):
+    return figures.one("bfd-cost", detector=detector)
 
 
 @in_page
 def bfd_cost(figures):
-    rows = (("hb's own protocol, signed, in the release", "hb", "release"),
-            ("hb's own protocol, signed", "hb"), ("BFD of hb", "hb-bfd"),
-            ("BFD of hb, meticulous keyed SHA1", "hb-bfd-sha1"), ("TIPC", "tipc"),
-            ("BFD of BIRD", "bird"))
-    records = [(name, cost_of(figures, *which)) for name, *which in rows]
+    names = {"hb-bfd": "hb", "hb-bfd-sha1": "hb, meticulous keyed SHA1", "bird": "BIRD"}
+    records = [(name, cost_of(figures, detector)) for detector, name in names.items()]
     yield table(("speaker", "peers", "instructions\nper packet", "timer interrupts\nper packet"),
-                [(name, record["peers"], record["per_beat"],
-                  f"{record['interrupts']:.2f}" if "interrupts" in record else "")
+                [(name, record["peers"], record["per_beat"], f"{record['interrupts']:.2f}")
                  for name, record in records])
 
 
@@ -91,25 +87,20 @@ def bfd_memory(figures):
 
 @in_page
 def bfd_latency(figures):
-    names = {"hb": "hb's own protocol", "hb-bfd": "BFD"}
-    yield table(("protocol", "module", "deaths", "median, us"),
-                [(names[record["detector"]], record["module"], record["deaths"],
-                  f"{record['median_ns'] / 1000:.1f}")
-                 for record in figures.records("bfd-latency")])
+    record = figures.one("bfd-latency", detector="hb-bfd")
+    yield paragraph(f"The median of {record['deaths']} deaths is "
+                    f"{record['median_ns'] / 1000:.1f} us.")
 
 
 @in_page
 def proportion(figures):
     trunk, arp = figures.one("trunk"), figures.one("neighbours")
-    native, bfd = (figures.one("packets", detector=name) for name in ("hb", "hb-bfd"))
     yield table(("what", "result"), [
         (f"a trunk with {trunk['vlans']:,} VLANs goes down, without sessions",
          f"{trunk['without_ms']:,} ms"),
         ("the same with a session on each VLAN",
          f"{trunk['with_ms']:,} ms, or {trunk['with_ms'] / trunk['without_ms']:.2f} x"),
         (f"{arp['sessions']:,} single-hop sessions at 1 s, with ARP, after {arp['seconds']} s",
-         f"{arp['up']:,} up, {arp['flaps']:,} flaps"),
-        (f"instructions per packet with {native['peers']} peers",
-         f"{native['per_beat']:,} in hb's own protocol, {bfd['per_beat']:,} in BFD")])
+         f"{arp['up']:,} up, {arp['flaps']:,} flaps")])
     yield paragraph(f"``net.ipv4.neigh.default.gc_thresh3`` was {arp['gc_thresh3']}. "
                     "The table held the neighbours of both ends.")

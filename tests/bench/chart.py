@@ -6,7 +6,7 @@
 DETECTORS = {"hb": "hb", "bird": "BIRD", "frr": "FRR", "kalived": "keepalived"}
 LOADS = {"idle": "idle", "cfs": "busy processes", "udp": "UDP traffic",
          "fifo-all": "real-time loops"}
-PRIORITIES = {False: "Rivals with their packaged priority",
+PRIORITIES = {False: "Rivals with an ordinary priority",
               True: "Rivals with a real-time priority above the load"}
 TITLE = "False alarms per minute, at 10 ms x 3"
 WIDTH, MARGIN, LEFT, COLUMN, LONGEST_BAR, TOP, ROW = 800, 24, 124, 165, 110, 52, 26

@@ -288,7 +288,6 @@ def main():
     parser = argparse.ArgumentParser()
     parser.add_argument("--processes", type=int, default=10000, help="in the cgroup")
     parser.add_argument("--seconds", type=int, default=1, help="of the firewall")
-    parser.add_argument("--no-limits", action="store_true", help="a late fence is no failure")
     parser.add_argument("situations", nargs="*", default=[*loads.LOADS, *OWN])
     args = parser.parse_args()
     if unknown := set(args.situations) - {*loads.LOADS, *OWN}:
@@ -298,8 +297,8 @@ def main():
     for name in args.situations:
         for found in OWN[name](group) if name in OWN else loaded(group, name):
             figure = {"situation": name, **found}
-            right = args.no_limits or (figure["ends_ms"] < figure["fence_ms"] and
-                                       figure.get("begins_ms", 0) < figure["fence_ms"] / 4)
+            right = (figure["ends_ms"] < figure["fence_ms"] and
+                     figure.get("begins_ms", 0) < figure["fence_ms"] / 4)
             number, failed = number + 1, failed or not right
             print(json.dumps(figure))
             print(f"{'ok' if right else 'not ok'} {number} {figure['situation']}", flush=True)

@@ -33,6 +33,12 @@ class Figures:
         self.used[part] = dict(line.split(": ", 1) for line in header.splitlines())
         return text
 
+    def headers(self):
+        """Of all parts"""
+        for path in sorted(self.folder.glob("*.txt")):
+            self.text(path.stem)
+        return self.used
+
     def present(self, *parts):
         """Those of the parts that were measured"""
         return [part for part in parts if (self.folder / f"{part}.txt").exists()]
@@ -57,14 +63,9 @@ class Figures:
         return found
 
     def false_alarms(self, detector, load, realtime):
-        """In a minute. FRR's package sets a nice value, which counts where it was measured."""
-        if realtime:
-            record = self.one("realtime", detector=detector, load=load)
-        elif detector == "frr" and self.records("nice", load=load):
-            record = self.one("nice", detector="frr-nice", load=load)
-        else:
-            record = self.one("idle", "loads", detector=detector, load=load)
-        return per_minute(record)
+        """In a minute. All detectors of one load and priority have run side by side."""
+        parts = ("realtime",) if realtime else ("idle", "loads")
+        return per_minute(self.one(*parts, detector=detector, load=load))
 
     def median_ms(self, detector):
         """The detection time without load."""

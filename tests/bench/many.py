@@ -6,7 +6,7 @@
 # sessions.py has the same for BFD.
 
 import json
-import os
+import pathlib
 import re
 import time
 
@@ -16,7 +16,6 @@ import nodes
 TRACING = "/sys/kernel/tracing"
 INTERVAL_MS = 100
 SLOW_MS = 2000
-SECRET = os.urandom(32).hex()
 # With more peers, a look at all paths takes minutes on an emulator next to their heartbeats.
 FEW = 100
 
@@ -27,6 +26,14 @@ def batch(space, lines):
     for first in range(0, len(lines), 400):
         nodes.run("ip", *(("-n", space) if space else ()), "-batch", "-",
                   input="\n".join(lines[first:first + 400]).encode())
+
+
+def object_bytes():
+    """Of all objects that are in use in the kernel's caches"""
+    pathlib.Path("/proc/sys/vm/drop_caches").write_text("2")
+    time.sleep(5)       # RCU frees some of them later
+    rows = [line.split() for line in pathlib.Path("/proc/slabinfo").read_text().splitlines()]
+    return sum(int(row[1]) * int(row[3]) for row in rows[2:])
 
 
 def kernel_bytes():
@@ -81,12 +88,10 @@ class Hb:
     def addresses(self, node):
         return [f"{net}{node.addr[2:]}" for net in self.nets]
 
-    def watch(self, node, others, interval_ms, unnamed):
+    def watch(self, node, others, interval_ms):
         lines = [f"peer-new name=s:{other.name} " +
                  "".join(f"path=[ addr4=4:{addr} ] " for addr in self.addresses(other)) +
                  f"interval-us=u32:{interval_ms * 1000} multiplier=u32:3" for other in others]
-        if unnamed:
-            lines.insert(0, f"node-set name=s:{node.name} key=[ slot=u32:1 secret=x:{SECRET} ]")
         with nodes.within(node.name):
             nodes.run("build/selftests/genl", "-", input="\n".join(lines).encode())
 
@@ -103,12 +108,11 @@ class Hb:
         self.meet()
         return (kernel_bytes() - before) // (2 * len(self.peers))
 
-    def meet(self, unnamed=False):
-        """Nodes without a name get it on the way, which saves a process for each."""
+    def meet(self):
         # The longer interval of two nodes counts, so the CPU stays free until all are up.
-        self.watch(self.watcher, self.peers, SLOW_MS, unnamed)
+        self.watch(self.watcher, self.peers, SLOW_MS)
         for peer in self.peers:
-            self.watch(peer, [self.watcher], INTERVAL_MS, unnamed)
+            self.watch(peer, [self.watcher], INTERVAL_MS)
         progress("the peers are added")
         nodes.until("all peers of hb up", 120, self.up)
         with nodes.within(self.watcher.name):

@@ -6,7 +6,6 @@
 #
 #   trunk [VLANS]          a trunk goes down, without sessions and with one on each VLAN
 #   neighbours [SESSIONS]  single-hop sessions at 1 s come up, with real ARP
-#   packets                instructions per packet, with 100 peers
 
 import contextlib
 import json
@@ -15,14 +14,10 @@ import sys
 import time
 
 import cluster
-import cost
 import many
 import nodes
 import sessions
 
-PEERS = 100
-# Batches of heartbeats merge during the first hundred intervals.
-MERGE_S = 10
 NEIGHBOURS_S = 20
 # As in Documentation/tuning.rst. All namespaces share the table, so it holds both ends.
 GC_THRESH3 = 16384
@@ -81,15 +76,6 @@ def neighbours(count="8000"):
              neighbours=known.count(b"lladdr"), gc_thresh3=GC_THRESH3)
 
 
-def packets():
-    measure = cost.Cost(60)
-    for name, kind in ("hb", many.Hb), ("hb-bfd", sessions.Hb):
-        with contextlib.closing(kind(PEERS)) as network:
-            network.add_peers()
-            time.sleep(MERGE_S)
-            tell(detector=name, peers=PEERS, **measure.of(network.watcher, cost.MANY_S))
-
-
 if __name__ == "__main__":
     cluster.load_hb()
-    {"trunk": trunk, "neighbours": neighbours, "packets": packets}[sys.argv[1]](*sys.argv[2:])
+    {"trunk": trunk, "neighbours": neighbours}[sys.argv[1]](*sys.argv[2:])

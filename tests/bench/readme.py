@@ -12,8 +12,8 @@ import statistics
 
 import chart
 import route_tables
-from figures import Missing, detection_ms
-from layout import ms, paragraph
+from figures import Missing
+from layout import paragraph
 
 TOP = pathlib.Path(__file__).resolve().parents[2]
 
@@ -80,23 +80,14 @@ def false_alarms(figures):
 
     own = figures.records("idle", "loads", detector="hb")
     false = sum(record["false"] for record in own)
-    times = [statistics.median(detection_ms(figures.one("idle", detector=name)))
-             for name in ("hb", *rivals)]
     yield ("![False alarms per minute of hb, BIRD, FRR and keepalived, under four loads and with "
            "two priorities](Documentation/false-alarms.svg)")
-    yield "\n".join(paragraph(f"- {line}", "  ") for line in (
-        f"**False alarms:** hb raised {false or 'none'} under {len(own)} loads of a minute each. "
+    yield paragraph(
+        f"hb {versions(figures)} raised {false or 'none'} under {len(own)} loads of a minute each. "
         f"BIRD, FRR and keepalived (BFD) raised {span('cfs', False)} a minute next to busy "
         f"processes, or {span('cfs', True)} with a real-time priority. When idle, they raised "
-        f"{span('idle', False, True)}.",
-        "**Detection time** with a heartbeat every 10 ms, and three missing: the median is "
-        f"{ms(times[0])} ms for hb, and {ms(min(times[1:]))} to {ms(max(times[1:]))} ms for the "
-        "three rivals. hb waits longer after a pause of its own machine, and needed up to "
-        f"{ms(max(detection_ms(*own)))} ms."))
-    header = figures.used["loads"]
-    yield paragraph(f"`make bench` measured this with hb {versions(figures)} in virtual machines "
-                    f"({header['host']}; {header['guest']}). "
-                    "[Measurements](Documentation/benchmarks.rst) has the method and all figures.")
+        f"{span('idle', False, True)}. `make bench` [measures this](Documentation/benchmarks.rst) "
+        "in virtual machines.")
 
 
 PARTS = {"uses": uses, "false_alarms": false_alarms}

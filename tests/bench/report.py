@@ -8,9 +8,11 @@
 #   .. end of figures
 #
 # --check changes nothing, and fails if a page differs from the figures.
+# --release also fails if a figure is not of the version in VERSION.
 # --figures FOLDER prints the tables for which that folder has figures, and changes nothing.
 
 import argparse
+import collections
 import difflib
 import pathlib
 import re
@@ -22,7 +24,6 @@ import cluster_tables
 import fence_tables
 import layout
 import readme
-import release_tables
 import route_tables
 import tables
 from figures import Figures, Missing
@@ -30,7 +31,7 @@ from figures import Figures, Missing
 TOP = pathlib.Path(__file__).resolve().parents[2]
 FIGURES = TOP / "tests/bench/figures"
 ALL = {name: function
-       for module in (tables, cluster_tables, release_tables, fence_tables, bfd_tables,
+       for module in (tables, cluster_tables, fence_tables, bfd_tables,
                       route_tables)
        for name, function in vars(module).items() if hasattr(function, "in_page")}
 IN_PAGE = re.compile(r"^(\.\. figures (\w+): make bench writes this part\n).*?"
@@ -39,28 +40,43 @@ IN_README = re.compile(r"(<!-- figures (\w+): make bench writes this part -->\n)
                        r"(<!-- end of figures -->)", re.S)
 
 
+def hosts(folder):
+    """The machines that have measured, the usual one first"""
+    count = collections.Counter(header["host"] for header in Figures(folder).headers().values())
+    return [host for host, _ in count.most_common()]
+
+
+def hardware(folder):
+    """Stands once, with the method."""
+    usual, *others = hosts(folder)
+    kvm = any("KVM" in header["guest"] for header in Figures(folder).headers().values())
+    return layout.paragraph(
+        f"The host is: {usual}{', unless a table names another' * bool(others)}. " +
+        ("KVM runs the CPUs of the guests in real time." if kvm else "It has no KVM."))
+
+
 def origin(figures):
-    """The command, the version and the hardware of the parts that a table has read."""
-    machines = {}
+    """The command and the version of the parts that a table has read, and what was unusual"""
+    usual, runs = hosts(figures.folder)[0], {}
     for part, header in figures.used.items():
-        machine = "; ".join(header[key] for key in ("host", "guest", "note") if key in header)
         # What measures only rivals has no version of hb.
-        if not part.endswith("-rivals"):
-            machine = f"hb {header['version']}; {machine}"
-        machines.setdefault(machine, []).append(part)
-    return layout.paragraph(" ".join(
-        f"Measured with ``tests/bench/run {' '.join(parts)}`` ({machine})."
-        for machine, parts in machines.items()))
+        facts = [] if part.endswith("-rivals") else [f"hb {header['version'].partition(',')[0]}"]
+        facts += [header[key] for key in ("host", "note") if header.get(key, usual) != usual]
+        runs.setdefault(f" ({'; '.join(facts)})" if facts else "", []).append(part)
+    return layout.paragraph("Measured with " + " and ".join(
+        f"``tests/bench/run {' '.join(parts)}``{facts}" for facts, parts in runs.items()) + ".")
 
 
 def block(name, folder):
+    if name == "hardware":
+        return hardware(folder)
     figures = Figures(folder)
     return "\n\n".join((*ALL[name](figures), origin(figures)))
 
 
 def wanted_files():
     """Yields each file with the text that it must have."""
-    unused = set(ALL)
+    unused = {*ALL, "hardware"}
 
     def fill(match):
         unused.remove(match[2])
@@ -90,6 +106,16 @@ def check():
         sys.exit("\n".join((*differences, "Run tests/bench/report.py.")))
 
 
+def check_versions():
+    version = (TOP / "VERSION").read_text(encoding="utf-8").strip()
+    old = {part: header["version"] for part, header in Figures(FIGURES).headers().items()
+           if not part.endswith("-rivals") and
+           not re.fullmatch(rf"{re.escape(version)}, commit \w+", header["version"])}
+    if old:
+        sys.exit("\n".join((*(f"{part}: measured with {found}" for part, found in old.items()),
+                            f"Commit version {version}, and run: tests/bench/run {' '.join(old)}")))
+
+
 def show(folder):
     found = 0
     for name in ALL:
@@ -105,13 +131,16 @@ def show(folder):
 def main():
     parser = argparse.ArgumentParser()
     parser.add_argument("--check", action="store_true")
+    parser.add_argument("--release", action="store_true")
     parser.add_argument("--figures", type=pathlib.Path, metavar="FOLDER")
     args = parser.parse_args()
     try:
         if args.figures:
             show(args.figures)
-        elif args.check:
+        elif args.check or args.release:
             check()
+            if args.release:
+                check_versions()
         else:
             for path, text in list(wanted_files()):     # all pages, or none
                 path.write_text(text, encoding="utf-8")

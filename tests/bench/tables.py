@@ -199,7 +199,7 @@ def instructions(figures):
     rows = [(*setup(record), record["per_beat"], f"{record['beats_per_s']:,.0f}",
              f"{100 * record['per_beat'] * record['beats_per_s'] / INSTRUCTIONS_PER_S:.1f} %")
             for record in figures.records("cost", "peers", *figures.present("storm"),
-                                          "cost-rivals", "peers-rivals")]
+                                          "cost-rivals")]
     yield table(("detector", "set-up", "instructions\nper heartbeat", "heartbeats\nper second",
                  "load of\nthe CPU"), rows)
 
