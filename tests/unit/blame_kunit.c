@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Where the time of a late beat went: cases by hand, and what always holds. */
+/* Where the time of a late beat went: calculated cases, and invariants. */
 #include <kunit/test.h>
 #include <linux/limits.h>
 #include <linux/prandom.h>

@@ -227,7 +227,7 @@ static void hb_est_forgets_clocks_only(struct kunit *test)
 	}
 }
 
-/* D = T + expected - offset + 4 dev + 5/4 peak, by hand; all in ms */
+/* D = T + expected - offset + 4 dev + 5/4 peak, calculated; all in ms */
 static void hb_est_detect_is_a_sum(struct kunit *test)
 {
 	static const struct {

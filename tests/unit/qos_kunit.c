@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Quality of service of the detector, against figures found by hand. */
+/* Quality of service of the detector, against figures from the formulas. */
 #include <kunit/test.h>
 #include <linux/limits.h>
 
