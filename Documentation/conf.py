@@ -17,7 +17,7 @@ version = release = "".join(file.read_text().strip() for file in HERE.parent.glo
 extensions = ["myst_parser", "hb_contents", "hb_languages", "hb_links", "hb_man"]
 root_doc = f"{HERE.name}/index"
 include_patterns = [f"{HERE.name}/**", "*.md", "kmod/*.md", "hbctl/*.md", "tests/**.md",
-                    "hbctl/man/*", "hbctl/libhb/*.3"]
+                    "tests/**.rst", "hbctl/man/*", "hbctl/libhb/*.3"]
 exclude_patterns = ["build", ".*"]
 # It would turn --check into a dash.
 smartquotes = False

@@ -19,7 +19,7 @@ enum hb_level {
 };
 
 /* The word for programs, and the key "check" of doctor. Among symptoms of one
- * level, this is the order. Documentation/monitoring.rst explains each word.
+ * level, this is the order. hb-health(7) explains each word.
  */
 #define HB_PROBLEMS(X)							\
 	X(STOPPED, "stopped", "stopped")				\

@@ -3,7 +3,7 @@
 #
 # Break the protection of a running cluster in one way after the other. web-1 is this guest, with
 # systemd and the shipped units, and web-2 and web-3 are namespaces. The docstring of each break
-# names its row in Documentation/monitoring.rst, which says what the commands have to print. The
+# names its row in breaks.rst, which says what the commands have to print. The
 # metrics go to stdout, where the script `run` gives them to the alert rules.
 
 import contextlib
