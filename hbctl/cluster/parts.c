@@ -52,7 +52,7 @@ static bool has_safeguard(char *text, size_t len)
 			text[n++] = text[i];
 	text[n] = 0;
 	return strcasestr(text, "DryRun") || strcasestr(text, "Machine") ||
-	       strcasestr(text, "[Pair");
+	       strcasestr(text, "[Pair") || strcasestr(text, "Withdraw");
 }
 
 static int part_add(struct hb_cluster *cluster, const char *file, size_t *room)

@@ -153,6 +153,8 @@ def test_a_wrong_drop_in_stops_a_reload_but_no_start(a, _b):
     write(f"{FILE}.d/1.conf", "[Node c]", "Adress=10.0.0.3")
     write(f"{FILE}.d/2.conf", "[Cluster]", "DryRun=yes")
     says(a, "apply", 2, "1.conf:2:1")
+    write(f"{FILE}.d/2.conf", "[Router r]", "Withdraw=yes")
+    says(a, "apply", 2, "1.conf:2:1")
     os.remove(f"{FILE}.d/2.conf")
     says(a, "apply --check", 2, "1.conf:2:1")
     says(a, "apply", 0, "1.conf:2:1", "uses none of the drop-ins", "+ peer b")
