@@ -19,6 +19,8 @@
 	"insecure-skip-tls-verify contradicts certificate-authority; remove one of them"
 #define NO_USER \
 	"its context has no user with a token or a client certificate; these must be indented below 'user:'"
+#define TWICE \
+	"a field or the name of an entry is there twice, and the first one counts; remove the other"
 #define FILE_MAX	(1024 * 1024UL)
 /* An alias can lead in a circle. */
 #define MERGES_MAX	32
@@ -52,15 +54,21 @@ static yaml_node_t *own_field(struct reader *r, const yaml_node_t *map,
 			      const char *key)
 {
 	const yaml_node_pair_t *pair;
+	yaml_node_t *found = NULL;
 
 	if (!map || map->type != YAML_MAPPING_NODE)
 		return NULL;
 	for (pair = map->data.mapping.pairs.start;
-	     pair < map->data.mapping.pairs.top; pair++)
-		if (!strcmp(text_of(yaml_document_get_node(&r->doc, pair->key)),
-			    key))
-			return yaml_document_get_node(&r->doc, pair->value);
-	return NULL;
+	     pair < map->data.mapping.pairs.top; pair++) {
+		if (strcmp(text_of(yaml_document_get_node(&r->doc, pair->key)),
+			   key) != 0)
+			continue;
+		if (found)
+			r->config->doubt = TWICE;
+		else
+			found = yaml_document_get_node(&r->doc, pair->value);
+	}
+	return found;
 }
 
 /* "<<" names a mapping, or a list of them, with the fields that @map lacks. */
@@ -110,16 +118,22 @@ static yaml_node_t *entry(struct reader *r, const char *key, size_t i)
 /* The "cluster" of the entry of "clusters" with this name, and so on */
 static yaml_node_t *named(struct reader *r, const char *kind, const char *name)
 {
-	yaml_node_t *one;
+	yaml_node_t *one, *found = NULL;
 	char list[16];
 
 	snprintf(list, sizeof(list), "%ss", kind);
-	for (size_t i = 0; (one = entry(r, list, i)); i++)
-		if (!strcmp(text(r, one, "name"), name) && field(r, one, kind))
-			return field(r, one, kind);
-	snprintf(r->why, KUBE_WHY_SIZE, "it has no %s '%.100s'", kind,
-		 HB_TEXT(name));
-	return NULL;
+	for (size_t i = 0; (one = entry(r, list, i)); i++) {
+		if (strcmp(text(r, one, "name"), name) != 0)
+			continue;
+		if (found)
+			r->config->doubt = TWICE;
+		else
+			found = field(r, one, kind);
+	}
+	if (!found)
+		snprintf(r->why, KUBE_WHY_SIZE, "it has no %s '%.100s'", kind,
+			 HB_TEXT(name));
+	return found;
 }
 
 static char *keep(struct reader *r, char *string)

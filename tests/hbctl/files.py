@@ -503,6 +503,8 @@ def test_check_reads_the_kubeconfig():
             ("$ANSIBLE_VAULT;1.1;AES256\n6162\n", "ansible-vault"),
             (KUBECONFIG + "    exec: {command: aws}", "hb cannot use 'exec'"),
             (KUBECONFIG.replace("    token", "  token"), "indented below 'user:'"),
+            (KUBECONFIG + "    token: new", "is there twice"), (KUBECONFIG * 2, "is there twice"),
+            (KUBECONFIG + "- name: u\n  user: {token: new}", "is there twice"),
             (KUBECONFIG + "    tokenFile: /no/token", "there is no file /no/token"),
             (KUBECONFIG.replace("6443", "6443\n    insecure-skip-tls-verify: ja"),
              "counts as false")):
