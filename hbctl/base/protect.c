@@ -24,7 +24,7 @@ bool hb_protection_is_wanted(void)
 	const char *wish = getenv("HB_PROTECT");
 	bool wanted = true;
 
-	if (wish && hb_parse_bool(wish, &wanted))
+	if (wish && *wish && hb_parse_bool(wish, &wanted))
 		hb_warn("HB_PROTECT '%s' is neither yes nor no", HB_TEXT(wish));
 	return wanted;
 }

@@ -92,8 +92,9 @@ static const char *export_skip(const char *text)
 	return text + 6 + strspn(text + 6, HB_BLANKS);
 }
 
-/* Whether the value ends here, because another variable begins. A password can
- * have a blank and a =, but hardly a name with a _ between them.
+/* Whether the value ends here, because another variable begins, or a command of
+ * the shell ends. A password can have a blank and a =, but hardly a name with
+ * a _ between them.
  */
 static bool variable_begins(struct reader *r, bool secret)
 {
@@ -101,6 +102,10 @@ static bool variable_begins(struct reader *r, bool secret)
 	const char *name = export_skip(r->from + gap);
 	size_t len = strspn(name, LETTERS);
 
+	if (r->exports && !secret && gap && strchr(ENDS, r->from[gap])) {
+		r->from += gap;
+		return true;
+	}
 	if (!gap || !len || name[len] != '=' ||
 	    (secret && !memchr(name, '_', len)))
 		return false;

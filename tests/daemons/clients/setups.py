@@ -321,6 +321,7 @@ def test_environment_files():
                      "\ufeff" + clean.replace("\n", "\r\n") + "\x1a",
                      f"\xa0{where}\u200b\xa0\n{who}", f"export ETCDCTL_API=3 {where}\n{who}",
                      f"export {who} {where}", f"export {where}; export {who}",
+                     f"export {where};\n{who}",
                      f"export A='1' ; export B=2;export {where} ; export {who}",
                      f"export A= B='1 2' C=\"3\"\t{where} # all\n{who}"):
             answer, journal = from_file(text)
