@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /* What hb-ring and hb-kube will make of the kubeconfig */
 #include <errno.h>
+#include <limits.h>
+#include <stdlib.h>
 #include <unistd.h>
 #include <sys/stat.h>
 
@@ -8,10 +10,19 @@
 #include "plan/reviewer.h"
 #include "state/unit.h"
 
+static bool is_at_home(const char *path)
+{
+	return hb_path_is_below(path, "/root") ||
+	       hb_path_is_below(path, "/home") ||
+	       hb_path_is_below(path, "/run/user");
+}
+
 static bool is_hidden(const char *path)
 {
-	return (hb_path_is_below(path, "/root") ||
-		hb_path_is_below(path, "/home")) &&
+	char real[PATH_MAX];
+
+	return (is_at_home(path) ||
+		(realpath(path, real) && is_at_home(real))) &&
 	       hb_unit_is_installed("hb-ring.service") &&
 	       !hb_unit_is_changed("hb-ring.service", "ProtectHome");
 }

@@ -147,6 +147,20 @@ def test_wrong_own_addresses(a, b):
         says(a, words, 0, "is node b by its address, although its host name is that of node a")
 
 
+def test_check_follows_a_link_to_the_kubeconfig(a, _b):
+    unit = "/run/systemd/system.attached/hb-ring.service"
+    real = os.path.join("/root", "hb-test.kubeconfig")
+    conf("Watch=ring 4", "Members=kubernetes /etc/hb/kubeconfig")
+    write(unit, "[Service]")
+    write(real, "")
+    os.symlink(real, "/etc/hb/kubeconfig")
+    try:
+        says(a, "apply --check", 0, "systemd hides")
+    finally:
+        os.remove(real)
+        os.remove(unit)
+
+
 def test_a_wrong_drop_in_stops_a_reload_but_no_start(a, _b):
     """The release ignored the folder."""
     conf(*NODES)
