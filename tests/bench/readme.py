@@ -6,16 +6,12 @@
 #   <!-- end of figures -->
 
 import json
-import pathlib
-import re
 import statistics
 
 import chart
+import kube_tables
 import route_tables
-from figures import Missing
 from layout import paragraph
-
-TOP = pathlib.Path(__file__).resolve().parents[2]
 
 
 def versions(figures):
@@ -29,19 +25,12 @@ def patroni(figures, part):
     return statistics.median(each["seconds"] for each in failovers if not each["etcd too"])
 
 
-def kubernetes():
-    """These figures have no part of the benchmark, and stand only in their page."""
-    page = (TOP / "Documentation/benchmarks/kubernetes.rst").read_text(encoding="utf-8")
-    if not (row := re.search(r"^endpoint gone +(\S+) +(\S+)", page, re.M)):
-        raise Missing("the page on Kubernetes has no row 'endpoint gone'")
-    return map(float, row.groups())
-
-
 def uses(figures):
     def number(part, line):
         return float(figures.matches(part, rf"^# {line} (\S+) m?s")[0])
 
-    plain, with_hb = kubernetes()
+    plain, with_hb = (statistics.median(kube_tables.seconds(figures, "client", hb))
+                      for hb in (False, True))
     hogs = route_tables.records(figures, "route-hogs", "hogs")
     resets = {route_tables.BFD[each["bfd"]]: each["resets"] for each in hogs}
     checked = number("services", "haproxy, SIGKILL:.* median")

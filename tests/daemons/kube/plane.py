@@ -95,8 +95,9 @@ class Plane:
         return path
 
     def run(self, node, label, *words):
-        self.processes[label] = start(node, self.file(f"{label}.log"), "env", "GOGC=400",
-                                      f"LD_PRELOAD={HELPERS}/resident.so", *words)
+        if "HB_VEHICLE" in os.environ:
+            words = f"LD_PRELOAD={HELPERS}/resident.so", *words
+        self.processes[label] = start(node, self.file(f"{label}.log"), "env", "GOGC=400", *words)
 
     def serve(self, node, address):
         """Start an API server, and wait for it."""

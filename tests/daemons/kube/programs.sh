@@ -12,6 +12,7 @@ version=1.34
 packages=(kubernetes-server kubernetes-client)
 programs=(kube-apiserver kube-controller-manager kube-scheduler kubectl)
 [[ ${1:-} != node ]] || packages=(kubernetes-node) programs=(kubelet)
+[[ ${1:-} != proxy ]] || packages=(kubernetes-node) programs=(kube-proxy)
 
 fetch()
 {

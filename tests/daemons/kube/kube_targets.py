@@ -1,0 +1,217 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: GPL-2.0
+#
+# What the users of a full node see, with hb and without, in real time. It prints the figures for
+# Documentation/benchmarks/kubernetes.rst, and asserts no time.
+#
+# kube-proxy needs NAT, which User-Mode Linux lacks here. So it runs on this machine with the
+# control plane, in namespaces whose first process is this one. Each node is a virtual machine with
+# systemd and hb's units, and n1 is a worker of step 2. The Node `plain` has no hb. A script plays
+# the kubelets and the pods.
+
+import contextlib
+import json
+import os
+import pathlib
+import socket
+import subprocess
+import tempfile
+import threading
+import time
+import types
+
+from crowd import ROUTER, batch
+from kube_cluster import APPS, DAEMONS, Cluster
+from kubelets import Kubelets, is_ready
+from nodes import HBCTL, ROOT, check, run, wait_for
+from plane import NODES, PODS, SHARED, Plane, start
+
+ROUNDS, WATCHED_S = 5, 60
+FILES = (*(f"{ROOT}/build/hbctl/{name}" for name in DAEMONS),
+         *(f"{ROOT}/hbctl/systemd/{name}.service" for name in DAEMONS), f"{SHARED}/hb-kube.conf",
+         "/usr/bin/systemctl", "/usr/lib/systemd/systemd", "/usr/lib/systemd/systemd-shutdown",
+         "/usr/lib/systemd/system/systemd-poweroff.service",
+         *(f"/usr/lib/systemd/system/{name}.target"
+           for name in ("poweroff", "shutdown", "umount", "final")))
+
+
+class Machines(Cluster):
+    def __init__(self, folder):
+        self.folder, self.switch = folder, types.SimpleNamespace(space="switch")
+        *self.nodes, self.plain = (types.SimpleNamespace(name=name, address=f"10.0.0.{i}")
+                                   for i, name in enumerate(("n1", "n2", "n3", "plain"), 1))
+        run("ip", "netns", "attach", "switch", "1")
+        run("sysctl", "-qw", "net.ipv4.ip_forward=1")
+        batch(self.switch, "ip", ["link set lo up", f"addr add {ROUTER} dev lo",
+                                  "route add local 10.8.0.0/16 dev lo",
+                                  "route add 10.96.0.0/16 dev lo"])
+        self.nft("table ip t { set off { type ipv4_addr; }; chain c { "
+                 "type filter hook prerouting priority 0; ip saddr @off drop; ip daddr @off drop; "
+                 "}; }")
+        self.api = Plane(self)
+        self.control()
+        for file in "traffic.yaml", "move-pods.yaml":
+            self.api.apply(file)
+        self.kubelets = Kubelets(self.api, self.view)
+        for node in *self.nodes, self.plain:
+            self.kubelets.add(node.name, node.address)
+        voter = "node-role.kubernetes.io/control-plane"
+        for name, label in ("n2", voter), ("n3", voter), ("plain", "hb/ignore"):
+            self.api("PATCH", f"{NODES}/{name}", {"metadata": {"labels": {label: ""}}})
+        run(HBCTL, "key", "generate", self.api.file("key"))
+        self.machines = {}
+        for node in self.nodes:
+            batch(self.switch, "ip", [f"tuntap add {node.name} mode tap",
+                                      f"link set {node.name} up",
+                                      f"route add {node.address} dev {node.name}"])
+            self.power_on(node)
+            self.hears(node, "systemd starts")
+        self.hears(self.nodes[0], "the kubelet starts")
+        wait_for("the daemons", lambda: len({
+            request["sourceIPs"][0] for request in self.api.requests()
+            if "dryRun=" in request["requestURI"]}) == 3)
+
+    def power_on(self, node):
+        """bash is the first process, and runs the job of the guest."""
+        sections = "".join(f"[Node {each.name}]\nAddress={each.address}\n" for each in self.nodes)
+        self.machines[node.name] = start(
+            self.switch, f"{self.folder}/{node.name}.log", f"{ROOT}/tests/guest/run", "--verbose",
+            "--timeout", "3000", "--smp", "1", "--append", "rdinit=/bin/bash -- /job", "qemu-6.12",
+            "--", "tests/daemons/kube/machine.sh", ROOT, node.name, node.address, ROUTER,
+            self.api.file_text("key").strip(), pathlib.Path(self.api.kubeconfig("hb")).read_text(),
+            f"[Cluster]\nKey=/etc/hb/key\nWatch=ring 8\nMembers=kubernetes\n{sections}"
+            "[Group workers]\nNodes=n1 n2 n3\nLeaseTime=10s\nFence=reboot\n"
+            "MovePods=kubelet.service\nDryRun=no", YNL="", HB_FILES=" ".join(FILES),
+            HB_DEVICES=f"-netdev tap,id=n,ifname={node.name},script=no,downscript=no "
+                       "-device virtio-net-pci,netdev=n,romfile=")
+
+    def hears(self, node, text):
+        wait_for(f"'{text}'", lambda: text in self.said(node))
+
+    def heal(self, node, endpoints):
+        wait_for("its Node", lambda: is_ready(self.item(node)) and not self.taints(node))
+        self.correct(node)
+        wait_for("its endpoints", lambda: self.endpoints(node) == endpoints)
+        # kube-proxy follows.
+        time.sleep(3)
+
+    def clear(self):
+        self.api("DELETE", PODS, {"gracePeriodSeconds": 0})
+        wait_for("no pods", lambda: not self.view[PODS])
+
+
+def record(what, cluster, node, **figures):
+    print(json.dumps({"what": what, "hb": node is not cluster.plain, **figures,
+                      "load": round(os.getloadavg()[0], 1)}), flush=True)
+
+
+def deaths(cluster, what, measure):
+    """Kubernetes alone takes a minute, so it gets one death."""
+    for victim, rounds in (cluster.nodes[1], ROUNDS), (cluster.plain, 1):
+        times, count = [], cluster.endpoints(victim)
+        for _ in range(rounds):
+            cluster.heal(victim, count)
+            with cluster.outage(victim) as cut:
+                times.append(measure(victim, cut))
+        cluster.heal(victim, count)
+        record(what, cluster, victim, seconds=times)
+
+
+def client(cluster):
+    """It connects to a Service every 10 ms, and the pods note their last connection."""
+    def measure(victim, cut):
+        address = cluster.view.items[PODS][f"web-{victim.name}"]["status"]["podIP"]
+        before = len(reached)
+        wait_for("its end", lambda: len(reached) > before + 200 and
+                 address not in [pod for _, pod in reached[-200:]])
+        return max(at for at, pod in reached if pod == address) - cut
+
+    def connect():
+        while not done.wait(0.01):
+            with contextlib.suppress(OSError), socket.create_connection((service, 80), 1), \
+                    pods.accept()[0] as connection:
+                reached.append((time.monotonic(), connection.getsockname()[0]))
+
+    reached, done, pods = [], threading.Event(), socket.create_server(("", 80))
+    service = cluster.api("GET", "/api/v1/namespaces/default/services/web")["spec"]["clusterIP"]
+    for node in *cluster.nodes, cluster.plain:
+        cluster.pod(f"web-{node.name}", node)
+    cluster.api.run(cluster.switch, "proxy", "kube-proxy", f"--kubeconfig={cluster.api.admin}",
+                    "--proxy-mode=nftables", "--hostname-override=n3", "--conntrack-max-per-core=0",
+                    "--conntrack-tcp-timeout-established=0", "--conntrack-tcp-timeout-close-wait=0")
+    threading.Thread(target=connect, daemon=True).start()
+    wait_for("all pods", lambda: len({pod for _, pod in reached}) == 4)
+    deaths(cluster, "client", measure)
+    done.set()
+    cluster.clear()
+
+
+def replacements(cluster, failure):
+    """Both nodes have 110 pods, of which five belong to StatefulSets."""
+    def note():
+        for name, (home, lives) in sets.items():
+            pod = cluster.view.items[PODS].get(name)
+            if pod and pod["spec"].get("nodeName") not in (None, home.name):
+                harmed = pod["metadata"].get("deletionTimestamp") or any(
+                    each["type"] == "DisruptionTarget"
+                    for each in pod["status"].get("conditions", []))
+                lives.setdefault((pod["metadata"]["uid"], bool(harmed)), time.monotonic() - cut)
+
+    victims, sets = (cluster.nodes[0], cluster.plain), {}
+    for node in victims:
+        cluster.heal(node, 0)
+        for i in range(5):
+            cluster.stateful_set(f"db{i}-{node.name}", node)
+            sets[f"db{i}-{node.name}-0"] = node, {}
+        wait_for("the StatefulSets", lambda: all(cluster.place_of(name) == home.name
+                                                 for name, (home, _) in sets.items()))
+        for i in range(105):
+            cluster.pod(f"other{i}-{node.name}", node, "other")
+    wait_for("the pods", lambda: sum(map(is_ready, cluster.view[PODS])) == 220)
+    with failure(cluster, victims) as cut:
+        cluster.view.when(note, WATCHED_S)
+        assert "node.kubernetes.io/out-of-service" in cluster.taints(victims[0])
+        assert cluster.machines["n1"].poll() is not None, "the machine still runs"
+        check("it is off, and was not reset", "reboot: Power down" in cluster.said(victims[0]),
+              failure is shutdown)
+        for node in victims:
+            moved = [lives for home, lives in sets.values() if home is node and lives]
+            record(failure.__name__, cluster, node, watched=WATCHED_S,
+                   seconds=[min(lives.values()) for lives in moved],
+                   disturbed=sum(len(lives) > 1 or min(lives)[1] for lives in moved))
+        cluster.api("DELETE", f"{APPS}/statefulsets")
+        cluster.clear()
+
+
+def partition(cluster, victims):
+    return cluster.outage(*victims)
+
+
+@contextlib.contextmanager
+def shutdown(cluster, victims):
+    """A service of the machine needs longer to stop than the lease lasts."""
+    names = [node.name for node in victims]
+    cluster.kubelets.stop(*names)
+    socket.create_connection((victims[0].address, 9)).close()
+    yield time.monotonic()
+    cluster.kubelets.resume(*names)
+
+
+def main():
+    folder = tempfile.mkdtemp(dir="/run")
+    try:
+        cluster = Machines(folder)
+        client(cluster)
+        replacements(cluster, partition)
+        os.truncate(f"{folder}/n1.log", 0)
+        cluster.power_on(cluster.nodes[0])
+        cluster.hears(cluster.nodes[0], "the kubelet starts")
+        replacements(cluster, shutdown)
+    except Exception:
+        subprocess.run(("tail", "-n", "15", *pathlib.Path(folder).glob("*.log")), check=False)
+        raise
+    print("ok 1 the figures\n1..1")
+
+
+if __name__ == "__main__":
+    main()
