@@ -1,0 +1,47 @@
+# SPDX-License-Identifier: GPL-2.0
+
+# Where you have pushed the result of `make image`, as in REGISTRY/hb:1
+image: ""
+imagePullPolicy: IfNotPresent
+# Names of Secrets
+imagePullSecrets: []
+
+# A node is dead after `multiplier` intervals of silence. hb.conf(5) explains these five settings.
+interval: 100ms
+multiplier: 10
+actionLimit: 3
+actOnLeave: false
+# Only log what hb would write.
+dryRun: false
+
+# The labels of the Nodes that run hb. Taints keep it from no Node, but the labels hb/ignore and
+# hb/packages do. With two kinds of processors, name that of the image in kubernetes.io/arch.
+nodeSelector: {}
+
+# One or two Secrets, whose entry `key` is a file of `hbctl key generate`. hb sends with the first,
+# and accepts both. Without any, the chart makes the Secret RELEASE-key, and keeps it in upgrades.
+# Never edit a Secret that is in use. Upgrade to {OLD,NEW}, {NEW,OLD} and {NEW}, and let each
+# rollout end before the next. `helm rollback` checks nothing, so undo these steps one by one.
+keySecrets: []
+
+# Confine the account to hb's own writes. The policies also refuse these writes if a mutating
+# webhook adds a change of its own, and the pods are then not ready.
+admissionPolicies: true
+
+# The API server, if the nodes do not reach the Service `kubernetes`. hb finds the others by itself.
+apiServer:
+  host: ""
+  port: 6443
+
+# Each pod serves /metrics at the address of its node.
+metrics:
+  enabled: true
+  port: 9694
+
+# How many pods an upgrade replaces at once. The heartbeats go on meanwhile. The pods of dead nodes
+# and those without a module count too, so a small number can stop the upgrade.
+maxUnavailable: 50%
+
+# Of the container with the daemons. A limit for the CPU would delay the marks.
+resources:
+  requests: {cpu: 10m, memory: 64Mi}
