@@ -88,6 +88,13 @@ with_kubernetes()
 	AMOUNT="${AMOUNT:-} TIMEOUT=9000 KUBERNETES=$programs"
 }
 
+with_helm()
+{
+	HELM=$(tests/daemons/kube/programs.sh helm)/helm
+	export HELM
+	AMOUNT="${AMOUNT:-} HELM=$HELM"
+}
+
 with_swap()
 {
 	swap=$(mktemp -p "$PWD/build" swap.XXXXXX)

@@ -4,10 +4,14 @@
 # the pod web-n2. A user is its name, and its groups.
 
 import json
+import os
+import pathlib
 
+import yaml
 from nodes import check, wait_for
 from plane import EVENTS, NODES, PODS
 
+HELM = os.environ.get("HELM", "helm")
 PACKAGES = ("system:serviceaccount:kube-system:hb",)
 MEMBERS = "/apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices"
 SCHEMAS = "/apis/flowcontrol.apiserver.k8s.io/v1/flowschemas"
@@ -97,3 +101,17 @@ def is_confined(api, user, prefix):
     is_refused(api, user, [member("hb-members-n2")], node="n3")
     wait_for("the FlowSchemas", lambda: (schema(*WANTED[0]), schema("GET", MEMBERS)) ==
              (f"{prefix}-marks", f"{prefix}-members"))
+
+
+def lacks(api, user, file):
+    """The rights of this file that the user does not have"""
+    rights = [{"namespace": item["metadata"].get("namespace"), "verb": verb,
+               "group": rule["apiGroups"][0], "name": rule.get("resourceNames", [None])[0],
+               **dict(zip(("resource", "subresource"), resource.split("/")))}
+              for item in yaml.safe_load_all(pathlib.Path(file).read_text())
+              for rule in item.get("rules", [])
+              for resource in rule["resources"] for verb in rule["verbs"]]
+    assert rights
+    return [right for right in rights if not api(
+        "POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews",
+        {"spec": {"user": user, "resourceAttributes": right}})["status"]["allowed"]]

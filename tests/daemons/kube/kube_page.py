@@ -13,7 +13,7 @@ import pathlib
 import re
 
 import accounts
-from accounts import MEMBERS, PACKAGES
+from accounts import HELM, MEMBERS, PACKAGES
 from kube_cluster import main, marked
 from nodes import check, wait_for
 from pages import blocks
@@ -56,6 +56,23 @@ def test_the_policies_confine_the_account(cluster):
     wait_for("the takeover", lambda: not any(accounts.refusal(cluster.api, PACKAGES, *write)
                                              for write in (*accounts.TAKEOVER, accounts.NUMBER)))
     accounts.is_refused(cluster.api, PACKAGES, (*accounts.UNWANTED, accounts.NODE_STATUS))
+
+
+def test_the_objects_of_the_chart(cluster):
+    cluster.api.create(cluster.api.shell(
+        f"{HELM} template a {SHARED}/chart --namespace kube-public --kube-version 1.34 "
+        "--set image=test.invalid/hb:1,apiServer.host=10.0.0.1,imagePullSecrets={pull}"))
+    user = ("system:serviceaccount:kube-public:a-node",)
+    accounts.is_confined(cluster.api, user, "a-node")
+    for file in "traffic", "members":
+        check(f"rights of {file}.yaml that it lacks",
+              accounts.lacks(cluster.api, user[0], f"{SHARED}/{file}.yaml"), [])
+    job = cluster.api("GET", "/apis/batch/v1/namespaces/kube-public/jobs/a-uninstall")
+    pod = cluster.api("POST", "/api/v1/namespaces/kube-public/pods?dryRun=All",
+                      {"metadata": {"name": "a"}, "spec": job["spec"]["template"]["spec"]})
+    check("what lets the Job go to a dead Node",
+          [each for each in pod["spec"]["tolerations"]
+           if each["effect"] == "NoExecute" and each.get("operator") == "Exists"], [])
 
 
 def test_members_from_endpoint_slices(cluster):

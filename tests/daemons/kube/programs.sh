@@ -1,9 +1,9 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# programs.sh [node]: print a folder with the control plane of Kubernetes and kubectl, or one with
-# the kubelet. Debian lacks them, so they come from conda-forge, through micromamba, mamba or
-# conda. Without those, they come from PATH.
+# programs.sh [node|helm|crane]: print a folder with the control plane of Kubernetes and kubectl, or
+# one with the kubelet, helm or crane. Debian lacks them, so they come from conda-forge, through
+# micromamba, mamba or conda. Without those, they come from PATH.
 
 set -eu
 cd "$(dirname "$0")/../../.."
@@ -13,6 +13,8 @@ packages=(kubernetes-server kubernetes-client)
 programs=(kube-apiserver kube-controller-manager kube-scheduler kubectl)
 [[ ${1:-} != node ]] || packages=(kubernetes-node) programs=(kubelet)
 [[ ${1:-} != proxy ]] || packages=(kubernetes-node) programs=(kube-proxy)
+[[ ${1:-} != helm ]] || packages=(kubernetes-helm) programs=(helm) version=4
+[[ ${1:-} != crane ]] || packages=(crane) programs=(crane) version=0.21
 
 fetch()
 {

@@ -1,8 +1,8 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# runtime.sh: print a folder with Debian's containerd, runc and plugins of CNI. They are only
-# unpacked, so that this machine gets no daemon.
+# runtime.sh [compiler]: print a folder with Debian's containerd, runc and plugins of CNI. They are
+# only unpacked, so that this machine gets no daemon. Or one with gcc and glibc of Debian 13.
 
 set -eu
 cd "$(dirname "$0")/../../.."
@@ -18,4 +18,5 @@ packages=()
 for name in containerd runc containernetworking-plugins; do
 	packages+=("$name=$(apt_version "$name" bookworm)")
 done
+[[ ${1:-} != compiler ]] || mapfile -t packages < <(apt_closure trixie gcc)
 cached "kubernetes/runtime-$(key_of - <<< "${packages[*]}")" unpack

@@ -13,7 +13,7 @@ import subprocess
 import tarfile
 
 from crowd import batch, write
-from nodes import wait_for
+from nodes import check, wait_for
 from plane import IMAGE, SHARED
 
 RUNTIME = os.environ.get("RUNTIME", "")
@@ -36,6 +36,13 @@ for folder in /run/containerd /run/netns; do
 done
 mount --make-rshared /
 exec containerd --config containerd.toml
+"""
+# The pods of a node see the files that its containerd sees.
+SYSTEM = """
+mount --make-private /
+for folder in /usr/bin /usr/libexec /usr/lib/gcc /usr/lib/x86_64-linux-gnu; do
+    mount -t overlay -o "lowerdir=$system$folder:$folder" overlay $folder
+done
 """
 # The kubelet demands a clock speed and the settings of keyrings, which this kernel lacks. Without
 # controllers, it can make the cgroups of its classes of pods, but fails if they exist.
@@ -85,23 +92,32 @@ def image():
 
 
 class Worker:
-    def __init__(self, cluster, node):
+    def __init__(self, cluster, node, waits=True, system=None):
+        """With `waits`, the kubelet has the drop-in of step 2. The folder `system` has programs
+        and libraries that replace those of this machine."""
         self.cluster, self.node = cluster, node
         self.home = f"{cluster.folder}/{node.name}"
         self.units = (f"containerd-{node.name}", f"kubelet-{node.name}")
         self.configure(f"10.8.{node.name[1:]}.0/24")
-        self.unit_write(self.units[0], CONTAINERD)
+        self.unit_write(self.units[0], (f"system={system}{SYSTEM}" if system else "") + CONTAINERD)
         self.unit_write(self.units[1], KUBELET, f"--kubeconfig {cluster.api.admin} "
                         f"--hostname-override {node.name} --node-ip {node.address}")
         gate = f"/etc/systemd/system/{self.units[1]}.service.d"
         os.makedirs(gate)
-        shutil.copy(f"{SHARED}/hb-kube.conf", gate)
+        if waits:
+            shutil.copy(f"{SHARED}/hb-kube.conf", gate)
+        # containerd has to see the volumes that the kubelet mounts.
+        volumes = f"{self.home}/kubelet"
+        os.makedirs(volumes)
+        check("mount", cluster.on_n1("mount", "--bind", "--make-shared", volumes, volumes), (0, ""))
         cluster.systemctl("start", self.units[0])
         wait_for("containerd", lambda: os.path.exists(f"{self.home}/cri.sock"))
         pathlib.Path(f"{self.home}/image.tar").write_bytes(image())
+        self.load(f"{self.home}/image.tar")
+
+    def load(self, archive):
         subprocess.run((f"{RUNTIME}/usr/bin/ctr", "-a", f"{self.home}/cri.sock", "-n", "k8s.io",
-                        "images", "import", "--snapshotter", "native", f"{self.home}/image.tar"),
-                       check=True, stdout=subprocess.DEVNULL)
+                        "images", "import", archive), check=True, stdout=subprocess.DEVNULL)
 
     def configure(self, subnet):
         home, name = self.home, self.node.name
@@ -122,7 +138,6 @@ sandbox_image = "{IMAGE}"
 disable_apparmor = true
 cni.bin_dir = "{RUNTIME}/usr/lib/cni"
 cni.conf_dir = "{home}/cni"
-containerd.snapshotter = "native"
 containerd.runtimes.runc.runtime_type = "io.containerd.runc.v2"
 containerd.runtimes.runc.options.BinaryName = "{home}/runc"
 """)
@@ -140,7 +155,7 @@ containerd.runtimes.runc.options.BinaryName = "{home}/runc"
         self.cluster.systemd.write(f"{unit}.service", f"""[Unit]
 StartLimitIntervalSec=0
 [Service]
-ExecStart=/usr/bin/unshare --mount bash -e {unit}.sh {words}
+ExecStart=/usr/bin/unshare --mount --propagation unchanged bash -e {unit}.sh {words}
 Restart=always
 RestartSec=2
 WorkingDirectory={self.home}
