@@ -230,8 +230,8 @@ static int hb_nl_change_nest(struct hb_change *c, const struct nlattr *nest,
 	int err;
 
 	BUILD_BUG_ON((int)HB_A_NODE_MAX > (int)HB_A_PEER_MAX);
-	err = nla_parse_nested(tb, node ? HB_A_NODE_MAINTENANCE_US :
-					  HB_A_PEER_BFD_KEY_SEND, nest,
+	err = nla_parse_nested(tb, node ? ARRAY_SIZE(hb_node_change_nl_policy) - 1 :
+					  ARRAY_SIZE(hb_peer_change_nl_policy) - 1, nest,
 			       node ? hb_node_change_nl_policy :
 				      hb_peer_change_nl_policy, extack);
 	if (err)
