@@ -273,7 +273,7 @@ static int hb_change_check_leases(struct hb_change *c,
 int hb_change_groups(struct hb_change *c, const struct nlattr *list,
 		     struct netlink_ext_ack *extack)
 {
-	struct nlattr *tb[HB_A_GROUP_OVERRUN + 1];
+	struct nlattr *tb[ARRAY_SIZE(hb_group_change_nl_policy)];
 	struct hb_nl_attrs attrs = { .tb = tb, .extack = extack };
 	int rem, err;
 
@@ -281,7 +281,7 @@ int hb_change_groups(struct hb_change *c, const struct nlattr *list,
 	nla_for_each_nested(attrs.nest, list, rem) {
 		attrs.head = nla_data(attrs.nest);
 		attrs.len = nla_len(attrs.nest);
-		err = nla_parse_nested(tb, HB_A_GROUP_OVERRUN, attrs.nest,
+		err = nla_parse_nested(tb, ARRAY_SIZE(tb) - 1, attrs.nest,
 				       hb_group_change_nl_policy, extack) ?:
 		      hb_nl_need_group_name(&attrs) ?:
 		      hb_change_group(c, &attrs);

@@ -86,8 +86,8 @@ static int hb_nl_parse_key(const struct nlattr *attr,
 	unsigned int slot = 0;
 	int err;
 
-	err = nla_parse_nested(tb, HB_A_KEY_SECRET, attr, hb_key_nl_policy,
-			       extack);
+	err = nla_parse_nested(tb, ARRAY_SIZE(hb_key_nl_policy) - 1, attr,
+			       hb_key_nl_policy, extack);
 	if (err)
 		return err;
 	if (tb[HB_A_KEY_SLOT])

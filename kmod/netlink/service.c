@@ -250,14 +250,14 @@ static int hb_change_service(struct hb_change *c, const struct nlattr *nest,
 			     struct netlink_ext_ack *extack)
 {
 	struct hb_services_next *next = c->services;
-	struct nlattr *tb[HB_A_SERVICE_UNIT + 1];
+	struct nlattr *tb[ARRAY_SIZE(hb_service_change_nl_policy)];
 	struct hb_nl_attrs attrs = { .tb = tb, .nest = nest, .extack = extack };
 	unsigned int i;
 	int err;
 
 	err = hb_nl_make_room(c->hn, c->name, next->n == HB_SERVICES_MAX, nest,
 			      extack) ?:
-	      nla_parse_nested(tb, HB_A_SERVICE_UNIT, nest,
+	      nla_parse_nested(tb, ARRAY_SIZE(tb) - 1, nest,
 			       hb_service_change_nl_policy, extack) ?:
 	      hb_nl_parse_service(&attrs, c->hn->net, &next->served[next->n]);
 	if (err)

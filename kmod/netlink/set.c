@@ -219,6 +219,8 @@ static int hb_nl_change_nest(struct hb_change *c, const struct nlattr *nest,
 		[HB_A_CHANGE_PEER_DEL] = HB_CHANGE_DEL,
 	};
 	bool node = nla_type(nest) == HB_A_CHANGE_NODE;
+	int n_attrs = node ? ARRAY_SIZE(hb_node_change_nl_policy) :
+			     ARRAY_SIZE(hb_peer_change_nl_policy);
 	struct nlattr *tb[HB_A_PEER_MAX + 1] = {};
 	struct hb_nl_attrs attrs = {
 		.tb = tb,
@@ -230,8 +232,7 @@ static int hb_nl_change_nest(struct hb_change *c, const struct nlattr *nest,
 	int err;
 
 	BUILD_BUG_ON((int)HB_A_NODE_MAX > (int)HB_A_PEER_MAX);
-	err = nla_parse_nested(tb, node ? ARRAY_SIZE(hb_node_change_nl_policy) - 1 :
-					  ARRAY_SIZE(hb_peer_change_nl_policy) - 1, nest,
+	err = nla_parse_nested(tb, n_attrs - 1, nest,
 			       node ? hb_node_change_nl_policy :
 				      hb_peer_change_nl_policy, extack);
 	if (err)
