@@ -169,9 +169,9 @@ def is_taken(request, setting, key_file, node, _other):
         if words:
             fresh(node, request, bfd)
             code, out = node.hbctl(*words)
-            endless = attrs.get("maintenance-us") == NO_END
-            check(f"{words}", (code, "without an end" in out if endless else out),
-                  (0, endless or ""))
+            note = ("without an end" if attrs.get("maintenance-us") == NO_END else
+                    "the drain of p ends" if attrs.get("withdraw") else "")
+            check(f"{words}", (code, note if note and note in out else out), (0, note))
             check_set(node, request, setting.path, attrs)
 
 
