@@ -155,7 +155,7 @@ static bool is_in_trouble(const struct hb_health *health,
 }
 
 /* Advice that only explains a state matters no more than that state, unless it
- * blames the firewall or the MTU.
+ * blames the firewall, a queue or the MTU.
  */
 static void advice_rate(struct hb_doctor *doc, const struct hb_health *health,
 			const struct hb_symptom *advice)
@@ -163,7 +163,9 @@ static void advice_rate(struct hb_doctor *doc, const struct hb_health *health,
 	struct hb_symptom *added = advice_add(doc, advice);
 
 	if (advice->level == HB_NOTE && !is_in_trouble(health, advice->peer) &&
-	    problem_of(advice->cause) == HB_PROBLEM_PEER_SILENT)
+	    problem_of(advice->cause) == HB_PROBLEM_PEER_SILENT &&
+	    strcmp(advice->cause, "refused") != 0 &&
+	    strcmp(advice->cause, "queue") != 0)
 		added->level = HB_NOTE;
 }
 
