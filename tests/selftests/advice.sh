@@ -274,6 +274,9 @@ test_two_machines_with_one_name()
 	start_both
 	start b "$C"
 	advises "$A" twin '[12]' "two machines use this name, at 10.0.0.2 and at 10.0.0.3"
+	silence "$C"
+	sleep 40
+	advises "$A" twin 0 "two machines used this name"
 }
 
 test_two_paths_over_one_card()

@@ -154,8 +154,15 @@ static bool is_in_trouble(const struct hb_health *health,
 	return false;
 }
 
+/* These causes are still reported when the peer is up again; see hbctl(8). */
+static bool outlasts_its_fault(const char *cause)
+{
+	return !strcmp(cause, "refused") || !strcmp(cause, "twin") ||
+	       !strcmp(cause, "queue");
+}
+
 /* Advice that only explains a state matters no more than that state, unless it
- * blames the firewall, a queue or the MTU.
+ * blames the firewall or the MTU.
  */
 static void advice_rate(struct hb_doctor *doc, const struct hb_health *health,
 			const struct hb_symptom *advice)
@@ -164,8 +171,7 @@ static void advice_rate(struct hb_doctor *doc, const struct hb_health *health,
 
 	if (advice->level == HB_NOTE && !is_in_trouble(health, advice->peer) &&
 	    problem_of(advice->cause) == HB_PROBLEM_PEER_SILENT &&
-	    strcmp(advice->cause, "refused") != 0 &&
-	    strcmp(advice->cause, "queue") != 0)
+	    !outlasts_its_fault(advice->cause))
 		added->level = HB_NOTE;
 }
 
