@@ -10,19 +10,12 @@
 #include "plan/reviewer.h"
 #include "state/unit.h"
 
-static bool is_at_home(const char *path)
-{
-	return hb_path_is_below(path, "/root") ||
-	       hb_path_is_below(path, "/home") ||
-	       hb_path_is_below(path, "/run/user");
-}
-
 static bool is_hidden(const char *path)
 {
 	char real[PATH_MAX];
 
-	return (is_at_home(path) ||
-		(realpath(path, real) && is_at_home(real))) &&
+	return (hb_path_is_at_home(path) ||
+		(realpath(path, real) && hb_path_is_at_home(real))) &&
 	       hb_unit_is_installed("hb-ring.service") &&
 	       !hb_unit_is_changed("hb-ring.service", "ProtectHome");
 }

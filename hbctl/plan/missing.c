@@ -78,9 +78,7 @@ static void socket_review(const struct probe *p, const struct hb_action *action,
 	} else if (relative_refuse(sock.path) &&
 		   !hb_path_is_below(sock.path, "run")) {
 		never(p, action, relative_refuse(sock.path));
-	} else if (!p->homes && (hb_path_is_below(sock.path, "/root") ||
-				 hb_path_is_below(sock.path, "/home") ||
-				 hb_path_is_below(sock.path, "/run/user"))) {
+	} else if (!p->homes && hb_path_is_at_home(sock.path)) {
 		never(p, action,
 		      "systemd hides this folder from hb-act.service; put the socket below /run");
 	} else if (p->here && is_missing(sock.path)) {

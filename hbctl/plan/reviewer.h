@@ -29,6 +29,8 @@ static inline void hb_review_topic(struct hb_review *r, const char *topic,
 void hb_review_sandbox(struct hb_review *r);
 /* Whether the path is @folder, or below it */
 bool hb_path_is_below(const char *path, const char *folder);
+/* Is it in a folder that ProtectHome= hides? */
+bool hb_path_is_at_home(const char *path);
 
 /* missing.c: actions that can never work, and what this machine lacks */
 void hb_review_actions(struct hb_review *r, bool on_this_machine);

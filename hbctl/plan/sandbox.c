@@ -35,6 +35,14 @@ bool hb_path_is_below(const char *path, const char *folder)
 	return !strncmp(path, folder, len) && (!path[len] || path[len] == '/');
 }
 
+bool hb_path_is_at_home(const char *path)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(hidden); i++)
+		if (hb_path_is_below(path, hidden[i].folder))
+			return !strcmp(hidden[i].key, "ProtectHome");
+	return false;
+}
+
 static bool is_hidden(const char *path, char why[WHY_SIZE])
 {
 	for (size_t i = 0; i < ARRAY_SIZE(hidden); i++) {
