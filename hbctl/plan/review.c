@@ -50,11 +50,21 @@ static void addresses_review(const struct hb_node_section *self)
 				   self->name, HB_ADDR(addr));
 }
 
-static void router_review(const struct hb_router_section *router)
+static void router_review(const struct hb_router_section *router,
+			  const struct hb_node_section *self)
 {
-	unsigned int lacks = hb_machine_lacks(&router->local);
+	unsigned int lacks = router->local.n ?
+			     hb_machine_lacks(&router->local) : 0;
+	const struct hb_addrs *far = &router->node.addresses;
 	const struct hb_addr *addr;
 
+	/* A link-local address can be the router's on another link. */
+	hb_for_each(addr, far->v, far->n)
+		if (!hb_addr_is_link_local(addr) &&
+		    hb_addrs_have(&self->addresses, addr))
+			hb_warn_at(&addr->at,
+				   "router %s has the address of node %s itself, so the session cannot come up; write the router's address, or name the other nodes in Nodes",
+				   router->node.name, self->name);
 	hb_for_each(addr, router->local.v, router->local.n)
 		if (lacks & 1U << (addr - router->local.v))
 			hb_warn_at(&addr->at,
@@ -94,8 +104,8 @@ static void self_review(struct hb_review *r)
 	if (spec->n_peers > spec->n_routers)
 		addresses_review(spec->self);
 	hb_for_each(peer, spec->peers, spec->n_peers)
-		if (peer->router && peer->router->local.n)
-			router_review(peer->router);
+		if (peer->router)
+			router_review(peer->router, spec->self);
 	hb_review_topic(r, "device", HB_WARNING);
 	hb_plan_warn_devices(&(struct hb_plan){ spec, &nothing }, r->cluster);
 	hb_plan_check_floating(&(struct hb_plan){ spec, &nothing }, false);

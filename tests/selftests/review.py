@@ -123,6 +123,14 @@ def test_check_warns_of_what_this_machine_lacks(a, _b):
     says(a, "apply --check", 0, "no node has an address of this machine")
 
 
+def test_check_warns_of_a_router_with_the_address_of_this_node(a, b):
+    conf(*NODES, "[Router r]", "Address=10.0.0.1")
+    says(a, "apply --check", 0, "hb.conf:9:9: router r has the address of node a itself")
+    quiet(b, "apply --check")
+    conf(*NODES, "[Router r]", "Address=10.0.0.1", "Nodes=b")
+    quiet(a, "apply --check")
+
+
 def life(node, peer):
     found = node.peer(peer)
     return found["state"], found["ups"], found["path"][0].get("session")
