@@ -3,8 +3,8 @@
 #
 # tidy.sh FILE: check a file of C for user space with gcc -Werror and with clang-tidy.
 #
-# The search of paths takes nine tenths of the time. If HB_DEEP is set, the files that it does not
-# list get a tenth of the usual budget for this search.
+# The search of paths takes most of the time, so it gets a tenth of its usual budget, except with
+# LINT=deep.
 
 set -eu
 cd "$(dirname "$0")/../.."
@@ -27,10 +27,8 @@ tests/selftests/*) flags+=(-Itests/selftests/include) ;;
 esac
 [[ $file != *.h ]] || flags+=(-Wno-unused-function)
 
-budget=()
-if [[ -v HB_DEEP ]] && ! grep -qxF "$file" <<< "$HB_DEEP"; then
-	budget=(-Xclang -analyzer-config -Xclang max-nodes=22500)
-fi
+budget=(-Xclang -analyzer-config -Xclang max-nodes=22500)
+[[ ${LINT:-} != deep ]] || budget=()
 
 status=0
 gcc "${flags[@]}" -x c -S -o /dev/null "$file" || status=1
