@@ -32,9 +32,10 @@ DEATHS = int(os.environ.get("DEATHS") or 1)
 NAMES = (os.environ.get("LOADS") or "fifo-99").split(",")
 LIMIT_MS = 10
 MCL_CURRENT, MCL_FUTURE, PROT_READ, MAP_SHARED = 1, 2, 1, 1
-# The number of the node that dies, and its effect
+# The number of the node that dies, and its effect. HAProxy's client is on HAProxy's own node,
+# because TCP needs 200 ms to repeat a FIN that the load "loss-1" has dropped.
 EFFECTS = {"tcp-abort": (2, aborted), "track-file": (3, tracked), "nftables": (4, blocked),
-           "haproxy": (6, proxied)}
+           "haproxy": (6, lambda fleet: proxied(fleet, client_node=0))}
 SWAPPER = """pages = bytearray(300 << 20)
 while True:
     pages[::4096] = b"x" * (len(pages) // 4096)"""

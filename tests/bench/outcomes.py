@@ -66,9 +66,9 @@ def blocked(fleet):
 
 
 @contextlib.contextmanager
-def proxied(fleet):
+def proxied(fleet, client_node=7):
     """HAProxy closes the connection of a client."""
-    with served(fleet.nodes[5], 6) as server, client(fleet.nodes[7]) as near:
+    with served(fleet.nodes[5], 6) as server, client(fleet.nodes[client_node]) as near:
         near.connect(("10.0.0.1", 80))
         with server.accept()[0]:
             yield lambda: wait_readable(near)
