@@ -224,6 +224,7 @@ def main():
         def prepare(_a, _b):
             for _ in range(10):
                 fleet.join()
+            fleet.nodes[0].ip("link set lo up")
             run("ip", "netns", "exec", fleet.nodes[0].space, "nft",
                 "add table ip filter; add set ip filter dead { type ipv4_addr; }")
             fleet.settings.update(Interval="20ms", Multiplier=4, ActionLimit=1000)
