@@ -85,7 +85,7 @@ def kills(figures):
 def resets(figures):
     until = {"reboot": "the kernel asks ACPI to reset", "watchdog": "an emulated chip resets"}
     yield table(("fence", "until", "processes", "ms"),
-                [(f"``{fence}``", until[fence], int(processes), f"{float(time):,g}")
+                [(f"``{fence}``", until[fence], int(processes), ms(float(time)))
                  for fence, processes, time in figures.matches(
                      "resets", r"^# (\w+), (\d+) processes: reset after (\S+) ms")])
 
