@@ -130,15 +130,22 @@ def flaps_of(name, count):
     return {"up": up, "flaps": flaps, "gap_ms": rate and round(2000 * count / rate, 1)}
 
 
+def holds(name, count):
+    figure = flaps_of(name, count)
+    tell(detector=name, sessions=count, seconds=CAPACITY_S, **figure)
+    return figure["up"] == count and not figure["flaps"]
+
+
 def bfd_capacity(*wanted):
-    """NAME=COUNT measures only this speaker, from this many sessions on."""
+    """NAME=COUNT measures only this speaker, and begins with this many sessions."""
     # Above the rivals, which would keep this program from ending them
     os.sched_setscheduler(0, os.SCHED_FIFO, os.sched_param(detectors.REALTIME + 1))
     for name, first in dict(word.split("=") for word in wanted).items() or FIRST.items():
-        for count in STEPS[STEPS.index(int(first)):]:
-            figure = flaps_of(name, count)
-            tell(detector=name, sessions=count, seconds=CAPACITY_S, **figure)
-            if figure["up"] < count or figure["flaps"]:
+        step = STEPS.index(int(first))
+        # On a slow host, the first step can already be too much.
+        upwards = holds(name, STEPS[step])
+        for count in STEPS[step + 1:] if upwards else reversed(STEPS[:step]):
+            if holds(name, count) != upwards:
                 break
 
 

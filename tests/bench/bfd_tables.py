@@ -50,7 +50,8 @@ def holds(record):
 def bfd_capacity(figures):
     rows, most = [], {}
     for detector, name in SPEAKERS.items():
-        records = figures.records("bfd-capacity", detector=detector)
+        records = sorted(figures.records("bfd-capacity", detector=detector),
+                         key=lambda record: record["sessions"])
         most[name] = max((record["sessions"] for record in records if holds(record)), default=0)
         rows += [(name, record["sessions"], record["up"], record["flaps"],
                   f"{record['gap_ms']:.0f}") for record in records]
