@@ -31,7 +31,7 @@ PEERS = 100
 MERGE_S = 10
 CAPACITY_MS = 50
 CAPACITY_S = 10
-# Each search takes these steps until sessions flap. On a slower host, begin earlier.
+# Each search takes these steps, up or down from the first one, until it has found the limit.
 STEPS = (25, 50, 70, 100, 140, 200, 280, 400, 560, 800, 1100, 1400, 2000, 2800, 4000, 5600, 8000)
 FIRST = {"bird": 400, "frr": 100, "hb-bfd": 1100}
 HOGS_MS = 3.3
