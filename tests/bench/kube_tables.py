@@ -44,7 +44,7 @@ def kubernetes_costs(figures):
     yield table(("", "Kubernetes", "with hb", "target"), [
         ("all endpoints of 100 pods gone", *times(records, "endpoints"), "2.5 s"),
         ("bytes of a report to each other node", "", sizes[False], ""),
-        ("... with ``EndpointSlices=yes``, as in the chart", "", sizes[True], "0")])
+        ("... with Helm, or ``EndpointSlices=yes``", "", sizes[True], "0")])
 
 
 def told(figures, part, what):
