@@ -313,7 +313,7 @@ operations()
 	leave_out operations.rst "apt update && apt build-dep" \
 		"tests/packages/run built the packages"
 	leave_out operations.rst "dnf install rpm-build" "this machine has no dnf"
-	leave_out operations.rst "kernel-devel-uname-r" "this machine has no dnf"
+	leave_out operations.rst 'dnf install "kernel-devel' "this machine has no dnf"
 	leave_out operations.rst "apt install mokutil" "this machine has no Secure Boot"
 	leave_out monitoring.rst "apt install prometheus" "this machine has no network"
 	leave_out monitoring.rst "rule_files:" "the Prometheus server reads it"
