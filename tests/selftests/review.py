@@ -129,6 +129,9 @@ def test_check_warns_of_a_router_with_the_address_of_this_node(a, b):
     quiet(b, "apply --check")
     conf(*NODES, "[Router r]", "Address=10.0.0.1", "Nodes=b")
     quiet(a, "apply --check")
+    conf(*NODES[:2], "Address=fe80::1%eth0", *NODES[2:], "Address=fe80::2%eth0",
+         "[Router r]", "Address=fe80::1%eth1")
+    assert "itself" not in says(a, "apply --check", 0)
 
 
 def life(node, peer):
