@@ -102,15 +102,22 @@ def test_false_alarms(cluster):
 
 
 @contextlib.contextmanager
+def partition(cluster, node):
+    """Yields the time of the cut. On a busy CPU, nft takes a while to make it."""
+    with cluster.dead([node]):
+        yield time.monotonic()
+
+
+@contextlib.contextmanager
 def loss_of_power(cluster, node):
     """The kernel stays, so the test ends the lease and the session while nobody hears that."""
-    with cluster.dead([node]):
+    with partition(cluster, node) as start:
         cluster.kill(node)
         cluster.workers[node.name].power_off()
         for words in ("lease", "workers", "release"), ("leave",):
             code, said = cluster.hbctl(node, *words)
             check(said, code, 0)
-        yield
+        yield start
     cluster.workers[node.name].power_on()
     check("apply", cluster.hbctl(node, "apply", cluster.file_of(node))[0], 0)
     cluster.launch(node)
@@ -119,13 +126,13 @@ def loss_of_power(cluster, node):
 def failure(cluster, number):
     """Every second partition heals as soon as the Node is marked as fenced."""
     victim, old = settled(cluster)
-    writes, start = cluster.storage.writes, time.monotonic()
+    writes = cluster.storage.writes
     first, moved = len(writes), None
 
     def has_moved():
         return cluster.place_of("db-0") not in (None, victim.name)
 
-    with loss_of_power(cluster, victim) if number % 2 else cluster.dead([victim]):
+    with (loss_of_power if number % 2 else partition)(cluster, victim) as start:
         gone = since(start, cluster, lambda: not cluster.endpoints(victim))
         if number % 4 == 2:
             since(start, cluster, lambda: cluster.mark(victim) == "fenced")
