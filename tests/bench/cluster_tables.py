@@ -130,8 +130,8 @@ def serf(figures):
                  "bytes of hb per\nnode and second", "bytes\nof serf"), rows)
     false, journal = figures.matches(
         "serf", r"^# false deaths of serf:\n# (\d+)\n((?:# \d.*\n)*)")[0]
-    yield paragraph(f"Then the processes of 5 nodes stood still for 30 s. serf declared {false} of "
-                    f"them dead. The journal of ``hb-ring`` said: {merged(journal)}.")
+    yield paragraph(f"If the processes of 5 nodes stand still for 30 s, serf declares {false} of "
+                    f"them dead, and ``hb-ring`` logs {merged(journal)}.")
 
 
 def merged(journal):

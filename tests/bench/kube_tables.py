@@ -33,8 +33,6 @@ def kubernetes(figures):
         ("... and after ``shutdown -h``", *times(records, "shutdown"), ""),
         ("replacements that were disturbed", "", f"{sum(each['disturbed'] for each in moves)} of "
          f"{sum(len(each['seconds']) for each in moves)}", "0")])
-    yield paragraph("The load average of the host was "
-                    f"{span([each['load'] for each in records], 1)}.")
 
 
 @in_page

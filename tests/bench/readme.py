@@ -59,9 +59,11 @@ def uses(figures):
          f"{number('actions', 'psql notices with .* after'):.1f} s"))
     yield "\n".join(f"| {' | '.join(map(str, row))} |" for row in rows)
     yield paragraph(f"These [measurements](Documentation/benchmarks.rst) are of hb "
-                    f"{versions(figures)} in virtual machines. For Kubernetes and the client, hb "
-                    "waited for one second of silence, which is its default. For HAProxy, its "
-                    "time is the sum of the detection and the action.")
+                    f"{versions(figures)} in virtual machines. For the address, Kubernetes and the "
+                    "client, hb waited for one second of silence, which is its default. Patroni "
+                    "and BFD had shorter times. keepalived also had its default, and is faster "
+                    "than hb at the same interval. For HAProxy, hb's time is the sum of the "
+                    "detection and the action.")
 
 
 def false_alarms(figures):

@@ -26,10 +26,11 @@ def by_load(records, cell):
 def summary(figures):
     rows = []
     for name in "hb", "bird", "frr", "kalived", "vrrp", "tipc", "corosync", "serf":
-        rows.append((NAMES[name], ms(figures.median_ms(name)),
+        idle = figures.one("idle", "slow-idle", detector=name, load="idle")
+        rows.append((NAMES[name], ms(figures.median_ms(name)), len(true_deaths(idle)),
                      figures.one("cost", "cost-rivals", detector=name)["per_beat"]))
-    yield table(("detector", "detection time\nwithout load, ms", "instructions\nper heartbeat"),
-                rows)
+    yield table(("detector", "detection time\nwithout load, ms", "median of so\nmany failures",
+                 "instructions\nper heartbeat"), rows)
 
 
 def true_deaths(record):
@@ -222,9 +223,8 @@ def many_peers(figures):
                  for record in records])
     for record in records:
         if "false_deaths" in record:
-            yield paragraph(f"With {record['peers']} peers and two paths, each network had failed "
-                            f"in turn before, which caused {record['false_deaths'] or 'no'} false "
-                            "alarms.")
+            yield paragraph(f"With {record['peers']} peers and two paths, the failure of either "
+                            f"network alone causes {record['false_deaths'] or 'no'} false alarms.")
 
 
 @in_page
