@@ -44,6 +44,7 @@ help:
 	@echo 'tests/README.md explains how to run, add and debug one test.'
 
 modules: headers
+	$(if $(word 2,$(CURDIR)),$(error make cannot build in '$(CURDIR)', because this path has a blank))
 	$(MAKE) -C $(KDIR) M=$(CURDIR) $@
 
 # Without this check, make would only say that a folder does not exist.

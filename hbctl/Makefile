@@ -13,8 +13,10 @@ DOCDIR	?= $(PREFIX)/share/doc/hbctl
 COMPDIR	?= $(PREFIX)/share/bash-completion/completions
 UNITDIR	?= $(PREFIX)/lib/systemd/system
 TMPFILESDIR ?= $(PREFIX)/lib/tmpfiles.d
-VERSION	?= $(file < ../VERSION)
+VERSION	:= $(file < ../VERSION)
 PKG_CONFIG ?= pkg-config
+
+$(if $(word 2,$(O)),$(error make cannot build in '$(O)', because this path has a blank))
 
 # The folders that programs share, from the top down; see README.md
 SHARED	:= safety clients runtime health plan advice cluster state print base libhb
@@ -106,6 +108,7 @@ install-lib: $(O)/$(LIB)
 	install -d $(DESTDIR)$(LIBDIR)/pkgconfig
 	sed 's|@PREFIX@|$(PREFIX)|; s|@LIBDIR@|$(LIBDIR)|; s|@VERSION@|$(VERSION)|' \
 		libhb/libhb.pc.in > $(DESTDIR)$(LIBDIR)/pkgconfig/libhb.pc
+	chmod 0644 $(DESTDIR)$(LIBDIR)/pkgconfig/libhb.pc
 
 # Every user may read the state, but sbin is not in everybody's PATH.
 install: all install-lib
@@ -125,12 +128,14 @@ install: all install-lib
 	install -D -m 0644 systemd/hb.tmpfiles $(DESTDIR)$(TMPFILESDIR)/hb.conf
 	install -D -m 0644 cli/hbctl.bash $(DESTDIR)$(COMPDIR)/hbctl
 
-# The guides keep their folders, so that their links work.
+# The guides keep their folders, so that their links to each other and to the examples work.
 install-doc:
 	(cd .. && find README.md SECURITY.md Documentation -type f) | while read -r file; do \
 		install -D -m 0644 ../$$file $(DESTDIR)$(DOCDIR)/$$file || exit; done
 	install -D -m 0644 -t $(DESTDIR)$(DOCDIR)/examples examples/*
 	chmod 0755 $(DESTDIR)$(DOCDIR)/examples/elect
+	install -d $(DESTDIR)$(DOCDIR)/hbctl
+	ln -sfn ../examples $(DESTDIR)$(DOCDIR)/hbctl/examples
 
 # The links are those of 'systemctl enable'.
 uninstall:
@@ -140,7 +145,7 @@ uninstall:
 		$(foreach n,5 7 8,$(patsubst man/%,$(MANDIR)/man$(n)/%,$(wildcard man/*.$(n)))) \
 		$(ALL_UNITS:%=$(UNITDIR)/%) $(TMPFILESDIR)/hb.conf $(COMPDIR)/hbctl)
 	rm -rf $(addprefix $(DESTDIR),$(DATADIR) $(DOCDIR)/Documentation $(DOCDIR)/examples) \
-		$(addprefix $(DESTDIR)$(DOCDIR)/,README.md SECURITY.md)
+		$(addprefix $(DESTDIR)$(DOCDIR)/,README.md SECURITY.md hbctl)
 	[ ! -d $(DESTDIR)$(DOCDIR) ] || rmdir --ignore-fail-on-non-empty $(DESTDIR)$(DOCDIR)
 	[ ! -d $(DESTDIR)/etc/systemd/system ] || find $(DESTDIR)/etc/systemd/system \
 		\( $(ALL_UNITS:%=-lname $(UNITDIR)/% -o) -false \) -delete
