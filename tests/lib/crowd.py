@@ -3,13 +3,14 @@
 # Up to thousands of nodes around a router. A bridge would copy each ARP request to all nodes.
 
 import contextlib
+import json
 import os
 import resource
 import subprocess
 import tempfile
 
 from fleet import Fleet
-from nodes import Node, enter, run
+from nodes import Node, enter, run, wait_for
 
 ROUTER = "10.0.255.254"
 
@@ -70,6 +71,12 @@ class Crowd(Fleet):
             batch(node, "ip", ["link set eth0 addrgenmode none", "link set eth0 up",
                                "link set lo up", f"addr add {node.address} dev eth0",
                                f"route add default via {ROUTER} dev eth0 onlink"])
+        # A port sends nothing until linkwatch has seen its carrier, and that takes 100 a second.
+        wait_for("the carriers", lambda: self.ports_up() >= {node.name for node in new})
+
+    def ports_up(self):
+        links = json.loads(subprocess.check_output(("ip", "-n", self.switch.space, "-j", "link")))
+        return {link["ifname"] for link in links if link["operstate"] == "UP"}
 
     def drop(self, nodes, verb="add", how=""):
         self.nft(f"{verb} element ip t off {{" +
