@@ -59,7 +59,7 @@ tests_daemons()
 # daemons have ASan and UBSan, unless a measurement sets HB_SANITIZE=no.
 selftests()
 {
-	local tests=("$@") amount runner=''
+	local tests=("$@") amount runner='' poison=slub_debug=FZP,$poisoned
 	read -ra amount <<< "${AMOUNT:-}"
 	[[ $# -gt 0 ]] || read -ra tests <<< "$files"
 	[[ ${HB_SANITIZE:-} == no ]] || ! tests_daemons "${tests[@]}" || runner=tests/sanitizers/guest
@@ -71,8 +71,10 @@ selftests()
 	export HB_DEVICES="-netdev hubport,id=net0,hubid=0 -device virtio-net-pci,netdev=net0,romfile= \
 		-netdev hubport,id=net1,hubid=0 -device virtio-net-pci,netdev=net1,romfile= \
 		${more_devices:-}"
-	# Freed memory is poisoned, so its use crashes a stock kernel. A crash ends the guest.
-	HB_APPEND="${HB_APPEND:-} slub_debug=FZP,$poisoned oops=panic" guest \
+	# Freed memory is poisoned, so its use crashes a stock kernel. A crash ends the guest. KASAN
+	# needs no poison, and both together are so slow that a storm of packets starves the test.
+	[[ $guest != *qemu-kasan ]] || poison=
+	HB_APPEND="${HB_APPEND:-} $poison oops=panic" guest \
 		env "${amount[@]}" ALONE="${ALONE:-}" ${TESTS:+"TESTS=${TESTS//,/ }"} \
 		${pages+"HB_PAGES=$pages"} tests/selftests/run.sh "${tests[@]}"
 }
