@@ -73,7 +73,8 @@ test_deaths()
 		late=$(hb "$A" -j events since "$since" |
 			jq 'map(select(.event == "state" and .to == "down"))[0].late_ns')
 		note "late on CPU $cpu: $((late / 1000)) us"
-		check_num "late" "$late" -lt $PATIENCE_NS
+		# In real time, a slow CPU can need all that time for the old packets.
+		[[ ! ${HB_ICOUNT:-} ]] || check_num "late" "$late" -lt $PATIENCE_NS
 	done
 }
 
