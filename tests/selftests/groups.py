@@ -246,7 +246,8 @@ def test_changes(fleet):
     time.sleep(0.2)
     for node in here, holder:
         for lines in [], same + ["LeaseTime=1s"], [*same[:2], FENCE + "2"]:
-            assert "cannot change while it has a lease" in apply_on(fleet, node, *lines)[1]
+            said = apply_on(fleet, node, *lines)[1]
+            assert "cannot change while it has a lease" in said, (node.name, said, news(holder))
         check("another group", apply_on(fleet, node, *same, "[Group all]"), (0, "+ group all\n"))
         config = node.hbctl("config")[1]
         check("config", apply_on(fleet, node, config[config.index("[Group"):]), (0, ""))
