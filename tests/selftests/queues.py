@@ -5,6 +5,7 @@
 # The next session has to last, however late its heartbeats are.
 
 import contextlib
+import os
 import sys
 import time
 
@@ -27,22 +28,31 @@ def delays(*pairs):
         yield
 
 
-def check_one_death(a, b):
+def check_deaths(a, b, most=1):
     time.sleep(15)
-    check("states and deaths", [(peer["state"], peer["downs"])
-                                for peer in (a.peer("b"), b.peer("a"))], [("up", 1)] * 2)
+    for peer in a.peer("b"), b.peer("a"):
+        assert peer["state"] == "up" and 1 <= peer["downs"] <= most, peer
 
 
 def test_one_direction(a, b):
     meet(a, b)
     with delays((b, 1000)):
-        check_one_death(a, b)
+        check_deaths(a, b)
 
 
 def test_both_directions(a, b):
+    """Only virtual time makes sure that both queues fill within the detection time."""
     meet(a, b)
     with delays((a, 700), (b, 1500)):
-        check_one_death(a, b)
+        check_deaths(a, b, 1 if os.environ.get("HB_ICOUNT") else 2)
+
+
+def test_one_direction_after_the_other(a, b):
+    meet(a, b)
+    with delays((a, 700)):
+        time.sleep(0.5)
+        with delays((b, 1500)):
+            check_deaths(a, b, 2)
 
 
 def hold(node, ms):
@@ -152,7 +162,7 @@ def test_long_round_trip_after_a_long_outage(a, b):
         time.sleep(15)
         for node in a, b:
             inside(node, "nft", "flush ruleset")
-        check_one_death(a, b)
+        check_deaths(a, b)
 
 
 def test_blame_for_a_long_outage(a, b):
