@@ -65,12 +65,15 @@ undo()
 	local i
 	# A function in the background inherits this trap.
 	[[ $BASHPID -eq $$ ]] || return
+	# A test that ends the file leaves the reason in its log.
+	[[ ! -s $TMP/log ]] || sed 's/^/# /' "$TMP/log" >&"$results"
 	exec > /dev/null 2>&1
 	for ((i = ${#deferred[@]} - 1; i >= 0; i--)); do
 		eval "${deferred[i]}"
 	done
 	rm -rf "$TMP"
 }
+exec {results}>&1
 trap undo EXIT
 trap 'exit 1' TERM INT
 
@@ -220,6 +223,7 @@ run_one()
 			echo "# ${line#NOTE: }"
 		fi
 	done < "$TMP/log"
+	: > "$TMP/log"
 	name=${name#test_}
 	if ((failed)); then
 		echo "not ok $2 $name"
