@@ -193,6 +193,8 @@ remedy_with()
 {
 	mkdir -p "$TMP/$1/bin"
 	touch "$TMP/$1/bin/$1"
+	# An installed hbctl is in /usr/bin.
+	cp "$(type -P "$HBCTL")" "$TMP/$1/bin"
 	pretend "mkdir -p /boot; mount -t tmpfs none /boot; touch /boot/vmlinuz-9.1-2-azure
 		mount -t tmpfs none /sys/module; mount --bind $TMP/$1/bin /usr/bin" > /dev/null
 	cat "$TMP/json"

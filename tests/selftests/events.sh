@@ -76,7 +76,7 @@ summary()
 	{ event = get("event"); peer = get("peer"); to = get("to"); seq = get("seq") + 0 }
 	event == "overrun" { overruns++; next }
 	event == "snapshot" { state[peer] = get("state"); next }
-	event == "lost" { seq = get("first_seq") + 0 }
+	event == "lost" { seq = get("first_seq") + 0; to = get("last_seq") + 0 }
 	next_seq && seq != next_seq + (event == "sync" ? -1 : 0) { faults++ }
 	event == "sync" { next_seq = seq + 1; next }
 	event == "lost" { lost += to - seq + 1; next_seq = to + 1; next }
