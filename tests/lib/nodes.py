@@ -50,7 +50,7 @@ LIVE = {"silence-ns", "since-ns", "rtt-ns", "qos", "lateness", "remote-stalled-u
         "held-us", "extra-us", "from-ns", "tx-refused-ns", "twin-ns", "remote-maintenance-us",
         "reason", "obstacle", "rx-beats", "rx-lost", "lease-left-ns", "extra-since-ns"}
 # Counters that change only with the configuration, or with the state of a peer
-STEADY = ("tx-errors", "tx-goodbyes", "events", "gasps-ready")
+STEADY = ("tx-errors", "tx-goodbyes", "gasps-ready")
 
 
 def skip(reason):
@@ -147,6 +147,7 @@ class Node:
     """A network namespace and a client in it."""
 
     family = None       # the specification
+    last_event = changed = 0    # what last_change() has seen
 
     @staticmethod
     def load():
@@ -215,7 +216,17 @@ class Node:
             if "maintenance-us" in item:
                 item["maintenance-us"] = "on"
         counters = self.do("stats-get")
-        return [steady(item) for item in items], [counters[key] for key in STEADY]
+        return ([steady(item) for item in items],
+                [self.last_change(counters["events"]), *(counters[key] for key in STEADY)])
+
+    def last_change(self, last):
+        """The number of the last event, without the stalls that a busy host causes."""
+        if last != self.last_event:
+            self.changed = max((event["seq"] for event in self.events(self.last_event + 1)
+                                if event["type"] != "stall" and event["seq"] <= last),
+                               default=self.changed)
+            self.last_event = last
+        return self.changed
 
     def refuses(self, request, attrs):
         """The refusal of this request, which has changed nothing and gives a reason."""

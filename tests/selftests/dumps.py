@@ -7,6 +7,7 @@
 import functools
 import itertools
 import sys
+import time
 
 from attributes import key
 from nodes import Netlink, NlError, add_both, check, run_tests, sets_up, wait_for
@@ -141,6 +142,8 @@ def full_at_each_attribute(a, b):
             wait_for("b down", lambda: a.peer("b")["state"] == "down")
     wait_for("b up", lambda: a.peer("b")["state"] == "up")
     a.do("peer-set", {"name": "b", "enabled": 0})
+    # A message grows when an age in nanoseconds outgrows 32 bits.
+    time.sleep(5)
     for request in DUMPS:
         want, _ = dump(a.client(), request, 32768)
         fill = sum(length for name, length in want if name.startswith("fill"))

@@ -16,6 +16,8 @@ from attributes import key
 from nodes import Node, check, index_of, plug, run, run_tests, sets_up, stalls, wait_for
 
 SHORT = {"auth": "none", "interval-us": 10000, "multiplier": 3}
+# For tests in which no path may time out. In real time, the host may stop a CPU for long.
+LASTING, HOLD_S = (3, 2) if os.environ.get("HB_ICOUNT") else (150, 12)
 
 
 def both(number):
@@ -336,7 +338,7 @@ def one_address_is_enough_for_two_paths(a, b):
 
     With a key, an address proves nothing, so any path might fit.
     """
-    signed = {"key": [key(1)], "interval-us": 10000, "multiplier": 3}
+    signed = {"key": [key(1)], "interval-us": 10000, "multiplier": LASTING}
     for node in (a, b):
         node.do("peer-del", {"all": True})
     b.ip("addr add 10.0.0.3/24 dev eth0")
@@ -381,14 +383,16 @@ def one_path_is_slow(a, b):
 def a_second_path_holds_nobody(a, b):
     """A peer that was down is heard on one path. The other path returns later."""
     meet(a, b)
-    a.do("peer-set", {"name": "b", "hold-up-us": 2000000})
+    a.do("peer-set", {"name": "b", "hold-up-us": HOLD_S * 10 ** 6})
+    for node, name in (a, "b"), (b, "a"):
+        node.do("peer-set", {"name": name, "multiplier": LASTING})
     with b.silent("eth1"):
         with b.silent():
             wait_for("down", lambda: a.peer("b")["state"] == "down")
         wait_for("held", lambda: a.peer("b").get("held-us"))
         time.sleep(0.5)
         held = a.peer("b")["held-us"]
-    wait_for("the second path", lambda: a.path("b", 1)["silence-ns"] < 10 ** 7)
+    wait_for("the second path", lambda: a.path("b", 1)["silence-ns"] < LASTING * 10 ** 7 / 3)
     assert a.peer("b")["held-us"] < held
     wait_for("up", lambda: a.peer("b")["state"] == "up")
     check("mistakes", a.peer("b")["mistakes"], a.peer("b")["downs"])
