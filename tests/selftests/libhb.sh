@@ -91,7 +91,8 @@ test_python_learns_of_a_death_among_lost_events()
 	silence "$B"
 	wait_for "$A" b down
 	toggle 4200
-	check_not "the kernel still has the death" grep -q '"peer":"b"' <(hb "$A" -j events)
+	check_eq "what the kernel still has of b" "$(hb "$A" -j events |
+		jq -c "$UNSTALLED"' | map(select(.peer == "b"))')" "[]"
 	kill -CONT $pid
 	busywait has_line "$TMP/lost" "b is down, reason: timeout"
 	unsilence "$B"

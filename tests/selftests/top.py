@@ -4,6 +4,7 @@
 # `hbctl top` in a terminal: what is on the screen, and what the keys do.
 
 import contextlib
+import os
 import re
 import subprocess
 import sys
@@ -43,7 +44,8 @@ def shows(terminal, *texts):
 
 @sets_up
 def three_peers(a, b):
-    add_both(a, b)
+    # A slow machine needs seconds to draw a peer that has missed heartbeats, but is still up.
+    add_both(a, b, multiplier=20 if os.environ.get("HB_ICOUNT") else 100)
     a.do("peer-new", OFF)
     a.do("peer-new", {**OFF, "name": "zz-new", "enabled": 1})
 
