@@ -304,6 +304,7 @@ def meet_fake(a, b):
     for node in a, b:
         node.do("peer-del", {"all": True})
     fake = Fake(a)
+    b.do("node-set", {"name": b.name})
     b.do("peer-new", {"name": "fake", "path": [{"addr4": "10.0.0.1", "port": 7000}],
                       "auth": "none", "multiplier": 200})
     fake.hear()
