@@ -253,9 +253,18 @@ class Link:
                 longest = 0
             if longest or alarm:
                 longest = max(longest, b - a + 2 * pace + self.history.stalled_ns(a - pace, a))
-                period = PERIOD_NS + pace * (PATIENCE * max(self.multipliers(a, b, node)) + 2)
-                until = max(until, b + 2 * period)
+                until = max(until, self.two_periods(node, a, b))
         return min(longest, PATIENCE * detect) if when <= until else 0
+
+    def two_periods(self, node, begin, end):
+        """When the period that has seen this gap is over, and the next one too. A period begins
+        with a beat, and takes its length from the settings at this moment."""
+        def length(until):
+            return PERIOD_NS + max(self.paces(begin, until)) * (
+                PATIENCE * max(self.multipliers(begin, until, node)) + 2)
+        first = end + length(end)
+        beat = (self.gap(first) or (first, first))[1]
+        return min(beat, first + length(beat)) + length(beat)
 
     def detection(self, node, begin, end):
         """The longest detection time. A peer that was late lately gets up to twice the time."""
