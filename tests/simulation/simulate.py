@@ -5,7 +5,8 @@
 # to a cluster by each of these seeds, for the guest uml-debug. Prints a JSON object for each
 # seed: what is wrong, and a hash of all events, which shows whether two runs were the same.
 # With --operations it does only these operations of the seed, counted from 0. With --story it
-# also prints all that happened between two nodes. With --bounds it does what bounds.py says.
+# also prints all that happened between two nodes in the last seed. With --bounds it does what
+# bounds.py says.
 
 import argparse
 import hashlib
@@ -64,7 +65,8 @@ def main():
             chosen = {int(word) for word in args.operations.split(",") if word}
             plan.operations = [op for i, op in enumerate(plan.operations) if i in chosen]
         result = bounds.one(cluster, seed) if args.bounds else one(cluster, plan)
-        if args.story:
+        # Printing takes simulated time, and would change the seeds that follow.
+        if args.story and seed == args.last:
             print(*story.lines(cluster.history, *args.story), sep="\n")
         bad |= bool(result["wrong"])
         print(json.dumps(result), flush=True)

@@ -53,6 +53,9 @@ class Verdicts:
             # A setting can make a silence too long that was not before.
             changed = max(moment for moment, _ in self.history.settings[self.node, self.peer]
                           if moment <= when)
+            if changed > begin:
+                limit += max(link.detection(self.node, begin, when)
+                             for link in self.links) - event["detect_ns"]
             if when - since > limit and when - changed > SLACK_NS:
                 yield f"reported late, the bound is {limit} ns: {event}"
 
@@ -93,12 +96,16 @@ class Verdicts:
             else:
                 yield f"another death for the same trouble: {event}"
 
+    def detection(self, begin, end):
+        """The shortest and the longest detection time"""
+        return (min(min(link.multipliers(begin, end, self.node)) * min(link.paces(begin, end))
+                    for link in self.links),
+                max(link.detection(self.node, begin, end) for link in self.links))
+
     def patience(self, begin, end):
         """The shortest and the longest time to return, by the settings at the end. It is at
         least the detection time, unless one time is set for all absences."""
-        detect = (min(min(link.multipliers(begin, end, self.node)) * min(link.paces(begin, end))
-                      for link in self.links),
-                  max(link.detection(self.node, begin, end) for link in self.links))
+        detect = self.detection(begin, end)
         times = [max(settings["device_return_us"] * 1000,
                      least * (settings["device_return_us"] != settings["return_within_us"]))
                  for settings in during(self.history.settings[self.node, self.peer],
@@ -116,11 +123,11 @@ class Verdicts:
             moments = [when for when, _ in self.history.settings[self.node, self.peer]]
             for when in [*(when - 2 * SLACK_NS for when in moments if begin < when < end), end]:
                 since = max([begin, *(moment for moment in moments if moment < when)])
-                limit = max(since, begin + self.patience(begin, when)[1])
+                first, limit = (max(since, begin + time) for time in self.patience(begin, when))
                 # A node that stood still at this moment listens for another detection time.
-                while limit < when and (stalls := touching(self.history.stalls, limit, limit)):
-                    limit = stalls[0][1] + max(link.detection(self.node, begin, when)
-                                               for link in self.links)
+                while limit < when and (stalls := touching(self.history.stalls, first, limit)):
+                    least, most = self.detection(begin, when)
+                    first, limit = stalls[0][1] + least, max(limit, stalls[-1][1] + most)
                 if when > limit + SLACK_NS:
                     yield f"still left at {when}, but overdue at {limit}: {event}"
                     break
