@@ -42,11 +42,11 @@ static void hb_addresses_tell_path(struct hb_path *path, struct net_device *dev,
 {
 	const struct hb_gone *gone = what;
 
-	if (hb_addresses_is_elsewhere(path, dev, &gone->addr) ||
-	    !hb_route_part(&path->route, &gone->addr, gone->last))
+	if (hb_addresses_is_elsewhere(path, dev, &gone->addr))
 		return;
-	hb_engine_lose_address(path);
-	hb_route_doubt(&path->route);
+	if (hb_route_part(&path->route, &gone->addr, gone->last))
+		hb_engine_lose_address(path);
+	hb_route_forget(&path->route);
 }
 
 /* An address that moves to a bridge is often added there first. The kernel's

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Where a path leads, and the route there, kept from one packet to the next. */
 #include <linux/inetdevice.h>
+#include <linux/rtnetlink.h>
 #include <net/addrconf.h>
 #include <net/dst.h>
 #include <net/inet_sock.h>
@@ -28,16 +29,11 @@ void hb_route_drop(struct hb_route *route)
 	route->dst = NULL;
 }
 
-void hb_route_doubt(struct hb_route *route)
+void hb_route_forget(struct hb_route *route)
 {
 	spin_lock(&route->lock);
 	hb_route_drop(route);
 	spin_unlock(&route->lock);
-}
-
-static u32 hb_route_cookie6(struct dst_entry *dst)
-{
-	return rt6_get_cookie(container_of(dst, struct rt6_info, dst));
 }
 
 bool hb_route_part(struct hb_route *route, const struct hb_addr *gone,
@@ -49,9 +45,6 @@ bool hb_route_part(struct hb_route *route, const struct hb_addr *gone,
 	did = route->to.family == gone->family &&
 	      ipv6_addr_equal(&route->saddr6, &gone->v6) &&
 	      (last || ipv6_addr_equal(&route->from, &gone->v6));
-	/* IPv6 has outdated all routes already, but has not removed any. */
-	if (did && gone->family == AF_INET6 && route->dst)
-		route->cookie = hb_route_cookie6(route->dst);
 	spin_unlock(&route->lock);
 	return did;
 }
@@ -135,6 +128,28 @@ static bool hb_route_has6(struct net *net, const struct in6_addr *addr,
 				       !on_link, 0, IFA_F_TENTATIVE);
 }
 
+/* IPv6 removes an address and outdates all routes before it calls the notifier,
+ * and holds the RTNL all this time. A path keeps its route until its turn has
+ * come there, because with another source it would miss its goodbye.
+ */
+static bool hb_route_awaits_notifier(const struct hb_route *route)
+{
+	struct dst_entry *dst = route->dst;
+
+	return route->to.family == AF_INET6 && rtnl_is_locked() &&
+	       READ_ONCE(dst->obsolete) == DST_OBSOLETE_FORCE_CHK &&
+	       !hb_route_has6(dev_net(dst->dev), &route->saddr6,
+			      route->to.ifindex);
+}
+
+void hb_route_doubt(struct hb_route *route)
+{
+	spin_lock(&route->lock);
+	if (route->dst && !hb_route_awaits_notifier(route))
+		hb_route_drop(route);
+	spin_unlock(&route->lock);
+}
+
 /* Whoever made a route marks it as obsolete when it changes. So does an address
  * that goes, and an IPv4 address that comes, but not every IPv6 address.
  */
@@ -143,7 +158,7 @@ static bool hb_route_is_stale(const struct hb_route *route)
 	struct dst_entry *dst = route->dst;
 
 	if (READ_ONCE(dst->obsolete) && !dst->ops->check(dst, route->cookie))
-		return true;
+		return !hb_route_awaits_notifier(route);
 	return route->to.family == AF_INET6 &&
 	       !ipv6_addr_equal(&route->saddr6, &route->from) &&
 	       !ipv6_addr_any(&route->from) &&
@@ -329,7 +344,8 @@ static noinline int hb_route_look6(struct hb_route *route, struct hb_way *way)
 	}
 	way->dst = dst;
 	way->saddr6 = fl6.saddr;
-	hb_route_keep(route, way, &local, hb_route_cookie6(dst));
+	hb_route_keep(route, way, &local,
+		      rt6_get_cookie(container_of(dst, struct rt6_info, dst)));
 	return 0;
 }
 

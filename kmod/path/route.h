@@ -160,7 +160,7 @@ void hb_route_doubt(struct hb_route *route);
  * @gone: the address
  * @last: its device has no other address of this kind
  *
- * If so, packets still leave from this address until hb_route_doubt().
+ * If so, packets still leave from this address until hb_route_forget().
  *
  * Context: BH disabled.
  * Return: true if the last packet left from it, and if it is the local
@@ -168,6 +168,14 @@ void hb_route_doubt(struct hb_route *route);
  */
 bool hb_route_part(struct hb_route *route, const struct hb_addr *gone,
 		   bool last);
+
+/**
+ * hb_route_forget() - the path has been told that its source address goes
+ * @route: the route
+ *
+ * Context: BH disabled.
+ */
+void hb_route_forget(struct hb_route *route);
 
 /**
  * hb_route_drop() - release the cached route

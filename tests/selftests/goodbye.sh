@@ -126,6 +126,28 @@ test_device_down()
 }
 
 # A device that moves to another namespace closes in this one.
+# Heartbeats leave while hb says goodbye to one peer after the other.
+test_ipv6_address_with_many_peers()
+{
+	local count C D
+	count=$(often 100 100 10)
+	setup_ns C D
+	link "$C" eth0 1 "$D" eth0 2
+	# Routing falls back on this one.
+	ip -n "$C" addr add fe80::1/64 dev eth0 nodad
+	ip -n "$C" neigh add fd00::2 lladdr 02:00:00:00:00:02 dev eth0
+	hb "$C" node set name c
+	fakepeers "$D" fd00::2
+	numbered "$count" "peer-new name=s:p%s path=[ addr6=6:fd00::2 ] \
+interval-us=u32:$((10000 * SLOW)) multiplier=u32:250 auth=u32:0" |
+		in_ns "$C" genl - || fail "adding"
+	wait_stat "$C" rx_beats -ge "$count"
+	ip -n "$C" addr del fd00::1/64 dev eth0
+	check_eq "paths that said goodbye" "$(hb "$C" -j events |
+		jq 'map(select(.event == "path" and .reason == "device")) | length')" "$count"
+	hb "$C" peer del all
+}
+
 test_device_away()
 {
 	join
