@@ -23,6 +23,8 @@ FAIL=/sys/kernel/debug/failslab
 CACHES="skbuff_head_cache skbuff_small_head"
 LISTENERS="one two"
 COUNT=200
+# A node with 100 peers leaves out questions while its timers are late, and here they always are.
+[[ ${HB_VEHICLE:-} != qemu-k?san ]] || COUNT=90
 # Peers die this long after they came up: all of them are up before
 INTERVAL_S=$((3 * SLOW))
 
@@ -119,10 +121,6 @@ echo Y > $FAIL/cache-filter
 echo Y > $FAIL/ignore-gfp-wait
 setup_ns A B
 link "$A" eth0 1 "$B" eth0 2
-# With KASAN's large buffers, only about 100 packets can wait for ARP. A peer whose first packet is
-# lost may come up only when others have died.
-ip -n "$A" neigh add 10.0.0.2 lladdr 02:00:00:00:00:02 dev eth0
-ip -n "$B" neigh add 10.0.0.1 lladdr 02:00:00:00:00:01 dev eth0
 hb "$A" node set name a
 fakepeers "$B" 10.0.0.2 --once
 run_tests
