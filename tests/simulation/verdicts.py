@@ -53,7 +53,8 @@ class Verdicts:
             # A setting can make a silence too long that was not before.
             changed = max(moment for moment, _ in self.history.settings[self.node, self.peer]
                           if moment <= when)
-            if changed > begin:
+            # The wait before a stall may have had the old length.
+            if changed > begin and touching(self.history.stalls, begin, when):
                 limit += max(link.detection(self.node, begin, when)
                              for link in self.links) - event["detect_ns"]
             if when - since > limit and when - changed > SLACK_NS:
