@@ -29,10 +29,23 @@ void hb_route_drop(struct hb_route *route)
 	route->dst = NULL;
 }
 
+void hb_route_doubt(struct hb_route *route)
+{
+	spin_lock(&route->lock);
+	hb_route_drop(route);
+	spin_unlock(&route->lock);
+}
+
+static u32 hb_route_cookie6(struct dst_entry *dst)
+{
+	return rt6_get_cookie(container_of(dst, struct rt6_info, dst));
+}
+
 void hb_route_forget(struct hb_route *route)
 {
 	spin_lock(&route->lock);
 	hb_route_drop(route);
+	route->has_source = false;
 	spin_unlock(&route->lock);
 }
 
@@ -54,6 +67,7 @@ void hb_route_lead(struct hb_route *route, const struct hb_addr *to,
 {
 	spin_lock(&route->lock);
 	hb_route_drop(route);
+	route->has_source = false;
 	if (!hb_addr_equal(&route->to, to) ||
 	    !ipv6_addr_equal(&route->local.v6, &local->v6))
 		route->from = local->v6;
@@ -106,6 +120,7 @@ struct net_device *hb_route_follow(struct hb_route *route, struct net *net)
 		return dev;
 	spin_lock(&route->lock);
 	hb_route_drop(route);
+	route->has_source = false;
 	route->to.ifindex = ifindex;
 	route->device = max(ifindex, 0);
 	hb_index_update(route);
@@ -128,28 +143,6 @@ static bool hb_route_has6(struct net *net, const struct in6_addr *addr,
 				       !on_link, 0, IFA_F_TENTATIVE);
 }
 
-/* IPv6 removes an address and outdates all routes before it calls the notifier,
- * and holds the RTNL all this time. A path keeps its route until its turn has
- * come there, because with another source it would miss its goodbye.
- */
-static bool hb_route_awaits_notifier(const struct hb_route *route)
-{
-	struct dst_entry *dst = route->dst;
-
-	return route->to.family == AF_INET6 && rtnl_is_locked() &&
-	       READ_ONCE(dst->obsolete) == DST_OBSOLETE_FORCE_CHK &&
-	       !hb_route_has6(dev_net(dst->dev), &route->saddr6,
-			      route->to.ifindex);
-}
-
-void hb_route_doubt(struct hb_route *route)
-{
-	spin_lock(&route->lock);
-	if (route->dst && !hb_route_awaits_notifier(route))
-		hb_route_drop(route);
-	spin_unlock(&route->lock);
-}
-
 /* Whoever made a route marks it as obsolete when it changes. So does an address
  * that goes, and an IPv4 address that comes, but not every IPv6 address.
  */
@@ -158,7 +151,7 @@ static bool hb_route_is_stale(const struct hb_route *route)
 	struct dst_entry *dst = route->dst;
 
 	if (READ_ONCE(dst->obsolete) && !dst->ops->check(dst, route->cookie))
-		return !hb_route_awaits_notifier(route);
+		return true;
 	return route->to.family == AF_INET6 &&
 	       !ipv6_addr_equal(&route->saddr6, &route->from) &&
 	       !ipv6_addr_any(&route->from) &&
@@ -178,6 +171,26 @@ static void hb_route_get(struct hb_route *route, struct hb_way *way)
 	spin_unlock(&route->lock);
 }
 
+/* Only the last source can say goodbye, and the notifier finds a path by it. So
+ * a path keeps a source that goes until its turn has come there. IPv6 removes
+ * the address before it calls the notifier, but holds the RTNL all this time.
+ */
+static bool hb_route_is_parting(struct hb_route *route, struct hb_way *way)
+{
+	struct net *net = sock_net(way->sk);
+	bool ip4 = way->to.family == AF_INET, parting;
+
+	if (ip4 ? !READ_ONCE(hb_net_of(net)->address_goes) : !rtnl_is_locked())
+		return false;
+	spin_lock(&route->lock);
+	parting = route->has_source && hb_addr_equal(&route->to, &way->to) &&
+		  (ip4 || !hb_route_has6(net, &route->saddr6, way->to.ifindex));
+	if (parting)
+		way->saddr6 = route->saddr6;
+	spin_unlock(&route->lock);
+	return parting;
+}
+
 /* If an address has changed since, the route is only good for one packet. */
 static void hb_route_keep(struct hb_route *route, const struct hb_way *way,
 			  const struct in6_addr *local, u32 cookie)
@@ -194,6 +207,10 @@ static void hb_route_keep(struct hb_route *route, const struct hb_way *way,
 		old = route->dst;
 		route->dst = dst_clone(way->dst);
 		route->saddr6 = way->saddr6;
+		route->has_source = way->to.family == AF_INET ||
+				    hb_route_has6(sock_net(way->sk),
+						  &way->saddr6,
+						  way->to.ifindex);
 		route->cookie = cookie;
 		route->device = device;
 		if (moved)
@@ -275,6 +292,10 @@ static noinline int hb_route_look4(struct hb_route *route, struct hb_way *way)
 	struct in6_addr local = way->saddr6;
 	int err;
 
+	if (hb_route_is_parting(route, way) &&
+	    !hb_route_ask4(route, way, way->saddr4))
+		return 0;
+	way->saddr6 = local;
 	err = hb_route_ask4(route, way, way->saddr4);
 	if (err && way->saddr4 && hb_route_may_stand_in(route))
 		err = hb_route_ask4(route, way, 0);
@@ -321,11 +342,13 @@ static noinline int hb_route_look6(struct hb_route *route, struct hb_way *way)
 	struct in6_addr local = way->saddr6;
 	struct net *net = sock_net(way->sk);
 	struct dst_entry *dst;
+	bool parting;
 
 	if (!IS_ENABLED(CONFIG_IPV6))
 		return -EAFNOSUPPORT;
-	if (hb_route_has6(net, &local, way->to.ifindex))
-		fl6.saddr = local;
+	parting = hb_route_is_parting(route, way);
+	if (parting || hb_route_has6(net, &local, way->to.ifindex))
+		fl6.saddr = way->saddr6;
 	else if (!hb_route_may_stand_in(route))
 		return -ENETUNREACH;
 	dst = hb_route_ask6(net, way->sk, &fl6);
@@ -344,8 +367,8 @@ static noinline int hb_route_look6(struct hb_route *route, struct hb_way *way)
 	}
 	way->dst = dst;
 	way->saddr6 = fl6.saddr;
-	hb_route_keep(route, way, &local,
-		      rt6_get_cookie(container_of(dst, struct rt6_info, dst)));
+	if (!parting)
+		hb_route_keep(route, way, &local, hb_route_cookie6(dst));
 	return 0;
 }
 

@@ -77,6 +77,7 @@ struct hb_index_entry {
  * @saddr4: source address for IPv4
  * @saddr6: source address for IPv6
  * @device: that of the last route, or of @to if that has changed since; or 0
+ * @has_source: the machine had the source, and no notifier has told of its end
  * @entry: lets the notifiers find the path
  *
  * There is one route, and not one for each CPU as in struct dst_cache. The
@@ -98,6 +99,7 @@ struct hb_route {
 		struct in6_addr saddr6;
 	};
 	int device;
+	bool has_source;
 	struct hb_index_entry entry;
 };
 

@@ -104,6 +104,67 @@ interval-us=u32:60000000" | in_ns "$A" genl - > /dev/null || fail "add"
 	wait "$others"
 }
 
+# says_goodbye_from FAMILY ADDRESS PEER: C has many peers at this address of D, and loses its own.
+# Heartbeats leave while hb says goodbye to one peer after the other.
+says_goodbye_from()
+{
+	local count ip=ip${1#4}
+	count=$(often 100 100 10)
+	hb "$C" node set name c
+	in_ns "$D" nft "add table $ip t; add chain $ip t c { type filter hook input priority 0; }
+		add rule $ip t c udp dport 7694 @th,72,8 2 $ip saddr != ${2%/*} counter"
+	fakepeers "$D" "$3"
+	numbered "$count" "peer-new name=s:p%s path=[ addr$1=$1:$3 ] \
+interval-us=u32:$((10000 * SLOW)) multiplier=u32:250 auth=u32:0" |
+		in_ns "$C" genl - || fail "adding"
+	wait_stat "$C" rx_beats -ge "$count"
+	ip -n "$C" addr del "$2" dev eth0
+	check_eq "paths that said goodbye" "$(hb "$C" -j events |
+		jq 'map(select(.event == "path" and .reason == "device")) | length')" "$count"
+	check "goodbyes from other addresses" grep -q "packets 0 " <(in_ns "$D" nft list ruleset)
+	hb "$C" peer del all
+}
+
+# Routing can fall back on the addresses of another device, and on a link-local one.
+two_more_nodes()
+{
+	setup_ns C D
+	link "$C" eth0 1 "$D" eth0 2
+	ip -n "$C" -batch - <<- EOF
+		link add other up type dummy
+		addr add 10.7.0.1/24 dev other
+		addr add fe80::1/64 dev eth0 nodad
+		neigh add fd00::2 lladdr 02:00:00:00:00:02 dev eth0
+	EOF
+}
+
+test_ipv6_address()
+{
+	two_more_nodes
+	says_goodbye_from 6 fd00::1/64 fd00::2
+}
+
+# The kernel destroys a cached route over such a nexthop at the next lookup.
+test_ipv6_address_with_a_nexthop_object()
+{
+	two_more_nodes
+	ip -n "$D" addr add fd09::2 dev eth0 nodad
+	ip -n "$C" nexthop add id 1 via fd00::2 dev eth0 || fail "no nexthop"
+	ip -n "$C" route add fd09::2 nhid 1
+	says_goodbye_from 6 fd00::1/64 fd09::2
+}
+
+# The secondary address goes first, and that outdates the routes.
+test_ipv4_address_with_a_secondary_one()
+{
+	two_more_nodes
+	ip -n "$D" addr add 10.9.0.2 dev eth0
+	ip -n "$C" addr add 10.0.0.11/24 dev eth0
+	ip -n "$C" route add 10.9.0.2 via 10.0.0.2
+	echo 0 | in_ns "$C" tee /proc/sys/net/ipv4/conf/{all,eth0}/promote_secondaries > /dev/null
+	says_goodbye_from 4 10.0.0.1/24 10.9.0.2
+}
+
 # The peer names no device: the route does.
 test_device_down()
 {
@@ -126,28 +187,6 @@ test_device_down()
 }
 
 # A device that moves to another namespace closes in this one.
-# Heartbeats leave while hb says goodbye to one peer after the other.
-test_ipv6_address_with_many_peers()
-{
-	local count C D
-	count=$(often 100 100 10)
-	setup_ns C D
-	link "$C" eth0 1 "$D" eth0 2
-	# Routing falls back on this one.
-	ip -n "$C" addr add fe80::1/64 dev eth0 nodad
-	ip -n "$C" neigh add fd00::2 lladdr 02:00:00:00:00:02 dev eth0
-	hb "$C" node set name c
-	fakepeers "$D" fd00::2
-	numbered "$count" "peer-new name=s:p%s path=[ addr6=6:fd00::2 ] \
-interval-us=u32:$((10000 * SLOW)) multiplier=u32:250 auth=u32:0" |
-		in_ns "$C" genl - || fail "adding"
-	wait_stat "$C" rx_beats -ge "$count"
-	ip -n "$C" addr del fd00::1/64 dev eth0
-	check_eq "paths that said goodbye" "$(hb "$C" -j events |
-		jq 'map(select(.event == "path" and .reason == "device")) | length')" "$count"
-	hb "$C" peer del all
-}
-
 test_device_away()
 {
 	join
