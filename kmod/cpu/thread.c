@@ -2,8 +2,11 @@
 /* Kernel threads that processes cannot keep from running. */
 #include <linux/cpu.h>
 #include <linux/delay.h>
+#include <linux/jiffies.h>
+#include <linux/kthread.h>
 #include <linux/sched.h>
 #include <linux/sched/prio.h>
+#include <linux/sched/task.h>
 #include <linux/time64.h>
 #include <uapi/linux/sched/types.h>
 
@@ -52,6 +55,38 @@ int hb_thread_reserve(struct task_struct *thread, unsigned int percent,
 	err = sched_setattr_nocheck(thread, &attr);
 	cpus_read_unlock();
 	return err;
+}
+
+/* SCHED_DEADLINE returns the time of a dead thread from a timer, and divides by
+ * zero if the thread's last CPU has gone offline by then.
+ */
+static void hb_thread_end(struct task_struct *thread,
+			  struct kthread_worker *worker)
+{
+	unsigned long until;
+
+	get_task_struct(thread);
+	cpus_read_lock();
+	if (worker)
+		kthread_destroy_worker(worker);
+	else
+		kthread_stop(thread);
+	until = jiffies + HZ;
+	while (data_race(READ_ONCE(thread->dl.dl_runtime)) &&
+	       time_before(jiffies, until))
+		usleep_range(500, 1000);
+	cpus_read_unlock();
+	put_task_struct(thread);
+}
+
+void hb_thread_stop(struct task_struct *thread)
+{
+	hb_thread_end(thread, NULL);
+}
+
+void hb_thread_destroy_worker(struct kthread_worker *worker)
+{
+	hb_thread_end(worker->task, worker);
 }
 
 void hb_thread_raise(struct task_struct *thread)

@@ -5,6 +5,7 @@
 
 #include <linux/types.h>
 
+struct kthread_worker;
 struct task_struct;
 
 /**
@@ -27,6 +28,22 @@ void hb_thread_move(struct task_struct *thread, int cpu);
  */
 int hb_thread_reserve(struct task_struct *thread, unsigned int percent,
 		      bool greedy);
+
+/**
+ * hb_thread_stop() - kthread_stop() for a thread that may have reserved time
+ * @thread: the thread; it must not wait for CPU hotplug
+ *
+ * Context: process.
+ */
+void hb_thread_stop(struct task_struct *thread);
+
+/**
+ * hb_thread_destroy_worker() - the same for kthread_destroy_worker()
+ * @worker: the worker
+ *
+ * Context: process.
+ */
+void hb_thread_destroy_worker(struct kthread_worker *worker);
 
 /**
  * hb_thread_raise() - give a thread the highest real-time priority

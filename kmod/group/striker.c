@@ -129,7 +129,7 @@ static void hb_striker_stop(struct hb_striker *striker)
 {
 	hrtimer_cancel(&striker->alarm);
 	if (striker->thread)
-		kthread_stop(striker->thread);
+		hb_thread_stop(striker->thread);
 	striker->thread = NULL;
 }
 

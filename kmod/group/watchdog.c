@@ -93,7 +93,7 @@ int hb_watchdog_take(struct hb_watchdog *dog, const struct hb_fencer *fencer,
 void hb_watchdog_drop(struct hb_watchdog *dog)
 {
 	if (dog->feeder)
-		kthread_stop(dog->feeder);
+		hb_thread_stop(dog->feeder);
 	if (dog->file)
 		fput(dog->file);
 	*dog = (struct hb_watchdog) {};

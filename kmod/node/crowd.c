@@ -70,7 +70,7 @@ void hb_crowd_exit(void)
 {
 	cancel_delayed_work_sync(&hb_crowd_census);
 	kthread_destroy_worker(hb_crowd_limited);
-	kthread_destroy_worker(hb_crowd_trusted);
+	hb_thread_destroy_worker(hb_crowd_trusted);
 }
 
 /* A user could make a new namespace for each event, and avoid any measure. */
