@@ -104,12 +104,17 @@ interval-us=u32:60000000" | in_ns "$A" genl - > /dev/null || fail "add"
 	wait "$others"
 }
 
+many_are_up()
+{
+	[[ $(hb "$C" -j peer show state up | jq length) == "$1" ]]
+}
+
 # says_goodbye_from FAMILY ADDRESS PEER: C has many peers at this address of D, and loses its own.
 # Heartbeats leave while hb says goodbye to one peer after the other.
 says_goodbye_from()
 {
 	local count ip=ip${1#4}
-	count=$(often 100 100 10)
+	count=$(often 99 99 10)
 	hb "$C" node set name c
 	in_ns "$D" nft "add table $ip t; add chain $ip t c { type filter hook input priority 0; }
 		add rule $ip t c udp dport 7694 @th,72,8 2 $ip saddr != ${2%/*} counter"
@@ -117,7 +122,7 @@ says_goodbye_from()
 	numbered "$count" "peer-new name=s:p%s path=[ addr$1=$1:$3 ] \
 interval-us=u32:$((10000 * SLOW)) multiplier=u32:250 auth=u32:0" |
 		in_ns "$C" genl - || fail "adding"
-	wait_stat "$C" rx_beats -ge "$count"
+	busywait many_are_up "$count"
 	ip -n "$C" addr del "$2" dev eth0
 	check_eq "paths that said goodbye" "$(hb "$C" -j events |
 		jq 'map(select(.event == "path" and .reason == "device")) | length')" "$count"
