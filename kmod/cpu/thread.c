@@ -72,8 +72,7 @@ static void hb_thread_end(struct task_struct *thread,
 	else
 		kthread_stop(thread);
 	until = jiffies + HZ;
-	while (data_race(READ_ONCE(thread->dl.dl_runtime)) &&
-	       time_before(jiffies, until))
+	while (READ_ONCE(thread->dl.dl_runtime) && time_before(jiffies, until))
 		usleep_range(500, 1000);
 	cpus_read_unlock();
 	put_task_struct(thread);
