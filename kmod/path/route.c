@@ -171,27 +171,45 @@ static void hb_route_get(struct hb_route *route, struct hb_way *way)
 	spin_unlock(&route->lock);
 }
 
-/* Only the last source can say goodbye, and the notifier finds a path by it. So
- * a path keeps a source that goes until its turn has come there. IPv6 removes
- * the address before it calls the notifier, but holds the RTNL all this time.
+/* The lookup falls back on the local routes, which outlive an address. It finds
+ * only one device with the address, so false can also mean that two VRFs have it.
  */
-static bool hb_route_is_parting(struct hb_route *route, struct hb_way *way)
+static bool hb_route_has4(struct net *net, __be32 addr, int ifindex)
+{
+	struct net_device *dev = __ip_dev_find(net, addr, false);
+
+	return dev && hb_device_has4(dev, addr) &&
+	       hb_scope(net, false, dev->ifindex) ==
+		       hb_scope(net, false, ifindex);
+}
+
+/* Only the last source can say goodbye, and the notifier finds a path by it. The
+ * kernel removes an address before it calls the notifier, but holds the RTNL all
+ * this time. Meanwhile, this gives @way the last source, and returns true.
+ */
+static bool hb_route_pin_parting(struct hb_route *route, struct hb_way *way)
 {
 	struct net *net = sock_net(way->sk);
-	bool ip4 = way->to.family == AF_INET, parting;
+	int ifindex = way->to.ifindex;
+	bool parting;
 
-	if (ip4 ? !READ_ONCE(hb_net_of(net)->address_goes) : !rtnl_is_locked())
+	if (!rtnl_is_locked())
 		return false;
 	spin_lock(&route->lock);
 	parting = route->has_source && hb_addr_equal(&route->to, &way->to) &&
-		  (ip4 || !hb_route_has6(net, &route->saddr6, way->to.ifindex));
+		  !(way->to.family == AF_INET ?
+			    hb_route_has4(net, route->saddr4, ifindex) :
+			    hb_route_has6(net, &route->saddr6, ifindex));
 	if (parting)
 		way->saddr6 = route->saddr6;
 	spin_unlock(&route->lock);
 	return parting;
 }
 
-/* If an address has changed since, the route is only good for one packet. */
+/* If an address has changed since, the route is only good for one packet. So is
+ * one from a removed address: IPv6 takes that out of its routes only after the
+ * notifier, and does not mark them as obsolete then.
+ */
 static void hb_route_keep(struct hb_route *route, const struct hb_way *way,
 			  const struct in6_addr *local, u32 cookie)
 {
@@ -205,12 +223,12 @@ static void hb_route_keep(struct hb_route *route, const struct hb_way *way,
 		moved = route->device != device ||
 			!ipv6_addr_equal(&route->saddr6, &way->saddr6);
 		old = route->dst;
-		route->dst = dst_clone(way->dst);
 		route->saddr6 = way->saddr6;
 		route->has_source = way->to.family == AF_INET ||
 				    hb_route_has6(sock_net(way->sk),
 						  &way->saddr6,
 						  way->to.ifindex);
+		route->dst = route->has_source ? dst_clone(way->dst) : NULL;
 		route->cookie = cookie;
 		route->device = device;
 		if (moved)
@@ -292,7 +310,7 @@ static noinline int hb_route_look4(struct hb_route *route, struct hb_way *way)
 	struct in6_addr local = way->saddr6;
 	int err;
 
-	if (hb_route_is_parting(route, way) &&
+	if (hb_route_pin_parting(route, way) &&
 	    !hb_route_ask4(route, way, way->saddr4))
 		return 0;
 	way->saddr6 = local;
@@ -346,7 +364,7 @@ static noinline int hb_route_look6(struct hb_route *route, struct hb_way *way)
 
 	if (!IS_ENABLED(CONFIG_IPV6))
 		return -EAFNOSUPPORT;
-	parting = hb_route_is_parting(route, way);
+	parting = hb_route_pin_parting(route, way);
 	if (parting || hb_route_has6(net, &local, way->to.ifindex))
 		fl6.saddr = way->saddr6;
 	else if (!hb_route_may_stand_in(route))

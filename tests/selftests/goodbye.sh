@@ -109,20 +109,37 @@ many_are_up()
 	[[ $(hb "$C" -j peer show state up | jq length) == "$1" ]]
 }
 
-# says_goodbye_from FAMILY ADDRESS PEER: C has many peers at this address of D, and loses its own.
-# Heartbeats leave while hb says goodbye to one peer after the other.
-says_goodbye_from()
+# many_peers FAMILY PEER: C gets $count peers at this address of D. So heartbeats leave while hb
+# says goodbye to one peer after the other.
+many_peers()
 {
-	local count ip=ip${1#4}
 	count=$(often 99 99 10)
 	hb "$C" node set name c
-	in_ns "$D" nft "add table $ip t; add chain $ip t c { type filter hook input priority 0; }
-		add rule $ip t c udp dport 7694 @th,72,8 2 $ip saddr != ${2%/*} counter"
-	fakepeers "$D" "$3"
-	numbered "$count" "peer-new name=s:p%s path=[ addr$1=$1:$3 ] \
+	fakepeers "$D" "$2"
+	numbered "$count" "peer-new name=s:p%s path=[ addr$1=$1:$2 ] \
 interval-us=u32:$((10000 * SLOW)) multiplier=u32:250 auth=u32:0" |
 		in_ns "$C" genl - || fail "adding"
 	busywait many_are_up "$count"
+}
+
+# count_at_d MATCH: add a counter for these packets of hb
+count_at_d()
+{
+	in_ns "$D" nft "add table inet t; add chain inet t c { type filter hook input priority 0; }
+		add rule inet t c udp dport 7694 $1 counter"
+}
+
+# counted MATCH
+counted()
+{
+	in_ns "$D" nft list ruleset | grep -q "$1 counter packets [1-9]"
+}
+
+# says_goodbye_from FAMILY ADDRESS PEER: C loses its address.
+says_goodbye_from()
+{
+	count_at_d "@th,72,8 2 ip${1#4} saddr != ${2%/*}"
+	many_peers "$1" "$3"
 	ip -n "$C" addr del "$2" dev eth0
 	check_eq "paths that said goodbye" "$(hb "$C" -j events |
 		jq 'map(select(.event == "path" and .reason == "device")) | length')" "$count"
@@ -159,15 +176,56 @@ test_ipv6_address_with_a_nexthop_object()
 	says_goodbye_from 6 fd00::1/64 fd09::2
 }
 
-# The secondary address goes first, and that outdates the routes.
-test_ipv4_address_with_a_secondary_one()
+# While hb says goodbye, the route still has the address as its source.
+test_ipv6_source_of_a_route()
 {
 	two_more_nodes
+	ip -n "$D" addr add fd09::2 dev eth0 nodad
+	ip -n "$C" addr add fd07::1 dev other nodad
+	ip -n "$C" route add fd09::2 via fd00::2 src fd00::1
+	many_peers 6 fd09::2
+	ip -n "$C" addr del fd00::1/64 dev eth0
+	count_at_d "ip6 saddr fd00::1"
+	count_at_d "ip6 saddr fd07::1"
+	busywait counted fd07::1
+	counted fd00::1 && fail "heartbeats from the removed address"
+	hb "$C" peer del all
+}
+
+# The secondary address goes first, and that outdates the routes.
+loses_two_ipv4_addresses()
+{
 	ip -n "$D" addr add 10.9.0.2 dev eth0
 	ip -n "$C" addr add 10.0.0.11/24 dev eth0
 	ip -n "$C" route add 10.9.0.2 via 10.0.0.2
 	echo 0 | in_ns "$C" tee /proc/sys/net/ipv4/conf/{all,eth0}/promote_secondaries > /dev/null
 	says_goodbye_from 4 10.0.0.1/24 10.9.0.2
+}
+
+# The kernel tells each listener that the address is gone, and only then hb.
+test_ipv4_address_with_a_secondary_one()
+{
+	local listeners
+	two_more_nodes
+	exec {listeners}< <(in_ns "$C" python3 -Sc 'import os, select, socket
+listeners = [socket.socket(socket.AF_NETLINK, socket.SOCK_RAW) for _ in range(900)]
+for listener in listeners:
+	listener.bind((0, 0x10))  # RTMGRP_IPV4_IFADDR
+os.write(1, b"\n")
+select.select([1], [], [])')
+	read -ru "$listeners" || fail "no listeners"
+	loses_two_ipv4_addresses
+	exec {listeners}<&-
+}
+
+test_ipv4_address_that_a_vrf_has_too()
+{
+	two_more_nodes
+	ip -n "$C" -batch - <<- EOF || fail "no VRF"
+		link add red up type vrf table 7
+		addr add 10.0.0.1/24 dev red
+	EOF
+	loses_two_ipv4_addresses
 }
 
 # The peer names no device: the route does.
