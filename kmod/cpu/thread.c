@@ -58,8 +58,15 @@ int hb_thread_reserve(struct task_struct *thread, unsigned int percent,
 }
 
 /* SCHED_DEADLINE returns the time of a dead thread from a timer, and divides by
- * zero if the thread's last CPU has gone offline by then.
+ * zero if the thread's last CPU has gone offline by then. If chrt has given the
+ * thread another policy, it keeps its runtime for good.
  */
+static bool hb_thread_is_reserved(const struct task_struct *thread)
+{
+	return READ_ONCE(thread->policy) == SCHED_DEADLINE &&
+	       READ_ONCE(thread->dl.dl_runtime);
+}
+
 static void hb_thread_end(struct task_struct *thread,
 			  struct kthread_worker *worker)
 {
@@ -72,8 +79,11 @@ static void hb_thread_end(struct task_struct *thread,
 	else
 		kthread_stop(thread);
 	until = jiffies + HZ;
-	while (READ_ONCE(thread->dl.dl_runtime) && time_before(jiffies, until))
+	while (hb_thread_is_reserved(thread) && time_before(jiffies, until))
 		usleep_range(500, 1000);
+	if (hb_thread_is_reserved(thread))
+		pr_warn("SCHED_DEADLINE still counts the ended thread %s; keep CPU %u online\n",
+			thread->comm, task_cpu(thread));
 	cpus_read_unlock();
 	put_task_struct(thread);
 }

@@ -1,17 +1,20 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0
 #
-# Two different CPUs watch a fence, also after CPUs have come and gone. Needs three CPUs.
+# Two different CPUs watch a fence, also after CPUs have come and gone. A CPU can go offline
+# as soon as a thread of hb has ended there. Needs three CPUs.
 
 import glob
 import os
 import pathlib
 import re
+import subprocess
 import sys
+import time
 
 from cgroups import expire
-from leases import FENCE, main, set_group, take_lease
-from nodes import run, skip, wait_for
+from leases import FENCE, main, numbers, set_group, take_lease
+from nodes import check, run, skip, wait_for
 
 
 def watching():
@@ -55,6 +58,41 @@ def test_cpus_come_and_go(fleet):
     finally:
         online(1, 2)
     assert expire(fleet)["late-ns"] < 25 * 10 ** 6
+
+
+def start_feeder(fleet):
+    """The holder of a lease, and the thread that feeds its watchdog, now with SCHED_FIFO"""
+    run("modprobe", "softdog")
+    holder = set_group(fleet, 3, "Fence=watchdog", "FenceTime=5s")[0]
+    wait_for("a lease", lambda: not holder.hbctl("lease", "db", "request", next(numbers))[0])
+    feeder = int(subprocess.check_output(["pgrep", "hb-feed/db"]))
+    os.sched_setscheduler(feeder, os.SCHED_FIFO, os.sched_param(1))
+    return holder, feeder
+
+
+def test_cpu_goes_after_its_thread(fleet):
+    """The scheduler counts an ended thread for as long as its share takes to pay for its last run.
+    If the CPU goes offline before that, the kernel panics."""
+    holder, feeder = start_feeder(fleet)
+    stat = pathlib.Path(f"/proc/{feeder}/stat")
+    os.sched_setaffinity(feeder, {2})
+    wait_for("the feeder on CPU 2", lambda: stat.read_text().split()[38] == "2")
+    os.sched_setaffinity(feeder, {0, 1, 2})
+    run("chrt", "-d", "-T", "100000", "-P", "200000000", "-p", "0", str(feeder))
+    try:
+        holder.do("lease-del", {"name": "db"})
+        pathlib.Path("/sys/devices/system/cpu/cpu2/online").write_text("0")
+        time.sleep(1)
+    finally:
+        online(1, 2)
+
+
+def test_thread_with_another_policy(fleet):
+    """Nobody feeds the watchdog between the end of the thread and the reply."""
+    holder, _ = start_feeder(fleet)
+    start = time.monotonic()
+    holder.do("lease-del", {"name": "db"})
+    check("the release takes less than 0.1 s", time.monotonic() - start < 0.1, True)
 
 
 if os.cpu_count() != 3 or not os.environ.get("HB_ICOUNT"):
