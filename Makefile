@@ -33,6 +33,7 @@ help:
 	@echo 'make check       run this after every edit'
 	@echo 'make test        run this before every commit'
 	@echo 'make test-ci     the other tests that CI runs'
+	@echo 'make test-long   the tests that do not fit into CI, before a large change lands'
 	@echo 'make test-full   everything, before a release'
 	@echo '                 With RESUME=1, the tests and make bench leave out what has passed.'
 	@echo 'make selftests-install INSTALL_PATH=FOLDER'
@@ -99,7 +100,7 @@ shell:
 test-kernel:
 	@tests/guest/test-kernel
 
-check test test-ci test-full:
+check test test-ci test-long test-full:
 	@tests/run $(if $(RESUME),--resume) $@
 
 selftests-install:
@@ -123,4 +124,4 @@ clean:
 	cd kmod && $(RM) *.o *.ko *.mod *.mod.c .*.cmd */*.o */.*.cmd
 
 .PHONY: all help headers modules modules_install hbctl install uninstall deb rpm image demo shell \
-	test-kernel check test test-ci test-full selftests-install bench html regen clean
+	test-kernel check test test-ci test-long test-full selftests-install bench html regen clean

@@ -2,14 +2,14 @@
 """usage: tests/run [--resume] TIER|STAGE[:WORD,...][@SEED]...
 
 Runs the stages of tests/stages.ini, two at a time (JOBS). The tiers are the commands of make:
-check, test, test-ci and test-full. build/results (RESULTS) keeps the output of each stage. The
-last line counts the tests.
+check, test, test-ci, test-long and test-full. build/results (RESULTS) keeps the output of each
+stage. The last line counts the tests.
 
 The words replace the files of a stage, or mean what the table says. A seed gives the guests other
 random numbers and another start. seeds:1,20 runs the tier `seeded` with each of these seeds.
 
 STAGE-on-5.10 runs a stage on qemu-5.10 instead of qemu-6.12. suite-5.10 does so with each such
-stage of test and test-ci.
+stage of test, test-ci and test-long.
 
   --resume        leave out the stages that have passed with the same sources
   --record        run nothing, but write the times of their last pass into the table
@@ -172,8 +172,8 @@ def run(stages: dict[str, Stage], jobs: list[Job], resume: bool) -> int:
 def print_table(stages: dict[str, Stage]) -> None:
     print(__doc__)
     for tier in table.TIERS:
-        print(f"make {tier}" + f", after test, test-ci and {table.OLD_SUITE}" *
-              (tier == "test-full"))
+        before = f", after {', '.join(table.BEFORE_FULL)}, {table.OLD_SUITE} and {table.SEEDS}"
+        print(f"make {tier}" + before * (tier == "test-full"))
         for job in table.tier(stages, tier):
             seconds = job.seconds()
             print(f"  {str(job):24} {'' if seconds is None else duration(seconds):>5}  "

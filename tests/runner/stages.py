@@ -13,10 +13,11 @@ from pathlib import Path
 
 TOP = Path(__file__).resolve().parents[2]
 TABLE = TOP / "tests/stages.ini"
-TIERS = ("check", "test", "test-ci", "test-full")
-# `make test-full` also runs test and test-ci, and the stages of this tier with each of these seeds.
+BEFORE_FULL = ["test", "test-ci", "test-long"]
+TIERS = ("check", *BEFORE_FULL, "test-full")
+# `make test-full` also runs BEFORE_FULL, and the stages of this tier with each of these seeds.
 SEEDED, SEEDS = "seeded", "seeds:1,20"
-# It also runs this suite: the jobs of test and test-ci again, each as STAGE-on-5.10.
+# It also runs this suite: the jobs of BEFORE_FULL again, each as STAGE-on-5.10.
 OLD_SUITE, ON_OLD = "suite-5.10", "-on-5.10"
 USUAL_VEHICLE, OLD_VEHICLE = "qemu-6.12", "qemu-5.10"
 
@@ -154,10 +155,10 @@ def jobs(stages: dict[str, Stage], texts: list[str]) -> list[Job]:
     found: list[Job] = []
     for text in texts:
         if text == "test-full":
-            found += jobs(stages, ["test", "test-ci", OLD_SUITE, SEEDS]) + tier(stages, text)
+            found += jobs(stages, [*BEFORE_FULL, OLD_SUITE, SEEDS]) + tier(stages, text)
         elif text == OLD_SUITE:
             found += [Job(each.stage.on_old_kernel(), each.words)
-                      for each in jobs(stages, ["test", "test-ci"])
+                      for each in jobs(stages, BEFORE_FULL)
                       if each.stage.vehicle() == USUAL_VEHICLE]
         elif text in TIERS:
             found += tier(stages, text)

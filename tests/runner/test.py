@@ -189,6 +189,12 @@ def test_only_the_short_tiers_take_the_own_kernel():
     check(run("test", "test-ci")[0], ["qemu-6.12", "two"])
 
 
+def test_the_full_tier_has_the_long_one():
+    write("tests/stages.ini", TABLE.replace("test\nfiles = two", "test-long\nfiles = two"))
+    check(run("test", "test-ci")[0], ["one"])
+    check(run("test-full")[0], ["one", "two"])
+
+
 def test_bad_words_run_nothing():
     check(run("one", "three"),
           ([], 2, "tests/run: there is no stage three; tests/run lists the stages"))
