@@ -59,7 +59,7 @@ int hb_thread_reserve(struct task_struct *thread, unsigned int percent,
 
 /* SCHED_DEADLINE returns the time of a dead thread from a timer, and divides by
  * zero if the thread's last CPU has gone offline by then. If chrt has given the
- * thread another policy, it keeps its runtime for good.
+ * thread another policy, it can keep its runtime for good.
  */
 static bool hb_thread_is_reserved(const struct task_struct *thread)
 {

@@ -171,35 +171,43 @@ static void hb_route_get(struct hb_route *route, struct hb_way *way)
 	spin_unlock(&route->lock);
 }
 
-/* The lookup falls back on the local routes, which outlive an address. It finds
- * only one device with the address, so false can also mean that two VRFs have it.
+/* The kernel's lookup knows no VRFs, and falls back on the local routes, which
+ * outlive an address.
  */
 static bool hb_route_has4(struct net *net, __be32 addr, int ifindex)
 {
-	struct net_device *dev = __ip_dev_find(net, addr, false);
+	struct net_device *dev = dev_get_by_index_rcu(net, ifindex);
 
+	if (dev && hb_device_has4(dev, addr))
+		return true;
+	dev = __ip_dev_find(net, addr, false);
 	return dev && hb_device_has4(dev, addr) &&
 	       hb_scope(net, false, dev->ifindex) ==
 		       hb_scope(net, false, ifindex);
 }
 
-/* Only the last source can say goodbye, and the notifier finds a path by it. The
- * kernel removes an address before it calls the notifier, but holds the RTNL all
- * this time. Meanwhile, this gives @way the last source, and returns true.
+/* Is the last source an address of a device in the VRF of the path? */
+static bool hb_route_finds_source(const struct hb_route *route, struct net *net)
+{
+	lockdep_assert_held(&route->lock);
+	if (route->to.family == AF_INET)
+		return hb_route_has4(net, route->saddr4, route->device);
+	return hb_route_has6(net, &route->saddr6, route->to.ifindex);
+}
+
+/* Only the last source can say goodbye, and the notifier finds a path by it.
+ * The kernel removes an address before it calls the notifier, but holds the
+ * RTNL all this time. Meanwhile, this gives @way that source, and returns true.
  */
 static bool hb_route_pin_parting(struct hb_route *route, struct hb_way *way)
 {
-	struct net *net = sock_net(way->sk);
-	int ifindex = way->to.ifindex;
 	bool parting;
 
 	if (!rtnl_is_locked())
 		return false;
 	spin_lock(&route->lock);
 	parting = route->has_source && hb_addr_equal(&route->to, &way->to) &&
-		  !(way->to.family == AF_INET ?
-			    hb_route_has4(net, route->saddr4, ifindex) :
-			    hb_route_has6(net, &route->saddr6, ifindex));
+		  !hb_route_finds_source(route, sock_net(way->sk));
 	if (parting)
 		way->saddr6 = route->saddr6;
 	spin_unlock(&route->lock);
@@ -213,6 +221,7 @@ static bool hb_route_pin_parting(struct hb_route *route, struct hb_way *way)
 static void hb_route_keep(struct hb_route *route, const struct hb_way *way,
 			  const struct in6_addr *local, u32 cookie)
 {
+	struct net *net = sock_net(way->sk);
 	int device = way->dst->dev->ifindex;
 	struct dst_entry *old = NULL;
 	bool moved;
@@ -223,14 +232,13 @@ static void hb_route_keep(struct hb_route *route, const struct hb_way *way,
 		moved = route->device != device ||
 			!ipv6_addr_equal(&route->saddr6, &way->saddr6);
 		old = route->dst;
+		route->dst = NULL;
 		route->saddr6 = way->saddr6;
-		route->has_source = way->to.family == AF_INET ||
-				    hb_route_has6(sock_net(way->sk),
-						  &way->saddr6,
-						  way->to.ifindex);
-		route->dst = route->has_source ? dst_clone(way->dst) : NULL;
 		route->cookie = cookie;
 		route->device = device;
+		route->has_source = hb_route_finds_source(route, net);
+		if (route->has_source || way->to.family == AF_INET)
+			route->dst = dst_clone(way->dst);
 		if (moved)
 			hb_index_update(route);
 	}

@@ -205,27 +205,46 @@ loses_two_ipv4_addresses()
 # The kernel tells each listener that the address is gone, and only then hb.
 test_ipv4_address_with_a_secondary_one()
 {
-	local listeners
 	two_more_nodes
-	exec {listeners}< <(in_ns "$C" python3 -Sc 'import os, select, socket
+	background "$TMP/listeners" ip netns exec "$C" python3 -Sc 'import signal, socket
 listeners = [socket.socket(socket.AF_NETLINK, socket.SOCK_RAW) for _ in range(900)]
 for listener in listeners:
 	listener.bind((0, 0x10))  # RTMGRP_IPV4_IFADDR
-os.write(1, b"\n")
-select.select([1], [], [])')
-	read -ru "$listeners" || fail "no listeners"
+print("ready", flush=True)
+signal.pause()'
+	busywait has_line "$TMP/listeners" ready
 	loses_two_ipv4_addresses
-	exec {listeners}<&-
 }
 
 test_ipv4_address_that_a_vrf_has_too()
 {
 	two_more_nodes
-	ip -n "$C" -batch - <<- EOF || fail "no VRF"
-		link add red up type vrf table 7
-		addr add 10.0.0.1/24 dev red
-	EOF
+	ip -n "$C" link add red up type vrf table 7 || skip "this kernel has no VRFs" || return
+	ip -n "$C" addr add 10.0.0.1/24 dev red
 	loses_two_ipv4_addresses
+}
+
+# No device has a source from a local route, but that does not mean that the address goes. A filter
+# would drop it on the other link, for as long as the kernel takes to remove the first one.
+test_source_of_no_device_moves_with_the_route()
+{
+	two_more_nodes
+	link "$C" eth1 1 "$D" eth1 2 1
+	ip -n "$D" addr add 10.9.0.2 dev lo
+	ip -n "$D" route add 10.8.0.1 via 10.0.0.1
+	ip -n "$C" -batch - <<- EOF || fail "no routes"
+		route add local 10.8.0.1 dev lo
+		route add 10.9.0.2 via 10.0.0.2 src 10.8.0.1
+		route add 10.9.0.2 via 10.0.1.2 metric 2
+		neigh add 10.0.1.2 lladdr 02:00:00:00:01:02 dev eth1
+	EOF
+	count_at_d "iifname eth1 ip saddr 10.8.0.1"
+	count_at_d "ip saddr 10.0.1.1"
+	many_peers 4 10.9.0.2
+	ip -n "$C" link del eth0
+	busywait counted 10.0.1.1
+	counted 10.8.0.1 && fail "heartbeats with the source of the old route"
+	hb "$C" peer del all
 }
 
 # The peer names no device: the route does.
