@@ -5,7 +5,7 @@
 # nodes share /etc, so they need no copies. Only n1 has systemd, so the test starts the daemons of
 # the others.
 #
-# CI runs this on a busy machine, so no result may depend on its speed. Kubernetes therefore never
+# This runs next to other stages, so no result may depend on its speed. Kubernetes therefore never
 # misses a kubelet, which also proves that all changes are hb's, and hb waits for 20 s.
 
 import os
