@@ -81,6 +81,8 @@ def test_cpu_goes_after_its_thread(fleet):
     run("chrt", "-d", "-T", "100000", "-P", "200000000", "-p", "0", str(feeder))
     try:
         holder.do("lease-del", {"name": "db"})
+        # kthread_stop() returns before the thread has left its CPU.
+        time.sleep(0.002)
         pathlib.Path("/sys/devices/system/cpu/cpu2/online").write_text("0")
         time.sleep(1)
     finally:
