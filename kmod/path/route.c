@@ -275,12 +275,13 @@ static bool hb_route_has_gateway4(const struct rtable *rt, __be32 to)
 }
 
 static int hb_route_ask4_in(const struct hb_route *route, struct hb_way *way,
-			    __be32 saddr, u8 scope)
+			    __be32 saddr, u8 flags, u8 scope)
 {
 	struct flowi4 fl4 = {
 		.flowi4_oif = way->to.ifindex,
 		.flowi4_proto = IPPROTO_UDP,
 		.flowi4_scope = scope,
+		.flowi4_flags = flags,
 		.saddr = saddr,
 		.daddr = way->to.v4,
 		.fl4_dport = way->to.port,
@@ -304,27 +305,29 @@ static int hb_route_ask4_in(const struct hb_route *route, struct hb_way *way,
 
 /* The route of a routing daemon to a neighbour may lack the scope of a link. */
 static int hb_route_ask4(const struct hb_route *route, struct hb_way *way,
-			 __be32 saddr)
+			 __be32 saddr, u8 flags)
 {
 	if (route->on_link &&
-	    !hb_route_ask4_in(route, way, saddr, RT_SCOPE_LINK))
+	    !hb_route_ask4_in(route, way, saddr, flags, RT_SCOPE_LINK))
 		return 0;
-	return hb_route_ask4_in(route, way, saddr, RT_SCOPE_UNIVERSE);
+	return hb_route_ask4_in(route, way, saddr, flags, RT_SCOPE_UNIVERSE);
 }
 
-/* IPv4 has no route from an address that this machine lacks. */
+/* IPv4 has no route from an address that this machine lacks, unless the flag
+ * allows any source.
+ */
 static noinline int hb_route_look4(struct hb_route *route, struct hb_way *way)
 {
 	struct in6_addr local = way->saddr6;
 	int err;
 
 	if (hb_route_pin_parting(route, way) &&
-	    !hb_route_ask4(route, way, way->saddr4))
+	    !hb_route_ask4(route, way, way->saddr4, FLOWI_FLAG_ANYSRC))
 		return 0;
 	way->saddr6 = local;
-	err = hb_route_ask4(route, way, way->saddr4);
+	err = hb_route_ask4(route, way, way->saddr4, 0);
 	if (err && way->saddr4 && hb_route_may_stand_in(route))
-		err = hb_route_ask4(route, way, 0);
+		err = hb_route_ask4(route, way, 0, 0);
 	if (!err)
 		hb_route_keep(route, way, &local, 0);
 	return err;

@@ -110,15 +110,15 @@ many_are_up()
 }
 
 # many_peers FAMILY PEER: C gets $count peers at this address of D. So heartbeats leave while hb
-# says goodbye to one peer after the other.
+# says goodbye to one peer after the other. $vrf can have the index of their VRF.
 many_peers()
 {
 	count=$(often 99 99 10)
 	hb "$C" node set name c
 	fakepeers "$D" "$2"
-	numbered "$count" "peer-new name=s:p%s path=[ addr$1=$1:$2 ] \
+	numbered "$count" "peer-new name=s:p%s path=[ addr$1=$1:$2 ${vrf:+ifindex=u32:$vrf} ] \
 interval-us=u32:$((10000 * SLOW)) multiplier=u32:250 auth=u32:0" |
-		in_ns "$C" genl - || fail "adding"
+		in_ns "$C" genl - || fail "adding" || return
 	busywait many_are_up "$count"
 }
 
@@ -197,7 +197,7 @@ loses_two_ipv4_addresses()
 {
 	ip -n "$D" addr add 10.9.0.2 dev eth0
 	ip -n "$C" addr add 10.0.0.11/24 dev eth0
-	ip -n "$C" route add 10.9.0.2 via 10.0.0.2
+	ip -n "$C" route add 10.9.0.2 via 10.0.0.2 ${vrf:+vrf red}
 	echo 0 | in_ns "$C" tee /proc/sys/net/ipv4/conf/{all,eth0}/promote_secondaries > /dev/null
 	says_goodbye_from 4 10.0.0.1/24 10.9.0.2
 }
@@ -221,6 +221,20 @@ test_ipv4_address_that_a_vrf_has_too()
 	two_more_nodes
 	ip -n "$C" link add red up type vrf table 7 || skip "this kernel has no VRFs" || return
 	ip -n "$C" addr add 10.0.0.1/24 dev red
+	loses_two_ipv4_addresses
+}
+
+# Outside a VRF, the local route of a removed address still lets it pass as a source.
+test_ipv4_address_in_a_vrf()
+{
+	local vrf=77
+	two_more_nodes
+	ip -n "$C" link add red index $vrf up type vrf table 7 ||
+		skip "this kernel has no VRFs" || return
+	ip -n "$C" -batch - <<- EOF || fail "no devices in the VRF"
+		link set other master red
+		link set eth0 master red
+	EOF
 	loses_two_ipv4_addresses
 }
 
