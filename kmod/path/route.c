@@ -195,19 +195,25 @@ static bool hb_route_finds_source(const struct hb_route *route, struct net *net)
 	return hb_route_has6(net, &route->saddr6, route->to.ifindex);
 }
 
+/* The kernel removes an address before it calls the notifier, but holds the
+ * RTNL all this time.
+ */
+static bool hb_route_is_parting(const struct hb_route *route, struct net *net)
+{
+	return route->has_source && rtnl_is_locked() &&
+	       !hb_route_finds_source(route, net);
+}
+
 /* Only the last source can say goodbye, and the notifier finds a path by it.
- * The kernel removes an address before it calls the notifier, but holds the
- * RTNL all this time. Meanwhile, this gives @way that source, and returns true.
+ * While that address goes, this gives it to @way, and returns true.
  */
 static bool hb_route_pin_parting(struct hb_route *route, struct hb_way *way)
 {
 	bool parting;
 
-	if (!rtnl_is_locked())
-		return false;
 	spin_lock(&route->lock);
-	parting = route->has_source && hb_addr_equal(&route->to, &way->to) &&
-		  !hb_route_finds_source(route, sock_net(way->sk));
+	parting = hb_addr_equal(&route->to, &way->to) &&
+		  hb_route_is_parting(route, sock_net(way->sk));
 	if (parting)
 		way->saddr6 = route->saddr6;
 	spin_unlock(&route->lock);
@@ -228,7 +234,8 @@ static void hb_route_keep(struct hb_route *route, const struct hb_way *way,
 
 	spin_lock(&route->lock);
 	if (hb_addr_equal(&route->to, &way->to) &&
-	    ipv6_addr_equal(&route->from, local)) {
+	    ipv6_addr_equal(&route->from, local) &&
+	    !hb_route_is_parting(route, net)) {
 		moved = route->device != device ||
 			!ipv6_addr_equal(&route->saddr6, &way->saddr6);
 		old = route->dst;
