@@ -66,11 +66,9 @@ static void say(int code, const struct hb_place *at, const char *fmt,
 			listening->take(listening->arg, code, at, text);
 		return;
 	}
-	if (code) {
-		snprintf(last_failure, sizeof(last_failure), "%s", place);
-		strncat(last_failure, text,
-			sizeof(last_failure) - 1 - strlen(last_failure));
-	}
+	if (code)
+		hb_fmt_printf(last_failure, sizeof(last_failure), "%s%s", place,
+			      text);
 	fflush(stdout);
 	fprintf(fp, who ? "%s%s%s\n" : "%s: %s%s\n",
 		who ?: program_invocation_short_name, place, text);
