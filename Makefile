@@ -90,7 +90,7 @@ image: hbctl
 	@bash hbctl/kubernetes/image/make
 
 demo:
-	@echo 'make demo takes about 10 seconds, or a minute the first time.'
+	@echo 'make demo takes about 10 seconds, or a few minutes the first time.'
 	@if [ -t 0 ] && [ -t 1 ]; then set -- --tty top.sh; else set -- --icount demo.sh; fi; \
 	tests/guest/run --demo --quiet --timeout 300 "$$1" $(DEMO_KERNEL) -- \
 		env INTERVAL=$(INTERVAL) bash "tests/demo/$$2"
