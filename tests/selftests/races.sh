@@ -20,6 +20,9 @@
 COUNT=$(often 60 20)
 # Delays of 100 us on average must leave the CPUs some time.
 EVERY_US=$((SLOW * 20000))
+# The shortest interval. The delays of KCSAN make a heartbeat take several milliseconds.
+BEAT_US=1000
+[[ ${HB_VEHICLE:-} != *kcsan ]] || BEAT_US=50000
 
 goes_on()
 {
@@ -140,7 +143,7 @@ settings_change()
 	while goes_on; do
 		ask "$1" <<- EOF
 			peer-set name=s:$2 detect=u32:$((i % 2)) multiplier=u32:250
-			peer-set name=s:$2 interval-us=u32:$((1000 + i % 3 * 1000))
+			peer-set name=s:$2 interval-us=u32:$((BEAT_US * (1 + i % 3)))
 			peer-set name=s:$2 path=[ addr6=6:fd00:0::$3 ]
 			peer-set name=s:$2 path=[ addr4=4:10.0.0.$3 ] path=[ addr6=6:fd00:0::$3 ]
 			peer-set name=s:$2 multiplier=u32:200 hold-up-us=u32:$((i % 2))
@@ -153,12 +156,12 @@ settings_change()
 	done
 }
 
-# A pair beats each millisecond.
+# A pair beats at the shortest interval.
 test_under_beats()
 {
 	local beats
 	insmod_delay 20
-	start 1ms 250
+	start "${BEAT_US}us" 250
 	settings_change "$A" b 2 &
 	settings_change "$B" a 1 &
 	reads_on &
@@ -215,7 +218,7 @@ same_services()
 test_processes()
 {
 	insmod_delay 200
-	start 1ms 250
+	start "${BEAT_US}us" 250
 	: > "$TMP/processes"
 	services_come_and_go &
 	processes_come_and_go 1 &
