@@ -17,8 +17,6 @@
 COUNT=$(often 10 1 5)
 PEERS=$(COUNT='' often 64 16 16)
 T=$((10 * SLOW))
-# With the delays of KCSAN, so many heartbeats would leave the test no CPU.
-[[ ${HB_VEHICLE:-} != *kcsan ]] || PEERS=3 T=200
 KEY="key=[ slot=u32:1 secret=x:$(printf '%064d' 1) ] key-send=u32:1"
 neighbours=()
 
