@@ -170,7 +170,7 @@ TEST(a_silent_name_server_does_not_block_the_loop)
 {
 	start((struct http_request){ "etcd.invalid", .timeout_ms = 20 });
 	run_to_the_end();
-	CHECK(*t.seen == '!' && strstr(t.seen, "timed out"));
+	CHECK(*t.seen == '!' && t.transfer.failure == HTTP_LATE);
 }
 
 static void start_lookup(struct http_request request)
