@@ -29,7 +29,7 @@ COUNT=$(often 20 5)
 # A beat is lost for each allocation that fails: ten in a row are not.
 T=$((10 * SLOW)) K=10
 # Each allocation takes several stack traces, which are slow in an emulator.
-[[ ${HB_VEHICLE:-} != qemu-kasan ]] || T=400
+[[ ${HB_VEHICLE:-} != qemu-kasan ]] || T=250
 
 # fault NAME KEY VALUE
 fault()
@@ -178,10 +178,10 @@ one_in_a_hundred()
 	check_num "slabs" "$slabs" -gt 0
 }
 
-# The network layer takes memory for a dozen packets at a time: some tries.
+# The network layer takes memory for up to 32 packets at a time, so only few of them can fail.
 one_in_ten()
 {
-	lack 10 10
+	lack 50 10
 	wait_stat "$A" tx_errors -gt 0
 	with 10 10
 	check_num "slabs" "$slabs" -gt 0
