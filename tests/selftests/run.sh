@@ -55,7 +55,7 @@ tune_kcsan()
 	case $1 in
 	races.sh | lease_races.py) skip=10 ;;
 	events.sh | flood.sh | memory.sh | unload.sh) skip=2000 ;;
-	dumps.py | fuzz.py | paths.py | queues.py | refusals.py | top.py) skip=2000 ;;
+	dumps.py | fuzz.py | paths.py | queues.py | refusals.py | rollout.py | top.py) skip=2000 ;;
 	esac
 	echo $skip > /sys/module/kcsan/parameters/skip_watch
 }

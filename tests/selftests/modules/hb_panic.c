@@ -9,6 +9,7 @@
 #include <linux/module.h>
 #include <linux/netdevice.h>
 #include <linux/rtnetlink.h>
+#include <linux/stop_machine.h>
 
 static int hb_panic_stop(struct notifier_block *nb, unsigned long event,
 			 void *message)
@@ -22,12 +23,18 @@ static struct notifier_block hb_panic_nb = {
 	.priority = INT_MAX,
 };
 
+static int hb_panic_notify(void *unused)
+{
+	atomic_notifier_call_chain(&panic_notifier_list, 0, "test");
+	return 0;
+}
+
+/* As in a panic, interrupts are off and the other CPUs stand still. One of them
+ * could otherwise lock a queue of the device, and hb would leave out a copy.
+ */
 static int hb_panic_tell(const char *val, const struct kernel_param *kp)
 {
-	local_irq_disable();
-	atomic_notifier_call_chain(&panic_notifier_list, 0, "test");
-	local_irq_enable();
-	return 0;
+	return stop_machine(hb_panic_notify, NULL, NULL);
 }
 
 static const struct kernel_param_ops hb_panic_ops = {
