@@ -336,9 +336,14 @@ def a_question_waits_for_its_own_path(a, b):
 def one_address_is_enough_for_two_paths(a, b):
     """b has two addresses. a has one, so b knows one path, and keeps its session.
 
-    With a key, an address proves nothing, so any path might fit.
+    With a key, an address proves nothing, so any path might fit. The session may move if a
+    heartbeat is late by half an interval, so the interval is long.
     """
-    signed = {"key": [key(1)], "interval-us": 10000, "multiplier": LASTING}
+    def b_refuses_a_question():
+        before = b.do("stats-get")["rx-drop-address"]
+        wait_for("a refusal", lambda: b.do("stats-get")["rx-drop-address"] > before)
+
+    signed = {"key": [key(1)], "interval-us": 5000000}
     for node in (a, b):
         node.do("peer-del", {"all": True})
     b.ip("addr add 10.0.0.3/24 dev eth0")
@@ -346,9 +351,11 @@ def one_address_is_enough_for_two_paths(a, b):
                       **signed})
     b.do("peer-new", {"name": "a", "path": [{"addr4": "10.0.0.1"}], **signed})
     wait_for("up", lambda: "up" in states(a, "b") and states(b, "a") == ["up"])
-    time.sleep(1)
+    wait_for("one path", lambda: states(a, "b").count("up") == 1)
+    b_refuses_a_question()
     since = next_event(a), next_event(b)
-    time.sleep(2)
+    for _ in range(2):
+        b_refuses_a_question()
     check("events", (events(a, since[0]), events(b, since[1])), ([], []))
     b.ip("addr del 10.0.0.3/24 dev eth0")
 
