@@ -215,6 +215,7 @@ nothing_was_lost()
 		map(select(.[0] != .[1] + 1)) | length' "$TMP/told")" 0
 }
 
+SETS_UP=all_is_well
 deaths=0
 need_module
 need_netem
