@@ -649,7 +649,8 @@ refuse()
 # command is a program and no function
 background()
 {
-	# has_line must not find a line of an earlier command.
+	# has_line must not find a line of an earlier command, which may still be writing.
+	[[ ! -f $1 ]] || rm -f "$1" "$1.err"
 	: > "$1"
 	"${@:2}" > "$1" 2> "$1.err" &
 	defer kill -KILL $!
