@@ -182,7 +182,7 @@ int hb_peer_add(struct hb_peer *peer)
 		rhashtable_remove_fast(&hn->peers, &peer->node, hb_peer_params);
 		return err;
 	}
-	hn->npeers++;
+	WRITE_ONCE(hn->npeers, hn->npeers + 1);
 	hn->generation++;
 	return 0;
 }
@@ -194,7 +194,7 @@ void hb_peer_del(struct hb_peer *peer)
 	lockdep_assert_held(&hn->lock);
 	rhashtable_remove_fast(&hn->peers, &peer->node, hb_peer_params);
 	xa_erase(&hn->index, peer->index);
-	hn->npeers--;
+	WRITE_ONCE(hn->npeers, hn->npeers - 1);
 	hn->generation++;
 }
 
