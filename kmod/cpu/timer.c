@@ -235,7 +235,7 @@ static void hb_runner_called(void *info)
 	struct hb_timers *timers = runner->timers;
 
 	raw_spin_lock(&timers->lock);
-	runner->calls--;
+	WRITE_ONCE(runner->calls, runner->calls - 1);
 	if (runner == timers->spare)
 		swap(timers->watcher, timers->spare);
 	hb_runner_set_alarm(runner);
@@ -248,7 +248,7 @@ static void hb_runner_called(void *info)
 static void hb_runner_call(struct hb_runner *runner, int cpu)
 {
 	if (!smp_call_function_single_async(cpu, &runner->csd))
-		runner->calls++;
+		WRITE_ONCE(runner->calls, runner->calls + 1);
 }
 
 /* Nobody watches, or the watcher would come too late. */

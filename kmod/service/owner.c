@@ -443,7 +443,7 @@ static int hb_owner_begin(struct hb_owner *owner, int slot)
 	if (!err) {
 		served->owner = owner;
 		served->by_process = true;
-		owner->slot = slot;
+		WRITE_ONCE(owner->slot, slot);
 		hb_owner_set_locked(owner, HB_SERVICE_STATE_UP,
 				    HB_SERVICE_REASON_NONE);
 		hb_owner_note(owner);
