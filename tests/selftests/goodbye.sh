@@ -224,7 +224,7 @@ test_ipv4_address_that_a_vrf_has_too()
 	loses_two_ipv4_addresses
 }
 
-# Outside a VRF, the local route of a removed address still lets it pass as a source.
+# Linux accepts a removed source by its local route, but does not look for that route in a VRF.
 test_ipv4_address_in_a_vrf()
 {
 	local vrf=77

@@ -54,7 +54,7 @@ tune_kcsan()
 	local skip=100
 	case $1 in
 	races.sh | lease_races.py) skip=10 ;;
-	events.sh | flood.sh | libhb.sh | memory.sh | unload.sh) skip=2000 ;;
+	events.sh | flood.sh | libhb.sh | unload.sh) skip=2000 ;;
 	dumps.py | fuzz.py | paths.py | queues.py | refusals.py | rollout.py | top.py) skip=2000 ;;
 	esac
 	echo $skip > /sys/module/kcsan/parameters/skip_watch
