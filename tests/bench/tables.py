@@ -61,9 +61,6 @@ def detection_under_load(figures):
     rows = []
     for name in "hb", "hb1":
         for record in figures.records("deaths", detector=name):
-            # The table `detection` has this one, next to the rivals.
-            if (name, record["load"]) == ("hb", "idle"):
-                continue
             deaths = true_deaths(record)
             told = [report / 1e6 for report, _ in deaths if report]
             decided = [verdict / 1e6 for _, verdict in deaths if verdict]
