@@ -2,8 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # actions.py [DEATHS]: the time from the verdict that a node is dead until an action has its
-# effect, with hb-act, with the hb-act of the release (RELEASED), and with a shell script. Runs in
-# a virtual machine with virtual time.
+# effect, with hb-act and with a shell script. Runs in a virtual machine with virtual time.
 # Then the time until a database client notices that its server has died. HB_FILES names the
 # programs of this machine that both need. YNL is the same as for the selftests.
 
@@ -17,7 +16,7 @@ import tempfile
 import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../lib"))
-from actor import ACT, Actor, acting  # noqa: E402
+from actor import Actor, acting  # noqa: E402
 from fleet import Fleet                 # noqa: E402
 from manager import Manager             # noqa: E402
 from nodes import Node, run, wait_for     # noqa: E402
@@ -89,21 +88,13 @@ def measure(fleet, how):
             report(how, name, times(fleet, node, effect))
 
 
-def measure_daemon(fleet, how, path):
-    actor = Actor(fleet, ready=False, program=path)
+def test_hb_act(fleet):
+    actor = Actor(fleet, ready=False)
     time.sleep(1)
     try:
-        measure(fleet, how)
+        measure(fleet, "hb-act")
     finally:
         actor.end()
-
-
-def test_released(fleet):
-    measure_daemon(fleet, "release", os.environ["RELEASED"])
-
-
-def test_hb_act(fleet):
-    measure_daemon(fleet, "hb-act", ACT)
 
 
 def test_script(fleet):
