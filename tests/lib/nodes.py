@@ -16,6 +16,7 @@ import ctypes
 import importlib.util
 import json
 import os
+import pathlib
 import queue
 import shutil
 import socket
@@ -125,6 +126,18 @@ def stalls():
             yield lambda cpu, ms: file.write(f"{cpu} {ms}".encode())
     finally:
         run("rmmod", "hb_stall")
+
+
+@contextlib.contextmanager
+def trap(cpu, steps, from_ns=0):
+    """The CPU stands still in each of these functions, for so many milliseconds."""
+    file = pathlib.Path("/sys/module/hb_stall/parameters/trap")
+    with stalls():
+        if not file.exists():
+            raise Skip("this kernel has no kprobes")
+        file.write_text(f"{cpu} {from_ns} {steps}")
+        yield
+        wait_for("the stalls", lambda: int(file.read_text()) == 0)
 
 
 def index_of(node, dev):

@@ -5,9 +5,10 @@
 # failure of the router. Both sides have 100 ms x 3.
 
 import sys
+import time
 
 from bfd import ADMIN_DOWN, AT_ONCE, DOWN, EXPIRED, PATH_DOWN, after, has, main, now
-from nodes import check, stalls
+from nodes import check, stalls, trap
 from promptly import MS, PROGRAM, S, sleep
 
 FAST = {"multiplier": 3, "tx_us": 100000}
@@ -52,7 +53,7 @@ def test_router_says_down(_a, r):
 
 
 def test_down_waits_in_a_queue(_a, r):
-    """It arrives in the stall, so it may be read before any timer of node a has run."""
+    """It arrives in the stall, and the timers of node a run first."""
     with stalls() as stall:
         begin(r)
         with r.b.silent(netem="delay 50ms"):
@@ -60,6 +61,17 @@ def test_down_waits_in_a_queue(_a, r):
             r.say(**GAVE_UP)
             stall("all", 500)
             sleep(PROGRAM)
+        returns(r, "remote-down")
+
+
+def test_down_is_read_before_the_timers(_a, r):
+    """Node a stalls while it receives the Down, so no timer has noticed the gap yet."""
+    start = time.monotonic_ns() + 3 * S
+    with trap(0, "hb_bfd_receive 500", start):
+        begin(r)
+        r.beat(start - time.monotonic_ns() - 50 * MS)
+        sleep(start - time.monotonic_ns())
+        r.say(**GAVE_UP)
         returns(r, "remote-down")
 
 

@@ -13,10 +13,9 @@ import sys
 import time
 
 from cables import both_up, check_no_death, inside, main, watch
-from nodes import Skip, enter, skip, stalls, wait_for
+from nodes import enter, skip, stalls, trap, wait_for
 
 MS = 10**6
-TRAP = pathlib.Path("/sys/module/hb_stall/parameters/trap")
 TRACING = pathlib.Path("/sys/kernel/tracing")
 
 
@@ -33,17 +32,6 @@ def setting(path, value):
 
 def no_standby():
     return setting("/sys/module/hb/parameters/standby", 0)
-
-
-@contextlib.contextmanager
-def trap(cpu, steps, from_ns=0):
-    """The CPU stands still in each of these functions, for so many milliseconds."""
-    with stalls():
-        if not TRAP.exists():
-            raise Skip("this kernel has no kprobes")
-        TRAP.write_text(f"{cpu} {from_ns} {steps}")
-        yield
-        wait_for("the stalls", lambda: int(TRAP.read_text()) == 0)
 
 
 def steer(node, mask, dev="eth0"):
