@@ -113,11 +113,14 @@ many_are_up()
 # says goodbye to one peer after the other. $vrf can have the index of their VRF.
 many_peers()
 {
+	local us=$((10000 * SLOW))
+	# An emulated CPU with KASAN would have no time for anything else.
+	[[ ${HB_VEHICLE:-} != qemu-kasan ]] || us=250000
 	count=$(often 99 99 10)
 	hb "$C" node set name c
 	fakepeers "$D" "$2"
 	numbered "$count" "peer-new name=s:p%s path=[ addr$1=$1:$2 ${vrf:+ifindex=u32:$vrf} ] \
-interval-us=u32:$((10000 * SLOW)) multiplier=u32:250 auth=u32:0" |
+interval-us=u32:$us multiplier=u32:250 auth=u32:0" |
 		in_ns "$C" genl - || fail "adding" || return
 	busywait many_are_up "$count"
 }
