@@ -134,7 +134,10 @@ def test_ipv6_address_comes_and_goes(a, b):
 
 
 def test_ipv6_address_that_needs_no_new_route(a, b):
+    """The path is up, because otherwise it would look for its route again anyway."""
     watch(a, b, {"addr6": "fd00::2", "local6": "fd77::11"})
+    watch(b, a, {"addr6": "fd00::1"})
+    both_up(a, b)
     time.sleep(3)
     sends_from(a, "fd00::1")
     a.ip("addr add fd77::11/128 dev eth0 nodad noprefixroute")
