@@ -179,22 +179,6 @@ test_ipv6_address_with_a_nexthop_object()
 	says_goodbye_from 6 fd00::1/64 fd09::2
 }
 
-# While hb says goodbye, the route still has the address as its source.
-test_ipv6_source_of_a_route()
-{
-	two_more_nodes
-	ip -n "$D" addr add fd09::2 dev eth0 nodad
-	ip -n "$C" addr add fd07::1 dev other nodad
-	ip -n "$C" route add fd09::2 via fd00::2 src fd00::1
-	many_peers 6 fd09::2
-	ip -n "$C" addr del fd00::1/64 dev eth0
-	count_at_d "ip6 saddr fd00::1"
-	count_at_d "ip6 saddr fd07::1"
-	busywait counted fd07::1
-	counted fd00::1 && fail "heartbeats from the removed address"
-	hb "$C" peer del all
-}
-
 # The secondary address goes first, and that outdates the routes.
 loses_two_ipv4_addresses()
 {

@@ -10,7 +10,7 @@ import time
 
 from cables import (becomes, both_up, check_no_death, firewall, inside, is_up, main, new_node,
                     watch)
-from nodes import check, index_of, plug, run, wait_for
+from nodes import check, index_of, plug, run, trap, wait_for
 from subnet import socket_in
 
 
@@ -142,6 +142,22 @@ def test_ipv6_address_that_needs_no_new_route(a, b):
     sends_from(a, "fd00::1")
     a.ip("addr add fd77::11/128 dev eth0 nodad noprefixroute")
     sends_from(a, "fd77::11")
+
+
+def test_route_loses_its_ipv6_source(a, b):
+    """The route still has the address when hb hears that it is gone, and the stall makes node a
+    send in that moment. The peer keeps answering, so nothing else makes the path look again."""
+    a.ip("addr add fd00::11/64 dev eth0 nodad")
+    a.ip("route add fd00::2 dev eth0 src fd00::11")
+    watch(a, b, {"addr6": "fd00::2"})
+    watch(b, a, {"addr6": "fd00::1"})
+    both_up(a, b)
+    time.sleep(3)  # The end of DAD would outdate all routes.
+    sends_from(a, "fd00::11")
+    with trap(0, "rt6_remove_prefsrc 150"):
+        run("taskset", "1", "ip", "-n", a.space, "addr", "del", "fd00::11/64", "dev", "eth0")
+    check_no_death(a, b)
+    check("source", a.path("b")["source6"], "fd00::1")
 
 
 def test_address_that_another_machine_has(a, b):
