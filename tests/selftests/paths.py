@@ -278,11 +278,14 @@ def the_last_path_is_deleted(a, b):
 
 def the_working_path_ends_first(a, b):
     """The other path is already silent. The last heartbeat counts, on whatever path."""
+    # The silent path must not time out first, and an emulated CPU with KASAN takes its time.
+    detect_s = 6 if os.environ.get("HB_VEHICLE") in ("qemu-kasan", "qemu-kcsan") else 2
+    timing = {"interval-us": 100000, "multiplier": 10 * detect_s}
     for end in (lambda: a.ip("link set eth1 down"), lambda: b.ip("link set eth1 down"),
                 lambda: a.do("path-del", {"name": "b", "path": [{"index": 1}]})):
         meet(a, b)
-        a.do("peer-set", {"name": "b", "interval-us": 100000, "multiplier": 20})
-        b.do("peer-set", {"name": "a", "interval-us": 100000, "multiplier": 20})
+        a.do("peer-set", {"name": "b", **timing})
+        b.do("peer-set", {"name": "a", **timing})
         time.sleep(0.3)
         since = next_event(a)
         with b.silent():
@@ -295,7 +298,7 @@ def the_working_path_ends_first(a, b):
             time.sleep(2)
             wait_for("down", lambda: a.peer("b")["state"] == "down")
         death = next(event for event in a.events(since) if event["type"] == "state")
-        assert death["monotonic-ns"] - heard >= 2 * 10 ** 9, (death, heard)
+        assert death["monotonic-ns"] - heard >= detect_s * 10 ** 9, (death, heard)
         assert death["late-ns"] < 10 ** 8 or not os.environ.get("HB_ICOUNT"), death
         for node in a, b:
             node.ip("link set eth1 up")
