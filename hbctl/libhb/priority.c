@@ -35,8 +35,11 @@
  * the fences, which may start later.
  */
 #define SPARED_NS	(PERIOD_NS / 2)
+/* See reservation_shrink() */
+#define LAST_RUNTIME_NS	(RUNTIME_NS / 100)
 /* Below the threads of the module */
 #define FIFO_PRIORITY	98
+#define TOP_PRIORITY	99
 #define NICE		(-20)
 
 /* The thread may use one part in SHARE of a CPU, and BURST_NS more. */
@@ -57,7 +60,7 @@ struct scheduling {
 
 /**
  * struct guard - of the one protected thread. Once the timers run, only the
- *	handler of their signal changes this.
+ *	handler of their signal changes this, except for @ending.
  * @process: a child has a copy of this structure, but no timers
  * @thread: gets the signal
  * @role: of the process
@@ -65,6 +68,7 @@ struct scheduling {
  * @pardon: expires at @paid_ns
  * @paid_ns: when the debt will be paid (CLOCK_MONOTONIC)
  * @demoted: @thread is an ordinary one until then
+ * @ending: the process is about to end, so @thread reserves no time again
  */
 static struct guard {
 	pid_t process, thread;
@@ -72,6 +76,7 @@ static struct guard {
 	timer_t tick, pardon;
 	uint64_t paid_ns;
 	bool demoted;
+	volatile sig_atomic_t ending;
 } guard;
 
 /* Threads and children are ordinary. SCHED_DEADLINE forbids them otherwise. */
@@ -91,6 +96,71 @@ static bool reserve(uint64_t runtime_ns)
 	});
 }
 
+static bool become_ordinary(void)
+{
+	return schedule((struct scheduling){
+		.nice = getpriority(PRIO_PROCESS, 0),
+	});
+}
+
+/* When a thread ends or leaves SCHED_DEADLINE, Linux takes its reservation back
+ * from a timer at the 0-lag time, and panics if the thread's last CPU has gone
+ * offline by then. In a small reservation, the remaining runtime counts for so
+ * much that this time has passed, and Linux starts no timer. The caller must
+ * leave the policy before it sleeps, because a wakeup cuts the runtime.
+ */
+static bool reservation_shrink(void)
+{
+	return sched_getscheduler(0) == (SCHED_DEADLINE | SCHED_RESET_ON_FORK) &&
+	       reserve(LAST_RUNTIME_NS);
+}
+
+/* Only the protected thread can do this: if it sleeps on a CPU that is offline,
+ * a change of its policy causes the same panic. An exit code can be a report,
+ * so the thread takes the top priority. Linux puts it first in that queue.
+ */
+static void __attribute__((destructor)) reservation_end(void)
+{
+	static const struct scheduling top = {
+		.policy = SCHED_FIFO, .priority = TOP_PRIORITY,
+	};
+
+	if (!guard.thread || guard.thread != gettid())
+		return;
+	guard.ending = true;
+	if (reservation_shrink() && !schedule(top))
+		become_ordinary();
+}
+
+static void on_fatal_signal(int number)
+{
+	struct sigaction now;
+
+	/* A later handler of the program may call the one that it replaced. */
+	if (sigaction(number, NULL, &now) || now.sa_handler != on_fatal_signal)
+		return;
+	reservation_end();
+	signal(number, SIG_DFL);
+	raise(number);
+}
+
+/* The usual ways to end a program. They do not end process 1. */
+static void fatal_signals_catch(void)
+{
+	static const int numbers[] = {
+		SIGHUP, SIGINT, SIGQUIT, SIGABRT, SIGPIPE, SIGTERM,
+	};
+	const struct sigaction action = { .sa_handler = on_fatal_signal };
+	struct sigaction old;
+
+	if (getpid() == 1)
+		return;
+	for (size_t i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++) {
+		if (!sigaction(numbers[i], NULL, &old) && old.sa_handler == SIG_DFL)
+			sigaction(numbers[i], &action, NULL);
+	}
+}
+
 /* The kernel refuses SCHED_DEADLINE if its time is all taken, or if the thread
  * may not use all CPUs. Only a trial tells how much time is left.
  */
@@ -101,8 +171,10 @@ static const char *promote(void)
 	};
 
 	if ((guard.role == HB_ROLE_DAEMON || reserve(RUNTIME_NS + SPARED_NS)) &&
-	    reserve(RUNTIME_NS))
+	    reserve(RUNTIME_NS)) {
+		fatal_signals_catch();
 		return NULL;
+	}
 	if (schedule(fifo))
 		return "SCHED_DEADLINE is refused, so priority 99 can delay it";
 	schedule((struct scheduling){ .nice = NICE });
@@ -118,9 +190,8 @@ static void debt_add(uint64_t now_ns, uint64_t used_ns)
 	guard.paid_ns += SHARE * used_ns;
 	if (guard.paid_ns <= now_ns + SHARE * BURST_NS)
 		return;
-	guard.demoted = schedule((struct scheduling){
-		.nice = getpriority(PRIO_PROCESS, 0),
-	});
+	reservation_shrink();
+	guard.demoted = become_ordinary();
 	paid.it_value.tv_sec = (time_t)(guard.paid_ns / NS_PER_SEC);
 	paid.it_value.tv_nsec = (long)(guard.paid_ns % NS_PER_SEC);
 	if (guard.demoted)
@@ -141,7 +212,7 @@ static void on_timer(int number, siginfo_t *info, void *context)
 	now_ns = now.tv_sec * NS_PER_SEC + now.tv_nsec;
 	if (!guard.demoted) {
 		debt_add(now_ns, TICK_NS * (1 + info->si_overrun));
-	} else if (now_ns >= guard.paid_ns) {
+	} else if (now_ns >= guard.paid_ns && !guard.ending) {
 		guard.demoted = false;
 		promote();
 	}

@@ -2,19 +2,37 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # Two different CPUs watch a fence, also after CPUs have come and gone. A CPU can go offline
-# as soon as a thread of hb has ended there. Needs three CPUs.
+# as soon as a thread or a program of hb has ended there. Needs three CPUs.
 
 import glob
 import os
 import pathlib
 import re
+import signal
 import subprocess
 import sys
 import time
 
 from cgroups import expire
 from leases import FENCE, main, numbers, set_group, take_lease
-from nodes import check, run, skip, wait_for
+from nodes import HELPERS, check, run, skip, wait_for
+
+# Takes the role argv[2], computes for argv[3] seconds or until it is demoted, and runs argv[4].
+PROTECTED = """
+import ctypes, os, signal, sys, time
+hb, libc = ctypes.CDLL(sys.argv[1]), ctypes.CDLL(None)
+hb.hb_open.restype = ctypes.c_void_p
+signal.signal(signal.SIGINT, signal.SIG_DFL)
+signal.signal(signal.SIGPIPE, signal.SIG_DFL)
+assert not hb.hb_protect(ctypes.c_void_p(hb.hb_open()), int(sys.argv[2]))
+time.sleep(0.01)
+until = time.process_time() + float(sys.argv[3])
+while time.process_time() < until and os.sched_getscheduler(0) & ~os.SCHED_RESET_ON_FORK:
+    pass
+print(os.sched_getscheduler(0) & ~os.SCHED_RESET_ON_FORK, flush=True)
+exec(sys.argv[4])
+"""
+SCHED_DEADLINE, SUBSCRIBER, DAEMON = 6, 0, 1
 
 
 def watching():
@@ -87,6 +105,42 @@ def test_cpu_goes_after_its_thread(fleet):
         time.sleep(1)
     finally:
         online(1, 2)
+
+
+def reserved():
+    """The bandwidth of SCHED_DEADLINE, as each CPU counts it"""
+    text = pathlib.Path("/sys/kernel/debug/sched/debug").read_text()
+    return re.findall(r"dl_bw->total_bw +: (\d+)", text)
+
+
+def leaves_no_reservation(role, seconds, last_words):
+    """The same panic threatens for as long as the scheduler counts a program that has left
+    SCHED_DEADLINE. Returns the policy of the program before its last words, and its exit code."""
+    before = reserved()
+    check("CPUs that count", len(before), 3)
+    with subprocess.Popen((sys.executable, "-c", PROTECTED, f"{HELPERS}/libhb/usr/lib/libhb.so.0",
+                           str(role), str(seconds), last_words),
+                          stdout=subprocess.PIPE) as program:
+        policy = int(program.stdout.readline())
+        program.stdout.read()
+        check("reserved", reserved(), before)
+    return policy, program.returncode
+
+
+def test_exit_ends_the_reservation(_fleet):
+    for role in SUBSCRIBER, DAEMON:
+        check("the end", leaves_no_reservation(role, 0.08, "libc.exit(7)"), (SCHED_DEADLINE, 7))
+
+
+def test_signal_ends_the_reservation(_fleet):
+    for number in (signal.SIGHUP, signal.SIGINT, signal.SIGQUIT, signal.SIGABRT, signal.SIGPIPE,
+                   signal.SIGTERM):
+        check("the end", leaves_no_reservation(SUBSCRIBER, 0.08, f"signal.raise_signal({number})"),
+              (SCHED_DEADLINE, -number))
+
+
+def test_demotion_ends_the_reservation(_fleet):
+    check("the end", leaves_no_reservation(DAEMON, 10, "os._exit(0)"), (os.SCHED_OTHER, 0))
 
 
 def test_thread_with_another_policy(fleet):

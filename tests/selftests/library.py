@@ -181,12 +181,20 @@ def test_protect(_fleet):
         signal.signal(signal.SIGURG, print)
         check("result", (hb.protect(conn, 0), "SIGURG" in hb.strerror(conn)), (-errno.EPERM, True))
 
+    def with_chained_handlers(conn):
+        check("result", hb.protect(conn, 0), 0)
+        libc = ctypes.CDLL(None)
+        libc.signal.restype = ctypes.CFUNCTYPE(None, ctypes.c_int)
+        replaced = libc.signal(signal.SIGTERM, ctypes.c_void_p(signal.SIG_IGN))
+        replaced(signal.SIGTERM)
+        check("policy", os.sched_getscheduler(0), 6 | os.SCHED_RESET_ON_FORK)
+
     def as_nobody(conn):
         os.setuid(65534)
         check("result", (hb.protect(conn, 0), "priority is refused" in hb.strerror(conn)),
               (-errno.EPERM, True))
 
-    for function in twice, with_a_handler, as_nobody:
+    for function in twice, with_a_handler, with_chained_handlers, as_nobody:
         in_child(function)
 
 
