@@ -140,7 +140,8 @@ def test_signal_ends_the_reservation(_fleet):
 
 
 def test_demotion_ends_the_reservation(_fleet):
-    check("the end", leaves_no_reservation(DAEMON, 10, "os._exit(0)"), (os.SCHED_OTHER, 0))
+    check("the end", leaves_no_reservation(DAEMON, 10, "os.close(1); time.sleep(0.1)"),
+          (os.SCHED_OTHER, 0))
 
 
 def test_thread_with_another_policy(fleet):
