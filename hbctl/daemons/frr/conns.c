@@ -269,7 +269,7 @@ static int on_new_file(sd_event_source *source,
  * go of their sessions. Without a connection, bfdd itself then says Down to the
  * router, a few messages after its start. So the first connection cannot wait
  * for the next try. The folder may be missing or new, so each try watches it
- * anew.
+ * anew, also while old connections are still open.
  */
 static void folder_watch(struct conns *all)
 {
@@ -288,7 +288,7 @@ static bool conn_connect(struct conns *all)
 	int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 	bool eager = all->daemon->now_ns < all->eager_ns;
 
-	if (!all->first && !eager)
+	if (!eager)
 		folder_watch(all);
 	if (fd < 0 || connect(fd, &all->socket.any, all->socket.len)) {
 		all->err = errno;

@@ -132,6 +132,31 @@ def a_restart_of_bfdd_keeps_the_session(a, b):
               (session, 1))
 
 
+def bfdd_restarts_after_the_daemon(a, b):
+    """That hb-frr has inherited its connections, so it has never waited for the socket. ospfd lets
+    go of its session when the new bfdd reports Down."""
+    with Router(b, plane=False) as other, frr_on(a, b) as frr:
+        answer(b)
+        frr.begin()
+        other.daemon("zebra")
+        for router in frr, other:
+            router.daemon("ospfd", text=f"""
+                router ospf
+                ospf router-id 10.0.0.{router.number}
+                interface eth0
+                ip ospf area 0
+                ip ospf network point-to-point
+                ip ospf hello-interval 1
+                {"ip ospf bfd" * (router is frr)}""")
+        becomes(frr, "up")
+        Unit.replace("restart")
+        time.sleep(2)
+        frr.end("bfdd")
+        frr.daemon("bfdd")
+        becomes(frr, "up")
+        check("failures at the router", b.peer("a")["downs"], 0)
+
+
 def the_hold_time_ends_with_down(a, b):
     with frr_on(a, b, "3s") as frr:
         answer(b)
@@ -548,7 +573,7 @@ if __name__ == "__main__":
     sys.exit(run_tests([
         systemd_starts, bgp_outlives_the_daemon, a_death_during_a_crash,
         a_graceful_restart_keeps_the_routes, a_restart_of_bfdd_keeps_the_session,
-        the_hold_time_ends_with_down,
+        bfdd_restarts_after_the_daemon, the_hold_time_ends_with_down,
         admin_down_resets_nothing, a_client_lets_go, ospf_and_isis_share_a_session,
         link_local_on_two_devices, multihop_in_a_vrf, a_neighbour_in_a_vrf,
         a_source_that_is_missing, a_router_of_the_cluster_file, more_than_a_buffer_holds,
