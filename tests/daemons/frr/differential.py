@@ -94,6 +94,9 @@ class Neighbour:
         self.alive, self.unwatched = False, not self.enabled
         self.queue("add", "dev", "eth0", "root", "netem", "loss", "100%")
         self.bird.kill()
+        # A dead router repeats no FIN. After its return, that would end a BGP session which
+        # nothing has watched, at another moment in each of the two runs.
+        subprocess.check_output(("ss", "-N", self.node.space, "--tcp", "--kill"))
         self.node.do("peer-del", {"all": True})
 
     def says(self, enabled):
