@@ -111,7 +111,9 @@ static bool become_ordinary(void)
  */
 static bool reservation_shrink(void)
 {
-	return sched_getscheduler(0) == (SCHED_DEADLINE | SCHED_RESET_ON_FORK) &&
+	int policy = sched_getscheduler(0);
+
+	return policy == (SCHED_DEADLINE | SCHED_RESET_ON_FORK) &&
 	       reserve(LAST_RUNTIME_NS);
 }
 
@@ -148,16 +150,16 @@ static void on_fatal_signal(int number)
 static void fatal_signals_catch(void)
 {
 	static const int numbers[] = {
-		SIGHUP, SIGINT, SIGQUIT, SIGABRT, SIGPIPE, SIGTERM,
+		SIGHUP, SIGINT, SIGQUIT, SIGABRT, SIGPIPE, SIGTERM, 0,
 	};
 	const struct sigaction action = { .sa_handler = on_fatal_signal };
 	struct sigaction old;
 
 	if (getpid() == 1)
 		return;
-	for (size_t i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++) {
-		if (!sigaction(numbers[i], NULL, &old) && old.sa_handler == SIG_DFL)
-			sigaction(numbers[i], &action, NULL);
+	for (const int *at = numbers; *at; at++) {
+		if (!sigaction(*at, NULL, &old) && old.sa_handler == SIG_DFL)
+			sigaction(*at, &action, NULL);
 	}
 }
 
