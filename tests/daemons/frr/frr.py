@@ -70,6 +70,13 @@ def answer(b, name="a", path=None, **attrs):
                       **attrs})
 
 
+def start_ospf(router, *interface_lines):
+    router.daemon("ospfd", text="\n".join((
+        "router ospf", f"ospf router-id 10.0.0.{router.number}", "interface eth0",
+        "ip ospf area 0", "ip ospf network point-to-point", "ip ospf hello-interval 1",
+        *interface_lines)))
+
+
 def becomes(frr, *states):
     wait_for(f"the states {set(states)}", lambda: frr.states() == list(states))
 
@@ -133,21 +140,14 @@ def a_restart_of_bfdd_keeps_the_session(a, b):
 
 
 def bfdd_restarts_after_the_daemon(a, b):
-    """That hb-frr has inherited its connections, so it has never waited for the socket. ospfd lets
-    go of its session when the new bfdd reports Down."""
+    """A restarted hb-frr has inherited its connections, so it has never waited for the socket.
+    ospfd lets go of its session when the new bfdd reports Down."""
     with Router(b, plane=False) as other, frr_on(a, b) as frr:
         answer(b)
         frr.begin()
         other.daemon("zebra")
-        for router in frr, other:
-            router.daemon("ospfd", text=f"""
-                router ospf
-                ospf router-id 10.0.0.{router.number}
-                interface eth0
-                ip ospf area 0
-                ip ospf network point-to-point
-                ip ospf hello-interval 1
-                {"ip ospf bfd" * (router is frr)}""")
+        start_ospf(frr, "ip ospf bfd")
+        start_ospf(other)
         becomes(frr, "up")
         Unit.replace("restart")
         time.sleep(2)
@@ -206,15 +206,7 @@ def ospf_and_isis_share_a_session(a, b):
     with Router(b, plane=False) as other, frr_on(a, b) as frr:
         for router in frr, other:
             router.begin()
-            router.daemon("ospfd", text=f"""
-                router ospf
-                ospf router-id 10.0.0.{router.number}
-                interface eth0
-                ip ospf area 0
-                ip ospf network point-to-point
-                ip ospf hello-interval 1
-                ip ospf dead-interval 600
-                ip ospf bfd""")
+            start_ospf(router, "ip ospf dead-interval 600", "ip ospf bfd")
             router.daemon("isisd", text=f"""
                 router isis 1
                 net 49.0001.0000.0000.000{router.number}.00
