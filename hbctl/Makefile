@@ -19,7 +19,7 @@ PKG_CONFIG ?= pkg-config
 $(if $(word 2,$(O)),$(error make cannot build in '$(O)', because this path has a blank))
 
 # The folders that programs share, from the top down; see README.md
-SHARED	:= safety clients runtime health plan advice cluster state print base libhb
+SHARED	:= safety clients runtime health plan forecast advice cluster state print base libhb
 ALL_DAEMONS := $(patsubst daemons/%/main.c,hb-%,$(sort $(wildcard daemons/*/main.c)))
 ALL_UNITS := $(notdir $(wildcard $(addprefix systemd/*.,service target timer)))
 include libraries.mk

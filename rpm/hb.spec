@@ -166,6 +166,7 @@ fi
 ! %{booted} || systemctl daemon-reload || :
 if %{module_fits}; then
     systemctl try-restart hb-units.service || :
+    ! systemctl -q is-active hb.service || systemctl --no-block start hb-yield.service || :
     if %{file_is_good}; then
         systemctl try-restart hb-act.service hb-ring.service || :
     else
@@ -181,7 +182,7 @@ fi
 %{keep_for_the_kubelet}
 if %{booted}; then
     systemctl stop hb.service hb-act.service hb-units.service hb-ring.service \
-        hb-act-cleanup.service || :
+        hb-act-cleanup.service hb-yield.service || :
     # Without hbctl, nobody could disarm the fence.
     %{keep_for_a_lease}
     systemctl stop hb-goodbye.service hb-metrics.timer || :

@@ -56,6 +56,11 @@ static const struct hb_fixed_advice obstacles[] = {
 		"the node there speaks another version of the protocol",
 		"install the same version of hb on both nodes",
 	},
+	[HB_OBSTACLE_GATE] = {
+		HB_CAUSE_GATE,
+		"source NAT gives the heartbeats a floating address that this node does not hold, so hb drops them",
+		"exempt the heartbeats from that rule, see 'nft list ruleset'",
+	},
 };
 
 /* A node that hears nothing sends once a second, or at its interval. */

@@ -59,6 +59,8 @@ static const char *prefix_check(const char *text, struct hb_addr *addr)
 	unsigned int all = 8 * addr->len;
 	__u64 bit;
 
+	if (!strncmp(text, "255.", 4))
+		return "has a netmask behind the /; write a length, as in /24";
 	if (hb_parse_uint(text, &bit) || bit > all)
 		return "has a wrong length behind the /; omit it";
 	addr->prefix = bit;

@@ -93,3 +93,8 @@ int hb_file_fail(const struct hb_place *at, const char *path)
 		code = HB_EXIT_PERM;
 	return hb_file_refuse(at, code, path, strerror(errno));
 }
+
+bool hb_file_is_missing(const char *path)
+{
+	return access(path, F_OK) && (errno == ENOENT || errno == ENOTDIR);
+}

@@ -31,5 +31,7 @@ int hb_file_replace(const char *path, struct hb_draft *draft, int *locked);
 int hb_file_refuse(const struct hb_place *at, int code, const char *path,
 		   const char *why);
 int hb_file_fail(const struct hb_place *at, const char *path);
+/* A file that this user may not see is not missing. */
+bool hb_file_is_missing(const char *path);
 
 #endif

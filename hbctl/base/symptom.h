@@ -26,6 +26,8 @@ enum hb_level {
 	X(UNCONFIGURED, "unconfigured", "config")			\
 	X(NO_PEERS, "no-peers", "no-peers")				\
 	X(FLOATING, "floating", "floating")				\
+	X(CONFLICT, "conflict", "conflict")				\
+	X(UNREACHABLE, "unreachable", "unreachable")			\
 	X(PEER_DOWN, "peer-down", "peer")				\
 	X(PEER_SILENT, "peer-silent", "peer")				\
 	X(PEER_AWAY, "peer-away", "peer")				\
@@ -42,6 +44,7 @@ enum hb_level {
 	X(DRY_RUN, "dry-run", "dry-run")				\
 	X(SERVICE, "service", "service")				\
 	X(GROUP, "group", "group")					\
+	X(NO_FAILOVER, "no-failover", "no-failover")			\
 	X(OVERRUN, "overrun", "overrun")				\
 	X(PATRONI, "patroni", "patroni")				\
 	X(NOT_ENABLED, "not-enabled", "not-enabled")			\
@@ -49,6 +52,7 @@ enum hb_level {
 	X(OLD_MODULE, "old-module", "old-module")			\
 	X(OLD_METRICS, "old-metrics", "old-metrics")			\
 	X(EXTRA_TIME, "extra-time", "extra-time")			\
+	X(CARRIER_ONLY, "carrier-only", "carrier-only")			\
 	X(NETWORK, "network", "network")				\
 	/* Only doctor looks for these. */				\
 	X(MODULE, "module", "module")					\
@@ -79,6 +83,7 @@ enum hb_problem { HB_PROBLEMS(HB_PROBLEM_ID) };
 	X(DEVICE_DOWN, "device-down")					\
 	X(FIREWALL, "firewall")						\
 	X(FIREWALL_IN, "firewall-in")					\
+	X(GATE, "gate")							\
 	X(HOPS, "hops")							\
 	X(KEY, "key")							\
 	X(KEY_ID, "key-id")						\

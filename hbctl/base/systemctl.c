@@ -10,6 +10,7 @@
 
 #include "base/array.h"
 #include "base/message.h"
+#include "base/parse.h"
 #include "base/systemctl.h"
 
 /* Returns its exit status, or a negative errno. A question about a unit that
@@ -78,6 +79,56 @@ bool hb_unit_is_changing(const char *unit)
 	fclose(fp);
 	waitpid(pid, NULL, 0);
 	return strstr(text, "activating\n") && strstr(text, "=success\n");
+}
+
+/* A line has the unit, and its states LOAD, ACTIVE and SUB. */
+static void state_take(struct hb_unit_states *states, const char *line)
+{
+	char name[256], active[32], sub[32];
+
+	if (sscanf(line, "%255s %*s %31s %31s", name, active, sub) == 3)
+		*hb_append(states->v, states->n) = (struct hb_unit_state){
+			hb_printed("%s", name), !strcmp(active, "active"),
+			!strcmp(active, "failed") ||
+			!strncmp(sub, "auto-restart", 12),
+		};
+}
+
+/* hb-act reaches systemd through D-Bus, wherever it runs, so this does too. */
+struct hb_unit_states hb_unit_states_read(char *const *patterns, size_t n)
+{
+	static const char *const words[] = {
+		"env", "SYSTEMCTL_FORCE_BUS=1", "SYSTEMD_IGNORE_CHROOT=1",
+		"SYSTEMD_COLORS=0", "SYSTEMD_LOG_LEVEL=emerg", "systemctl",
+		"list-units", "--plain", "--no-legend", "--full", "--",
+	};
+	const char **argv = hb_need(calloc(ARRAY_SIZE(words) + n + 1,
+					   sizeof(*argv)));
+	struct hb_unit_states states = { };
+	char *line = NULL;
+	size_t size;
+	pid_t pid;
+	FILE *fp;
+
+	memcpy(argv, words, sizeof(words));
+	memcpy(argv + ARRAY_SIZE(words), patterns, n * sizeof(*argv));
+	fp = output_open(argv, &pid);
+	free(argv);
+	if (!fp)
+		return states;
+	while (getline(&line, &size, fp) > 0)
+		state_take(&states, line);
+	free(line);
+	fclose(fp);
+	waitpid(pid, NULL, 0);
+	return states;
+}
+
+void hb_unit_states_free(struct hb_unit_states *states)
+{
+	while (states->n)
+		free(states->v[--states->n].name);
+	free(states->v);
 }
 
 static int command(const char *option, const char *verb, const char *unit)

@@ -6,6 +6,18 @@
 #include "plan/apply.h"
 #include "plan/review.h"
 
+static int file_check(struct hb *hb, const char *file, bool syntax)
+{
+	struct hb_symptoms found;
+	int code = hb_plan_check(file, syntax ? HB_REVIEW_SYNTAX :
+						HB_REVIEW_KEYS, &found);
+
+	if (!code && !syntax)
+		hb_plan_warn_refusals(hb->conn, file, &found);
+	hb_symptoms_free(&found);
+	return code;
+}
+
 int hb_apply(struct hb *hb, int argc, char **argv)
 {
 	const char *file = argc ? argv[0] : HB_CLUSTER_FILE;
@@ -23,5 +35,5 @@ int hb_apply(struct hb *hb, int argc, char **argv)
 	if (diff)
 		return hb_fail(HB_EXIT_USAGE, "say either %s or --diff",
 			       syntax ? "--syntax" : "--check");
-	return hb_plan_check(file, syntax ? HB_REVIEW_SYNTAX : HB_REVIEW_KEYS);
+	return file_check(hb, file, syntax);
 }

@@ -29,7 +29,7 @@ struct hb {
 typedef int hb_cmd_fn(struct hb *hb, int argc, char **argv);
 
 hb_cmd_fn hb_overview, hb_node_show, hb_node_set, hb_node_maintenance,
-	hb_node_del, hb_node_machine, hb_leave;
+	hb_node_del, hb_node_machine, hb_node_yield, hb_leave, hb_ok_to_stop;
 hb_cmd_fn hb_peer_show, hb_peer_add, hb_peer_set, hb_peer_del, hb_peer_enable,
 	hb_peer_disable, hb_peer_maintenance;
 hb_cmd_fn hb_path_show, hb_path_add, hb_path_set, hb_path_del;

@@ -282,6 +282,7 @@ static void print_floating(const struct hb_rec *group,
 				print_attr(*member, HB_A_MEMBER_NAME,
 					   "Holders");
 	print_attr(group, HB_A_GROUP_SERVICE, "Service");
+	print_attr(group, HB_A_GROUP_SERVICE_OPTIONAL, "ServiceOptional");
 	print_attr(group, HB_A_GROUP_PREEMPT_US, "Preempt");
 	print_attr(group, HB_A_GROUP_ADDRESS_DRY_RUN, "AddressDryRun");
 	print_attr(group, HB_A_GROUP_ALLOW_SPLIT_BRAIN, "AllowSplitBrain");

@@ -3,7 +3,9 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "cli/cmd.h"
+#include "base/array.h"
+#include "cli/line.h"
+#include "cli/losses.h"
 #include "health/groups.h"
 #include "print/fmt.h"
 
@@ -21,6 +23,38 @@ static const struct hb_field group_line[] = {
 	{ HB_A_GROUP_LEASE_STATE, "lease" },
 	{ }
 };
+
+/* For a group that has only addresses */
+static const struct hb_field address_line[] = {
+	{ HB_A_GROUP_NAME, "group" },
+	{ HB_A_GROUP_STATE, "state" },
+	{ HB_A_GROUP_PRESENT, "present" },
+	{ HB_A_GROUP_MEMBERS, "of" },
+	{ HB_A_GROUP_QUORUM, "needed" },
+	{ HB_A_GROUP_LEASE_TIME_US, "lease-time" },
+	{ }
+};
+
+/* Two members that may hold alone need no quorum. */
+static const struct hb_field pair_line[] = {
+	{ HB_A_GROUP_NAME, "group" },
+	{ HB_A_GROUP_PRESENT, "present" },
+	{ HB_A_GROUP_MEMBERS, "of" },
+	{ HB_A_GROUP_LEASE_TIME_US, "lease-time" },
+	{ HB_A_GROUP_ALLOW_SPLIT_BRAIN, "allow-split-brain" },
+	{ }
+};
+
+static const struct hb_field *fields_of(const struct hb_out *out,
+					const struct hb_rec *group)
+{
+	if (out->json || !group->tb[HB_A_GROUP_ADDRESS] ||
+	    hb_uint(group, HB_A_GROUP_FENCE) != HB_FENCE_EVENT ||
+	    hb_uint(group, HB_A_GROUP_LEASE_STATE) != HB_LEASE_STATE_NONE)
+		return group_line;
+	return hb_uint(group, HB_A_GROUP_ALLOW_SPLIT_BRAIN) ? pair_line :
+							      address_line;
+}
 
 static void members_print(struct hb_out *out, const struct hb_list *members,
 			  const struct hb_rec *group)
@@ -54,44 +88,87 @@ static void members_print(struct hb_out *out, const struct hb_list *members,
 	hb_out_array_end(out);
 }
 
-static void groups_print(struct hb_out *out, const struct hb_groups *groups,
-			 const char *only)
+static void addresses_print(struct hb_out *out, const struct hb_forecast *f)
 {
-	const char *name;
-	size_t i;
+	__u64 drops = hb_uint(f->group, HB_A_GROUP_GATE_DROPS);
+	int next = hb_forecast_successor(f);
 
-	out->style = HB_STYLE_LINE;
-	hb_out_array(out, NULL);
-	for (i = 0; i < groups->list.n; i++) {
-		name = hb_str(groups->list.v[i], HB_A_GROUP_NAME);
-		if (only ? strcmp(only, name) != 0 : *name == '@')
-			continue;
-		hb_out_obj(out, NULL);
-		hb_out_attrs(out, groups->list.v[i], group_line);
-		if (!out->json) {
-			hb_out_line_end(out);
-			hb_holder_print(stdout, "  ", groups->list.v[i]);
-		}
-		members_print(out, &groups->members, groups->list.v[i]);
-		if (!out->json &&
-		    hb_uint(groups->list.v[i], HB_A_GROUP_CHANGING)) {
-			hb_change_print(stdout, groups->list.v[i],
-					&groups->members);
-			putchar('\n');
-		}
-		hb_out_obj_end(out);
-	}
-	hb_out_array_end(out);
+	if (out->json && next != HB_NO_MEMBER)
+		hb_out_str(out, "successor", NULL,
+			   hb_str(f->v[next].rec, HB_A_MEMBER_NAME));
+	if (out->json)
+		return;
+	hb_out_line_end(out);
+	hb_holder_print(stdout, "  ", f);
+	if (drops)
+		printf("  packets dropped here without the lease: %llu\n",
+		       drops);
 }
 
-/* [GROUP] */
-int hb_group(struct hb *hb, int argc, char **argv)
+static void group_print(struct hb *hb, const struct hb_rec *group)
+{
+	const struct hb_list *members = &hb->groups.members;
+	struct hb_out *out = &hb->out;
+	struct hb_forecast f;
+
+	hb_forecast_of(hb, group, &f);
+	hb_out_obj(out, NULL);
+	hb_out_attrs(out, group, fields_of(out, group));
+	addresses_print(out, &f);
+	members_print(out, members, group);
+	if (!out->json && hb_uint(group, HB_A_GROUP_CHANGING)) {
+		hb_change_print(stdout, group, members);
+		putchar('\n');
+	}
+	hb_out_obj_end(out);
+}
+
+static void groups_print(struct hb *hb, const char *only)
+{
+	struct hb_rec **group;
+	const char *name;
+
+	hb->out.style = HB_STYLE_LINE;
+	hb_out_array(&hb->out, NULL);
+	hb_for_each(group, hb->groups.list.v, hb->groups.list.n) {
+		name = hb_str(*group, HB_A_GROUP_NAME);
+		if (only ? !strcmp(only, name) : *name != '@')
+			group_print(hb, *group);
+	}
+	hb_out_array_end(&hb->out);
+}
+
+/* Other objects have the verb "show", but a group can have that name too. */
+static bool begins_with_verb(const struct hb *hb, int argc, char **argv)
+{
+	return argc && !strcasecmp(hb_habit_verb(argv[0]), "show") &&
+	       (argc > 1 || !hb_group_find(&hb->groups, argv[0]));
+}
+
+/* Only the forecast for addresses needs the node and its peers. */
+static int groups_read(struct hb *hb)
 {
 	int code = hb_read(hb, HB_GROUPS, "group", NULL);
+	struct hb_rec **group;
 
-	if (!code && argc && !hb_group_need(&hb->groups, argv[0]))
+	hb_for_each(group, hb->groups.list.v, code ? 0 : hb->groups.list.n)
+		if ((*group)->tb[HB_A_GROUP_ADDRESS])
+			return hb_read(hb, HB_NODE | HB_PEERS, "group", NULL);
+	return code;
+}
+
+/* [show] [GROUP] */
+int hb_group(struct hb *hb, int argc, char **argv)
+{
+	int code, verb;
+
+	if (argc > 1 && !begins_with_verb(hb, argc, argv))
+		return hb_extra_word(argv[1]);
+	code = groups_read(hb);
+	verb = begins_with_verb(hb, argc, argv);
+	if (!code && argc > verb && !hb_group_need(&hb->groups, argv[verb]))
 		code = HB_EXIT_NOSUCH;
 	if (!code)
-		groups_print(&hb->out, &hb->groups, argc ? argv[0] : NULL);
+		groups_print(hb, argc > verb ? argv[verb] : NULL);
 	return code;
 }

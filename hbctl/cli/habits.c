@@ -11,6 +11,7 @@
 
 #define CHECK_FILE	"'hbctl apply --check' checks the cluster file"
 #define START		"'hbctl apply' starts hb, and follows a changed cluster file"
+#define MOVE		"'hbctl move GROUP [NODE]' moves the floating addresses"
 #define MAINTAIN \
 	"begin a maintenance with 'hbctl node maintenance for 1h', and end it with 'hbctl node maintenance end'"
 
@@ -35,6 +36,13 @@ static const struct habit {
 	{ "services", "service" },
 	{ "groups", "group" },
 	{ "leases", "group" },
+	{ "address", "group" },
+	{ "addresses", "group" },
+	{ "addr", "group" },
+	{ "vip", "group" },
+	{ "vips", "group" },
+	{ "ok_to_stop", "ok-to-stop" },
+	{ "ok to stop", "ok-to-stop" },
 	{ "show", "status" },
 	{ "list", "status" },
 	{ "ls", "status" },
@@ -63,6 +71,8 @@ static const struct habit {
 	/* Without a time, it would switch the alarms off for good. */
 	{ "maintenance", .advice = MAINTAIN },
 	{ "drain", .advice = MAINTAIN },
+	{ "failover", .advice = MOVE },
+	{ "switchover", .advice = MOVE },
 	{ "test", .advice = CHECK_FILE ", and 'hbctl check' the cluster" },
 	{ "start", .advice = START },
 	{ "restart", .advice = START },

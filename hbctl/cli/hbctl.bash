@@ -103,8 +103,9 @@ _hbctl_words()
 	peer+=" withdraw bfd-auth bfd-key bfd-key-send"
 
 	case ${words[*]} in
-	"") _hbctl_reply "status apply config node peer path service group lease move patroni members leave top monitor events wait check metrics stats tune doctor key help" ;;
-	node) _hbctl_reply "show set del maintenance machine" ;;
+	"") _hbctl_reply "status apply config node peer path service group lease move patroni members ok-to-stop leave top monitor events wait check metrics stats tune doctor key help" ;;
+	node) _hbctl_reply "show set del maintenance yield machine" ;;
+	"node yield") _hbctl_reply "end" ;;
 	"node maintenance" | "peer maintenance "*) _hbctl_reply "for end" ;;
 	"node set"*) _hbctl_reply "name port $keys key-clear" ;;
 	peer) _hbctl_reply "show add set del enable disable maintenance" ;;

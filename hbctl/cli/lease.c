@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "base/file.h"
 #include "base/text.h"
 #include "cli/cmd.h"
 
@@ -23,6 +24,20 @@ static int lease_show(struct hb *hb, const struct hb_rec *group)
 	hb_out_line_end(&hb->out);
 	return hb_uint(group, HB_A_GROUP_LEASE_STATE) == HB_LEASE_STATE_VALID ?
 	       0 : HB_EXIT_FOUND;
+}
+
+/* Only a cgroup shows whether the application has stopped. */
+static bool guards_application(const struct hb_rec *group)
+{
+	char path[HB_FMT_SIZE];
+
+	if (!hb_group_fences(group) ||
+	    hb_uint(group, HB_A_GROUP_LEASE_STATE) != HB_LEASE_STATE_VALID)
+		return false;
+	snprintf(path, sizeof(path), "/sys/fs/cgroup/%s/cgroup.events",
+		 hb_str(group, HB_A_GROUP_FENCE_TARGET));
+	return hb_uint(group, HB_A_GROUP_FENCE) != HB_FENCE_CGROUP ||
+	       strcmp(HB_FMT(hb_file_line, path), "populated 0") != 0;
 }
 
 /* [request N | release] */
@@ -48,6 +63,9 @@ static int lease_do(struct hb *hb, const struct hb_rec *group, int argc,
 		return lease_show(hb, group);
 	err = argc == 2 ? hb_request_lease(hb->conn, name, number) :
 			  hb_release_lease(hb->conn, name);
+	if (!err && argc == 1 && guards_application(group))
+		hb_warn("lease %llu has ended without its fence; if the application still runs here, stop it, because another member may now take over",
+			hb_uint(group, HB_A_GROUP_LEASE));
 	if (!err)
 		hb_print_done(hb);
 	if (err != -ESTALE && err != -EBADF)

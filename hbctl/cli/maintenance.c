@@ -4,7 +4,7 @@
 #include <strings.h>
 
 #include "base/text.h"
-#include "cli/cmd.h"
+#include "cli/losses.h"
 
 #define NO_END	(~0ULL)
 
@@ -46,17 +46,20 @@ static int window_parse(int argc, char **argv, __u64 *us)
 static int window_set(struct hb *hb, const char *peer, int argc, char **argv)
 {
 	const char *verb = peer ? "peer maintenance" : "node maintenance";
+	struct hb_symptoms losses = { };
 	__u64 us;
 	int code = window_parse(argc, argv, &us);
 
 	if (code)
 		return code;
+	if (!peer && us)
+		losses = hb_losses_foresee(hb, HB_STEP_MAINTENANCE, NULL);
 	hb_request(hb->conn, peer ? HB_CMD_PEER_SET : HB_CMD_NODE_SET);
 	if (peer)
 		hb_put_str(hb->conn, HB_A_PEER_NAME, peer);
 	hb_put_uint(hb->conn, peer ? HB_A_PEER_MAINTENANCE_US :
 				     HB_A_NODE_MAINTENANCE_US, us);
-	code = hb_ask(hb, NULL, verb, peer);
+	code = hb_losses_warn(&losses, hb_ask(hb, NULL, verb, peer));
 	if (!code && us == NO_END)
 		hb_warn("%s is now in maintenance without an end, so its death raises no alarm; 'hbctl %s%s%s end' ends this, and 'for 1h' in the place of 'end' limits it",
 			peer ? HB_TEXT(peer) : "this node", verb,

@@ -68,6 +68,8 @@ static const struct metric of_groups[] = {
 	  HB_A_GROUP_HOLDS },
 	{ "address_holders_total", "New holders of the floating addresses.",
 	  HB_A_GROUP_HOLDER_CHANGES },
+	{ "address_drops_total", "Packets dropped for lack of the lease.",
+	  HB_A_GROUP_GATE_DROPS },
 	{ "lease_state", "Lease of this node; the value is always 1.",
 	  HB_A_GROUP_LEASE_STATE },
 	{ }

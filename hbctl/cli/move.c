@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
-/* hbctl move: give the floating addresses of a group another holder. */
+/* hbctl move and node yield: give floating addresses another holder. */
 #include <errno.h>
 #include <poll.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/text.h"
-#include "cli/cmd.h"
-#include "health/groups.h"
+#include "cli/losses.h"
 
 /* A lost release costs a lease time, and the holder may have to renew one. */
 #define WAIT_NS		(2 * NS_PER_US * HB_ADDRESS_LEASE_MAX_US)
@@ -89,4 +89,44 @@ int hb_move(struct hb *hb, int argc, char **argv)
 	if (hb_move_addresses(hb->conn, argv[0], node))
 		return refusal_explain(hb, group, node);
 	return holder_await(hb, group, node);
+}
+
+/* The holder stays unless a member that is not demoted can take over. */
+static bool would_move(const struct hb *hb, const struct hb_rec *group)
+{
+	struct hb_forecast f;
+	int next;
+
+	hb_forecast_of(hb, group, &f);
+	hb_forecast_keep_leader(&f);
+	next = hb_forecast_successor(&f);
+	return f.holder == f.self && next != HB_NO_MEMBER &&
+	       !hb_uint(f.v[next].rec, HB_A_MEMBER_DEMOTED);
+}
+
+/* [end] */
+int hb_node_yield(struct hb *hb, int argc, char **argv)
+{
+	struct hb_rec **group;
+	const char *name;
+	int code;
+
+	if (argc && strcasecmp(argv[0], "end") != 0)
+		return hb_extra_word(argv[0]);
+	code = hb_forecasts_read(hb, "node yield");
+	if (!code && hb_subscribe(hb->conn, HB_NOW))
+		code = hb_request_fail(hb->conn, "node yield", NULL);
+	hb_for_each(group, hb->groups.list.v, hb->groups.list.n) {
+		name = hb_str(*group, HB_A_GROUP_NAME);
+		if (code || !(*group)->tb[HB_A_GROUP_ADDRESS])
+			continue;
+		hb_request(hb->conn, HB_CMD_ADDRESS_MOVE);
+		hb_put_str(hb->conn, HB_A_GROUP_NAME, name);
+		hb_put_uint(hb->conn, HB_A_GROUP_YIELDS, !argc);
+		code = hb_request_send(hb->conn, NULL, "node yield", name);
+	}
+	hb_for_each(group, hb->groups.list.v, hb->groups.list.n)
+		if (!code && !argc && would_move(hb, *group))
+			code = holder_await(hb, *group, NULL);
+	return code;
 }

@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 #include "cli/health.h"
+#include "cli/losses.h"
 #include "cli/peer-words.h"
 #include "cluster/roster.h"
 #include "health/groups.h"
@@ -128,14 +129,16 @@ int hb_leave(struct hb *hb, int argc, char **argv)
 	static const __u64 reasons[] = { HB_REASON_REBOOT, HB_REASON_SHUTDOWN };
 	static const char *const words[] = { "reboot", "shutdown" };
 	static const struct hb_names names = { "reason", 2, words };
+	struct hb_symptoms losses;
 	__u64 i = 0;
 
 	if (argc && hb_enum_word(&names, argv[0], &i))
 		return HB_EXIT_USAGE;
+	losses = hb_losses_foresee(hb, HB_STEP_STOP, NULL);
 	hb_request(hb->conn, HB_CMD_NODE_SET);
 	hb_put_uint(hb->conn, HB_A_NODE_LEAVE_REASON,
 		    argc ? reasons[i] : HB_REASON_LEAVE);
-	return hb_ask(hb, NULL, "leave", NULL);
+	return hb_losses_warn(&losses, hb_ask(hb, NULL, "leave", NULL));
 }
 
 static const char *level_text(enum hb_level level)
@@ -204,13 +207,16 @@ static bool has_owned(const struct hb_list *peers)
 static void overview_print(struct hb *hb, const struct hb_health *health)
 {
 	const char *how = NULL;
+	struct hb_forecast f;
 
 	node_print(hb, "node");
 	if (!health->idle || has_owned(&hb->peers) ||
 	    hb->opts.given & (HB_OPT_DETAILS | HB_OPT_STATS))
 		hb_peers_print(hb, "peers");
-	for (size_t i = 0; i < hb->groups.list.n; i++)
-		hb_holder_print(stdout, "", hb->groups.list.v[i]);
+	for (size_t i = 0; i < hb->groups.list.n; i++) {
+		hb_forecast_of(hb, hb->groups.list.v[i], &f);
+		hb_holder_print(stdout, "", &f);
+	}
 	hb_advice_print(hb, &health->exam, true);
 	if (status_print(health))
 		how = "";

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "cli/cmd.h"
+#include "cli/losses.h"
 #include "cli/peer-words.h"
 #include "plan/record.h"
 
@@ -111,21 +111,32 @@ int hb_peer_enable(struct hb *hb, int argc, char **argv)
 	return hb_ask(hb, NULL, "peer enable", argv[0]);
 }
 
+static struct hb_symptoms losses_without(struct hb *hb, const char *name)
+{
+	return hb_losses_foresee(hb, strcmp(name, "all") ? HB_STEP_PEER :
+							   HB_STEP_STOP, name);
+}
+
 int hb_peer_disable(struct hb *hb, int argc, char **argv)
 {
+	struct hb_symptoms losses = losses_without(hb, argv[0]);
+
 	(void)argc;
 	request_for(hb, HB_CMD_PEER_SET, argv[0]);
 	hb_put_uint(hb->conn, HB_A_PEER_ENABLED, false);
 	/* All peers can always be disabled, because a node must stop. */
 	if (strcmp(argv[0], "all") != 0)
 		hb_put_force(hb);
-	return hb_ask(hb, NULL, "peer disable", argv[0]);
+	return hb_losses_warn(&losses,
+			      hb_ask(hb, NULL, "peer disable", argv[0]));
 }
 
 int hb_peer_del(struct hb *hb, int argc, char **argv)
 {
+	struct hb_symptoms losses = losses_without(hb, argv[0]);
+
 	(void)argc;
 	request_for(hb, HB_CMD_PEER_DEL, argv[0]);
 	hb_put_force(hb);
-	return hb_ask(hb, NULL, "peer del", argv[0]);
+	return hb_losses_warn(&losses, hb_ask(hb, NULL, "peer del", argv[0]));
 }

@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "base/parse.h"
-#include "cli/cmd.h"
+#include "cli/losses.h"
 #include "libhb/libhb.h"
 #include "print/fmt.h"
 
@@ -135,12 +135,21 @@ int hb_service_add(struct hb *hb, int argc, char **argv)
 
 int hb_service_set(struct hb *hb, int argc, char **argv)
 {
-	return change(hb, HB_CMD_SERVICE_SET, "service set", argc, argv);
+	struct hb_symptoms losses = { };
+
+	if (argc > 1 && strcasecmp(argv[argc - 1], "up") != 0)
+		losses = hb_losses_foresee(hb, HB_STEP_SERVICE, argv[0]);
+	return hb_losses_warn(&losses, change(hb, HB_CMD_SERVICE_SET,
+					      "service set", argc, argv));
 }
 
 int hb_service_del(struct hb *hb, int argc, char **argv)
 {
-	return change(hb, HB_CMD_SERVICE_DEL, "service del", argc, argv);
+	struct hb_symptoms losses = hb_losses_foresee(hb, HB_STEP_SERVICE,
+						      argv[0]);
+
+	return hb_losses_warn(&losses, change(hb, HB_CMD_SERVICE_DEL,
+					      "service del", argc, argv));
 }
 
 static int run_fail(const char *service, int err)

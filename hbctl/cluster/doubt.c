@@ -165,6 +165,21 @@ static bool hosts_doubt(const struct hb_node_section *v)
 	return false;
 }
 
+static bool netmask_doubt(const struct hb_node_section *v)
+{
+	const struct hb_addr *addr;
+
+	hb_for_each(addr, v->addresses.v, v->addresses.n) {
+		if (addr->len != 4 || addr->bytes[0] != 255)
+			continue;
+		hb_warn_at(&addr->at,
+			   "%s looks like a netmask, but counts as another address of node %s; omit it",
+			   HB_ADDR(addr), v->name);
+		return true;
+	}
+	return false;
+}
+
 /* 4 or 16 if all addresses of a node have this length, or else 0 */
 static unsigned int only_family(const struct hb_node_section *node)
 {
@@ -221,6 +236,7 @@ void hb_cluster_doubt(const struct hb_cluster *cluster)
 			ip6 = v;
 		if (warned < WARNINGS_MAX)
 			warned += copy_doubt(v) || hosts_doubt(v) ||
+				  netmask_doubt(v) ||
 				  (sites.n && site_doubt(&sites, v));
 	}
 	free(sites.near);

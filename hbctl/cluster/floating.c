@@ -56,6 +56,8 @@ static const char *address_refuse(const struct hb_addr *addr)
 		return "is link-local, and such an address cannot float";
 	if (hb_addr_is_loopback(addr))
 		return "is of the loopback, which no client can reach";
+	if (addr->len == 4 && addr->bytes[0] == 255)
+		return "looks like a netmask; write a length, as in /24";
 	if (is_broadcast(addr))
 		return "is the broadcast address of its subnet";
 	return hb_address_refuse(addr);
@@ -167,6 +169,8 @@ int hb_floating_check(const struct hb_cluster *cluster,
 		hb_warn_at(&group->at,
 			   "group %s: DryRun concerns only a fence; for a trial of the addresses, write AddressDryRun=yes",
 			   group->name);
+	if (group->service_optional.val && !group->service)
+		return group_refuse(group, "ServiceOptional needs a Service");
 	if (group->addresses.n)
 		return settings_check(group, spec->n, interval_us) ?:
 		       holders_check(cluster, group);

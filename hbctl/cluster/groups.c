@@ -27,7 +27,8 @@ const unsigned int hb_group_integers[] = {
 
 const unsigned int hb_floating_integers[] = {
 	HB_A_GROUP_PREEMPT_US, HB_A_GROUP_ADDRESS_DRY_RUN,
-	HB_A_GROUP_ALLOW_SPLIT_BRAIN, HB_A_GROUP_FOLLOW_LEADER, 0,
+	HB_A_GROUP_ALLOW_SPLIT_BRAIN, HB_A_GROUP_FOLLOW_LEADER,
+	HB_A_GROUP_SERVICE_OPTIONAL, 0,
 };
 
 static int by_place(const void *va, const void *vb)
@@ -97,6 +98,7 @@ static __u64 spec_make(const struct hb_cluster *cluster,
 	val[HB_A_GROUP_PREEMPT_US] = group->preempt.val;
 	val[HB_A_GROUP_ADDRESS_DRY_RUN] = group->address_dry_run.val;
 	val[HB_A_GROUP_ALLOW_SPLIT_BRAIN] = group->allow_split_brain.val;
+	val[HB_A_GROUP_SERVICE_OPTIONAL] = group->service_optional.val;
 	val[HB_A_GROUP_FOLLOW_LEADER] = !!group->patroni;
 	return longest;
 }
@@ -292,6 +294,10 @@ static int room_check(const struct hb_cluster *cluster,
 		bytes += (ring + 1) * (16 + (ring + 8) / 8 * 2);
 	if (bytes <= HB_VIEWS_MAX)
 		return 0;
+	if (v->ballots > 3)
+		return hb_fail_at(&v->at, HB_EXIT_USAGE,
+				  "node %s is in more than three groups with an Address, and no more fit into a heartbeat; put addresses that can move together into one group",
+				  v->name);
 	return hb_fail_at(&v->at, HB_EXIT_USAGE,
 			  "node %s is in too many groups; they need %zu bytes of a heartbeat, but the limit is %u; see 'man hb.conf'",
 			  v->name, bytes, HB_VIEWS_MAX);

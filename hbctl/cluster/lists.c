@@ -59,6 +59,10 @@ static int address_read(const struct hb_line *line, const char *word,
 	if (!strcasecmp(word, "dev") || !strcasecmp(word, "interface"))
 		return hb_fail_at(&addr->at, HB_EXIT_USAGE, "%s",
 				  HB_DEVICE_HINT);
+	if (!strcasecmp(word, "netmask") || !strcasecmp(word, "label"))
+		return hb_fail_at(&addr->at, HB_EXIT_USAGE,
+				  "write no %s; an address is written as 10.0.0.100/24 or 10.0.0.100/24%%eth0",
+				  word);
 	return why ? hb_value_fail_at(&addr->at, line->key, word, why) : 0;
 }
 
@@ -122,6 +126,9 @@ static int floating_add(const struct hb_line *line,
 	if (address_read(line, word, &addr))
 		return HB_EXIT_USAGE;
 	addr.prefix = addr.prefix ?: 8 * addr.len;
+	/* eth0:1 labels an address on the device eth0. */
+	if (*addr.dev)
+		*strchrnul(addr.dev + 1, ':') = 0;
 	hb_for_each(old, all->v, all->n)
 		if (hb_floating_same(old, &addr) &&
 		    is_of_earlier_block(line, &old->at))

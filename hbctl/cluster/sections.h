@@ -135,6 +135,7 @@ struct hb_group_section {
 	struct hb_value preempt;
 	struct hb_value address_dry_run;
 	struct hb_value allow_split_brain;
+	struct hb_value service_optional;
 };
 
 /* @literal: the path as version 0.2.0 read it, if that can differ.

@@ -119,6 +119,8 @@ static const struct setting settings[] = {
 	{ "LocalAddress", &hb_type_addresses, { ROUTER(local) } },
 	{ "Service", &hb_type_text,
 	  { 0, 0, 0, GROUP(service), ROUTER(service) } },
+	{ "ServiceOptional", &hb_type_yes,
+	  { 0, 0, 0, GROUP(service_optional) } },
 	{ "Key", &hb_type_bfd_keys, { ROUTER(keys) } },
 };
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
-# Alert rules for hb. Copy this file to the rule_files of Prometheus. If two clusters have
-# nodes with the same name, add the label of the cluster to each `by (peer)`
-# and `by (subject)`.
+# Alert rules for hb. Copy this file to the rule_files of Prometheus. If it scrapes several
+# clusters, give the targets of each a label `cluster`. The rules then keep nodes and groups with
+# equal names apart. For groups, a job of their own does that too.
 groups:
   - name: hb
     rules:
@@ -18,12 +18,14 @@ groups:
       # init. The second half keeps the alert when all watchers have rebooted.
       - alert: HbNodeDown
         expr: >
-          count by (peer) (hb_peer_state{state="down"} unless on (instance) instance:hb:stale)
-          / count by (peer) (hb_peer_state{state=~"up|down"} unless on (instance) instance:hb:stale)
-          > 0.5
-          or count by (peer) (hb_peer_state{state="init"})
-          and on (peer) last_over_time(ALERTS{alertname="HbNodeDown"}[1h])
-          unless on (peer) (
+          count by (cluster, peer) (
+            hb_peer_state{state="down"} unless on (instance) instance:hb:stale
+          ) / count by (cluster, peer) (
+            hb_peer_state{state=~"up|down"} unless on (instance) instance:hb:stale
+          ) > 0.5
+          or count by (cluster, peer) (hb_peer_state{state="init"})
+          and on (cluster, peer) last_over_time(ALERTS{alertname="HbNodeDown"}[1h])
+          unless on (cluster, peer) (
             hb_peer_state{state=~"up|left|maintenance"} unless on (instance) instance:hb:stale
           )
         labels:
@@ -51,7 +53,7 @@ groups:
       - alert: HbConnectionDown
         expr: >
           hb_peer_state{state="down"}
-          unless on (peer) ALERTS{alertname="HbNodeDown"}
+          unless on (cluster, peer) ALERTS{alertname="HbNodeDown"}
           unless on (instance) ALERTS{alertname="HbNodeIsolated"}
           unless on (instance) instance:hb:stale
         for: 1m
@@ -98,7 +100,7 @@ groups:
 
       - alert: HbNodeAway
         expr: >-
-          count by (subject) (
+          count by (cluster, subject) (
             hb_symptoms{problem="peer-away", level="warning"}
             unless on (instance, subject) ALERTS{alertname="HbSessionWithdrawn"}
           )
@@ -112,7 +114,7 @@ groups:
       - alert: HbMaintenance
         expr: >-
           count by (instance) (hb_symptoms{problem="maintenance", subject=""})
-          or count by (subject) (hb_symptoms{problem="maintenance", subject!=""})
+          or count by (cluster, subject) (hb_symptoms{problem="maintenance", subject!=""})
         labels:
           severity: info
         annotations:
@@ -122,7 +124,7 @@ groups:
       - alert: HbEndlessMaintenance
         expr: >-
           count by (instance) (hb_symptoms{problem="endless-maintenance", subject=""})
-          or count by (subject) (hb_symptoms{problem="endless-maintenance", subject!=""})
+          or count by (cluster, subject) (hb_symptoms{problem="endless-maintenance", subject!=""})
         for: 5m
         labels:
           severity: warning
@@ -180,7 +182,7 @@ groups:
         expr: >-
           hb_symptoms{level!="note", problem!~"stopped|unconfigured|no-(peers|module)|alone|peer-.*",
             problem!~"endless-maintenance|file-.*|action|daemon|dry-run|not-enabled|next-kernel",
-            problem!~"overrun|network|floating"}
+            problem!~"overrun|network|floating|no-failover|conflict|unreachable"}
           unless hb_symptoms{problem="service", level="critical"}
           unless hb_symptoms{problem="group", subject=~"@.*"}
         for: 20m
@@ -219,7 +221,7 @@ groups:
           description: Its firewall refuses them, or a device drops them. Run hbctl doctor.
 
       - alert: HbNodeMissing
-        expr: count by (peer) (hb_peer_state{state="init"})
+        expr: count by (cluster, peer) (hb_peer_state{state="init"})
         for: 10m
         labels:
           severity: warning
@@ -228,7 +230,7 @@ groups:
           description: '{{ $value }} nodes wait for it. Run hbctl on one of them to see the reason.'
 
       - alert: HbNodeFlaps
-        expr: max by (peer) (increase(hb_peer_downs_total[1h])) > 2
+        expr: max by (cluster, peer) (increase(hb_peer_downs_total[1h])) > 2
         labels:
           severity: warning
         annotations:
@@ -236,7 +238,7 @@ groups:
           description: See hbctl events on a node that watches it.
 
       - alert: HbServiceDown
-        expr: count by (peer, service) (hb_service_state{state=~"frozen|exited|failed"})
+        expr: count by (cluster, peer, service) (hb_service_state{state=~"frozen|exited|failed"})
         for: 1m
         labels:
           severity: critical
@@ -245,7 +247,11 @@ groups:
           description: Run hbctl service on any node to see the reason.
 
       - alert: HbGroupIncomplete
-        expr: max by (group) (hb_group_members - hb_group_present) > 0
+        expr: >-
+          max by (job, cluster, group) (
+            hb_group_members - hb_group_present
+            unless on (instance) hb_symptoms{problem="maintenance"}
+          ) > 0
         for: 15m
         labels:
           severity: warning
@@ -253,8 +259,13 @@ groups:
           summary: Group {{ $labels.group }} misses members
           description: Another failure can fence the leader. Run hbctl group on a member.
 
+      # Only with AllowSplitBrain=yes does a node hold addresses without a quorum.
       - alert: HbCannotLead
-        expr: hb_group_state{state!="quorum"} or hb_lease_state{state="expired"}
+        expr: >-
+          hb_group_state{state!="quorum"}
+          unless on (instance) hb_symptoms{problem="maintenance", subject=""}
+          unless on (instance, group) hb_address_held == 1
+          or hb_lease_state{state="expired"}
         for: 1m
         labels:
           severity: critical
@@ -271,7 +282,7 @@ groups:
           description: Two leaders may have worked at once. Run hbctl doctor, and check the data.
 
       - alert: HbGroupChanging
-        expr: max by (group) (hb_group_changing)
+        expr: max by (job, cluster, group) (hb_group_changing)
         for: 10m
         labels:
           severity: warning
@@ -282,8 +293,10 @@ groups:
       # The exporter of the holder may be missing, and a node that is cut off knows no holder.
       - alert: HbNoHolder
         expr: >-
-          max by (group) (hb_address_held unless on (instance) instance:hb:stale) == 0
-          and on (group) label_replace(
+          max by (job, cluster, group) (
+            hb_address_held unless on (instance) instance:hb:stale
+          ) == 0
+          and on (job, cluster, group) label_replace(
             hb_symptoms{problem="floating", level="critical"}, "group", "$1", "subject", "(.*)"
           )
         for: 30s
@@ -293,8 +306,26 @@ groups:
           summary: No node holds the floating addresses of group {{ $labels.group }}
           description: Run hbctl group on a member to see why each one is no candidate.
 
+      - alert: HbAddressConflict
+        expr: hb_symptoms{problem="conflict"}
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: Another machine answers for a floating address of group {{ $labels.subject }}
+          description: hbctl on {{ $labels.instance }} names its MAC address.
+
+      - alert: HbAddressUnreachable
+        expr: count by (job, cluster, subject) (hb_symptoms{problem="unreachable"})
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: Clients may not reach the floating addresses of group {{ $labels.subject }}
+          description: The holder hears no member in their network. Run hbctl on a member.
+
       - alert: HbAddressProblem
-        expr: count by (subject) (hb_symptoms{problem="floating"})
+        expr: count by (job, cluster, subject) (hb_symptoms{problem="floating"})
         for: 10m
         labels:
           severity: warning
@@ -302,8 +333,17 @@ groups:
           summary: A member cannot take over the floating addresses of group {{ $labels.subject }}
           description: Run hbctl on a member.
 
+      - alert: HbNoFailover
+        expr: count by (job, cluster, subject) (hb_symptoms{problem="no-failover", level!="note"})
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Group {{ $labels.subject }} would not survive the next death
+          description: Run hbctl on a member to see the reason.
+
       - alert: HbAddressFlaps
-        expr: max by (group) (increase(hb_address_holders_total[10m])) > 4
+        expr: max by (job, cluster, group) (increase(hb_address_holders_total[10m])) > 4
         labels:
           severity: warning
         annotations:
@@ -312,8 +352,8 @@ groups:
 
       - alert: HbNoLease
         expr: >-
-          count by (group) (last_over_time(hb_lease_state{state="valid"}[1d]))
-          unless count by (group) (hb_lease_state{state="valid"})
+          count by (job, cluster, group) (last_over_time(hb_lease_state{state="valid"}[1d]))
+          unless count by (job, cluster, group) (hb_lease_state{state="valid"})
         for: 10m
         labels:
           severity: warning

@@ -113,17 +113,25 @@ static void compare(struct hb_health *health, struct hb_machine *machine,
 {
 	char error[HB_ADVICE_SIZE] = "";
 	struct hb_listener listener = { error_keep, error };
+	unsigned int flags = keys ? HB_EXAMINE_KEYS : 0;
 	struct hb_examined found;
 	int code;
 
+	if (!(health->flags & HB_HEALTH_QUICK) && !health->idle)
+		flags |= HB_EXAMINE_REHEARSE;
 	hb_listen(&listener);
-	code = hb_plan_examine(health->conn, HB_CLUSTER_FILE, keys, &found);
+	code = hb_plan_examine(health->conn, HB_CLUSTER_FILE, flags, &found);
 	hb_unlisten(&listener);
 	machine->needs = found.needs;
 	if (code && code != HB_EXIT_FOUND && code != HB_EXIT_AGAIN)
 		refused_add(health, error);
 	else if (health->idle && machine->managed)
 		return;
+	else if (*found.refusal)
+		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_FILE_DIFFERS, "",
+			       "Put the last file back, or do as the refusal says.",
+			       "'hbctl apply' refuses the file, but the next boot would load it: %s",
+			       found.refusal);
 	else if (code == HB_EXIT_FOUND)
 		differs_add(health);
 	if (*record->changed_key && (!keys || code == HB_EXIT_FOUND))

@@ -1,60 +1,29 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Does a node hold the floating addresses, and could another one take over? */
+/* Does exactly one node answer for the floating addresses, and do the members
+ * agree on them? forecast.c asks whether another one could take over.
+ */
 #include <stdlib.h>
 #include <string.h>
 
 #include "health/groups.h"
 #include "health/symptom.h"
+#include "state/way.h"
+
+#define LOOPBACK_IFINDEX	1
 
 #define SEE		"See 'hbctl group'."
-#define NO_BALLOTS \
-	"has another file (Address, AddressDryRun or Machine), or an older module"
 #define UNTIL_THEN	" Until then, it cannot take over."
 #define SAME_FILE \
 	"Give all members the same file and a module that knows floating addresses, and run 'hbctl apply' on each."
 
-const char *hb_candidacy_words(const struct hb_rec *group,
-			       const struct hb_rec *member)
+void hb_holder_print(FILE *fp, const char *indent, const struct hb_forecast *f)
 {
-	static const char *const words[] = {
-		[HB_CANDIDACY_CANDIDATE] = "is a candidate",
-		[HB_CANDIDACY_NOT_LISTED] = "is not among the Holders",
-		[HB_CANDIDACY_STARTING] = "is starting, which takes 5 seconds",
-		[HB_CANDIDACY_NO_DEVICE] = "has no device for an address",
-		[HB_CANDIDACY_NO_LINK] = "has no link for an address",
-		[HB_CANDIDACY_CANNOT_INSTALL] = "could not add an address",
-		[HB_CANDIDACY_SERVICE] = "does not have its Service up",
-		[HB_CANDIDACY_MAINTENANCE] = "is in maintenance",
-		[HB_CANDIDACY_STOPPED] = "has left",
-		[HB_CANDIDACY_NOT_LEADER] = "is not the leader in etcd",
-		[HB_CANDIDACY_IN_USE] = "finds an address on another machine",
-		[HB_CANDIDACY_NO_QUORUM] = "has no quorum",
-		[HB_CANDIDACY_UNHEARD] = "is not heard",
-		[HB_CANDIDACY_OTHER_MEMBERS] = "has very different Nodes",
-	};
-	enum hb_candidacy candidacy = hb_uint(member, HB_A_MEMBER_CANDIDACY);
-
-	if (!strcmp(hb_str(group, HB_A_GROUP_HOLDER),
-		    hb_str(member, HB_A_MEMBER_NAME)))
-		return "is the holder";
-	if (candidacy == HB_CANDIDACY_UNHEARD &&
-	    hb_uint(member, HB_A_MEMBER_STATE) == HB_MEMBER_STATE_UP)
-		return NO_BALLOTS;
-	return candidacy < ARRAY_SIZE(words) ? words[candidacy] :
-					       "is no candidate";
-}
-
-void hb_holder_print(FILE *fp, const char *indent, const struct hb_rec *group)
-{
-	bool dry_run = hb_uint(group, HB_A_GROUP_ADDRESS_DRY_RUN);
 	struct hb_addr addr;
 
-	hb_for_each_nested(address, group, HB_A_GROUP_ADDRESS) {
+	hb_for_each_nested(address, f->group, HB_A_GROUP_ADDRESS) {
 		addr = hb_floating_of(address);
-		fprintf(fp, "%saddress %s %s on %s\n", indent,
-			HB_FLOATING(&addr), dry_run ? "would be" : "is",
-			group->tb[HB_A_GROUP_HOLDER] ?
-			HB_ATTR(group, HB_A_GROUP_HOLDER) : "no node");
+		fprintf(fp, "%saddress %s %s\n", indent, HB_FLOATING(&addr),
+			HB_FMT(hb_forecast_text, f));
 	}
 }
 
@@ -97,6 +66,9 @@ static const char *remedy_of(const struct hb_rec *member)
 	case HB_CANDIDACY_NO_LINK:
 	case HB_CANDIDACY_CANNOT_INSTALL:
 		return "See 'ip address' there." UNTIL_THEN;
+	case HB_CANDIDACY_CUT_OFF:
+		return "Check its cable, its switch port and its VLAN."
+		       UNTIL_THEN;
 	case HB_CANDIDACY_SERVICE:
 		return "See 'hbctl service'." UNTIL_THEN;
 	case HB_CANDIDACY_UNHEARD:
@@ -109,13 +81,91 @@ static const char *remedy_of(const struct hb_rec *member)
 	return NULL;
 }
 
+static void settings_examine(struct hb_health *health,
+			     const struct hb_rec *group,
+			     const struct hb_rec *member)
+{
+	static const struct {
+		unsigned int attr;
+		const char *words;
+	} settings[] = {
+		{ HB_A_MEMBER_OTHER_HOLDERS, "other Holders" },
+		{ HB_A_MEMBER_OTHER_SERVICE,
+		  "another Service or ServiceOptional" },
+		{ HB_A_MEMBER_OTHER_PREEMPT, "another Preempt" },
+	};
+	const char *name = HB_ATTR(group, HB_A_GROUP_NAME);
+
+	for (size_t i = 0; i < ARRAY_SIZE(settings); i++)
+		if (hb_uint(member, settings[i].attr))
+			hb_symptom_add(health, HB_WARNING, HB_PROBLEM_FLOATING,
+				       name,
+				       "Give all members the same file, and run 'hbctl apply' on each.",
+				       "group %s: %s has %s than this node",
+				       name, HB_ATTR(member, HB_A_MEMBER_NAME),
+				       settings[i].words);
+}
+
+/* Would the holder normally reach this member on the device of an address? A
+ * witness may be in another network, but then has no paths there to be down.
+ */
+static bool should_be_reached(const struct hb_health *health,
+			      const struct hb_rec *member)
+{
+	switch (hb_uint(member, HB_A_MEMBER_CANDIDACY)) {
+	case HB_CANDIDACY_NO_DEVICE:
+	case HB_CANDIDACY_NO_LINK:
+	case HB_CANDIDACY_UNHEARD:
+		return false;
+	default:
+		return !hb_member_is_excused(health, member) &&
+		       (hb_uint(member, HB_A_MEMBER_RANK) ||
+			hb_uint(member, HB_A_MEMBER_PATHS_DOWN));
+	}
+}
+
+static bool misses_a_member(const struct hb_health *health,
+			    const struct hb_rec *holder)
+{
+	const struct hb_list *members = &health->groups->members;
+	const char *group = hb_str(holder, HB_A_MEMBER_GROUP);
+	struct hb_rec **member;
+
+	hb_for_each(member, members->v, members->n)
+		if (*member != holder && hb_member_is_in(*member, group) &&
+		    should_be_reached(health, *member))
+			return hb_uint(holder, HB_A_MEMBER_PATHS_DOWN);
+	return false;
+}
+
+/* If another candidate reached a third member there, the holder would yield. */
+static void reach_examine(struct hb_health *health, const struct hb_rec *group,
+			  const struct hb_rec *member)
+{
+	const char *name = HB_ATTR(group, HB_A_GROUP_NAME);
+
+	if (hb_group_floats(group) &&
+	    !strcmp(hb_str(group, HB_A_GROUP_HOLDER),
+		    hb_str(member, HB_A_MEMBER_NAME)) &&
+	    misses_a_member(health, member))
+		hb_symptom_add(health, HB_CRITICAL, HB_PROBLEM_UNREACHABLE,
+			       name,
+			       "Check the switch ports and the VLAN. If it is the holder that is cut off, run 'hbctl move'.",
+			       "group %s: the holder %s reaches no member in the network of an address, and hb cannot tell who is cut off",
+			       name, HB_ATTR(member, HB_A_MEMBER_NAME));
+}
+
 static void member_examine(struct hb_health *health, const struct hb_rec *group,
 			   const struct hb_rec *member)
 {
 	const char *name = HB_ATTR(group, HB_A_GROUP_NAME);
 	const char *node = HB_ATTR(member, HB_A_MEMBER_NAME);
 
-	if (remedy_of(member) && group->tb[HB_A_GROUP_HOLDER])
+	settings_examine(health, group, member);
+	reach_examine(health, group, member);
+	if (remedy_of(member) && group->tb[HB_A_GROUP_HOLDER] &&
+	    !hb_member_is_excused(health, member) &&
+	    !hb_member_is_serviced(health, group, member))
 		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_FLOATING, name,
 			       remedy_of(member), "group %s: %s %s", name, node,
 			       hb_candidacy_words(group, member));
@@ -129,6 +179,66 @@ static void member_examine(struct hb_health *health, const struct hb_rec *group,
 			       node, hb_candidacy_words(group, member));
 }
 
+static bool carries_heartbeats(const struct hb_health *health,
+			       const struct hb_rec *group, unsigned int ifindex)
+{
+	struct hb_rec **peer;
+
+	hb_for_each(peer, health->peers->v, health->peers->n) {
+		if (!hb_member_find(&health->groups->members,
+				    hb_str(group, HB_A_GROUP_NAME),
+				    hb_str(*peer, HB_A_PEER_NAME)))
+			continue;
+		hb_for_each_path(path, *peer)
+			if (hb_way_of(path).out == ifindex)
+				return true;
+	}
+	return false;
+}
+
+/* A cloud routes an address on the loopback, whatever the cables do. */
+static bool is_watched(const struct hb_health *health,
+		       const struct hb_rec *group, const struct hb_rec *address)
+{
+	const struct hb_rec *self = NULL;
+	unsigned int ifindex = hb_uint(address, HB_A_ADDRESS_IFINDEX);
+
+	if (health->node)
+		self = hb_member_find(&health->groups->members,
+				      hb_str(group, HB_A_GROUP_NAME),
+				      hb_str(health->node, HB_A_NODE_NAME));
+	return !self || !hb_uint(self, HB_A_MEMBER_RANK) ||
+	       ifindex <= LOOPBACK_IFINDEX ||
+	       carries_heartbeats(health, group, ifindex);
+}
+
+static void addresses_examine(struct hb_health *health,
+			      const struct hb_rec *group)
+{
+	const char *name = HB_ATTR(group, HB_A_GROUP_NAME);
+	__u64 ifindex, last = 0;
+	struct hb_addr addr;
+
+	hb_for_each_nested(address, group, HB_A_GROUP_ADDRESS) {
+		addr = hb_floating_of(address);
+		ifindex = hb_uint(address, HB_A_ADDRESS_IFINDEX);
+		if (address->tb[HB_A_ADDRESS_RIVAL])
+			hb_symptom_add(health, HB_CRITICAL, HB_PROBLEM_CONFLICT,
+				       name,
+				       "Remove the address from that machine. If it runs hb, give it the same file.",
+				       "another machine, with the MAC address %s, also answers for %s of group %s",
+				       HB_ATTR(address, HB_A_ADDRESS_RIVAL),
+				       HB_FLOATING(&addr), name);
+		if (ifindex != last && !is_watched(health, group, address))
+			hb_symptom_add(health, HB_NOTE, HB_PROBLEM_CARRIER_ONLY,
+				       name,
+				       "Give each member an Address in that network too.",
+				       HB_CARRIER_ONLY, HB_FLOATING(&addr),
+				       HB_ATTR(address, HB_A_ADDRESS_IFINDEX));
+		last = ifindex;
+	}
+}
+
 static void group_examine(struct hb_health *health, const struct hb_rec *group)
 {
 	const struct hb_list *members = &health->groups->members;
@@ -137,6 +247,7 @@ static void group_examine(struct hb_health *health, const struct hb_rec *group)
 
 	if (!group->tb[HB_A_GROUP_HOLDER])
 		vacancy_add(health, group);
+	addresses_examine(health, group);
 	hb_for_each(member, members->v, members->n)
 		if (hb_member_is_in(*member, hb_str(group, HB_A_GROUP_NAME)))
 			member_examine(health, group, *member);

@@ -7,13 +7,22 @@
 
 #define SEE	"See 'hbctl group'."
 
-static const char *group_problem(const struct hb_rec *group)
+/* A node that has stopped has a symptom already. */
+static bool needs_quorum(const struct hb_health *health,
+			 const struct hb_rec *group)
+{
+	return !health->idle && !hb_uint(group, HB_A_GROUP_ALLOW_SPLIT_BRAIN);
+}
+
+static const char *group_problem(const struct hb_health *health,
+				 const struct hb_rec *group)
 {
 	enum hb_group_state state = hb_uint(group, HB_A_GROUP_STATE);
 
-	if (state == HB_GROUP_STATE_ISOLATED)
+	if (needs_quorum(health, group) && state == HB_GROUP_STATE_ISOLATED)
 		return "this node is isolated";
-	if (state != HB_GROUP_STATE_QUORUM && !group->tb[HB_A_GROUP_SUBJECT])
+	if (needs_quorum(health, group) && state != HB_GROUP_STATE_QUORUM &&
+	    !group->tb[HB_A_GROUP_SUBJECT])
 		return "this node has no quorum";
 	if (hb_uint(group, HB_A_GROUP_LEASE_STATE) > HB_LEASE_STATE_VALID)
 		return hb_group_fences(group) ?
@@ -55,6 +64,8 @@ static void words_add(struct hb_health *health, const struct hb_rec *group,
 {
 	const char *name = member ? HB_ATTR(member, HB_A_MEMBER_GROUP) :
 				    HB_ATTR(group, HB_A_GROUP_NAME);
+	bool planned = member && hb_member_is_excused(health, member) &&
+		       hb_uint(member, HB_A_MEMBER_STATE) != HB_MEMBER_STATE_UP;
 	char *text = NULL;
 	size_t size;
 	FILE *fp = hb_need(open_memstream(&text, &size));
@@ -69,8 +80,8 @@ static void words_add(struct hb_health *health, const struct hb_rec *group,
 		hb_change_print(fp, group, &health->groups->members);
 	}
 	fclose(fp);
-	hb_symptom_add(health, HB_WARNING, HB_PROBLEM_GROUP, name,
-		       member ? SEE :
+	hb_symptom_add(health, planned ? HB_NOTE : HB_WARNING, HB_PROBLEM_GROUP,
+		       name, member ? SEE :
 		       "Give all members the same file, and run 'hbctl apply' on each. Until then there may be no lease.",
 		       "%s", (char *)hb_need(text));
 	free(text);
@@ -80,9 +91,10 @@ static void group_examine(struct hb_health *health, const struct hb_rec *group)
 {
 	const char *name = HB_ATTR(group, HB_A_GROUP_NAME);
 
-	if (group_problem(group))
+	if (group_problem(health, group))
 		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_GROUP, name, SEE,
-			       "group %s: %s", name, group_problem(group));
+			       "group %s: %s", name,
+			       group_problem(health, group));
 	if (hb_uint(group, HB_A_GROUP_CHANGING))
 		words_add(health, group, NULL);
 	if (hb_uint(group, HB_A_GROUP_DRY_RUN))

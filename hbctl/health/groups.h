@@ -5,17 +5,14 @@
 
 #include <stdio.h>
 
-#include "state/groups.h"
+#include "forecast/forecast.h"
 
 /* As in "down, confirmed by 4 of 5" */
 void hb_verdict_print(FILE *fp, const struct hb_rec *member);
 /* For a group that is changing: who has to act, or that a recall goes on */
 void hb_change_print(FILE *fp, const struct hb_rec *group,
 		     const struct hb_list *members);
-/* floating.c: as in "has no link", for a member of a group with addresses */
-const char *hb_candidacy_words(const struct hb_rec *group,
-			       const struct hb_rec *member);
-/* A line for each floating address of a group, with its holder */
-void hb_holder_print(FILE *fp, const char *indent, const struct hb_rec *group);
+/* floating.c: a line for each floating address of a group, with its holder */
+void hb_holder_print(FILE *fp, const char *indent, const struct hb_forecast *f);
 
 #endif

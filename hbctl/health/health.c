@@ -53,6 +53,8 @@ void hb_health_examine(struct hb_health *health)
 		if (!health->idle) {
 			hb_ring_examine(health, &machine);
 			hb_floating_examine(health);
+			hb_forecast_examine(health);
+			hb_fences_examine(health);
 			hb_patroni_check(health->conn, health->groups, found);
 		}
 	}

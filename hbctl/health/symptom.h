@@ -5,6 +5,7 @@
 
 #include "base/array.h"
 #include "base/clock.h"
+#include "forecast/forecast.h"
 #include "health/health.h"
 #include "plan/record.h"
 
@@ -41,6 +42,20 @@ void hb_unit_examine(struct hb_health *health, const char *unit);
 bool hb_targets_are_used(void);
 void hb_targets_examine(struct hb_health *health);
 
+/* The units that are linked to the targets, and can be loaded */
+struct hb_followers {
+	struct hb_follower {
+		char *target, *unit;
+	} *v;
+	size_t n;
+};
+
+/* followers.c: have they failed, and do their targets name anything? */
+void hb_followers_examine(struct hb_health *health,
+			  const struct hb_followers *all);
+void hb_instances_examine(struct hb_health *health,
+			  const struct hb_followers *all);
+
 /* What the kernel knows */
 bool hb_node_is_idle(const struct hb_health *health);
 void hb_node_examine(struct hb_health *health,
@@ -52,7 +67,20 @@ void hb_groups_examine(struct hb_health *health);
 void hb_ring_examine(struct hb_health *health,
 		     const struct hb_machine *machine);
 void hb_floating_examine(struct hb_health *health);
+void hb_forecast_examine(struct hb_health *health);
+void hb_fences_examine(struct hb_health *health);
 void hb_overrun_examine(struct hb_health *health);
+
+/* forecast.c */
+void hb_health_forecast(const struct hb_health *health,
+			const struct hb_rec *group, struct hb_forecast *f);
+/* Whether a member is in maintenance, or has announced a reboot */
+bool hb_member_is_excused(const struct hb_health *health,
+			  const struct hb_rec *member);
+/* Whether it is no candidate only because its service is in maintenance */
+bool hb_member_is_serviced(const struct hb_health *health,
+			   const struct hb_rec *group,
+			   const struct hb_rec *member);
 
 /* maintenance.c: the symptom of a maintenance that lasts @us longer. @peer is
  * NULL for this node.

@@ -3,6 +3,7 @@
  * a target without a word if a unit that it wants is masked or missing.
  */
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -20,9 +21,16 @@ static void loss_add(struct hb_health *health, const char *target,
 		       HB_TEXT(what), state, HB_TEXT(target));
 }
 
+struct search {
+	struct hb_health *health;
+	struct hb_followers followers;
+};
+
 /* Cuts @link into its parts. */
-static void link_examine(char *link, void *health)
+static void link_examine(char *link, void *arg)
 {
+	struct search *search = arg;
+	struct hb_health *health = search->health;
 	const char *unmask = "Run 'systemctl unmask' for it.";
 	bool dangles = access(link, F_OK) && errno == ENOENT;
 	char *unit = strrchr(link, '/'), *target;
@@ -42,11 +50,28 @@ static void link_examine(char *link, void *health)
 	else if (access(BUS, F_OK) && errno == ENOENT)
 		loss_add(health, target, "D-Bus", "missing",
 			 "Install and start dbus, then run 'systemctl restart hb-act'.");
+	else
+		*hb_append(search->followers.v, search->followers.n) =
+			(struct hb_follower){
+				hb_printed("%s", target),
+				hb_printed("%s", unit),
+			};
 }
 
 void hb_targets_examine(struct hb_health *health)
 {
-	hb_unit_paths(LINKS, link_examine, health);
+	struct search search = { health };
+	struct hb_followers *all = &search.followers;
+	struct hb_follower *each;
+
+	hb_unit_paths(LINKS, link_examine, &search);
+	hb_instances_examine(health, all);
+	hb_followers_examine(health, all);
+	hb_for_each(each, all->v, all->n) {
+		free(each->target);
+		free(each->unit);
+	}
+	free(all->v);
 }
 
 /* A drop-in of a target can name units too. */

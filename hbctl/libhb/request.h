@@ -42,6 +42,7 @@ enum hb_kind {
 	HB_KIND_ADDR,	/* IPv4 or IPv6, told by the length */
 	HB_KIND_NEST,	/* other attributes */
 	HB_KIND_LIST,	/* the same, any number of times */
+	HB_KIND_MAC,	/* six bytes */
 };
 
 /* @needs: by value, the feature that a request with it needs; or NULL */

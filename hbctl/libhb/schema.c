@@ -37,11 +37,11 @@ static const struct hb_names reason_names = {
 } };
 
 static const struct hb_names obstacle_names = {
-	"obstacle", 18, (const char *const[]){
+	"obstacle", 19, (const char *const[]){
 	"no-route", "unreachable", "port-closed", "vrf", "key", "unsigned",
 	"signed", "unknown-name", "other-name", "version", "firewall",
 	"other-address", "twin", "firewall-in", "ttl", "auth-type", "key-id",
-	"hops"
+	"hops", "gate"
 }, (const __u64[]){
 	0,
 	0,
@@ -61,6 +61,7 @@ static const struct hb_names obstacle_names = {
 	HB_FEATURE_BFD,
 	HB_FEATURE_BFD,
 	HB_FEATURE_BFD,
+	HB_FEATURE_FORECAST,
 } };
 
 static const struct hb_names auth_names = {
@@ -69,11 +70,11 @@ static const struct hb_names auth_names = {
 } };
 
 static const struct hb_names event_type_names = {
-	"event-type", 21, (const char *const[]){
+	"event-type", 22, (const char *const[]){
 	"state", "mistake", "stall", "one-way", "two-way", "path", "service",
 	"confirmed", "disputed", "takeover", "quorum", "isolated", "differs",
 	"lease", "released", "expired", "fenced", "fence-overrun", "recall",
-	"holder", "no-holder"
+	"holder", "no-holder", "conflict"
 } };
 
 static const struct hb_names detect_names = {
@@ -164,16 +165,16 @@ static const struct hb_names bfd_auth_names = {
 } };
 
 static const struct hb_names candidacy_names = {
-	"candidacy", 14, (const char *const[]){
+	"candidacy", 15, (const char *const[]){
 	"candidate", "not-listed", "starting", "no-device", "no-link",
 	"cannot-install", "service", "maintenance", "stopped", "not-leader",
-	"in-use", "no-quorum", "unheard", "other-members"
+	"in-use", "no-quorum", "unheard", "other-members", "cut-off"
 } };
 
 static const struct hb_names feature_names = {
-	"feature", 8, (const char *const[]){
+	"feature", 9, (const char *const[]){
 	"base", "networks", "fences", "peer-keys", "bfd", "extra-since",
-	"addresses", "removal"
+	"addresses", "removal", "forecast"
 } };
 
 static const struct hb_set key_set = {
@@ -428,7 +429,7 @@ static const struct hb_set witness_set = {
 } };
 
 static const struct hb_set member_set = {
-	"member", 14, (const struct hb_attr[]){
+	"member", 27, (const struct hb_attr[]){
 	{ },
 	{ "name", HB_KIND_STRING },
 	{ "group", HB_KIND_STRING },
@@ -447,10 +448,23 @@ static const struct hb_set member_set = {
 	  .min = 1, .max = HB_MEMBERS_MAX },
 	{ "candidacy", HB_KIND_ENUM, 4, .names = &candidacy_names },
 	{ "other-addresses", HB_KIND_BOOL, 4 },
+	{ "other-holders", HB_KIND_BOOL, 4 },
+	{ "other-service", HB_KIND_BOOL, 4 },
+	{ "other-preempt", HB_KIND_BOOL, 4 },
+	{ "its-rank", HB_KIND_UINT, 4 },
+	{ "its-members", HB_KIND_UINT, 4 },
+	{ "its-quorum", HB_KIND_UINT, 4 },
+	{ "waits", HB_KIND_BOOL, 4 },
+	{ "backers", HB_KIND_UINT },
+	{ "backer-count", HB_KIND_UINT, 4 },
+	{ "demoted", HB_KIND_BOOL, 4 },
+	{ "paths-down", HB_KIND_BOOL, 4 },
+	{ "unconfirmed", HB_KIND_BOOL, 4 },
+	{ "yields", HB_KIND_BOOL, 4 },
 } };
 
 static const struct hb_set address_set = {
-	"address", 5, (const struct hb_attr[]){
+	"address", 6, (const struct hb_attr[]){
 	{ },
 	{ "addr4", HB_KIND_ADDR, 4 },
 	{ "addr6", HB_KIND_ADDR },
@@ -458,10 +472,11 @@ static const struct hb_set address_set = {
 	  .min = 1, .max = 128 },
 	{ "ifname", HB_KIND_STRING },
 	{ "ifindex", HB_KIND_DEV, 4 },
+	{ "rival", HB_KIND_MAC },
 } };
 
 static const struct hb_set group_set = {
-	"group", 29, (const struct hb_attr[]){
+	"group", 32, (const struct hb_attr[]){
 	{ },
 	{ "name", HB_KIND_STRING },
 	{ "member", HB_KIND_LIST, .nest = &member_set },
@@ -507,6 +522,13 @@ static const struct hb_set group_set = {
 	{ "holder", HB_KIND_STRING },
 	{ "holds", HB_KIND_UINT, 4 },
 	{ "holder-changes", HB_KIND_UINT },
+	{ "service-optional", HB_KIND_BOOL, 4,
+	  .needs = HB_FEATURE_FORECAST,
+	  .min = 0, .max = 1 },
+	{ "yields", HB_KIND_BOOL, 4,
+	  .needs = HB_FEATURE_FORECAST,
+	  .min = 0, .max = 1 },
+	{ "gate-drops", HB_KIND_UINT },
 } };
 
 static const struct hb_set groups_set = {
@@ -516,7 +538,7 @@ static const struct hb_set groups_set = {
 } };
 
 static const struct hb_set change_set = {
-	"change", 7, (const struct hb_attr[]){
+	"change", 8, (const struct hb_attr[]){
 	{ },
 	{ "node", HB_KIND_NEST, .nest = &node_set },
 	{ "peer-new", HB_KIND_LIST, .nest = &peer_set },
@@ -526,10 +548,12 @@ static const struct hb_set change_set = {
 	{ "groups", HB_KIND_NEST, .nest = &groups_set },
 	{ "force", HB_KIND_NONE,
 	  .needs = HB_FEATURE_FENCES },
+	{ "check-only", HB_KIND_NONE,
+	  .needs = HB_FEATURE_FORECAST },
 } };
 
 static const struct hb_set event_set = {
-	"event", 43, (const struct hb_attr[]){
+	"event", 44, (const struct hb_attr[]){
 	{ },
 	{ "seq", HB_KIND_UINT },
 	{ "type", HB_KIND_ENUM, 4, .names = &event_type_names },
@@ -575,6 +599,7 @@ static const struct hb_set event_set = {
 	{ "remote-diagnostic", HB_KIND_ENUM, 4,
 	  .names = &bfd_diagnostic_names },
 	{ "candidacy", HB_KIND_ENUM, 4, .names = &candidacy_names },
+	{ "rival", HB_KIND_MAC },
 } };
 
 static const struct hb_set events_set = {

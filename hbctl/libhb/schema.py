@@ -20,7 +20,9 @@ KINDS = {
     r"-ppb$": "PPB",
     r"^(dry-run|enabled|gasp|listed|one-way|remote-defect|remote-maintenance)$": "BOOL",
     r"^(multihop|passive|polling|remote-demand|(remote-)?c-bit|withdraw)$": "BOOL",
-    r"^(address-dry-run|allow-split-brain|follow-leader|other-addresses)$": "BOOL",
+    r"^(address-dry-run|allow-split-brain|follow-leader|service-optional)$": "BOOL",
+    r"^other-(addresses|holders|service|preempt)$": "BOOL",
+    r"^(waits|demoted|paths-down|unconfirmed|yields)$": "BOOL",
     r"^(keys-set|key-found)$": "SLOTS",
     r"^(in-|out-)?ifindex$": "DEV",
 }
@@ -44,6 +46,8 @@ def kind(attr):
         return "LIST" if attr.get("multi-attr") else "NEST"
     if attr.get("display-hint") in ("ipv4", "ipv6"):
         return "ADDR"
+    if attr.get("display-hint") == "mac":
+        return "MAC"
     if attr.get("enum") in enums:
         return "ENUM"
     if attr["type"] in ("binary", "flag"):
@@ -110,6 +114,9 @@ COMPUTED = {
         **dict.fromkeys(("present", "proposed"), {
             "type": "object", "additionalProperties": False, "properties": TIMING})},
     "members": {**dict.fromkeys(("name", "state", "addr"), TEXT), "since_ns": NUMBER},
+    "ok-to-stop": {"ok": {"type": "boolean"}, "losses": {"type": "array", "items": {
+        "type": "object", "additionalProperties": False, "properties": dict.fromkeys(
+            ("group", "text"), TEXT)}}},
     "doctor": dict.fromkeys(("check", "problem", "remedy", "cause"), TEXT),
     "health": {"status": TEXT, "symptoms": {"type": "array", "items": {
         "type": "object", "additionalProperties": False, "properties": dict.fromkeys(
@@ -138,6 +145,7 @@ def json_type(attr):
         "ENUM": {"type": "string"},
         "STRING": {"type": "string"},
         "ADDR": {"type": "string"},
+        "MAC": {"type": "string", "pattern": "^[0-9a-f]{2}(:[0-9a-f]{2}){5}$"},
         "NEST": nest,
         "LIST": {"type": "array", "items": nest},
     }.get(kind(attr), NUMBER)
@@ -176,6 +184,8 @@ def print_json():
     defs["node"] = json_object(sets["node"], **stats)
     defs["path"] = json_object(sets["path"], stats={"$ref": "#/$defs/path-stats"},
                                peer={"type": "string", "description": "Name of the peer."})
+    defs["group"] = json_object(sets["group"], successor={
+        "type": "string", "description": "The member that would take the addresses over."})
     state = defs["peer"]["properties"]["state"]
     defs["event"] = json_object(sets["event"], state=state)
     event = {"event": {"enum": ["sync", "overrun", "lost"]},

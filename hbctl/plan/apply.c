@@ -4,6 +4,8 @@
  */
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
+#include <sys/stat.h>
 
 #include "base/clock.h"
 #include "base/text.h"
@@ -129,6 +131,72 @@ static bool sets_keys(const struct hb_plan *plan)
 	return sets;
 }
 
+static int plan_check(struct work *w, struct hb_conn *conn, unsigned int flags)
+{
+	unsigned int strict = is_booting(w) ? 0 : HB_FLOATING_STRICT;
+
+	return left_check(w) ?:
+	       hb_plan_check_floating(&w->plan, HB_FLOATING_PATHS | strict) ?:
+	       hb_plan_check_holders(conn, &w->plan, &w->cluster,
+				     flags & HB_APPLY_FORCE);
+}
+
+/* What "hbctl apply" would say. @refusal: the first error, or "" */
+struct rehearsal {
+	struct hb_symptoms warnings;
+	char refusal[HB_REFUSAL_SIZE];
+};
+
+static void rehearsal_take(void *arg, int code, const struct hb_place *at,
+			   const char *text)
+{
+	struct rehearsal *r = arg;
+
+	if (!code)
+		hb_symptoms_add(&r->warnings, HB_WARNING, HB_PROBLEM_FILE_UNFIT,
+				"", "", "%s%s", HB_FMT(hb_place_text, at),
+				text);
+	else if (!*r->refusal)
+		hb_fmt_printf(r->refusal, sizeof(r->refusal), "%s%s",
+			      HB_FMT(hb_place_text, at), text);
+}
+
+static void plan_rehearse(struct work *w, struct hb_conn *conn,
+			  unsigned int flags, struct rehearsal *r)
+{
+	struct hb_listener listener = { rehearsal_take, r };
+
+	hb_listen(&listener);
+	if (!plan_check(w, conn, flags))
+		hb_plan_rehearse(conn, &w->plan, flags);
+	hb_unlisten(&listener);
+}
+
+static bool has_text(const struct hb_symptoms *all, const char *text)
+{
+	const struct hb_symptom *each;
+
+	hb_for_each_symptom(each, all)
+		if (!strcmp(each->what, text))
+			return true;
+	return false;
+}
+
+static void refusals_warn(struct work *w, struct hb_conn *conn,
+			  unsigned int flags, const struct hb_symptoms *said)
+{
+	const struct hb_symptom *warning;
+	struct rehearsal r = { };
+
+	plan_rehearse(w, conn, flags, &r);
+	hb_for_each_symptom(warning, &r.warnings)
+		if (!has_text(said, warning->what))
+			hb_warn("%s", warning->what);
+	if (*r.refusal)
+		hb_warn("'hbctl apply' would refuse this file: %s", r.refusal);
+	hb_symptoms_free(&r.warnings);
+}
+
 static int plan_apply(struct work *w, struct hb_conn *conn, unsigned int flags)
 {
 	int code = plan_make(w, conn, flags);
@@ -136,12 +204,15 @@ static int plan_apply(struct work *w, struct hb_conn *conn, unsigned int flags)
 	char text[HB_FMT_SIZE];
 
 	if (code == HB_EXIT_FOUND && !diff)
-		code = left_check(w) ?:
-		       hb_plan_check_floating(&w->plan, !is_booting(w)) ?:
+		code = plan_check(w, conn, flags) ?:
 		       hb_plan_send(conn, &w->plan, flags);
 	if (code && code != HB_EXIT_FOUND)
 		return code;
 	hb_plan_print(&w->plan);
+	if (code == HB_EXIT_FOUND)
+		refusals_warn(w, conn, flags, &(struct hb_symptoms){ });
+	if (flags & HB_APPLY_DAEMONS)
+		hb_plan_warn_leftovers(&w->plan, &w->cluster);
 	if (!diff && sets_keys(&w->plan) &&
 	    !hb_cluster_is_default(w->cluster.file))
 		hb_record_key_set(conn, NULL);
@@ -284,9 +355,39 @@ int hb_plan_apply(struct hb_conn *conn, const char *file,
 	return code;
 }
 
-int hb_plan_examine(struct hb_conn *conn, const char *file, bool keys,
+/* A request would load the module, and a pipe cannot be read again. */
+static bool can_rehearse(const char *file)
+{
+	struct stat st;
+
+	return !access("/sys/module/hb", F_OK) && strcmp(file, "-") != 0 &&
+	       !stat(file, &st) && S_ISREG(st.st_mode);
+}
+
+void hb_plan_warn_refusals(struct hb_conn *conn, const char *file,
+			   const struct hb_symptoms *said)
+{
+	struct hb_listener silent = { };
+	struct work w = { };
+	bool differs;
+
+	if (!can_rehearse(file))
+		return;
+	hb_listen(&silent);
+	differs = !hb_cluster_read(&w.cluster, file) &&
+		  !spec_make(&w, NULL, true) && w.spec.self &&
+		  plan_make(&w, conn, HB_APPLY_DIFF) == HB_EXIT_FOUND;
+	hb_unlisten(&silent);
+	if (differs)
+		refusals_warn(&w, conn, 0, said);
+	work_free(&w);
+}
+
+int hb_plan_examine(struct hb_conn *conn, const char *file, unsigned int flags,
 		    struct hb_examined *result)
 {
+	bool keys = flags & HB_EXAMINE_KEYS;
+	struct rehearsal r = { };
 	__u64 begin_ns = hb_clock_ns(CLOCK_REALTIME);
 	struct work w = { };
 	int code = hb_cluster_read(&w.cluster, file) ?:
@@ -298,6 +399,10 @@ int hb_plan_examine(struct hb_conn *conn, const char *file, bool keys,
 		hb_plan_is_astray(&w.plan, result->astray,
 				  sizeof(result->astray));
 	}
+	if (code == HB_EXIT_FOUND && flags & HB_EXAMINE_REHEARSE)
+		plan_rehearse(&w, conn, 0, &r);
+	memcpy(result->refusal, r.refusal, sizeof(r.refusal));
+	hb_symptoms_free(&r.warnings);
 	if (!code && keys)
 		hb_record_write(conn, &w.cluster, &w.needs, begin_ns);
 	work_free(&w);

@@ -3,6 +3,7 @@
 #ifndef HB_PLAN_APPLY_H
 #define HB_PLAN_APPLY_H
 
+#include "base/symptom.h"
 #include "plan/record.h"
 
 enum hb_apply_flag {
@@ -26,16 +27,34 @@ enum hb_apply_flag {
 int hb_plan_apply(struct hb_conn *conn, const char *file,
 		  const struct hb_roster *roster, unsigned int flags);
 
-/* @astray: a sentence if this machine seems to lack its node's addresses */
+/* Warn of all that applying @file would refuse on this running node. @said are
+ * warnings that need no repetition.
+ */
+void hb_plan_warn_refusals(struct hb_conn *conn, const char *file,
+			   const struct hb_symptoms *said);
+
+#define HB_REFUSAL_SIZE	(4 * HB_FMT_SIZE)
+
+/* @astray: a sentence if this machine seems to lack its node's addresses
+ * @refusal: why "hbctl apply" would refuse the file, or ""
+ */
 struct hb_examined {
 	struct hb_needs needs;
 	char astray[HB_FMT_SIZE];
+	char refusal[HB_REFUSAL_SIZE];
+};
+
+enum hb_examine_flag {
+	/* Compare the secrets too, which needs privileges. */
+	HB_EXAMINE_KEYS = 0x1,
+	/* Find out whether "hbctl apply" would refuse the changes. */
+	HB_EXAMINE_REHEARSE = 0x2,
 };
 
 /* The exit code with HB_APPLY_DIFF and HB_APPLY_STRICT, but no changes are
- * printed. Without @keys, this needs no privileges, and compares no secret.
+ * printed.
  */
-int hb_plan_examine(struct hb_conn *conn, const char *file, bool keys,
+int hb_plan_examine(struct hb_conn *conn, const char *file, unsigned int flags,
 		    struct hb_examined *result);
 
 #endif

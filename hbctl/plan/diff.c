@@ -56,16 +56,38 @@ static bool wants_service(const struct hb_node_spec *spec, const char *name)
 	return false;
 }
 
+static void print_service_change(const struct hb_rec *from,
+				 const struct hb_service_spec *spec)
+{
+	const struct hb_attr *attrs = from->set->attrs;
+
+	hb_diff_text("unit", hb_str(from, HB_A_SERVICE_UNIT),
+		     spec->section->unit ?: "");
+	hb_diff_uint(&attrs[HB_A_SERVICE_USER],
+		     hb_uint(from, HB_A_SERVICE_USER), spec->user);
+	hb_diff_uint(&attrs[HB_A_SERVICE_DETECT_US],
+		     hb_uint(from, HB_A_SERVICE_DETECT_US),
+		     spec->section->detect.val);
+}
+
 static void print_services(const struct hb_node_spec *spec,
 			   const struct hb_present *now)
 {
 	const struct hb_service_spec *service;
+	const struct hb_rec *from;
 	struct hb_rec **old;
 
-	hb_for_each(service, spec->services, spec->n_services)
-		if (hb_service_sign(now, service))
-			printf("%c service %s\n", hb_service_sign(now, service),
-			       service->section->name);
+	hb_for_each(service, spec->services, spec->n_services) {
+		if (!hb_service_sign(now, service))
+			continue;
+		printf("%c service %s", hb_service_sign(now, service),
+		       service->section->name);
+		from = hb_list_find(&now->services, HB_A_SERVICE_NAME,
+				    service->section->name);
+		if (from)
+			print_service_change(from, service);
+		putchar('\n');
+	}
 	hb_for_each(old, now->services.v, now->services.n)
 		if (!wants_service(spec, hb_str(*old, HB_A_SERVICE_NAME)))
 			printf("- service %s\n",
@@ -85,8 +107,10 @@ static void print_groups(const struct hb_node_spec *spec,
 		sign = hb_group_sign(now, group);
 		if (sign && group->subject)
 			ring = true;
+		else if (sign == '+')
+			printf("+ group %s\n", group->name);
 		else if (sign)
-			printf("%c group %s\n", sign, group->name);
+			hb_diff_group(&now->groups, group);
 	}
 	hb_for_each(old, now->groups.list.v, now->groups.list.n) {
 		if (hb_spec_group(spec, hb_str(*old, HB_A_GROUP_NAME)))
@@ -101,12 +125,35 @@ static void print_groups(const struct hb_node_spec *spec,
 		puts("~ ring");
 }
 
+/* A node that has no name yet gets everything. */
+static void print_node(const struct hb_plan *plan)
+{
+	const struct hb_node_spec *spec = plan->spec;
+	const struct hb_rec *from = plan->now->node.v[0];
+	unsigned int keys = __builtin_popcountll(hb_uint(from,
+							 HB_A_NODE_KEYS_SET));
+
+	printf("~ node %s", spec->self->name);
+	if (from->tb[HB_A_NODE_NAME]) {
+		hb_diff_text("name", hb_str(from, HB_A_NODE_NAME),
+			     spec->self->name);
+		hb_diff_uint(&from->set->attrs[HB_A_NODE_PORT],
+			     hb_uint(from, HB_A_NODE_PORT),
+			     spec->self->own.port.val);
+		if (!plan->now->same_keys && keys != spec->n_keys)
+			printf(" keys %u -> %u", keys, spec->n_keys);
+		else if (!plan->now->same_keys)
+			fputs(" other keys, or another one signs", stdout);
+	}
+	putchar('\n');
+}
+
 void hb_plan_print(const struct hb_plan *plan)
 {
 	const struct hb_peer_change *change;
 
 	if (plan->node)
-		printf("~ node %s\n", plan->spec->self->name);
+		print_node(plan);
 	hb_for_each(change, plan->peers, plan->n_peers)
 		if (change->to)
 			print_peer(change);

@@ -1,28 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Has this machine a device for each floating address that it is to hold? The
  * kernel would only wait for one, but a new address without one is rather a
- * mistake. kmod/floating/link.c chooses the device.
+ * mistake.
  */
-#include "plan/plan.h"
-
-#define NO_SUBNET \
-	"no device of this machine has an address in its subnet; correct it, or name the device, as in 10.0.0.100/24%eth0"
-
-static bool has_device(const struct hb_net *net, const struct hb_addr *addr)
-{
-	const struct hb_own *own;
-
-	if (*addr->dev)
-		return if_nametoindex(addr->dev);
-	hb_for_each(own, net->own, net->n_own)
-		if (own->addr.len == addr->len &&
-		    !(hb_net_link(net, own->addr.ifindex)->flags &
-		      IFF_LOOPBACK) &&
-		    hb_addr_common(&own->addr, addr) >=
-		    (addr->prefix < 8 * addr->len ? addr->prefix : own->prefix))
-			return true;
-	return false;
-}
+#include "base/text.h"
+#include "forecast/forecast.h"
+#include "plan/device.h"
 
 static bool is_new(const struct hb_rec *group, const struct hb_addr *addr)
 {
@@ -37,31 +20,70 @@ static bool is_new(const struct hb_rec *group, const struct hb_addr *addr)
 	return true;
 }
 
-static bool is_holder(const struct hb_group_spec *group,
-		      const struct hb_node_section *self)
+unsigned int hb_plan_own_rank(const struct hb_plan *plan,
+			      const struct hb_group_spec *group)
 {
 	for (size_t i = 0; i < group->n; i++)
-		if (group->member[i] == self)
+		if (group->member[i] == plan->spec->self)
 			return hb_group_rank(group, i);
+	return 0;
+}
+
+static bool is_member(const struct hb_group_spec *group,
+		      const struct hb_node_section *node)
+{
+	for (size_t i = 0; i < group->n; i++)
+		if (group->member[i] == node)
+			return true;
 	return false;
 }
 
-static int lack_tell(const struct hb_addr *addr, bool strict)
+static bool carries_heartbeats(const struct hb_plan *plan,
+			       const struct hb_group_spec *group,
+			       const struct hb_link *link)
 {
-	const char *why = *addr->dev ? "this machine has no such device" :
-				       NO_SUBNET;
+	const struct hb_peer_spec *peer;
+	const struct hb_addr *to;
+	unsigned int out;
 
-	if (!strict) {
-		hb_warn_at(&addr->at, "this node cannot hold %s now: %s",
-			   HB_FLOATING(addr), why);
-		return 0;
+	hb_for_each(peer, plan->spec->peers, plan->spec->n_peers) {
+		if (!is_member(group, peer->node))
+			continue;
+		for (unsigned int i = 0; i < peer->paths.n; i++) {
+			to = &peer->paths.v[i];
+			out = to->ifindex ?:
+			      hb_net_route(to, &peer->local[i]).ifindex;
+			if (out == link->index)
+				return true;
+		}
 	}
-	return hb_fail_at(&addr->at, HB_EXIT_KERNEL,
-			  "this node cannot hold %s: %s", HB_FLOATING(addr),
-			  why);
+	return false;
 }
 
-int hb_plan_check_floating(const struct hb_plan *plan, bool strict)
+static int address_check(const struct hb_plan *plan, const struct hb_net *net,
+			 const struct hb_group_spec *group,
+			 const struct hb_addr *addr, unsigned int flags)
+{
+	struct hb_device device = hb_device_choose(plan, net, addr);
+
+	if (device.state == HB_DEVICE_MISSING && flags & HB_FLOATING_STRICT)
+		return hb_fail_at(&addr->at, HB_EXIT_KERNEL,
+				  "this node cannot hold %s: %s",
+				  HB_FLOATING(addr),
+				  hb_device_words(device, addr));
+	if (device.state != HB_DEVICE_RUNS)
+		hb_warn_at(&addr->at, "this node cannot hold %s now: %s",
+			   HB_FLOATING(addr), hb_device_words(device, addr));
+	else if (flags & HB_FLOATING_PATHS &&
+		 !(device.link->flags & IFF_LOOPBACK) &&
+		 !carries_heartbeats(plan, group, device.link))
+		hb_warn_at(&addr->at, HB_CARRIER_ONLY "; %s", HB_FLOATING(addr),
+			   HB_TEXT(device.link->name),
+			   "to change that, give each member an Address in that network too");
+	return 0;
+}
+
+int hb_plan_check_floating(const struct hb_plan *plan, unsigned int flags)
 {
 	const struct hb_group_spec *group;
 	const struct hb_addr *addr;
@@ -70,15 +92,15 @@ int hb_plan_check_floating(const struct hb_plan *plan, bool strict)
 	int code = 0;
 
 	hb_for_each(group, plan->spec->groups, plan->spec->n_groups) {
-		if (!is_holder(group, plan->spec->self) ||
+		if (!hb_plan_own_rank(plan, group) ||
 		    (!net.n_links && hb_net_read(&net)))
 			continue;
 		now = hb_group_find(&plan->now->groups, group->name);
 		hb_for_each(addr, group->floats->addresses.v,
 			    group->floats->addresses.n)
-			if (!code && is_new(now, addr) &&
-			    !has_device(&net, addr))
-				code = lack_tell(addr, strict);
+			if (!code && is_new(now, addr))
+				code = address_check(plan, &net, group, addr,
+						     flags);
 	}
 	hb_net_free(&net);
 	return code;

@@ -2,16 +2,17 @@
 /* Actions that can never work, and what the file expects of other programs on
  * this machine. None of this keeps hb from starting.
  */
-#include <errno.h>
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 #include <sys/stat.h>
 
+#include "base/file.h"
 #include "base/socket.h"
 #include "base/text.h"
 #include "plan/reviewer.h"
+#include "state/groups.h"
 #include "state/unit.h"
 
 #define UNIT		"hb-act.service"
@@ -47,11 +48,6 @@ static void not_here(const struct probe *p, const struct hb_action *action,
 	action_warn(action, "does nothing on this machine, because", why);
 }
 
-static bool is_missing(const char *path)
-{
-	return access(path, F_OK) && (errno == ENOENT || errno == ENOTDIR);
-}
-
 static const char *relative_refuse(const char *path)
 {
 	if (*path == '/')
@@ -81,7 +77,7 @@ static void socket_review(const struct probe *p, const struct hb_action *action,
 	} else if (!p->homes && hb_path_is_at_home(sock.path)) {
 		never(p, action,
 		      "systemd hides this folder from hb-act.service; put the socket below /run");
-	} else if (p->here && is_missing(sock.path)) {
+	} else if (p->here && hb_file_is_missing(sock.path)) {
 		snprintf(text, sizeof(text), "there is no such socket; %s",
 			 hint);
 		not_here(p, action, !access(sign, F_OK), text);
@@ -113,7 +109,7 @@ static void track_file_review(const struct probe *p,
 		never(p, action,
 		      "hb-act.service can write only below /run; use /run/hb, or give the unit ReadWritePaths");
 	else if (p->here && strcmp(folder, "/run/hb") != 0 &&
-		 is_missing(folder))
+		 hb_file_is_missing(folder))
 		not_here(p, action, false, "its folder does not exist");
 }
 
@@ -185,11 +181,8 @@ void hb_review_programs(struct hb_review *r)
 	hb_review_topic(r, HB_CAUSE_FENCE, HB_WARNING);
 	for (size_t i = 0; i < spec->self->n_groups; i++) {
 		group = &r->cluster->groups[spec->self->groups[i]];
-		/* In a sandbox, /dev lacks the device, but /sys tells of it. */
 		if (group->fence.method == HB_FENCE_WATCHDOG &&
-		    is_missing(group->fence.target) &&
-		    (!is_missing("/dev/watchdog") ||
-		     is_missing("/sys/class/watchdog/watchdog0")))
+		    hb_watchdog_is_missing(group->fence.target))
 			hb_warn_at(&group->at,
 				   "there is no watchdog %s on this machine; load its driver, or this node gets no lease",
 				   HB_TEXT(group->fence.target));

@@ -88,17 +88,45 @@ int hb_plan_check_rivals(const struct hb_plan *plan);
 /* Whether a peer with an owner makes way for a router of the file */
 bool hb_plan_displaces(const struct hb_plan *plan, const struct hb_rec *peer);
 
+enum hb_floating_flag {
+	HB_FLOATING_STRICT = 0x1,	/* a missing device is an error */
+	HB_FLOATING_PATHS = 0x2,	/* the paths of the plan are complete */
+};
+
 /* floating.c: look for a device for each floating address that is new here, if
- * this node is to hold it. @strict makes a missing one an error.
+ * this node is to hold it.
  */
-int hb_plan_check_floating(const struct hb_plan *plan, bool strict);
+int hb_plan_check_floating(const struct hb_plan *plan, unsigned int flags);
+/* The place of this node among the Holders, or 0 */
+unsigned int hb_plan_own_rank(const struct hb_plan *plan,
+			      const struct hb_group_spec *group);
+
+/* holder.c: refuse a plan that takes floating addresses from all nodes. With
+ * @force, only warn.
+ */
+int hb_plan_check_holders(struct hb_conn *conn, const struct hb_plan *plan,
+			  const struct hb_cluster *cluster, bool force);
+
+/* leftovers.c: name the actions that stay in force for what the plan deletes.
+ */
+void hb_plan_warn_leftovers(const struct hb_plan *plan,
+			    const struct hb_cluster *cluster);
 
 /* diff.c */
 void hb_plan_print(const struct hb_plan *plan);
+/* diff-group.c: the line of a group that changes */
+void hb_diff_group(const struct hb_groups *now,
+		   const struct hb_group_spec *spec);
+/* These print " LABEL FROM -> TO" if the two differ. */
+void hb_diff_text(const char *label, const char *from, const char *to);
+void hb_diff_uint(const struct hb_attr *attr, __u64 from, __u64 to);
 
 /* send.c: one request, so that everything changes or nothing */
 int hb_plan_send(struct hb_conn *conn, const struct hb_plan *plan,
 		 unsigned int flags);
+/* The same answer without an effect. An older module accepts everything. */
+int hb_plan_rehearse(struct hb_conn *conn, const struct hb_plan *plan,
+		     unsigned int flags);
 /* Say that the port of this node is taken. Returns an exit code. */
 int hb_plan_port_fail(const struct hb_plan *plan);
 

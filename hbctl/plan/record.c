@@ -75,15 +75,18 @@ static __u64 peer_digest(const struct hb_rec *peer, bool optional)
 	return sum;
 }
 
-/* This is 0 without addresses, so that the record of a release stays valid. */
+/* What a release did not know adds nothing, so that its record stays valid. */
 static __u64 floating_digest(const struct hb_rec *group,
 			     const struct hb_list *members)
 {
-	__u64 own = rec_digest(DIGEST(0, group, HB_A_GROUP_NAME,
-				      HB_A_GROUP_SERVICE),
-			       group, hb_floating_integers), sum = 0;
+	__u64 own = DIGEST(0, group, HB_A_GROUP_NAME, HB_A_GROUP_SERVICE,
+			   HB_A_GROUP_PREEMPT_US, HB_A_GROUP_ADDRESS_DRY_RUN,
+			   HB_A_GROUP_ALLOW_SPLIT_BRAIN,
+			   HB_A_GROUP_FOLLOW_LEADER), sum = 0;
 	struct hb_rec **member;
 
+	if (group->tb[HB_A_GROUP_SERVICE_OPTIONAL])
+		own = DIGEST(own, group, HB_A_GROUP_SERVICE_OPTIONAL);
 	hb_for_each_nested(address, group, HB_A_GROUP_ADDRESS)
 		sum += DIGEST(own, address, HB_A_ADDRESS_ADDR4,
 			      HB_A_ADDRESS_ADDR6, HB_A_ADDRESS_PREFIX_LEN,

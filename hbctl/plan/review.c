@@ -107,7 +107,7 @@ static void self_review(struct hb_review *r)
 			router_review(peer->router, spec->self);
 	hb_review_topic(r, HB_CAUSE_DEVICE, HB_WARNING);
 	hb_plan_warn_devices(&(struct hb_plan){ spec, &nothing }, r->cluster);
-	hb_plan_check_floating(&(struct hb_plan){ spec, &nothing }, false);
+	hb_plan_check_floating(&(struct hb_plan){ spec, &nothing }, 0);
 	hb_review_topic(r, HB_CAUSE_USER, HB_WARNING);
 	hb_for_each(service, spec->services, spec->n_services)
 		user_review(service->section);
@@ -184,20 +184,19 @@ int hb_plan_review(const char *file, enum hb_review_depth depth,
 	return 0;
 }
 
-int hb_plan_check(const char *file, enum hb_review_depth depth)
+int hb_plan_check(const char *file, enum hb_review_depth depth,
+		  struct hb_symptoms *found)
 {
 	const struct hb_symptom *finding;
-	struct hb_symptoms found;
 	int code = 0;
 
-	hb_plan_review(file, depth, &found);
-	hb_for_each_symptom(finding, &found)
+	hb_plan_review(file, depth, found);
+	hb_for_each_symptom(finding, found)
 		code = code ?: finding->code;
 	/* Warnings would hide an error. */
-	hb_for_each_symptom(finding, &found)
+	hb_for_each_symptom(finding, found)
 		if (finding->code || !code)
 			hb_warn("%s", finding->what);
-	hb_symptoms_free(&found);
 	return code;
 }
 

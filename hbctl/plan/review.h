@@ -30,7 +30,10 @@ int hb_plan_review(const char *file, enum hb_review_depth depth,
  * @buf then says why.
  */
 bool hb_plan_is_barred(const char *path, char *buf, size_t size);
-/* Print the findings, and return the exit code of --check. */
-int hb_plan_check(const char *file, enum hb_review_depth depth);
+/* Print the findings, and return the exit code of --check. The caller frees
+ * @found.
+ */
+int hb_plan_check(const char *file, enum hb_review_depth depth,
+		  struct hb_symptoms *found);
 
 #endif

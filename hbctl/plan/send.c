@@ -265,6 +265,8 @@ static int plan_try(struct hb_conn *conn, const struct hb_plan *plan,
 	}
 	if (flags & HB_APPLY_FORCE)
 		hb_put_flag(conn, HB_A_CHANGE_FORCE);
+	if (flags & HB_APPLY_DIFF)
+		hb_put_flag(conn, HB_A_CHANGE_CHECK_ONLY);
 	return hb_send(conn, NULL);
 }
 
@@ -283,6 +285,21 @@ static int deferred_send(struct hb_conn *conn, const struct hb_plan *plan)
 		if (change->later || is_deferred(plan, change))
 			put_change(conn, change, false);
 	return hb_request_send(conn, NULL, "apply", NULL);
+}
+
+int hb_plan_rehearse(struct hb_conn *conn, const struct hb_plan *plan,
+		     unsigned int flags)
+{
+	if (!(plan->now->features & HB_FEATURE_FORECAST) ||
+	    plan_try(conn, plan, flags | HB_APPLY_DIFF) >= 0)
+		return 0;
+	/* The kernel does not look at a plan of somebody who may not apply. */
+	if (hb_error(conn)->code == EPERM && !hb_error(conn)->attr)
+		return 0;
+	if (!is_leased(hb_error(conn)))
+		return refusal_explain(conn, plan, flags);
+	hb_warn("a group with a lease changes, so 'hbctl apply' would recall the lease, and fail unless its holder gives it back");
+	return 0;
 }
 
 /* The groups come last in the request, so all else has passed when the kernel

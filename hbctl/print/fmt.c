@@ -76,6 +76,18 @@ const char *hb_fmt_uint(const struct hb_attr *attr, __u64 val, char *buf,
 	return buf;
 }
 
+static const char *fmt_mac(const struct hb_rec *rec, unsigned int type,
+			   char *buf, size_t size)
+{
+	size_t len;
+	const unsigned char *b = hb_data(rec, type, &len);
+
+	if (len != 6)
+		return buf;
+	return hb_fmt_printf(buf, size, "%02x:%02x:%02x:%02x:%02x:%02x", b[0],
+			     b[1], b[2], b[3], b[4], b[5]);
+}
+
 /* Any attribute but a nest; empty if it is absent */
 const char *hb_fmt_attr(const struct hb_rec *rec, unsigned int type, char *buf,
 			size_t size)
@@ -88,6 +100,8 @@ const char *hb_fmt_attr(const struct hb_rec *rec, unsigned int type, char *buf,
 		return buf;
 	if (attr->kind == HB_KIND_STRING)
 		return hb_fmt_text(hb_str(rec, type), buf, size);
+	if (attr->kind == HB_KIND_MAC)
+		return fmt_mac(rec, type, buf, size);
 	if (attr->kind != HB_KIND_ADDR)
 		return hb_fmt_uint(attr, hb_uint(rec, type), buf, size);
 	addr = hb_addr_of(rec, type, type);

@@ -45,6 +45,12 @@ void hb_json_key(struct hb_out *out, const char *key)
 	fputs("\":", out->fp);
 }
 
+void hb_json_bool(struct hb_out *out, const char *key, bool val)
+{
+	hb_json_key(out, key);
+	fputs(val ? "true" : "false", out->fp);
+}
+
 static void json_slots(struct hb_out *out, const char *key, __u64 mask)
 {
 	unsigned int slot;
@@ -115,11 +121,11 @@ void hb_json_attr(struct hb_out *out, const struct hb_rec *rec,
 	case HB_KIND_HEX:
 	case HB_KIND_ENUM:
 	case HB_KIND_ADDR:
+	case HB_KIND_MAC:
 		hb_out_str(out, key, NULL, HB_ATTR(rec, type));
 		break;
 	case HB_KIND_BOOL:
-		hb_json_key(out, key);
-		fputs(val ? "true" : "false", out->fp);
+		hb_json_bool(out, key, val);
 		break;
 	case HB_KIND_SLOTS:
 		json_slots(out, key, val);

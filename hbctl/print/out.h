@@ -59,6 +59,7 @@ void hb_out_str(struct hb_out *out, const char *key, const char *label,
 		const char *val);
 void hb_out_uint(struct hb_out *out, const char *key, const char *label,
 		 __u64 val);
+void hb_json_bool(struct hb_out *out, const char *key, bool val);
 
 void hb_out_attrs(struct hb_out *out, const struct hb_rec *rec,
 		  const struct hb_field *fields);

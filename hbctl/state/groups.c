@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/file.h"
 #include "base/guess.h"
 #include "state/groups.h"
 
@@ -72,6 +73,14 @@ const struct hb_rec *hb_member_find(const struct hb_list *members,
 bool hb_group_fences(const struct hb_rec *group)
 {
 	return hb_group_fence_acts((const struct hb_group *)group);
+}
+
+/* In a sandbox, /dev lacks the device, but /sys tells of it. */
+bool hb_watchdog_is_missing(const char *path)
+{
+	return hb_file_is_missing(path) &&
+	       (!hb_file_is_missing("/dev/watchdog") ||
+		hb_file_is_missing("/sys/class/watchdog/watchdog0"));
 }
 
 bool hb_group_judges(const struct hb_rec *group, const struct hb_rec *member)

@@ -22,6 +22,7 @@ const struct hb_rec *hb_member_find(const struct hb_list *members,
 				    const char *group, const char *name);
 /* Whether the end of a lease stops the application */
 bool hb_group_fences(const struct hb_rec *group);
+bool hb_watchdog_is_missing(const char *path);
 /* Observers judge only their subject. */
 bool hb_group_judges(const struct hb_rec *group, const struct hb_rec *member);
 bool hb_member_is_in(const struct hb_rec *member, const char *group);

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <linux/ipv6.h>
 #include <linux/rtnetlink.h>
 #include <netlink/attr.h>
 #include <netlink/msg.h>
@@ -32,6 +33,21 @@ static __u32 number_of(const struct nlattr *nla)
 	return nla ? nla_get_u32(nla) : 0;
 }
 
+static bool has_ip6(struct nlattr *families)
+{
+	struct nlattr *nla = families;
+	const __s32 *conf;
+
+	if (nla)
+		nla = nla_find(nla_data(nla), nla_len(nla), AF_INET6);
+	if (nla)
+		nla = nla_find(nla_data(nla), nla_len(nla), IFLA_INET6_CONF);
+	if (!nla || nla_len(nla) / sizeof(*conf) <= DEVCONF_DISABLE_IPV6)
+		return false;
+	conf = nla_data(nla);
+	return !conf[DEVCONF_DISABLE_IPV6];
+}
+
 static void link_take(struct nlmsghdr *nlh, void *arg)
 {
 	const struct ifinfomsg *info = nlmsg_data(nlh);
@@ -47,6 +63,8 @@ static void link_take(struct nlmsghdr *nlh, void *arg)
 		.index = info->ifi_index,
 		.flags = info->ifi_flags,
 		.master = number_of(tb[IFLA_MASTER]),
+		.has_carrier = tb[IFLA_CARRIER] && nla_get_u8(tb[IFLA_CARRIER]),
+		.has_ip6 = has_ip6(tb[IFLA_AF_SPEC]),
 	};
 	nla_strlcpy(link->name, tb[IFLA_IFNAME], sizeof(link->name));
 	if (tb[IFLA_LINKINFO])

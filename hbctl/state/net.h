@@ -19,6 +19,8 @@ struct nl_msg;
  * @master: the bond, bridge or VRF that it belongs to, or 0
  * @lower: the device that carries a VLAN or a similar device, or 0
  * @lower_ns: 0, or a number for the other network namespace that has @lower
+ * @has_carrier: its cable is in
+ * @has_ip6: it can have IPv6 addresses
  * @name: its name
  * @kind: as in "ip link add type", and empty for a card
  */
@@ -28,6 +30,7 @@ struct hb_link {
 	unsigned int master;
 	unsigned int lower;
 	unsigned int lower_ns;
+	bool has_carrier, has_ip6;
 	char name[IF_NAMESIZE];
 	char kind[16];
 };

@@ -27,6 +27,14 @@ static inline bool hb_peer_is_withdrawn(const struct hb_rec *peer)
 	       hb_uint(peer, HB_A_PEER_REASON) == HB_REASON_WITHDRAWN;
 }
 
+/* It has announced a reboot, and is reported if it does not return. */
+static inline bool hb_peer_reboots(const struct hb_rec *peer)
+{
+	return hb_uint(peer, HB_A_PEER_STATE) == HB_STATE_LEFT &&
+	       hb_uint(peer, HB_A_PEER_REASON) == HB_REASON_REBOOT &&
+	       hb_uint(peer, HB_A_PEER_RETURN_WITHIN_US);
+}
+
 bool hb_peer_is_excused(const struct hb_rec *peer);
 __u64 hb_peer_interval_ns(const struct hb_rec *peer);
 /* The detection time without extra time, which passes, and which the other end

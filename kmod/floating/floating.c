@@ -9,6 +9,7 @@
 #include <linux/sched.h>
 #include <linux/slab.h>
 
+#include "floating/conflict.h"
 #include "floating/floating.h"
 #include "node/event.h"
 #include "node/services.h"
@@ -42,21 +43,24 @@ static void hb_floating_report(struct hb_floating *f, u8 was, u64 now)
 /* The state of a unit is unknown while hb-units restarts, so a holder stays. */
 static bool hb_floating_serves(struct hb_floating *f)
 {
-	enum hb_service_state state = hb_services_state(f->hn, f->service);
+	enum hb_service_state state;
 
+	if (!*f->service)
+		return true;
+	state = hb_services_state(f->hn, f->service);
 	return state == HB_SERVICE_STATE_UP ||
 	       (state == HB_SERVICE_STATE_UNKNOWN &&
 		hb_backing_own(&f->b)->holds);
 }
 
 static enum hb_candidacy hb_floating_candidacy(struct hb_floating *f,
-					       bool maintenance)
+					       bool maintenance, bool serves)
 {
 	if (f->stopped)
 		return HB_CANDIDACY_STOPPED;
 	if (maintenance)
 		return HB_CANDIDACY_MAINTENANCE;
-	if (*f->service && !hb_floating_serves(f))
+	if (!serves && !f->service_optional)
 		return HB_CANDIDACY_SERVICE;
 	return f->device_candidacy;
 }
@@ -85,19 +89,23 @@ void hb_floating_step_locked(struct hb_floating *f)
 {
 	u64 maintenance = atomic64_read(&f->hn->maintenance_ns);
 	u64 now = ktime_get_raw_ns(), mono = ktime_get_ns(), next;
-	bool moved, was_open = now < f->b.lease_ns;
+	bool moved, serves, was_open = now < f->b.lease_ns;
 	u8 was = f->b.holder;
 
 	lockdep_assert_held(&f->lock);
 	if (f->dead)
 		return;
-	f->b.machine_candidacy = hb_floating_candidacy(f, mono < maintenance);
+	serves = hb_floating_serves(f);
+	f->b.machine_candidacy = hb_floating_candidacy(f, mono < maintenance,
+						       serves);
+	f->b.demoted = !serves && f->service_optional;
 	f->b.overheard_ns = atomic64_read(&f->gate.overheard_ns);
 	next = hb_backing_step(&f->b, now);
 	/* A full barrier: the gate is closed before a release can leave. */
 	atomic64_xchg(&f->gate.until_ns, f->b.lease_ns);
 	if (f->b.holder != was)
 		hb_floating_report(f, was, now);
+	hb_conflict_step(f, now);
 	moved = f->b.holder != was || was_open != (now < f->b.lease_ns);
 	hb_floating_tell_installer(f, moved);
 	if (next != U64_MAX)
@@ -119,7 +127,7 @@ static void hb_floating_tick(struct hb_timer *timer)
 	hb_floating_step_locked(f);
 	spin_unlock(&f->lock);
 	for (i = 0; i < n; i++)
-		f->hasten(f->hn, f->b.member[i].id);
+		f->peers->hasten(f->hn, f->b.member[i].id);
 	hb_event_flush(f->hn);
 }
 
@@ -130,6 +138,50 @@ static void hb_floating_set_devices(struct hb_installer *in,
 
 	spin_lock_bh(&f->lock);
 	f->device_candidacy = candidacy;
+	hb_floating_step_locked(f);
+	spin_unlock_bh(&f->lock);
+}
+
+/* Returns false unless a member that is heard has a path on the device. */
+static bool hb_floating_reached(struct hb_floating *f, int ifindex, u64 *up)
+{
+	enum hb_reach reach;
+	bool known = false;
+	u8 i;
+
+	*up = 0;
+	for (i = 0; ifindex && i < hb_backing_own(&f->b)->n; i++) {
+		reach = f->peers->reach(f->hn, f->b.member[i].id, ifindex);
+		known |= reach != HB_REACH_UNKNOWN;
+		*up |= (u64)(reach == HB_REACH_UP) << i;
+	}
+	return known;
+}
+
+/* A device keeps its carrier if its switch port loses the VLAN, or if it is a
+ * bridge. Only the heartbeats on that device notice.
+ */
+static void hb_floating_survey(struct hb_installer *in)
+{
+	struct hb_floating *f = container_of(in, struct hb_floating, installer);
+	bool known = false, paths_down = false;
+	const struct hb_gate_address *each;
+	u64 up, reaches = U64_MAX;
+
+	hb_for_each_address(each, &f->gate) {
+		if (each > f->gate.address && each->ifindex == each[-1].ifindex)
+			continue;
+		if (!hb_floating_reached(f, each->ifindex, &up))
+			continue;
+		known = true;
+		paths_down |= !up;
+		/* The only member that it reaches is no third one to itself. */
+		if (hweight64(up) < 2)
+			reaches &= up ? ~up : 0;
+	}
+	spin_lock_bh(&f->lock);
+	hb_backing_survey(&f->b, paths_down, known ? reaches : 0,
+			  ktime_get_raw_ns());
 	hb_floating_step_locked(f);
 	spin_unlock_bh(&f->lock);
 }
@@ -163,6 +215,7 @@ struct hb_floating *hb_floating_new(const struct hb_group *group, bool dry_run)
 	f->installer.gate = &f->gate;
 	f->installer.dry_run = dry_run;
 	f->installer.report = hb_floating_set_devices;
+	f->installer.survey = hb_floating_survey;
 	spin_lock_init(&f->lock);
 	f->device_candidacy = HB_CANDIDACY_STARTING;
 	hb_timer_init(&f->timer, hb_floating_tick, f->hn->share);
@@ -216,6 +269,7 @@ static void hb_floating_inherit(struct hb_floating *f, struct hb_floating *old)
 	f->stopped = old->stopped;
 	f->device_candidacy = old->device_candidacy;
 	f->changes = old->changes;
+	atomic64_add(atomic64_read(&old->gate.drops), &f->gate.drops);
 	hb_backing_inherit(&f->b, &old->b, ktime_get_raw_ns());
 	atomic64_xchg(&f->gate.until_ns, f->b.lease_ns);
 	hb_for_each_address(each, &old->gate) {
@@ -223,7 +277,7 @@ static void hb_floating_inherit(struct hb_floating *f, struct hb_floating *old)
 		if (!new || new->prefix_len != each->prefix_len ||
 		    strcmp(new->dev, each->dev))
 			continue;
-		new->routed = each->routed;
+		hb_conflict_inherit(new, each);
 		WRITE_ONCE(each->handed_over, true);
 	}
 	atomic64_xchg(&old->gate.until_ns, 0);
@@ -273,6 +327,8 @@ void hb_floating_stop(struct hb_floating *f, bool stopped)
 {
 	spin_lock_bh(&f->lock);
 	f->stopped = stopped;
+	if (stopped)
+		f->b.yields = false;
 	hb_floating_step_locked(f);
 	spin_unlock_bh(&f->lock);
 }
@@ -385,6 +441,18 @@ void hb_floating_address_changed(struct net_device *dev,
 	rcu_read_unlock();
 }
 
+void hb_floating_path_changed(struct hb_net *hn, u64 id)
+{
+	struct hb_floating *f;
+
+	rcu_read_lock();
+	list_for_each_entry_rcu(f, &hn->floating, list) {
+		if (hb_backing_find(&f->b, id) != HB_NOBODY)
+			hb_install_wake(&f->installer, HB_INSTALL_LOOK);
+	}
+	rcu_read_unlock();
+}
+
 bool hb_floating_has(struct hb_net *hn, const struct in6_addr *addr)
 {
 	struct hb_floating *f;
@@ -397,10 +465,28 @@ bool hb_floating_has(struct hb_net *hn, const struct in6_addr *addr)
 	return has;
 }
 
-void hb_floating_hear(struct hb_net *hn, const struct hb_pdu *pdu)
+/* Two holders of different groups back each other. So each answers at most
+ * twice in an interval, or they would answer each other without an end.
+ */
+static bool hb_floating_answers_locked(struct hb_floating *f, u8 member,
+				       const struct hb_pdu *pdu, u64 now)
+{
+	u64 *answered = &f->member[member].answered_ns;
+
+	if (!hb_backing_is_urgent(&f->b, member, pdu->interval_us,
+				  pdu->multiplier) ||
+	    now - *answered < (u64)pdu->interval_us * (NSEC_PER_USEC / 2))
+		return false;
+	*answered = now;
+	return true;
+}
+
+bool hb_floating_hear(struct hb_net *hn, const struct hb_pdu *pdu, u64 rtt_ns)
 {
 	struct hb_ballot ballot;
 	struct hb_floating *f;
+	bool answers = false;
+	u64 now;
 	u8 i;
 
 	list_for_each_entry_rcu(f, &hn->floating, list) {
@@ -409,37 +495,55 @@ void hb_floating_hear(struct hb_net *hn, const struct hb_pdu *pdu)
 		    !hb_ballot_find(f->member[i].key, pdu->ballots,
 				    pdu->ballots_len, &ballot))
 			continue;
+		ballot.readiness = hb_readiness_find(f->member[i].key,
+						     pdu->readiness,
+						     pdu->readiness_len);
 		spin_lock(&f->lock);
-		hb_backing_hear(&f->b, i, &ballot, ktime_get_raw_ns());
+		now = ktime_get_raw_ns();
+		hb_backing_hear(&f->b, i, &ballot, now);
+		hb_backing_time(&f->b, i, rtt_ns, pdu->interval_us, now);
 		hb_floating_step_locked(f);
+		answers |= hb_floating_answers_locked(f, i, pdu, now);
 		spin_unlock(&f->lock);
 	}
+	return answers;
+}
+
+static int hb_floating_room(const struct hb_pdu *pdu, int size)
+{
+	return (HB_WIRE_MAX_LEN - HB_WIRE_TLV_HDR_LEN - pdu->length) / size;
 }
 
 /* While a request replaces groups, a ballot may not fit. */
 void hb_floating_tell(struct hb_net *hn, struct hb_pdu *pdu, u8 *buf)
 {
-	int room = HB_WIRE_MAX_LEN - HB_WIRE_TLV_HDR_LEN - pdu->length;
+	struct hb_wire_readiness more[HB_FLOATING_BALLOTS_MAX] __uninitialized;
 	struct hb_wire_ballot wire[HB_FLOATING_BALLOTS_MAX];
+	int n = 0, room = hb_floating_room(pdu, sizeof(*wire));
 	struct hb_ballot ballot;
 	struct hb_floating *f;
-	int n = 0;
+	u32 key;
 	u8 i;
 
-	room = min_t(int, room / (int)sizeof(*wire), ARRAY_SIZE(wire));
+	room = min_t(int, room, ARRAY_SIZE(wire));
 	list_for_each_entry_rcu(f, &hn->floating, list) {
 		i = hb_backing_find(&f->b, pdu->dst);
 		if (i == HB_NOBODY || i == f->b.terms.self || n >= room)
 			continue;
+		key = f->member[f->b.terms.self].key;
 		spin_lock(&f->lock);
 		if (!f->dead) {
 			hb_backing_tell(&f->b, i, ktime_get_raw_ns(), &ballot);
-			hb_ballot_write(f->member[f->b.terms.self].key, &ballot,
-					&wire[n++]);
+			hb_ballot_write(key, &ballot, &wire[n]);
+			hb_readiness_write(key, &ballot.readiness, &more[n++]);
 		}
 		spin_unlock(&f->lock);
 	}
-	if (n)
-		hb_wire_extend(pdu, buf, HB_WIRE_TLV_BALLOTS, (u8 *)wire,
-			       n * sizeof(*wire));
+	if (!n)
+		return;
+	hb_wire_extend(pdu, buf, HB_WIRE_TLV_BALLOTS, (u8 *)wire,
+		       n * sizeof(*wire));
+	if (n <= hb_floating_room(pdu, sizeof(*more)))
+		hb_wire_extend(pdu, buf, HB_WIRE_TLV_READINESS, (u8 *)more,
+			       n * sizeof(*more));
 }

@@ -9,11 +9,31 @@
 #include "group/group.h"
 #include "rules/backing.h"
 
-/* A member: its name, its rank in the settings here, the key of its ballots */
+/* A member: its name, its rank in the settings here, the key of its ballots,
+ * and when it last got a backing before the next heartbeat was due
+ */
 struct hb_floating_member {
 	char name[HB_NAME_MAX + 1];
 	u8 rank;
 	u32 key;
+	u64 answered_ns;
+};
+
+/* The paths to a member on one device */
+enum hb_reach {
+	HB_REACH_UNKNOWN,	/* there is none, or the member is not heard */
+	HB_REACH_DOWN,
+	HB_REACH_UP,
+};
+
+/**
+ * struct hb_floating_peers - the peers of the members, by their identities
+ * @hasten: sends the next heartbeats at once; softirq, under no lock
+ * @reach: looks at the paths on a device; process, without the group's lock
+ */
+struct hb_floating_peers {
+	void (*hasten)(struct hb_net *hn, u64 id);
+	enum hb_reach (*reach)(struct hb_net *hn, u64 id, int ifindex);
 };
 
 /**
@@ -23,18 +43,20 @@ struct hb_floating_member {
  * @hn: the namespace
  * @name: of the group
  * @service: must be up on a candidate, or ""
- * @hasten: sends the next heartbeats to a peer at once; softirq, under no lock
+ * @service_optional: without @service, this node is only demoted
+ * @peers: the way to the members
  * @gate: the addresses; &hb_gate.until_ns is written under @lock
  * @installer: the thread, which has its own lock
- * @lock: protects all that follows but the members. Taken in softirq, under a
- *	peer's lock, and before the locks of services and events.
+ * @lock: protects all that follows but the settings of the members. Taken in
+ *	softirq, under a peer's lock, and before the locks of services and
+ *	events.
  * @dead: removed or replaced; it says nothing, and arms no timer
  * @stopped: this node has left, or is about to
  * @device_candidacy: what the installer has last found on the devices
  * @changes: number of the events holder
  * @timer: takes the next step, and sends what a step has noted
  * @b: the rules
- * @member: in the order of the group's members; constant
+ * @member: in the order of the group's members
  */
 struct hb_floating {
 	struct list_head list;
@@ -42,11 +64,12 @@ struct hb_floating {
 	struct hb_net *hn;
 	char name[HB_NAME_MAX + 1];
 	char service[HB_NAME_MAX + 1];
-	void (*hasten)(struct hb_net *hn, u64 id);
+	bool service_optional;
+	const struct hb_floating_peers *peers;
 	struct hb_gate gate;
 	struct hb_installer installer;
 
-	spinlock_t lock;	/* protects all that follows but the members */
+	spinlock_t lock;	/* protects all that follows but settings */
 	bool dead;
 	bool stopped;
 	enum hb_candidacy device_candidacy;
@@ -175,6 +198,15 @@ void hb_floating_address_changed(struct net_device *dev,
 				 const struct in6_addr *addr);
 
 /**
+ * hb_floating_path_changed() - a path to a peer has failed, or works again
+ * @hn: the namespace
+ * @id: identity of the peer
+ *
+ * Context: any but hard interrupt.
+ */
+void hb_floating_path_changed(struct hb_net *hn, u64 id);
+
+/**
  * hb_floating_has() - does an address float?
  * @hn: the namespace
  * @addr: any address; an IPv4 address is mapped to IPv6
@@ -188,10 +220,12 @@ bool hb_floating_has(struct hb_net *hn, const struct in6_addr *addr);
  * hb_floating_hear() - take the ballots of a packet
  * @hn: the namespace
  * @pdu: a heartbeat or a goodbye of a session
+ * @rtt_ns: the round trip of its path
  *
  * Context: softirq, under RCU and the peer's lock.
+ * Return: true if the next heartbeat on this path should leave at once.
  */
-void hb_floating_hear(struct hb_net *hn, const struct hb_pdu *pdu);
+bool hb_floating_hear(struct hb_net *hn, const struct hb_pdu *pdu, u64 rtt_ns);
 
 /**
  * hb_floating_tell() - add the ballots of all groups with the receiver

@@ -6,6 +6,7 @@
  * accepts, translates or sends as the address from one that it only passes on,
  * for example between a container and the holder.
  */
+#include <linux/etherdevice.h>
 #include <linux/if_arp.h>
 #include <linux/ip.h>
 #include <linux/netfilter_arp.h>
@@ -14,6 +15,7 @@
 #include <net/netfilter/nf_conntrack.h>
 
 #include "floating/gate.h"
+#include "floating/local.h"
 
 static __always_inline struct hb_gate_address *
 hb_gate_lookup(struct hb_gate *gate, const struct in6_addr *addr)
@@ -62,24 +64,56 @@ hb_gate_translated(struct hb_gate *gate, u8 family, const struct nf_conn *ct)
 	return found;
 }
 
-static unsigned int hb_gate_verdict(const struct hb_gate *gate,
-				    const struct hb_gate_address *found)
+static bool hb_gate_passes(const struct hb_gate *gate,
+			   const struct hb_gate_address *found)
 {
-	if (!found || hb_gate_is_open(gate) || READ_ONCE(found->handed_over))
-		return NF_ACCEPT;
-	return NF_DROP;
+	return !found || hb_gate_is_open(gate) || READ_ONCE(found->handed_over);
+}
+
+static noinline unsigned int hb_gate_drop(struct hb_gate *gate)
+{
+	atomic64_inc(&gate->drops);
+	return NF_DROP_ERR(HB_GATE_ERROR);
+}
+
+/* kube-proxy translates the address on each node, also for the node itself and
+ * its containers. No packet of such a connection leaves as the address.
+ */
+static noinline bool hb_gate_is_detour(struct hb_gate *gate,
+				       const struct sk_buff *skb,
+				       const struct nf_hook_state *state)
+{
+	const struct nf_conntrack_tuple *asks, *answers;
+	const struct hb_gate_address *found;
+	enum ip_conntrack_info info;
+	const struct nf_conn *ct;
+
+	ct = nf_ct_get(skb, &info);
+	if (!ct || !test_bit(IPS_DST_NAT_BIT, &ct->status))
+		return false;
+	asks = &ct->tuplehash[IP_CT_DIR_ORIGINAL].tuple;
+	answers = &ct->tuplehash[IP_CT_DIR_REPLY].tuple;
+	found = hb_gate_match(gate, state->pf, &asks->dst.u3);
+	if (!found || hb_gate_match(gate, state->pf, &asks->src.u3) ||
+	    hb_gate_match(gate, state->pf, &answers->src.u3) ||
+	    hb_gate_match(gate, state->pf, &answers->dst.u3))
+		return false;
+	return hb_local_is_client(skb, state, CTINFO2DIR(info), &asks->src.u3,
+				  READ_ONCE(found->ifindex));
 }
 
 static __always_inline unsigned int
-hb_gate_judge(struct hb_gate *gate, const struct sk_buff *skb, u8 family,
-	      struct hb_gate_address *found)
+hb_gate_judge(struct hb_gate *gate, const struct sk_buff *skb,
+	      const struct nf_hook_state *state, struct hb_gate_address *found)
 {
 	enum ip_conntrack_info info;
 	const struct nf_conn *ct = nf_ct_get(skb, &info);
 
 	if (!found && ct && READ_ONCE(ct->status) & IPS_NAT_MASK)
-		found = hb_gate_translated(gate, family, ct);
-	return found ? hb_gate_verdict(gate, found) : NF_ACCEPT;
+		found = hb_gate_translated(gate, state->pf, ct);
+	if (hb_gate_passes(gate, found) || hb_gate_is_detour(gate, skb, state))
+		return NF_ACCEPT;
+	return hb_gate_drop(gate);
 }
 
 /* IPVS and IPsec give a packet a new source, but keep its skb_iif. */
@@ -96,43 +130,61 @@ static bool hb_gate_is_forwarded(const struct sk_buff *skb, u8 family)
 }
 
 static __always_inline unsigned int
-hb_gate_out(struct hb_gate *gate, const struct sk_buff *skb, u8 family,
-	    const void *saddr)
+hb_gate_out(struct hb_gate *gate, const struct sk_buff *skb,
+	    const struct nf_hook_state *state, u8 family, const void *saddr)
 {
 	struct hb_gate_address *found = hb_gate_match(gate, family, saddr);
 
 	if (found && hb_gate_is_forwarded(skb, family))
 		found = NULL;
-	return hb_gate_judge(gate, skb, family, found);
+	return hb_gate_judge(gate, skb, state, found);
 }
 
 /* On another link, such as that of a container, the address is not the same.
  * ipvlan leaves the answer to a probe on the device below it.
  */
-static bool hb_gate_is_on_link(const struct hb_gate_address *address,
-			       struct net *net, int ifindex)
+static bool hb_gate_is_on_link(struct net_device *own, struct net_device *heard)
 {
-	struct net_device *own, *heard = dev_get_by_index_rcu(net, ifindex);
-
-	own = dev_get_by_index_rcu(net, READ_ONCE(address->ifindex));
 	return own && heard &&
 	       (own == heard || netdev_has_upper_dev_all_rcu(heard, own));
 }
 
+/* A switch can reflect this node's packets, and a second card of the holder
+ * answers its probes. Other nodes may share a virtual MAC address with a rival.
+ */
+static bool hb_gate_is_own_mac(const struct hb_gate *gate,
+			       struct net_device *own, const u8 *mac)
+{
+	return ether_addr_equal_unaligned(mac, own->dev_addr) ||
+	       (hb_gate_is_open(gate) &&
+		dev_getbyhwaddr_rcu(dev_net(own), ARPHRD_ETHER,
+				    (const char *)mac));
+}
+
+/* @mac: of the sender, or NULL */
 static void hb_gate_overhear(struct hb_gate *gate,
 			     struct hb_gate_address *found, struct net *net,
-			     int ifindex)
+			     int ifindex, const u8 *mac)
 {
-	if (!found || !hb_gate_is_on_link(found, net, ifindex))
+	struct net_device *own;
+	u64 now;
+
+	if (!found)
 		return;
-	WRITE_ONCE(found->overheard, true);
-	atomic64_set(&gate->overheard_ns, ktime_get_raw_ns());
+	own = dev_get_by_index_rcu(net, READ_ONCE(found->ifindex));
+	if (!hb_gate_is_on_link(own, dev_get_by_index_rcu(net, ifindex)) ||
+	    (mac && hb_gate_is_own_mac(gate, own, mac)))
+		return;
+	now = ktime_get_raw_ns();
+	atomic64_set(&found->rival, mac ? ether_addr_to_u64(mac) : 0);
+	atomic64_set(&found->overheard_ns, now);
+	atomic64_set(&gate->overheard_ns, now);
 }
 
 static unsigned int hb_gate_in4(void *gate, struct sk_buff *skb,
 				const struct nf_hook_state *state)
 {
-	return hb_gate_judge(gate, skb, NFPROTO_IPV4,
+	return hb_gate_judge(gate, skb, state,
 			     hb_gate_match(gate, NFPROTO_IPV4,
 					   &ip_hdr(skb)->daddr));
 }
@@ -140,7 +192,15 @@ static unsigned int hb_gate_in4(void *gate, struct sk_buff *skb,
 static unsigned int hb_gate_out4(void *gate, struct sk_buff *skb,
 				 const struct nf_hook_state *state)
 {
-	return hb_gate_out(gate, skb, NFPROTO_IPV4, &ip_hdr(skb)->saddr);
+	return hb_gate_out(gate, skb, state, NFPROTO_IPV4, &ip_hdr(skb)->saddr);
+}
+
+static const u8 *hb_gate_frame_source(const struct sk_buff *skb)
+{
+	if (skb->dev->type != ARPHRD_ETHER || !skb_mac_header_was_set(skb) ||
+	    skb_mac_header_len(skb) < ETH_HLEN)
+		return NULL;
+	return eth_hdr(skb)->h_source;
 }
 
 /* A neighbour advertisement comes from the address that it advertises. */
@@ -150,32 +210,44 @@ static unsigned int hb_gate_in6(void *gate, struct sk_buff *skb,
 	const struct ipv6hdr *hdr = ipv6_hdr(skb);
 
 	if (hdr->nexthdr == IPPROTO_ICMPV6 &&
-	    ipv6_addr_is_multicast(&hdr->daddr))
+	    ipv6_addr_is_multicast(&hdr->daddr) &&
+	    skb->pkt_type != PACKET_LOOPBACK)
 		hb_gate_overhear(gate, hb_gate_find(gate, &hdr->saddr),
-				 state->net, IP6CB(skb)->iif);
-	return hb_gate_judge(gate, skb, NFPROTO_IPV6,
+				 state->net, IP6CB(skb)->iif,
+				 hb_gate_frame_source(skb));
+	return hb_gate_judge(gate, skb, state,
 			     hb_gate_lookup(gate, &hdr->daddr));
 }
 
 static unsigned int hb_gate_out6(void *gate, struct sk_buff *skb,
 				 const struct nf_hook_state *state)
 {
-	return hb_gate_out(gate, skb, NFPROTO_IPV6, &ipv6_hdr(skb)->saddr);
+	return hb_gate_out(gate, skb, state, NFPROTO_IPV6,
+			   &ipv6_hdr(skb)->saddr);
 }
 
 static unsigned int hb_gate_arp(void *gate, struct sk_buff *skb,
 				const struct nf_hook_state *state)
 {
+	int at = skb_network_offset(skb) + sizeof(struct arphdr);
 	struct hb_gate_address *found;
+	u8 mac[ETH_ALEN];
 	__be32 sender;
+	bool has_mac;
 
-	if (skb_copy_bits(skb, skb_network_offset(skb) + sizeof(struct arphdr) +
-			  skb->dev->addr_len, &sender, sizeof(sender)))
+	if (skb_copy_bits(skb, at + skb->dev->addr_len, &sender,
+			  sizeof(sender)))
 		return NF_ACCEPT;
 	found = hb_gate_match(gate, NFPROTO_IPV4, &sender);
+	if (!found)
+		return NF_ACCEPT;
 	if (state->hook == NF_ARP_OUT)
-		return hb_gate_verdict(gate, found);
-	hb_gate_overhear(gate, found, state->net, skb->dev->ifindex);
+		return hb_gate_passes(gate, found) ? NF_ACCEPT :
+						     hb_gate_drop(gate);
+	has_mac = skb->dev->addr_len == ETH_ALEN &&
+		  !skb_copy_bits(skb, at, mac, ETH_ALEN);
+	hb_gate_overhear(gate, found, state->net, skb->dev->ifindex,
+			 has_mac ? mac : NULL);
 	return NF_ACCEPT;
 }
 

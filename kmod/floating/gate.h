@@ -10,31 +10,39 @@
 
 /* ARP, IPv4 and IPv6, each in both directions */
 #define HB_GATE_HOOKS	6
+/* What the sender of a dropped packet gets. A firewall gives it -EPERM. */
+#define HB_GATE_ERROR	(-EADDRNOTAVAIL)
 
 /**
  * struct hb_gate_address - a floating address
  * @addr: the address; an IPv4 address is mapped to IPv6
  * @prefix_len: bits of its subnet, as in its own family
  * @handed_over: the gate of newer settings looks after it; without a lock
- * @overheard: another machine has spoken for it on its link; without a lock
- * @routed: its subnet may have a route; under the installer's lock
+ * @conflict: another machine answers for it; under the lock of the group
  * @dev: name of its device, or "" if the subnet chooses
  * @ifindex: the device that has it or would get it, or 0; without a lock
+ * @overheard_ns: when another machine last spoke for it on its link, or 0
+ * @rival: the MAC address of that machine, or 0 if the link has none
+ * @contested_ns: since when others have spoken for it while this node holds
+ *	it, or 0; under the lock of the group
  */
 struct hb_gate_address {
 	struct in6_addr addr;
 	u8 prefix_len;
 	bool handed_over;
-	bool overheard;
-	bool routed;
+	bool conflict;
 	char dev[IFNAMSIZ];
 	int ifindex;
+	atomic64_t overheard_ns;
+	atomic64_t rival;
+	u64 contested_ns;
 };
 
 /**
  * struct hb_gate - the addresses of a group, and their hooks in netfilter
  * @until_ns: the gate is open until this time on CLOCK_MONOTONIC_RAW
  * @overheard_ns: when another machine last spoke for an address, or 0
+ * @drops: number of packets that the gate has dropped
  * @n: number of addresses; like them, it is constant
  * @n_hooks: number of registered @hooks; under the namespace's lock
  * @address: the addresses
@@ -43,6 +51,7 @@ struct hb_gate_address {
 struct hb_gate {
 	atomic64_t until_ns;
 	atomic64_t overheard_ns;
+	atomic64_t drops;
 	unsigned int n;
 	unsigned int n_hooks;
 	struct hb_gate_address address[HB_ADDRESSES_MAX];

@@ -24,14 +24,16 @@
 
 /* Returns the device that has the address afterwards, or 0. */
 static int hb_install_delete(struct hb_installer *in,
-			     const struct hb_gate_address *address, int except)
+			     const struct hb_gate_address *address,
+			     struct hb_link except)
 {
 	unsigned int tries = HB_INSTALL_DELETIONS;
 	struct hb_link link;
 
 	do {
 		link = hb_link_find(in->net, address, in->scope);
-		if (!link.ifindex || link.ifindex == except)
+		if (!link.ifindex || (link.ifindex == except.ifindex &&
+				      link.prefix_len == except.prefix_len))
 			return link.ifindex;
 		hb_link_request(in->net, RTM_DELADDR, &address->addr, link);
 	} while (--tries);
@@ -41,27 +43,20 @@ static int hb_install_delete(struct hb_installer *in,
 
 /* Returns false if a device still has the address. */
 static bool hb_install_remove(struct hb_installer *in,
-			      struct hb_gate_address *address,
-			      struct hb_link link)
+			      struct hb_gate_address *address)
 {
-	if (in->dry_run)
-		return true;
-	if (address->routed)
-		hb_link_route(in->net, RTM_DELROUTE, address, link);
-	address->routed = false;
-	return !hb_install_delete(in, address, 0);
+	return in->dry_run ||
+	       !hb_install_delete(in, address, (struct hb_link) {});
 }
 
 static enum hb_candidacy hb_install_add(struct hb_installer *in,
 					struct hb_gate_address *address,
 					struct hb_link link)
 {
-	address->routed = true;
-	if (hb_install_delete(in, address, link.ifindex) != link.ifindex) {
+	if (hb_install_delete(in, address, link) != link.ifindex) {
 		hb_link_request(in->net, RTM_NEWADDR, &address->addr, link);
 		set_bit(HB_INSTALL_ANNOUNCE, &in->flags);
 	}
-	hb_link_route(in->net, RTM_NEWROUTE, address, link);
 	if (!hb_link_find(in->net, address, in->scope).ifindex)
 		return HB_CANDIDACY_CANNOT_INSTALL;
 	return HB_CANDIDACY_CANDIDATE;
@@ -92,7 +87,7 @@ static enum hb_candidacy hb_install_one(struct hb_installer *in,
 
 	if (in->holds && link.running)
 		return hb_install_add(in, address, link);
-	hb_install_remove(in, address, link);
+	hb_install_remove(in, address);
 	if (!link.ifindex)
 		return HB_CANDIDACY_NO_DEVICE;
 	return link.running ? HB_CANDIDACY_CANDIDATE : HB_CANDIDACY_NO_LINK;
@@ -138,6 +133,9 @@ static void hb_install_announce(struct hb_installer *in, u64 now)
 	hb_for_each_address(each, in->gate) {
 		if (in->holds || hb_install_probes(in))
 			hb_announce(in->net, in->gate, each, !in->holds);
+		/* A machine that has the address too ignores announcements. */
+		if (in->holds && in->gap_ns == HB_INSTALL_LAST_GAP_NS)
+			hb_announce(in->net, in->gate, each, true);
 	}
 	in->announce_ns = now + in->gap_ns;
 	in->gap_ns = min(2 * in->gap_ns, HB_INSTALL_LAST_GAP_NS);
@@ -172,6 +170,7 @@ u64 hb_install_look(struct hb_installer *in)
 	candidacy = hb_install_await_probes(in, hb_install_all(in, now), now);
 	in->report(in, candidacy);
 	hb_install_announce(in, now);
+	in->survey(in);
 	next = in->announce_ns;
 	if (now < in->probed_ns)
 		next = min(next, in->probed_ns);
@@ -188,13 +187,11 @@ static bool hb_install_is_woken(struct hb_installer *in)
 static void hb_install_remove_all(struct hb_installer *in)
 {
 	struct hb_gate_address *each;
-	struct hb_link link;
 
 	mutex_lock(&in->lock);
 	in->scope = HB_LINK_ALL;
 	hb_for_each_address(each, in->gate) {
-		link = hb_link_choose(in->net, in->gate, each, in->scope);
-		if (!each->handed_over && !hb_install_remove(in, each, link))
+		if (!each->handed_over && !hb_install_remove(in, each))
 			pr_err("the kernel does not delete the floating address %pI6c\n",
 			       &each->addr);
 	}

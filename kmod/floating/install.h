@@ -10,7 +10,7 @@
 #include "floating/link.h"
 
 enum hb_install_flag {
-	HB_INSTALL_LOOK,	/* the gate or an address has changed */
+	HB_INSTALL_LOOK,	/* the gate, an address or a path has changed */
 	HB_INSTALL_SEARCH,	/* another device may suit or have an address */
 	HB_INSTALL_ANNOUNCE,	/* neighbours may know another card */
 	HB_INSTALL_JOINED,	/* the addresses are the group's */
@@ -22,6 +22,7 @@ enum hb_install_flag {
  * @gate: the addresses
  * @dry_run: only look at the devices
  * @report: takes the result of each look at the devices, in process context
+ * @survey: looks at the paths on the chosen devices, under @lock
  * @thread: the thread
  * @runs: it has begun, so it will delete the addresses at its end
  * @wait: there it waits for @flags
@@ -40,6 +41,7 @@ struct hb_installer {
 	struct hb_gate *gate;
 	bool dry_run;
 	void (*report)(struct hb_installer *in, enum hb_candidacy candidacy);
+	void (*survey)(struct hb_installer *in);
 	struct task_struct *thread;
 	struct completion runs;
 	wait_queue_head_t wait;
@@ -56,7 +58,7 @@ struct hb_installer {
 
 /**
  * hb_install_init() - make the thread, which does not run yet
- * @in: has the fields up to &hb_installer.report
+ * @in: has the fields up to &hb_installer.survey
  * @name: of the group
  *
  * Context: process.

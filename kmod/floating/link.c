@@ -3,9 +3,9 @@
 #include <linux/inetdevice.h>
 #include <linux/rtnetlink.h>
 #include <net/addrconf.h>
-#include <net/l3mdev.h>
 #include <net/netlink.h>
 
+#include "floating/floating.h"
 #include "floating/link.h"
 
 /* The prefix of an IPv4 address that is mapped to IPv6 */
@@ -13,13 +13,24 @@
 /* Each other route to a subnet comes before that of a floating address. */
 #define HB_LINK_METRIC		BIT(30)
 
+/* How well an own address in the subnet suits. The real subnet counts most, and
+ * there the length of the prefix is added.
+ */
+enum hb_link_fit {
+	HB_LINK_FIT_NONE,
+	HB_LINK_FIT_HOST,	/* it has no prefix, as from DHCPv6 */
+	HB_LINK_FIT_BESIDE,	/* its prefix does not contain the address */
+	HB_LINK_FIT_SUBNET,
+};
+
 /**
  * struct hb_link_search - what a device has of an address
  * @gate: floating addresses, which tell nothing about the subnet; or NULL
  * @addr: the address
  * @given_len: the prefix that the operator has given it, mapped as @addr is
  * @has_len: its prefix on the device, likewise; or -1
- * @near: the longest prefix of an own address in its subnet, plus 1; or 0
+ * @near: the best enum hb_link_fit of its own addresses
+ * @covered: the prefix of an own address contains the whole subnet
  */
 struct hb_link_search {
 	struct hb_gate *gate;
@@ -27,6 +38,7 @@ struct hb_link_search {
 	unsigned int given_len;
 	int has_len;
 	unsigned int near;
+	bool covered;
 };
 
 static unsigned int hb_link_offset(const struct in6_addr *addr)
@@ -34,16 +46,35 @@ static unsigned int hb_link_offset(const struct in6_addr *addr)
 	return ipv6_addr_v4mapped(addr) ? HB_LINK_MAPPED_BITS : 0;
 }
 
-static void hb_link_compare(struct hb_link_search *s,
+/* kube-proxy, tunnels and anycast put host addresses of a subnet on devices
+ * without neighbours, which are no way to its clients.
+ */
+static unsigned int hb_link_fit(const struct hb_link_search *s,
+				const struct net_device *dev,
+				const struct in6_addr *own, unsigned int len)
+{
+	if (len == 128)
+		return dev->flags & IFF_NOARP ? HB_LINK_FIT_NONE :
+						HB_LINK_FIT_HOST;
+	if (!ipv6_prefix_equal(own, s->addr, len))
+		return HB_LINK_FIT_BESIDE;
+	return HB_LINK_FIT_SUBNET + len;
+}
+
+static void hb_link_compare(struct hb_link_search *s, struct net_device *dev,
 			    const struct in6_addr *own, unsigned int len)
 {
 	if (ipv6_addr_equal(own, s->addr))
 		s->has_len = len;
-	if (!s->gate || hb_gate_find(s->gate, own))
+	if (!s->gate ||
+	    !ipv6_prefix_equal(own, s->addr, min(len, s->given_len)) ||
+	    hb_gate_find(s->gate, own) ||
+	    hb_floating_has(hb_net_of(dev_net(dev)), own))
 		return;
-	if (ipv6_prefix_equal(own, s->addr,
-			      s->given_len < 128 ? s->given_len : len))
-		s->near = max(s->near, len + 1);
+	s->covered |= len <= s->given_len;
+	if (s->given_len == 128 ||
+	    ipv6_prefix_equal(own, s->addr, s->given_len))
+		s->near = max(s->near, hb_link_fit(s, dev, own, len));
 }
 
 /* Returns false if the device can't have addresses of this family. */
@@ -56,14 +87,15 @@ static bool hb_link_search(struct hb_link_search *s, struct net_device *dev)
 	struct in6_addr own;
 
 	s->has_len = -1;
-	s->near = 0;
+	s->near = HB_LINK_FIT_NONE;
+	s->covered = false;
 	if (ipv6_addr_v4mapped(s->addr)) {
 		if (!in4)
 			return false;
 		in_dev_for_each_ifa_rcu(ifa4, in4) {
 			ipv6_addr_set_v4mapped(ifa4->ifa_local, &own);
-			hb_link_compare(s, &own, HB_LINK_MAPPED_BITS +
-						 ifa4->ifa_prefixlen);
+			hb_link_compare(s, dev, &own, HB_LINK_MAPPED_BITS +
+						      ifa4->ifa_prefixlen);
 		}
 		return true;
 	}
@@ -71,7 +103,7 @@ static bool hb_link_search(struct hb_link_search *s, struct net_device *dev)
 		return false;
 	read_lock_bh(&in6->lock);
 	list_for_each_entry(ifa6, &in6->addr_list, if_list)
-		hb_link_compare(s, &ifa6->addr, ifa6->prefix_len);
+		hb_link_compare(s, dev, &ifa6->addr, ifa6->prefix_len);
 	read_unlock_bh(&in6->lock);
 	return true;
 }
@@ -87,9 +119,10 @@ hb_link_search_for(struct hb_gate *gate, const struct hb_gate_address *address)
 	};
 }
 
-/* A floating address gets no subnet. So routing prefers an own address as the
- * source, and neither address is deleted with the other one. A named device may
- * lack an own address, so it gets a route.
+/* Next to an own address, a floating address gets no subnet. So routing prefers
+ * the own address as the source, and neither is deleted with the other one. A
+ * named device may lack an own address. Then it needs the prefix for its route,
+ * and for all that reads the prefix from the device, such as arp_ignore.
  *
  * Returns how well the device suits the address, or 0 and no @link.
  */
@@ -105,8 +138,8 @@ static unsigned int hb_link_rate(struct hb_link_search *s, bool named,
 		.prefix_len = 128 - hb_link_offset(s->addr),
 		.running = netif_running(dev) && netif_carrier_ok(dev),
 	};
-	if (named && s->given_len < 128 && !(dev->flags & IFF_LOOPBACK))
-		link->table = l3mdev_fib_table_rcu(dev) ?: RT_TABLE_MAIN;
+	if (named && !s->covered && !(dev->flags & IFF_LOOPBACK))
+		link->prefix_len = s->given_len - hb_link_offset(s->addr);
 	return 2 * (s->near + 1) + link->running;
 }
 
@@ -230,42 +263,26 @@ static int hb_link_put(struct sk_buff *skb, u16 type,
 		err = nla_put_in6_addr(skb, IFA_LOCAL, addr) ?:
 		      nla_put(skb, IFA_CACHEINFO, sizeof(deprecated),
 			      &deprecated);
+	if (!err && link.prefix_len < 128 - hb_link_offset(addr))
+		err = nla_put_u32(skb, IFA_RT_PRIORITY, HB_LINK_METRIC);
 	nlmsg_end(skb, nlh);
 	return err;
 }
 
-/* The metric tells the routes of two addresses in one subnet apart. */
-static int hb_link_put_route(struct sk_buff *skb, u16 type,
-			     const struct hb_gate_address *address,
-			     struct hb_link link)
+/* An own address that comes later, as from DHCP, is a secondary address of
+ * ours. Linux would delete it together with ours.
+ */
+static void hb_link_promote_secondaries(struct net *net, int ifindex)
 {
-	unsigned int offset = hb_link_offset(&address->addr);
-	u32 host = ntohl(address->addr.s6_addr32[3]);
-	struct in6_addr subnet;
-	struct nlmsghdr *nlh;
-	int err;
+	struct in_device *in4;
+	struct net_device *dev;
 
-	nlh = nlmsg_put(skb, 0, 0, type, sizeof(struct rtmsg),
-			NLM_F_REQUEST |
-			(type == RTM_NEWROUTE ? NLM_F_CREATE | NLM_F_EXCL : 0));
-	if (!nlh)
-		return -EMSGSIZE;
-	*(struct rtmsg *)nlmsg_data(nlh) = (struct rtmsg) {
-		.rtm_family = offset ? AF_INET : AF_INET6,
-		.rtm_dst_len = address->prefix_len,
-		.rtm_protocol = RTPROT_KERNEL,
-		.rtm_scope = RT_SCOPE_LINK,
-		.rtm_type = RTN_UNICAST,
-	};
-	ipv6_addr_prefix(&subnet, &address->addr, offset + address->prefix_len);
-	err = nla_put(skb, RTA_DST, sizeof(subnet) - offset / 8,
-		      subnet.s6_addr + offset / 8) ?:
-	      nla_put_u32(skb, RTA_OIF, link.ifindex) ?:
-	      nla_put_u32(skb, RTA_TABLE, link.table) ?:
-	      nla_put_u32(skb, RTA_PRIORITY,
-			  HB_LINK_METRIC + host % HB_LINK_METRIC);
-	nlmsg_end(skb, nlh);
-	return err;
+	rcu_read_lock();
+	dev = dev_get_by_index_rcu(net, ifindex);
+	in4 = dev ? __in_dev_get_rcu(dev) : NULL;
+	if (in4)
+		IN_DEV_CONF_SET(in4, PROMOTE_SECONDARIES, 1);
+	rcu_read_unlock();
 }
 
 /* The kernel exports no function for this. User space can't do it, because the
@@ -291,17 +308,9 @@ void hb_link_request(struct net *net, u16 type, const struct in6_addr *addr,
 {
 	struct sk_buff *skb = nlmsg_new(128, GFP_KERNEL);
 
+	if (ipv6_addr_v4mapped(addr) && link.prefix_len < 32)
+		hb_link_promote_secondaries(net, link.ifindex);
 	if (skb && !hb_link_put(skb, type, addr, link))
-		hb_link_send(net, skb);
-	consume_skb(skb);
-}
-
-void hb_link_route(struct net *net, u16 type,
-		   const struct hb_gate_address *address, struct hb_link link)
-{
-	struct sk_buff *skb = link.table ? nlmsg_new(128, GFP_KERNEL) : NULL;
-
-	if (skb && !hb_link_put_route(skb, type, address, link))
 		hb_link_send(net, skb);
 	consume_skb(skb);
 }

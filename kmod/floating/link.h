@@ -9,13 +9,11 @@
  * struct hb_link - a device, and a prefix of a floating address there
  * @ifindex: the device, or 0 for none
  * @prefix_len: bits of the prefix
- * @table: the routing table of the device, or 0 if it needs no route
  * @running: the device is up, and has a carrier
  */
 struct hb_link {
 	int ifindex;
 	u8 prefix_len;
-	u32 table;
 	bool running;
 };
 
@@ -76,17 +74,5 @@ struct hb_link hb_link_find(struct net *net,
  */
 void hb_link_request(struct net *net, u16 type, const struct in6_addr *addr,
 		     struct hb_link link);
-
-/**
- * hb_link_route() - add the route to the subnet of an address, or delete it
- * @net: the namespace
- * @type: RTM_NEWROUTE or RTM_DELROUTE
- * @address: the address
- * @link: from hb_link_choose()
- *
- * Context: process, with CAP_NET_ADMIN; takes RTNL.
- */
-void hb_link_route(struct net *net, u16 type,
-		   const struct hb_gate_address *address, struct hb_link link);
 
 #endif /* _HB_LINK_H */

@@ -9,30 +9,12 @@
 #include "floating/floating.h"
 #include "floating/link.h"
 #include "netlink/change.h"
-#include "path/pace.h"
+#include "peer/members.h"
 #include "wire/auth.h"
 
 /* For the heartbeats that carry a last release */
 #define HB_CHANGE_RELEASE_US	(10UL * HB_INTERVAL_MIN_US)
 #define HB_CHANGE_PROBE_MS	100
-
-static void hb_change_hasten(struct hb_net *hn, u64 id)
-{
-	struct hb_peer *peer;
-	struct hb_path *path;
-
-	rcu_read_lock();
-	peer = hb_peer_find(hn, id);
-	if (peer && !hb_peer_is_bfd(peer)) {
-		spin_lock(&peer->lock);
-		if (!peer->dead) {
-			hb_for_each_path(path, peer)
-				hb_pace_hasten(path, ktime_get_ns());
-		}
-		spin_unlock(&peer->lock);
-	}
-	rcu_read_unlock();
-}
 
 static bool hb_nl_can_float4(__be32 addr)
 {
@@ -65,6 +47,9 @@ static int hb_nl_parse_address(const struct nlattr *nest,
 	if (nla_find_nested(nest, HB_A_ADDRESS_IFINDEX))
 		return hb_nl_refuse(extack, nest, -EINVAL,
 				    "name the device with ifname, which outlasts its index");
+	if (nla_find_nested(nest, HB_A_ADDRESS_RIVAL))
+		return hb_nl_refuse(extack, nest, -EINVAL,
+				    "only a reply names a rival");
 	if (v4)
 		ipv6_addr_set_v4mapped(nla_get_in_addr(v4), &address->addr);
 	else
@@ -129,6 +114,8 @@ static void hb_nl_parse_rank(const struct nlattr *nest, struct hb_floating *f)
 	u8 i = hb_backing_find(&f->b, hb_auth_node_id(nla_data(name)));
 
 	f->member[i].rank = rank ? nla_get_u32(rank) : 0;
+	hb_backing_own(&f->b)->readiness.holders +=
+		jhash_2words(f->b.member[i].id, f->member[i].rank, 0);
 }
 
 static int hb_change_parse_lists(struct hb_change *c,
@@ -159,9 +146,12 @@ static int hb_nl_parse_backing(const struct hb_nl_attrs *attrs,
 {
 	const struct nlattr *service = attrs->tb[HB_A_GROUP_SERVICE];
 	const struct nlattr *blame = attrs->tb[HB_A_GROUP_ADDRESS];
+	struct hb_readiness *told = &hb_backing_own(&f->b)->readiness;
 	struct hb_backing_terms *terms = &f->b.terms;
 
+	f->service_optional = hb_nl_setting(attrs, HB_A_GROUP_SERVICE_OPTIONAL);
 	terms->preempt_us = hb_nl_setting(attrs, HB_A_GROUP_PREEMPT_US);
+	told->preempt_us = terms->preempt_us;
 	terms->alone = hb_nl_setting(attrs, HB_A_GROUP_ALLOW_SPLIT_BRAIN);
 	terms->follows = hb_nl_setting(attrs, HB_A_GROUP_FOLLOW_LEADER);
 	if (hb_quorum_observes(&group->q) ||
@@ -174,9 +164,13 @@ static int hb_nl_parse_backing(const struct hb_nl_attrs *attrs,
 	if (terms->follows && (terms->alone || terms->preempt_us))
 		return hb_nl_refuse(attrs->extack, blame, -EINVAL,
 				    "follow-leader excludes allow-split-brain and preempt-us");
+	if (f->service_optional && !service)
+		return hb_nl_refuse(attrs->extack, blame, -EINVAL,
+				    "service-optional needs a service");
 	if (!service)
 		return 0;
 	strscpy(f->service, nla_data(service), sizeof(f->service));
+	told->service = hb_auth_node_id(f->service) + f->service_optional;
 	return hb_nl_parse_name(service, attrs->extack);
 }
 
@@ -265,7 +259,7 @@ static int hb_change_probe(const struct hb_change *c,
 		return 0;
 	msleep(HB_CHANGE_PROBE_MS);
 	hb_for_each_address(each, &f->gate)
-		answered |= READ_ONCE(each->overheard) &&
+		answered |= atomic64_read(&each->overheard_ns) &&
 			    !hb_gate_find(&old->gate, &each->addr);
 	if (answered && hb_change_holder_is_alike(old))
 		return hb_nl_refuse(attrs->extack,
@@ -276,12 +270,16 @@ static int hb_change_probe(const struct hb_change *c,
 
 static int hb_change_check_no_floating(const struct hb_nl_attrs *attrs)
 {
-	int type;
+	static const u8 types[] = {
+		HB_A_GROUP_SERVICE, HB_A_GROUP_PREEMPT_US,
+		HB_A_GROUP_ADDRESS_DRY_RUN, HB_A_GROUP_ALLOW_SPLIT_BRAIN,
+		HB_A_GROUP_FOLLOW_LEADER, HB_A_GROUP_SERVICE_OPTIONAL,
+	};
+	unsigned int i;
 
-	for (type = HB_A_GROUP_SERVICE; type <= HB_A_GROUP_FOLLOW_LEADER;
-	     type++) {
-		if (attrs->tb[type])
-			return hb_nl_refuse(attrs->extack, attrs->tb[type],
+	for (i = 0; i < ARRAY_SIZE(types); i++) {
+		if (attrs->tb[types[i]])
+			return hb_nl_refuse(attrs->extack, attrs->tb[types[i]],
 					    -EINVAL,
 					    "this setting needs an address");
 	}
@@ -299,7 +297,7 @@ int hb_change_floating(struct hb_change *c, const struct hb_nl_attrs *attrs,
 			    hb_nl_setting(attrs, HB_A_GROUP_ADDRESS_DRY_RUN));
 	if (!f)
 		return -ENOMEM;
-	f->hasten = hb_change_hasten;
+	f->peers = &hb_member_peers;
 	list_add_tail(&f->list, &c->floating);
 	return hb_nl_parse_backing(attrs, group, f) ?:
 	       hb_change_parse_lists(c, attrs, f) ?:

@@ -90,7 +90,7 @@ static void hb_change_forget(struct hb_change *c)
 int hb_change_end(struct hb_change *c, int err, struct netlink_ext_ack *extack)
 {
 	err = err ?: hb_change_check(c, extack);
-	if (err)
+	if (err || c->check_only)
 		hb_change_forget(c);
 	else
 		hb_change_use(c);

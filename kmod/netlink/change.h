@@ -79,6 +79,7 @@ struct hb_peer_next {
  * @groups: the new groups
  * @floating: the addresses of @groups
  * @force: the change may end a lease
+ * @check_only: the change is checked, and then forgotten
  * @loses_member: the change takes a member of a group away
  */
 struct hb_change {
@@ -99,6 +100,7 @@ struct hb_change {
 	struct list_head groups;
 	struct list_head floating;
 	bool force;
+	bool check_only;
 	bool loses_member;
 };
 

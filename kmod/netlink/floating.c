@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Requests that show and move floating addresses. */
+#include <linux/etherdevice.h>
 #include <net/genetlink.h>
 #include <net/ipv6.h>
 
@@ -13,8 +14,18 @@ static bool hb_nl_put_unless_0(struct sk_buff *skb, int attr, u64 value)
 	return value && nla_put_uint(skb, attr, value);
 }
 
-static bool hb_nl_put_address(struct sk_buff *skb,
-			      const struct hb_gate_address *address)
+static bool hb_nl_put_rival(struct sk_buff *skb,
+			    const struct hb_gate_address *address)
+{
+	u8 mac[ETH_ALEN];
+
+	u64_to_ether_addr(atomic64_read(&address->rival), mac);
+	return address->conflict &&
+	       nla_put(skb, HB_A_ADDRESS_RIVAL, sizeof(mac), mac);
+}
+
+static bool hb_nl_put_address_locked(struct sk_buff *skb,
+				     const struct hb_gate_address *address)
 {
 	struct nlattr *nest = nla_nest_start(skb, HB_A_GROUP_ADDRESS);
 	const struct in6_addr *addr = &address->addr;
@@ -27,7 +38,8 @@ static bool hb_nl_put_address(struct sk_buff *skb,
 	    (*address->dev &&
 	     nla_put_string(skb, HB_A_ADDRESS_IFNAME, address->dev)) ||
 	    hb_nl_put_unless_0(skb, HB_A_ADDRESS_IFINDEX,
-			       READ_ONCE(address->ifindex)))
+			       READ_ONCE(address->ifindex)) ||
+	    hb_nl_put_rival(skb, address))
 		return true;
 	nla_nest_end(skb, nest);
 	return false;
@@ -44,7 +56,10 @@ static bool hb_nl_put_holder_locked(struct sk_buff *skb,
 		nla_put_string(skb, HB_A_GROUP_HOLDER,
 			       f->member[b->holder].name)) ||
 	       nla_put_u32(skb, HB_A_GROUP_HOLDS, hb_gate_is_open(&f->gate)) ||
-	       nla_put_uint(skb, HB_A_GROUP_HOLDER_CHANGES, f->changes);
+	       nla_put_uint(skb, HB_A_GROUP_HOLDER_CHANGES, f->changes) ||
+	       hb_nl_put_unless_0(skb, HB_A_GROUP_YIELDS, b->yields) ||
+	       nla_put_uint(skb, HB_A_GROUP_GATE_DROPS,
+			    atomic64_read(&f->gate.drops));
 }
 
 bool hb_nl_put_floating(struct sk_buff *skb, struct hb_floating *f)
@@ -55,12 +70,14 @@ bool hb_nl_put_floating(struct sk_buff *skb, struct hb_floating *f)
 
 	spin_lock_bh(&f->lock);
 	full = hb_nl_put_holder_locked(skb, f);
-	spin_unlock_bh(&f->lock);
 	hb_for_each_address(each, &f->gate)
-		full |= hb_nl_put_address(skb, each);
+		full |= hb_nl_put_address_locked(skb, each);
+	spin_unlock_bh(&f->lock);
 	return full ||
 	       (*f->service &&
 		nla_put_string(skb, HB_A_GROUP_SERVICE, f->service)) ||
+	       hb_nl_put_unless_0(skb, HB_A_GROUP_SERVICE_OPTIONAL,
+				  f->service_optional) ||
 	       hb_nl_put_unless_0(skb, HB_A_GROUP_PREEMPT_US,
 				  terms->preempt_us) ||
 	       hb_nl_put_unless_0(skb, HB_A_GROUP_ADDRESS_DRY_RUN,
@@ -71,21 +88,73 @@ bool hb_nl_put_floating(struct sk_buff *skb, struct hb_floating *f)
 				  terms->follows);
 }
 
+/* With another list, the hash of the ranks differs and the bits mean others. */
+static bool hb_nl_put_readiness(struct sk_buff *skb,
+				const struct hb_ballot *says,
+				const struct hb_ballot *own)
+{
+	const struct hb_readiness *its = &says->readiness;
+	bool same_list = says->members == own->members;
+
+	if (!its->backers)
+		return false;
+	return hb_nl_put_unless_0(skb, HB_A_MEMBER_OTHER_HOLDERS, same_list &&
+				  its->holders != own->readiness.holders) ||
+	       hb_nl_put_unless_0(skb, HB_A_MEMBER_OTHER_SERVICE,
+				  its->service != own->readiness.service) ||
+	       hb_nl_put_unless_0(skb, HB_A_MEMBER_OTHER_PREEMPT,
+				  its->preempt_us !=
+				  own->readiness.preempt_us) ||
+	       (same_list &&
+		nla_put_uint(skb, HB_A_MEMBER_BACKERS, its->backers)) ||
+	       nla_put_u32(skb, HB_A_MEMBER_BACKER_COUNT,
+			   hweight64(its->backers));
+}
+
+static bool hb_nl_put_ballot(struct sk_buff *skb, const struct hb_ballot *says,
+			     const struct hb_ballot *own)
+{
+	return hb_nl_put_unless_0(skb, HB_A_MEMBER_OTHER_ADDRESSES,
+				  says->addresses != own->addresses) ||
+	       hb_nl_put_unless_0(skb, HB_A_MEMBER_ITS_RANK,
+				  says->rank & ~HB_RANK_DEMOTED) ||
+	       nla_put_u32(skb, HB_A_MEMBER_ITS_MEMBERS, says->n) ||
+	       nla_put_u32(skb, HB_A_MEMBER_ITS_QUORUM, says->quorum) ||
+	       (says->detailed &&
+		nla_put_u32(skb, HB_A_MEMBER_WAITS, says->waits)) ||
+	       hb_nl_put_unless_0(skb, HB_A_MEMBER_DEMOTED,
+				  !!(says->rank & HB_RANK_DEMOTED)) ||
+	       hb_nl_put_unless_0(skb, HB_A_MEMBER_PATHS_DOWN,
+				  says->paths_down) ||
+	       hb_nl_put_unless_0(skb, HB_A_MEMBER_YIELDS, says->yields) ||
+	       hb_nl_put_readiness(skb, says, own);
+}
+
 bool hb_nl_put_backer(struct sk_buff *skb, struct hb_floating *f, u8 member)
 {
 	enum hb_candidacy candidacy;
-	bool other;
+	bool full;
 
 	spin_lock_bh(&f->lock);
 	candidacy = hb_backing_candidacy(&f->b, member, ktime_get_raw_ns());
-	other = candidacy != HB_CANDIDACY_UNHEARD &&
-		f->b.member[member].says.addresses !=
-		hb_backing_own(&f->b)->addresses;
+	full = candidacy != HB_CANDIDACY_UNHEARD &&
+	       hb_nl_put_ballot(skb, &f->b.member[member].says,
+				hb_backing_own(&f->b));
 	spin_unlock_bh(&f->lock);
-	return hb_nl_put_unless_0(skb, HB_A_MEMBER_RANK,
+	return full ||
+	       hb_nl_put_unless_0(skb, HB_A_MEMBER_RANK,
 				  f->member[member].rank) ||
-	       nla_put_u32(skb, HB_A_MEMBER_CANDIDACY, candidacy) ||
-	       hb_nl_put_unless_0(skb, HB_A_MEMBER_OTHER_ADDRESSES, other);
+	       nla_put_u32(skb, HB_A_MEMBER_CANDIDACY, candidacy);
+}
+
+static int hb_nl_yield_locked(struct genl_info *info, struct hb_floating *f)
+{
+	if (info->attrs[HB_A_GROUP_HOLDER])
+		return hb_nl_refuse(info->extack,
+				    info->attrs[HB_A_GROUP_HOLDER], -EINVAL,
+				    "say either holder or yields");
+	f->b.yields = nla_get_u32(info->attrs[HB_A_GROUP_YIELDS]);
+	return 0;
 }
 
 static int hb_nl_move_locked(struct genl_info *info, struct hb_floating *f)
@@ -94,6 +163,8 @@ static int hb_nl_move_locked(struct genl_info *info, struct hb_floating *f)
 	const struct nlattr *to = info->attrs[HB_A_GROUP_HOLDER];
 	u8 member = HB_NOBODY;
 
+	if (info->attrs[HB_A_GROUP_YIELDS])
+		return hb_nl_yield_locked(info, f);
 	if (f->b.terms.follows)
 		return hb_nl_refuse(info->extack, name, -EINVAL,
 				    "these addresses follow the leader, so move the leadership");

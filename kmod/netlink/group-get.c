@@ -82,6 +82,15 @@ static u64 hb_nl_member_lease(const struct hb_quorum *q, u8 i, u64 now)
 	       q->voter[i].lease : 0;
 }
 
+static bool hb_nl_put_unconfirmed(struct sk_buff *skb,
+				  const struct hb_quorum *q, u8 i, u64 now)
+{
+	return !hb_quorum_observes(q) &&
+	       q->says.alive & q->agreed & BIT_ULL(i) &&
+	       nla_put_u32(skb, HB_A_MEMBER_UNCONFIRMED,
+			   q->voter[i].confirms_ns <= now);
+}
+
 static bool hb_nl_put_member(struct sk_buff *skb, const struct hb_group *group,
 			     u8 i, u64 now)
 {
@@ -104,6 +113,7 @@ static bool hb_nl_put_member(struct sk_buff *skb, const struct hb_group *group,
 		hb_nl_put_witnesses(skb, group, by.alive)) ||
 	       hb_nl_put_some(skb, HB_A_MEMBER_LEASE,
 			      hb_nl_member_lease(q, i, now)) ||
+	       hb_nl_put_unconfirmed(skb, q, i, now) ||
 	       hb_nl_put_some(skb, HB_A_MEMBER_ENDED_LEASE, q->voter[i].ended);
 }
 

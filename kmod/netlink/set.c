@@ -316,13 +316,15 @@ int hb_nl_change_doit(struct sk_buff *skb, struct genl_info *info)
 
 	hb_change_begin(&c, hb_net_of(genl_info_net(info)));
 	c.force = info->attrs[HB_A_CHANGE_FORCE];
+	c.check_only = info->attrs[HB_A_CHANGE_CHECK_ONLY];
 	/* The node comes first, because its peers depend on its keys. */
 	if (node)
 		err = hb_nl_change_nest(&c, node, info->extack);
 	nlmsg_for_each_attr(attr, info->nlhdr, GENL_HDRLEN, rem) {
 		if (err)
 			break;
-		if (nla_type(attr) == HB_A_CHANGE_FORCE)
+		if (nla_type(attr) == HB_A_CHANGE_FORCE ||
+		    nla_type(attr) == HB_A_CHANGE_CHECK_ONLY)
 			continue;
 		if (nla_type(attr) == HB_A_CHANGE_SERVICES) {
 			err = hb_change_services(&c, attr, info->extack);

@@ -142,6 +142,11 @@ static void hb_event_put_group(u8 **pos, const struct hb_event *ev)
 					 group->detail);
 		hb_event_put_u32(pos, HB_A_EVENT_DRY_RUN, group->dry_run);
 		break;
+	case HB_EVENT_TYPE_CONFLICT:
+		memcpy_and_pad(hb_event_put_head(pos, HB_A_EVENT_RIVAL,
+						 ETH_ALEN),
+			       NLA_ALIGN(ETH_ALEN), group->rival, ETH_ALEN, 0);
+		break;
 	case HB_EVENT_TYPE_FENCED:
 		hb_event_put_u32(pos, HB_A_EVENT_PROCESSES, group->processes);
 		fallthrough;

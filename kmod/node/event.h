@@ -4,6 +4,7 @@
 #define _HB_EVENT_H
 
 #include <linux/if.h>
+#include <linux/if_ether.h>
 #include <linux/types.h>
 
 #include "node/node.h"
@@ -20,11 +21,16 @@ struct hb_group_event {
 	char name[HB_NAME_MAX] __nonstring;
 	u8 detail;		/* quorum, difference, fence or candidacy */
 	u64 lease;
-	u32 processes;
-	u8 votes;
-	u8 heard_by;
-	u8 members;
-	bool dry_run;
+	union {
+		struct {
+			u32 processes;
+			u8 votes;
+			u8 heard_by;
+			u8 members;
+			bool dry_run;
+		};
+		u8 rival[ETH_ALEN];	/* of HB_EVENT_TYPE_CONFLICT */
+	};
 };
 
 /* An event. The netlink specification describes its attributes. */

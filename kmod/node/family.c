@@ -51,12 +51,13 @@ static const struct netlink_range_validation hb_a_group_preempt_us_range = {
 };
 
 /* Common nested types */
-const struct nla_policy hb_address_nl_policy[HB_A_ADDRESS_IFINDEX + 1] = {
+const struct nla_policy hb_address_nl_policy[HB_A_ADDRESS_RIVAL + 1] = {
 	[HB_A_ADDRESS_ADDR4] = { .type = NLA_BE32, },
 	[HB_A_ADDRESS_ADDR6] = NLA_POLICY_EXACT_LEN(16),
 	[HB_A_ADDRESS_PREFIX_LEN] = NLA_POLICY_RANGE(NLA_U32, 1, 128),
 	[HB_A_ADDRESS_IFNAME] = { .type = NLA_NUL_STRING, .len = HB_IFNAME_MAX, },
 	[HB_A_ADDRESS_IFINDEX] = { .type = NLA_U32, },
+	[HB_A_ADDRESS_RIVAL] = NLA_POLICY_EXACT_LEN(6),
 };
 
 const struct nla_policy hb_bfd_key_nl_policy[HB_A_BFD_KEY_SECRET + 1] = {
@@ -64,7 +65,7 @@ const struct nla_policy hb_bfd_key_nl_policy[HB_A_BFD_KEY_SECRET + 1] = {
 	[HB_A_BFD_KEY_SECRET] = NLA_POLICY_MAX_LEN(HB_BFD_SECRET_MAX),
 };
 
-const struct nla_policy hb_group_change_nl_policy[HB_A_GROUP_FOLLOW_LEADER + 1] = {
+const struct nla_policy hb_group_change_nl_policy[HB_A_GROUP_SERVICE_OPTIONAL + 1] = {
 	[HB_A_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
 	[HB_A_GROUP_MEMBER] = NLA_POLICY_NESTED(hb_member_change_nl_policy),
 	[HB_A_GROUP_QUORUM] = NLA_POLICY_RANGE(NLA_U32, 2, HB_MEMBERS_MAX),
@@ -81,6 +82,7 @@ const struct nla_policy hb_group_change_nl_policy[HB_A_GROUP_FOLLOW_LEADER + 1] 
 	[HB_A_GROUP_ADDRESS_DRY_RUN] = NLA_POLICY_MAX(NLA_U32, 1),
 	[HB_A_GROUP_ALLOW_SPLIT_BRAIN] = NLA_POLICY_MAX(NLA_U32, 1),
 	[HB_A_GROUP_FOLLOW_LEADER] = NLA_POLICY_MAX(NLA_U32, 1),
+	[HB_A_GROUP_SERVICE_OPTIONAL] = NLA_POLICY_MAX(NLA_U32, 1),
 };
 
 const struct nla_policy hb_groups_nl_policy[HB_A_GROUPS_GROUP + 1] = {
@@ -125,7 +127,7 @@ const struct nla_policy hb_path_nl_policy[HB_A_PATH_EXTRA_SINCE_NS + 1] = {
 	[HB_A_PATH_STATE] = NLA_POLICY_MAX(NLA_U32, 4),
 	[HB_A_PATH_REASON] = NLA_POLICY_MAX(NLA_U32, 19),
 	[HB_A_PATH_SINCE_NS] = { .type = NLA_UINT, },
-	[HB_A_PATH_OBSTACLE] = NLA_POLICY_MAX(NLA_U32, 17),
+	[HB_A_PATH_OBSTACLE] = NLA_POLICY_MAX(NLA_U32, 18),
 	[HB_A_PATH_TX_INTERVAL_US] = { .type = NLA_UINT, },
 	[HB_A_PATH_REMOTE_INTERVAL_US] = { .type = NLA_UINT, },
 	[HB_A_PATH_REMOTE_MULTIPLIER] = { .type = NLA_UINT, },
@@ -326,7 +328,7 @@ static const struct nla_policy hb_path_get_nl_policy[HB_A_PEER_NAME + 1] = {
 };
 
 /* HB_CMD_CHANGE - do */
-static const struct nla_policy hb_change_nl_policy[HB_A_CHANGE_FORCE + 1] = {
+static const struct nla_policy hb_change_nl_policy[HB_A_CHANGE_CHECK_ONLY + 1] = {
 	[HB_A_CHANGE_NODE] = NLA_POLICY_NESTED(hb_node_change_nl_policy),
 	[HB_A_CHANGE_PEER_NEW] = NLA_POLICY_NESTED(hb_peer_change_nl_policy),
 	[HB_A_CHANGE_PEER_SET] = NLA_POLICY_NESTED(hb_peer_change_nl_policy),
@@ -334,6 +336,7 @@ static const struct nla_policy hb_change_nl_policy[HB_A_CHANGE_FORCE + 1] = {
 	[HB_A_CHANGE_SERVICES] = NLA_POLICY_NESTED(hb_services_nl_policy),
 	[HB_A_CHANGE_GROUPS] = NLA_POLICY_NESTED(hb_groups_nl_policy),
 	[HB_A_CHANGE_FORCE] = { .type = NLA_FLAG, },
+	[HB_A_CHANGE_CHECK_ONLY] = { .type = NLA_FLAG, },
 };
 
 /* HB_CMD_EVENT_GET - dump */
@@ -381,7 +384,7 @@ static const struct nla_policy hb_lease_del_nl_policy[HB_A_GROUP_NAME + 1] = {
 };
 
 /* HB_CMD_GROUP_NEW - do */
-static const struct nla_policy hb_group_new_nl_policy[HB_A_GROUP_FOLLOW_LEADER + 1] = {
+static const struct nla_policy hb_group_new_nl_policy[HB_A_GROUP_SERVICE_OPTIONAL + 1] = {
 	[HB_A_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
 	[HB_A_GROUP_MEMBER] = NLA_POLICY_NESTED(hb_member_change_nl_policy),
 	[HB_A_GROUP_QUORUM] = NLA_POLICY_RANGE(NLA_U32, 2, HB_MEMBERS_MAX),
@@ -398,10 +401,11 @@ static const struct nla_policy hb_group_new_nl_policy[HB_A_GROUP_FOLLOW_LEADER +
 	[HB_A_GROUP_ADDRESS_DRY_RUN] = NLA_POLICY_MAX(NLA_U32, 1),
 	[HB_A_GROUP_ALLOW_SPLIT_BRAIN] = NLA_POLICY_MAX(NLA_U32, 1),
 	[HB_A_GROUP_FOLLOW_LEADER] = NLA_POLICY_MAX(NLA_U32, 1),
+	[HB_A_GROUP_SERVICE_OPTIONAL] = NLA_POLICY_MAX(NLA_U32, 1),
 };
 
 /* HB_CMD_GROUP_SET - do */
-static const struct nla_policy hb_group_set_nl_policy[HB_A_GROUP_FOLLOW_LEADER + 1] = {
+static const struct nla_policy hb_group_set_nl_policy[HB_A_GROUP_SERVICE_OPTIONAL + 1] = {
 	[HB_A_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
 	[HB_A_GROUP_MEMBER] = NLA_POLICY_NESTED(hb_member_change_nl_policy),
 	[HB_A_GROUP_QUORUM] = NLA_POLICY_RANGE(NLA_U32, 2, HB_MEMBERS_MAX),
@@ -418,6 +422,7 @@ static const struct nla_policy hb_group_set_nl_policy[HB_A_GROUP_FOLLOW_LEADER +
 	[HB_A_GROUP_ADDRESS_DRY_RUN] = NLA_POLICY_MAX(NLA_U32, 1),
 	[HB_A_GROUP_ALLOW_SPLIT_BRAIN] = NLA_POLICY_MAX(NLA_U32, 1),
 	[HB_A_GROUP_FOLLOW_LEADER] = NLA_POLICY_MAX(NLA_U32, 1),
+	[HB_A_GROUP_SERVICE_OPTIONAL] = NLA_POLICY_MAX(NLA_U32, 1),
 };
 
 /* HB_CMD_GROUP_DEL - do */
@@ -431,9 +436,10 @@ static const struct nla_policy hb_lease_recall_nl_policy[HB_A_GROUP_NAME + 1] = 
 };
 
 /* HB_CMD_ADDRESS_MOVE - do */
-static const struct nla_policy hb_address_move_nl_policy[HB_A_GROUP_HOLDER + 1] = {
+static const struct nla_policy hb_address_move_nl_policy[HB_A_GROUP_YIELDS + 1] = {
 	[HB_A_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
 	[HB_A_GROUP_HOLDER] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
+	[HB_A_GROUP_YIELDS] = NLA_POLICY_MAX(NLA_U32, 1),
 };
 
 /* HB_CMD_LEADERSHIP_SET - do */
@@ -523,7 +529,7 @@ static const struct genl_split_ops hb_nl_ops[] = {
 		.cmd		= HB_CMD_CHANGE,
 		.doit		= hb_nl_change_doit,
 		.policy		= hb_change_nl_policy,
-		.maxattr	= HB_A_CHANGE_FORCE,
+		.maxattr	= HB_A_CHANGE_CHECK_ONLY,
 		.flags		= GENL_UNS_ADMIN_PERM | GENL_CMD_CAP_DO,
 	},
 	{
@@ -599,14 +605,14 @@ static const struct genl_split_ops hb_nl_ops[] = {
 		.cmd		= HB_CMD_GROUP_NEW,
 		.doit		= hb_nl_group_new_doit,
 		.policy		= hb_group_new_nl_policy,
-		.maxattr	= HB_A_GROUP_FOLLOW_LEADER,
+		.maxattr	= HB_A_GROUP_SERVICE_OPTIONAL,
 		.flags		= GENL_UNS_ADMIN_PERM | GENL_CMD_CAP_DO,
 	},
 	{
 		.cmd		= HB_CMD_GROUP_SET,
 		.doit		= hb_nl_group_set_doit,
 		.policy		= hb_group_set_nl_policy,
-		.maxattr	= HB_A_GROUP_FOLLOW_LEADER,
+		.maxattr	= HB_A_GROUP_SERVICE_OPTIONAL,
 		.flags		= GENL_UNS_ADMIN_PERM | GENL_CMD_CAP_DO,
 	},
 	{
@@ -632,7 +638,7 @@ static const struct genl_split_ops hb_nl_ops[] = {
 		.cmd		= HB_CMD_ADDRESS_MOVE,
 		.doit		= hb_nl_address_move_doit,
 		.policy		= hb_address_move_nl_policy,
-		.maxattr	= HB_A_GROUP_HOLDER,
+		.maxattr	= HB_A_GROUP_YIELDS,
 		.flags		= GENL_UNS_ADMIN_PERM | GENL_CMD_CAP_DO,
 	},
 	{

@@ -78,6 +78,14 @@ void hb_clues_unsent(struct hb_path *path, bool refused, u64 now)
 	}
 }
 
+void hb_clues_gated(struct hb_path *path, u64 now)
+{
+	struct hb_clues *clues = hb_clues_get(path);
+
+	if (clues)
+		clues->gated_ns = now;
+}
+
 void hb_clues_rival(struct hb_path *path, u64 heard_ns, u64 now)
 {
 	struct hb_clues *clues = hb_clues_get(path);
@@ -123,6 +131,8 @@ int hb_clues_obstacle(const struct hb_path *path, u64 now)
 	const struct hb_clues *clues = hb_clues_of(path);
 	u64 filtered_ns = READ_ONCE(path->filtered_ns);
 
+	if (hb_clues_is_recent(path, clues->gated_ns, now))
+		return HB_OBSTACLE_GATE;
 	if (hb_clues_is_recent(path, clues->refused_ns, now))
 		return HB_OBSTACLE_FIREWALL;
 	if (filtered_ns > path->rx_ns &&

@@ -16,6 +16,7 @@
  * @from_ns: when its last packet came
  * @refused: packets that the firewall of this node refused
  * @refused_ns: when it last did so
+ * @gated_ns: when the gate of a floating address last dropped a packet
  * @dropped: packets that a device of this node, or its queue, dropped
  * @rival_ns: when another life of the peer first asked beside the present one
  * @twin_ns: when two lives of the peer were last seen side by side
@@ -32,6 +33,7 @@ struct hb_clues {
 	u64 from_ns;
 	u64 refused;
 	u64 refused_ns;
+	u64 gated_ns;
 	u64 dropped;
 	u64 rival_ns;
 	u64 twin_ns;
@@ -104,6 +106,13 @@ void hb_clues_moved(struct hb_path *path);
  * @now: CLOCK_MONOTONIC in ns
  */
 void hb_clues_unsent(struct hb_path *path, bool refused, u64 now);
+
+/**
+ * hb_clues_gated() - the gate of a floating address has dropped a packet
+ * @path: the path
+ * @now: CLOCK_MONOTONIC in ns
+ */
+void hb_clues_gated(struct hb_path *path, u64 now);
 
 /**
  * hb_clues_rival() - another life of the peer asks for a session

@@ -13,6 +13,7 @@
 #include <net/route.h>
 #include <net/udp.h>
 
+#include "floating/gate.h"
 #include "path/tx.h"
 
 /* CS6, network control (RFC 4594, section 3.1): a heartbeat that waits behind
@@ -145,6 +146,8 @@ enum hb_tx_result hb_tx_send(const struct hb_effects *fx, struct sk_buff *skb)
 		err = ip6_local_out(path->hn->net, way.sk, skb);
 	if (likely(!net_xmit_eval(err)))
 		return HB_TX_SENT;
+	if (err == HB_GATE_ERROR)
+		return HB_TX_GATED;
 	return err == -EPERM ? HB_TX_REFUSED : HB_TX_DROPPED;
 }
 

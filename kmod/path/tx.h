@@ -15,12 +15,14 @@ struct sk_buff;
  * @HB_TX_FAILED: there is no route, or no memory
  * @HB_TX_REFUSED: a firewall has dropped it
  * @HB_TX_DROPPED: a device or its queue has dropped it
+ * @HB_TX_GATED: NAT has given it a floating address that this node lacks
  */
 enum hb_tx_result {
 	HB_TX_SENT,
 	HB_TX_FAILED,
 	HB_TX_REFUSED,
 	HB_TX_DROPPED,
+	HB_TX_GATED,
 };
 
 /**

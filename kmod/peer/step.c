@@ -4,6 +4,7 @@
  */
 #include <linux/slab.h>
 
+#include "floating/floating.h"
 #include "group/group.h"
 #include "path/clues.h"
 #include "path/tx.h"
@@ -18,6 +19,7 @@ static noinline void hb_step_unsent(struct hb_peer *peer, struct hb_path *path,
 		[HB_TX_FAILED] = HB_A_STATS_TX_ERRORS,
 		[HB_TX_REFUSED] = HB_A_STATS_TX_REFUSED,
 		[HB_TX_DROPPED] = HB_A_STATS_TX_DROPPED,
+		[HB_TX_GATED] = HB_A_STATS_TX_ERRORS,
 	};
 	u64 now;
 
@@ -28,6 +30,9 @@ static noinline void hb_step_unsent(struct hb_peer *peer, struct hb_path *path,
 		path->stats.tx_errors++;
 		/* Nobody was asked, so the path has no reason to slow down. */
 		path->asking_ns = now;
+	} else if (result == HB_TX_GATED) {
+		path->stats.tx_errors++;
+		hb_clues_gated(path, now);
 	} else {
 		hb_clues_unsent(path, result == HB_TX_REFUSED, now);
 	}
@@ -145,6 +150,7 @@ void hb_step_tell_groups(struct hb_peer *peer, bool silent)
 		  peer->reason == HB_REASON_OVERDUE))
 		contact = HB_CONTACT_DEAD;
 	hb_groups_contact(peer->hn, peer->id, contact);
+	hb_floating_path_changed(peer->hn, peer->id);
 }
 
 void hb_step(struct hb_peer *peer, struct hb_effects *fx,
@@ -191,6 +197,7 @@ void hb_step_path(struct hb_peer *peer, struct hb_effects *fx,
 	if (peer->state != HB_STATE_UP || peer->since_ns == fact->now)
 		return;
 	hb_report_path(peer, fact, from);
+	hb_floating_path_changed(peer->hn, peer->id);
 	fx->flush = true;
 }
 

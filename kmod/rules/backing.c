@@ -13,6 +13,10 @@
 
 /* For a packet that has just passed the gate */
 #define HB_BACKING_MARGIN_NS	(1000ULL * NSEC_PER_USEC)
+/* A member counts as distant only if all its round trips were long so long. */
+#define HB_BACKING_TIMELY_NS	(1000000ULL * NSEC_PER_USEC)
+/* Paths that have been down ask once a second, so they return one by one. */
+#define HB_BACKING_RETURN_NS	(1500000ULL * NSEC_PER_USEC)
 
 #define hb_for_each_member(i, b) \
 	for ((i) = 0; (i) < hb_backing_own(b)->n; (i)++)
@@ -136,8 +140,9 @@ void hb_backing_start(struct hb_backing *b, u64 life, u64 now)
 	b->holder = HB_NOBODY;
 	b->backs = HB_NOBODY;
 	b->life = life;
+	b->started_ns = now + hb_backing_longest_ns();
 	b->stamp_ns = now;
-	b->outsiders_ns = now + hb_backing_longest_ns();
+	b->outsiders_ns = b->started_ns;
 	hb_for_each_member(i, b) {
 		b->member[i].heard_ns = 0;
 		b->member[i].until_ns[HB_SUPPORT_HEARS] = 0;
@@ -148,6 +153,7 @@ void hb_backing_start(struct hb_backing *b, u64 life, u64 now)
 	self->says.successor = HB_NOBODY;
 	self->says.claims = false;
 	self->says.holds = false;
+	self->says.detailed = true;
 	self->shared = U64_MAX;
 	self->listed_ns = now;
 	self->until_ns[HB_SUPPORT_HEARS] = U64_MAX;
@@ -168,6 +174,8 @@ static void hb_backing_inherit_own(struct hb_backing *b,
 	own.successor = HB_NOBODY;
 	own.claims = self->says.claims;
 	own.holds = self->says.holds;
+	own.detailed = true;
+	own.paths_down = self->says.paths_down;
 	self->says = own;
 }
 
@@ -183,6 +191,8 @@ void hb_backing_inherit(struct hb_backing *b, const struct hb_backing *old,
 	b->member = member;
 	b->backs = HB_NOBODY;
 	b->news = true;
+	/* The members may have other numbers now. */
+	b->reaches = 0;
 	if (old->holder != HB_NOBODY)
 		b->holder = hb_backing_find(b, old->member[old->holder].id);
 	hb_backing_inherit_own(b, old, now);
@@ -224,6 +234,7 @@ void hb_backing_tell(struct hb_backing *b, u8 member, u64 now,
 	*ballot = *hb_backing_own(b);
 	ballot->stamp = b->stamp_ns + b->life;
 	ballot->echo = it->says.stamp;
+	ballot->reaches = b->reaches & BIT_ULL(member);
 	if (member != b->backs)
 		return;
 	ballot->grant_us = hb_backing_grant_us(b, member);
@@ -267,6 +278,7 @@ void hb_backing_hear(struct hb_backing *b, u8 member,
 		     const struct hb_ballot *ballot, u64 now)
 {
 	struct hb_backer *it = &b->member[member];
+	struct hb_readiness known = it->says.readiness;
 	struct hb_ballot *own = hb_backing_own(b);
 	u64 sent = ballot->echo - b->life;
 
@@ -276,8 +288,11 @@ void hb_backing_hear(struct hb_backing *b, u8 member,
 	if (sent > b->stamp_ns)
 		sent = 0;
 	hb_backing_take_release(b, it, ballot, sent);
-	if (hb_backing_candidacy(b, member, now) != HB_CANDIDACY_CANDIDATE)
+	if (hb_backing_candidacy(b, member, now) != HB_CANDIDACY_CANDIDATE ||
+	    ballot->rank != it->says.rank)
 		it->candidate_ns = now;
+	if (!it->says.reaches || now >= hb_backing_silent_ns(b, member))
+		it->reaches_ns = now;
 	if (ballot->members != it->says.members)
 		it->listed_ns = now;
 	/* Without a quorum, a member that did not hear us has held too. */
@@ -286,9 +301,57 @@ void hb_backing_hear(struct hb_backing *b, u8 member,
 	if (ballot->leadership > own->leadership)
 		own->leadership = 0;
 	it->says = *ballot;
+	/* News about services have left no room in this packet. */
+	if (ballot->detailed && !ballot->readiness.backers)
+		it->says.readiness = known;
 	it->shared = hb_backing_shared(b, ballot);
 	it->heard_ns = now;
 	hb_backing_take_support(b, member, sent);
+}
+
+/* A backing can wait an interval for its heartbeat, and must then last until
+ * the next one comes.
+ */
+void hb_backing_time(struct hb_backing *b, u8 member, u64 rtt_ns,
+		     u32 interval_us, u64 now)
+{
+	u64 lease_ns = (u64)hb_backing_grant_us(b, member) * NSEC_PER_USEC;
+
+	if (rtt_ns + 2ULL * interval_us * NSEC_PER_USEC <= lease_ns)
+		b->member[member].timely_ns = now;
+}
+
+bool hb_backing_is_urgent(const struct hb_backing *b, u8 member,
+			  u32 interval_us, u8 multiplier)
+{
+	u64 usual_us = (multiplier + 2ULL) * interval_us;
+
+	return b->backs == member && hb_backing_grant_us(b, member) < usual_us;
+}
+
+/* Would a member give this node backings that follow each other without gaps?
+ */
+static bool hb_backing_would_back(const struct hb_backing *b, u8 member,
+				  u64 now)
+{
+	const struct hb_backer *it = &b->member[member];
+	u64 lately = max(HB_BACKING_TIMELY_NS, hb_backing_lease_ns(b));
+
+	if (member == b->terms.self)
+		return true;
+	return it->shared && !it->says.waits && it->timely_ns &&
+	       now < it->until_ns[HB_SUPPORT_HEARS] &&
+	       now < it->timely_ns + lately;
+}
+
+static u64 hb_backing_backers(const struct hb_backing *b, u64 now)
+{
+	u64 backers = 0;
+	u8 i;
+
+	hb_for_each_member(i, b)
+		backers |= (u64)hb_backing_would_back(b, i, now) << i;
+	return backers;
 }
 
 /* The lease */
@@ -395,6 +458,37 @@ static u64 hb_backing_in_use_ns(const struct hb_backing *b)
 	return b->overheard_ns + hb_backing_longest_ns();
 }
 
+void hb_backing_survey(struct hb_backing *b, bool paths_down, u64 reaches,
+		       u64 now)
+{
+	struct hb_ballot *own = hb_backing_own(b);
+
+	if (!own->paths_down)
+		b->paths_down_ns = now;
+	b->news |= paths_down != own->paths_down || reaches != b->reaches;
+	own->paths_down = paths_down;
+	b->reaches = reaches;
+}
+
+/* From when on is it this member that is cut off, and not the whole network?
+ * The others notice a failure of the network up to a lease later.
+ */
+static u64 hb_backing_cut_off_ns(const struct hb_backing *b, u64 now)
+{
+	u64 proven = U64_MAX;
+	u8 i;
+
+	if (!hb_backing_own(b)->paths_down)
+		return U64_MAX;
+	hb_for_each_member(i, b) {
+		if (b->member[i].says.reaches &&
+		    hb_backing_candidacy(b, i, now) == HB_CANDIDACY_CANDIDATE)
+			proven = min(proven, b->member[i].reaches_ns +
+					     HB_BACKING_RETURN_NS);
+	}
+	return max(proven, b->paths_down_ns + hb_backing_lease_ns(b));
+}
+
 static enum hb_candidacy hb_backing_own_candidacy(const struct hb_backing *b,
 						  u64 now)
 {
@@ -404,6 +498,8 @@ static enum hb_candidacy hb_backing_own_candidacy(const struct hb_backing *b,
 		return HB_CANDIDACY_NOT_LISTED;
 	if (b->machine_candidacy != HB_CANDIDACY_CANDIDATE)
 		return b->machine_candidacy;
+	if (now >= hb_backing_cut_off_ns(b, now))
+		return HB_CANDIDACY_CUT_OFF;
 	if (b->terms.follows && !own->leadership)
 		return HB_CANDIDACY_NOT_LEADER;
 	if (now < hb_backing_in_use_ns(b))
@@ -463,11 +559,19 @@ static u8 hb_backing_successor(const struct hb_backing *b, u64 now)
 	return HB_NOBODY;
 }
 
+static bool hb_backing_is_demoted(const struct hb_backing *b, u8 member)
+{
+	return b->member[member].says.rank & HB_RANK_DEMOTED;
+}
+
 bool hb_backing_move(struct hb_backing *b, u8 member, u64 now)
 {
 	if (member == HB_NOBODY && b->holder != HB_NOBODY)
 		member = hb_backing_best(b, ~BIT_ULL(b->holder), now);
 	if (!hb_backing_stands(b, member, now))
+		return false;
+	if (b->holder != HB_NOBODY && !hb_backing_is_demoted(b, b->holder) &&
+	    hb_backing_is_demoted(b, member))
 		return false;
 	hb_backing_own(b)->successor = member;
 	b->successor_ns = now + hb_backing_lease_ns(b);
@@ -480,6 +584,9 @@ static u64 hb_backing_preempts_ns(const struct hb_backing *b, u8 member)
 {
 	const struct hb_backer *it = &b->member[member];
 
+	if (hb_backing_is_demoted(b, b->terms.self) &&
+	    !hb_backing_is_demoted(b, member))
+		return 0;
 	if (!b->terms.preempt_us || it->says.rank >= hb_backing_own(b)->rank)
 		return U64_MAX;
 	return max(it->candidate_ns, b->holds_ns) +
@@ -586,6 +693,7 @@ static u64 hb_backing_next(const struct hb_backing *b, u64 now)
 	next = hb_backing_sooner(next, b->outsiders_ns, now);
 	next = hb_backing_sooner(next, b->successor_ns, now);
 	next = hb_backing_sooner(next, hb_backing_in_use_ns(b), now);
+	next = hb_backing_sooner(next, hb_backing_cut_off_ns(b, now), now);
 	hb_for_each_member(i, b) {
 		it = &b->member[i];
 		next = hb_backing_sooner(next, it->promised_ns, now);
@@ -598,14 +706,40 @@ static u64 hb_backing_next(const struct hb_backing *b, u64 now)
 	return next;
 }
 
+/* What this member says about itself, before it chooses */
+static void hb_backing_step_own(struct hb_backing *b, u64 now)
+{
+	struct hb_ballot *own = hb_backing_own(b);
+
+	own->rank &= ~HB_RANK_DEMOTED;
+	/* The proof ends with the third member, but the cable is no better. */
+	b->was_cut_off &= own->paths_down;
+	if (own->rank && (b->demoted || b->yields || b->was_cut_off))
+		own->rank |= HB_RANK_DEMOTED;
+	own->yields = b->yields;
+	own->holds = now < b->lease_ns;
+	own->waits = now < b->started_ns;
+	own->readiness.backers = hb_backing_backers(b, now);
+	own->candidacy = hb_backing_own_candidacy(b, now);
+	b->was_cut_off |= own->candidacy == HB_CANDIDACY_CUT_OFF;
+}
+
+static bool hb_backing_has_news(const struct hb_ballot *own,
+				const struct hb_ballot *was)
+{
+	return own->claims != was->claims || own->holds != was->holds ||
+	       own->candidacy != was->candidacy || own->rank != was->rank ||
+	       own->waits != was->waits || own->yields != was->yields ||
+	       own->readiness.backers != was->readiness.backers;
+}
+
 u64 hb_backing_step(struct hb_backing *b, u64 now)
 {
 	struct hb_ballot *own = hb_backing_own(b), was = *own;
 	u8 choice, backs = HB_NOBODY;
 	const struct hb_backer *it;
 
-	own->holds = now < b->lease_ns;
-	own->candidacy = hb_backing_own_candidacy(b, now);
+	hb_backing_step_own(b, now);
 	hb_backing_step_move(b, now);
 	choice = hb_backing_choose(b, now);
 	if (choice == b->terms.self)
@@ -622,8 +756,7 @@ u64 hb_backing_step(struct hb_backing *b, u64 now)
 			backs = choice;
 	}
 	b->joined |= b->holder != HB_NOBODY;
-	b->news |= backs != b->backs || own->claims != was.claims ||
-		   own->holds != was.holds || own->candidacy != was.candidacy;
+	b->news |= backs != b->backs || hb_backing_has_news(own, &was);
 	b->backs = backs;
 	return hb_backing_next(b, now);
 }

@@ -17,6 +17,23 @@
 
 /* In the place of the number of a member */
 #define HB_NOBODY	0xff
+/* In a rank. To an older release, this is just a worse rank. */
+#define HB_RANK_DEMOTED	0x80
+
+/**
+ * struct hb_readiness - what a member tells for the operator; decides nothing
+ * @backers: members that would back it in time, in the order of its own list.
+ *	It is among them itself, so 0 means that it has told nothing.
+ * @holders: hash of the ranks that it has for all members
+ * @service: hash of its service, or 0
+ * @preempt_us: see &struct hb_backing_terms
+ */
+struct hb_readiness {
+	u64 backers;
+	u32 holders;
+	u32 service;
+	u32 preempt_us;
+};
 
 /**
  * struct hb_ballot - what a member tells another one
@@ -30,11 +47,18 @@
  * @addresses: hash of the addresses; it decides nothing
  * @n: number of members
  * @quorum: more than half of @n
- * @rank: of the sender; the lowest one is preferred
+ * @rank: of the sender, perhaps with HB_RANK_DEMOTED; the lowest one is
+ *	preferred
  * @successor: member to which the addresses should move, or HB_NOBODY
  * @claims: the sender counts backings. Else it has closed its gate, and will
  *	never count a backing for this ballot or an earlier one.
  * @holds: it has a lease
+ * @detailed: its release knows all that follows
+ * @waits: it backs nobody yet, because it has just started
+ * @yields: it is about to stop
+ * @paths_down: all its paths on the device of an address are down
+ * @reaches: on those devices, it reaches another member than the receiver
+ * @readiness: the last one that it has told
  */
 struct hb_ballot {
 	u64 stamp;
@@ -51,6 +75,12 @@ struct hb_ballot {
 	u8 successor;
 	bool claims;
 	bool holds;
+	bool detailed;
+	bool waits;
+	bool yields;
+	bool paths_down;
+	bool reaches;
+	struct hb_readiness readiness;
 };
 
 enum hb_support {
@@ -67,7 +97,9 @@ enum hb_support {
  *	more than one member
  * @heard_ns: when @says arrived, or 0
  * @listed_ns: since when it has had its list of members
- * @candidate_ns: since when it has been a candidate
+ * @candidate_ns: since when it has been a candidate with its rank
+ * @reaches_ns: since when it has reached a third member
+ * @timely_ns: when a ballot last came over a path that is short enough, or 0
  * @until_ns: it hears this node, and backs it, until these times
  * @promised_ns: it may count a backing of this node until this time
  * @former_ns: the same for backings that another life of it has got
@@ -80,6 +112,8 @@ struct hb_backer {
 	u64 heard_ns;
 	u64 listed_ns;
 	u64 candidate_ns;
+	u64 reaches_ns;
+	u64 timely_ns;
 	u64 until_ns[HB_SUPPORTS];
 	u64 promised_ns;
 	u64 former_ns;
@@ -105,6 +139,11 @@ struct hb_backing_terms {
  * @terms: settings
  * @member: one for each member, in the order of their names
  * @machine_candidacy: the caller sets what it knows of this machine
+ * @demoted: all other candidates come first; the caller sets this
+ * @yields: the same, because it is about to stop; the caller sets this
+ * @was_cut_off: the same, because its paths have not returned since then
+ * @reaches: the members whose ballots get &hb_ballot.reaches
+ * @paths_down_ns: since when this member has had &hb_ballot.paths_down
  * @lease_ns: this node may answer for the addresses until this time
  * @holder: as far as this member knows, or HB_NOBODY
  * @backs: the other member that gets backings, or HB_NOBODY
@@ -116,6 +155,7 @@ struct hb_backing_terms {
  * @stamp_ns: time in the last stamp
  * @claim_ns: only a backing for this stamp or a later one counts
  * @holds_ns: since when this member has been the holder
+ * @started_ns: the wait after the start lasts until this time
  * @outsiders_ns: a former member may count a backing until this time, and any
  *	node may count one of an earlier life
  * @successor_ns: this member names a successor until this time
@@ -126,6 +166,11 @@ struct hb_backing {
 	struct hb_backing_terms terms;
 	struct hb_backer *member;
 	enum hb_candidacy machine_candidacy;
+	bool demoted;
+	bool yields;
+	bool was_cut_off;
+	u64 reaches;
+	u64 paths_down_ns;
 	u64 lease_ns;
 	u8 holder;
 	u8 backs;
@@ -136,6 +181,7 @@ struct hb_backing {
 	u64 stamp_ns;
 	u64 claim_ns;
 	u64 holds_ns;
+	u64 started_ns;
 	u64 outsiders_ns;
 	u64 successor_ns;
 	u64 overheard_ns;
@@ -145,7 +191,8 @@ struct hb_backing {
  * hb_backing_own() - the settings and decisions of this member
  * @b: the group
  *
- * Before the start, the caller sets n, quorum, rank, lease_us and addresses.
+ * Before the start, the caller sets n, quorum, rank, lease_us, addresses, and
+ * the settings in the readiness.
  *
  * Return: the ballot.
  */
@@ -213,6 +260,39 @@ void hb_backing_hear(struct hb_backing *b, u8 member,
 		     const struct hb_ballot *ballot, u64 now);
 
 /**
+ * hb_backing_time() - take the timing of the path on which a ballot has come
+ * @b: the group, after hb_backing_hear()
+ * @member: the sender
+ * @rtt_ns: the round trip
+ * @interval_us: of the heartbeats
+ * @now: the time
+ */
+void hb_backing_time(struct hb_backing *b, u8 member, u64 rtt_ns,
+		     u32 interval_us, u64 now);
+
+/**
+ * hb_backing_is_urgent() - must a backing leave before the next heartbeat?
+ * @b: the group
+ * @member: has just sent a ballot
+ * @interval_us: of the heartbeats
+ * @multiplier: a lease is to survive one lost heartbeat less than this
+ *
+ * Return: true if this member backs that one, with too short a lease to wait.
+ */
+bool hb_backing_is_urgent(const struct hb_backing *b, u8 member,
+			  u32 interval_us, u8 multiplier);
+
+/**
+ * hb_backing_survey() - take the state of the paths on the addresses' devices
+ * @b: the group; hb_backing_step() must follow
+ * @paths_down: see &struct hb_ballot
+ * @reaches: see &struct hb_backing
+ * @now: the time
+ */
+void hb_backing_survey(struct hb_backing *b, bool paths_down, u64 reaches,
+		       u64 now);
+
+/**
  * hb_backing_step() - decide
  * @b: the group
  * @now: the time
@@ -240,7 +320,8 @@ enum hb_candidacy hb_backing_candidacy(const struct hb_backing *b, u8 member,
  * @member: the successor, or HB_NOBODY for the best other candidate
  * @now: the time
  *
- * Return: false if there is no such candidate.
+ * Return: false if there is no such candidate, or if it would yield again
+ * because it is demoted.
  */
 bool hb_backing_move(struct hb_backing *b, u8 member, u64 now);
 

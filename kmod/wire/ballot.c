@@ -22,7 +22,12 @@ void hb_ballot_write(u32 key, const struct hb_ballot *ballot,
 		.successor = ballot->successor,
 		.candidacy = ballot->candidacy,
 		.flags = (ballot->claims ? HB_WIRE_B_CLAIMS : 0) |
-			 (ballot->holds ? HB_WIRE_B_HOLDS : 0),
+			 (ballot->holds ? HB_WIRE_B_HOLDS : 0) |
+			 (ballot->detailed ? HB_WIRE_B_DETAILED : 0) |
+			 (ballot->waits ? HB_WIRE_B_WAITS : 0) |
+			 (ballot->paths_down ? HB_WIRE_B_PATHS_DOWN : 0) |
+			 (ballot->reaches ? HB_WIRE_B_REACHES : 0) |
+			 (ballot->yields ? HB_WIRE_B_YIELDS : 0),
 	};
 }
 
@@ -44,6 +49,11 @@ static void hb_ballot_read(const struct hb_wire_ballot *wire,
 		.candidacy = wire->candidacy,
 		.claims = wire->flags & HB_WIRE_B_CLAIMS,
 		.holds = wire->flags & HB_WIRE_B_HOLDS,
+		.detailed = wire->flags & HB_WIRE_B_DETAILED,
+		.waits = wire->flags & HB_WIRE_B_WAITS,
+		.paths_down = wire->flags & HB_WIRE_B_PATHS_DOWN,
+		.reaches = wire->flags & HB_WIRE_B_REACHES,
+		.yields = wire->flags & HB_WIRE_B_YIELDS,
 	};
 }
 
@@ -60,4 +70,32 @@ bool hb_ballot_find(u32 key, const u8 *buf, size_t len,
 		       ballot->grant_us <= HB_ADDRESS_LEASE_MAX_US;
 	}
 	return false;
+}
+
+void hb_readiness_write(u32 key, const struct hb_readiness *readiness,
+			struct hb_wire_readiness *wire)
+{
+	*wire = (struct hb_wire_readiness) {
+		.key = cpu_to_be32(key),
+		.holders = cpu_to_be32(readiness->holders),
+		.service = cpu_to_be32(readiness->service),
+		.preempt_us = cpu_to_be32(readiness->preempt_us),
+		.backers = cpu_to_be64(readiness->backers),
+	};
+}
+
+struct hb_readiness hb_readiness_find(u32 key, const u8 *buf, size_t len)
+{
+	const struct hb_wire_readiness *wire = (const void *)buf;
+
+	for (; len >= sizeof(*wire); wire++, len -= sizeof(*wire)) {
+		if (be32_to_cpu(wire->key) == key)
+			return (struct hb_readiness) {
+				.holders = be32_to_cpu(wire->holders),
+				.service = be32_to_cpu(wire->service),
+				.preempt_us = be32_to_cpu(wire->preempt_us),
+				.backers = be64_to_cpu(wire->backers),
+			};
+	}
+	return (struct hb_readiness) {};
 }

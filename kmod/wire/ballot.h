@@ -30,4 +30,26 @@ void hb_ballot_write(u32 key, const struct hb_ballot *ballot,
 bool hb_ballot_find(u32 key, const u8 *buf, size_t len,
 		    struct hb_ballot *ballot);
 
+/**
+ * hb_readiness_write() - write the readiness that goes with a ballot
+ * @key: of the ballot
+ * @readiness: the readiness
+ * @wire: filled
+ *
+ * Context: any.
+ */
+void hb_readiness_write(u32 key, const struct hb_readiness *readiness,
+			struct hb_wire_readiness *wire);
+
+/**
+ * hb_readiness_find() - read the readiness that goes with a ballot
+ * @key: of the ballot
+ * @buf: value of the extension
+ * @len: its length in bytes
+ *
+ * Context: any.
+ * Return: the readiness, or all zeros if the packet lacks it.
+ */
+struct hb_readiness hb_readiness_find(u32 key, const u8 *buf, size_t len);
+
 #endif /* _HB_WIRE_BALLOT_H */

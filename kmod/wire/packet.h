@@ -35,9 +35,11 @@ struct hb_pdu {
 	u16 news_len;
 	u16 views_len;
 	u16 ballots_len;
+	u16 readiness_len;
 	const u8 *news;
 	const u8 *views;
 	const u8 *ballots;
+	const u8 *readiness;
 };
 
 /**

@@ -20,6 +20,7 @@ enum hb_wire_tlv_type {
 	HB_WIRE_TLV_SERVICES = 1,	/* news about the sender's services */
 	HB_WIRE_TLV_GROUPS = 2,		/* whom the sender hears */
 	HB_WIRE_TLV_BALLOTS = 3,	/* who may hold floating addresses */
+	HB_WIRE_TLV_READINESS = 4,	/* could the sender take them over? */
 };
 
 enum hb_wire_type {
@@ -180,6 +181,11 @@ struct hb_wire_lease {
 enum hb_wire_ballot_flags {
 	HB_WIRE_B_CLAIMS = 0x01,
 	HB_WIRE_B_HOLDS = 0x02,
+	HB_WIRE_B_DETAILED = 0x04,
+	HB_WIRE_B_WAITS = 0x08,
+	HB_WIRE_B_PATHS_DOWN = 0x10,
+	HB_WIRE_B_REACHES = 0x20,
+	HB_WIRE_B_YIELDS = 0x40,
 };
 
 /* HB_WIRE_TLV_BALLOTS has one for each group of both nodes that has addresses;
@@ -204,5 +210,18 @@ struct hb_wire_ballot {
 } __packed;
 
 static_assert(sizeof(struct hb_wire_ballot) == 48);
+
+/* HB_WIRE_TLV_READINESS has one for each ballot, if the packet has room for all
+ * of them; see &struct hb_readiness. @key is that of the ballot.
+ */
+struct hb_wire_readiness {
+	__be32	key;
+	__be32	holders;
+	__be32	service;
+	__be32	preempt_us;
+	__be64	backers;
+} __packed;
+
+static_assert(sizeof(struct hb_wire_readiness) == 24);
 
 #endif /* _HB_PROTO_H */

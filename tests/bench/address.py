@@ -3,7 +3,8 @@
 #
 # A floating address with hb and with Debian's keepalived, in virtual time. Both get the same faults
 # on the same kind of subnet. Prints a JSON object for each figure. FAULTS is the number of random
-# faults, and REPEATS that of each other event.
+# faults, and REPEATS that of each other event. A loss of power with a short lease, and keepalived's
+# next to it, has ten times as many.
 
 import contextlib
 import ctypes
@@ -31,6 +32,7 @@ from subnet import ADDRESS, Subnet, batch, candidacies, group, has, socket_in
 FAULTS, REPEATS, DURATION = (int(os.environ.get(name, usual)) for name, usual in
                              (("FAULTS", 1000), ("REPEATS", 10), ("DURATION", 60)))
 NS_PER_INSTRUCTION = 2      # see tests/guest/qemu/boot.sh
+TRACKED, TRACKS = "vrrp_track_process www {\nprocess www-n1\n}", "track_process {\nwww\n}"
 nodes.WAIT = 60
 
 
@@ -39,12 +41,14 @@ def report(**figure):
 
 
 class Hb:
-    """n1 and n2 can hold the address, and n3 is the witness. MS is the interval."""
+    """n1 and n2 can hold the address, and n3 is the witness. MS is the interval. A short lease
+    lasts three intervals, and the usual one five."""
 
     name = "hb"
 
-    def __init__(self, net, ms=None, service=False, **_):
+    def __init__(self, net, ms=None, service=False, short=False, **_):
         self.net, self.servers = net, {}
+        net.group["LeaseTime"] = short and f"{3 * ms}ms"
         net.settings = {"Key": net.settings["Key"],
                         **({"Interval": f"{ms}ms", "Multiplier": 3} if ms else {})}
         if service:
@@ -78,22 +82,22 @@ class Hb:
 
 
 class Keepalived:
-    """VRRP 3 on n1 and n2. As with hb, a holder stays when the other node returns."""
+    """VRRP 3 on n1 and n2. As with hb, a holder stays when the other node returns. Linux tells of
+    processes only in its first namespace, so only n1 can have track_process."""
 
     name = "keepalived"
 
-    def __init__(self, net, ms=None, service=False, realtime=False):
+    def __init__(self, net, ms=None, service=False, realtime=False, **_):
         self.net, self.daemons = net, {}
         for node in net.nodes[:2]:
             daemon = self.daemons[node] = bfd_speakers.Speaker(node)
+            tracks = service and node.number == 1
             bfd_speakers.write(f"{daemon.folder}/conf", f"""
                 global_defs {{
                     vrrp_version 3
                     {"vrrp_rt_priority 99" * realtime}
                 }}
-                vrrp_script www {{
-                    script "/usr/bin/pgrep -x www-{node.name}"
-                }}
+                {TRACKED * tracks}
                 vrrp_instance web {{
                     interface eth0
                     virtual_router_id 7
@@ -103,9 +107,7 @@ class Keepalived:
                     virtual_ipaddress {{
                         {ADDRESS}/24
                     }}
-                    track_script {{
-                        {"www" * service}
-                    }}
+                    {TRACKS * tracks}
                 }}""")
             self.switch_on(node)
 
@@ -159,7 +161,8 @@ class Keepalived:
 
 @contextlib.contextmanager
 def running(kind, period_us=1000, **settings):
-    with tempfile.TemporaryDirectory() as folder, contextlib.closing(Subnet(folder)) as net, \
+    with tempfile.TemporaryDirectory() as folder, \
+            contextlib.closing(Subnet(folder, here=settings.get("service"))) as net, \
             contextlib.closing(kind(net, **settings)) as tool:
         net.watch(period_us)
         hurry(net.asker.pid)
@@ -178,12 +181,12 @@ def calm(net, tool):
     return net.nodes[seen[-1].card - 1], seen
 
 
-def outage_ms(net, tool, ms, fault):
-    """The fault begins at a random time in the interval. It is a context."""
+def outage_ms(net, tool, ms, fault, phase):
+    """The fault is a context. It begins after two intervals and this part of a third one."""
     old = calm(net, tool)[0]
     # A client of keepalived may have kept the card of the node that yielded.
     net.client.ip("neigh flush all")
-    time.sleep((2 + random.random()) * (ms or 1000) / 1000)
+    time.sleep((2 + phase) * (ms or 1000) / 1000)
     net.tally()
     with fault(old):
         seen = []
@@ -193,10 +196,28 @@ def outage_ms(net, tool, ms, fault):
 
 
 def power(*_):
-    for kind, ms in (Hb, None), (Keepalived, None), (Hb, 10), (Keepalived, 10), (Hb, 2):
-        with running(kind, 1000 if ms else 5000, ms=ms) as (net, tool):
-            report(what="power", tool=kind.name, interval_ms=ms,
-                   ms=[outage_ms(net, tool, ms, net.unplugged) for _ in range(REPEATS)])
+    for kind, ms, short in ((Hb, None, False), (Keepalived, None, False), (Hb, 10, False),
+                            (Hb, 10, True), (Keepalived, 10, False), (Hb, 2, True)):
+        times = REPEATS * (10 if short or ms and kind is Keepalived else 1)
+        with running(kind, 1000 if ms else 5000, ms=ms, short=short) as (net, tool):
+            report(what="power", tool=kind.name, interval_ms=ms, short=short,
+                   ms=[outage_ms(net, tool, ms, net.unplugged, n / times) for n in range(times)])
+
+
+def cuts(*_):
+    """A process that runs already does the cuts, so that they have their length."""
+    with running(Hb, 100000, ms=10, short=True) as (net, tool), subprocess.Popen(
+            ("ip", "-n", net.switch.space, "-batch", "-"), stdin=subprocess.PIPE, bufsize=0) as ip:
+        lost = 0
+        for number in range(4 * REPEATS):
+            holder = calm(net, tool)[0]
+            before = group(holder)["holder-changes"]
+            time.sleep(0.1 + 0.01 * number / (4 * REPEATS))
+            for words, seconds in ("nomaster", 0.017), ("master br0", 0.1):
+                ip.stdin.write(f"link set port{holder.number} {words}\n".encode())
+                time.sleep(seconds)
+            lost += group(holder)["holder-changes"] != before
+        report(what="cuts", cuts=4 * REPEATS, lost=lost)
 
 
 def planned(*_):
@@ -207,14 +228,17 @@ def planned(*_):
 
     def crash_ms():
         """The old holder still answers pings, so the outage lasts until the standby has it."""
-        node = calm(net, tool)[0]
-        standby = net.nodes[2 - node.number]
+        node, standby = net.nodes[:2]
+        if calm(net, tool)[0] is standby:
+            wait_for("the server", lambda: time.sleep(1) or tool.is_ready())
+            tool.move_from(standby)
+            wait_for("n1", lambda: calm(net, tool)[0] is node)
         time.sleep(1 + random.random())
         began = time.monotonic()
         servers[node].kill()
         servers[node].wait()
         while not has(standby):
-            time.sleep(0.001)
+            time.sleep(0.0005)
         took = time.monotonic() - began
         servers[node] = tool.serve(node)
         return 1000 * took
@@ -222,7 +246,7 @@ def planned(*_):
         with running(kind, service=True) as (net, tool):
             servers = {node: tool.serve(node) for node in net.nodes[:2]}
             report(what="move", tool=kind.name, interval_ms=None,
-                   ms=[outage_ms(net, tool, None, move) for _ in range(REPEATS)])
+                   ms=[outage_ms(net, tool, None, move, n / REPEATS) for n in range(REPEATS)])
             report(what="crash", tool=kind.name, interval_ms=None,
                    ms=[crash_ms() for _ in range(REPEATS)])
             for server in servers.values():
@@ -252,7 +276,7 @@ def hogs(*_):
         return sum(daemon.log().count("Entering MASTER") for daemon in tool.daemons.values())
     for kind, ms, realtime in ((Hb, 10, False), (Hb, 2, False), (Keepalived, 10, False),
                                (Keepalived, 10, True)):
-        with running(kind, 10000, ms=ms, realtime=realtime) as (net, tool):
+        with running(kind, 10000, ms=ms, realtime=realtime, short=True) as (net, tool):
             holder = calm(net, tool)[0]
             if kind is Keepalived:
                 tool.spare_from_load(net.nodes[2 - holder.number])
@@ -330,7 +354,7 @@ class Faults:
 def faults(*_):
     """hb has no daemon that could stop, so keepalived gets two more kinds of faults."""
     for kind in Hb, Keepalived:
-        with stalls() as stall, running(kind, 2000, ms=10) as (net, tool):
+        with stalls() as stall, running(kind, 2000, ms=10, short=True) as (net, tool):
             each, counts = Faults(net, tool, stall), {}
             kinds = [each.cable, each.one_way_loss, each.flapping, each.restart, each.pause]
             kinds += [each.stopped_daemon, each.killed_daemon] * (kind is Keepalived)
@@ -375,4 +399,4 @@ def gate(*_):
 
 
 if __name__ == "__main__":
-    sys.exit(run_tests([power, planned, hogs, faults, gate], bfd_speakers.prepare))
+    sys.exit(run_tests([power, cuts, planned, hogs, faults, gate], bfd_speakers.prepare))

@@ -17,7 +17,7 @@ def interval(record):
 def default_outage_s(figures, tool):
     record, = (each for each in records(figures, "address-times", "power")
                if each["tool"] == tool and not each["interval_ms"])
-    return statistics.median(record["ms"]) / 1000
+    return statistics.mean(record["ms"]) / 1000
 
 
 @in_page
@@ -33,11 +33,18 @@ def address_faults(figures):
 
 @in_page
 def address_outages(figures):
-    yield table(("event", "with", "interval", "times", "median, ms", "longest, ms"),
-                [(words, each["tool"], interval(each), len(each["ms"]),
-                  ms(statistics.median(each["ms"])), ms(max(each["ms"])))
+    yield table(("event", "with", "interval", "times", "mean, ms", "longest, ms"),
+                [(words, each["tool"] + ", short lease" * each.get("short", False), interval(each),
+                  len(each["ms"]), ms(statistics.mean(each["ms"])), ms(max(each["ms"])))
                  for what, words in EVENTS.items()
                  for each in records(figures, "address-times", what)])
+
+
+@in_page
+def address_cuts(figures):
+    yield table(("cuts of 17 ms", "leases lost"),
+                [(each["cuts"], each["lost"])
+                 for each in records(figures, "address-times", "cuts")])
 
 
 @in_page

@@ -57,9 +57,9 @@ def uses(figures):
     yield paragraph(f"These [measurements](Documentation/benchmarks.rst) are of hb "
                     f"{versions(figures)} in virtual machines. For the address, Kubernetes and the "
                     "client, hb waited for one second of silence, which is its default. Patroni "
-                    "and BFD had shorter times. keepalived also had its default, and is faster "
-                    "than hb at the same interval. A client that sets `TCP_USER_TIMEOUT` frees "
-                    "itself without hb.")
+                    "and BFD had shorter times. keepalived also had its default. At the same "
+                    "interval it is faster, unless hb has a short lease. A client that sets "
+                    "`TCP_USER_TIMEOUT` frees itself without hb.")
 
 
 def false_alarms(figures):

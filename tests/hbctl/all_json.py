@@ -29,7 +29,7 @@ def problems():
             answered.add(words)
         elif not failed:
             yield f"hbctl -j {words}: prints nothing"
-    for name in re.findall(r"^hbctl ([a-z]+(?: [a-z]+(?= |$))?)", HELP, re.MULTILINE):
+    for name in re.findall(r"^hbctl ([a-z-]+(?: [a-z]+(?= |$))?)", HELP, re.MULTILINE):
         if not any(f"{words} ".startswith(f"{name} ") for words in answered):
             yield f"output.golden lacks 'hbctl -j {name}'"
 

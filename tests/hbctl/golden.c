@@ -96,6 +96,9 @@ static void put_any(struct hb_conn *c, unsigned int type, unsigned int n)
 		if (attr->size)
 			hb_put_data(c, type, addr, sizeof(addr));
 		return;
+	case HB_KIND_MAC:
+		hb_put_data(c, type, (__u8[]){ 2, 0, 0, 0, type, n }, 6);
+		return;
 	case HB_KIND_ENUM:
 		val %= attr->names->n;
 		break;
@@ -145,6 +148,8 @@ static void put_value(struct hb_conn *c, unsigned int type, const char *text)
 	} else if (attr->kind == HB_KIND_ADDR) {
 		FUZZ_CHECK(!hb_parse_addr(text, &addr));
 		hb_put_data(c, type, addr.bytes, addr.len);
+	} else if (attr->kind == HB_KIND_MAC) {
+		put_any(c, type, 1);
 	} else {
 		val = strtoull(text, &end, 0);
 		val += atoi(end) * (ctl_passed_ms / 100);

@@ -112,6 +112,7 @@ static void group_print(const struct hb_group_section *group)
 	number("Preempt", group->preempt);
 	number("AddressDryRun", group->address_dry_run);
 	number("AllowSplitBrain", group->allow_split_brain);
+	number("ServiceOptional", group->service_optional);
 }
 
 static void router_print(const struct hb_router_section *router)

@@ -38,8 +38,7 @@ def completions():
             yield f"{before}_", set(known.split(", "))
     yield "-", set(re.findall(LONG, HELP))
     for line in re.findall("^hbctl (.+)", HELP, re.MULTILINE):
-        name = " ".join(itertools.takewhile(str.isalpha, line.split()))
-        name = re.match("[a-z ]*[a-z](?![A-Z])", name)[0]
+        name = re.match(r"[a-z][a-z-]*( [a-z]+(?= |$))*", line)[0]
         rest = line[len(name):].split()
         before = name
         again = set()
@@ -77,7 +76,7 @@ def check_manual():
     yield "options", set(re.findall(LONG, HELP)), \
         {f"--{name}" for name in re.findall(r"Fl Fl ([a-z-]+)", page)}
     for line in re.findall("^hbctl (.+)", HELP, re.MULTILINE):
-        name = re.match("[a-z]+( [a-z]+)?", line)[0]
+        name = re.match("[a-z-]+( [a-z]+)?", line)[0]
         about = [synopsis for synopsis in re.findall("^.It Cm (.*)", page, re.MULTILINE)
                  if synopsis.startswith(name)]
         known = set()

@@ -400,6 +400,81 @@ def no_holder():
     apply_on_peers()
 
 
+@contextlib.contextmanager
+def floating(holders="web-1 web-2"):
+    """web-1 holds an address. Yields the section of the group."""
+    group = f"{GROUP}Address=10.9.0.100/24\nHolders={holders}\n"
+    apply(more=group)
+    apply_on_peers(group)
+    wait_for("the holder", lambda: not sh("hbctl move db web-1")[0])
+    yield group
+    apply()
+    apply_on_peers()
+
+
+@breaks
+def rival():
+    """another machine takes the address while web-1 holds it"""
+    with floating():
+        run("ip", "netns", "add", "rival")
+        run("ip", "link", "add", "rival", "up", "master", "br0", "type", "veth", "peer", "name",
+            "eth0", "netns", "rival", "address", "02:00:00:00:00:63")
+        for command in "link set eth0 up", "addr add 10.9.0.100/24 dev eth0":
+            run("ip", "-n", "rival", *command.split())
+        yield
+        run("ip", "netns", "del", "rival")
+
+
+@breaks
+def no_successor():
+    """``Holders`` has only web-1"""
+    with floating("web-1"):
+        yield
+
+
+@breaks
+def refused_file():
+    """``apply`` refuses a file with a wrong device, which stays in place"""
+    with floating() as group:
+        write(CONF, conf(more=group.replace("/24", "/24%eth7")))
+        check("apply", sh("hbctl apply")[0], 1)
+        yield
+
+
+@breaks
+def planned_work_in_a_group():
+    """hb stops on the only standby in a maintenance of an hour"""
+    with floating():
+        on("web-2", "node maintenance for 1h")
+        time.sleep(2)
+        on("web-2", "leave")
+        yield
+        on("web-2", "node maintenance end")
+
+
+@breaks
+def misspelt_cgroup():
+    """``Fence`` names a cgroup that does not exist"""
+    group = f"{GROUP}Fence=cgroup bd.slice\n"
+    apply(more=group)
+    apply_on_peers(group)
+    yield
+    apply()
+    apply_on_peers()
+
+
+@breaks
+def follower_fails():
+    """a unit that follows the holder fails"""
+    write(f"{UNITS}/cloud.service", "[Service]\nType=oneshot\nExecStart=/bin/false\n")
+    do("systemctl add-wants hb-holder@db.target cloud.service")
+    await_check("WARNING", "but the cluster file has no such group")
+    with floating():
+        yield
+    shutil.rmtree("/etc/systemd/system/hb-holder@db.target.wants")
+    do("systemctl daemon-reload")
+
+
 @breaks
 def read_only_folder():
     """``track-file`` may not write its folder"""

@@ -95,6 +95,43 @@ def holders_told(node):
             if event["type"].endswith("holder")]
 
 
+def says(node, words, code, text):
+    got, out = node.hbctl(*words.split())
+    assert got == code and text in out, (node.name, words, got, out)
+
+
+def will_say(node, words, code, text):
+    def does():
+        got, out = node.hbctl(*words.split())
+        return got == code and text in out
+    with contextlib.suppress(AssertionError):
+        return wait_for(text, does)
+    return says(node, words, code, text)
+
+
+@contextlib.contextmanager
+def distant(node, ms):
+    """Its heartbeats are so late. They have the highest priority, so nothing else is."""
+    tc = "tc", "-n", node.space, "qdisc"
+    run(*tc, "add", "dev", "eth0", "root", "handle", "1:", "prio")
+    run(*tc, "add", "dev", "eth0", "parent", "1:1", "netem", "delay", f"{ms}ms")
+    try:
+        yield
+    finally:
+        run(*tc, "del", "dev", "eth0", "root")
+
+
+def serve(node):
+    """A process that is the service www"""
+    return subprocess.Popen((HBCTL, "-n", node.space, "service", "run", "www", "--", "sleep", "1d"))
+
+
+def end(*processes):
+    for process in processes:
+        process.kill()
+        process.wait()
+
+
 def check_within(what, ms, most):
     if os.environ.get("HB_ICOUNT"):
         assert ms <= most, f"{what} takes {ms} ms, and not at most {most}"
@@ -103,7 +140,8 @@ def check_within(what, ms, most):
 class Subnet:
     """With the timing of the tests, a lease lasts 250 ms."""
 
-    def __init__(self, folder, count=3):
+    def __init__(self, folder, count=3, here=False):
+        """With `here`, the first node is the guest itself."""
         self.file, key = f"{folder}/hb.conf", f"{folder}/key"
         run(HBCTL, "key", "generate", key)
         self.settings = {"Key": key, "Interval": "50ms", "Multiplier": 3}
@@ -112,11 +150,22 @@ class Subnet:
         self.switch = Node("switch")
         batch(self.switch, "link add br0 up type bridge mcast_snooping 0")
         self.client = self.plug_in(CLIENT)
-        self.nodes = [self.plug_in(number) for number in range(1, count + 1)]
+        self.nodes = [self.plug_in(number, 1 if here and number == 1 else None)
+                      for number in range(1, count + 1)]
+        self.networks = ["10.0.0"]
         self.asker = None
 
-    def plug_in(self, number):
-        node = Node(f"n{number}")
+    def add_network(self):
+        """Node N gets eth1 with 10.1.0.N, on a switch that the client does not reach."""
+        batch(self.switch, "link add br1 up type bridge")
+        for node in self.nodes:
+            batch(self.switch, f"link add back{node.number} up master br1 type veth "
+                  f"peer name eth1 netns {node.space}")
+            batch(node, "link set eth1 up", f"addr add 10.1.0.{node.number}/24 dev eth1")
+        self.networks.append("10.1.0")
+
+    def plug_in(self, number, process=None):
+        node = Node(f"n{number}", process)
         node.number = number
         batch(self.switch, f"link add port{number} up master br0 type veth peer name eth0 "
               f"netns {node.space} address {card(number).hex(':')}")
@@ -137,7 +186,8 @@ class Subnet:
         self.group.update(changes)
         lines = ["[Cluster]", *(f"{key}={value}" for key, value in self.settings.items())]
         for node in self.nodes:
-            lines += [f"[Node {node.name}]", f"Address=10.0.0.{node.number}"]
+            lines += [f"[Node {node.name}]",
+                      *(f"Address={each}.{node.number}" for each in self.networks)]
         lines += [self.more, "[Group web]",
                   *(f"{key}={value}" for key, value in self.group.items() if value)]
         with open(self.file, "w", encoding="utf-8") as file:
@@ -212,6 +262,8 @@ class Subnet:
     def close(self):
         if self.asker:
             self.asker.communicate()
+        # A namespace takes its devices away only later, and the guest's own one stays.
+        batch(self.switch, "link del port1")
         for node in self.switch, self.client, *self.nodes:
             node.ynl.sock.close()
             node.close()

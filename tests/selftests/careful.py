@@ -86,7 +86,9 @@ def test_a_group_changes_in_any_order(fleet):
             assert '"check":"group"' in order[1].hbctl("-j", "doctor")[1]
             assert 'hb_group_changing{group="db"} 1' in order[1].hbctl("metrics")[1]
         for node in order[1:]:
-            check(node.name, reload(fleet, node, holder), (0, "~ group db\n"))
+            check(node.name, reload(fleet, node, holder),
+                  (0, f"~ group db lease-time {299 + number if number else 250}ms -> "
+                      f"{300 + number}ms\n"))
         take_lease(holder)
         settle(fleet.nodes)
     check("check", holder.hbctl("check")[0], 0)
@@ -126,8 +128,9 @@ def test_a_replaced_machine(fleet):
             fleet.of_node = {"n1": [lines["n1"]], "n2": [lines["n2"]], "n3": [lines[last]]}
             fleet.write(fleet.keys[:1])
             for node in nodes:
+                changed = ("n1", "n2", "n3") if last == "n3" else ("n3",)
                 check(node.name, on_machine(node, ids[node.name], "apply", fleet.file),
-                      (0, "~ group db\n"))
+                      (0, "~ group db" + "".join(f" machine of {n}" for n in changed) + "\n"))
     finally:
         fleet.of_node = {}
     says("the old machine", on_machine(third, ids["n3"], "apply", fleet.file), 2,

@@ -167,9 +167,10 @@ def test_services(a, b, file):
         enter("/proc/1/ns/net")
         device.write(b"pg")
         check("changed", load("[Service pg]", "Detect=1h", "[Service web]", "Unit=www.service"),
-              ["~ service pg", "~ service web"])
+              ["~ service pg detect none -> 1h00m", "~ service web unit web.service -> www.service"])
         test_config_prints_the_same(a, b, file)
-        check("no unit", load("[Service pg]", "Detect=1h", "[Service web]"), ["~ service web"])
+        check("no unit", load("[Service pg]", "Detect=1h", "[Service web]"),
+              ["~ service web unit www.service -> none"])
         check("removed", load("[Service pg]", "Detect=1h"), ["- service web"])
         load("[Service pg]", "Detect=1h", "User=7")
         load("[Service pg]")

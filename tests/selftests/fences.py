@@ -158,7 +158,8 @@ def test_watchdog_is_fed_and_stopped(fleet):
         check("request", holder.hbctl("lease", "db", "request", next(numbers)), (0, ""))
     assert "uses this watchdog" in other.hbctl("lease", "db", "request", next(numbers))[1]
     time.sleep(3)
-    check("release", holder.hbctl("lease", "db", "release"), (0, ""))
+    code, out = holder.hbctl("lease", "db", "release")
+    assert code == 0 and "has ended without its fence" in out, out
     time.sleep(3)
 
 

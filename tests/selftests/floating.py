@@ -46,7 +46,8 @@ def test_the_file_of_the_page(net):
     net.apply(*net.nodes)
     wait_for("an answer", lambda: reaches(net.client))
     out = net.nodes[2].hbctl("group")[1]
-    assert f"address {ADDRESS}/24 is on web-1\n" in out and "up; is a candidate" in out, out
+    assert f"address {ADDRESS}/24 is on web-1, and web-2 would take over\n" in out, out
+    assert "up; is a candidate" in out and " lease none" not in out, out
 
 
 def test_partial_faults(net):
@@ -196,10 +197,13 @@ def test_a_network_manager(net):
 
 def test_dhcp_comes_late(net):
     """A primary address of the subnet would take the own address with it."""
+    net.add_network()
     n1, n2, _ = net.start(Address=f"{ADDRESS}/24%eth0")
-    batch(n1, "addr del 10.0.0.1/24 dev eth0", f"addr del {ADDRESS}/32 dev eth0",
-          "addr add 10.0.0.1/24 dev eth0")
-    assert "src 10.0.0.1 " in inside(n1, "ip", "route", "get", "10.0.0.99")
+    n1.ip("addr del 10.0.0.1/24 dev eth0")
+    wait_for("the prefix", lambda: f"{ADDRESS}/24" in inside(n1, "ip", "addr"))
+    n1.ip("addr add 10.0.0.1/24 dev eth0")
+    wait_for("the own source",
+             lambda: "src 10.0.0.1 " in inside(n1, "ip", "route", "get", "10.0.0.99"))
     wait_for("the move", lambda: not n1.hbctl("move", "web", "n2")[0])
     net.settles_on(n2)
     check("the own address", has(n1, "10.0.0.1"), True)
@@ -214,8 +218,10 @@ def test_a_device_without_an_own_address(net):
     net.start(Address=f"{ADDRESS}/24%eth0 {fronts[0]}/24%eth0 {fronts[1]}/64%eth0")
     for holder in "n1", "n2":
         wait_for("the move", lambda holder=holder: not n1.hbctl("move", "other", holder)[0])
-    for address in fronts:
+    sysctl(n1, "ipv4/conf/all/arp_ignore", 2)
+    for address, prefix in zip(fronts, (24, 64)):
         wait_for(address, lambda address=address: reaches(net.client, address))
+        assert f" {address}/{prefix} " in inside(n1, "ip", "addr")
     n1.hbctl("move", "web")
     net.settles_on(n2)
     check("routes", [line for family in ("-4", "-6")
@@ -249,7 +255,8 @@ def test_announcements(net):
         frames, end = [], time.monotonic() + 20
         while sum(frame[12:14] == b"\x08\x06" for frame in frames) < 10:
             frame = sock.recv(99)
-            frames += [frame] * (frame[6:12] == card(2) and frame[0] & 1)
+            is_probe = frame[12:14] == b"\x08\x06" and not any(frame[28:32])
+            frames += [frame] * (frame[6:12] == card(2) and frame[0] & 1 and not is_probe)
             assert time.monotonic() < end, frames
     advertisements = [frame for frame in frames if frame[12:14] == b"\x86\xdd" and frame[54] == 136]
     assert len(advertisements) >= 9, advertisements

@@ -94,7 +94,7 @@ def test_members(net):
     for node in n2, n4, n3, n1:
         net.apply(node)
         net.stays_on(n1, 0.5)
-    net.write(Nodes="n2 n3 n4", Holders="n2 n4")
+    net.write(Nodes="n2 n3 n4", Holders="n2")
     refused(n2, net, 1, "the members can change when more than half of them have had the present "
             "list for 5 seconds")
     time.sleep(SETTLED_S)

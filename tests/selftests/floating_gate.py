@@ -11,8 +11,8 @@ import struct
 import sys
 
 from nodes import Node, check, run, trap, wait_for
-from subnet import (ADDRESS, ADDRESS6, batch, card, family_of, inside, main, reaches, socket_in,
-                    sysctl)
+from subnet import (ADDRESS, ADDRESS6, batch, card, family_of, group, inside, main, reaches, says,
+                    socket_in, sysctl, will_say)
 
 BOTH = f"{ADDRESS}/24 {ADDRESS6}/64"
 PORT = 5000
@@ -89,6 +89,66 @@ def test_nat(net):
               ADDRESS if node is n1 else None)
 
 
+@contextlib.contextmanager
+def pod_on(node):
+    pod = Node("pod")
+    try:
+        batch(node, f"link add pod up type veth peer name eth0 netns {pod.space}",
+              "addr add 10.7.0.1/24 dev pod")
+        batch(pod, "link set eth0 up", "addr add 10.7.0.2/24 dev eth0",
+              "route add default via 10.7.0.1")
+        sysctl(node, "ipv4/ip_forward", 1)
+        yield pod
+    finally:
+        pod.close()
+
+
+def answers(client, source, server):
+    """Whether the server at 10.0.0.1 answers a question to the floating address"""
+    with udp(client, source) as asks, udp(server, "10.0.0.1", PORT) as sock, \
+            contextlib.suppress(OSError):
+        asks.sendto(b"?", (ADDRESS, PORT))
+        sock.sendto(b"!", sock.recvfrom(9)[1])
+        return asks.recvfrom(9) == (b"!", (ADDRESS, PORT))
+    return False
+
+
+def test_each_node_translates_the_address(net):
+    """As kube-proxy does. The witness plays a client behind the second card of the standby."""
+    net.add_network()
+    n1, n2, n3 = net.start()
+    inside(n2, "nft", f"""table ip nat {{
+        chain service {{ ip daddr {ADDRESS} udp dport {PORT} dnat to 10.0.0.1; }}
+        chain in {{ type nat hook prerouting priority -100; jump service; }}
+        chain own {{ type nat hook output priority -100; jump service; }}
+        chain out {{ type nat hook postrouting priority 100; ct status dnat snat to 10.0.0.2; }}
+    }}""")
+    lead_to(net, n2)
+    n3.ip(f"route add {ADDRESS} via 10.1.0.2")
+    with pod_on(n2) as pod:
+        for device in "", "%lo":
+            net.write(Address=f"{ADDRESS}/24{device}")
+            net.apply(*net.nodes)
+            before = group(n2)["gate-drops"]
+            check("the standby and its pod",
+                  (answers(n2, "10.0.0.2", n1), answers(pod, "10.7.0.2", n1)), (True, True))
+            check("outside", (answers(net.client, "10.0.0.99", n1), answers(n3, "10.1.0.3", n1)),
+                  (False, False))
+            assert group(n2)["gate-drops"] >= before + 2
+    says(n2, "group", 0, "dropped here without the lease")
+
+
+def test_advice_names_the_gate(net):
+    """NAT is chosen at the first packet of a connection, so the witness must not begin."""
+    n2 = net.nodes[1]
+    inside(n2, "nft", "table ip nat { chain out { type nat hook postrouting priority 100; "
+           f"ip daddr 10.0.0.3 snat to {ADDRESS}; }}; }}")
+    net.write()
+    net.apply(n2)
+    will_say(n2, "status", 0, "source NAT gives the heartbeats a floating address")
+    check("packets that a firewall has refused", n2.do("stats-get").get("tx-refused", 0), 0)
+
+
 def balance(node, server):
     """As ipvsadm -A -u ADDRESS:PORT, and -a -m. The structure is ip_vs_service_user."""
     service = struct.pack("H2x4s2sI16sIII", socket.IPPROTO_UDP, socket.inet_aton(ADDRESS),
@@ -134,17 +194,9 @@ def test_ipsec(net):
 
 def test_a_container_of_the_standby_reaches_the_holder(net):
     n1, n2, _ = net.start()
-    box = Node("box")
-    try:
-        batch(n2, f"link add box up type veth peer name eth0 netns {box.space}",
-              "addr add 10.7.0.1/24 dev box")
-        batch(box, "link set eth0 up", "addr add 10.7.0.2/24 dev eth0",
-              "route add default via 10.7.0.1")
-        sysctl(n2, "ipv4/ip_forward", 1)
+    with pod_on(n2) as pod:
         n1.ip("route add 10.7.0.0/24 via 10.0.0.2")
-        wait_for("an answer", lambda: reaches(box))
-    finally:
-        box.close()
+        wait_for("an answer", lambda: reaches(pod))
 
 
 def test_a_pause(net):

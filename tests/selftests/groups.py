@@ -257,7 +257,8 @@ def test_changes(fleet):
         time.sleep(1)
     assert "cannot change while it has a lease" in apply_on(fleet, holder)[1]
     holder.do("lease-del", {"name": "db"})
-    check("change", apply_on(fleet, holder, *same[:2], FENCE + "2"), (0, "~ group db\n"))
+    check("change", apply_on(fleet, holder, *same[:2], FENCE + "2"),
+          (0, "~ group db fence-target db.slice -> db.slice2\n"))
     check("lease", holder.hbctl("lease", "db"), (3, f"group db lease none number {number}\n"))
 
 

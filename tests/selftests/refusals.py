@@ -517,6 +517,7 @@ def floating_addresses(a, _b):
              [{**one[0], "addr6": "fd00::100"}], [{**one[0], "prefix-len": 33}]),
             ("EINVAL", "name the device with ifname, which outlasts its index",
              [{**one[0], "ifindex": 1}]),
+            ("EINVAL", "only a reply names a rival", [{**one[0], "rival": bytes(6)}]),
             ("EINVAL", "a floating address must be a unicast address beyond the link",
              *([{"addr4": each}] for each in ("0.0.0.0", "127.0.0.2", "224.0.0.1")),
              *([{"addr6": each}] for each in ("::", "fe80::1", "ff02::1", "::ffff:10.0.0.100"))),
@@ -533,6 +534,7 @@ def floating_addresses(a, _b):
              {**bare, "subject": "b"}),
             ("addresses need a third member, or else exactly two and allow-split-brain",
              group("ab", address=one), group(address=one, allow_split_brain=1)),
+            ("service-optional needs a service", group(address=one, service_optional=1)),
             ("follow-leader excludes allow-split-brain and preempt-us",
              group(address=one, follow_leader=1, preempt_us=1000),
              group("ab", address=one, follow_leader=1, allow_split_brain=1))):
@@ -552,6 +554,8 @@ def floating_addresses(a, _b):
     no(a, "EINVAL", "name", "these addresses follow the leader, so move the leadership",
        "address-move", name="led")
     no(a, "ENOENT", "holder", "the group has no such member", "address-move", name="g", holder="y")
+    no(a, "EINVAL", "holder", "say either holder or yields", "address-move", name="g", holder="x",
+       yields=1)
     no(a, "EAGAIN", "holder", "the addresses can only move to a member that is a candidate now",
        "address-move", name="g", holder="x")
     yes(a, "change", groups={})

@@ -273,6 +273,11 @@ static void hb_float_attack(void)
 		else if (kind < 9)
 			fl.node[i].candidacy = HB_CANDIDACY_CANDIDATE;
 	}
+	if (kind == 8 && node->runs) {
+		node->b.demoted = side & 1;
+		hb_backing_survey(&node->b, side & 2, side >> 2, node->clock);
+		node->next = 0;
+	}
 	if (kind == 9)
 		node->cut = side;
 	if (kind == 10)
@@ -528,6 +533,62 @@ static void hb_backing_ignores_old_backings(struct kunit *test)
 	KUNIT_EXPECT_LE(test, node->b.lease_ns, node->clock);
 }
 
+static void hb_float_demote(u8 i, bool demoted)
+{
+	fl.node[i].b.demoted = demoted;
+	fl.node[i].next = 0;
+}
+
+static void hb_backing_prefers_whoever_is_not_demoted(struct kunit *test)
+{
+	struct hb_float_node *last = &fl.node[2];
+
+	fl.test = test;
+	hb_float_begin(0x07);
+	hb_float_move(0);
+	hb_float_demote(1, true);
+	hb_float_expect(0, "a demoted standby disturbs");
+	hb_float_demote(0, true);
+	hb_float_expect(6 * TICK, "a demoted holder is slow");
+	KUNIT_EXPECT_EQ(test, fl.holder, 2U);
+	KUNIT_EXPECT_FALSE(test, hb_backing_move(&last->b, 0, last->clock));
+	hb_float_demote(2, true);
+	hb_float_expect(0, "the addresses move among the demoted");
+	KUNIT_EXPECT_EQ(test, fl.holder, 2U);
+	hb_float_demote(1, false);
+	hb_float_expect(6 * TICK, "a recovery is slow");
+	KUNIT_EXPECT_EQ(test, fl.holder, 1U);
+}
+
+static void hb_float_survey(u8 i, bool paths_down, u64 reaches)
+{
+	hb_backing_survey(&fl.node[i].b, paths_down, reaches, fl.node[i].clock);
+	fl.node[i].next = 0;
+}
+
+/* When a whole network fails or returns, its paths do so one by one. */
+static void hb_backing_yields_only_if_cut_off(struct kunit *test)
+{
+	fl.test = test;
+	hb_float_begin(0x07);
+	hb_float_move(0);
+	hb_float_survey(1, false, U64_MAX);
+	hb_float_pass(CALM, false);
+	hb_float_survey(0, true, 0);
+	hb_float_pass(100 * MS, false);
+	hb_float_survey(1, true, 0);
+	hb_float_pass(CALM, false);
+	hb_float_survey(1, false, U64_MAX);
+	hb_float_pass(1000 * MS, false);
+	KUNIT_EXPECT_EQ(test, fl.holder, 0U);
+	hb_float_expect(6 * TICK, "a holder that is cut off is slow");
+	KUNIT_EXPECT_NE(test, fl.holder, 0U);
+	hb_float_survey(1, false, 0);
+	hb_float_pass(1000 * MS, false);
+	KUNIT_EXPECT_FALSE(test, hb_backing_move(&fl.node[1].b, 0,
+						 fl.node[1].clock));
+}
+
 static struct kunit_case hb_backing_cases[] = {
 	KUNIT_CASE(hb_backing_survives_attacks),
 	KUNIT_CASE(hb_backing_recovers),
@@ -537,6 +598,8 @@ static struct kunit_case hb_backing_cases[] = {
 	KUNIT_CASE(hb_backing_waits_after_a_start),
 	KUNIT_CASE(hb_backing_ignores_old_releases),
 	KUNIT_CASE(hb_backing_ignores_old_backings),
+	KUNIT_CASE(hb_backing_prefers_whoever_is_not_demoted),
+	KUNIT_CASE(hb_backing_yields_only_if_cut_off),
 	{}
 };
 

@@ -346,6 +346,11 @@ definitions:
         doc: |
           The node at the address sends BFD to the port for multihop, and this
           peer is single hop, or the other way round. Needs the feature bfd.
+      -
+        name: gate
+        doc: |
+          NAT gives the packets a floating address as their source, and this
+          node does not hold it. Needs the feature forecast.
   -
     type: enum
     name: auth
@@ -440,6 +445,11 @@ definitions:
         doc: |
           This member no longer holds the addresses of a group, and this node
           knows no other holder.
+      -
+        name: conflict
+        doc: |
+          This node holds the addresses of a group, and another machine has
+          answered for one of them for longer than a lease.
   -
     type: enum
     name: detect
@@ -775,6 +785,11 @@ definitions:
       -
         name: other-members
         doc: Its list of members differs from that of this node by two or more.
+      -
+        name: cut-off
+        doc: |
+          All its paths on the device of an address are down, and another
+          candidate still reaches a third member there.
   -
     type: flags
     name: feature
@@ -815,6 +830,12 @@ definitions:
       -
         name: removal
         doc: A node can be deleted, which closes its port.
+      -
+        name: forecast
+        doc: |
+          Members tell who would back them and which settings they have, a
+          change can be checked without an effect, and a candidate can be
+          demoted.
 
 attribute-sets:
   -
@@ -1727,6 +1748,12 @@ attribute-sets:
         name: force
         type: flag
         doc: As for peer-set. Needs the feature fences.
+      -
+        name: check-only
+        type: flag
+        doc: |
+          Answer as for the real request, but change nothing. Needs the feature
+          forecast.
   -
     name: event
     attributes:
@@ -1915,6 +1942,13 @@ attribute-sets:
         type: u32
         enum: candidacy
         doc: Why the member has lost the addresses. Omitted if it has yielded.
+      -
+        name: rival
+        type: binary
+        display-hint: mac
+        doc: MAC address of the other machine, or zeros if its link has none.
+        checks:
+          exact-len: 6
   -
     name: service
     doc: A service of a node.
@@ -2078,6 +2112,69 @@ attribute-sets:
         name: other-addresses
         type: u32
         doc: 1 if the member has other addresses for the group than this node.
+      -
+        name: other-holders
+        type: u32
+        doc: 1 if the member has the same members with other ranks.
+      -
+        name: other-service
+        type: u32
+        doc: 1 if the member has another service or service-optional.
+      -
+        name: other-preempt
+        type: u32
+        doc: 1 if the member has another preempt-us.
+      -
+        name: its-rank
+        type: u32
+        doc: The rank that the member has for itself.
+      -
+        name: its-members
+        type: u32
+        doc: Number of members in its own list.
+      -
+        name: its-quorum
+        type: u32
+        doc: The quorum of its own list.
+      -
+        name: waits
+        type: u32
+        doc: |
+          1 while the member backs nobody after its start, or else 0. Omitted if
+          it does not tell.
+      -
+        name: backers
+        type: uint
+        doc: |
+          The members that would back it in time, with itself. Bit 0 is the
+          first member of the dump. Omitted if it does not tell, or has another
+          list.
+      -
+        name: backer-count
+        type: u32
+        doc: Their number, also if it has another list.
+      -
+        name: demoted
+        type: u32
+        doc: |
+          1 if it comes after all other candidates, because it yields, was cut
+          off, or its optional service is not up.
+      -
+        name: paths-down
+        type: u32
+        doc: |
+          1 if all its paths on the device of an address are down, although it
+          hears members on other paths.
+      -
+        name: unconfirmed
+        type: u32
+        doc: |
+          1 if this node gets no confirmation for a lease from the member, as
+          after a start, or else 0. Omitted unless its votes count.
+      -
+        name: yields
+        type: u32
+        doc: 1 if it has set yields in its group, as before it stops.
   -
     name: member-change
     subset-of: member
@@ -2122,6 +2219,15 @@ attribute-sets:
         type: u32
         doc: |
           The device that has the address now, or would get it. Only in replies.
+      -
+        name: rival
+        type: binary
+        display-hint: mac
+        doc: |
+          As in the event conflict, for as long as that machine answers. Only
+          in replies.
+        checks:
+          exact-len: 6
   -
     name: group
     attributes:
@@ -2311,6 +2417,26 @@ attribute-sets:
         name: holder-changes
         type: uint
         doc: How often this node has reported the event holder.
+      -
+        name: service-optional
+        type: u32
+        doc: |
+          Without its service, this node is demoted, and stays a candidate.
+          Needs the feature forecast.
+        checks:
+          max: 1
+      -
+        name: yields
+        type: u32
+        doc: |
+          1 demotes this node until it leaves, and 0 ends that. Needs the
+          feature forecast.
+        checks:
+          max: 1
+      -
+        name: gate-drops
+        type: uint
+        doc: Packets that this node has dropped for lack of the lease.
   -
     name: group-change
     subset-of: group
@@ -2347,6 +2473,8 @@ attribute-sets:
         name: allow-split-brain
       -
         name: follow-leader
+      -
+        name: service-optional
   -
     name: groups
     attributes:
@@ -2888,6 +3016,7 @@ operations:
             - services
             - groups
             - force
+            - check-only
     -
       name: event-get
       doc: |
@@ -3073,6 +3202,9 @@ operations:
             - holder
             - holds
             - holder-changes
+            - service-optional
+            - yields
+            - gate-drops
     -
       name: member-get
       doc: Read the members of all groups.
@@ -3094,6 +3226,19 @@ operations:
             - rank
             - candidacy
             - other-addresses
+            - other-holders
+            - other-service
+            - other-preempt
+            - its-rank
+            - its-members
+            - its-quorum
+            - waits
+            - backers
+            - backer-count
+            - demoted
+            - paths-down
+            - unconfirmed
+            - yields
     -
       name: lease-new
       doc: |
@@ -3148,6 +3293,7 @@ operations:
             - address-dry-run
             - allow-split-brain
             - follow-leader
+            - service-optional
     -
       name: group-set
       doc: |
@@ -3195,8 +3341,8 @@ operations:
       name: address-move
       doc: |
         Ask the holder of a group's addresses to yield to this member, or else
-        to the best other candidate. The event holder tells of success. Needs
-        the feature addresses.
+        to the best other candidate. The event holder tells of success. With
+        yields, the request only sets that. Needs the feature addresses.
       attribute-set: group
       flags: [uns-admin-perm]
       do:
@@ -3204,6 +3350,7 @@ operations:
           attributes:
             - name
             - holder
+            - yields
     -
       name: leadership-set
       doc: |

@@ -491,6 +491,20 @@ static int draw_roster(const struct hb_top *top, int y, int end)
 	return y;
 }
 
+static void draw_holders(const struct hb_top *top, int y, int n)
+{
+	const struct hb_top_holder *holder;
+
+	for (int i = 0; i < n; i++) {
+		holder = &top->holders[i];
+		line_start(y + i);
+		print(A_BOLD, "ADDRESS");
+		print(color(!holder->held ? RED :
+			    holder->has_successor ? GREEN : YELLOW), "  %s",
+		      holder->text);
+	}
+}
+
 /* The last of the @n lines counts the symptoms that have no room. */
 static void draw_symptoms(const struct hb_top *top, int y, int n)
 {
@@ -518,10 +532,13 @@ void hb_top_draw(struct hb_top *top)
 	int roster = events && top->roster.n ? LINES / 4 : 0;
 	int symptoms = MIN((int)top->n_symptoms,
 			   MIN(LINES / 8 ?: LINES > 4, HB_TOP_SYMPTOMS));
+	int holders;
 
 	if (roster)
 		events = LINES / 6;
 	top->page = LINES - 3 - events - services - roster;
+	holders = MIN(top->n_holders, MAX(top->page - 1, 0));
+	top->page -= holders;
 	symptoms = MIN(symptoms, MAX(top->page - 1, 0));
 	top->page -= symptoms;
 	erase();
@@ -530,10 +547,11 @@ void hb_top_draw(struct hb_top *top)
 		print(A_BOLD, "%s", top->trouble);
 	} else {
 		draw_summary(top);
-		draw_symptoms(top, 1, symptoms);
-		line_start(1 + symptoms);
+		draw_holders(top, 1, holders);
+		draw_symptoms(top, 1 + holders, symptoms);
+		line_start(1 + holders + symptoms);
 		draw_head();
-		y = draw_rows(top, 2 + symptoms);
+		y = draw_rows(top, 2 + holders + symptoms);
 		if (roster)
 			y = draw_roster(top, y + 1,
 					LINES - 1 - events - services);

@@ -267,6 +267,7 @@ void hb_top_free(struct hb_top *top)
 	top->rows = NULL;
 	top->shown = NULL;
 	top->n_shown = 0;
+	top->n_holders = 0;
 	top->n_symptoms = 0;
 	top->health_ns = 0;
 }

@@ -7,6 +7,8 @@
 #include "cluster/roster.h"
 
 #define HB_TOP_SYMPTOMS	4
+/* No more groups with addresses fit into a heartbeat. */
+#define HB_TOP_HOLDERS	3
 
 /* Problems come first, in this order. */
 enum hb_top_rank {
@@ -65,6 +67,8 @@ struct hb_top_row {
  * @services: of all nodes, problems first
  * @roster: all nodes of a ring, problems first
  * @events: messages with the last events
+ * @holders: a line for each group with floating addresses
+ * @n_holders: their number
  * @symptoms: the first ones that the table does not show
  * @n_symptoms: how many there are in all
  * @health_ns: when to examine the node again
@@ -87,6 +91,11 @@ struct hb_top {
 	struct hb_list services;
 	struct hb_roster roster;
 	struct hb_list events;
+	struct hb_top_holder {
+		bool held, has_successor;
+		char text[2 * HB_FMT_SIZE];
+	} holders[HB_TOP_HOLDERS];
+	int n_holders;
 	struct hb_top_symptom {
 		enum hb_level level;
 		char text[HB_FMT_SIZE];
@@ -105,7 +114,7 @@ struct hb_top {
  * @top->hb->conn knows the error.
  */
 int hb_top_read(struct hb_top *top, __u64 now);
-/* health.c: examine the node if that is due. */
+/* health.c: read the holders, and examine the node if that is due. */
 void hb_top_examine(struct hb_top *top, const struct hb_rec *node);
 /* Apply the order and the filter. */
 void hb_top_arrange(struct hb_top *top);

@@ -150,6 +150,8 @@ enum hb_reason {
  * @HB_OBSTACLE_HOPS: The node at the address sends BFD to the port for
  *   multihop, and this peer is single hop, or the other way round. Needs the
  *   feature bfd.
+ * @HB_OBSTACLE_GATE: NAT gives the packets a floating address as their source,
+ *   and this node does not hold it. Needs the feature forecast.
  */
 enum hb_obstacle {
 	HB_OBSTACLE_NO_ROUTE,
@@ -170,6 +172,7 @@ enum hb_obstacle {
 	HB_OBSTACLE_AUTH_TYPE,
 	HB_OBSTACLE_KEY_ID,
 	HB_OBSTACLE_HOPS,
+	HB_OBSTACLE_GATE,
 };
 
 /**
@@ -220,6 +223,8 @@ enum hb_auth {
  * @HB_EVENT_TYPE_HOLDER: A member holds the addresses of a group now.
  * @HB_EVENT_TYPE_NO_HOLDER: This member no longer holds the addresses of a
  *   group, and this node knows no other holder.
+ * @HB_EVENT_TYPE_CONFLICT: This node holds the addresses of a group, and
+ *   another machine has answered for one of them for longer than a lease.
  */
 enum hb_event_type {
 	HB_EVENT_TYPE_STATE,
@@ -243,6 +248,7 @@ enum hb_event_type {
 	HB_EVENT_TYPE_RECALL,
 	HB_EVENT_TYPE_HOLDER,
 	HB_EVENT_TYPE_NO_HOLDER,
+	HB_EVENT_TYPE_CONFLICT,
 };
 
 /**
@@ -515,6 +521,8 @@ enum hb_bfd_auth {
  *   It is silent, its group has no addresses, or its module is too old.
  * @HB_CANDIDACY_OTHER_MEMBERS: Its list of members differs from that of this
  *   node by two or more.
+ * @HB_CANDIDACY_CUT_OFF: All its paths on the device of an address are down,
+ *   and another candidate still reaches a third member there.
  */
 enum hb_candidacy {
 	HB_CANDIDACY_CANDIDATE,
@@ -531,6 +539,7 @@ enum hb_candidacy {
 	HB_CANDIDACY_NO_QUORUM,
 	HB_CANDIDACY_UNHEARD,
 	HB_CANDIDACY_OTHER_MEMBERS,
+	HB_CANDIDACY_CUT_OFF,
 };
 
 /**
@@ -550,6 +559,9 @@ enum hb_candidacy {
  * @HB_FEATURE_EXTRA_SINCE: A path says for how long it has had extra time.
  * @HB_FEATURE_ADDRESSES: A group can have floating addresses.
  * @HB_FEATURE_REMOVAL: A node can be deleted, which closes its port.
+ * @HB_FEATURE_FORECAST: Members tell who would back them and which settings
+ *   they have, a change can be checked without an effect, and a candidate can
+ *   be demoted.
  */
 enum hb_feature {
 	HB_FEATURE_BASE = 1,
@@ -560,9 +572,10 @@ enum hb_feature {
 	HB_FEATURE_EXTRA_SINCE = 32,
 	HB_FEATURE_ADDRESSES = 64,
 	HB_FEATURE_REMOVAL = 128,
+	HB_FEATURE_FORECAST = 256,
 
 	/* private: */
-	HB_FEATURE_MASK = 255,
+	HB_FEATURE_MASK = 511,
 };
 
 enum {
@@ -744,6 +757,7 @@ enum {
 	HB_A_CHANGE_SERVICES,
 	HB_A_CHANGE_GROUPS,
 	HB_A_CHANGE_FORCE,
+	HB_A_CHANGE_CHECK_ONLY,
 
 	__HB_A_CHANGE_MAX,
 	HB_A_CHANGE_MAX = (__HB_A_CHANGE_MAX - 1)
@@ -793,6 +807,7 @@ enum {
 	HB_A_EVENT_IFNAME,
 	HB_A_EVENT_REMOTE_DIAGNOSTIC,
 	HB_A_EVENT_CANDIDACY,
+	HB_A_EVENT_RIVAL,
 
 	__HB_A_EVENT_MAX,
 	HB_A_EVENT_MAX = (__HB_A_EVENT_MAX - 1)
@@ -843,6 +858,19 @@ enum {
 	HB_A_MEMBER_RANK,
 	HB_A_MEMBER_CANDIDACY,
 	HB_A_MEMBER_OTHER_ADDRESSES,
+	HB_A_MEMBER_OTHER_HOLDERS,
+	HB_A_MEMBER_OTHER_SERVICE,
+	HB_A_MEMBER_OTHER_PREEMPT,
+	HB_A_MEMBER_ITS_RANK,
+	HB_A_MEMBER_ITS_MEMBERS,
+	HB_A_MEMBER_ITS_QUORUM,
+	HB_A_MEMBER_WAITS,
+	HB_A_MEMBER_BACKERS,
+	HB_A_MEMBER_BACKER_COUNT,
+	HB_A_MEMBER_DEMOTED,
+	HB_A_MEMBER_PATHS_DOWN,
+	HB_A_MEMBER_UNCONFIRMED,
+	HB_A_MEMBER_YIELDS,
 
 	__HB_A_MEMBER_MAX,
 	HB_A_MEMBER_MAX = (__HB_A_MEMBER_MAX - 1)
@@ -854,6 +882,7 @@ enum {
 	HB_A_ADDRESS_PREFIX_LEN,
 	HB_A_ADDRESS_IFNAME,
 	HB_A_ADDRESS_IFINDEX,
+	HB_A_ADDRESS_RIVAL,
 
 	__HB_A_ADDRESS_MAX,
 	HB_A_ADDRESS_MAX = (__HB_A_ADDRESS_MAX - 1)
@@ -889,6 +918,9 @@ enum {
 	HB_A_GROUP_HOLDER,
 	HB_A_GROUP_HOLDS,
 	HB_A_GROUP_HOLDER_CHANGES,
+	HB_A_GROUP_SERVICE_OPTIONAL,
+	HB_A_GROUP_YIELDS,
+	HB_A_GROUP_GATE_DROPS,
 
 	__HB_A_GROUP_MAX,
 	HB_A_GROUP_MAX = (__HB_A_GROUP_MAX - 1)

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Warn when a command takes floating addresses from all nodes. The command
+ * keeps its effect, because a machine that stops cannot be refused.
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/losses.h"
+#include "print/fmt.h"
+
+/* A node without groups is spared the list of its peers. */
+int hb_forecasts_read(struct hb *hb, const char *verb)
+{
+	int code = hb_read(hb, HB_GROUPS, verb, NULL);
+
+	if (code || !hb->groups.list.n)
+		return code;
+	return hb_read(hb, (hb->node.n ? 0 : HB_NODE) | HB_PEERS, verb, NULL);
+}
+
+void hb_forecast_of(const struct hb *hb, const struct hb_rec *group,
+		    struct hb_forecast *f)
+{
+	hb_forecast_read(f, group, &hb->groups, &hb->peers, hb->node.n ?
+			 hb_str(hb->node.v[0], HB_A_NODE_NAME) : "");
+}
+
+/* Returns the members that need no explanation. */
+static __u64 step_take(struct hb_forecast *f, enum hb_step step,
+		       const char *name)
+{
+	int member = step == HB_STEP_PEER ? hb_forecast_find(f, name) :
+					    HB_NO_MEMBER;
+
+	hb_forecast_keep_leader(f);
+	if (step == HB_STEP_STOP)
+		return HB_MEMBER(f->self);
+	if (member != HB_NO_MEMBER && member != f->self)
+		hb_forecast_separate(f, member);
+	if (step == HB_STEP_MAINTENANCE ||
+	    (step == HB_STEP_SERVICE &&
+	     !strcmp(hb_str(f->group, HB_A_GROUP_SERVICE), name) &&
+	     !hb_uint(f->group, HB_A_GROUP_SERVICE_OPTIONAL)))
+		f->v[f->self].can_hold = false;
+	return 0;
+}
+
+static void group_foresee(struct hb_symptoms *losses, struct hb_forecast *f,
+			  enum hb_step step, const char *name)
+{
+	__u64 lost;
+	char *why;
+
+	if (f->self == HB_NO_MEMBER || f->holder == HB_NO_MEMBER ||
+	    hb_forecast_holder(f, 0) == HB_NO_MEMBER)
+		return;
+	lost = step_take(f, step, name);
+	if (hb_forecast_holder(f, lost) != HB_NO_MEMBER)
+		return;
+	why = hb_forecast_why(f, lost, NULL);
+	hb_symptoms_add(losses, HB_WARNING, HB_PROBLEM_FLOATING, "", "",
+			"from now on nobody holds %s of group %s, because %s",
+			HB_FMT(hb_addresses_text, f->group),
+			HB_ATTR(f->group, HB_A_GROUP_NAME), why);
+	free(why);
+}
+
+struct hb_symptoms hb_losses_foresee(struct hb *hb, enum hb_step step,
+				     const char *name)
+{
+	struct hb_listener silent = { };
+	struct hb_symptoms losses = { };
+	struct hb_forecast f;
+	struct hb_rec **group;
+	int code;
+
+	hb_listen(&silent);
+	code = hb_forecasts_read(hb, "group");
+	hb_unlisten(&silent);
+	hb_for_each(group, hb->groups.list.v, code ? 0 : hb->groups.list.n) {
+		if (!hb_group_floats(*group))
+			continue;
+		hb_forecast_of(hb, *group, &f);
+		group_foresee(&losses, &f, step, name);
+	}
+	hb_forget(hb);
+	return losses;
+}
+
+int hb_losses_warn(struct hb_symptoms *losses, int code)
+{
+	const struct hb_symptom *loss;
+
+	hb_for_each_symptom(loss, losses)
+		if (!code)
+			hb_warn("%s", loss->what);
+	hb_symptoms_free(losses);
+	return code;
+}

@@ -1,0 +1,202 @@
+// SPDX-License-Identifier: GPL-2.0
+/* hbctl ok-to-stop: would all addresses, leases and quorums survive without
+ * this node? Unlike for the health, a planned absence is no excuse.
+ */
+#include <poll.h>
+#include <stdlib.h>
+#include <sys/param.h>
+
+#include "base/clock.h"
+#include "cli/losses.h"
+#include "health/symptom.h"
+#include "state/daemons.h"
+
+#define POLL_MS	200
+
+#define loss_add(losses, f, ...)					\
+	hb_symptoms_add(losses, HB_WARNING, HB_PROBLEM_NO_FAILOVER,	\
+			HB_ATTR((f)->group, HB_A_GROUP_NAME), "", __VA_ARGS__)
+
+/* A member that is in maintenance, or yields, may stop at any moment. */
+static __u64 may_stop(const struct hb *hb, const struct hb_forecast *f)
+{
+	const struct hb_rec *peer;
+	__u64 some = 0;
+
+	for (int i = 0; i < f->n; i++) {
+		peer = hb_list_find(&hb->peers, HB_A_PEER_NAME,
+				    hb_str(f->v[i].rec, HB_A_MEMBER_NAME));
+		if (peer && (hb_maintenance_covers(peer) ||
+			     hb_uint(f->v[i].rec, HB_A_MEMBER_YIELDS)))
+			some |= HB_MEMBER(i);
+	}
+	return some;
+}
+
+/* The caller frees the result. */
+static char *why_stopping(const struct hb_forecast *f, __u64 away)
+{
+	int i = __builtin_ctzll(away);
+
+	return hb_printed("%s is %s", HB_PROSPECT(f, i),
+			  hb_uint(f->v[i].rec, HB_A_MEMBER_YIELDS) ?
+			  "about to stop" : "in maintenance");
+}
+
+static bool is_demoted(const struct hb_forecast *f, int member)
+{
+	return hb_uint(f->v[member].rec, HB_A_MEMBER_DEMOTED);
+}
+
+static void addresses_foresee(struct hb_symptoms *losses,
+			      const struct hb_forecast *f, __u64 away)
+{
+	__u64 self = HB_MEMBER(f->self);
+	int next = hb_forecast_holder(f, self | away);
+	char *why;
+
+	if (next != HB_NO_MEMBER && is_demoted(f, next) &&
+	    f->holder == f->self && !is_demoted(f, f->self))
+		loss_add(losses, f,
+			 "%s would go to %s, which lacks its Service or its network",
+			 HB_FMT(hb_addresses_text, f->group),
+			 HB_PROSPECT(f, next));
+	if (next != HB_NO_MEMBER)
+		return;
+	if (hb_forecast_holder(f, self) != HB_NO_MEMBER)
+		why = why_stopping(f, away);
+	else
+		why = hb_forecast_why(f, self, NULL);
+	loss_add(losses, f, "nobody would hold %s, because %s",
+		 HB_FMT(hb_addresses_text, f->group), why);
+	free(why);
+}
+
+static void quorum_foresee(struct hb_symptoms *losses,
+			   const struct hb_forecast *f, __u64 away)
+{
+	__u64 self = HB_MEMBER(f->self);
+	char *why;
+
+	if (hb_forecast_votes(f, self | away) >= f->quorum)
+		return;
+	if (hb_forecast_votes(f, self) >= f->quorum)
+		why = why_stopping(f, away);
+	else
+		why = hb_forecast_why_no_votes(f, self);
+	loss_add(losses, f, "the quorum would end, because %s", why);
+	free(why);
+}
+
+static bool daemon_runs(const char *name, const char *instance)
+{
+	struct hb_daemon daemon;
+
+	hb_daemon_read(&daemon, name, instance);
+	hb_daemon_free(&daemon);
+	return daemon.runs;
+}
+
+/* Each worker of Kubernetes has a lease, which concerns only its own pods. */
+static void leases_foresee(struct hb_symptoms *losses,
+			   const struct hb_forecast *f)
+{
+	const struct hb_rec *group = f->group;
+
+	if (hb_uint(group, HB_A_GROUP_LEASE_STATE) != HB_LEASE_STATE_VALID) {
+		if (hb_uint(group, HB_A_GROUP_NEEDED))
+			loss_add(losses, f,
+				 "the lease of another member would end");
+	} else if (!daemon_runs("hb-kube", NULL) ||
+		   daemon_runs("hb-etcd", hb_str(group, HB_A_GROUP_NAME))) {
+		loss_add(losses, f,
+			 "this node leads, with lease %llu; first move the application to another node",
+			 hb_uint(group, HB_A_GROUP_LEASE));
+	}
+}
+
+/* A node that has left takes nothing more away. */
+static bool has_left(const struct hb *hb)
+{
+	struct hb_health health = {
+		.node = hb->node.n ? hb->node.v[0] : NULL, .peers = &hb->peers,
+	};
+
+	return hb_node_is_idle(&health);
+}
+
+static int losses_find(struct hb *hb, struct hb_symptoms *losses)
+{
+	struct hb_forecast f;
+	struct hb_rec **group;
+	int code;
+
+	hb_symptoms_free(losses);
+	hb_forget(hb);
+	code = hb_forecasts_read(hb, "ok-to-stop");
+	if (code || has_left(hb))
+		return code;
+	hb_for_each(group, hb->groups.list.v, hb->groups.list.n) {
+		hb_forecast_of(hb, *group, &f);
+		if (f.self == HB_NO_MEMBER)
+			continue;
+		if (hb_group_floats(*group))
+			addresses_foresee(losses, &f, may_stop(hb, &f));
+		if (hb_group_needs_votes(&f))
+			quorum_foresee(losses, &f, may_stop(hb, &f));
+		leases_foresee(losses, &f);
+	}
+	return 0;
+}
+
+static void json_print(struct hb_out *out, const struct hb_symptoms *losses)
+{
+	const struct hb_symptom *loss;
+
+	hb_out_array(out, NULL);
+	hb_out_obj(out, NULL);
+	hb_json_bool(out, "ok", !losses->n);
+	hb_out_array(out, "losses");
+	hb_for_each_symptom(loss, losses) {
+		hb_out_obj(out, NULL);
+		hb_out_str(out, "group", NULL, loss->subject);
+		hb_out_str(out, "text", NULL, loss->what);
+		hb_out_obj_end(out);
+	}
+	hb_out_array_end(out);
+	hb_out_obj_end(out);
+	hb_out_array_end(out);
+}
+
+static void text_print(const struct hb_symptoms *losses)
+{
+	const struct hb_symptom *loss;
+
+	puts(losses->n ? "not ok to stop this node:" : "ok to stop this node");
+	hb_for_each_symptom(loss, losses)
+		printf("  group %s: %s\n", loss->subject, loss->what);
+}
+
+int hb_ok_to_stop(struct hb *hb, int argc, char **argv)
+{
+	bool waits = hb->opts.given & HB_OPT_TIMEOUT;
+	__u64 deadline = hb_deadline(hb->opts.duration_ns);
+	struct hb_symptoms losses = { };
+	int code;
+
+	(void)argc;
+	(void)argv;
+	while (!(code = losses_find(hb, &losses)) && losses.n && waits &&
+	       hb_time_left(deadline))
+		poll(NULL, 0, MIN(hb_time_left(deadline), POLL_MS));
+	if (code)
+		return code;
+	if (hb->out.json)
+		json_print(&hb->out, &losses);
+	else
+		text_print(&losses);
+	if (losses.n)
+		code = waits ? HB_EXIT_TIMEOUT : HB_EXIT_FOUND;
+	hb_symptoms_free(&losses);
+	return code;
+}

@@ -1,0 +1,56 @@
+# SPDX-License-Identifier: GPL-2.0
+# Roll out the hb.conf next to this playbook to the hosts of the group hb, one after the other:
+#
+#   ansible-playbook ansible.yml
+#   ansible-playbook ansible.yml -e reboot=yes      also reboot each host
+#
+# The hosts need the packages and the key already. The run stops at the first host that fails.
+# To change the members of a group, use --limit for the order that address.rst gives.
+- name: Roll out hb.conf
+  hosts: hb
+  become: true
+  gather_facts: false
+  serial: 1
+  tasks:
+    - name: Copy the cluster file
+      ansible.builtin.copy:
+        src: hb.conf
+        dest: /etc/hb/hb.conf
+        mode: "0644"
+        backup: true
+        validate: hbctl apply --syntax %s
+      register: file
+
+    - name: Apply it, or take it back, because the next boot would load a refused file
+      block:
+        - name: Apply the file
+          ansible.builtin.command: hbctl apply
+          register: applied
+          changed_when: applied.stdout != ""
+
+        - name: Show its warnings
+          ansible.builtin.debug:
+            var: applied.stderr_lines
+          when: applied.stderr != ""
+      rescue:
+        - name: Restore the last file
+          ansible.builtin.copy:
+            src: "{{ file.backup_file }}"
+            remote_src: true
+            dest: /etc/hb/hb.conf
+            mode: "0644"
+          when: file.backup_file is defined
+
+        - name: Stop the run
+          ansible.builtin.fail:
+            msg: "{{ applied.stderr }}"
+
+    - name: Reboot
+      when: reboot | default(false) | bool
+      block:
+        - name: Wait until the cluster can do without this host
+          ansible.builtin.command: hbctl ok-to-stop --timeout 2min
+          changed_when: false
+
+        - name: Reboot the host
+          ansible.builtin.reboot:

@@ -1,0 +1,121 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Who would hold the addresses of a group after the next step, or after the
+ * next death? Would the group keep its quorum? health, apply, ok-to-stop and
+ * top all ask here. A set of members has one bit for each member.
+ */
+#ifndef HB_FORECAST_FORECAST_H
+#define HB_FORECAST_FORECAST_H
+
+#include "print/fmt.h"
+#include "state/groups.h"
+
+#define HB_NO_MEMBER	(-1)
+#define HB_MEMBER(i)	(1ULL << (i))
+
+/**
+ * struct hb_prospect - what can be expected of a member
+ * @rec: the member, as the kernel has described it
+ * @votes: it has the same settings, is heard, and would confirm a lease
+ * @backs: it is heard, and does not wait after its start
+ * @can_hold: nothing on its machine speaks against it
+ * @replica: it can hold only after etcd has made it the leader
+ * @rank: the lowest one is preferred
+ * @members: size of its own list of members
+ * @quorum: of that list
+ * @list: those of the members here that its list has too
+ * @backers: the members whose backing would reach it in time
+ * @strangers: number of its backers that this node does not have as members
+ */
+struct hb_prospect {
+	const struct hb_rec *rec;
+	bool votes, backs, can_hold, replica;
+	unsigned int rank, members, quorum;
+	__u64 list, backers;
+	unsigned int strangers;
+};
+
+/**
+ * struct hb_forecast - a group; a caller changes a copy to ask "what if"
+ * @group: as the kernel has described it
+ * @self: number of this member, or HB_NO_MEMBER
+ * @holder: number of the present holder, or HB_NO_MEMBER
+ * @alone: a member holds without a quorum
+ * @quorum: the votes that this node needs
+ * @n: number of members
+ * @v: the members, in the order of their names
+ */
+struct hb_forecast {
+	const struct hb_rec *group;
+	int self, holder;
+	bool alone;
+	unsigned int quorum;
+	int n;
+	struct hb_prospect v[HB_MEMBERS_MAX];
+};
+
+/* forecast.c is pure. The member that would hold the addresses without the
+ * members @lost, or HB_NO_MEMBER
+ */
+int hb_forecast_holder(const struct hb_forecast *f, __u64 lost);
+/* The member that would take over from the holder, or HB_NO_MEMBER */
+int hb_forecast_successor(const struct hb_forecast *f);
+/* A member after whose death nobody would hold, or HB_NO_MEMBER. The holder is
+ * tried first.
+ */
+int hb_forecast_critical(const struct hb_forecast *f);
+/* The number of members that could vote without the members @lost */
+unsigned int hb_forecast_votes(const struct hb_forecast *f, __u64 lost);
+/* What if the members @some were back and well? @ranked: those among them that
+ * are meant to hold.
+ */
+void hb_forecast_restore(struct hb_forecast *f, __u64 some, __u64 ranked);
+/* What if this node and a member no longer heard each other? */
+void hb_forecast_separate(struct hb_forecast *f, int member);
+/* What if the leader in etcd stayed the same? */
+void hb_forecast_keep_leader(struct hb_forecast *f);
+
+/* read.c: fill @f from what the kernel has said. The lists must outlast it. */
+void hb_forecast_read(struct hb_forecast *f, const struct hb_rec *group,
+		      const struct hb_groups *groups,
+		      const struct hb_list *peers, const char *self);
+/* Returns HB_NO_MEMBER without a match. */
+int hb_forecast_find(const struct hb_forecast *f, const char *name);
+/* Whether the group has addresses, and is in no dry run */
+bool hb_group_floats(const struct hb_rec *group);
+/* Whether the group is there for its votes */
+bool hb_group_needs_votes(const struct hb_forecast *f);
+
+/* With the address and its device */
+#define HB_CARRIER_ONLY \
+	"no heartbeat uses the network of %s, so hb sees only the carrier of %s"
+
+/* words.c. These are fit to print. */
+#define HB_PROSPECT(f, i)	HB_ATTR((f)->v[i].rec, HB_A_MEMBER_NAME)
+
+/* As in "has no link", for a member of a group with addresses */
+const char *hb_candidacy_words(const struct hb_rec *group,
+			       const struct hb_rec *member);
+
+/* What stands in the way. The later value has the more lasting cause. */
+enum hb_hindrance {
+	HB_HINDRANCE_START,
+	HB_HINDRANCE_MEMBER,
+	HB_HINDRANCE_DISTANCE,
+	HB_HINDRANCE_HOLDERS,
+};
+
+/* Why nobody would hold without the members @lost, as in "web-2 has no link
+ * for an address". @worst can be NULL. The caller frees the result.
+ */
+char *hb_forecast_why(const struct hb_forecast *f, __u64 lost,
+		      enum hb_hindrance *worst);
+/* The same for the members that could not vote */
+char *hb_forecast_why_no_votes(const struct hb_forecast *f, __u64 lost);
+/* The first address of a group, as in "10.0.0.100/24 and 2 more" */
+const char *hb_addresses_text(const struct hb_rec *group, char *buf,
+			      size_t size);
+/* As in "is on web-1, and web-2 would take over" */
+const char *hb_forecast_text(const struct hb_forecast *f, char *buf,
+			     size_t size);
+
+#endif

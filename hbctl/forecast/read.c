@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The facts for a forecast. What an older module does not tell, here or on
+ * another member, is assumed to be well.
+ */
+#include <string.h>
+
+#include "base/clock.h"
+#include "forecast/forecast.h"
+
+/* A wait lasts 2 % longer than its lease, because clocks can drift. */
+#define WAIT_NS(us)	((us) * 1020ULL + NS_PER_MS)
+
+bool hb_group_floats(const struct hb_rec *group)
+{
+	return group->tb[HB_A_GROUP_ADDRESS] &&
+	       !hb_uint(group, HB_A_GROUP_ADDRESS_DRY_RUN);
+}
+
+static bool uses_leases(const struct hb_forecast *f)
+{
+	bool held = false;
+
+	for (int i = 0; i < f->n; i++)
+		held |= hb_uint(f->v[i].rec, HB_A_MEMBER_LEASE) != 0;
+	return held || hb_uint(f->group, HB_A_GROUP_FENCE) != HB_FENCE_EVENT;
+}
+
+/* In a ring, only the subject of a group has all its members as peers. */
+bool hb_group_needs_votes(const struct hb_forecast *f)
+{
+	const char *subject = hb_str(f->group, HB_A_GROUP_SUBJECT);
+
+	if (f->self == HB_NO_MEMBER || !f->quorum)
+		return false;
+	if (*subject)
+		return (int)f->quorum < f->n &&
+		       hb_forecast_find(f, subject) == f->self;
+	return !f->group->tb[HB_A_GROUP_ADDRESS] || uses_leases(f);
+}
+
+int hb_forecast_find(const struct hb_forecast *f, const char *name)
+{
+	for (int i = 0; i < f->n; i++)
+		if (!strcmp(hb_str(f->v[i].rec, HB_A_MEMBER_NAME), name))
+			return i;
+	return HB_NO_MEMBER;
+}
+
+/* Whether the member has appeared so lately that it may have started then */
+static bool is_new(const struct hb_rec *member, const struct hb_list *peers,
+		   __u64 lease_us)
+{
+	const struct hb_rec *peer;
+
+	peer = hb_list_find(peers, HB_A_PEER_NAME,
+			    hb_str(member, HB_A_MEMBER_NAME));
+	return peer && hb_uint(peer, HB_A_PEER_SINCE_NS) < WAIT_NS(lease_us);
+}
+
+static bool waits(const struct hb_rec *member, const struct hb_list *peers)
+{
+	if (member->tb[HB_A_MEMBER_WAITS])
+		return hb_uint(member, HB_A_MEMBER_WAITS);
+	return hb_uint(member, HB_A_MEMBER_CANDIDACY) ==
+	       HB_CANDIDACY_STARTING ||
+	       is_new(member, peers, HB_ADDRESS_LEASE_MAX_US);
+}
+
+static bool is_up(const struct hb_rec *member)
+{
+	return hb_uint(member, HB_A_MEMBER_STATE) == HB_MEMBER_STATE_UP;
+}
+
+static void candidacy_read(struct hb_prospect *it, const struct hb_list *peers)
+{
+	enum hb_candidacy candidacy = hb_uint(it->rec, HB_A_MEMBER_CANDIDACY);
+
+	it->backs = is_up(it->rec) && !waits(it->rec, peers) &&
+		    candidacy != HB_CANDIDACY_UNHEARD &&
+		    candidacy != HB_CANDIDACY_OTHER_MEMBERS &&
+		    candidacy != HB_CANDIDACY_STOPPED;
+	it->replica = candidacy == HB_CANDIDACY_NOT_LEADER;
+	/* The forecast counts the quorum by itself. */
+	it->can_hold = candidacy == HB_CANDIDACY_CANDIDATE ||
+		       candidacy == HB_CANDIDACY_NO_QUORUM || it->replica;
+	it->rank = hb_uint(it->rec, HB_A_MEMBER_ITS_RANK) ?:
+		   hb_uint(it->rec, HB_A_MEMBER_RANK);
+	if (hb_uint(it->rec, HB_A_MEMBER_DEMOTED))
+		it->rank += HB_MEMBERS_MAX;
+}
+
+/* A round trip is as long in both directions, so one member that tells it is
+ * enough. But nobody counts on a member that waits.
+ */
+static __u64 backers_read(const struct hb_forecast *f, int member)
+{
+	__u64 backers = ~0ULL;
+	const struct hb_rec *other;
+
+	if (f->v[member].rec->tb[HB_A_MEMBER_BACKERS])
+		return hb_uint(f->v[member].rec, HB_A_MEMBER_BACKERS);
+	for (int i = 0; f->v[member].backs && i < f->n; i++) {
+		other = f->v[i].rec;
+		if (other->tb[HB_A_MEMBER_BACKERS] &&
+		    !(hb_uint(other, HB_A_MEMBER_BACKERS) & HB_MEMBER(member)))
+			backers &= ~HB_MEMBER(i);
+	}
+	return backers;
+}
+
+/* A longer list has one member more, which may be among the backers. */
+static unsigned int strangers_read(const struct hb_forecast *f, int member)
+{
+	const struct hb_prospect *it = &f->v[member];
+	unsigned int known = 0;
+
+	if ((int)it->members <= f->n)
+		return 0;
+	for (int i = 0; i < f->n; i++)
+		known += f->v[i].backs && it->backers & HB_MEMBER(i);
+	return !it->rec->tb[HB_A_MEMBER_BACKER_COUNT] ||
+	       hb_uint(it->rec, HB_A_MEMBER_BACKER_COUNT) > known;
+}
+
+/* A member confirms no lease for a lease time after its start. */
+static bool votes(const struct hb_forecast *f, const struct hb_rec *member,
+		  const struct hb_list *peers, bool leases)
+{
+	if (!is_up(member) || hb_uint(member, HB_A_MEMBER_DIFFERENCE))
+		return false;
+	if (!leases)
+		return true;
+	if (member->tb[HB_A_MEMBER_UNCONFIRMED])
+		return !hb_uint(member, HB_A_MEMBER_UNCONFIRMED);
+	return !is_new(member, peers,
+		       hb_uint(f->group, HB_A_GROUP_LEASE_TIME_US));
+}
+
+static void prospects_read(struct hb_forecast *f, const struct hb_list *peers)
+{
+	bool leases = uses_leases(f);
+	struct hb_prospect *it;
+
+	for (int i = 0; i < f->n; i++) {
+		it = &f->v[i];
+		it->votes = votes(f, it->rec, peers, leases);
+		it->members = hb_uint(it->rec, HB_A_MEMBER_ITS_MEMBERS) ?:
+			      (unsigned int)f->n;
+		it->quorum = hb_uint(it->rec, HB_A_MEMBER_ITS_QUORUM) ?:
+			     f->quorum;
+		it->list = ~0ULL;
+		if (f->group->tb[HB_A_GROUP_ADDRESS])
+			candidacy_read(it, peers);
+	}
+	for (int i = 0; i < f->n; i++) {
+		f->v[i].backers = backers_read(f, i);
+		f->v[i].strangers = strangers_read(f, i);
+	}
+}
+
+void hb_forecast_read(struct hb_forecast *f, const struct hb_rec *group,
+		      const struct hb_groups *groups,
+		      const struct hb_list *peers, const char *self)
+{
+	const char *name = hb_str(group, HB_A_GROUP_NAME);
+	const struct hb_list *members = &groups->members;
+
+	*f = (struct hb_forecast){
+		.group = group,
+		.alone = hb_uint(group, HB_A_GROUP_ALLOW_SPLIT_BRAIN),
+		.quorum = hb_uint(group, HB_A_GROUP_QUORUM),
+	};
+	for (size_t i = 0; i < members->n && f->n < HB_MEMBERS_MAX; i++)
+		if (hb_member_is_in(members->v[i], name))
+			f->v[f->n++].rec = members->v[i];
+	f->self = hb_forecast_find(f, self);
+	f->holder = hb_forecast_find(f, hb_str(group, HB_A_GROUP_HOLDER));
+	prospects_read(f, peers);
+}

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Could this node get a lease? A witness needs no cgroup and no watchdog, and
+ * hb does not know which members run the application. So a missing target
+ * counts if nobody has a lease, or if this node is meant to lead.
+ */
+#include <limits.h>
+
+#include "base/file.h"
+#include "health/groups.h"
+#include "health/symptom.h"
+
+static bool has_leader(const struct hb_forecast *f)
+{
+	for (int i = 0; i < f->n; i++)
+		if (hb_uint(f->v[i].rec, HB_A_MEMBER_LEASE))
+			return true;
+	return false;
+}
+
+/* It has led before, or it is among Holders that leave a witness out. */
+static bool is_meant_to_lead(const struct hb_forecast *f)
+{
+	bool has_witness = false;
+
+	for (int i = 0; i < f->n; i++)
+		has_witness |= !hb_uint(f->v[i].rec, HB_A_MEMBER_RANK);
+	return hb_uint(f->group, HB_A_GROUP_LEASE) ||
+	       (has_witness && hb_uint(f->v[f->self].rec, HB_A_MEMBER_RANK));
+}
+
+/* systemd makes a slice only when its first unit starts, so a standby can lack
+ * it.
+ */
+static void cgroup_examine(struct hb_health *health,
+			   const struct hb_forecast *f)
+{
+	const char *name = HB_ATTR(f->group, HB_A_GROUP_NAME);
+	char path[PATH_MAX];
+
+	snprintf(path, sizeof(path), "/sys/fs/cgroup/%s",
+		 hb_str(f->group, HB_A_GROUP_FENCE_TARGET));
+	if (!has_leader(f) && hb_file_is_missing(path))
+		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_NO_FAILOVER, name,
+			       "Correct Fence, or start the application in this cgroup. A witness stops warning when a member has a lease.",
+			       "group %s: no member has a lease, and this node cannot get one, because there is no cgroup %s",
+			       name,
+			       HB_ATTR(f->group, HB_A_GROUP_FENCE_TARGET));
+}
+
+static void watchdog_examine(struct hb_health *health,
+			     const struct hb_forecast *f)
+{
+	const char *name = HB_ATTR(f->group, HB_A_GROUP_NAME);
+
+	if ((has_leader(f) && !is_meant_to_lead(f)) ||
+	    hb_uint(f->v[f->self].rec, HB_A_MEMBER_LEASE) ||
+	    !hb_watchdog_is_missing(hb_str(f->group, HB_A_GROUP_FENCE_TARGET)))
+		return;
+	hb_symptom_add(health, HB_WARNING, HB_PROBLEM_NO_FAILOVER, name,
+		       "Load its driver, or correct Fence. A witness stops warning when a member has a lease.",
+		       "group %s: this node cannot get a lease, because there is no watchdog %s",
+		       name, HB_ATTR(f->group, HB_A_GROUP_FENCE_TARGET));
+}
+
+void hb_fences_examine(struct hb_health *health)
+{
+	struct hb_forecast f;
+	struct hb_rec **group;
+	enum hb_fence fence;
+
+	hb_for_each(group, health->groups->list.v, health->groups->list.n) {
+		if (!hb_group_fences(*group))
+			continue;
+		hb_health_forecast(health, *group, &f);
+		fence = hb_uint(*group, HB_A_GROUP_FENCE);
+		if (f.self != HB_NO_MEMBER && fence == HB_FENCE_CGROUP)
+			cgroup_examine(health, &f);
+		else if (f.self != HB_NO_MEMBER && fence == HB_FENCE_WATCHDOG)
+			watchdog_examine(health, &f);
+	}
+}

@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Would each group survive the next death? If only members that are away on
+ * purpose are missing for that, the symptom is a note.
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "health/groups.h"
+#include "health/symptom.h"
+#include "state/services.h"
+
+#define PLANNED	"This ends with the planned work. 'hbctl ok-to-stop' tells when another node may stop."
+
+static const char *const remedies[] = {
+	[HB_HINDRANCE_START] = "Stop no other member until then.",
+	[HB_HINDRANCE_MEMBER] =
+		"See 'hbctl group', and run 'hbctl' on that member.",
+	[HB_HINDRANCE_DISTANCE] =
+		"'hbctl path' shows the round trips. LeaseTime must be at least a round trip and two intervals.",
+	[HB_HINDRANCE_HOLDERS] =
+		"Add another member to Holders, on all members.",
+};
+
+static const char *self_of(const struct hb_health *health)
+{
+	return health->node ? hb_str(health->node, HB_A_NODE_NAME) : "";
+}
+
+void hb_health_forecast(const struct hb_health *health,
+			const struct hb_rec *group, struct hb_forecast *f)
+{
+	hb_forecast_read(f, group, health->groups, health->peers,
+			 self_of(health));
+}
+
+bool hb_member_is_excused(const struct hb_health *health,
+			  const struct hb_rec *member)
+{
+	const char *name = hb_str(member, HB_A_MEMBER_NAME);
+	const struct hb_rec *peer;
+
+	if (health->node && !strcmp(name, self_of(health)))
+		return hb_uint(health->node, HB_A_NODE_MAINTENANCE_US);
+	peer = hb_list_find(health->peers, HB_A_PEER_NAME, name);
+	return peer && (hb_maintenance_covers(peer) || hb_peer_reboots(peer));
+}
+
+bool hb_member_is_serviced(const struct hb_health *health,
+			   const struct hb_rec *group,
+			   const struct hb_rec *member)
+{
+	const struct hb_rec *service;
+
+	service = hb_service_find(health->services,
+				  hb_str(member, HB_A_MEMBER_NAME),
+				  hb_str(group, HB_A_GROUP_SERVICE));
+	return service &&
+	       hb_uint(member, HB_A_MEMBER_CANDIDACY) == HB_CANDIDACY_SERVICE &&
+	       hb_uint(service, HB_A_SERVICE_STATE) ==
+	       HB_SERVICE_STATE_MAINTENANCE;
+}
+
+/* The group after all planned work */
+static struct hb_forecast after_work(const struct hb_health *health,
+				     const struct hb_forecast *now)
+{
+	struct hb_forecast later = *now;
+	const struct hb_rec *member;
+	__u64 away = 0, ranked = 0;
+
+	for (int i = 0; i < now->n; i++) {
+		member = now->v[i].rec;
+		if (hb_member_is_excused(health, member) ||
+		    hb_member_is_serviced(health, now->group, member))
+			away |= HB_MEMBER(i);
+		if (hb_uint(member, HB_A_MEMBER_RANK))
+			ranked |= HB_MEMBER(i);
+	}
+	hb_forecast_restore(&later, away, ranked);
+	return later;
+}
+
+static void addresses_examine(struct hb_health *health,
+			      const struct hb_forecast *now,
+			      const struct hb_forecast *later)
+{
+	const char *name = HB_ATTR(now->group, HB_A_GROUP_NAME);
+	const char *addresses = HB_FMT(hb_addresses_text, now->group);
+	bool planned = hb_forecast_critical(later) == HB_NO_MEMBER;
+	const struct hb_forecast *f = planned ? now : later;
+	enum hb_level level = planned ? HB_NOTE : HB_WARNING;
+	int critical = hb_forecast_critical(f);
+	enum hb_hindrance worst;
+	const char *how;
+	char *why;
+
+	if (critical == HB_NO_MEMBER)
+		return;
+	why = hb_forecast_why(f, HB_MEMBER(critical), &worst);
+	how = planned ? PLANNED : remedies[worst];
+	if (critical == f->holder)
+		hb_symptom_add(health, level, HB_PROBLEM_NO_FAILOVER, name, how,
+			       "group %s: no other member could take over %s from %s, because %s",
+			       name, addresses, HB_PROSPECT(f, critical), why);
+	else
+		hb_symptom_add(health, level, HB_PROBLEM_NO_FAILOVER, name, how,
+			       "group %s: nobody would hold %s after the death of %s, because %s",
+			       name, addresses, HB_PROSPECT(f, critical), why);
+	free(why);
+}
+
+/* A group without its quorum has a symptom already. */
+static void votes_examine(struct hb_health *health,
+			  const struct hb_forecast *now,
+			  const struct hb_forecast *later)
+{
+	const char *name = HB_ATTR(now->group, HB_A_GROUP_NAME);
+	bool planned = hb_forecast_votes(later, 0) > later->quorum;
+	char *why;
+
+	if (hb_forecast_votes(now, 0) > now->quorum ||
+	    hb_uint(now->group, HB_A_GROUP_STATE) != HB_GROUP_STATE_QUORUM)
+		return;
+	why = hb_forecast_why_no_votes(now, 0);
+	hb_symptom_add(health, planned ? HB_NOTE : HB_WARNING,
+		       HB_PROBLEM_NO_FAILOVER, name,
+		       planned ? PLANNED : remedies[HB_HINDRANCE_MEMBER],
+		       "group %s: one more death would end the quorum, because %s",
+		       name, why);
+	free(why);
+}
+
+void hb_forecast_examine(struct hb_health *health)
+{
+	struct hb_forecast now, later;
+	struct hb_rec **group;
+
+	hb_for_each(group, health->groups->list.v, health->groups->list.n) {
+		if ((*group)->tb[HB_A_GROUP_SUBJECT])
+			continue;
+		hb_health_forecast(health, *group, &now);
+		later = after_work(health, &now);
+		if (hb_group_floats(*group))
+			addresses_examine(health, &now, &later);
+		/* A group that needs all members is meant to be so. */
+		if (hb_group_needs_votes(&now) && (int)now.quorum < now.n)
+			votes_examine(health, &now, &later);
+	}
+}

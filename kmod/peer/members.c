@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: GPL-2.0
+/* What the floating addresses of a group need of the peers of its members */
+#include "path/pace.h"
+#include "path/tx.h"
+#include "peer/members.h"
+#include "peer/peer.h"
+
+static void hb_member_hasten(struct hb_net *hn, u64 id)
+{
+	struct hb_peer *peer;
+	struct hb_path *path;
+
+	rcu_read_lock();
+	peer = hb_peer_find(hn, id);
+	if (peer && !hb_peer_is_bfd(peer)) {
+		spin_lock(&peer->lock);
+		if (!peer->dead) {
+			hb_for_each_path(path, peer)
+				hb_pace_hasten(path, ktime_get_ns());
+		}
+		spin_unlock(&peer->lock);
+	}
+	rcu_read_unlock();
+}
+
+/* The paths to a dead member say nothing about this node's own cable. */
+static enum hb_reach hb_member_reach_locked(struct hb_peer *peer, int ifindex)
+{
+	enum hb_reach reach = HB_REACH_UNKNOWN;
+	struct hb_path *path;
+
+	if (peer->dead || !hb_peer_is_heard(peer))
+		return reach;
+	hb_for_each_path(path, peer) {
+		if (hb_tx_link(path) != ifindex)
+			continue;
+		if (path->state == HB_STATE_UP)
+			return HB_REACH_UP;
+		reach = HB_REACH_DOWN;
+	}
+	return reach;
+}
+
+static enum hb_reach hb_member_reach(struct hb_net *hn, u64 id, int ifindex)
+{
+	enum hb_reach reach = HB_REACH_UNKNOWN;
+	struct hb_peer *peer;
+
+	rcu_read_lock();
+	peer = hb_peer_find(hn, id);
+	if (peer && !hb_peer_is_bfd(peer)) {
+		spin_lock_bh(&peer->lock);
+		reach = hb_member_reach_locked(peer, ifindex);
+		spin_unlock_bh(&peer->lock);
+	}
+	rcu_read_unlock();
+	return reach;
+}
+
+const struct hb_floating_peers hb_member_peers = {
+	.hasten = hb_member_hasten,
+	.reach = hb_member_reach,
+};

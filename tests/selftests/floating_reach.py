@@ -1,0 +1,192 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: GPL-2.0
+#
+# The address is where clients get an answer: not on a holder that is cut off from them, not on the
+# wrong device, and with a working server if there is one.
+
+import json
+import sys
+import time
+
+from nodes import check, wait_for
+from subnet import (ADDRESS, ADDRESS6, batch, candidacies, card, check_within, end, group, has,
+                    inside, main, says, serve, sysctl, will_say, with_nodes)
+
+RELEASE_MS = 20
+
+
+def test_a_holder_that_is_cut_off_yields(net):
+    """Its port loses the VLAN, and keeps its carrier."""
+    net.add_network()
+    n1, n2, n3 = net.start()
+    for others in (n2,), (n3,):
+        with net.unplugged(*others):
+            net.stays_on(n1, 3)
+        time.sleep(3)
+    with net.unplugged(n1):
+        check_within("the move", net.settles_on(n2), 500)
+        will_say(n3, "check", 1, "n1 is cut off from the network of an address")
+    wait_for("its return", lambda: candidacies(n3)["n1"] == "candidate")
+    net.stays_on(n2)
+
+
+def test_the_card_of_a_bridge_loses_its_cable(net):
+    net.add_network()
+    n1, n2, _ = net.nodes
+    batch(n1, "addr flush dev eth0", f"link add br0 up address {card(1).hex(':')} type bridge",
+          "link set eth0 master br0", "link add guest up master br0 type dummy",
+          "addr add 10.0.0.1/24 dev br0")
+    net.start()
+    net.switch.ip("link set port1 down")
+    net.settles_on(n2)
+
+
+def test_nobody_can_tell_who_is_cut_off(net):
+    net.add_network()
+    n1, n2, n3 = net.start()
+    with net.unplugged(n2, n3):
+        will_say(n2, "check", 2, "the holder n1 reaches no member in the network of an address")
+        net.stays_on(n1, 3)
+    net.stays_on(n1, 3)
+    says(n1, "check", 0, "")
+    says(n3, "leave reboot", 0, "")
+    n2.ip("link set eth0 down")
+    time.sleep(1)
+    says(n1, "check", 1, "n2 has no link")
+
+
+def test_no_heartbeat_uses_the_device(net):
+    net.add_network()
+    net.networks.remove("10.0.0")
+    net.write()
+    words = f"no heartbeat uses the network of {ADDRESS}/24, so hb sees only the carrier of eth0"
+    says(net.nodes[0], f"apply {net.file}", 0, words)
+    n1, *_ = net.start()
+    says(n1, "status", 0, words)
+    will_say(n1, "check", 0, "")
+
+
+def test_another_machine_answers(net):
+    """The client plays it. hb keeps the address."""
+    def conflicts():
+        return [event["rival"] for event in n1.events() if event["type"] == "conflict"]
+
+    n1, *_ = net.start(Address=f"{ADDRESS}/24 192.0.2.100/24%eth0 {ADDRESS6}/64")
+    for count, address in enumerate(("192.0.2.100/24", f"{ADDRESS6}/64"), 1):
+        net.client.ip(f"addr add {address} dev eth0")
+        will_say(n1, "check", 2, f"the MAC address {card(99).hex(':')}, also answers for {address}")
+        net.stays_on(n1, 5)
+        check("events", conflicts(), count * [card(99).hex(":")])
+        net.client.ip(f"addr del {address} dev eth0")
+        will_say(n1, "check", 0, "")
+
+
+def test_a_second_card_is_no_other_machine(net):
+    n1 = net.nodes[0]
+    net.switch.ip(f"link add second up master br0 type veth peer name eth1 netns {n1.space}")
+    n1.ip("link set eth1 up")
+    sysctl(n1, "ipv4/conf/eth0/accept_local", 1)
+    net.start()
+    time.sleep(9)
+    says(n1, "check", 0, "")
+
+
+def test_a_wider_own_prefix_stays_the_source(net):
+    n1 = net.nodes[0]
+    n1.ip("addr add 172.16.0.1/16 dev eth0")
+    net.start(Address=f"{ADDRESS}/24 172.16.1.100/24%eth0")
+    assert "src 172.16.0.1 " in inside(n1, "ip", "route", "get", "172.16.1.7")
+
+
+def test_hbctl_and_the_module_agree_on_the_device(net):
+    """hbctl names its device in the note about the carrier."""
+    n1 = net.nodes[0]
+    batch(n1, "link add ipvs up type dummy", "link add x up type veth peer name y", "link set y up")
+    for address, device, *own in (
+            ("192.0.2.100/24", "x", "192.0.2.7/32 dev ipvs", "192.0.2.1/24 dev x"),
+            ("192.0.2.100/24", "y", "192.0.2.7/32 dev x", "192.0.2.1/24 dev y"),
+            ("192.0.2.100/24", "x", "192.0.2.1/24 dev x", "192.0.2.200/30 dev y"),
+            ("192.0.2.100/24", "y", "192.0.2.1/24 dev x", "192.0.2.2/25 dev y"),
+            ("192.0.2.100/24", "x", "192.0.2.7/32 dev ipvs", "192.0.2.8/32 dev x"),
+            ("192.0.2.100", "y", "192.0.3.1/24 dev x", "192.0.3.2/16 dev y"),
+            ("fd02::100/64", "y", "fd02::7/128 dev x", "fd02::1/64 dev y"),
+            ("192.0.2.100/24", None, "192.0.2.7/32 dev ipvs"),
+            ("192.0.2.100/24", None, "192.0.2.7/24 dev lo")):
+        batch(n1, *(f"addr add {each}" for each in own))
+        net.write(Address=address)
+        out = n1.hbctl("apply", net.file)[1]
+        assert (f"the carrier of {device};" if device else "cannot hold") in out, (own, out)
+        time.sleep(0.2)
+        index = group(n1)["address"][0].get("ifindex") if n1.ynl.dump("group-get", {}) else None
+        links = json.loads(inside(n1, "ip", "-j", "link"))
+        check(own, next((each["ifname"] for each in links if each["ifindex"] == index), None),
+              device)
+        n1.do("change", {"groups": {}})
+        batch(n1, *(f"addr del {each}" for each in own))
+
+
+def test_the_address_of_another_group_is_no_subnet(net):
+    n1 = net.nodes[0]
+    n1.ip("link add front up type veth peer name cable")
+    n1.ip("link set cable up")
+    net.more = "[Group other]\nAddress=10.0.0.101/30%front\nHolders=n1"
+    net.start()
+    wait_for("the other address", lambda: has(n1, "10.0.0.101"))
+    net.stays_on(n1, 2.5)
+    assert ADDRESS in inside(n1, "ip", "addr", "show", "eth0")
+
+
+def test_an_optional_service(net):
+    net.more = "[Service www]\nNodes=n1 n2"
+    n1, n2, _ = net.start(Service="www", ServiceOptional="yes")
+    servers = [serve(n2)]
+    try:
+        check_within("to the server", net.settles_on(n2), RELEASE_MS)
+        says(n1, "move web n1", 1, "comes last")
+        says(n2, "ok-to-stop", 3, "would go to n1, which lacks its Service")
+        servers.append(serve(n1))
+        net.stays_on(n2)
+        end(servers[0])
+        check_within("after a crash", net.settles_on(n1), RELEASE_MS)
+    finally:
+        end(*servers)
+    net.stays_on(n1)
+
+
+def test_a_node_yields(net):
+    """Unlike in a maintenance, the last candidate keeps the address."""
+    n1, n2, _ = net.start()
+    says(n1, "node yield", 0, "")
+    check("the standby", has(n2), True)
+    check_within("the move", net.settles_on(n2), RELEASE_MS)
+    says(n2, "node yield", 0, "")
+    net.stays_on(n2)
+    says(n1, "node yield end", 0, "")
+    net.settles_on(n1)
+    says(n2, "leave", 0, "")
+    net.apply(n2)
+    will_say(n1, "move web n2", 0, "")
+
+
+@with_nodes(4)
+def test_a_lease_of_three_intervals(net):
+    """It outlasts one lost heartbeat only if the members answer at once. Two holders of different
+    groups must not answer each other without an end."""
+    net.more = "[Group other]\nAddress=10.0.0.101/24\nHolders=n2\nLeaseTime=150ms"
+    n1, n2, *_ = net.start(LeaseTime="150ms")
+    wait_for("the other address", lambda: has(n2, "10.0.0.101"))
+    sent, began = n1.do("stats-get")["tx-beats"], time.monotonic()
+    changes = group(n1)["holder-changes"]
+    for number in range(20):
+        time.sleep(0.3 + number / 400)
+        with net.deaf(n1, *net.nodes[1:]):
+            time.sleep(0.085)
+    check("leases lost", group(n1)["holder-changes"] - changes, 0)
+    usual = 3 * (time.monotonic() - began) / 0.05
+    assert n1.do("stats-get")["tx-beats"] - sent < 2.5 * usual
+    net.tally()
+    with net.unplugged(n1):
+        check_within("a failover", net.settles_on(n2), 150 * 1.02 + 15)
+
+
+sys.exit(main(globals()))
