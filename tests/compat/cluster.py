@@ -19,6 +19,7 @@ from results import BUILDS, check, report
 
 CGROUP = Path("/sys/fs/cgroup/db.slice")
 GROUP = "[Group db]\nFence=cgroup db.slice"
+FLOATING = "10.0.0.100"
 LEADER = "/service/db/leader"
 
 
@@ -94,6 +95,42 @@ def leases():
                          if event["event"] == "takeover")
             check("the takeover", (takeover["lease"], takeover["votes"]), (number, 3))
             holder.hbctl("lease db release")
+
+
+def address():
+    """The quorum is 3 of 4, so each holder needs both modules. No check complains of the other
+    version, and ok-to-stop assumes that an old witness waits after it has appeared."""
+    def holders():
+        return [one for one in machines if FLOATING in subprocess.check_output(
+            ("ip", "-n", one.name, "addr"), text=True)]
+
+    def is_on(holder):
+        wait_for(f"the address on {holder.name}", lambda: holders() == [holder])
+        subprocess.check_output(("ping", "-c", "1", "-W", "5", FLOATING))
+
+    with four() as machines:
+        old, new, witness, _ = machines
+        configure(machines, sections=f"[Group web]\nAddress={FLOATING}/24\nHolders=n1 n2")
+        for holder, other in both_ways(old, new):
+            new.hbctl("ok-to-stop --timeout 30s")
+            wait_for("the move", lambda one=holder:
+                     not one.call("hbctl", "move", "web", one.name)[0])
+            is_on(holder)
+            for machine in machines:
+                wait_for(f"OK at {machine.name}", lambda one=machine:
+                         not one.call("hbctl", "check")[0])
+            with holder.cut_off():
+                is_on(other)
+        new.hbctl("ok-to-stop --timeout 30s")
+        wait_for("the move", lambda: not new.call("hbctl", "move", "web", new.name)[0])
+        new.hbctl("node yield")
+        is_on(old)
+        new.hbctl("node yield end")
+        with witness.cut_off():
+            new.wait(f"down {witness.name}")
+        new.wait("up all")
+        check("ok-to-stop", new.call("hbctl", "ok-to-stop")[0], 3)
+        new.hbctl("ok-to-stop --timeout 30s")
 
 
 def etcdctl(*words):
@@ -173,3 +210,5 @@ run("mount", "-t", "cgroup2", "none", CGROUP.parent)
 CGROUP.mkdir()
 for test in heartbeats, leases, leader_key, ring:
     report(test.__name__, test)
+if "hbctl move" in subprocess.check_output((BUILDS / "old/usr/sbin/hbctl", "help"), text=True):
+    report("address", address)
