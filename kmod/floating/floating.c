@@ -481,7 +481,7 @@ static bool hb_floating_answers_locked(struct hb_floating *f, u8 member,
 	return true;
 }
 
-bool hb_floating_hear(struct hb_net *hn, const struct hb_pdu *pdu, u64 rtt_ns)
+bool hb_floating_hear(struct hb_net *hn, const struct hb_pdu *pdu)
 {
 	struct hb_ballot ballot;
 	struct hb_floating *f;
@@ -501,7 +501,7 @@ bool hb_floating_hear(struct hb_net *hn, const struct hb_pdu *pdu, u64 rtt_ns)
 		spin_lock(&f->lock);
 		now = ktime_get_raw_ns();
 		hb_backing_hear(&f->b, i, &ballot, now);
-		hb_backing_time(&f->b, i, rtt_ns, pdu->interval_us, now);
+		hb_backing_time(&f->b, i, pdu->hold_us, pdu->interval_us, now);
 		hb_floating_step_locked(f);
 		answers |= hb_floating_answers_locked(f, i, pdu, now);
 		spin_unlock(&f->lock);

@@ -220,12 +220,11 @@ bool hb_floating_has(struct hb_net *hn, const struct in6_addr *addr);
  * hb_floating_hear() - take the ballots of a packet
  * @hn: the namespace
  * @pdu: a heartbeat or a goodbye of a session
- * @rtt_ns: the round trip of its path
  *
  * Context: softirq, under RCU and the peer's lock.
  * Return: true if the next heartbeat on this path should leave at once.
  */
-bool hb_floating_hear(struct hb_net *hn, const struct hb_pdu *pdu, u64 rtt_ns);
+bool hb_floating_hear(struct hb_net *hn, const struct hb_pdu *pdu);
 
 /**
  * hb_floating_tell() - add the ballots of all groups with the receiver

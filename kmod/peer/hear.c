@@ -208,7 +208,7 @@ static void hb_hear_take_life(struct hb_path *path, struct hb_effects *fx,
 	hb_hear_learn(path, pdu, now);
 	if (!list_empty(&path->hn->groups)) {
 		hb_groups_hear(path->hn, pdu);
-		if (hb_floating_hear(path->hn, pdu, path->rtt_ns))
+		if (hb_floating_hear(path->hn, pdu))
 			hb_pace_hasten(path, now);
 	}
 	if (pdu->news)
@@ -291,7 +291,7 @@ static void hb_hear_goodbye(struct hb_path *path, struct hb_effects *fx,
 	};
 
 	hb_stats_add(path->hn->counters, HB_A_STATS_RX_GOODBYES);
-	hb_floating_hear(path->hn, pdu, path->rtt_ns);
+	hb_floating_hear(path->hn, pdu);
 	if (!hb_hear_is_of_path(pdu))
 		hb_step(path->peer, fx, &fact);
 	else if (live && pdu->flags & HB_WIRE_F_DETOUR)

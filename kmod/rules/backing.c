@@ -310,15 +310,17 @@ void hb_backing_hear(struct hb_backing *b, u8 member,
 }
 
 /* A backing can wait an interval for its heartbeat, and must then last until
- * the next one comes.
+ * the next one comes. So the lease needs a round trip and two intervals. The
+ * echo gives the round trip, because a path knows only short ones.
  */
-void hb_backing_time(struct hb_backing *b, u8 member, u64 rtt_ns,
+void hb_backing_time(struct hb_backing *b, u8 member, u32 hold_us,
 		     u32 interval_us, u64 now)
 {
-	u64 lease_ns = (u64)hb_backing_grant_us(b, member) * NSEC_PER_USEC;
+	u64 ahead_us = 2ULL * interval_us - min(hold_us, interval_us);
+	struct hb_backer *it = &b->member[member];
 
-	if (rtt_ns + 2ULL * interval_us * NSEC_PER_USEC <= lease_ns)
-		b->member[member].timely_ns = now;
+	if (now + ahead_us * NSEC_PER_USEC <= it->until_ns[HB_SUPPORT_HEARS])
+		it->timely_ns = now;
 }
 
 bool hb_backing_is_urgent(const struct hb_backing *b, u8 member,

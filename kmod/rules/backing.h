@@ -263,11 +263,11 @@ void hb_backing_hear(struct hb_backing *b, u8 member,
  * hb_backing_time() - take the timing of the path on which a ballot has come
  * @b: the group, after hb_backing_hear()
  * @member: the sender
- * @rtt_ns: the round trip
+ * @hold_us: how long the sender has waited since it heard this node
  * @interval_us: of the heartbeats
  * @now: the time
  */
-void hb_backing_time(struct hb_backing *b, u8 member, u64 rtt_ns,
+void hb_backing_time(struct hb_backing *b, u8 member, u32 hold_us,
 		     u32 interval_us, u64 now);
 
 /**

@@ -63,6 +63,19 @@ def test_a_distant_witness(net):
         says(n1, "group", 0, "is on n1, and nobody could take over")
 
 
+def test_a_round_trip_of_many_intervals(net):
+    """A path cannot measure it, and goes on to show the last short one."""
+    n1, n2, n3 = start(net, LeaseTime="1s")
+    with distant(n3, 600):
+        time.sleep(4)
+        says(n2, "ok-to-stop", 0, "ok to stop")
+    with distant(n3, 930):
+        time.sleep(4)
+        for _ in range(10):
+            says(n1, "ok-to-stop", 3, "n2 gets no answers from n3 in time for the lease")
+            time.sleep(0.013)
+
+
 def test_a_rolling_restart(net):
     n1, n2, n3 = start(net)
     for node, waits in (n3, n2), (n2, n1):
