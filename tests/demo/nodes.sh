@@ -11,6 +11,11 @@
 
 nodes=(watch n1 n2 n3)
 
+load_module()
+{
+	[[ -d /sys/module/hb ]] || insmod "${HB_KO:-hb.ko}"
+}
+
 add_node()
 {
 	local node=$1 number=$2
@@ -48,7 +53,7 @@ introduce()
 start_nodes()
 {
 	local node key=/run/hbdemo.key
-	[[ -d /sys/module/hb ]] || insmod "${HB_KO:-hb.ko}"
+	load_module
 	add_nodes
 	(umask 077 && hbctl key generate > "$key")
 	for node in "${nodes[@]}"; do

@@ -75,13 +75,14 @@ def shoot(archive, name, terminal):
 
 
 def demo(archive):
-    """The demo, after somebody has pressed 2"""
-    terminal = Terminal("./top.sh", lines=14)
-    terminal.wait_for("3 peers", lambda lines: "3 peers, 3 up" in lines[0])
-    time.sleep(3)
-    terminal.press("2")
-    terminal.wait_for("missing heartbeats", lambda lines: "missed 2" in "".join(lines) and
-                      "♥" in "".join(lines))
+    """The demo, after somebody has stopped the holder"""
+    terminal = Terminal("./top.sh", lines=20)
+    terminal.wait_for("the nodes", lambda lines: "4 peers, 4 up" in lines[0])
+    terminal.wait_for("answers of n1", lambda lines: "1" * 16 in "".join(lines))
+    terminal.press("1")
+    terminal.wait_for("the move", lambda lines: "is on n2" in lines[1] and
+                      "x" + "2" * 12 in "".join(lines))
+    terminal.wait_for("a heart", lambda lines: "♥" in "".join(lines))
     shoot(archive, "demo", terminal)
     terminal.press("q")
     terminal.status()

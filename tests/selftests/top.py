@@ -139,15 +139,40 @@ def broken_services_come_first(a, b):
 def the_demo_stops_nodes(_a, _b):
     """`make demo` on a terminal"""
     terminal = Terminal(f"{ROOT}/tests/demo/top.sh")
-    for count, state in ("3 up", "up"), ("1 down, 2 up", "down, timeout"), ("3 up", "up"):
-        shows(terminal, f"3 peers, {count}", f"n2             {state}")
+    for count, state in ("4 up", "up"), ("1 down, 3 up", "down, timeout"), ("4 up", "up"):
+        shows(terminal, f"4 peers, {count}", f"n2             {state}")
         terminal.press("2")
     terminal.press("/n1\n")
     shows(terminal, "filter: n1")
     time.sleep(5)
-    shows(terminal, "3 peers, 1 down, 2 up")
+    shows(terminal, "4 peers, 1 down, 3 up")
     terminal.press("q")
     check("exit code", terminal.status(), 0)
+
+
+def finds(terminal, pattern):
+    """Wait for this pattern on the screen, and return its groups."""
+    lines = terminal.wait_for(f"{pattern} on the screen",
+                              lambda lines: re.search(pattern, "\n".join(lines), re.S))
+    return re.search(pattern, "\n".join(lines), re.S).groups()
+
+
+def the_demo_moves_an_address(_a, _b):
+    """The user stops the holder, and sees its silence, the move, and the gap of the client."""
+    with contextlib.closing(Terminal(f"{ROOT}/tests/demo/top.sh")) as terminal:
+        shows(terminal, "4 peers, 4 up")
+        old, new = finds(terminal, r"10\.7\.0\.100/24 is on n(\d), and n(\d) would.*n\1 answers")
+        # Home and Delete send the digits 1 and 3, but stop no node.
+        terminal.press(f"\x1b[1~\x1b[3~{old}")
+        shows(terminal, "4 peers, 1 down, 3 up", f"n{old}             down, timeout",
+              f"DOWN       n{old} timeout", f"10.7.0.100/24 is on n{new}")
+        gap, = finds(terminal, rf"{old}x+{new}.*n{new} answers, after a gap of (\d+) ms")
+        if os.environ.get("HB_ICOUNT"):
+            # A lease lasts for five intervals, of which one can have passed.
+            check(f"a gap of {gap} ms is one lease", 3900 < int(gap) < 6000, True)
+        terminal.press("q")
+        check("exit code", terminal.status(), 0)
+        check("the client is on the screen", "client:" in "".join(terminal.screen.display), False)
 
 
 def the_module_can_go_and_return(a, _b):
@@ -161,5 +186,5 @@ def the_module_can_go_and_return(a, _b):
 
 sys.exit(run_tests([three_peers, problems_come_first, keys_sort_and_filter, it_fits_any_terminal,
                     it_scrolls_to_the_last_peer, it_needs_no_colours, loss_counts_on_all_paths,
-                    broken_services_come_first, the_demo_stops_nodes,
+                    broken_services_come_first, the_demo_stops_nodes, the_demo_moves_an_address,
                     the_module_can_go_and_return]))

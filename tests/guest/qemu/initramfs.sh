@@ -40,7 +40,7 @@ data=(/etc/iproute2 /usr/share/iproute2 /usr/lib{,64}/tc /lib/terminfo /usr/shar
 
 # `make demo` has not installed the packages of the tests.
 [[ ! ${HB_DEMO:-} ]] || modules=(veth bridge sch_netem)
-[[ ! ${HB_DEMO:-}${HB_LEAN:-} ]] || python="os, pty, socket, subprocess, sys"
+[[ ! ${HB_DEMO:-}${HB_LEAN:-} ]] || python="os, pty, re, socket, subprocess, sys, threading"
 command -v gojq > /dev/null || programs+=(jq)
 
 # copy_libraries ROOT FILE...: that these need
