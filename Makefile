@@ -30,7 +30,7 @@ help:
 	@echo 'make deb         build Debian packages'
 	@echo 'make rpm         build RPM packages'
 	@echo 'make image       build the container image for the Helm chart'
-	@echo 'make demo        stop nodes in a virtual machine, and watch (INTERVAL=1ms)'
+	@echo 'make demo        stop a node in a virtual machine, and see its address move (INTERVAL=100ms)'
 	@echo 'make shell       open a shell in such a virtual machine'
 	@echo 'make test-kernel test hb on the kernel of this machine (or HB_KERNEL=), in virtual machines'
 	@echo 'make check       run this after every edit'
