@@ -14,12 +14,6 @@ def interval(record):
     return f"{record['interval_ms']} ms" if record["interval_ms"] else "default"
 
 
-def default_outage_s(figures, tool):
-    record, = (each for each in records(figures, "address-times", "power")
-               if each["tool"] == tool and not each["interval_ms"])
-    return statistics.mean(record["ms"]) / 1000
-
-
 @in_page
 def address_faults(figures):
     counts = {each["tool"]: each["kinds"] for each in records(figures, "address-faults", "faults")}

@@ -8,11 +8,12 @@
 import json
 import statistics
 
-import address_tables
 import chart
 import kube_tables
 import route_tables
-from layout import paragraph
+import tables
+from figures import per_minute
+from layout import paragraph, span
 
 
 def versions(figures):
@@ -21,65 +22,95 @@ def versions(figures):
                                 for header in figures.used.values()}))
 
 
-def patroni(figures, part):
-    failovers = map(json.loads, figures.matches(part, r"^# (\{.*)"))
-    return statistics.median(each["seconds"] for each in failovers if not each["etcd too"])
+def deadline(figures):
+    deaths, late_us = tables.lateness(figures)
+    yield paragraph(
+        "A node counts as dead after 1 s of silence, or after a deadline that you set in "
+        f"microseconds. With 30 ms, the kernel reported {deaths:,} deaths a median of "
+        f"{late_us:.1f} µs after the deadline. That is in "
+        "[virtual time](Documentation/benchmarks.rst#method), where the clock counts the "
+        "instructions of an emulated CPU. In real time on emulated CPUs, a program had the report "
+        f"after a median of {figures.median_ms('hb'):.1f} ms of silence.")
+
+
+def trials(seconds):
+    """All of them, so that nobody takes one trial for a typical result"""
+    scale, unit = (1000, "ms") if max(seconds) < 0.1 else (1, "s")
+    times = [each * scale for each in seconds]
+    return (f"**{span(times, 0 if min(times) >= 10 else 1)} {unit}** in {len(times)} "
+            f"trial{'s' * (len(times) > 1)}")
+
+
+def address(figures):
+    def outages(tool, interval_ms=None, short=False):
+        record, = (each for each in route_tables.records(figures, "address-times", "power")
+                   if (each["tool"], each["interval_ms"], each["short"]) ==
+                   (tool, interval_ms, short))
+        return trials([each / 1000 for each in record["ms"]])
+
+    return ("move a [floating address](Documentation/address.rst) after a loss of power",
+            f"keepalived at its default of 1 s x 3: {outages('keepalived')}. "
+            f"At 10 ms x 3: {outages('keepalived', 10)}. It has no quorum against split brain.",
+            f"At the default of 100 ms x 10: {outages('hb')}. "
+            f"At 10 ms x 3 with `LeaseTime=30ms`: {outages('hb', 10, True)}.")
+
+
+def patroni(figures):
+    def failovers(part):
+        every = map(json.loads, figures.matches(part, r"^# (\{.*)"))
+        return trials([each["seconds"] for each in every if not each["etcd too"]])
+
+    return ("[fail over Patroni](Documentation/patroni.rst), until the new primary takes a write",
+            f"With Patroni's default `ttl` of 30 s: {failovers('patroni-real-plain')}.",
+            f"At 20 ms x 5 with `LeaseTime=300ms`: {failovers('patroni-real')}.")
+
+
+def kubernetes(figures):
+    plain, with_hb = (trials(kube_tables.seconds(figures, "client", hb)) for hb in (False, True))
+    return ("stop traffic to a dead node of [Kubernetes](Documentation/kubernetes.rst)",
+            f"With Kubernetes' default grace period of 50 s: {plain}.",
+            f"At 100 ms x 10: {with_hb}.")
+
+
+def bfd(figures):
+    runs = {each["bfd"]: each for each in route_tables.records(figures, "route-hogs", "hogs")}
+    plain, with_hb = (f"**{run['resets'] or 'no'} BGP resets** in one run of "
+                      f"{run['seconds'] // 60} min" for run in (runs["frr"], runs["hb"]))
+    return ("keep [BFD](Documentation/bfd.rst) with routers up, while loops at the highest "
+            "real-time priority occupy all CPUs",
+            f"FRR's own BFD at 10 ms x 3, with its package's nice value of -5: {plain}.",
+            f"[FRR with hb](Documentation/frr.rst) at 10 ms x 3: {with_hb}.")
 
 
 def uses(figures):
-    def number(part, line):
-        return float(figures.matches(part, rf"^# {line} (\S+) m?s")[0])
-
-    plain, with_hb = (statistics.median(kube_tables.seconds(figures, "client", hb))
-                      for hb in (False, True))
-    hogs = route_tables.records(figures, "route-hogs", "hogs")
-    resets = {route_tables.BFD[each["bfd"]]: each["resets"] for each in hogs}
-    rows = (
-        ("use hb to", "without hb", "with hb"), ("---",) * 3,
-        ("move a [floating address](Documentation/address.rst) after a loss of power, with a "
-         "quorum against split brain",
-         f"{address_tables.default_outage_s(figures, 'keepalived'):.1f} s with keepalived",
-         f"{address_tables.default_outage_s(figures, 'hb'):.1f} s"),
-        ("[fail over Patroni](Documentation/patroni.rst), and fence the old PostgreSQL primary",
-         f"{patroni(figures, 'patroni-real-plain'):.0f} s",
-         f"{patroni(figures, 'patroni-real'):.1f} s"),
-        ("stop traffic to a dead node of [Kubernetes](Documentation/kubernetes.rst)",
-         f"{plain:.0f} s", f"{with_hb:.1f} s"),
-        ("keep [BFD](Documentation/bfd.rst) with routers up, also for "
-         "[FRR](Documentation/frr.rst), while real-time loops occupy all CPUs",
-         f"""{resets["FRR's own"]} BGP resets in {hogs[0]['seconds'] // 60} min""",
-         resets["hb-frr"] or "none"),
-        ("free a [client that hangs](Documentation/actions.rst) on a dead server, without a change "
-         "to the client",
-         f"{number('actions', 'psql notices without .* after'):.0f} s",
-         f"{number('actions', 'psql notices with .* after'):.1f} s"))
-    yield "\n".join(f"| {' | '.join(map(str, row))} |" for row in rows)
-    yield paragraph(f"These [measurements](Documentation/benchmarks.rst) are of hb "
-                    f"{versions(figures)} in virtual machines. For the address, Kubernetes and the "
-                    "client, hb waited for one second of silence, which is its default. Patroni "
-                    "and BFD had shorter times. keepalived also had its default. At the same "
-                    "interval it is faster, unless hb has a short lease. A client that sets "
-                    "`TCP_USER_TIMEOUT` frees itself without hb.")
+    rows = (("use hb to", "without hb", "with hb"), ("---",) * 3,
+            *(row(figures) for row in (address, patroni, kubernetes, bfd)))
+    yield paragraph("These are [measurements](Documentation/benchmarks.rst) of hb "
+                    f"{versions(figures)} in virtual machines. \"10 ms x 3\" means a heartbeat "
+                    "every 10 ms, and a death after three missing ones.")
+    yield "\n".join(f"| {' | '.join(row)} |" for row in rows)
 
 
 def false_alarms(figures):
-    rivals = [name for name in chart.DETECTORS if name != "hb"]
+    def rivals(load, *priorities):
+        return [figures.false_alarms(name, load, realtime) for name in chart.DETECTORS
+                if name != "hb" for realtime in priorities]
 
-    def span(load, *priorities):
-        least, *_, most = sorted(figures.false_alarms(name, load, realtime)
-                                 for name in rivals for realtime in priorities)
-        return f"{least} to {most}" if least < most else most or "none"
+    def words(counts):
+        return span(counts) if any(counts) else "none"
 
     own = figures.records("idle", "loads", detector="hb")
     false = sum(record["false"] for record in own)
+    busy = [*rivals("cfs", False), per_minute(figures.one("nice", detector="frr-nice", load="cfs"))]
     yield ("![False alarms per minute of hb, BIRD, FRR and keepalived, under four loads and with "
            "two priorities](Documentation/false-alarms.svg)")
     yield paragraph(
-        f"hb {versions(figures)} raised {false or 'none'} under {len(own)} loads of a minute each. "
-        f"BIRD, FRR and keepalived (BFD) raised {span('cfs', False)} a minute next to busy "
-        f"processes, or {span('cfs', True)} with a real-time priority. When idle, they raised "
-        f"{span('idle', False, True)}. `make bench` [measures this](Documentation/benchmarks.rst) "
-        "in virtual machines.")
+        "A process that waits for a CPU sends its heartbeats late, so its node looks dead. At 10 "
+        f"ms x 3, hb {versions(figures)} raised {false or 'no'} such false alarms under {len(own)} "
+        "loads of a minute each. The BFD of BIRD, FRR and keepalived raised "
+        f"{words(rivals('idle', False, True))} a minute when idle, and {words(busy)} next to busy "
+        f"processes. With a real-time priority they raised {words(rivals('cfs', True))} there, so "
+        f"try `chrt` first; next to real-time loops, {words(rivals('fifo-all', True))} remained.")
 
 
-PARTS = {"uses": uses, "false_alarms": false_alarms}
+PARTS = {"deadline": deadline, "uses": uses, "false_alarms": false_alarms}

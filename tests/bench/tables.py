@@ -22,15 +22,27 @@ def by_load(records, cell):
                   for load in values(records, "load")])
 
 
+def lateness(figures):
+    """How many deaths at 10 ms x 3, and their median in microseconds"""
+    (deaths, median), = figures.matches(
+        "latency", r"(\d+) deaths, ns: least \d+, median (\d+),.*\n.*ok \d+ at_10ms")
+    return int(deaths), int(median) / 1000
+
+
 @in_page
 def summary(figures):
     rows = []
     for name in "hb", "bird", "frr", "kalived", "vrrp", "tipc", "corosync", "serf":
         idle = figures.one("idle", "slow-idle", detector=name, load="idle")
-        rows.append((NAMES[name], ms(figures.median_ms(name)), len(true_deaths(idle)),
+        rows.append((NAMES[name], f"{idle['period_ms']:,.0f}", ms(figures.median_ms(name)),
+                     len(true_deaths(idle)),
                      figures.one("cost", "cost-rivals", detector=name)["per_beat"]))
-    yield table(("detector", "detection time\nwithout load, ms", "median of so\nmany failures",
-                 "instructions\nper heartbeat"), rows)
+    yield table(("detector", "configured\ntimeout, ms", "detection time\nwithout load, ms",
+                 "median of so\nmany failures", "instructions\nper heartbeat"), rows)
+    deaths, late_us = lateness(figures)
+    yield paragraph("These detection times are in real time on emulated CPUs, and end in user "
+                    "space. In virtual time, hb's kernel sent its report a median of "
+                    f"{late_us:.1f} µs after the deadline, over {deaths:,} deaths.")
 
 
 def true_deaths(record):

@@ -142,6 +142,8 @@ readme()
 {
 	local sample
 	leave_out README.md "make demo" "these are stages of tests/run"
+	leave_out README.md "[Group web]" "address.sh runs the whole guide"
+	leave_out README.md "$ hbctl monitor" "it is output"
 	leave_out README.md "apt build-dep" "DKMS has built the module"
 	mkdir /drill/build
 	ln -s /usr/sbin /drill/build/hbctl
