@@ -27,22 +27,22 @@ def times(records, what):
 def kubernetes(figures):
     records = figures.records("kubernetes")
     moves = [each for each in records if each["hb"] and "disturbed" in each]
-    yield table(("", "Kubernetes", "with hb", "target"), [
-        ("last connection to the dead node", *times(records, "client"), "2.5 s"),
-        ("StatefulSets scheduled after a cut", *times(records, "partition"), ""),
-        ("... and after ``shutdown -h``", *times(records, "shutdown"), ""),
+    yield table(("", "Kubernetes", "with hb"), [
+        ("last connection to the dead node", *times(records, "client")),
+        ("StatefulSets scheduled after a cut", *times(records, "partition")),
+        ("... and after ``shutdown -h``", *times(records, "shutdown")),
         ("replacements that were disturbed", "", f"{sum(each['disturbed'] for each in moves)} of "
-         f"{sum(len(each['seconds']) for each in moves)}", "0")])
+         f"{sum(len(each['seconds']) for each in moves)}")])
 
 
 @in_page
 def kubernetes_costs(figures):
     records = [json.loads(line) for line in figures.matches("kubernetes-costs", r"^# (\{.*)")]
     sizes = {each["slices"]: f"{each['bytes']:,}" for each in records if "bytes" in each}
-    yield table(("", "Kubernetes", "with hb", "target"), [
-        ("all endpoints of 100 pods gone", *times(records, "endpoints"), "2.5 s"),
-        ("bytes of a report to each other node", "", sizes[False], ""),
-        ("... with Helm, or ``EndpointSlices=yes``", "", sizes[True], "0")])
+    yield table(("", "Kubernetes", "with hb"), [
+        ("all endpoints of 100 pods gone", *times(records, "endpoints")),
+        ("bytes of a report to each other node", "", sizes[False]),
+        ("... with Helm, or ``EndpointSlices=yes``", "", sizes[True])])
 
 
 def told(figures, part, what):
