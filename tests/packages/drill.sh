@@ -317,6 +317,8 @@ operations()
 	leave_out operations.rst "dnf install rpm-build" "this machine has no dnf"
 	leave_out operations.rst 'dnf install "kernel-devel' "this machine has no dnf"
 	leave_out operations.rst "apt install mokutil" "this machine has no Secure Boot"
+	leave_out operations.rst "$ hbctl" "it is output"
+	leave_out operations.rst "HB CRITICAL" "it is output"
 	leave_out monitoring.rst "apt install prometheus" "this machine has no network"
 	leave_out monitoring.rst "rule_files:" "the Prometheus server reads it"
 	leave_out monitoring.rst "WARNING: hb-act" "it is output, which tests/health checks"
