@@ -151,6 +151,7 @@ ok "a removed package starts when it returns" sh -ec 'dpkg --remove hb-frr
 	dpkg -i /drill/hb-frr_*.deb; systemctl is-active hb-frr'
 ok "the way back" on 2 "$(block frr.rst "systemd-run")"
 ok "FRR's own BFD runs again" comes 2 "ss -ulpn | grep ':3784 .*bfdd'"
+leave_out frr.rst "PEER " "it is output"
 ok "every block was used" all_used frr.rst
 ok "removal" sh -c 'dpkg --purge hb-frr 2>&1 | grep "remove --dplaneaddr"'
 ok "nothing runs" sh -c '! systemctl is-active hb-frr'
