@@ -247,7 +247,7 @@ for release in /drill/releases/*; do
 	step "heartbeats and the lease go on" nothing_has_ended
 	step "all actions are in force" comes in_force "${lasting[@]}" pause
 	step "the file counts as applied" file_is_applied
-	step "steps 2 and 3" new_module
+	step "steps 2 to 4" new_module
 	step "all actions are still in force" comes in_force "${lasting[@]}" pause
 	step "all returns, and each effect ends" all_returns
 done
