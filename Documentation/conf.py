@@ -14,7 +14,7 @@ sys.dont_write_bytecode = True
 
 project = "hb"
 version = release = "".join(file.read_text().strip() for file in HERE.parent.glob("VERSION"))
-extensions = ["myst_parser", "hb_contents", "hb_languages", "hb_links", "hb_man"]
+extensions = ["myst_parser", "hb_contents", "hb_languages", "hb_links", "hb_man", "hb_theme"]
 root_doc = f"{HERE.name}/index"
 include_patterns = [f"{HERE.name}/**", "*.md", "kmod/*.md", "hbctl/*.md", "tests/**.md",
                     "tests/**.rst", "hbctl/man/*", "hbctl/libhb/*.3"]
@@ -28,6 +28,9 @@ html_theme = "furo"
 html_title = f"hb {version}"
 html_static_path = ["sphinx/static"]
 html_css_files = ["hb.css"]
+html_search_scorer = str(HERE / "sphinx/scorer.js")
+# The theme's own style writes the names of settings in yellow on white.
+pygments_style = "default"
 html_copy_source = html_show_copyright = html_use_index = False
 
 
