@@ -29,6 +29,7 @@ declare -A groups=(
 		python3 python3-yaml python3-jsonschema python3-docutils python3-markdown-it
 		clang-tidy mypy python3-sphinx patch systemd"
 	[html]="python3-sphinx python3-myst-parser furo mandoc"
+	[browser]="chromium"
 	[locks]="python3 fakeroot systemd"
 	[compat]="abigail-tools binutils git etcd-server etcd-client python3 python3-yaml
 		python3-jsonschema xz-utils"
