@@ -6,7 +6,6 @@
 #   <!-- end of figures -->
 
 import json
-import statistics
 
 import chart
 import kube_tables
