@@ -9,28 +9,36 @@ static unsigned int count(__u64 set)
 	return __builtin_popcountll(set);
 }
 
-/* A member backs only a member whose list differs by at most one member. */
-static __u64 backers_of(const struct hb_forecast *f, int candidate, __u64 lost)
+static bool contains(const struct hb_prospect *longer,
+		     const struct hb_prospect *shorter)
 {
-	const struct hb_prospect *it = &f->v[candidate], *other;
-	__u64 backers = 0;
+	return longer->members - shorter->members <= 1 &&
+	       !(shorter->list & ~longer->list);
+}
 
-	for (int i = 0; i < f->n; i++) {
-		other = &f->v[i];
-		if (other->backs && other->list & HB_MEMBER(candidate) &&
-		    other->members <= it->members + 1 &&
-		    it->members <= other->members + 1)
-			backers |= HB_MEMBER(i);
-	}
-	return backers & it->backers & it->list & ~lost;
+/* A member supports only a member whose list differs by at most one member. */
+static bool could_support(const struct hb_forecast *f, int member,
+			  int candidate)
+{
+	const struct hb_prospect *it = &f->v[member], *other = &f->v[candidate];
+
+	return it->list & HB_MEMBER(candidate) &&
+	       other->list & HB_MEMBER(member) &&
+	       (contains(it, other) || contains(other, it));
+}
+
+static bool would_back(const struct hb_forecast *f, int member, int candidate)
+{
+	return f->v[member].backs && could_support(f, member, candidate) &&
+	       f->v[candidate].backers & HB_MEMBER(member);
 }
 
 /* A member with another list counts only within a quorum of that list. */
-static bool has_quorum(const struct hb_forecast *f, int candidate, __u64 lost)
+static bool is_quorum(const struct hb_forecast *f, int candidate, __u64 all)
 {
 	const struct hb_prospect *it = &f->v[candidate], *other;
-	__u64 all = backers_of(f, candidate, lost), alike = all;
 	bool others_count = true;
+	__u64 alike = all;
 
 	for (int i = 0; i < f->n; i++) {
 		other = &f->v[i];
@@ -39,29 +47,60 @@ static bool has_quorum(const struct hb_forecast *f, int candidate, __u64 lost)
 		alike &= ~HB_MEMBER(i);
 		others_count &= count(all & other->list) >= other->quorum;
 	}
-	return count(others_count ? all : alike) + it->strangers >= it->quorum;
+	return f->alone ||
+	       count(others_count ? all : alike) + it->strangers >= it->quorum;
 }
 
-static bool would_hold(const struct hb_forecast *f, int member, __u64 lost)
+/* It stands for election if a quorum hears it, even if some of these wait. */
+static bool stands(const struct hb_forecast *f, int candidate, __u64 lost)
 {
-	const struct hb_prospect *it = &f->v[member];
+	const struct hb_prospect *it = &f->v[candidate];
+	__u64 hearers = 0;
 
-	if (lost & HB_MEMBER(member) || !it->can_hold || !it->backs)
+	if (lost & HB_MEMBER(candidate) || !it->can_hold || !it->backs)
 		return false;
-	return f->alone || has_quorum(f, member, lost);
+	for (int i = 0; i < f->n; i++)
+		if (would_back(f, i, candidate) ||
+		    (f->v[i].waits && could_support(f, i, candidate)))
+			hearers |= HB_MEMBER(i);
+	return is_quorum(f, candidate, hearers & ~lost);
+}
+
+/* A member chooses the holder, or else the best rank. It stays with that choice
+ * even if another candidate would find more backers.
+ */
+static int choice_of(const struct hb_forecast *f, int member, __u64 standing)
+{
+	int best = HB_NO_MEMBER;
+
+	for (int i = 0; i < f->n; i++) {
+		if (!(standing & HB_MEMBER(i)) || !could_support(f, member, i))
+			continue;
+		if (i == f->holder)
+			return i;
+		if (best == HB_NO_MEMBER || f->v[i].rank < f->v[best].rank)
+			best = i;
+	}
+	return best;
 }
 
 int hb_forecast_holder(const struct hb_forecast *f, __u64 lost)
 {
-	int best = HB_NO_MEMBER;
+	__u64 standing = 0, backers[HB_MEMBERS_MAX] = { };
+	int choice;
 
-	if (f->holder != HB_NO_MEMBER && would_hold(f, f->holder, lost))
-		return f->holder;
 	for (int i = 0; i < f->n; i++)
-		if (would_hold(f, i, lost) &&
-		    (best == HB_NO_MEMBER || f->v[i].rank < f->v[best].rank))
-			best = i;
-	return best;
+		if (stands(f, i, lost))
+			standing |= HB_MEMBER(i);
+	for (int i = 0; i < f->n; i++) {
+		choice = choice_of(f, i, standing);
+		if (choice != HB_NO_MEMBER && would_back(f, i, choice))
+			backers[choice] |= HB_MEMBER(i) & ~lost;
+	}
+	for (int i = 0; i < f->n; i++)
+		if (backers[i] & HB_MEMBER(i) && is_quorum(f, i, backers[i]))
+			return i;
+	return HB_NO_MEMBER;
 }
 
 int hb_forecast_successor(const struct hb_forecast *f)
@@ -101,6 +140,7 @@ void hb_forecast_restore(struct hb_forecast *f, __u64 some, __u64 ranked)
 			continue;
 		it->votes = true;
 		it->backs = true;
+		it->waits = false;
 		it->can_hold = ranked & HB_MEMBER(i);
 		it->backers = ~0ULL;
 	}

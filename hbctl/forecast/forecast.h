@@ -17,6 +17,7 @@
  * @rec: the member, as the kernel has described it
  * @votes: it has the same settings, is heard, and would confirm a lease
  * @backs: it is heard, and does not wait after its start
+ * @waits: it is heard, but still waits
  * @can_hold: nothing on its machine speaks against it
  * @replica: it can hold only after etcd has made it the leader
  * @rank: the lowest one is preferred
@@ -28,7 +29,7 @@
  */
 struct hb_prospect {
 	const struct hb_rec *rec;
-	bool votes, backs, can_hold, replica;
+	bool votes, backs, waits, can_hold, replica;
 	unsigned int rank, members, quorum;
 	__u64 list, backers;
 	unsigned int strangers;

@@ -74,11 +74,12 @@ static bool is_up(const struct hb_rec *member)
 static void candidacy_read(struct hb_prospect *it, const struct hb_list *peers)
 {
 	enum hb_candidacy candidacy = hb_uint(it->rec, HB_A_MEMBER_CANDIDACY);
+	bool heard = is_up(it->rec) && candidacy != HB_CANDIDACY_UNHEARD &&
+		     candidacy != HB_CANDIDACY_OTHER_MEMBERS &&
+		     candidacy != HB_CANDIDACY_STOPPED;
 
-	it->backs = is_up(it->rec) && !waits(it->rec, peers) &&
-		    candidacy != HB_CANDIDACY_UNHEARD &&
-		    candidacy != HB_CANDIDACY_OTHER_MEMBERS &&
-		    candidacy != HB_CANDIDACY_STOPPED;
+	it->waits = heard && waits(it->rec, peers);
+	it->backs = heard && !it->waits;
 	it->replica = candidacy == HB_CANDIDACY_NOT_LEADER;
 	/* The forecast counts the quorum by itself. */
 	it->can_hold = candidacy == HB_CANDIDACY_CANDIDATE ||
@@ -138,6 +139,7 @@ static bool votes(const struct hb_forecast *f, const struct hb_rec *member,
 
 static void prospects_read(struct hb_forecast *f, const struct hb_list *peers)
 {
+	__u64 all = f->n < 64 ? HB_MEMBER(f->n) - 1 : ~0ULL;
 	bool leases = uses_leases(f);
 	struct hb_prospect *it;
 
@@ -148,7 +150,7 @@ static void prospects_read(struct hb_forecast *f, const struct hb_list *peers)
 			      (unsigned int)f->n;
 		it->quorum = hb_uint(it->rec, HB_A_MEMBER_ITS_QUORUM) ?:
 			     f->quorum;
-		it->list = ~0ULL;
+		it->list = all & ~hb_uint(it->rec, HB_A_MEMBER_OMITS);
 		if (f->group->tb[HB_A_GROUP_ADDRESS])
 			candidacy_read(it, peers);
 	}

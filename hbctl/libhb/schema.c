@@ -429,7 +429,7 @@ static const struct hb_set witness_set = {
 } };
 
 static const struct hb_set member_set = {
-	"member", 27, (const struct hb_attr[]){
+	"member", 28, (const struct hb_attr[]){
 	{ },
 	{ "name", HB_KIND_STRING },
 	{ "group", HB_KIND_STRING },
@@ -461,6 +461,7 @@ static const struct hb_set member_set = {
 	{ "paths-down", HB_KIND_BOOL, 4 },
 	{ "unconfirmed", HB_KIND_BOOL, 4 },
 	{ "yields", HB_KIND_BOOL, 4 },
+	{ "omits", HB_KIND_UINT },
 } };
 
 static const struct hb_set address_set = {

@@ -88,10 +88,16 @@ bool hb_nl_put_floating(struct sk_buff *skb, struct hb_floating *f)
 				  terms->follows);
 }
 
+/* A list without the member @omits numbers the later members differently. */
+static u64 hb_nl_renumber(u64 set, u64 omits)
+{
+	return (set & (omits - 1)) | (set & ~(omits - 1)) << 1;
+}
+
 /* With another list, the hash of the ranks differs and the bits mean others. */
 static bool hb_nl_put_readiness(struct sk_buff *skb,
 				const struct hb_ballot *says,
-				const struct hb_ballot *own)
+				const struct hb_ballot *own, u64 omits)
 {
 	const struct hb_readiness *its = &says->readiness;
 	bool same_list = says->members == own->members;
@@ -105,15 +111,19 @@ static bool hb_nl_put_readiness(struct sk_buff *skb,
 	       hb_nl_put_unless_0(skb, HB_A_MEMBER_OTHER_PREEMPT,
 				  its->preempt_us !=
 				  own->readiness.preempt_us) ||
-	       (same_list &&
-		nla_put_uint(skb, HB_A_MEMBER_BACKERS, its->backers)) ||
+	       ((same_list || omits) &&
+		nla_put_uint(skb, HB_A_MEMBER_BACKERS,
+			     hb_nl_renumber(its->backers, omits))) ||
 	       nla_put_u32(skb, HB_A_MEMBER_BACKER_COUNT,
 			   hweight64(its->backers));
 }
 
-static bool hb_nl_put_ballot(struct sk_buff *skb, const struct hb_ballot *says,
+static bool hb_nl_put_ballot(struct sk_buff *skb, const struct hb_backer *it,
 			     const struct hb_ballot *own)
 {
+	const struct hb_ballot *says = &it->says;
+	u64 omits = it->shared ? ~it->shared : 0;
+
 	return hb_nl_put_unless_0(skb, HB_A_MEMBER_OTHER_ADDRESSES,
 				  says->addresses != own->addresses) ||
 	       hb_nl_put_unless_0(skb, HB_A_MEMBER_ITS_RANK,
@@ -127,7 +137,8 @@ static bool hb_nl_put_ballot(struct sk_buff *skb, const struct hb_ballot *says,
 	       hb_nl_put_unless_0(skb, HB_A_MEMBER_PATHS_DOWN,
 				  says->paths_down) ||
 	       hb_nl_put_unless_0(skb, HB_A_MEMBER_YIELDS, says->yields) ||
-	       hb_nl_put_readiness(skb, says, own);
+	       (omits && nla_put_uint(skb, HB_A_MEMBER_OMITS, omits)) ||
+	       hb_nl_put_readiness(skb, says, own, omits);
 }
 
 bool hb_nl_put_backer(struct sk_buff *skb, struct hb_floating *f, u8 member)
@@ -138,7 +149,7 @@ bool hb_nl_put_backer(struct sk_buff *skb, struct hb_floating *f, u8 member)
 	spin_lock_bh(&f->lock);
 	candidacy = hb_backing_candidacy(&f->b, member, ktime_get_raw_ns());
 	full = candidacy != HB_CANDIDACY_UNHEARD &&
-	       hb_nl_put_ballot(skb, &f->b.member[member].says,
+	       hb_nl_put_ballot(skb, &f->b.member[member],
 				hb_backing_own(&f->b));
 	spin_unlock_bh(&f->lock);
 	return full ||

@@ -181,6 +181,33 @@ def test_a_dead_member_is_replaced(net):
         check_within("the first contact with n4", net.settles_on(n1), 270)
 
 
+@with_nodes(4)
+def test_the_votes_would_split(net):
+    """n2 and n3 go on to choose n1 as long as the waiting n4 hears it."""
+    n1, n2, n3, n4 = start(net, Nodes="n1 n2 n3 n4")
+    time.sleep(5.5)
+    n4.do("group-del", {"name": "web"})
+    net.apply(n4)
+    net.write(Nodes="n2 n3 n4", Holders="n2")
+    will_say(n3, "group", 0, "n4  up; is starting")
+    refused(net, n3, "n4 is starting")
+    net.stays_on(n1)
+
+
+@with_nodes(5)
+def test_a_shorter_list_needs_its_own_quorum(net):
+    n1, n2, n3, _, n5 = start(net, Nodes="n1 n2 n3 n4 n5")
+    time.sleep(5.5)
+    net.write(Nodes="n1 n2 n3 n5")
+    net.apply(n5)
+    with net.unplugged(n2):
+        will_say(n3, "group", 0, "n2  down")
+        says(n3, "ok-to-stop", 3, NOBODY)
+        net.stays_on(n1)
+        says(n3, "leave reboot", 0, "nobody holds")
+        net.settles_on(None)
+
+
 @with_nodes(2)
 def test_two_nodes_need_no_quorum(net):
     n1, n2 = start(net, Nodes="n1 n2", AllowSplitBrain="yes")

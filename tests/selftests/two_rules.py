@@ -78,8 +78,11 @@ class Operator:
             self.net.asker.send_signal(signal.SIGSTOP)
 
     def is_served(self):
+        """With a distant member, the address can come and go."""
         with self.client():
-            return bool(self.net.tally().card)
+            time.sleep(FAILOVER_MS / 1000 * ("the distance" in self.faults))
+            seen = self.net.tally()
+            return bool(seen.card) and not seen.outage_ms
 
     def command(self, node, *words):
         """Rule 2. Returns whether it has succeeded."""
@@ -87,7 +90,8 @@ class Operator:
         code, out = node.hbctl(*words)
         self.log.append(f"{node.name}: {' '.join(words)}: {code} {out.strip()}")
         self.counts["refusals"] += code == 1
-        time.sleep(self.dice.choice((0.3, 1)))
+        # After an announced loss, the holder still has the rest of its lease.
+        time.sleep(self.dice.choice((0.3, 1)) + FAILOVER_MS / 1000 * ("nobody" in out))
         if served and not self.is_served():
             time.sleep(FAILOVER_MS / 1000 + 2 * FAR_MS / 1000)
             if not self.is_served():
@@ -207,7 +211,8 @@ class Operator:
 
     def judge(self):
         """Rule 1"""
-        time.sleep(self.dice.choice((0, 1, 6, 6)))
+        # A new holder has to find the rival anew.
+        time.sleep(self.dice.choice((0, 1, 6, 6)) + RIVAL_S * ("the rival" in self.faults))
         if not self.away and not self.complaint():
             self.counts["deaths after OK"] += 1
             assert "the rival" not in self.faults, "all is OK, but two machines answer"

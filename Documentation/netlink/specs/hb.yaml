@@ -2147,8 +2147,8 @@ attribute-sets:
         type: uint
         doc: |
           The members that would back it in time, with itself. Bit 0 is the
-          first member of the dump. Omitted if it does not tell, or has another
-          list.
+          first member of the dump. Omitted if it does not tell, or has members
+          that this node lacks.
       -
         name: backer-count
         type: u32
@@ -2175,6 +2175,10 @@ attribute-sets:
         name: yields
         type: u32
         doc: 1 if it has set yields in its group, as before it stops.
+      -
+        name: omits
+        type: uint
+        doc: The member that its own list lacks, as a bit like those of backers.
   -
     name: member-change
     subset-of: member
