@@ -274,11 +274,12 @@ static void hb_floating_inherit(struct hb_floating *f, struct hb_floating *old)
 	atomic64_xchg(&f->gate.until_ns, f->b.lease_ns);
 	hb_for_each_address(each, &old->gate) {
 		new = hb_gate_find(&f->gate, &each->addr);
-		if (!new || new->prefix_len != each->prefix_len ||
-		    strcmp(new->dev, each->dev))
+		if (!new)
 			continue;
 		hb_conflict_inherit(new, each);
-		WRITE_ONCE(each->handed_over, true);
+		if (new->prefix_len == each->prefix_len &&
+		    !strcmp(new->dev, each->dev))
+			WRITE_ONCE(each->handed_over, true);
 	}
 	atomic64_xchg(&old->gate.until_ns, 0);
 	list_replace_rcu(&old->list, &f->list);

@@ -81,6 +81,15 @@ def test_another_machine_answers(net):
         will_say(n1, "check", 0, "")
 
 
+def test_a_conflict_outlasts_another_device(net):
+    n1, *_ = net.start()
+    net.client.ip(f"addr add {ADDRESS}/24 dev eth0")
+    will_say(n1, "check", 2, "also answers")
+    net.write(Address=f"{ADDRESS}/24%eth0")
+    net.apply(n1)
+    says(n1, "check", 2, "also answers")
+
+
 def test_a_second_card_is_no_other_machine(net):
     n1 = net.nodes[0]
     net.switch.ip(f"link add second up master br0 type veth peer name eth1 netns {n1.space}")
