@@ -4,7 +4,7 @@
  */
 #include "forecast/forecast.h"
 
-static unsigned int count(__u64 set)
+static int count(__u64 set)
 {
 	return __builtin_popcountll(set);
 }
@@ -45,10 +45,11 @@ static bool is_quorum(const struct hb_forecast *f, int candidate, __u64 all)
 		if (!(all & HB_MEMBER(i)) || other->members == it->members)
 			continue;
 		alike &= ~HB_MEMBER(i);
-		others_count &= count(all & other->list) >= other->quorum;
+		others_count &= count(all & other->list) >= (int)other->quorum;
 	}
-	return f->alone ||
-	       count(others_count ? all : alike) + it->strangers >= it->quorum;
+	if (!others_count)
+		all = alike;
+	return f->alone || count(all) + it->strangers >= (int)it->quorum;
 }
 
 /* It stands for election if a quorum hears it, even if some of these wait. */

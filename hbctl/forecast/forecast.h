@@ -25,14 +25,15 @@
  * @quorum: of that list
  * @list: those of the members here that its list has too
  * @backers: the members whose backing would reach it in time
- * @strangers: number of its backers that this node does not have as members
+ * @strangers: with a longer list, how many more backers it has than @backers
+ *	says; negative if it has fewer
  */
 struct hb_prospect {
 	const struct hb_rec *rec;
 	bool votes, backs, waits, can_hold, replica;
 	unsigned int rank, members, quorum;
 	__u64 list, backers;
-	unsigned int strangers;
+	int strangers;
 };
 
 /**

@@ -3,6 +3,7 @@
  * another member, is assumed to be well.
  */
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/clock.h"
 #include "forecast/forecast.h"
@@ -109,18 +110,38 @@ static __u64 backers_read(const struct hb_forecast *f, int member)
 	return backers;
 }
 
-/* A longer list has one member more, which may be among the backers. */
-static unsigned int strangers_read(const struct hb_forecast *f, int member)
+/* A member with a longer list tells only the number of its backers. */
+static int strangers_read(const struct hb_forecast *f, int member)
 {
 	const struct hb_prospect *it = &f->v[member];
-	unsigned int known = 0;
+	int known = 0;
 
 	if ((int)it->members <= f->n)
 		return 0;
+	if (!it->rec->tb[HB_A_MEMBER_BACKER_COUNT])
+		return 1;
 	for (int i = 0; i < f->n; i++)
 		known += f->v[i].backs && it->backers & HB_MEMBER(i);
-	return !it->rec->tb[HB_A_MEMBER_BACKER_COUNT] ||
-	       hb_uint(it->rec, HB_A_MEMBER_BACKER_COUNT) > known;
+	return MIN((int)hb_uint(it->rec, HB_A_MEMBER_BACKER_COUNT) - known, 1);
+}
+
+/* A member whose list omits this node sends it no ballots, but it may still
+ * back the holder.
+ */
+static void outsider_read(struct hb_forecast *f, int member)
+{
+	struct hb_prospect *it = &f->v[member];
+
+	if (f->holder == HB_NO_MEMBER || f->self == HB_NO_MEMBER ||
+	    !is_up(it->rec) ||
+	    hb_uint(it->rec, HB_A_MEMBER_CANDIDACY) != HB_CANDIDACY_UNHEARD ||
+	    !(hb_uint(f->v[f->holder].rec, HB_A_MEMBER_BACKERS) &
+	      HB_MEMBER(member)))
+		return;
+	it->backs = true;
+	it->list &= ~HB_MEMBER(f->self);
+	it->members = f->n - 1;
+	it->quorum = it->members / 2 + 1;
 }
 
 /* A member confirms no lease for a lease time after its start. */
@@ -153,6 +174,7 @@ static void prospects_read(struct hb_forecast *f, const struct hb_list *peers)
 		it->list = all & ~hb_uint(it->rec, HB_A_MEMBER_OMITS);
 		if (f->group->tb[HB_A_GROUP_ADDRESS])
 			candidacy_read(it, peers);
+		outsider_read(f, i);
 	}
 	for (int i = 0; i < f->n; i++) {
 		f->v[i].backers = backers_read(f, i);

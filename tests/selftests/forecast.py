@@ -208,6 +208,32 @@ def test_a_shorter_list_needs_its_own_quorum(net):
         net.settles_on(None)
 
 
+@with_nodes(4)
+def test_the_holder_needs_a_member_that_leaves(net):
+    """n4 learns only from the holder that n2, which omits n4, backs it too."""
+    n1, n2, n3, n4 = start(net, Nodes="n1 n2 n3 n4")
+    time.sleep(5.5)
+    net.write(Nodes="n1 n2 n3")
+    net.apply(n2)
+    with net.unplugged(n3):
+        time.sleep(2)
+        refused(net, n4, NOBODY)
+        net.stays_on(n1)
+
+
+@with_nodes(5)
+def test_a_longer_list_has_a_distant_member(net):
+    """n2 learns only the number of the holder's backers."""
+    n1, n2, n3, _, n5 = start(net, Nodes="n1 n2 n3 n4 n5")
+    time.sleep(5.5)
+    net.write(Nodes="n1 n2 n3 n4")
+    net.apply(n2, n5)
+    with distant(n3, 200):
+        time.sleep(2)
+        says(n2, "ok-to-stop", 3, NOBODY)
+        net.stays_on(n1)
+
+
 @with_nodes(2)
 def test_two_nodes_need_no_quorum(net):
     n1, n2 = start(net, Nodes="n1 n2", AllowSplitBrain="yes")
