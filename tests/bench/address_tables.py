@@ -35,6 +35,13 @@ def address_outages(figures):
 
 
 @in_page
+def address_reboot(figures):
+    yield table(("a reboot with", "times", "mean, ms", "longest, ms"),
+                [(each["tool"], len(each["ms"]), ms(statistics.mean(each["ms"])),
+                  ms(max(each["ms"]))) for each in records(figures, "address-reboot", "reboot")])
+
+
+@in_page
 def address_cuts(figures):
     yield table(("cuts of 17 ms", "leases lost"),
                 [(each["cuts"], each["lost"])
