@@ -78,18 +78,6 @@ static void ranks_print(const struct hb_list *members,
 		printf("%c%s", i ? ',' : ' ', holders->v[i]);
 }
 
-static bool has_address(const struct hb_rec *group, const struct hb_addr *addr)
-{
-	struct hb_addr each;
-
-	hb_for_each_nested(rec, group, HB_A_GROUP_ADDRESS) {
-		each = hb_floating_of(rec);
-		if (hb_floating_same(&each, addr))
-			return true;
-	}
-	return false;
-}
-
 static bool wants_address(const struct hb_floating_addrs *all,
 			  const struct hb_addr *addr)
 {
@@ -108,7 +96,7 @@ static void addresses_print(const struct hb_rec *group,
 	struct hb_addr old;
 
 	hb_for_each(each, all->v, all->n)
-		if (!has_address(group, each))
+		if (hb_plan_address_is_new(group, each))
 			printf(" +address %s", HB_FLOATING(each));
 	hb_for_each_nested(rec, group, HB_A_GROUP_ADDRESS) {
 		old = hb_floating_of(rec);

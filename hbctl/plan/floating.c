@@ -7,7 +7,8 @@
 #include "forecast/forecast.h"
 #include "plan/device.h"
 
-static bool is_new(const struct hb_rec *group, const struct hb_addr *addr)
+bool hb_plan_address_is_new(const struct hb_rec *group,
+			    const struct hb_addr *addr)
 {
 	const struct hb_rec *rec = NULL;
 	struct hb_addr old;
@@ -98,7 +99,7 @@ int hb_plan_check_floating(const struct hb_plan *plan, unsigned int flags)
 		now = hb_group_find(&plan->now->groups, group->name);
 		hb_for_each(addr, group->floats->addresses.v,
 			    group->floats->addresses.n)
-			if (!code && is_new(now, addr))
+			if (!code && hb_plan_address_is_new(now, addr))
 				code = address_check(plan, &net, group, addr,
 						     flags);
 	}

@@ -101,6 +101,10 @@ int hb_plan_check_floating(const struct hb_plan *plan, unsigned int flags);
 unsigned int hb_plan_own_rank(const struct hb_plan *plan,
 			      const struct hb_group_spec *group);
 
+/* Whether the kernel's @group lacks this address. @group may be NULL. */
+bool hb_plan_address_is_new(const struct hb_rec *group,
+			    const struct hb_addr *addr);
+
 /* holder.c: refuse a plan that takes floating addresses from all nodes. With
  * @force, only warn.
  */
