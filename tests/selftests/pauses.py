@@ -159,15 +159,16 @@ def test_router_dies_while_the_other_cpu_sends(a, b):
 
 def test_backlog_too_long_to_search(a, b):
     """A search would keep interrupts off for too long, so the verdict waits for the CPU.
-    A queue holds the packets back at first, because no process runs once CPU 1 spins."""
+    A queue holds the packets back at first, because no process runs once CPU 1 spins. The trap
+    waits as long, or any packet of the kernel's own, such as one of IPv6, could set it off."""
     send = other_packets(a)
-    inside(a, "tc", "qdisc", "add", "dev", "lo", "root", "netem", "delay", "100ms", "limit", "2000")
+    inside(a, "tc", "qdisc", "add", "dev", "lo", "root", "netem", "delay", "500ms", "limit", "2000")
     meet(a, b, 100, 8)
-    with setting("/proc/sys/net/core/netdev_max_backlog", 2000), b.silent():
-        with trap(1, "net_rx_action 1000"):
-            start = time.monotonic_ns()
-            for _ in range(1100):
-                send()
+    with setting("/proc/sys/net/core/netdev_max_backlog", 2000):
+        start = time.monotonic_ns() + 500 * MS
+        for _ in range(1100):
+            send()
+        with trap(1, "net_rx_action 1000", start), b.silent():
             waited = (death_ns(a) - start) // MS
     assert waited >= 1000, f"down after {waited} ms"
 
