@@ -30,7 +30,9 @@ def kubernetes(figures):
     yield table(("", "Kubernetes", "with hb"), [
         ("last connection to the dead node", *times(records, "client")),
         ("StatefulSets scheduled after a cut", *times(records, "partition")),
-        ("... and after ``shutdown -h``", *times(records, "shutdown")),
+        ("... and their volumes attached", *times(records, "partition, volumes")),
+        ("scheduled after ``shutdown -h``", *times(records, "shutdown")),
+        ("... and their volumes attached", *times(records, "shutdown, volumes")),
         ("replacements that were disturbed", "", f"{sum(each['disturbed'] for each in moves)} of "
          f"{sum(len(each['seconds']) for each in moves)}")])
 

@@ -103,9 +103,9 @@ class Cluster(Crowd):
         pod["metadata"]["name"] = name
         self.api("POST", PODS, pod)
 
-    def stateful_set(self, app, node, container=None):
+    def stateful_set(self, app, node, container=None, **spec):
         """Its pod prefers this node."""
-        template = self.template(app, container, affinity={"nodeAffinity": {
+        template = self.template(app, container, **spec, affinity={"nodeAffinity": {
             "preferredDuringSchedulingIgnoredDuringExecution": [{
                 "weight": 100, "preference": {"matchExpressions": [{
                     "key": "kubernetes.io/hostname", "operator": "In", "values": [node.name]}]}}]}})

@@ -7,7 +7,7 @@
 # kube-proxy needs NAT, which User-Mode Linux lacks here. So it runs on this machine with the
 # control plane, in namespaces whose first process is this one. Each node is a virtual machine with
 # systemd and hb's units, and n1 is a worker of step 2. The Node `plain` has no hb. A script plays
-# the kubelets and the pods.
+# the kubelets, the pods, and the driver of their volumes.
 
 import contextlib
 import json
@@ -24,7 +24,8 @@ from crowd import ROUTER, batch
 from kube_cluster import APPS, DAEMONS, Cluster
 from kubelets import Kubelets, is_ready
 from nodes import HBCTL, ROOT, check, run, wait_for
-from plane import NODES, PODS, SHARED, Plane, start
+from plane import CONTROLLERS, NODES, PODS, SHARED, Plane, start
+from volumes import VOLUME_CONTROLLERS, Volumes
 
 ROUNDS, WATCHED_S = 5, 60
 FILES = (*(f"{ROOT}/build/hbctl/{name}" for name in DAEMONS),
@@ -49,12 +50,14 @@ class Machines(Cluster):
                  "type filter hook prerouting priority 0; ip saddr @off drop; ip daddr @off drop; "
                  "}; }")
         self.api = Plane(self)
-        self.control()
+        self.control(f"{CONTROLLERS},{VOLUME_CONTROLLERS}",
+                     f"--flex-volume-plugin-dir={folder}/flex")
         for file in "traffic.yaml", "move-pods.yaml":
             self.api.apply(file)
         self.kubelets = Kubelets(self.api, self.view)
         for node in *self.nodes, self.plain:
             self.kubelets.add(node.name, node.address)
+        self.volumes = Volumes(self.api, self.kubelets)
         voter = "node-role.kubernetes.io/control-plane"
         for name, label in ("n2", voter), ("n3", voter), ("plain", "hb/ignore"):
             self.api("PATCH", f"{NODES}/{name}", {"metadata": {"labels": {label: ""}}})
@@ -147,7 +150,7 @@ def client(cluster):
 
 
 def replacements(cluster, failure):
-    """Both nodes have 110 pods, of which five belong to StatefulSets."""
+    """Both nodes have 110 pods, of which five belong to StatefulSets, and have a volume."""
     def note():
         for name, (home, lives) in sets.items():
             pod = cluster.view.items[PODS].get(name)
@@ -161,13 +164,16 @@ def replacements(cluster, failure):
     for node in victims:
         cluster.heal(node, 0)
         for i in range(5):
-            cluster.stateful_set(f"db{i}-{node.name}", node)
-            sets[f"db{i}-{node.name}-0"] = node, {}
+            app = f"db{i}-{node.name}-{failure.__name__}"
+            cluster.stateful_set(app, node, volumes=[cluster.volumes.add(f"{app}-0")])
+            sets[f"{app}-0"] = node, {}
         wait_for("the StatefulSets", lambda: all(cluster.place_of(name) == home.name
                                                  for name, (home, _) in sets.items()))
         for i in range(105):
             cluster.pod(f"other{i}-{node.name}", node, "other")
     wait_for("the pods", lambda: sum(map(is_ready, cluster.view[PODS])) == 220)
+    wait_for("their volumes", lambda: all(home.name in cluster.volumes.attached[name]
+                                          for name, (home, _) in sets.items()))
     with failure(cluster, victims) as cut:
         cluster.view.when(note, WATCHED_S)
         assert "node.kubernetes.io/out-of-service" in cluster.taints(victims[0])
@@ -179,6 +185,10 @@ def replacements(cluster, failure):
             record(failure.__name__, cluster, node, watched=WATCHED_S,
                    seconds=[min(lives.values()) for lives in moved],
                    disturbed=sum(len(lives) > 1 or min(lives)[1] for lives in moved))
+            record(f"{failure.__name__}, volumes", cluster, node, watched=WATCHED_S, seconds=[
+                at - cut for name, (home, _) in sets.items() if home is node
+                for place, at in cluster.volumes.attached[name].items() if place != home.name])
+        check("volumes on two nodes at once", cluster.volumes.twice, set())
         cluster.api("DELETE", f"{APPS}/statefulsets")
         cluster.clear()
 
