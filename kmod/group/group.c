@@ -279,6 +279,23 @@ bool hb_groups_await(struct hb_net *hn, u64 id)
 	return awaits;
 }
 
+u64 hb_groups_lease_ns(struct hb_net *hn, u64 id)
+{
+	const struct hb_group *group;
+	u64 shortest = U64_MAX;
+
+	rcu_read_lock();
+	list_for_each_entry_rcu(group, &hn->groups, list) {
+		if (hb_group_other(group, id) < 0 ||
+		    hb_quorum_observes(&group->q))
+			continue;
+		shortest = min(shortest,
+			       (u64)group->q.terms.lease_us * NSEC_PER_USEC);
+	}
+	rcu_read_unlock();
+	return shortest;
+}
+
 void hb_groups_contact(struct hb_net *hn, u64 id, enum hb_contact contact)
 {
 	struct hb_group *group;

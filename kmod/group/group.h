@@ -142,6 +142,16 @@ void hb_group_move_fence_locked(struct hb_group *group, u64 end_ns);
 bool hb_groups_await(struct hb_net *hn, u64 id);
 
 /**
+ * hb_groups_lease_ns() - the shortest lease time of the groups with a peer
+ * @hn: the namespace
+ * @id: identity of the peer on the wire
+ *
+ * Context: any.
+ * Return: ns, or U64_MAX if no such group has leases.
+ */
+u64 hb_groups_lease_ns(struct hb_net *hn, u64 id);
+
+/**
  * hb_groups_contact() - tell all groups what the detector knows about a peer
  * @hn: the namespace
  * @id: identity of the peer

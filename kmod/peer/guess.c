@@ -4,6 +4,7 @@
  */
 #include <net/addrconf.h>
 
+#include "group/group.h"
 #include "path/tx.h"
 #include "peer/guess.h"
 #include "peer/origin.h"
@@ -11,19 +12,35 @@
 /* So many refusals, with heartbeats between them, show a spare path. */
 #define HB_RX_RIVALRY	3
 
+/* How long a silence of this node may last. An adaptive detection time says
+ * nothing about that of the peer. The last renewal of a lease can be two
+ * intervals old when the silence begins.
+ */
+static u64 hb_rx_silence_max_ns(const struct hb_path *path)
+{
+	u64 lease = hb_groups_lease_ns(path->peer->hn, path->peer_id);
+	u64 age = min(lease, 4 * hb_detect_guard_ns(path));
+
+	return min3(hb_detect_ns(path), hb_detect_fixed_ns(path), lease - age);
+}
+
 /* A peer with more paths than this node asks on its spare one all the time, so
- * one lost heartbeat would move the session. It waits for half the detection
- * time instead, as far as that leaves room for three questions and their
+ * one lost heartbeat would move the session. It waits for half the longest
+ * silence instead, as far as that leaves room for three questions and their
  * answers.
  */
 static u64 hb_rx_busy_ns(const struct hb_path *path)
 {
-	u64 guard = hb_detect_guard_ns(path), detect = hb_detect_ns(path);
+	u64 guard = hb_detect_guard_ns(path);
 	u64 room = 6 * guard + path->rtt_ns;
+	u64 most;
 
-	if (path->rivalry < HB_RX_RIVALRY || detect < room)
+	if (path->rivalry < HB_RX_RIVALRY)
 		return 3 * guard;
-	return max(3 * guard, min(detect / 2, detect - room));
+	most = hb_rx_silence_max_ns(path);
+	if (most < room)
+		return 3 * guard;
+	return max(3 * guard, min(most / 2, most - room));
 }
 
 static void hb_rx_note_rival(struct hb_path *path)

@@ -364,13 +364,9 @@ def one_address_is_enough_for_two_paths(a, b):
     b.ip("addr del 10.0.0.3/24 dev eth0")
 
 
-def a_spare_path_waits_for_a_failure(a, b):
-    """a has two paths, and b one. Lost heartbeats move no session, but a failure does in time."""
-    def lose(which):
-        run("ip", "netns", "exec", b.space, "nft", "table ip spare { chain in {"
-            f"type filter hook input priority 0; ip daddr {which} drop; }}; }}")
-
-    signed = {"key": [key(1)], "multiplier": 10, "interval-us": 100000}
+def with_a_spare_path(a, b, multiplier):
+    """a has two paths, and b one."""
+    signed = {"key": [key(1)], "multiplier": multiplier, "interval-us": 100000}
     for node in (a, b):
         node.do("peer-del", {"all": True})
     b.ip("addr add 10.0.0.3/24 dev eth0")
@@ -379,17 +375,62 @@ def a_spare_path_waits_for_a_failure(a, b):
     up((a, "b"), (b, "a"))
     a.do("path-new", {"name": "b", "path": [{"addr4": "10.0.0.3"}]})
     time.sleep(1)
-    since = next_event(a), next_event(b)
-    if os.environ.get("HB_ICOUNT"):
-        lose("10.0.0.2 numgen inc mod 10 < 3")
-        time.sleep(3)
-        check("events", (events(a, since[0]), events(b, since[1])), ([], []))
-    lose("10.0.0.2")
-    wait_for("the spare path", lambda: states(a, "b") == ["down", "up"])
+
+
+def lose(node, which):
+    run("ip", "netns", "exec", node.space, "nft", "table ip spare { chain in {"
+        f"type filter hook input priority 0; ip daddr {which} drop; }}; }}")
+
+
+def the_spare_path_takes_over(a, b):
+    lose(b, "10.0.0.2")
+    wait_for("the spare path", lambda: states(a, "b")[1] == "up")
     run("ip", "netns", "exec", b.space, "nft", "delete table ip spare")
     b.ip("addr del 10.0.0.3/24 dev eth0")
+
+
+def a_spare_path_waits_for_a_failure(a, b):
+    """Lost heartbeats move no session, but a failure does in time."""
+    with_a_spare_path(a, b, 10)
+    since = next_event(a), next_event(b)
+    if os.environ.get("HB_ICOUNT"):
+        lose(b, "10.0.0.2 numgen inc mod 10 < 3")
+        time.sleep(3)
+        check("events", (events(a, since[0]), events(b, since[1])), ([], []))
+    the_spare_path_takes_over(a, b)
     if os.environ.get("HB_ICOUNT"):
         check("deaths", (a.peer("b")["downs"], b.peer("a")["downs"]), (0, 0))
+
+
+def a_spare_path_keeps_a_lease(a, b):
+    """The lease is shorter than half the detection time, and the third member is absent."""
+    def group():
+        return b.ynl.dump("group-get", {})[0]
+
+    with_a_spare_path(a, b, 50)
+    for node in a, b:
+        node.do("group-new", {"name": "g", "member": [{"name": name} for name in "abc"],
+                              "lease-time-us": 2 * 10**6})
+    time.sleep(5)
+    b.do("lease-new", {"name": "g", "lease": 1})
+    wait_for("the lease", lambda: group()["lease-state"] == "valid")
+    the_spare_path_takes_over(a, b)
+    state = group()["lease-state"]
+    b.do("lease-del", {"name": "g"})
+    for node in a, b:
+        node.do("group-del", {"name": "g"})
+    if os.environ.get("HB_ICOUNT"):
+        check("the lease", state, "valid")
+
+
+def a_spare_path_ignores_a_longer_adaptive_time(a, b):
+    """Only b waits that long."""
+    with_a_spare_path(a, b, 10)
+    b.do("peer-set", {"name": "a", "detect": "adaptive", "floor-us": 5 * 10**6})
+    time.sleep(1)
+    the_spare_path_takes_over(a, b)
+    if os.environ.get("HB_ICOUNT"):
+        check("deaths", a.peer("b")["downs"], 0)
 
 
 def one_path_is_slow(a, b):
@@ -457,5 +498,6 @@ sys.exit(run_tests((second_cable, one_path_is_enough, all_paths_fail, one_direct
                     the_working_path_ends_first, paths_follow_routes_and_devices,
                     only_one_node_knows_both_cables, a_question_waits_for_its_own_path,
                     one_address_is_enough_for_two_paths, a_spare_path_waits_for_a_failure,
+                    a_spare_path_keeps_a_lease, a_spare_path_ignores_a_longer_adaptive_time,
                     one_path_is_slow, a_second_path_holds_nobody,
                     a_thousand_peers_in_one_request)))
