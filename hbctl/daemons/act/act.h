@@ -53,7 +53,7 @@ enum wish { WISH_KEEP, WISH_START, WISH_STOP };
  * @state: what hb-act has last done for it
  * @left: it said goodbye, or -1 if this needs another look
  * @away: it has left, or is silent in a maintenance
- * @cut_off: its goodbye was for a device, so it answers nothing more
+ * @cut_off: it has left in a way after which it answers nothing more
  * @withheld: its actions wait, and the journal has been told why
  * @held_ns: when the judge last held them back
  * @acted_ns: when hb-act handled its last death

@@ -152,7 +152,7 @@ static void task_report(const struct task *task, enum outcome outcome)
 		trial_end(task, outcome);
 }
 
-/* A node that is silent in a maintenance is away too. */
+/* Can the server still answer the requests that it has? */
 static bool may_drain(const struct node *node)
 {
 	const struct node *host = node->host;

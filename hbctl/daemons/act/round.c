@@ -39,6 +39,7 @@ static void peer_take(struct act *act, const struct view *view, size_t index)
 	const struct hb_rec *peer = view->peers.v[index];
 	struct node *node = members_need(act, hb_str(peer, HB_A_PEER_NAME));
 	enum hb_state state = hb_uint(peer, HB_A_PEER_STATE);
+	enum hb_reason reason = hb_uint(peer, HB_A_PEER_REASON);
 	bool excused = hb_peer_is_excused(peer);
 
 	if (!node || node->service)
@@ -47,8 +48,7 @@ static void peer_take(struct act *act, const struct view *view, size_t index)
 	if (state == HB_STATE_UP)
 		node->up_round = act->round;
 	/* A peer that gets other neighbours in a ring lives on. */
-	if (act->cluster.ring.val &&
-	    hb_uint(peer, HB_A_PEER_REASON) == HB_REASON_GOODBYE)
+	if (act->cluster.ring.val && reason == HB_REASON_GOODBYE)
 		return;
 	if (may_return_soon(act, peer)) {
 		node_left(node, true);
@@ -57,7 +57,9 @@ static void peer_take(struct act *act, const struct view *view, size_t index)
 	routes_see(node, peer);
 	node_left(node, state == HB_STATE_LEFT);
 	node->away = node->left || excused;
-	node->cut_off = hb_uint(peer, HB_A_PEER_REASON) == HB_REASON_DEVICE;
+	node->cut_off = reason == HB_REASON_DEVICE ||
+			reason == HB_REASON_MAINTENANCE ||
+			reason == HB_REASON_SUSPEND;
 	if (node_see(node, sight_of(node, state == HB_STATE_UP,
 				    state == HB_STATE_DOWN && !excused)))
 		node_sentence(node, facts_judge_peer(node, view, index));

@@ -6,6 +6,8 @@
 # name another HAProxy than that of this machine; see haproxy.sh.
 
 import contextlib
+import fcntl
+import http.client
 import os
 import shutil
 import signal
@@ -13,6 +15,7 @@ import socket
 import subprocess
 import sys
 import tempfile
+import termios
 import time
 
 from actor import ACT, Actor, faults, is_idle
@@ -334,10 +337,13 @@ def test_no_request_fails_with_a_service(fleet):
 
 
 def test_a_planned_absence_lets_requests_end(fleet):
-    """Connections end after 10 s, also with another hb-act, or at once after a failure."""
+    """Connections end after 10 s, or at once after a failure. Another hb-act counts anew."""
+    def replace():
+        restart(fleet)
+        check_open(user, far)
+
     with balancing(fleet, PLAIN + FRONTEND) as proxy:
-        for then, most in ((lambda: None, 3), (lambda: restart(fleet), 4),
-                           (lambda: put(fleet, "frozen"), 1)):
+        for then, most in (lambda: None, 3), (replace, 9), (lambda: put(fleet, "frozen"), 1):
             with connected(fleet) as (user, far):
                 put(fleet, "maintenance")
                 proxy.wait(n2=DOWN)
@@ -354,6 +360,39 @@ def test_a_planned_absence_lets_requests_end(fleet):
             put(fleet, "up")
             time.sleep(12)
             check_open(user, far)
+
+
+def test_a_death_in_a_maintenance_ends_the_connections(fleet):
+    with balancing(fleet, PLAIN + FRONTEND, None) as proxy, connected(fleet) as (user, _):
+        fleet.of_node["n2"] = ["ActOnLeave=yes", f"Action=haproxy {SOCKET}"]
+        fleet.write(fleet.keys[:1])
+        restart(fleet)
+        fleet.nodes[1].hbctl("node", "maintenance", "for", "1h")
+        time.sleep(1)
+        try:
+            with fleet.nodes[1].silent():
+                proxy.wait(n2=DOWN)
+                user.settimeout(1)
+                check("the connection", user.recv(1), b"")
+        finally:
+            fleet.nodes[1].hbctl("node", "maintenance", "end")
+
+
+def test_a_slow_client_gets_what_has_arrived(fleet):
+    """The end of the answer waits in HAProxy's socket with the dead server."""
+    size = 250000
+    limits = "global\ntune.sndbuf.client 8192\ntune.rcvbuf.server 200000\n"
+    with balancing(fleet, HTTP + limits) as proxy, request(fleet.nodes[3], STICKY) as user, \
+            fleet.server.accept()[0] as far:
+        far.recv(4096)
+        far.sendall(b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n" % size + bytes(size))
+        wait_for("its arrival", lambda: fcntl.ioctl(far, termios.TIOCOUTQ, bytes(4)) == bytes(4))
+        put(fleet, "frozen")
+        proxy.wait(n2=DOWN)
+        time.sleep(2)
+        answer = http.client.HTTPResponse(user)
+        answer.begin()
+        check("its length", len(answer.read()), size)
 
 
 def test_other_programs_keep_their_connections(fleet):

@@ -2,8 +2,8 @@
 /* HAProxy's "shutdown sessions" also kills the requests that still connect or
  * wait for a retry, and repeats none. An aborted socket is an error of the
  * server, after which HAProxy tries another one if its configuration allows
- * that. So hb-act aborts the sockets, and sends the command only for sessions
- * that are left, such as those in another network namespace.
+ * that. So hb-act aborts the sockets, and sends the command only if it finds
+ * none, as for a HAProxy in another network namespace.
  */
 #include "base/clock.h"
 #include "daemons/act/actions/haproxy-close.h"
@@ -26,6 +26,9 @@ unsigned int close_orders(const struct haproxy_server *server,
 	} else if ((server->up && !server->maint) ||
 		   (note->flags & NOTE_GONE)) {
 		note->flags &= ~NOTE_CLOSE;
+	} else if (!note->close_ns && !(wish & WISH_CUT)) {
+		/* The file of the last hb-act does not have the time. */
+		note->close_ns = hb_deadline(DRAIN_NS);
 	}
 	if (!(note->flags & NOTE_CLOSE) ||
 	    note->close_ns > hb_clock_ns(CLOCK_MONOTONIC))
@@ -40,6 +43,7 @@ bool close_abort(const struct haproxy_server *server, struct note *note,
 	bool found = tcp_abort_user(aim, &server->addr, server->port, user);
 
 	note->aborts++;
+	note->reached |= found && user != (uid_t)-1;
 	note->close_ns = tcp_aborted_ns() + NOTICE_NS;
 	return found;
 }
@@ -50,9 +54,12 @@ bool close_counted(const struct haproxy_server *server, struct note *note,
 	if (has_sessions && note->aborts < ABORTS_MAX &&
 	    close_abort(server, note, aim, user))
 		return false;
-	if (!has_sessions)
-		note->flags &= ~NOTE_CLOSE;
-	return has_sessions;
+	if (has_sessions && !note->reached)
+		return true;
+	/* A session that is left gives a slow client what has arrived. */
+	note->flags &= ~NOTE_CLOSE;
+	note->reached = false;
+	return false;
 }
 
 __u64 close_due_ns(const struct notes *notes)

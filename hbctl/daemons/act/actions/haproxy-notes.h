@@ -17,6 +17,7 @@
  * @flags: of enum server_note
  * @saved: as in the file
  * @aborts: with NOTE_CLOSE, how often its connections have been aborted
+ * @reached: since the last count, an abort has found sockets of HAProxy's user
  * @close_ns: with NOTE_CLOSE, when the next step is due
  * @next: a list of all
  */
@@ -24,6 +25,7 @@ struct note {
 	char *server;
 	struct hb_addr addr;
 	unsigned int flags, saved, aborts;
+	bool reached;
 	__u64 close_ns;
 	struct note *next;
 };
