@@ -330,6 +330,13 @@ static void json_decline(struct hb *hb)
 	hb->out.json = false;
 }
 
+/* The module's other refusals with this code blame a name, a key or a group. */
+static bool is_for_a_lease(const struct hb_error *error)
+{
+	return error->code == EBUSY &&
+	       (!*error->path || !strcmp(error->path, "peer.all"));
+}
+
 /* JSON of the monitor is an object a line; everything else is one array. */
 static int command_run(struct hb *hb, const struct hb_cmd *cmd, int n,
 		       char **words)
@@ -348,8 +355,7 @@ static int command_run(struct hb *hb, const struct hb_cmd *cmd, int n,
 	code = cmd->run(hb, n, words);
 	if (!code && cmd->opts & SILENT)
 		hb_print_done(hb);
-	if (cmd->opts & HB_OPT_FORCE && hb_error(hb->conn)->code == EBUSY &&
-	    strstr(hb_error(hb->conn)->text, "force"))
+	if (cmd->opts & HB_OPT_FORCE && is_for_a_lease(hb_error(hb->conn)))
 		hb_warn("--force makes the change anyway");
 	if (hb->out.json && hb->out.more)
 		hb_out_line_end(&hb->out);

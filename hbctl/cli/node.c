@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The node: show and set it, and the overview that hbctl alone prints. */
+#include <errno.h>
 #include <string.h>
 
 #include "base/text.h"
@@ -94,20 +95,53 @@ static int node_empty(struct hb *hb)
 	return hb_ask(hb, NULL, "node del", NULL);
 }
 
+/* Refuse what another program or "service add" has made. */
+static int node_check_owners(const struct hb *hb, const char *self)
+{
+	struct hb_rec **rec;
+
+	hb_for_each(rec, hb->peers.v, hb->peers.n)
+		if (hb_peer_is_owned(*rec))
+			return hb_fail(HB_EXIT_KERNEL,
+				       "node del: the peer %s belongs to %s; stop that program first, or delete the peer",
+				       HB_ATTR(*rec, HB_A_PEER_NAME),
+				       HB_ATTR(*rec, HB_A_PEER_OWNER));
+	hb_for_each(rec, hb->services.v, hb->services.n)
+		if (!strcmp(hb_str(*rec, HB_A_SERVICE_NODE), self) &&
+		    !hb_uint(*rec, HB_A_SERVICE_LISTED))
+			return hb_fail(HB_EXIT_KERNEL,
+				       "node del: the service %s is not from the cluster file; delete it first",
+				       HB_ATTR(*rec, HB_A_SERVICE_NAME));
+	return 0;
+}
+
+static void node_del_request(struct hb *hb, const char *name)
+{
+	hb_request(hb->conn, HB_CMD_NODE_DEL);
+	hb_put_str(hb->conn, HB_A_NODE_NAME, name);
+}
+
 int hb_node_del(struct hb *hb, int argc, char **argv)
 {
-	int code = hb_read(hb, HB_NODE, "node del", NULL);
+	int code = hb_read(hb, HB_NODE | HB_PEERS | HB_SERVICES, "node del",
+			   NULL);
+	const char *name;
+	int err;
 
 	(void)argc;
 	(void)argv;
 	if (code || !hb->node.v[0]->tb[HB_A_NODE_NAME])
 		return code;
-	code = node_empty(hb);
+	name = hb_str(hb->node.v[0], HB_A_NODE_NAME);
+	/* An older module refuses this before anything is deleted. */
+	node_del_request(hb, name);
+	err = hb_send(hb->conn, NULL);
+	if (err != -EBUSY)
+		return hb_request_result(hb->conn, err, "node del", NULL);
+	code = node_check_owners(hb, name) ?: node_empty(hb);
 	if (code)
 		return code;
-	hb_request(hb->conn, HB_CMD_NODE_DEL);
-	hb_put_str(hb->conn, HB_A_NODE_NAME,
-		   hb_str(hb->node.v[0], HB_A_NODE_NAME));
+	node_del_request(hb, name);
 	return hb_ask(hb, NULL, "node del", NULL);
 }
 

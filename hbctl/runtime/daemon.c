@@ -15,6 +15,7 @@
 #include "base/protect.h"
 #include "base/remedy.h"
 #include "base/text.h"
+#include "libhb/request.h"
 #include "runtime/daemon.h"
 #include "runtime/status.h"
 
@@ -73,15 +74,15 @@ int daemon_usage(const struct daemon *daemon)
 
 int daemon_fail(const struct daemon *daemon, int err, const char *verb)
 {
-	const char *told = hb_strerror(daemon->conn);
+	const char *told = hb_error(daemon->conn)->text;
 	char why[HB_FMT_SIZE];
 
 	if (err == -EAGAIN)
 		return HB_EXIT_AGAIN;
-	/* A text that only names the error lacks the remedy. */
-	hb_error_remedy(-err, why, sizeof(why));
-	if (strcmp(told, strerror(-err)) != 0 && strstr(why, told) != why)
+	if (*told)
 		hb_fmt_text(told, why, sizeof(why));
+	else
+		hb_error_remedy(-err, why, sizeof(why));
 	return hb_fail(hb_error_exit(-err), "%s: %s", verb, why);
 }
 

@@ -135,7 +135,7 @@ def node(a, _b):
 def end_of_a_node(_a, _b):
     """Its port and its key go, and it can begin again."""
     def port_is_open():
-        return ":7694" in subprocess.getoutput(f"ip netns exec {c.space} ss -Hlun")
+        return b":7694" in subprocess.check_output(("ip", "netns", "exec", c.space, "ss", "-Hlun"))
 
     c = Node("c")
     why = "the node has a peer, a group or a service: delete these first"
@@ -150,6 +150,10 @@ def end_of_a_node(_a, _b):
         yes(c, "peer-new", name=name, path=[path])
     no(c, "EBUSY", "name", why, "node-del", name="c")
     yes(c, "group-new", **group("cde"))
+    yes(c, "service-new", name="pg")
+    code, said = c.hbctl("node", "del")
+    check(said, (code, "the service pg" in said, len(c.peers())), (1, True, 2))
+    yes(c, "service-del", name="pg")
     assert port_is_open()
     for _ in range(2):
         check("hbctl", c.hbctl("node", "del"), (0, ""))
