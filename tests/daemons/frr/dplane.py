@@ -14,7 +14,7 @@ import time
 
 from nodes import check, enter, plug, run_tests, wait_for
 from played_bfdd import (ADD, ADMIN_DOWN, ASK, COUNTERS, DELETE, DOWN, HB_FRR, INIT, MULTIHOP,
-                         UP, log, message, session, running, vty)
+                         SOCKET, UP, log, message, session, running, vty)
 from statuses import faults
 
 
@@ -181,6 +181,16 @@ def a_shared_peer_has_several_paths(a, b):
         time.sleep(1)
         check("peers", sorted(peer["name"] for peer in a.peers()), ["first", "second"])
     a.ip("link del eth1")
+
+
+def bfdd_starts_later(a, b):
+    with running(a, b) as bfdd:
+        bfdd.daemon_kill()
+        os.rename(SOCKET, f"{SOCKET}.later")
+        bfdd.daemon_start(a)
+        wait_for("the fault", lambda: "no bfdd runs" in faults(a, "hb-frr"))
+        os.rename(f"{SOCKET}.later", SOCKET)
+        wait_for("its end", lambda: not faults(a, "hb-frr"))
 
 
 def a_bfdd_that_hangs_keeps_its_sessions(a, b):
@@ -472,7 +482,7 @@ if __name__ == "__main__":
         a_failure_is_told_even_if_it_is_over, a_bfdd_that_hangs_keeps_its_sessions,
         each_client_hears_each_failure, the_settings_follow_all_clients,
         a_shared_peer_has_several_paths, each_admin_down_gets_its_time,
-        a_restart_keeps_a_session_of_ipv6,
+        a_restart_keeps_a_session_of_ipv6, bfdd_starts_later,
         every_state_is_repeated, a_restart_is_no_failure, a_crash_leaves_nothing_behind,
         a_renewal_in_a_burst_is_repeated, a_stop_ends_the_sessions,
         two_sessions_never_have_one_name, a_device_moves_into_a_vrf, an_address_in_two_vrfs,
