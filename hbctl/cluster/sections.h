@@ -35,11 +35,13 @@ enum hb_engine {
 	HB_ENGINE_KUBERNETES,
 };
 
-/* The default of IgnorePods. The operators CloudNativePG and mariadb-operator
- * promote a replica when the primary's pod is not ready, and fence nothing.
+/* The default of IgnorePods. The operators CloudNativePG, mariadb-operator and
+ * Kubegres promote a replica when the primary's pod is not ready, and fence
+ * nothing.
  */
 #define HB_IGNORE_PODS \
-	"hb/ignore cnpg.io/podRole=instance app.kubernetes.io/name=mariadb"
+	"hb/ignore cnpg.io/podRole=instance app.kubernetes.io/name=mariadb " \
+	"replicationRole=primary"
 
 /* More groups do not fit into a heartbeat. */
 #define HB_NODE_GROUPS	6

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 
 # With false, the chart installs nothing. A parent chart can name this as its condition.
+# An upgrade to false keeps the key, and removes hb as `helm uninstall --no-hooks` does.
 enabled: true
 
 # Where you have pushed the result of `make image`, as in REGISTRY/hb:1
@@ -14,12 +15,13 @@ imagePullSecrets: []
 interval: 100ms
 multiplier: 10
 # A node that was dead must be heard for this long before its next death counts, as in 10s.
+# Each relapse doubles this time, up to 64-fold.
 holdUp: 0s
 actionLimit: 3
 # Also take a node out of its Services when its machine begins to shut down or to reboot.
 actOnLeave: false
 # hb marks no pod that has one of these labels, each KEY or KEY=VALUE. A list replaces the default:
-# [hb/ignore, cnpg.io/podRole=instance, app.kubernetes.io/name=mariadb]
+# [hb/ignore, cnpg.io/podRole=instance, app.kubernetes.io/name=mariadb, replicationRole=primary]
 ignorePods: []
 # Only log what hb would write.
 dryRun: false

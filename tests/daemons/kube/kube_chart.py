@@ -370,7 +370,7 @@ def test_removal_with_a_dead_node(cluster):
         for node in cluster.nodes[:2]:
             check(f"the port and the keys of {node.name}",
                   (":7694" in subprocess.getoutput(f"ip netns exec {node.space} ss -Hlun"),
-                   node.do("node-get").get("keys-set")), (False, None))
+                   node.json("node")[0].get("keys_set")), (False, None))
         wait_for("the last node", lambda: not peers(cluster.nodes[3]))
     wait_for("the pods", lambda: not cluster.system[f"{SYSTEM}/pods"])
     wait_for("the endpoints", lambda: all(map(cluster.endpoints, cluster.nodes)))

@@ -311,16 +311,17 @@ def test_pods_that_hb_leaves_alone(cluster):
         pod(cluster, "postgres", labelled(**{"cnpg.io/podRole": "instance"}))
         pod(cluster, "pooler", labelled(**{"cnpg.io/podRole": "pooler"}))
         pod(cluster, "mariadb", labelled(**{"app.kubernetes.io/name": "mariadb"}))
+        pod(cluster, "kubegres", labelled(replicationRole="primary"))
 
     worker, writer = begin(cluster)
     pods_add()
     check("marked pods", marked_pods(), ["pooler", "web"])
-    hears(cluster, writer, "3 pods left to Kubernetes")
+    hears(cluster, writer, "4 pods left to Kubernetes")
     begin(cluster)
     cluster.apply(writer, "IgnorePods=cnpg.io/podRole\n")
     time.sleep(3)
     pods_add()
-    check("marked pods", marked_pods(), ["mariadb", "own", "web"])
+    check("marked pods", marked_pods(), ["kubegres", "mariadb", "own", "web"])
     cluster.apply(writer)
 
 

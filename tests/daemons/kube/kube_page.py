@@ -103,7 +103,9 @@ def test_a_release_keeps_its_key(cluster):
     assert "UPGRADE FAILED" in said and api.refuses("GET", f"{space}/secrets/b-key"), said
     helm(cluster, re.search(r"helm (rollback b \d+)", said)[1])
     assert "STATUS: deployed" in helm(cluster, f"upgrade {chart}")
-    check("the key", api("GET", f"{space}/secrets/b-key")["data"], key)
+    for enabled in "false", "true":
+        assert "STATUS: deployed" in helm(cluster, f"upgrade {chart},enabled={enabled}")
+        check("the key", api("GET", f"{space}/secrets/b-key")["data"], key)
     job = yaml.safe_load(helm(cluster, "get hooks b"))
     pod = api("POST", f"{space}/pods?dryRun=All",
               {"metadata": {"name": "b"}, "spec": job["spec"]["template"]["spec"]})
@@ -186,7 +188,7 @@ def test_how_a_pod_of_the_chart_ends(cluster):
     for each in other, node:
         api("POST", NODES, merge(node_of(each.name, each.address),
                                  {"metadata": {"labels": {"kubernetes.io/os": "linux"}}}))
-    with Container(cluster, "c", other):
+    with Container(cluster, "c", other) as first:
         with Container(cluster, "c", node) as pod:
             hears("up")
             announce("earlier")
@@ -205,6 +207,12 @@ def test_how_a_pod_of_the_chart_ends(cluster):
             hears("up")
             api("DELETE", pod.daemonset)
             assert "this node leaves" in pod.end(os.kill)
+        other.do("peer-new", {"name": "router", "protocol": "bfd", "owner": "frr",
+                              "path": [{"addr4": "192.0.2.1"}]})
+        assert "stays open" in first.end(os.kill)
+    check("what another program keeps",
+          ([peer["name"] for peer in other.peers()], other.do("node-get").get("keys-set")),
+          (["router"], None))
     check("the port", subprocess.getoutput(f"ip netns exec {node.space} ss -Hlun"), "")
     check("the keys", node.do("node-get").get("keys-set"), None)
     assert api.refuses("GET", f"{MEMBERS}/hb-members-{node.name}")

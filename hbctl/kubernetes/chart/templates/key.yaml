@@ -4,7 +4,8 @@
 {{- /* The operator's own Secret can have this name too. */}}
 {{- $ours := eq (dig "metadata" "annotations" "meta.helm.sh/release-name" "" $old) .Release.Name }}
 {{- /* daemonset.yaml refuses an upgrade that would need a new key for running pods. */}}
-{{- if and (include "hb.enabled" .) (or (not .Values.keySecrets) (and $ours (has $name .Values.keySecrets))) }}
+{{- /* A chart that is switched off keeps its key, because nodes with the packages may use it. */}}
+{{- if and (or (include "hb.enabled" .) $ours) (or (not .Values.keySecrets) (and $ours (has $name .Values.keySecrets))) }}
 apiVersion: v1
 kind: Secret
 metadata:
