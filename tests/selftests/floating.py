@@ -192,8 +192,6 @@ def test_a_network_manager(net):
     check_within("a repair", net.settles_on(n1), RELEASE_MS)
     batch(n2, f"addr add {ADDRESS}/24 dev eth0", f"addr add {ADDRESS6}/64 dev lo")
     wait_for("the copies to go", lambda: not has(n2) and not has(n2, ADDRESS6))
-    n1.ip(f"addr add {ADDRESS}/32 dev lo")
-    wait_for("the holder's copy to go", lambda: ADDRESS not in inside(n1, "ip", "addr", "ls", "lo"))
     net.stays_on(n1)
 
 

@@ -252,14 +252,21 @@ def test_a_second_death(cluster):
 
 
 def test_a_refused_pod_does_not_stop_the_others(cluster):
-    worker, _ = begin(cluster)
+    """The refusal is the first answer, and the other pods wait for no second list."""
+    def admit(request):
+        if request.kind == "pods":
+            methods.append(request.method)
+            if request.name == "app-0":
+                raise Refused(403, "a policy")
+            time.sleep(0.1)
+
+    (worker, _), methods = begin(cluster), []
     for i in range(20):
         pod(cluster, f"app-{i}")
-    cluster.api.admit = refusal(lambda request: request.name == "app-0")
+    cluster.api.admit = admit
     with cluster.dead([worker]):
-        wait_for("the first pods", lambda: changes(cluster))
-        time.sleep(0.2)
-        check("pods in the first try", len(changes(cluster)), 20)
+        wait_for("the other pods", lambda: len(changes(cluster)) == 20)
+        check("the first try", methods[:22], ["GET"] + 21 * ["PATCH"])
 
 
 def test_a_fault_ends_with_the_outage(cluster):
