@@ -424,13 +424,14 @@ def a_spare_path_keeps_a_lease(a, b):
 
 
 def a_spare_path_ignores_a_longer_adaptive_time(a, b):
-    """Only b waits that long."""
+    """Only b has it, so a would declare b dead after a second."""
     with_a_spare_path(a, b, 10)
     b.do("peer-set", {"name": "a", "detect": "adaptive", "floor-us": 5 * 10**6})
     time.sleep(1)
+    began = time.monotonic_ns()
     the_spare_path_takes_over(a, b)
-    if os.environ.get("HB_ICOUNT"):
-        check("deaths", a.peer("b")["downs"], 0)
+    waited_ms = (time.monotonic_ns() - a.path("b", 1)["since-ns"] - began) // 10**6
+    assert waited_ms < 1000 or not os.environ.get("HB_ICOUNT"), waited_ms
 
 
 def one_path_is_slow(a, b):
