@@ -154,7 +154,8 @@ class Neighbour:
         self.node.do("peer-set", {"name": "a", "enabled": int(enabled)})
 
     def failures(self):
-        return sum(event["type"] == "state" and event["from"] == "up"
+        """A session also ends with its device. That is an event of its path alone."""
+        return sum(event["type"] in ("state", "path") and event["from"] == "up"
                    for event in self.node.events())
 
     def should_have(self, protocol):
