@@ -15,7 +15,6 @@
 #include "base/protect.h"
 #include "base/remedy.h"
 #include "base/text.h"
-#include "libhb/request.h"
 #include "runtime/daemon.h"
 #include "runtime/status.h"
 
@@ -74,15 +73,19 @@ int daemon_usage(const struct daemon *daemon)
 
 int daemon_fail(const struct daemon *daemon, int err, const char *verb)
 {
-	const char *told = hb_error(daemon->conn)->text;
+	const char *told = hb_strerror(daemon->conn);
 	char why[HB_FMT_SIZE];
 
 	if (err == -EAGAIN)
 		return HB_EXIT_AGAIN;
-	if (*told)
-		hb_fmt_text(told, why, sizeof(why));
-	else
+	if (err == -ENOPKG)
+		return hb_fail(HB_EXIT_ABSENT, "%s: %s. %s", verb, told,
+			       hb_module_remedy(why, sizeof(why)));
+	/* The text of the C library lacks the remedy. */
+	if (!strcmp(told, strerror(-err)))
 		hb_error_remedy(-err, why, sizeof(why));
+	else
+		hb_fmt_text(told, why, sizeof(why));
 	return hb_fail(hb_error_exit(-err), "%s: %s", verb, why);
 }
 
