@@ -212,7 +212,7 @@ def test_how_a_pod_of_the_chart_ends(cluster):
         assert "stays open" in first.end(os.kill)
     check("what another program keeps",
           ([peer["name"] for peer in other.peers()], other.do("node-get").get("keys-set")),
-          (["router"], None))
+          (["router"], 0))
     check("the port", subprocess.getoutput(f"ip netns exec {node.space} ss -Hlun"), "")
     check("the keys", node.do("node-get").get("keys-set"), None)
     assert api.refuses("GET", f"{MEMBERS}/hb-members-{node.name}")
