@@ -384,7 +384,7 @@ def lose(node, which):
 
 def the_spare_path_takes_over(a, b):
     lose(b, "10.0.0.2")
-    wait_for("the spare path", lambda: states(a, "b")[1] == "up")
+    wait_for("the spare path", lambda: states(a, "b") == ["down", "up"])
     run("ip", "netns", "exec", b.space, "nft", "delete table ip spare")
     b.ip("addr del 10.0.0.3/24 dev eth0")
 
