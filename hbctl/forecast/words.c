@@ -49,7 +49,7 @@ const char *hb_candidacy_words(const struct hb_rec *group,
 		return "is not among the Holders of its own file";
 	if (candidacy == HB_CANDIDACY_CANDIDATE &&
 	    hb_uint(member, HB_A_MEMBER_DEMOTED))
-		return "is a candidate, but comes last";
+		return "is a candidate, but comes last (its Service is not up, it yields, or it was cut off)";
 	return candidacy < ARRAY_SIZE(words) ? words[candidacy] :
 					       "is no candidate";
 }

@@ -22,7 +22,7 @@ static const char *remedy_of(const struct hb_rec *service)
 {
 	static const char *const remedies[] = {
 		[HB_SERVICE_REASON_NO_FOLLOWER] =
-			"hb-units does not follow its unit. Run 'hbctl' on its node.",
+			"hb-units does not follow its unit. If that lasts, see 'systemctl status hb-units' on its node.",
 		[HB_SERVICE_REASON_NO_UNIT] =
 			"Its node has no such unit. Correct Unit=, or limit the service with Nodes=.",
 	};

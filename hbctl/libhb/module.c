@@ -8,7 +8,7 @@
 
 #include "private.h"
 
-#define RELOAD	"'modprobe -r hb && hbctl apply'"
+#define RELOAD	"modprobe -r hb && hbctl apply"
 
 /* Modules before 0.2.0 have other numbers for commands and attributes. */
 int hb_check_version(struct hb_conn *conn)
@@ -25,7 +25,7 @@ int hb_check_version(struct hb_conn *conn)
 	if (!old)
 		return 0;
 	snprintf(text, sizeof(text),
-		 "module hb %s is loaded, but this program is version %s; load the matching module with %s",
+		 "module hb %s is loaded, but this program is version %s; load the matching module with '%s'",
 		 loaded, HB_VERSION, RELOAD);
 	return hb_fault(conn, ENOPKG, text);
 }
@@ -84,7 +84,7 @@ int hb_check_needs(struct hb_conn *conn)
 		return err;
 	hb_features_text(lacks, names, sizeof(names));
 	snprintf(text, sizeof(text),
-		 "the loaded module hb %s lacks the feature %s; load the new module with %s",
+		 "the loaded module hb %s lacks the feature %s; load the new module with 'hbctl ok-to-stop && %s'",
 		 module.version, names, RELOAD);
 	return hb_fault(conn, EOPNOTSUPP, text);
 }
