@@ -75,7 +75,7 @@ def start(*_):
 def notify_scripts_run_only_on_the_holder(*_):
     n1, n2, _ = net.nodes
     script = pathlib.Path("/run/notify")
-    script.write_text(f"#!/bin/sh\necho $1 >> {CALLS}\n")
+    script.write_text(f"#!/bin/sh\necho $3 >> {CALLS}\n")
     script.chmod(0o755)
     CALLS.write_text("")
     move_to(n2)
