@@ -5,6 +5,7 @@
 # all the time, so each test also fails if two nodes ever answer.
 
 import os
+import pathlib
 import socket
 import subprocess
 import sys
@@ -321,6 +322,24 @@ def test_dry_run(net):
     n1.ip(f"addr del {ADDRESS}/24 dev eth0")
     net.apply(*net.nodes)
     wait_for("the address", lambda: has(net.nodes[1]))
+
+
+def test_the_way_back_to_keepalived(net):
+    """A node that has left still silences the address, until its group is gone."""
+    _, n2, _ = net.start()
+    for node in net.nodes:
+        check("leave", node.hbctl("leave")[0], 0)
+    n2.ip(f"addr add {ADDRESS}/24 dev eth0")
+    check("after a stop", reaches(net.client), False)
+    net.apply(*net.nodes)
+    wait_for("hb's holder", lambda: reaches(net.client))
+    file = pathlib.Path(net.file)
+    file.write_text(file.read_text().partition("[Group")[0])
+    net.apply(*net.nodes)
+    check("who has it", [node for node in net.nodes if has(node)], [])
+    n2.ip(f"addr add {ADDRESS}/24 dev eth0")
+    net.client.ip("neigh flush all")
+    check("without the group", reaches(net.client), True)
 
 
 @with_nodes(2)
