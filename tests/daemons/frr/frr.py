@@ -56,6 +56,13 @@ def bgp_with_bird(a, b, hold=None):
         yield frr, bird
 
 
+def with_a_round_trip(b):
+    """For a start of bgpd while BFD is up. bgpd then replaces its session, and takes bfdd's first
+    Down for a failure. FRR 10.3 loses routes only if that meets the last packet of the handshake.
+    Without a delay, the scheduler would decide this."""
+    return b.silent(netem="delay 1ms")
+
+
 def wait_for_bgp(a, b, frr):
     """bgpd has its final session when that names the device."""
     wait_for("BGP and BFD", lambda: [
@@ -115,7 +122,7 @@ def a_death_during_a_crash(a, b):
 
 
 def a_graceful_restart_keeps_the_routes(a, b):
-    with bgp_with_bird(a, b) as (frr, bird):
+    with bgp_with_bird(a, b) as (frr, bird), with_a_round_trip(b):
         saw = bird.saw()
         for number in signal.SIGKILL, signal.SIGINT:
             frr.end(*reversed(frr.named), number=number)
@@ -129,7 +136,7 @@ def a_graceful_restart_keeps_the_routes(a, b):
 
 def a_passive_neighbour_after_a_restart(a, b):
     """bgpd 10.3 accepts no connection until BFD is up. The hold time outlasts the wait here."""
-    with bgp_with_bird(a, b, "2min") as (frr, _):
+    with bgp_with_bird(a, b, "2min") as (frr, _), with_a_round_trip(b):
         frr.end(*reversed(frr.named))
         forget_routes(a)
         frr.bgp(passive=True)
@@ -275,9 +282,10 @@ def staticd_asks_first_after_a_restart(a, b):
         time.sleep(start + 5 - time.monotonic())
         assert has_route(a, STATIC), "the static route waits"
         check("the state, and failures", (frr.states(), frr.failures()), (["up"], 0))
-        frr.bgp()
-        wait_for("BGP", lambda: has_route(a))
-        time.sleep(2)
+        with with_a_round_trip(b):
+            frr.bgp()
+            wait_for("BGP", lambda: has_route(a))
+            time.sleep(2)
         check("resets", (bird.saw(), frr.resets(), has_route(a, STATIC)), (saw, 0, True))
         with b.silent():
             wait_for("the end of both", lambda: not has_route(a) and not has_route(a, STATIC))
