@@ -165,6 +165,7 @@ struct outbox {
  * @outbox: the Events that the API has not taken yet
  * @stop_ns: when to end at the latest, or 0
  * @reloads: it starts again instead
+ * @placeholder: the cgroup that "hb-kube --wait" has made, or ""
  */
 struct controller {
 	struct daemon *daemon;
@@ -186,6 +187,7 @@ struct controller {
 	struct outbox outbox;
 	__u64 stop_ns;
 	bool reloads;
+	char placeholder[sizeof("/sys/fs/cgroup/") + HB_FENCE_TARGET_MAX];
 };
 
 #define for_each_remote(remote, ctrl) \
@@ -245,6 +247,7 @@ const struct hb_group_section *kubelet_group(const struct controller *ctrl);
 bool kubelet_may_start(const struct hb_cluster *cluster);
 /* A round of "hb-kube --wait". Returns an exit code. */
 int kubelet_wait_round(struct controller *ctrl);
+void kubelet_wait_end(struct controller *ctrl);
 bool kubelet_has_drop_in(const char *unit);
 bool kubelet_waits(void);
 /* Returns 0 or a negative errno, and does not wait. */

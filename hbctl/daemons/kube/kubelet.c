@@ -8,6 +8,7 @@
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "clients/systemd.h"
@@ -157,6 +158,39 @@ static bool must_still_wait(const struct controller *ctrl)
 	return waits;
 }
 
+/* The kernel arms a fence only if its cgroup exists, but after a boot, only the
+ * kubelet would make that one.
+ */
+static void placeholder_make(struct controller *ctrl)
+{
+	const struct hb_group_section *section;
+	const struct hb_group *group;
+	char path[sizeof(ctrl->placeholder)];
+
+	section = group_of(&ctrl->cluster, ctrl->self);
+	group = section ? hb_group_list_find(ctrl->groups, section->name) :
+			  NULL;
+	if (!group || hb_group_fence_id(group) != HB_FENCE_CGROUP)
+		return;
+	snprintf(path, sizeof(path), "/sys/fs/cgroup/%s",
+		 hb_group_fence_target(group));
+	/* "hbctl apply" can change the fence during the wait. */
+	if (strcmp(path, ctrl->placeholder))
+		kubelet_wait_end(ctrl);
+	if (!mkdir(path, 0755))
+		memcpy(ctrl->placeholder, path, sizeof(path));
+}
+
+/* The fence follows the name, so it finds the cgroup that the kubelet makes. If
+ * the placeholder stayed, the daemon could not tell that the name is wrong.
+ */
+void kubelet_wait_end(struct controller *ctrl)
+{
+	if (*ctrl->placeholder)
+		rmdir(ctrl->placeholder);
+	*ctrl->placeholder = 0;
+}
+
 int kubelet_wait_round(struct controller *ctrl)
 {
 	static bool told;
@@ -169,6 +203,7 @@ int kubelet_wait_round(struct controller *ctrl)
 		hb_warn("the kubelet waits until this node holds a lease; 'hbctl check' says why it has none");
 	told = true;
 	lock_take(ctrl->daemon);
+	placeholder_make(ctrl);
 	/* No event tells of a new group or file. */
 	daemon_wake_at(ctrl->daemon, hb_deadline(NS_PER_SEC));
 	return 0;

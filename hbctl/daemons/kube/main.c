@@ -177,6 +177,8 @@ int main(int argc, char **argv)
 		.stop = controller_stop,
 	};
 	static struct controller ctrl;
+	int code = daemon_main(&ops, &ctrl, argc, argv);
 
-	return daemon_main(&ops, &ctrl, argc, argv);
+	kubelet_wait_end(&ctrl);
+	return code;
 }

@@ -9,8 +9,10 @@ import contextlib
 import itertools
 import json
 import os
+import pathlib
 import shutil
 import signal
+import subprocess
 import time
 
 from crowd import write
@@ -636,6 +638,25 @@ def test_a_stale_server_holds_the_kubelet(cluster):
     assert not kubelet_runs(cluster)
     api.cache = None
     wait_for("the kubelet", lambda: kubelet_runs(cluster))
+
+
+def test_a_boot_without_the_cgroup_of_the_pods(cluster):
+    """Only the kubelet makes it, but the kubelet waits for a lease, which needs the cgroup."""
+    worker, _ = begin(cluster, "cgroup kubepods")
+    cgroup = pathlib.Path("/sys/fs/cgroup/kubepods")
+    with power_off(cluster):
+        cgroup.rmdir()
+    try:
+        restart(cluster, worker)
+        wait_for("the kubelet", lambda: lease(cluster) and kubelet_runs(cluster))
+        assert not cgroup.exists(), "a wrong name would go unnoticed"
+    finally:
+        cgroup.mkdir(exist_ok=True)
+    with subprocess.Popen(("sleep", "100")) as process:
+        (cgroup / "cgroup.procs").write_text(str(process.pid))
+        with cluster.dead([worker]):
+            check("the fence", process.wait(), -signal.SIGKILL)
+    wait_for("the next kubelet", lambda: lease(cluster) and kubelet_runs(cluster))
 
 
 def test_the_account_of_the_last_release(cluster):
