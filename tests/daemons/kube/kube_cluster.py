@@ -255,6 +255,8 @@ class Cluster(Crowd):
                 print(node.name, faults(node, "hb-kube"), self.said(node)[-1500:])
         print([(name_of(item), item["metadata"].get("annotations"), item["spec"])
                for item in self.view[NODES][:8]])
+        print("not ready:", [(name_of(pod), pod["status"])
+                             for pod in self.view[PODS] if not is_ready(pod)][:3])
 
 
 def main(functions, prepare=None, units=True):

@@ -46,8 +46,11 @@ class Kubelets:
         threading.Thread(target=self.run, daemon=True).start()
 
     def add(self, name, address):
+        """The Lease comes first. The controller manager remembers a deleted Node, and would take
+        a new one without any sign of life for one that has been silent since."""
+        self.api("POST", LEASES, {"metadata": {"name": name}, "spec": {
+            "holderIdentity": name, "renewTime": stamp(".000000")}})
         self.api("POST", NODES, node_of(name, address))
-        self.api("POST", LEASES, {"metadata": {"name": name}, "spec": {"holderIdentity": name}})
         with self.lock:
             self.due[name] = 0
 
