@@ -11,6 +11,8 @@
 #define NO_BALLOTS \
 	"has another file (Address, AddressDryRun or Machine), or an older module"
 #define STARTING	"is starting, which takes 5 seconds"
+#define DEMOTED \
+	"is a candidate, but comes last (its Service is not up, it yields, or it was cut off)"
 
 const char *hb_candidacy_words(const struct hb_rec *group,
 			       const struct hb_rec *member)
@@ -49,7 +51,7 @@ const char *hb_candidacy_words(const struct hb_rec *group,
 		return "is not among the Holders of its own file";
 	if (candidacy == HB_CANDIDACY_CANDIDATE &&
 	    hb_uint(member, HB_A_MEMBER_DEMOTED))
-		return "is a candidate, but comes last (its Service is not up, it yields, or it was cut off)";
+		return DEMOTED;
 	return candidacy < ARRAY_SIZE(words) ? words[candidacy] :
 					       "is no candidate";
 }
