@@ -175,7 +175,7 @@ static void placeholder_make(struct controller *ctrl)
 	snprintf(path, sizeof(path), "/sys/fs/cgroup/%s",
 		 hb_group_fence_target(group));
 	/* "hbctl apply" can change the fence during the wait. */
-	if (strcmp(path, ctrl->placeholder))
+	if (strcmp(path, ctrl->placeholder) != 0)
 		kubelet_wait_end(ctrl);
 	if (!mkdir(path, 0755))
 		memcpy(ctrl->placeholder, path, sizeof(path));
