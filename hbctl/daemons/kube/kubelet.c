@@ -163,11 +163,10 @@ static bool must_still_wait(const struct controller *ctrl)
  */
 static void placeholder_make(struct controller *ctrl)
 {
-	const struct hb_group_section *section;
+	const struct hb_group_section *section = kubelet_group(ctrl);
 	const struct hb_group *group;
 	char path[sizeof(ctrl->placeholder)];
 
-	section = group_of(&ctrl->cluster, ctrl->self);
 	group = section ? hb_group_list_find(ctrl->groups, section->name) :
 			  NULL;
 	if (!group || hb_group_fence_id(group) != HB_FENCE_CGROUP)
