@@ -473,7 +473,9 @@ static void hb_runner_tasklet(struct tasklet_struct *tasklet)
 
 /* Hard interrupt, but softirq with PREEMPT_RT. The end of a hard interrupt runs
  * the tasklet, unless softirqs run already. Then they may be left to ksoftirqd,
- * and another interrupt has to come.
+ * and another interrupt has to come. That one can arrive when the runner has
+ * nothing left to do. It must not set yet another one, because these would go
+ * on at the highest rate for as long as the CPU is busy with softirqs.
  */
 static enum hrtimer_restart hb_runner_alarm(struct hrtimer *alarm)
 {
@@ -485,7 +487,7 @@ static enum hrtimer_restart hb_runner_alarm(struct hrtimer *alarm)
 		return HRTIMER_NORESTART;
 	}
 	tasklet_schedule(&runner->tasklet);
-	if (in_serving_softirq()) {
+	if (in_serving_softirq() && atomic64_read(&runner->at) != KTIME_MAX) {
 		kick = clamp(hb_runner_late_ns(runner, ktime_get()) / 2,
 			     HB_TIMER_KICK_MIN_NS, HB_TIMER_KICK_MAX_NS);
 		hrtimer_start(alarm, kick, HRTIMER_MODE_REL_PINNED_HARD);
