@@ -20,9 +20,11 @@
 COUNT=$(often 60 20)
 # Delays of 100 us on average must leave the CPUs some time.
 EVERY_US=$((SLOW * 20000))
-# The shortest interval. The delays of KCSAN make a heartbeat take several milliseconds.
+# The shortest interval
 BEAT_US=1000
-[[ ${HB_VEHICLE:-} != *kcsan ]] || BEAT_US=50000
+# The delays of KCSAN make a heartbeat take several milliseconds. If softirqs need all the time of
+# the one CPU that is online, no process runs, and so none ever ends the load.
+[[ ${HB_VEHICLE:-} != *kcsan ]] || BEAT_US=100000 EVERY_US=500000
 
 goes_on()
 {
