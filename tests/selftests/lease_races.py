@@ -33,7 +33,8 @@ def meanwhile(*loops):
 
 
 def roll_out(net, **changes):
-    net.settings["Interval"] = "200ms"
+    # Under KCSAN, a heartbeat of a group costs so much that softirqs would starve the test.
+    net.settings["Interval"] = "1s"
     net.write(**changes)
     net.apply(*net.nodes)
 
