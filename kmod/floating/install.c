@@ -198,18 +198,23 @@ static void hb_install_remove_all(struct hb_installer *in)
 	mutex_unlock(&in->lock);
 }
 
+static void hb_install_sleep(struct hb_installer *in, u64 until_ns)
+{
+	s64 left = max_t(s64, until_ns - ktime_get_ns(), 0);
+
+	/* The macro reads what its timer writes without READ_ONCE(). */
+	data_race(wait_event_interruptible_hrtimeout(in->wait,
+						     hb_install_is_woken(in),
+						     left));
+}
+
 static int hb_install_thread(void *arg)
 {
 	struct hb_installer *in = arg;
-	s64 left;
 
 	complete(&in->runs);
-	while (!kthread_should_stop()) {
-		left = hb_install_look(in) - ktime_get_ns();
-		wait_event_interruptible_hrtimeout(in->wait,
-						   hb_install_is_woken(in),
-						   max_t(s64, left, 0));
-	}
+	while (!kthread_should_stop())
+		hb_install_sleep(in, hb_install_look(in));
 	hb_install_remove_all(in);
 	return 0;
 }
