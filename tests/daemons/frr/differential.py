@@ -18,6 +18,9 @@
 # - FRR's own BFD resets BGP and OSPF at a router's AdminDown, against RFC 5882, section 3.2. With
 #   hb-frr they go on. If that router then dies, only their own timers can tell.
 # - Static routes go 2 s after an AdminDown.
+# - When a client lets go of a shared session, bfdd sets it Down, and tells no data plane. If that
+#   client asks again at once, OSPF hears this Down and begins anew. FRR's own BFD sends the Down
+#   to the router instead, which would reset OSPF too, if BIRD followed BFD here.
 # - bfdd does not count a failure if a client has let go just before, which is a race in both runs.
 
 import collections
@@ -46,6 +49,8 @@ PROTOCOLS = ("bgp", "ospf", "static")[:2 + bfd_speakers.HAS_MGMTD]
 SETTLE, PATIENCE = 6, 30
 # Seconds by which hb-frr may be later with a route that returns, and after an AdminDown
 RETURN, ADMIN_DOWN = 3, 2
+# A router that loses an adjacency twice waits this long with its second LSA (RFC 2328, appendix B).
+MIN_LS_INTERVAL = 5
 # A router dies anywhere between two of its packets, and a change falls between two looks.
 INTERVAL, LOOK = 0.3, 0.1
 RTM_GETROUTE, NLMSG_DONE, NLM_F_DUMP_REQUEST, RTA_DST = 26, 3, 0x301, 1
@@ -375,12 +380,19 @@ def lateness(own, ours):
     return {route: round(ours[route] - own[route], 1) for route in own.keys() & ours.keys()}
 
 
+def return_limit(event, own, protocol):
+    """OSPF may begin anew only where FRR's own BFD has failed at a router."""
+    resets_ospf = event.kind in ("client_crashes", "bgp_asks_again") and own.seen > 0
+    return RETURN + MIN_LS_INTERVAL * (protocol == "ospf" and resets_ospf)
+
+
 def faults_of(event, own, ours):
     back, gone = lateness(own.back, ours.back), lateness(own.gone, ours.gone)
     allowed = INTERVAL + LOOK + ADMIN_DOWN * (event.kind == "says_admin_down")
     most = max(own.failures, ours.seen)
     faults = {"hb-frr keeps": ours.dead - own.dead, "hb-frr lacks": own.living - ours.living,
-              "hb-frr is late with": {each for each in back.items() if each[1] > RETURN},
+              "hb-frr is late with": {(route, seconds) for route, seconds in back.items()
+                                      if seconds > return_limit(event, own, route[1])},
               "hb-frr is late to remove": {each for each in gone.items() if each[1] > allowed},
               "FRR counts more failures": [ours.failures] * (ours.failures > most)}
     others = {"only FRR keeps": own.dead - ours.dead, "only FRR lacks": ours.living - own.living,
