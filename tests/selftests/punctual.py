@@ -149,8 +149,11 @@ def test_the_watchdog_is_fed_under_load(fleet):
 def test_no_lease_without_time_for_the_fence(fleet):
     """Only with PREEMPT_RT does the fence need a thread."""
     holder = set_group(fleet, 3, FENCE)[0]
-    reserve = "chrt", "-d", "-T", "8300000", "-P", "10000000", "0", "sleep", "1d"
-    with subprocess.Popen(reserve) as other:
+    # Of 95 %, this leaves 8: too little for the fence, but enough for the kernel's fair server.
+    # Linux 6.12 no longer counts that server after a change of sched_rt_runtime_us.
+    reserve = "chrt", "-d", "-T", "8700000", "-P", "10000000", "0", "sleep", "1d"
+    with subprocess.Popen(reserve) as other, contextlib.ExitStack() as stack:
+        stack.callback(other.kill)
         time.sleep(0.2)
         if IS_RT:
             check("request", refusal(holder),
@@ -158,7 +161,6 @@ def test_no_lease_without_time_for_the_fence(fleet):
                    "SCHED_DEADLINE on two CPUs, and too little is left"))
         else:
             take_lease(holder)
-        other.kill()
     take_lease(holder)
 
 
