@@ -771,9 +771,11 @@ def full_run(_a, _b):
     room = os.statvfs("/run")
     run("mount", "-o", f"remount,nr_blocks={room.f_blocks - room.f_bfree + 256}", "/run")
     try:
-        sh("dd if=/dev/zero of=/run/filler bs=4k")
+        sh(fill := "dd if=/dev/zero of=/run/filler bs=4k oflag=append conv=notrunc")
         run("nft", "flush ruleset")
         time.sleep(20)
+        # A daemon that cannot write empties its status, which frees a page.
+        sh(fill)
         await_check("WARNING", "/run is full")
     finally:
         os.remove("/run/filler")
