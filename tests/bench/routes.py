@@ -9,11 +9,13 @@
 #   failover  from the end of the detection time until FRR has deleted the route
 #   restart   from a restart of FRR until the route of a passive BGP neighbour is back
 #   arrival   SESSIONS sessions, after a start of either side
-#   hogs      BGP at 10 ms x 3, next to endless real-time loops on all CPUs for DURATION seconds
+#   hogs      BGP at 10 ms x 3, next to real-time loops on all CPUs, in ten trials that share
+#             DURATION seconds
 
 import contextlib
 import ctypes
 import json
+import math
 import os
 import random
 import re
@@ -37,7 +39,8 @@ from routing_daemons import OURS, THEIRS, BgpBird, Router, has_route, sessions
 
 DEATHS = int(os.environ.get("DEATHS", 20))
 SESSIONS = int(os.environ.get("SESSIONS", 1000))
-DURATION = int(os.environ.get("DURATION", 600))
+TRIALS = 10
+TRIAL_S = math.ceil(int(os.environ.get("DURATION", 600)) / TRIALS)
 SO_TIMESTAMPNS, ETH_P_IP, RTMGRP_IPV4_ROUTE, RTM_DELROUTE = 35, 0x800, 0x40, 25
 PROT_ALL = 7
 TRACING = Path("/sys/kernel/tracing")
@@ -299,7 +302,7 @@ def hog(cpu):
     libc.mprotect(ctypes.c_void_p(page), 4096, PROT_ALL)
     os.sched_setaffinity(0, {cpu})
     time.sleep(1)
-    signal.alarm(DURATION)
+    signal.alarm(TRIAL_S)
     os.sched_setscheduler(0, os.SCHED_FIFO, os.sched_param(99))
     return ctypes.CFUNCTYPE(None)(page)()
 
@@ -309,16 +312,21 @@ def hogs(*_):
     def counts(router):
         return router.resets(), sum(peer["session-down"]
                                     for peer in router.show("bfdd", "bfd peers counters"))
-    with bgp_pair("hb") as ours, bgp_pair("frr") as theirs:
+
+    def trial():
+        wait_for("BGP", lambda: time.sleep(1) or all(map(works, ours + theirs)))
         before = [counts(ours[0]), counts(theirs[0])]
         used = [os.wait4(pid, 0)[2] for pid in [hog(cpu) for cpu in range(os.cpu_count())]]
-        share = min(each.ru_utime + each.ru_stime for each in used) / DURATION
+        share = min(each.ru_utime + each.ru_stime for each in used) / TRIAL_S
         time.sleep(2)
         for kind, (router, _), then in zip(("hb", "frr"), (ours, theirs), before):
             resets, downs = (new - old for new, old in zip(counts(router), then))
-            report(what="hogs", bfd=kind, seconds=DURATION, cpus=len(used), share=share,
+            report(what="hogs", bfd=kind, seconds=TRIAL_S, cpus=len(used), share=share,
                    resets=resets, downs=downs)
         check("hb's resets", counts(ours[0]), before[0])
+    with bgp_pair("hb") as ours, bgp_pair("frr") as theirs:
+        for _ in range(TRIALS):
+            trial()
 
 
 def prepare():

@@ -2,6 +2,7 @@
 #
 # Debian's etcd, hb and hb-etcd on three nodes. n1 and n2 can lead, and n3 runs etcd. VARIANT=plain
 # leaves out hb. VARIANT=three runs etcd on all three nodes. VARIANT=plain-three does both.
+# A further word `tuned` gives Patroni its shortest ttl.
 
 import contextlib
 import glob
@@ -18,7 +19,8 @@ import nodes
 from nodes import check, run, wait_for
 
 nodes.WAIT = 300
-PLAIN, THREE = (word in os.environ.get("VARIANT", "").split("-") for word in ("plain", "three"))
+PLAIN, THREE, TUNED = (word in os.environ.get("VARIANT", "").split("-")
+                       for word in ("plain", "three", "tuned"))
 ETCD = "http://10.0.0.3:2379"
 
 

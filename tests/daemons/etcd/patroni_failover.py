@@ -21,11 +21,14 @@ import psycopg2
 import leases
 import nodes
 from cgroups import read
-from etcd_cluster import ETCD, PLAIN, THREE, cluster, endpoint, etcdctl, holds, kill
+from etcd_cluster import ETCD, PLAIN, THREE, TUNED, cluster, endpoint, etcdctl, holds, kill
 from nodes import check, run, wait_for
 from pages import blocks
 
 AS_POSTGRES = "setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups", "--reset-env"
+# Patroni's manual allows no shorter ttl, and demands loop_wait + 2 * retry_timeout <= ttl. A
+# shorter loop_wait would delay the failover, because the key would be younger at the failure.
+TIMES = {"ttl": 20, "loop_wait": 10, "retry_timeout": 5} if TUNED else {}
 
 
 def patroni_file(fleet, number, **more):
@@ -40,6 +43,7 @@ def patroni_file(fleet, number, **more):
             "etcd3": {"url": endpoint(fleet.nodes[number - 1])},
             "restapi": dict.fromkeys(("listen", "connect_address"), f"{address}:8008"),
             "bootstrap": {"initdb": ["no-sync", {"wal-segsize": "1"}], "dcs": {
+                **TIMES,
                 "synchronous_mode": True, "postgresql": {"use_pg_rewind": True, "parameters": {
                     "shared_buffers": "4MB", "max_connections": 25}}}},
             "postgresql": {

@@ -27,7 +27,9 @@ from nodes import HBCTL, ROOT, check, run, wait_for
 from plane import CONTROLLERS, NODES, PODS, SHARED, Plane, start
 from volumes import VOLUME_CONTROLLERS, Volumes
 
-ROUNDS, WATCHED_S = 5, 60
+ROUNDS, WATCHED_S = 10, 60
+# A kubelet renews its Lease every 10 s, so this grace period is only two renewals long.
+TUNED = "--node-monitor-grace-period=20s", "--node-monitor-period=2s"
 FILES = (*(f"{ROOT}/build/hbctl/{name}" for name in DAEMONS),
          *(f"{ROOT}/hbctl/systemd/{name}.service" for name in DAEMONS), f"{SHARED}/hb-kube.conf",
          "/usr/bin/systemctl", "/usr/lib/systemd/systemd", "/usr/lib/systemd/systemd-shutdown",
@@ -50,7 +52,7 @@ class Machines(Cluster):
                  "type filter hook prerouting priority 0; ip saddr @off drop; ip daddr @off drop; "
                  "}; }")
         self.api = Plane(self)
-        self.control(f"{CONTROLLERS},{VOLUME_CONTROLLERS}",
+        self.control(f"{CONTROLLERS},{VOLUME_CONTROLLERS}", *TUNED,
                      f"--flex-volume-plugin-dir={folder}/flex")
         for file in "traffic.yaml", "move-pods.yaml":
             self.api.apply(file)
@@ -109,11 +111,12 @@ def record(what, cluster, node, **figures):
 
 
 def deaths(cluster, what, measure):
-    """Kubernetes alone takes a minute, so it gets one death."""
-    for victim, rounds in (cluster.nodes[1], ROUNDS), (cluster.plain, 1):
+    for victim in cluster.nodes[1], cluster.plain:
         times, count = [], cluster.endpoints(victim)
-        for _ in range(rounds):
+        for turn in range(ROUNDS):
             cluster.heal(victim, count)
+            # The deaths meet all phases of the 10 s between two renewals of the Lease.
+            time.sleep(10 * turn / ROUNDS)
             with cluster.outage(victim) as cut:
                 times.append(measure(victim, cut))
         cluster.heal(victim, count)
