@@ -39,6 +39,7 @@ class Stage:
     files: str = ""
     run: str = 'selftests "$@"'
     words: str = ""
+    superset: str = ""
     packages: str = ""
     reads: str = ""
     ignores: str = ""
@@ -174,13 +175,19 @@ def repeated_in_ci(stages: dict[str, Stage]) -> list[Job]:
             and each not in tier(stages, "test-ci")]
 
 
+def full_tier(stages: dict[str, Stage]) -> list[Job]:
+    own = tier(stages, "test-full")
+    covered = {each.stage for each in own if each.words and each.words == each.stage.superset}
+    return [each for each in jobs(stages, BEFORE_FULL) if each.stage not in covered] + \
+        on_old_kernel(tier(stages, "test")) + own
+
+
 def jobs(stages: dict[str, Stage], texts: list[str]) -> list[Job]:
     """Each job once. Tiers begin with their longest jobs, so that all end at about one time."""
     found: list[Job] = []
     for text in texts:
         if text == "test-full":
-            found += jobs(stages, BEFORE_FULL) + on_old_kernel(tier(stages, "test")) + \
-                tier(stages, text)
+            found += full_tier(stages)
         elif text == OLD_SUITE:
             found += on_old_kernel(jobs(stages, BEFORE_FULL))
         elif text in TIERS:

@@ -195,6 +195,16 @@ def test_the_full_tier_has_the_long_one():
     check(run("test-full")[0], ["one", "two"])
 
 
+def test_the_full_tier_leaves_out_what_a_superset_has():
+    table = TABLE.replace("test\nfiles = two", "test:9 test-full:49\nwords = SEEDS\nfiles = two") \
+        .replace("two.sh two", "two.sh $1")
+    write("tests/stages.ini", table)
+    check(run("test-full")[0], ["49", "9", "one"])
+    write("tests/stages.ini", table + "superset = 49\n")
+    check(run("test-full")[0], ["49", "one"])
+    check(run("test")[0], ["9", "one"])
+
+
 def test_ci_runs_each_file_once():
     write("tests/stages.ini", TABLE + """
 [debug]

@@ -28,7 +28,7 @@ from plane import CONTROLLERS, NODES, PODS, SHARED, Plane, start
 from volumes import VOLUME_CONTROLLERS, Volumes
 
 ROUNDS, WATCHED_S = 10, 60
-# A kubelet renews its Lease every 10 s, so this grace period is only two renewals long.
+# Kubespray's manual gives these times for a fast reaction.
 TUNED = "--node-monitor-grace-period=20s", "--node-monitor-period=2s"
 FILES = (*(f"{ROOT}/build/hbctl/{name}" for name in DAEMONS),
          *(f"{ROOT}/hbctl/systemd/{name}.service" for name in DAEMONS), f"{SHARED}/hb-kube.conf",
