@@ -323,10 +323,11 @@ def hogs(*_):
             resets, downs = (new - old for new, old in zip(counts(router), then))
             report(what="hogs", bfd=kind, seconds=TRIAL_S, cpus=len(used), share=share,
                    resets=resets, downs=downs)
-        check("hb's resets", counts(ours[0]), before[0])
     with bgp_pair("hb") as ours, bgp_pair("frr") as theirs:
+        first = counts(ours[0])
         for _ in range(TRIALS):
             trial()
+        check("hb's resets", counts(ours[0]), first)
 
 
 def prepare():
