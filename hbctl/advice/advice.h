@@ -48,7 +48,7 @@ enum hb_rp_drops {
  * @drops: what reverse path filtering does
  * @all: all peers, if a finding has needed them
  * @node: a list of this node, likewise
- * @services: of all nodes, likewise
+ * @services: the services of all nodes, likewise
  * @queues: for each device, the first bad queue at or below it; likewise
  * @conntrack: the table of connection tracking, likewise
  * @has_conntrack: @conntrack has been read

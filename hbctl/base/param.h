@@ -21,11 +21,11 @@ typedef int hb_param_fn(const struct hb_param *param, char *text, void *field);
 
 /**
  * struct hb_param - a row of a table, which ends with an empty row
- * @name: as the operator writes it
+ * @name: the name as the operator writes it
  * @read: stores the value in its field; NULL if the name has no value
- * @offset: of the field in the caller's structure
+ * @offset: the offset of the field in the caller's structure
  * @flags: HB_PARAM_...
- * @arg: for @read
+ * @arg: the argument for @read
  */
 struct hb_param {
 	const char *name;

@@ -6,7 +6,10 @@
 #include <netinet/in.h>
 #include <sys/un.h>
 
-/* @len: for connect(). @path: the file in the text, or NULL if there is none */
+/*
+ * @len: the length for connect().
+ * @path: the file in the text, or NULL if there is none
+ */
 struct hb_socket {
 	union {
 		struct sockaddr any;

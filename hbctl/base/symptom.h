@@ -152,10 +152,10 @@ extern const char *const hb_level_words[];
  * @how: what to do, in whole sentences, or "". An advice has a clause instead.
  * @peer: the peer whose state it tells or explains, or NULL
  * @path: the path of @peer that it concerns, or NULL
- * @more: for how many more peers or paths the same holds
+ * @more: the number of other peers or paths for which the same holds
  * @guess: a path has failed, and nothing tells why
  * @code: the exit code that it gives to "hbctl apply --check", or 0
- * @order: in which it was found
+ * @order: its place in the order in which the symptoms were found
  */
 struct hb_symptom {
 	enum hb_level level;

@@ -7,7 +7,7 @@
 
 /**
  * struct metric - a metric, with one value for each node, peer or path
- * @name: without the prefix hb_
+ * @name: the name without the prefix hb_
  * @help: one line
  * @attr: attribute with the value; a state becomes a label, and the value is 1
  */

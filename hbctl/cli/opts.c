@@ -39,8 +39,8 @@ static int turn_off(const struct hb_param *param, char *text, void *field)
 /**
  * struct opt - an option
  * @param: its name, and where its value goes
- * @has_arg: as for getopt_long()
- * @bit: of enum hb_opt, or 0 if every command knows the option
+ * @has_arg: whether it takes an argument, as for getopt_long()
+ * @bit: its bit of enum hb_opt, or 0 if every command knows the option
  * @letter: its short form, or 0
  * @help: what follows its name in "hbctl help", or NULL
  */

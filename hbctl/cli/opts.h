@@ -31,7 +31,7 @@ struct hb_opts {
 	unsigned int given;	/* enum hb_opt */
 	bool json, color, help, version, no_timestamp;
 	const char *netns;	/* NULL without --netns */
-	const char *when;	/* of --color */
+	const char *when;	/* the argument of --color */
 	const char *since;	/* NULL without --since */
 	__u64 lines;		/* 0 is no limit */
 	__u64 count;		/* 0 is no limit */

@@ -18,7 +18,7 @@ typedef void etcd_reply_fn(void *data, const json_t *reply);
 /**
  * struct etcd - a client
  * @http: its connections
- * @data: for the callbacks
+ * @data: the argument for the callbacks
  * @settings: how to connect
  * @at: the index of the endpoint in use
  * @token: what proves the password, or NULL

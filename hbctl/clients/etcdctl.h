@@ -9,8 +9,8 @@
 
 /**
  * struct etcd_endpoint - one way to etcd
- * @name: as the operator wrote it
- * @url: with its scheme, and without a slash at the end
+ * @name: the name as the operator wrote it
+ * @url: the URL with its scheme, and without a slash at the end
  * @socket: the file of a Unix socket, or NULL
  * @has_port: the name has a port, or needs none
  */
@@ -21,7 +21,7 @@ struct etcd_endpoint {
 
 /**
  * struct etcdctl - the settings; texts are NULL if they are not set
- * @endpoints: at least one, and one of this machine first
+ * @endpoints: the ways to etcd; at least one, and one of this machine first
  * @n: their number
  * @tls: whom to trust, and who this end is
  * @user: a name, or NAME:PASSWORD

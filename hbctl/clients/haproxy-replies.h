@@ -12,7 +12,10 @@
 #define HAPROXY_STAT		"show stat %u 4 %u typed"
 #define HAPROXY_NAME_MAX	500
 
-/* A health check or an agent check. @paused: as after "disable health" */
+/*
+ * A health check or an agent check.
+ * @paused: it is off, as after "disable health"
+ */
 struct haproxy_check {
 	bool runs, paused;
 };

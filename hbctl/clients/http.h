@@ -42,7 +42,7 @@ enum http_failure {
  *	has its own connection, which ends 4 s after the other host dies.
  * @done: the transfer has ended. @error is NULL if the server has answered with
  *	any status, and then @body is its answer.
- * @data: for both callbacks
+ * @data: the argument for both callbacks
  * @method: instead of GET or POST, or NULL
  * @headers: further lines of the header and then NULL, or NULL
  * @place: HOST:PORT to connect to instead of that in @url, or NULL
@@ -60,7 +60,7 @@ struct http_request {
 /**
  * struct http_transfer - one transfer after the other; all zeros at first
  * @failure: the kind of the last error
- * @status: of the last reply or the present stream, such as 200
+ * @status: the status of the last reply or the present stream, such as 200
  * @own_address: this end of the last connection
  * @running: NULL unless a transfer runs
  * @retry_s: the Retry-After of the last reply, or 0

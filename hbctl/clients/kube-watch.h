@@ -27,7 +27,7 @@ struct kube_watch_ops {
  * struct kube_watch - the caller fills in the first three fields
  * @kube: the client
  * @ops: what to follow, and the callbacks
- * @data: for the callbacks
+ * @data: the argument for the callbacks
  * @version: up to which all changes are known, or "" if a list is needed
  * @list: its request
  * @v: the Nodes on the pages of the list so far

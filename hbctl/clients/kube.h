@@ -16,15 +16,15 @@
 /**
  * struct kube_request - what to ask
  * @method: such as "PATCH", or NULL for "GET"
- * @path: with its query
- * @type: of the body, or NULL for plain JSON
+ * @path: the path with its query
+ * @type: the content type of the body, or NULL for plain JSON
  * @body: which the client frees, or NULL
  * @item: makes it a list, whose @path has a query. Gets each of its objects.
  * @cached: the list may be a little old, which spares etcd
  * @only: ask no server but this one, counted from 1, unless it is 0
  * @until_ns: no try begins later, unless it is 0; the result is KUBE_EXPIRED
  * @done: gets the reply, of a list the last page. The client frees it.
- * @data: for both callbacks
+ * @data: the argument for both callbacks
  *
  * A request can reach two servers, so a write needs a precondition.
  */
@@ -72,7 +72,7 @@ struct kube_call {
 
 /**
  * struct kube - a client
- * @loop: in which it works
+ * @loop: the loop in which it works
  * @http: its connections
  * @file: the kubeconfig, which is read again when it changes
  * @stamp: the stamp of @file when it was read
@@ -83,7 +83,7 @@ struct kube_call {
  * @search: asks for them
  * @at: the server in use; those of @config count first
  * @slow: how often the time limit has been doubled
- * @slow_ns: until when the longer time limit holds
+ * @slow_ns: the time until which the longer time limit holds
  */
 struct kube {
 	sd_event *loop;

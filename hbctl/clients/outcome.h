@@ -21,7 +21,7 @@ enum outcome_kind {
 /**
  * struct outcome - of a request
  * @kind: what to do next
- * @reply: for OUTCOME_REPLY, and NULL otherwise. The caller frees it.
+ * @reply: the reply for OUTCOME_REPLY, and NULL otherwise. The caller frees it.
  * @why: the error and its remedy, fit to print
  */
 struct outcome {

@@ -17,9 +17,9 @@
 /**
  * struct systemd - a connection; the caller fills in all but @bus
  * @changed: the subscription has begun, or systemd may know other units now
- * @data: for @changed
+ * @data: the argument for @changed
  * @unit_files: call @changed also when a unit is enabled or disabled
- * @bus: for other calls
+ * @bus: the connection for other calls
  */
 struct systemd {
 	void (*changed)(void *data);

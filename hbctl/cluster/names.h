@@ -6,7 +6,10 @@
 #include <stddef.h>
 #include <linux/types.h>
 
-/* @index: in the array of its kind. @given: a bit for each setting it has. */
+/*
+ * @index: its place in the array of its kind.
+ * @given: a bit for each setting it has.
+ */
 struct hb_named {
 	const char *name;
 	size_t index;

@@ -11,7 +11,7 @@
 /**
  * struct setting - a key of the file
  * @key: its name
- * @type: of its value
+ * @type: the type of its value
  * @field: the offset of the field in each kind of section, or 0
  * @attr: type and limits, for hb_type_value
  */

@@ -12,7 +12,7 @@
  *	have several blocks.
  * @cluster: the whole file
  * @at: its first line
- * @kind: of its section
+ * @kind: the kind of its section
  * @section: a structure of sections.h, or NULL before the first section
  * @given: a bit for each setting that this block has had
  * @ever: the same for all blocks of the section
@@ -36,7 +36,7 @@ int hb_setting_take(struct hb_block *block, const struct hb_ini *ini);
 
 /**
  * struct hb_line - a setting with its value
- * @block: in which it stands
+ * @block: the block in which it stands
  * @key: its name
  * @attr: type and limits, for hb_type_value
  * @text: the value, which the parser may cut up and keep
@@ -59,7 +59,7 @@ struct hb_line {
  * @parse: reads it into its field, and opens nothing. A line that fails is read
  *	again as version 0.2.0 read it. So a failure must add nothing to a
  *	list, and a success must replace the whole of any other value.
- * @size: of the field, which is all zeros without the setting
+ * @size: the size of the field, which is all zeros without the setting
  * @is_list: each line adds to it
  * @clear: frees what the field points to, or is NULL
  */

@@ -22,7 +22,7 @@
  * @replica: it can hold only after etcd has made it the leader
  * @rank: the lowest one is preferred
  * @members: size of its own list of members
- * @quorum: of that list
+ * @quorum: the quorum of that list
  * @list: those of the members here that its list has too
  * @backers: the members whose backing would reach it in time
  * @strangers: with a longer list, how many more backers it has than @backers
@@ -38,7 +38,7 @@ struct hb_prospect {
 
 /**
  * struct hb_forecast - a group; a caller changes a copy to ask "what if"
- * @group: as the kernel has described it
+ * @group: the group as the kernel has described it
  * @self: number of this member, or HB_NO_MEMBER
  * @holder: number of the present holder, or HB_NO_MEMBER
  * @alone: a member holds without a quorum

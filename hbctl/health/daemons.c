@@ -21,9 +21,9 @@
  * struct instance - a daemon of this node
  * @kind: its row in the table
  * @need: what the cluster file asks of it
- * @group: for HB_PER_GROUP, or else NULL
- * @name: as in "hb-act" or "hb-etcd@db"
- * @unit: of systemd
+ * @group: the group for HB_PER_GROUP, or else NULL
+ * @name: its name, such as "hb-act" or "hb-etcd@db"
+ * @unit: its systemd unit
  */
 struct instance {
 	const struct hb_daemon_kind *kind;

@@ -28,14 +28,14 @@ enum hb_health_flag {
  * struct hb_health - an examination
  * @conn: the module
  * @flags: HB_HEALTH_...
- * @node: as the kernel has it, or NULL if it has not told
+ * @node: this node as the kernel has it, or NULL if it has not told
  * @peers: all peers
  * @n_peers: how many of @peers count, from the first on
- * @services: of all nodes
- * @groups: of this node
+ * @services: the services of all nodes
+ * @groups: the groups of this node
  * @found: the symptoms, the worst first. One with a peer only tells its state,
  *	as a table does too.
- * @level: of the worst one, and at least HB_NOTE
+ * @level: the level of the worst one, and at least HB_NOTE
  * @idle: hb is stopped or not configured, so the peers' states mean nothing
  * @has_frr: hb-frr runs or should run, so the node needs no cluster file
  * @exam: the advice on the network. Its warnings are symptoms too.

@@ -14,7 +14,7 @@ struct step {
 
 /**
  * struct hb_change - a transaction
- * @name: of the node, or ""
+ * @name: the name of the node, or ""
  * @node: its other settings
  * @n_keys: number of @keys, or 0 if the keys of the node stay
  * @keys: the first one signs

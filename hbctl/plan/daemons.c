@@ -36,8 +36,8 @@ static bool is_nodes(const char *line)
 
 /**
  * struct change - how two texts of struct hb_loaded differ
- * @settings: in a line of a setting
- * @nodes: in the line for the nodes
+ * @settings: they differ in a line of a setting
+ * @nodes: they differ in the line for the nodes
  */
 struct change {
 	bool settings, nodes;

@@ -49,16 +49,16 @@ struct hb_daemon_words {
 
 /**
  * struct hb_daemon_kind - a daemon; only @name and @loss are necessary
- * @name: of its program, its unit and its status
+ * @name: the name of its program, its unit and its status
  * @loss: what does not happen without it
- * @flags: of enum hb_daemon_flag
+ * @flags: the bits of enum hb_daemon_flag
  * @has_work: whether the cluster file gives it work on the node of @spec, or
  *	with NULL on any node
  * @settings: what it keeps of the cluster file; "hbctl apply" reloads it
  * @owner: it has work if a peer has this owner
  * @socket: it has work if another program listens at this path
- * @unready: for the time before it has begun its work
- * @uninstalled: for a daemon that has a package of its own
+ * @unready: the words for the time before it has begun its work
+ * @uninstalled: the words for a missing daemon that has a package of its own
  * @fault: the subject of a fault that has a remedy of its own
  */
 struct hb_daemon_kind {

@@ -21,7 +21,7 @@ static __u64 mix(__u64 hash, const char *text, __u64 number)
 	return (hash ^ hash >> 29) * 0xbf58476d1ce4e5b9;
 }
 
-/* @place: of an action among those of its section */
+/* @place: the position of an action among those of its section */
 static void __printf(3, 4) line_add(struct hb_writer *w, unsigned int place,
 				    const char *fmt, ...)
 {

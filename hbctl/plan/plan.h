@@ -11,12 +11,12 @@
 
 /**
  * struct hb_present - this node as the kernel has it
- * @features: of the module
+ * @features: the features of the module
  * @node: a list of one
  * @same_keys: it has exactly the wanted keys, and signs with the first one
  * @other_keys: for each wanted peer, whether it lacks the keys of its section
  * @keys_unknown: the module cannot tell, so only their number was compared
- * @peers: in the order of names
+ * @peers: the peers in the order of names
  * @services: those that the last file gave it
  * @groups: its groups
  */

@@ -13,9 +13,10 @@
 
 /**
  * struct hb_needs - what the cluster file asks of each daemon
- * @of: by enum hb_daemon_id
+ * @of: the needs of each daemon, by enum hb_daemon_id
  * @of.work: the file gives it work on this node
- * @of.digest: of the settings that it should have, or "" if that is unknown
+ * @of.digest: the digest of the settings that it should have, or "" if that is
+ *	unknown
  */
 struct hb_needs {
 	struct hb_need {
@@ -32,7 +33,7 @@ void hb_needs_of_node(struct hb_needs *needs, const struct hb_cluster *cluster,
 /**
  * struct hb_record - a record, compared with the files as they are now
  * @exists: otherwise, all else is empty
- * @needs: of the file at that time
+ * @needs: the needs of the file at that time
  * @kernel: a digest of the kernel's settings at that time
  * @key_set: a command has given the kernel a key since
  * @changed: a part of the cluster file that has changed since, or ""

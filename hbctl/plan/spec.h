@@ -17,8 +17,9 @@
  * @pair: the section that gives it keys of its own, or NULL
  * @keys: those keys; the first one signs
  * @n_keys: 0 unless they have been read
- * @service: for which a BFD session stands, "" for none, or NULL to keep it
- * @bfd_keys: of a BFD peer, if they have been read
+ * @service: the service for which a BFD session stands, "" for none, or NULL to
+ *	keep it
+ * @bfd_keys: the keys of a BFD peer, if they have been read
  */
 struct hb_peer_spec {
 	const struct hb_node_section *node;

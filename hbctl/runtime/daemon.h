@@ -36,7 +36,8 @@
  * struct daemon - a daemon that runs; times are of CLOCK_MONOTONIC
  * @data: what daemon_main() got
  * @conn: the connection to the module
- * @loop: for the daemon's own sources. No callback waits for another program.
+ * @loop: the loop for the daemon's own sources. No callback waits for another
+ *	program.
  * @option: the command line has the option
  * @words: the other words of the command line, and then NULL
  * @since: the first event to take. It is HB_NOW unless @start changes it.
@@ -56,7 +57,7 @@ struct daemon {
 
 /**
  * struct daemon_ops - a kind of daemon; only @name and @round are necessary
- * @name: of the program
+ * @name: the name of the program
  * @usage: what follows the name in the message about a wrong command line
  * @option: an option such as "--dry-run", which stands before the words. With
  *	it, the program is not the daemon of this machine, and has no status.

@@ -24,8 +24,8 @@ enum part { ALIVE, READY, TRYING, TARGETS, EXPOSED, LOADED, READING, FAULTS,
 
 /**
  * struct status - of this process
- * @name: of the daemon, or NULL before status_open()
- * @instance: as in hb_daemon_read()
+ * @name: the name of the daemon, or NULL before status_open()
+ * @instance: the instance, as in hb_daemon_read()
  * @parts: some lines each, or NULL
  * @faults: those that are not published yet
  * @fd: the file with the lock, or -1

@@ -15,8 +15,8 @@
  * @up: its state is up
  * @down: its state is down
  * @withheld: its own actions wait
- * @silence: since its last heartbeat
- * @interval: of its heartbeats
+ * @silence: the time since its last heartbeat
+ * @interval: the interval of its heartbeats
  * @acted_at: when the daemon handled its last death, or 0
  */
 struct witness {
@@ -52,8 +52,9 @@ struct history {
  * @detect: its detection time
  * @since: the age of the verdict
  * @late: how late this machine was with the verdict
- * @port: of its heartbeats
- * @tcp_ms: since it last sent anything over TCP, or TCP_NONE or TCP_UNASKED
+ * @port: the port of its heartbeats
+ * @tcp_ms: the time since it last sent anything over TCP, or TCP_NONE or
+ *	TCP_UNASKED
  */
 struct death {
 	struct history history;
@@ -71,7 +72,7 @@ struct death {
  * @history: the time, the limit and the last hold
  * @since: when the news came
  * @died: the nodes that count for the limit, including this one
- * @tcp_ms: as for a peer
+ * @tcp_ms: the TCP silence, as for a peer
  */
 struct hearsay {
 	struct history history;

@@ -49,7 +49,7 @@ const char *hb_fault_effect(const struct hb_symptom *fault);
  * @targets: it starts targets of systemd that other units use
  * @dry_run: it only prints its actions
  * @file: the cluster file that it reads, or ""
- * @digest: of the settings that it works with, see plan/loaded.h
+ * @digest: the digest of the settings that it works with, see plan/loaded.h
  * @reading: changes whenever it has read @file, with or without success
  * @refused: why its last reload failed, or ""
  * @exposed: why it lacks its priority or its locked memory, or ""

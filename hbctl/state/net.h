@@ -22,7 +22,7 @@ struct nl_msg;
  * @has_carrier: its cable is in
  * @has_ip6: it can have IPv6 addresses
  * @name: its name
- * @kind: as in "ip link add type", and empty for a card
+ * @kind: the kind as in "ip link add type", and empty for a card
  */
 struct hb_link {
 	unsigned int index;

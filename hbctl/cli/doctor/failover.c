@@ -15,7 +15,8 @@
 /**
  * struct device - what is known of a device
  * @own: its failover, if it has a port to spare
- * @slowest: of itself and the devices below it; NULL until it is examined
+ * @slowest: the slowest of itself and the devices below it; NULL until it is
+ *	examined
  * @peer: of the peers that do not outlast @own, the one with the least slack
  * @slack_ns: the longest outage that @peer outlasts
  * @more: number of the other such peers

@@ -36,7 +36,7 @@
  * @path: the path
  * @peer: address of the peer; an IPv4 address is mapped
  * @self: address at this end
- * @port: at this end
+ * @port: the port at this end
  * @arrived: packets of the peer at the devices
  * @passed: packets of the peer behind the firewall
  * @crossed: a packet of the router has come to the other port of BFD
@@ -57,8 +57,8 @@ struct probe {
  * struct packet - what a tap has seen
  * @from: the sender
  * @to: the destination, if @device is set
- * @port: of the destination
- * @device: at which it has arrived, or 0 behind the firewall
+ * @port: the port of the destination
+ * @device: the device at which it has arrived, or 0 behind the firewall
  * @for_host: it has the hardware address of that device
  */
 struct packet {

@@ -12,7 +12,7 @@
 
 /**
  * struct hb_tune_advice - the result for a peer
- * @peer: as the kernel reports it
+ * @peer: the peer as the kernel reports it
  * @model: its path
  * @now: the present setting
  * @best: the proposed one

@@ -17,7 +17,7 @@ struct sd_bus;
 /**
  * struct job - one action for one node
  * @action: what to do
- * @node: for whom
+ * @node: the node for which it acts
  * @down: it was last asked to act, and not to undo that
  * @in_force: it has acted, and has not undone that yet
  * @inherited: hb-act 0.2.0 has acted, and no later one has undone that yet
@@ -43,9 +43,9 @@ enum wish { WISH_KEEP, WISH_START, WISH_STOP };
  * struct node - a node of the file or the roster, or a service on one node
  * @name: NODE or NODE:SERVICE
  * @act: the table that it is in
- * @next: in the table, where the services of a node follow it
+ * @next: the next entry in the table, where the services of a node follow it
  * @host: the node of a service, or else the node itself
- * @section: of the node
+ * @section: the section of the node
  * @member: the same if it comes from the roster, or else NULL
  * @router: the section that has @section if this is a router, or else NULL
  * @displaced: a living member has the address of this member
@@ -63,10 +63,11 @@ enum wish { WISH_KEEP, WISH_START, WISH_STOP };
  * @routes_round: the last one in which routes.c has seen it
  * @routes_cause: what it was then, as in "down"
  * @dead_paths: where it did not answer then, although it was up
- * @unknown_ns: since when such a host tells nothing of this service, or 0
+ * @unknown_ns: the time since which such a host tells nothing of this service,
+ *	or 0
  * @jobs: its actions
  * @n_jobs: number of @jobs
- * @wish: for its targets, not sent yet
+ * @wish: the wish for its targets, not sent yet
  * @unsent: the targets that needed no stop, because systemd had not loaded them
  * @calls: that systemd has not answered
  */
@@ -105,7 +106,7 @@ struct node {
  * @round: counts the rounds
  * @dry_run: print actions instead
  * @first: since the boot, at most hb-act 0.2.0 has run, which has no status
- * @incarnation: of this node
+ * @incarnation: the incarnation of this node
  * @saved: the event that /run/hb names as the next one
  * @keep_ns: when to look whether actions have been erased
  * @try_ns: when to try all actions, or 0 before the first time
@@ -113,7 +114,7 @@ struct node {
  * @touched: publishes the faults, or NULL if none has changed
  * @unloadable: the units of targets that systemd cannot load
  * @n_unloadable: their number
- * @roster: as it was last read
+ * @roster: the roster as it was last read
  * @roster_round: one more than the last round that has looked at its file
  * @roster_is_new: the members have not got its addresses yet
  * @roster_is_watched: a change of its file causes a round

@@ -9,14 +9,17 @@
 #include "daemons/act/act.h"
 #include "runtime/status.h"
 
-/* The worst fault of an action. @name: of a node that has it */
+/* The worst fault of an action. @name: the name of a node that has it */
 struct item {
 	enum hb_fault_kind kind;
 	char *action, *why;
 	const char *name;
 };
 
-/* @v: in the order of the file. @tree: by action, for tsearch() */
+/*
+ * @v: the items in the order of the file.
+ * @tree: the items by action, for tsearch()
+ */
 struct faults {
 	struct item **v;
 	size_t n;

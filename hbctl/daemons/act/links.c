@@ -23,7 +23,7 @@ static const char *const properties[] = {
 
 /**
  * struct link - a unit that a target wants
- * @path: of the link
+ * @path: the path of the link
  * @unit: its name
  * @sample: the link is to a template, and @unit is only one of its instances
  * @broken: the answer of systemd
@@ -44,7 +44,7 @@ struct link {
  * @bus: the connection to systemd
  * @call: the open question, or NULL
  * @timer: causes the next look at the files
- * @stamp: of the files at the last look
+ * @stamp: the stamp of the files at the last look
  */
 static struct links {
 	struct link *v;

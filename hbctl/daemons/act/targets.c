@@ -25,7 +25,7 @@
 /**
  * struct targets - what hb-act knows of systemd
  * @systemd: the connection
- * @calls: for nodes, that systemd has not answered
+ * @calls: the number of calls for nodes that systemd has not answered
  * @listing: the question for the targets has no answer yet, so wishes wait
  * @outdated: units have changed since that question
  * @used: the names of targets that have units, for tsearch()

@@ -42,7 +42,7 @@
  * struct keeper - the daemon
  * @daemon: its runtime
  * @etcd: its client
- * @name: of the group
+ * @name: the name of the group
  * @key: the leader key
  * @node: this node
  * @groups: all groups, as the pass has read them last
@@ -52,7 +52,7 @@
  * @fenced: the member whose key the pass removes
  * @done: for each member, the ended lease whose key is gone
  * @doing: the entry of @fenced
- * @status: for hbctl
+ * @status: the status for hbctl
  * @said: the last obstacle that was printed
  * @patroni: the application, if it is Patroni
  * @patroni_ns: when to ask for it again

@@ -7,7 +7,7 @@
 
 /**
  * struct facts - the key, and the group as it was after that
- * @state: of the lease of this node
+ * @state: the state of the lease of this node
  * @lease: the number of its last lease
  * @quorum: the group has one here
  * @changing: a member recalls the leases, or has other settings
@@ -16,7 +16,7 @@
  * @populated: a process runs in the cgroup of the fence
  * @database_outside: the key is Patroni's, but the cgroup has no PostgreSQL
  * @paused: Patroni is paused
- * @revision: of the key if it names this node, or else 0
+ * @revision: the revision of the key if it names this node, or else 0
  * @unused: a revision that this process has written, and no lease has had
  * @stopping: this process is to end
  */

@@ -38,7 +38,7 @@ enum renewal {
  * @state: how far it has come
  * @inherited: it comes from the last hb-frr
  * @warned: the journal knows that it has brought a short message
- * @stale_ns: since when it needs a renewal, or 0
+ * @stale_ns: the time since which it needs a renewal, or 0
  * @heard_ns: when its last message about a session came
  * @awaited: serial of the echo that it waits for, or 0
  * @ping_ns: when to ask for this echo
@@ -70,10 +70,10 @@ struct conn {
  * @answered: bfdd has answered an echo since this hb-frr began
  * @foreign: bfdd runs in another network namespace
  * @renewal: the one that is under way
- * @serial: of the last echo
+ * @serial: the serial number of the last echo
  * @connect_ns: when the next try to connect may come
  * @folder: tells when bfdd makes its socket, or NULL
- * @eager_ns: until then, a try that has failed is repeated at once
+ * @eager_ns: the time until which a try that has failed is repeated at once
  * @err: why the last one has failed, or 0
  * @read_ns: when bfdd was last seen to have read all states
  */

@@ -58,9 +58,9 @@ struct params {
  * @id: a reply repeats it
  * @is_short: it lacks fields of its type, and all below is empty
  * @lid: bfdd's number of the session
- * @serial: of an echo
- * @params: of the session
- * @ifindex: of its device as bfdd knows it, or 0
+ * @serial: the serial number of an echo
+ * @params: the parameters of the session
+ * @ifindex: the index of its device as bfdd knows it, or 0
  * @echo: the session should send BFD echoes
  * @unsupported: why hb cannot serve the session, or NULL
  */

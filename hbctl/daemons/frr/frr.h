@@ -42,9 +42,9 @@ enum report {
 /**
  * struct request - a session of bfdd
  * @lid: bfdd's number for it
- * @next: in the list of all
+ * @next: the next request in the list of all
  * @sibling: the next one of the same session
- * @conn: on which bfdd has it, or NULL after that has ended
+ * @conn: the connection on which bfdd has it, or NULL after that has ended
  * @session: that serves it, or NULL
  * @state: how much is known of it
  * @params: what it asks for
@@ -56,8 +56,9 @@ enum report {
  * @detached: bfdd may have forgotten its device, see devices.c
  * @vrf_stays: that is because the device was deleted, and its VRF was not
  * @vrf_is_gone: its VRF was missing at the last look
- * @provisional_ns: until when bgpd may replace it, or 0
- * @withhold_ns: until when it is not shown as Up for that reason, or 0
+ * @provisional_ns: the time until which bgpd may replace it, or 0
+ * @withhold_ns: the time until which it is not shown as Up for that reason,
+ *	or 0
  * @report: what is due
  * @reported: what bfdd has last heard
  * @withheld: the session was up then, but @reported is another state
@@ -100,17 +101,17 @@ static inline void request_report(struct request *request, enum report report)
 
 /**
  * struct session - a session with a router
- * @next: in the list of all
+ * @next: the next session in the list of all
  * @requests: that it serves. Without any, it is held.
  * @params: what its peer should have
- * @name: of its peer, or "" while it has none
+ * @name: the name of its peer, or "" while it has none
  * @shared: the peer is somebody else's, and hb-frr only reads it
  * @path: the index of its path in that peer
  * @known: @state has been read since the last request has joined
  * @path_state: hb's state of that path, which is init until its first Up, and
  *	left after the router's goodbye
  * @just_failed: it had only just failed when this hb-frr adopted it
- * @state: for bfdd
+ * @state: the state for bfdd
  * @refused: why the kernel has refused @params, or NULL
  * @due_ns: when to compare it with the kernel
  * @end_ns: when it ends if it is held

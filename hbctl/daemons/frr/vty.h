@@ -17,7 +17,7 @@ struct vty_session {
 
 /**
  * struct vty - the socket; the caller fills in the first three fields
- * @inquiry: with the daemon and the address
+ * @inquiry: the inquiry, with the daemon and the address
  * @take: gets each session of an answer
  * @ended: follows each question, also one that has failed
  * @asked_ns: when the open question was sent, or 0

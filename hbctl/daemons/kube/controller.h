@@ -39,26 +39,27 @@ enum remote_state {
 
 /**
  * struct remote - another node; times with _ns are of CLOCK_MONOTONIC
- * @next: in the list of all
- * @name: of the peer and of its Node
+ * @next: the next node in the list of all
+ * @name: the name of the peer and of its Node
  * @turn: how many others write about it before this node
  * @state: how far its death is handled
- * @silence: of its last death
+ * @silence: the silence of its last death
  * @overdue: that death was late, and still had no quorum
- * @due_ns: since when the marks for this death are allowed and confirmed, or 0
+ * @due_ns: the time since which the marks for this death are allowed and
+ *	confirmed, or 0
  * @writer: the other node that has begun to write the marks
- * @writer_ns: since when @writer is known
+ * @writer_ns: the time since which @writer is known
  * @held_ns: when the safety rules last held its marks back
  * @acted_ns: when they last allowed them
  * @lease: in a dry run, the number of its last lease, or 0
  * @ended: the number of its last lease that has ended, or 0
- * @ended_ns: since when @ended is known
+ * @ended_ns: the time since which @ended is known
  * @fence: what has killed the pods of the lease @ended
- * @deleted_ns: since when these pods are deleted, or 0
+ * @deleted_ns: the time since which these pods are deleted, or 0
  * @stateful: the last list of these pods had one of a StatefulSet
  * @used: the last such lease whose takeover is over
  * @unmark_ms: the marks that the next fields are about
- * @unmark_ns: since when these marks are known
+ * @unmark_ns: the time since which these marks are known
  * @renewed_ms: the first time that the kubelet's Lease showed after them, or 0
  * @marks: takes the pods out of their Services
  * @takeover: deletes them
@@ -83,14 +84,14 @@ struct remote {
 /**
  * struct own - this node
  * @is: what it knows of itself
- * @section: of its group with MovePods, or NULL
+ * @section: the section of its group with MovePods, or NULL
  * @group: the name of the group of its lease, or ""
  * @due: its Node must be read
  * @stale: the Node must be read once more, because something has happened
  *	during the job
  * @job: does this, and all that follows
  * @written: the last number that it has written
- * @cgroup_ns: until when the cgroup of the fence may be missing
+ * @cgroup_ns: the time until which the cgroup of the fence may be missing
  * @second_ns: when to look for marks on pods that have come late, or 0
  * @look_ns: when a member of that group reads its Node again
  * @server: the last one whose cache was compared with the pods
@@ -115,7 +116,7 @@ struct own {
  * @call: asks for one right
  * @next: the number of the right that @call asks for
  * @at_ns: when
- * @stamp: of the kubeconfig with which it asks
+ * @stamp: the stamp of the kubeconfig with which it asks
  * @ended: there has been a result
  * @fault: what the result shows to be wrong, or ""
  * @note: what the result shows could be better, or NULL
@@ -149,10 +150,10 @@ struct outbox {
  * @cluster: the file
  * @kube: its client
  * @self: the name of this node
- * @peers: as the kernel has them in this round
+ * @peers: the peers as the kernel has them in this round
  * @n_nodes: how many of @peers are nodes
- * @groups: as the kernel has them in this round
- * @watch: of the Nodes with hb's marks
+ * @groups: the groups as the kernel has them in this round
+ * @watch: the watch of the Nodes with hb's marks
  * @marked: the Nodes that @watch has found
  * @n_marked: the number of these Nodes
  * @deaths: the Nodes that were marked in the last minute, also if their marks

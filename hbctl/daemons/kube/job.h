@@ -45,8 +45,8 @@ struct lane {
 /**
  * struct job - its owner fills in the first three fields
  * @ctrl: the daemon
- * @name: of the Node
- * @owner: for the steps
+ * @name: the name of the Node
+ * @owner: the owner's data for the steps
  * @step: the next one in a list that ends with NULL, or NULL between two tries
  * @retry_ns: when the next try may begin
  * @restarts: tries in a row that have ended with a conflict or FLOW_AGAIN
@@ -54,15 +54,17 @@ struct lane {
  * @result: the worst one of this try
  * @fault: the last error, until the job ends
  * @call: any request but those for pods
- * @reason: of the Event for a write whose result is still unknown, or NULL
+ * @reason: the reason of the Event for a write whose result is still unknown,
+ *	or NULL
  * @message: the text of that Event
  * @meant: what that write was to make of the Node
  * @missing: there is no such Node
- * @node: as it was read or written last
+ * @node: the Node as it was read or written last
  * @taints: all taints of @node
- * @fresh_ns: until when a takeover may act on @node
- * @renewed_ms: of its kubelet's Lease, as that was read last, or 0
- * @pods: of the Node
+ * @fresh_ns: the time until which a takeover may act on @node
+ * @renewed_ms: the renewal time of its kubelet's Lease, as that was read last,
+ *	or 0
+ * @pods: the pods of the Node
  * @n_pods: their number
  * @next: the first one that was not looked at
  * @change: what happens to them

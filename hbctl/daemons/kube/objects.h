@@ -24,7 +24,7 @@
  * @stays: it is static, has ended by itself, or tolerates the taint
  *	out-of-service for ever
  * @failed: hb has given it the phase Failed, so no kubelet starts it
- * @deleted: by force, so only a finalizer keeps it
+ * @deleted: it was deleted by force, so only a finalizer keeps it
  * @has_volume: it can write to storage that outlasts it
  * @stateful: it belongs to a StatefulSet
  * @alive_ms: the last time at which it provably ran, or 0
@@ -53,7 +53,7 @@ __u64 lease_renewed_ms(const json_t *lease);
 json_t *node_patch(const struct kube_node *old, const json_t *taints,
 		   const struct kube_node *new);
 
-/* @name: of the Event itself */
+/* @name: the name of the Event itself */
 json_t *event_of(const char *name, const char *node, const char *writer,
 		 const char *reason, const char *message, __u64 now_ms);
 

@@ -85,7 +85,7 @@ bool node_shows(const struct kube_node *node, const struct kube_node *old,
  * @astray: the fence names a cgroup that the kubelet does not make
  * @misnamed: the kubelet has made its cgroup under the other usual name
  * @stopping: this process is to end
- * @state: of its lease
+ * @state: the state of its lease
  * @lease: the number of its last lease
  */
 struct own_status {

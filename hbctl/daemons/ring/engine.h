@@ -30,8 +30,8 @@ struct engine {
 
 /**
  * struct engine_ops - an adapter; none of its functions waits
- * @name: of the engine
- * @size: of its memory, which is all zeros at first
+ * @name: the name of the engine
+ * @size: the size of its memory, which is all zeros at first
  * @open: name this node, report all members, and then set nodes.complete
  * @tend: called every ENGINE_TEND_S seconds after that, unless it is NULL
  * @publish: tell all nodes the state of a node. Returns false if the news would

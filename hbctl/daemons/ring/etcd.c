@@ -26,10 +26,10 @@ typedef bool step_fn(struct store *store, const json_t *reply);
 
 /**
  * struct store - this node's session with etcd
- * @engine: for whom it works
+ * @engine: the engine for which it works
  * @etcd: the client
  * @keys: what it has read
- * @name: under which this node registers
+ * @name: the name under which this node registers
  * @address: the address under which this node registers
  * @borrowed: @address seems to be that of another machine
  * @lease: keeps the key of this node

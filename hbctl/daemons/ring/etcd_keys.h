@@ -9,8 +9,8 @@
 /**
  * struct keys - what this node has read
  * @nodes: gets the members and the news
- * @prefix: of all keys
- * @name: under which this node registers
+ * @prefix: the prefix of all keys
+ * @name: the name under which this node registers
  * @revision: all changes up to this one have arrived
  * @own_address: the value of the key with this name, or ""
  */

@@ -14,9 +14,9 @@
 
 /**
  * struct follower - of the Nodes
- * @engine: for whom it works
+ * @engine: the engine for which it works
  * @kube: the client
- * @watch: of all Nodes
+ * @watch: the watch of all Nodes
  * @slices: replaces it with EndpointSlices=yes
  * @name: what this machine is probably called there
  * @trouble: why the watch fails, or ""

@@ -9,8 +9,8 @@ enum { SLICES_MEMBERS, SLICES_MARKED, SLICES_OWN, SLICES_SOURCES };
 
 /**
  * struct slices_cache - the objects of one watch
- * @slices: of which it is a part
- * @ops: of that watch
+ * @slices: the struct slices of which it is a part
+ * @ops: the callbacks of that watch
  * @watch: that watch
  * @v: its objects, in any order
  * @n: their number
@@ -31,11 +31,11 @@ struct slices_cache {
  * struct slices - the caller fills in the first four fields
  * @kube: the client
  * @ops: get the members, as if from a watch of their Nodes
- * @data: for @ops
- * @name: of the Node of this machine
+ * @data: the argument for @ops
+ * @name: the name of the Node of this machine
  * @caches: the slices, the Nodes with marks, and the Node of this machine
  * @own_query: selects the last
- * @write: of the slice of this machine
+ * @write: the request that writes the slice of this machine
  * @timer: begins the next one
  * @trouble: why the last one has failed, or ""
  * @told: @ops have got the first list

@@ -16,7 +16,7 @@
 /**
  * struct hearsay - what others say about a node
  * @engine: what the engine says: up, left or suspect
- * @engine_ns: since when the engine says this
+ * @engine_ns: the time since which the engine says this
  * @news: what its observers said last, or NO_NEWS
  * @news_ns: when @news arrived
  * @order: the place of @news among all news

@@ -23,7 +23,7 @@
 
 /**
  * struct serf - the connection to the agent
- * @engine: for whom it works
+ * @engine: the engine for which it works
  * @place: HOST:PORT
  * @dialer: the thread that connects; it owns @fd and @refusal until it ends
  * @dialed: the descriptor on which @dialer says that it has ended

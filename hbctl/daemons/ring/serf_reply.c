@@ -115,7 +115,8 @@ static const char *item_take(struct replies *replies, struct nodes *nodes,
  * @mask: the bits of this byte that are a number
  * @width: bytes of the number, if it follows instead
  * @fixed: more bytes
- * @elements: for each unit of the number. With 0, the number counts bytes.
+ * @elements: the elements for each unit of the number. With 0, the number
+ *	counts bytes.
  */
 static const struct format {
 	unsigned char last, mask, width, fixed, elements;

@@ -29,10 +29,10 @@ static const struct report missing = IS(UNKNOWN, NO_UNIT);
 /**
  * struct unit - the unit of a service
  * @all: the list that it is in
- * @service: as the kernel has listed it
+ * @service: the service as the kernel has listed it
  * @match: the subscription to its changes
  * @known: systemd has told all its properties
- * @facts: for the rules
+ * @facts: the facts for the rules
  */
 struct unit {
 	struct units *all;
@@ -46,7 +46,7 @@ struct unit {
  * struct units - the services of this node that have a unit
  * @daemon: the runtime
  * @systemd: the connection
- * @services: of all nodes
+ * @services: the services of all nodes
  * @v: the units
  * @n: their number
  * @asked: number of those that systemd has answered for. D-Bus limits the open

@@ -25,9 +25,9 @@ enum scope {
 
 /**
  * struct aim - what an action hits
- * @addresses: of the node
+ * @addresses: the addresses of the node
  * @spared: a shared address that is left out, or NULL
- * @port: of the service, or 0 for all ports
+ * @port: the port of the service, or 0 for all ports
  * @round: the present one. What the kernel says holds for one round.
  */
 struct aim {
@@ -72,10 +72,10 @@ enum outcome {
  * @drains: it is away on purpose, and may still answer the requests that it has
  * @dry_run: change nothing
  * @sample: the other tasks cover only some of the nodes, as in a ring
- * @aim: for the scope of the action; it has at least one address
+ * @aim: the target for the scope of the action; it has at least one address
  * @dead_paths: for TRIGGER_NOT_UP, the addresses at which a peer that is up
  *	does not answer. The action is to be in force for these.
- * @why: for OUTCOME_IDLE and OUTCOME_FAILED
+ * @why: the reason for OUTCOME_IDLE and OUTCOME_FAILED
  * @waited: it has failed after a long wait, so the next try needs no pause
  * @job: the same for all tasks of one action and one node
  * @report: takes the outcome of a submitted task
@@ -100,9 +100,9 @@ struct task {
 
 /**
  * struct action_ops - a kind of action; it has either @run or @submit
- * @run: for each purpose, or NULL. It waits only for the kernel.
- * @submit: for an action that waits for another program. The task replaces the
- *	last one of its job, and its outcome is reported later.
+ * @run: the function for each purpose, or NULL. It waits only for the kernel.
+ * @submit: starts an action that waits for another program. The task replaces
+ *	the last one of its job, and its outcome is reported later.
  * @resume: clean up after the last hb-act. All actions that are in force have
  *	been submitted.
  * @down: the addresses for which it is done

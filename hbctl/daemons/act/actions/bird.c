@@ -21,8 +21,8 @@ struct errand {
  * struct bird - a control socket. BIRD lets only 8 connections wait, so the
  *	tasks take turns.
  * @inquiry: the connection; it stands first, so that both have one address
- * @next: in the list of all
- * @path: as in the file
+ * @next: the next socket in the list of all
+ * @path: its path, as in the file
  * @wrong: what is wrong with @path, or NULL
  * @errands: the first one is under way
  * @line: its command

@@ -14,8 +14,8 @@
  * struct note - about one server
  * @server: BACKEND/SERVER
  * @addr: that it had when an action last covered it
- * @flags: of enum server_note
- * @saved: as in the file
+ * @flags: the bits of enum server_note
+ * @saved: the flags as in the file
  * @aborts: with NOTE_CLOSE, how often its connections have been aborted
  * @reached: since the last count, an abort has found sockets of HAProxy's user
  * @close_ns: with NOTE_CLOSE, when the next step is due
@@ -30,7 +30,10 @@ struct note {
 	struct note *next;
 };
 
-/* @socket: as in the action. @tree: the notes by name, for tsearch() */
+/*
+ * @socket: its path, as in the action.
+ * @tree: the notes by name, for tsearch()
+ */
 struct notes {
 	char *socket;
 	struct note *first;

@@ -9,7 +9,10 @@
 /* Since 3.2, a line has to fit into HAProxy's buffer, by default of 16 KiB. */
 #define HAPROXY_LINE_MAX	4000
 
-/* @flags: of enum server_wish. @aim: of an action with WISH_DOWN, or NULL */
+/*
+ * @flags: the bits of enum server_wish.
+ * @aim: the aim of an action with WISH_DOWN, or NULL
+ */
 struct pass_wish {
 	unsigned int flags;
 	const struct aim *aim;
@@ -28,10 +31,10 @@ struct pass_wish {
  * @hurries: the orders come from @hurry
  * @err: the errno with which the socket has failed, or 0
  * @servers: the last list, also of an earlier pass
- * @wishes: for each of them
+ * @wishes: the wish for each of those servers
  * @list: the text of @servers
  * @steps: lists since the last new wish
- * @orders: of this step
+ * @orders: the orders of this step
  * @n_orders: their number
  * @sent: those that HAProxy has got
  * @answered: those that it has answered

@@ -35,9 +35,9 @@ struct claim {
  * struct proxy - one socket
  * @pass: stands first, so that both have one address
  * @wrong: why the socket in the file is none, or NULL
- * @claims: of all jobs
+ * @claims: the claims of all jobs
  * @tree: the same by job, for tsearch()
- * @round: of hb-act, in which the present pass began
+ * @round: the round of hb-act in which the present pass began
  * @again: begins the next pass
  * @next: a list of all
  */

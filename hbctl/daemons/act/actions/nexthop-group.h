@@ -24,10 +24,11 @@ struct member {
  * struct nexthop - a nexthop or a group
  * @id: its number
  * @protocol: RTPROT_..., which tells who has made it
- * @gateway: with the number of its device. Its length is 0 if there is none.
- * @members: of a group; they need free()
+ * @gateway: the gateway with the number of its device. Its length is 0 if there
+ *	is none.
+ * @members: the members of a group; they need free()
  * @n: their number, or 0 if this is no group
- * @type: of a group
+ * @type: the type of a group
  * @fdb: it belongs to a bridge
  * @counted: its hardware keeps statistics
  */

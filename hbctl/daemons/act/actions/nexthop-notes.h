@@ -10,7 +10,7 @@
 /**
  * struct absence - one reason to keep one member out
  * @group: its group
- * @member: with its weight
+ * @member: the member with its weight
  * @place: its index while all members are in
  * @name: NODE or NODE:SERVICE
  * @over: the member may return

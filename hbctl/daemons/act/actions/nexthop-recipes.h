@@ -27,7 +27,7 @@ struct carrier {
  * @place: index of a member while all are in
  * @in: the member is in the group, or was when that ended
  * @lost: the kernel has deleted the member
- * @carrier: of the member's device, while the member existed
+ * @carrier: the carrier of the member's device, while the member existed
  * @request: its payload follows. That of a group lacks the members.
  */
 struct recipe {

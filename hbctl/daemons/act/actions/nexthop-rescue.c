@@ -12,9 +12,9 @@
 
 /**
  * struct watch - a group that an action names
- * @survey: of its routes
- * @next: in the list of all
- * @round: of the last look
+ * @survey: the survey of its routes
+ * @next: the next watch in the list of all
+ * @round: the round of the last look
  */
 struct watch {
 	struct survey survey;

@@ -9,7 +9,7 @@
 
 /**
  * struct set - what kind of set it is
- * @type: of its elements, as nft numbers them
+ * @type: the type of its elements, as nft numbers them
  * @is_fixed: it is a map, or constant
  * @merges: it has "auto-merge"
  */

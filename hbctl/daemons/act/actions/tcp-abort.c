@@ -42,7 +42,7 @@ struct connection {
 /**
  * struct seen - connections with the node that hb-act asked for last
  * @aim: its addresses, and the round
- * @silence_ms: since the last packet came in on any of them, or -1
+ * @silence_ms: the time since the last packet came in on any of them, or -1
  * @v: the connections
  * @n: number of @v
  * @net: the devices, if a connection has needed them
