@@ -77,10 +77,10 @@ static void hb_filtered_note_bfd(const struct sk_buff *skb, int at)
 {
 	struct hb_net *hn = hb_net_of(dev_net(skb->dev));
 	const struct udphdr *udp;
+	enum hb_listener_id id;
 	struct hb_path *path;
 	struct udphdr copy;
 	struct sock *sk;
-	int id;
 
 	udp = skb_header_pointer(skb, at, sizeof(copy), &copy);
 	for (id = HB_LISTENER_BFD; udp && id < HB_LISTENERS; id++) {

@@ -174,7 +174,7 @@ int hb_bfd_open_port(struct hb_net *hn, const struct hb_protocol_ops *protocol)
 
 void hb_bfd_close_ports(struct hb_net *hn)
 {
-	u8 id;
+	enum hb_listener_id id;
 
 	for (id = HB_LISTENER_BFD; id < HB_LISTENERS; id++) {
 		if (hb_bfd_table_uses(hn, id) ||

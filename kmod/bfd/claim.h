@@ -34,7 +34,7 @@ enum hb_bfd_claim hb_bfd_claim_of(struct hb_path *path,
  * @path: the path, which does not change
  * @skb: the packet; need not be authentic
  * @pdu: what it says
- * @claim: from hb_bfd_claim_of()
+ * @claim: result of hb_bfd_claim_of()
  *
  * Return: true if the packet must be dropped.
  */
@@ -46,7 +46,7 @@ bool hb_bfd_is_foreign(const struct hb_path *path, const struct sk_buff *skb,
  * @path: the path, before its session hears the packet
  * @skb: an authentic packet that is not foreign
  * @pdu: what it says
- * @claim: from hb_bfd_claim_of()
+ * @claim: result of hb_bfd_claim_of()
  * @now: CLOCK_MONOTONIC in ns
  *
  * Return: true if another source is to be tried at once.

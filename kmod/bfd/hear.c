@@ -50,7 +50,7 @@ static noinline int hb_bfd_check_auth(struct hb_path *path,
 				      const struct hb_bfd_arrival *in)
 {
 	static const struct {
-		u8 obstacle;
+		enum hb_obstacle obstacle;
 		u8 drop;
 	} refusals[] = {
 		[HB_BFD_UNSIGNED] = { HB_OBSTACLE_UNSIGNED,
@@ -198,7 +198,7 @@ static void hb_bfd_step_down(struct hb_path *path, struct hb_effects *fx,
 /* What a packet means for the peer, unless the session simply stays up */
 static void hb_bfd_step(struct hb_path *path, struct hb_effects *fx,
 			const struct hb_bfd_arrival *in, bool was_up,
-			u8 remote_was)
+			enum hb_bfd_state remote_was)
 {
 	if (path->peer->state == HB_STATE_ADMIN_DOWN)
 		return;
@@ -290,7 +290,7 @@ static void hb_bfd_hear_news(struct hb_path *path, struct hb_effects *fx,
 {
 	struct hb_bfd_session *s = &path->bfd.session;
 	bool was_up = hb_bfd_session_is_up(s), changed, sooner;
-	u8 remote_was;
+	enum hb_bfd_state remote_was;
 
 	hb_bfd_accept(path, in);
 	changed = hb_bfd_age(path, in->now);
@@ -385,10 +385,11 @@ static struct hb_path *hb_bfd_guess_by_link(struct hb_net *hn,
 
 /* The session of a packet without our discriminator */
 static noinline struct hb_path *
-hb_bfd_guess(struct hb_net *hn, const struct sk_buff *skb, u8 listener)
+hb_bfd_guess(struct hb_net *hn, const struct sk_buff *skb,
+	     enum hb_listener_id listener)
 {
-	u8 other = listener == HB_LISTENER_BFD ? HB_LISTENER_BFD_MULTIHOP :
-						 HB_LISTENER_BFD;
+	enum hb_listener_id other = listener == HB_LISTENER_BFD ?
+				    HB_LISTENER_BFD_MULTIHOP : HB_LISTENER_BFD;
 	struct hb_path *path = hb_bfd_find_sender(hn, skb, listener);
 
 	if (!path && listener == HB_LISTENER_BFD)
@@ -398,7 +399,7 @@ hb_bfd_guess(struct hb_net *hn, const struct sk_buff *skb, u8 listener)
 }
 
 static int hb_bfd_deliver(struct hb_net *hn, struct hb_bfd_arrival *in,
-			  u8 listener)
+			  enum hb_listener_id listener)
 {
 	struct hb_effects fx __uninitialized;
 	struct hb_path *path;
@@ -423,7 +424,8 @@ static int hb_bfd_deliver(struct hb_net *hn, struct hb_bfd_arrival *in,
 	return drop;
 }
 
-static int hb_bfd_read(struct hb_net *hn, struct sk_buff *skb, u8 listener)
+static int hb_bfd_read(struct hb_net *hn, struct sk_buff *skb,
+		       enum hb_listener_id listener)
 {
 	unsigned int most = sizeof(struct udphdr) +
 			    sizeof(struct hb_bfd_packet);
@@ -443,8 +445,9 @@ static int hb_bfd_read(struct hb_net *hn, struct sk_buff *skb, u8 listener)
 int hb_bfd_receive(struct sock *sk, struct sk_buff *skb)
 {
 	struct hb_net *hn = rcu_dereference_sk_user_data(sk);
-	u8 listener = inet_sk(sk)->inet_num == HB_BFD_PORT ?
-		      HB_LISTENER_BFD : HB_LISTENER_BFD_MULTIHOP;
+	enum hb_listener_id listener = inet_sk(sk)->inet_num == HB_BFD_PORT ?
+				       HB_LISTENER_BFD :
+				       HB_LISTENER_BFD_MULTIHOP;
 
 	return hb_sock_consume(hn, skb,
 			       hn ? hb_bfd_read(hn, skb, listener) : 0);

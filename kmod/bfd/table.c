@@ -24,7 +24,7 @@
  * @by_addr: the paths by the address of their peer
  * @by_way: the paths by &hb_bfd_path.way; also written under a peer's lock
  * @by_link: one path for each family and point-to-point device; likewise
- * @seed: of the hashes of ways; constant
+ * @seed: seed of the hashes of ways; constant
  * @numbers: &hb_bfd_path.number of all paths
  * @users: number of paths, by enum hb_listener_id
  */
@@ -235,7 +235,7 @@ void hb_bfd_table_del(struct hb_path *path)
 	ida_free(&t->numbers, path->bfd.number);
 }
 
-bool hb_bfd_table_uses(const struct hb_net *hn, u8 listener)
+bool hb_bfd_table_uses(const struct hb_net *hn, enum hb_listener_id listener)
 {
 	return hn->bfd && hn->bfd->users[listener];
 }
@@ -266,14 +266,14 @@ static int hb_bfd_fit(const struct hb_path *path, const struct sk_buff *skb)
  * struct hb_bfd_search - for the session of a packet
  * @skb: the packet
  * @from: its sender
- * @listener: enum hb_listener_id of the port that it came to
+ * @listener: the listener of the port that it came to
  * @best: the first path that fits best so far, or NULL
  * @fit: how well
  */
 struct hb_bfd_search {
 	const struct sk_buff *skb;
 	struct in6_addr from;
-	u8 listener;
+	enum hb_listener_id listener;
 	struct hb_path *best;
 	int fit;
 };
@@ -312,7 +312,7 @@ static void hb_bfd_offer_ways(struct hb_bfd_tables *t, struct hb_bfd_search *s,
 }
 
 struct hb_path *hb_bfd_find_sender(struct hb_net *hn, const struct sk_buff *skb,
-				   u8 listener)
+				   enum hb_listener_id listener)
 {
 	struct hb_bfd_search s = { skb, hb_rx_sender(skb), listener };
 	const struct in6_addr to = hb_rx_receiver(skb);

@@ -44,12 +44,12 @@ void hb_bfd_tables_free(struct hb_net *hn);
 /**
  * hb_bfd_table_uses() - does any path use a listener?
  * @hn: the namespace
- * @listener: enum hb_listener_id
+ * @listener: the listener
  *
  * Context: under the namespace's lock.
  * Return: true if so.
  */
-bool hb_bfd_table_uses(const struct hb_net *hn, u8 listener);
+bool hb_bfd_table_uses(const struct hb_net *hn, enum hb_listener_id listener);
 
 /**
  * hb_bfd_find() - look up a session by our discriminator
@@ -65,13 +65,13 @@ struct hb_path *hb_bfd_find(struct hb_net *hn, u32 mine);
  * hb_bfd_find_sender() - look up a session by the addresses of a packet
  * @hn: a namespace that listens for BFD
  * @skb: the packet; only its device and its IP header are read
- * @listener: enum hb_listener_id of the port that it came to
+ * @listener: the listener of the port that it came to
  *
  * Context: any, under RCU; takes no lock.
  * Return: the path that fits best, or NULL.
  */
 struct hb_path *hb_bfd_find_sender(struct hb_net *hn, const struct sk_buff *skb,
-				   u8 listener);
+				   enum hb_listener_id listener);
 
 /**
  * hb_bfd_find_link() - look up the session of a point-to-point device

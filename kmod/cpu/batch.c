@@ -31,7 +31,7 @@
  * struct hb_batch - the batch that was begun last
  * @at: when it leaves, CLOCK_MONOTONIC in ns
  * @room: how many more heartbeats it takes
- * @share: of the first heartbeat
+ * @share: CPU share of the first heartbeat
  */
 struct hb_batch {
 	u64 at;

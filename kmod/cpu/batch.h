@@ -36,9 +36,10 @@ static inline u64 hb_window_draw(struct hb_window window, u64 seed)
 /**
  * hb_batch_time() - when should a heartbeat leave?
  * @timer: sends it; its grace is a quarter of the interval
- * @window: on CLOCK_MONOTONIC; ends at least 4 % of the interval before the
- *	heartbeat would be late, because it may be the last one of its batch
- * @seed: as for hb_window_draw()
+ * @window: the window, on CLOCK_MONOTONIC; ends at least 4 % of the interval
+ *	before the heartbeat would be late, because it may be the last one of
+ *	its batch
+ * @seed: the seed, as for hb_window_draw()
  *
  * Context: BH disabled.
  * Return: the time of other heartbeats of this CPU, or else a random time.

@@ -19,9 +19,9 @@ struct net;
  * struct hb_share - a share of one CPU, under the lock of that CPU's timers
  * @waiting: timers that became due while the share rests
  * @resume: when the rest ends
- * @ran: until when @used is counted
+ * @ran: time up to which @used is counted
  * @used: time that was used lately, in ns
- * @excused: until then, no more time is taken for a pause of the machine
+ * @excused: time until which no more is taken for a pause of the machine
  * @unsettled: the cost of the last timer is not known yet
  */
 struct hb_share {

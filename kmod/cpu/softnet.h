@@ -47,7 +47,7 @@ unsigned int hb_softnet_mark(int cpu);
 /**
  * hb_softnet_has_read() - has a CPU read its backlog up to a mark?
  * @cpu: the CPU
- * @mark: from hb_softnet_mark()
+ * @mark: result of hb_softnet_mark()
  *
  * Return: true if so, however many packets came later.
  */
@@ -56,7 +56,7 @@ bool hb_softnet_has_read(int cpu, unsigned int mark);
 /**
  * hb_softnet_search() - was a packet of a flow steered to a CPU, and waits?
  * @cpu: the CPU
- * @hash: of the flow, or 0 if its packets had none
+ * @hash: hash of the flow, or 0 if its packets had none
  * @dev: without a hash, every packet from this device counts; may be NULL
  *
  * This visits the whole backlog, except what the CPU has begun to read.

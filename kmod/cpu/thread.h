@@ -10,7 +10,7 @@ struct task_struct;
 /**
  * struct hb_thread - a thread that may get SCHED_DEADLINE
  * @task: the thread, or NULL
- * @list: in the list of all such threads, under the lock of that list
+ * @list: entry in the list of all such threads, under the lock of that list
  * @forbids_hotplug: it has called cpu_hotplug_disable()
  */
 struct hb_thread {
@@ -24,7 +24,7 @@ struct hb_thread {
  * @thread: filled
  * @run: its function; it must cope with a wakeup at any time, even the first
  *	one, and must not wait for CPU hotplug
- * @data: for @run
+ * @data: argument of @run
  * @kind: the first part of its name
  * @name: the second part
  *

@@ -38,10 +38,10 @@ struct hb_floating_peers {
 
 /**
  * struct hb_floating - the addresses of a group; new settings make a new one
- * @list: in &hb_net.floating
+ * @list: entry in &hb_net.floating
  * @rcu: frees it
  * @hn: the namespace
- * @name: of the group
+ * @name: name of the group
  * @service: must be up on a candidate, or ""
  * @service_optional: without @service, this node is only demoted
  * @peers: the way to the members
@@ -56,7 +56,7 @@ struct hb_floating_peers {
  * @changes: number of the events holder
  * @timer: takes the next step, and sends what a step has noted
  * @b: the rules
- * @member: in the order of the group's members
+ * @member: the members, in the same order as in the group
  */
 struct hb_floating {
 	struct list_head list;
@@ -100,7 +100,7 @@ int hb_floating_prepare(struct hb_floating *f);
 
 /**
  * hb_floating_free() - delete the addresses, then remove the gate, and free it
- * @f: in no list, and dead or never started
+ * @f: the addresses; in no list, and dead or never started
  *
  * Context: process; may wait for RTNL.
  */
@@ -127,7 +127,7 @@ void hb_floating_del(struct hb_floating *f);
 
 /**
  * hb_floating_find() - look up the addresses of a group
- * @list: of &struct hb_floating
+ * @list: list of &struct hb_floating
  * @name: name of the group
  *
  * Context: process, under the namespace's lock.

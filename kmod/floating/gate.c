@@ -161,7 +161,7 @@ static bool hb_gate_is_own_mac(const struct hb_gate *gate,
 				    (const char *)mac));
 }
 
-/* @mac: of the sender, or NULL */
+/* @mac: MAC address of the sender, or NULL */
 static void hb_gate_overhear(struct hb_gate *gate,
 			     struct hb_gate_address *found, struct net *net,
 			     int ifindex, const u8 *mac)

@@ -23,8 +23,8 @@
  * @ifindex: the device that has it or would get it, or 0; without a lock
  * @overheard_ns: when another machine last spoke for it on its link, or 0
  * @rival: the MAC address of that machine, or 0 if the link has none
- * @contested_ns: since when others have spoken for it while this node holds
- *	it, or 0; under the lock of the group
+ * @contested_ns: time since which others have spoken for it while this node
+ *	holds it, or 0; under the lock of the group
  */
 struct hb_gate_address {
 	struct in6_addr addr;

@@ -59,7 +59,7 @@ struct hb_installer {
 /**
  * hb_install_init() - make the thread, which does not run yet
  * @in: has the fields up to &hb_installer.survey
- * @name: of the group
+ * @name: name of the group
  *
  * Context: process.
  * Return: 0, or an error of kthread_create().

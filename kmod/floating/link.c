@@ -29,7 +29,8 @@ enum hb_link_fit {
  * @addr: the address
  * @given_len: the prefix that the operator has given it, mapped as @addr is
  * @has_len: its prefix on the device, likewise; or -1
- * @near: the best enum hb_link_fit of its own addresses
+ * @near: the best score of its own addresses: an enum hb_link_fit, plus the
+ *	prefix length for HB_LINK_FIT_SUBNET
  * @covered: the prefix of an own address contains the whole subnet
  */
 struct hb_link_search {

@@ -10,7 +10,7 @@
 /**
  * hb_local_is_client() - does a packet come from, or go to, a local client?
  * @skb: the packet
- * @state: of the hook LOCAL_IN or POST_ROUTING
+ * @state: state of the hook LOCAL_IN or POST_ROUTING
  * @dir: IP_CT_DIR_ORIGINAL if the client has sent it
  * @client: the address of the client
  * @outside: a device behind which nothing is local, or 0

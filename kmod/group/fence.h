@@ -21,7 +21,7 @@ struct hb_fencer;
  * struct hb_striker - a CPU that watches the end of a lease
  * @fencer: the fence
  * @alarm: the interrupt at that time
- * @thread: with PREEMPT_RT, a signal needs a thread
+ * @thread: the thread, which a signal needs with PREEMPT_RT
  */
 struct hb_striker {
 	struct hb_fencer *fencer;
@@ -33,15 +33,16 @@ struct hb_striker {
  * struct hb_fencer - a fence; times are ns on CLOCK_MONOTONIC_RAW
  * @name: name of the group
  * @terms: settings of the group
- * @overrun: enum hb_overrun
+ * @overrun: what happens if the fence is too late
  * @cgroup: the processes to kill
- * @armed: in the list of armed fences; under hb_strikers_lock, as the next two
+ * @armed: entry in the list of armed fences; under hb_strikers_lock, as the
+ *	next two
  * @percent: how much of its CPU a thread in @striker reserves
  * @striker: the CPUs that watch
  * @end_ns: end of the lease, 0 without one, and negative once the fence has
  *	begun. From then on only hb_fence_forget() changes it.
  * @begun_ns: when the fence began, or 0
- * @turn_ns: from then on, another CPU repeats a fence that is not done
+ * @turn_ns: time from which another CPU repeats a fence that is not done
  * @done_ns: when the fence was done, or 0
  * @overran_ns: when the fence was found to be too late, or 0
  * @taken: a striker has begun the work
@@ -51,7 +52,7 @@ struct hb_striker {
 struct hb_fencer {
 	const char *name;
 	const struct hb_terms *terms;
-	u8 overrun;
+	enum hb_overrun overrun;
 	struct hb_cgroup cgroup;
 	struct list_head armed;
 	unsigned int percent;

@@ -87,7 +87,8 @@ static int hb_change_check_detect(const struct hb_nl_attrs *attrs,
 
 /* Keys in the request go with auth peer-key only. */
 static int hb_change_check_auth(const struct hb_change *c,
-				const struct hb_nl_attrs *attrs, u8 auth)
+				const struct hb_nl_attrs *attrs,
+				enum hb_auth auth)
 {
 	const struct nlattr *key = attrs->tb[HB_A_PEER_KEY];
 	const struct nlattr *send = attrs->tb[HB_A_PEER_KEY_SEND];

@@ -35,7 +35,7 @@ static int hb_nl_may_fence(struct sk_buff *skb, struct genl_info *info,
 			   const struct hb_group *group)
 {
 	const struct nlattr *name = info->attrs[HB_A_GROUP_NAME];
-	u8 fence = group->q.terms.fence;
+	enum hb_fence fence = group->q.terms.fence;
 
 	if (!fence)
 		return 0;

@@ -59,7 +59,7 @@ void hb_index_by_device(const struct net_device *used, hb_index_fn *fn,
 
 /**
  * hb_index_by_name() - visit the paths that ask for the name of a device
- * @fn: as above; a few other paths may be among them
+ * @fn: the callback, as above; a few other paths may be among them
  * @dev: the device
  * @what: handed to @fn
  *
@@ -70,7 +70,7 @@ void hb_index_by_name(hb_index_fn *fn, struct net_device *dev,
 
 /**
  * hb_index_some_unnamed() - visit a bounded number of paths that name no device
- * @fn: as above
+ * @fn: the callback, as above
  * @dev: handed to @fn; the paths are those of its namespace
  *
  * Context: process; may sleep.
@@ -80,7 +80,7 @@ void hb_index_some_unnamed(hb_index_fn *fn, struct net_device *dev);
 /**
  * hb_index_by_source() - visit the paths that last sent from an address
  * @addr: the address
- * @fn: as above; a few other paths may be among them
+ * @fn: the callback, as above; a few other paths may be among them
  * @dev: the device that has the address
  * @what: handed to @fn
  *

@@ -15,12 +15,12 @@
 
 /**
  * struct hb_vrf - the sockets of a device in a VRF
- * @list: in &hb_net.vrfs
+ * @list: entry in &hb_net.vrfs
  * @rcu: frees it
  * @socks: the sockets
  * @ifindex: the device; constant
- * @listener: enum hb_listener_id; constant
- * @port: of the sockets
+ * @listener: the listener that they belong to; constant
+ * @port: UDP port of the sockets
  * @needed: the worker has found a path that names the device
  */
 struct hb_vrf {
@@ -28,7 +28,7 @@ struct hb_vrf {
 	struct rcu_head rcu;
 	struct hb_socks socks;
 	int ifindex;
-	u8 listener;
+	enum hb_listener_id listener;
 	u16 port;
 	bool needed;
 };
@@ -145,7 +145,7 @@ static void hb_vrf_close_unneeded(struct hb_net *hn)
 		synchronize_net();
 }
 
-void hb_vrf_close(struct hb_net *hn, u8 listener)
+void hb_vrf_close(struct hb_net *hn, enum hb_listener_id listener)
 {
 	struct hb_vrf *vrf;
 

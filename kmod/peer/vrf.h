@@ -3,6 +3,7 @@
 #ifndef _HB_VRF_H
 #define _HB_VRF_H
 
+#include "node/node.h"
 #include "path/protocol.h"
 
 /**
@@ -40,11 +41,11 @@ void hb_vrf_tidy(struct hb_net *hn);
 /**
  * hb_vrf_close() - close the sockets of a listener now, to free its port
  * @hn: the namespace
- * @listener: enum hb_listener_id; no path uses it
+ * @listener: the listener; no path uses it
  *
  * Context: process, under the namespace's lock; may wait for a grace period.
  */
-void hb_vrf_close(struct hb_net *hn, u8 listener);
+void hb_vrf_close(struct hb_net *hn, enum hb_listener_id listener);
 
 /**
  * hb_vrf_is_deaf() - does a VRF keep the packets of a path from hb?

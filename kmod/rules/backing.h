@@ -47,7 +47,7 @@ struct hb_readiness {
  * @addresses: hash of the addresses; it decides nothing
  * @n: number of members
  * @quorum: more than half of @n
- * @rank: of the sender, perhaps with HB_RANK_DEMOTED; the lowest one is
+ * @rank: rank of the sender, perhaps with HB_RANK_DEMOTED; the lowest one is
  *	preferred
  * @successor: member to which the addresses should move, or HB_NOBODY
  * @claims: the sender counts backings. Else it has closed its gate, and will
@@ -57,7 +57,7 @@ struct hb_readiness {
  * @waits: it backs nobody yet, because it has just started
  * @yields: it is about to stop
  * @paths_down: all its paths on the device of an address are down
- * @reaches: on those devices, it reaches another member than the receiver
+ * @reaches: it reaches a member other than the receiver on those devices
  * @readiness: the last one that it has told
  */
 struct hb_ballot {
@@ -96,9 +96,9 @@ enum hb_support {
  * @shared: members of this node that it has too, or 0 if the lists differ by
  *	more than one member
  * @heard_ns: when @says arrived, or 0
- * @listed_ns: since when it has had its list of members
- * @candidate_ns: since when it has been a candidate with its rank
- * @reaches_ns: since when it has reached a third member
+ * @listed_ns: time since which it has had its list of members
+ * @candidate_ns: time since which it has been a candidate with its rank
+ * @reaches_ns: time since which it has reached a third member
  * @timely_ns: when a ballot last came over a path that is short enough, or 0
  * @until_ns: it hears this node, and backs it, until these times
  * @promised_ns: it may count a backing of this node until this time
@@ -143,9 +143,9 @@ struct hb_backing_terms {
  * @yields: the same, because it is about to stop; the caller sets this
  * @was_cut_off: the same, because its paths have not returned since then
  * @reaches: the members whose ballots get &hb_ballot.reaches
- * @paths_down_ns: since when this member has had &hb_ballot.paths_down
+ * @paths_down_ns: time since which this member has had &hb_ballot.paths_down
  * @lease_ns: this node may answer for the addresses until this time
- * @holder: as far as this member knows, or HB_NOBODY
+ * @holder: the holder as far as this member knows, or HB_NOBODY
  * @backs: the other member that gets backings, or HB_NOBODY
  * @joined: this member has known a holder, so the addresses are the group's
  * @news: the members should get a ballot at once; the caller clears this
@@ -154,7 +154,7 @@ struct hb_backing_terms {
  * @life: random number that tells the stamps of this life from older stamps
  * @stamp_ns: time in the last stamp
  * @claim_ns: only a backing for this stamp or a later one counts
- * @holds_ns: since when this member has been the holder
+ * @holds_ns: time since which this member has been the holder
  * @started_ns: the wait after the start lasts until this time
  * @outsiders_ns: a former member may count a backing until this time, and any
  *	node may count one of an earlier life
@@ -233,7 +233,7 @@ int hb_backing_check(const struct hb_backing *b, const struct hb_backing *old,
 /**
  * hb_backing_inherit() - go on with other settings, and keep all promises
  * @b: has the new settings, and has not started; hb_backing_step() must follow
- * @old: of the same node; it must send no more ballots
+ * @old: former state of the same node; it must send no more ballots
  * @now: the time
  */
 void hb_backing_inherit(struct hb_backing *b, const struct hb_backing *old,
@@ -264,7 +264,7 @@ void hb_backing_hear(struct hb_backing *b, u8 member,
  * @b: the group, after hb_backing_hear()
  * @member: the sender
  * @hold_us: how long the sender has waited since it heard this node
- * @interval_us: of the heartbeats
+ * @interval_us: interval of the heartbeats
  * @now: the time
  */
 void hb_backing_time(struct hb_backing *b, u8 member, u32 hold_us,
@@ -274,7 +274,7 @@ void hb_backing_time(struct hb_backing *b, u8 member, u32 hold_us,
  * hb_backing_is_urgent() - must a backing leave before the next heartbeat?
  * @b: the group
  * @member: has just sent a ballot
- * @interval_us: of the heartbeats
+ * @interval_us: interval of the heartbeats
  * @multiplier: a lease is to survive one lost heartbeat less than this
  *
  * Return: true if this member backs that one, with too short a lease to wait.

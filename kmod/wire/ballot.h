@@ -32,7 +32,7 @@ bool hb_ballot_find(u32 key, const u8 *buf, size_t len,
 
 /**
  * hb_readiness_write() - write the readiness that goes with a ballot
- * @key: of the ballot
+ * @key: key of the ballot
  * @readiness: the readiness
  * @wire: filled
  *
@@ -43,7 +43,7 @@ void hb_readiness_write(u32 key, const struct hb_readiness *readiness,
 
 /**
  * hb_readiness_find() - read the readiness that goes with a ballot
- * @key: of the ballot
+ * @key: key of the ballot
  * @buf: value of the extension
  * @len: its length in bytes
  *

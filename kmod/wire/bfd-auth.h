@@ -21,13 +21,13 @@ struct hb_bfd_key {
 
 /**
  * struct hb_bfd_keyring - what authenticates the sessions with a peer
- * @type: enum hb_bfd_auth, but not HB_BFD_AUTH_NONE
+ * @type: type of authentication, but not HB_BFD_AUTH_NONE
  * @n: number of keys, at least 1
  * @send: the one that signs, as an index of @key
  * @key: the keys, all of which are accepted
  */
 struct hb_bfd_keyring {
-	u8 type;
+	enum hb_bfd_auth type;
 	u8 n;
 	u8 send;
 	struct hb_bfd_key key[HB_BFD_KEYS_MAX];
@@ -35,8 +35,8 @@ struct hb_bfd_keyring {
 
 /**
  * struct hb_bfd_seqs - the sequence numbers of a session
- * @tx: of the next packet; random at first
- * @rx: of the last packet that was accepted
+ * @tx: number of the next packet; random at first
+ * @rx: number of the last packet that was accepted
  * @rx_known: @rx counts. The caller clears this after a long silence.
  */
 struct hb_bfd_seqs {
@@ -87,7 +87,7 @@ const struct hb_bfd_key *hb_bfd_key_find(const struct hb_bfd_keyring *keys,
  * hb_bfd_sign() - append the authentication to a packet
  * @keys: the keys
  * @seqs: each packet takes a number
- * @packet: from hb_bfd_encode()
+ * @packet: the packet from hb_bfd_encode()
  *
  * Context: caller serialises.
  */

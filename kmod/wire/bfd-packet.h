@@ -91,11 +91,11 @@ int hb_bfd_decode(const struct hb_bfd_packet *packet, size_t len,
 
 /**
  * hb_bfd_diagnostic() - the name of a diagnostic
- * @diag: as in a packet
+ * @diag: the code, as in a packet
  *
  * Return: enum hb_bfd_diagnostic.
  */
-static inline u8 hb_bfd_diagnostic(u8 diag)
+static inline enum hb_bfd_diagnostic hb_bfd_diagnostic(u8 diag)
 {
 	return diag < HB_BFD_DIAGNOSTIC_OTHER ? diag : HB_BFD_DIAGNOSTIC_OTHER;
 }

@@ -13,7 +13,7 @@
 /**
  * hb_digest_md5() - the hash of RFC 1321
  * @data: the message
- * @len: at most HB_DIGEST_INPUT_MAX
+ * @len: length of @data, at most HB_DIGEST_INPUT_MAX
  * @out: HB_DIGEST_MD5_LEN bytes; may lie within @data
  *
  * Context: any.
@@ -23,7 +23,7 @@ void hb_digest_md5(const void *data, size_t len, u8 *out);
 /**
  * hb_digest_sha1() - the hash of RFC 3174
  * @data: the message
- * @len: at most HB_DIGEST_INPUT_MAX
+ * @len: length of @data, at most HB_DIGEST_INPUT_MAX
  * @out: HB_DIGEST_SHA1_LEN bytes; may lie within @data
  *
  * Context: any.
