@@ -215,7 +215,9 @@ def move(pids, cgroup):
 def test_patroni(fleet):
     conf, env = patroni_page()
     os.chmod(fleet.folder, 0o755)
-    with cluster(fleet, conf, env) as start:
+    # etcd has this option by default since 3.5. Without it, a member that returns forces an
+    # election, during which Patroni can demote the new primary.
+    with cluster(fleet, conf, env, "--pre-vote") as start:
         units, clients = {}, {}
         for number, node in enumerate(fleet.nodes[:2], 1):
             node.ip("link set lo up")
@@ -237,9 +239,12 @@ def test_patroni(fleet):
                 "select 1 from pg_stat_replication where sync_state = 'sync'") and
                 f'"sync_standby":"n{3 - old}"' in
                 etcdctl(fleet, "get", "/service/main/sync").stdout or time.sleep(2))
+            both = move_etcd_leader(fleet, old if turn % 3 == 2 else 3) == old
+            # A new leader of etcd gives each key its whole ttl again, until Patroni renews it.
+            if PLAIN and THREE:
+                time.sleep(10)
             # Patroni has a loop of 10 s. The failures meet all its phases.
             time.sleep(1 + turn * 3.7 % 10)
-            both = move_etcd_leader(fleet, old if turn % 3 == 2 else 3) == old
             result = {**fail_over(fleet, old, units[old], turn % 4 in (1, 2)), "etcd too": both}
             print("#", json.dumps(result), flush=True)
             if not PLAIN:
