@@ -113,7 +113,9 @@ def patroni(figures):
 
 @in_page
 def patroni_real(figures):
-    yield failovers(figures, ("without hb", "patroni-real-plain"), ("with hb", "patroni-real"),
+    yield failovers(figures, ("without hb, ``ttl: 20``", "patroni-real-plain"),
+                    ("the same, etcd's leader fails too", "patroni-real-plain", True),
+                    ("with hb", "patroni-real"),
                     ("the same, etcd's leader fails too", "patroni-real", True))
 
 

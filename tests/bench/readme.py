@@ -57,28 +57,32 @@ def address(figures):
 def patroni(figures):
     def failovers(part):
         every = map(json.loads, figures.matches(part, r"^# (\{.*)"))
-        return trials([each["seconds"] for each in every if not each["etcd too"]])
+        return trials([each["seconds"] for each in every])
 
-    return ("[fail over Patroni](Documentation/patroni.rst), until the new primary takes a write",
-            f"With Patroni's default `ttl` of 30 s: {failovers('patroni-real-plain')}.",
+    return ("[fail over Patroni](Documentation/patroni.rst), until the new primary takes a write. "
+            "In every third trial, etcd's leader fails too.",
+            f"With Patroni's shortest `ttl` of 20 s: {failovers('patroni-real-plain')}.",
             f"At 20 ms x 5 with `LeaseTime=300ms`: {failovers('patroni-real')}.")
 
 
 def kubernetes(figures):
     plain, with_hb = (trials(kube_tables.seconds(figures, "client", hb)) for hb in (False, True))
     return ("stop traffic to a dead node of [Kubernetes](Documentation/kubernetes.rst)",
-            f"With Kubernetes' default grace period of 50 s: {plain}.",
+            f"With a grace period of 20 s instead of 50 s: {plain}.",
             f"At 100 ms x 10: {with_hb}.")
 
 
 def bfd(figures):
-    runs = {each["bfd"]: each for each in route_tables.records(figures, "route-hogs", "hogs")}
-    plain, with_hb = (f"**{run['resets'] or 'no'} BGP resets** in one run of "
-                      f"{run['seconds'] // 60} min" for run in (runs["frr"], runs["hb"]))
+    def resets(kind):
+        found = route_tables.trials_with_hogs(figures, kind)
+        counts = [each["resets"] for each in found]
+        return (f"**{span(counts) if any(counts) else 'no'} BGP resets** in each of {len(found)} "
+                f"trials of {found[0]['seconds']} s")
+
     return ("keep [BFD](Documentation/bfd.rst) with routers up, while loops at the highest "
             "real-time priority occupy all CPUs",
-            f"FRR's own BFD at 10 ms x 3, with its package's nice value of -5: {plain}.",
-            f"[FRR with hb](Documentation/frr.rst) at 10 ms x 3: {with_hb}.")
+            f"FRR's own BFD at 10 ms x 3, with its package's nice value of -5: {resets('frr')}.",
+            f"[FRR with hb](Documentation/frr.rst) at 10 ms x 3: {resets('hb')}.")
 
 
 def uses(figures):

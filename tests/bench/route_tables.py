@@ -5,7 +5,7 @@
 import json
 import statistics
 
-from layout import in_page, paragraph, table
+from layout import in_page, paragraph, span, table
 
 BFD = {"hb": "hb-frr", "frr": "FRR's own"}
 
@@ -21,14 +21,22 @@ def times(record, digits):
             f"{max(record['ms']):.{digits}f}")
 
 
+def trials_with_hogs(figures, kind):
+    return [each for each in records(figures, "route-hogs", "hogs") if each["bfd"] == kind]
+
+
 @in_page
 def route_hogs(figures):
-    found = records(figures, "route-hogs", "hogs")
-    yield table(("BFD", "seconds", "failures of BFD", "resets of BGP"),
-                [(BFD[each["bfd"]], each["seconds"], each["downs"], each["resets"])
-                 for each in found])
-    yield paragraph(f"Each of the {found[0]['cpus']} loops had {100 * found[0]['share']:.0f} % "
-                    "of its CPU.")
+    def row(kind):
+        trials = trials_with_hogs(figures, kind)
+        return (BFD[kind], len(trials),
+                *(span([each[key] for each in trials]) for key in ("downs", "resets")))
+
+    found = trials_with_hogs(figures, "hb")
+    yield table(("BFD", "trials", "failures of BFD\nin a trial", "resets of BGP\nin a trial"),
+                [row(kind) for kind in BFD])
+    yield paragraph(f"A trial lasts {found[0]['seconds']} s. Each of the {found[0]['cpus']} loops "
+                    f"had at least {100 * min(each['share'] for each in found):.0f} % of its CPU.")
 
 
 @in_page
