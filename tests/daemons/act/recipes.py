@@ -68,9 +68,14 @@ def test_haproxy(fleet):
     with served(dead, 2) as first, served(other, 3) as second, \
             program(here, "haproxy", "-db", "-f", config), client(user) as one:
         wait_for("HAProxy", lambda: not one.connect_ex(("10.0.0.1", 80)))
-        with first.accept()[0], acting(fleet) as actor, dead.silent():
-            moves(one, user, second)
-            actor.wait("admin.sock: done because n2 is down")
+        healthy, journal = blocks("Test the actions")
+        done, undone = journal.replace("db-1", "n2").splitlines()
+        with first.accept()[0], acting(fleet) as actor:
+            wait_for(healthy, lambda: here.hbctl("check")[1].startswith(healthy.strip()))
+            with dead.silent():
+                moves(one, user, second)
+                actor.wait(done)
+            actor.wait(undone)
 
 
 def test_service(fleet):

@@ -20,7 +20,7 @@ from pages import blocks
 
 def test_election(fleet):
     """Each line of work has a number that is as high as all numbers before."""
-    _, conf, env, service = blocks("election")
+    _, conf, env, service, healthy = blocks("election")
     script = read(f"{nodes.ROOT}/hbctl/examples/elect")
     work = f"{fleet.folder}/work"
     run("touch", work)
@@ -42,6 +42,8 @@ def test_election(fleet):
     with cluster(fleet, conf, env) as start:
         units = list(map(serve, fleet.nodes[:2]))
         leader, number = next_leader(0)
+        line = healthy.splitlines()[0].replace("3", str(number)).replace("web-1", f"n{leader}")
+        wait_for(f"'{line}'", lambda: line in fleet.nodes[2].hbctl("group")[1])
         for _ in range(2):
             time.sleep(2)
             with fleet.cut_off(leader):
@@ -78,7 +80,7 @@ def test_election(fleet):
 
 def test_dry_run(fleet):
     """The leader keeps its key, and gets a new lease for the next report."""
-    _, conf, env, _ = blocks("election")
+    _, conf, env, *_ = blocks("election")
     leader = fleet.nodes[0]
     with cluster(fleet, conf + "DryRun=yes", env) as start:
         start(leader, "sleep", "1d", fenced=True)
@@ -95,7 +97,7 @@ def test_the_lease_follows_the_key(fleet):
     """The lease has the revision of the key. The key keeps its TTL."""
     def key():
         return json.loads(etcdctl(fleet, "get", "-w", "json", "/app/leader").stdout)["kvs"][0]
-    _, conf, env, _ = blocks("election")
+    _, conf, env, *_ = blocks("election")
     leader, number = fleet.nodes[0], 0
     with cluster(fleet, conf, env) as start:
         start(leader, "sleep", "1d", fenced=True)
@@ -113,7 +115,7 @@ def test_the_lease_follows_the_key(fleet):
 
 def test_a_late_takeover_spares_a_new_leader(fleet):
     """hb-etcd starts on n3 when the fenced node leads again. etcd wants TLS and a password."""
-    _, conf, env, _ = blocks("election")
+    _, conf, env, *_ = blocks("election")
     leader, _, late = fleet.nodes
     cert, key = f"{fleet.folder}/cert", f"{fleet.folder}/key"
     run("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
@@ -141,7 +143,7 @@ def test_a_late_takeover_spares_a_new_leader(fleet):
 
 
 def test_the_fence_stays_if_the_key_cannot_change(fleet):
-    _, conf, env, _ = blocks("election")
+    _, conf, env, *_ = blocks("election")
     leader = fleet.nodes[0]
     with cluster(fleet, conf, env) as start:
         start(leader, "sleep", "1d", fenced=True)
@@ -163,7 +165,7 @@ def test_the_group_changes_in_any_order(fleet):
     def revision():
         reply = json.loads(etcdctl(fleet, "get", "-w", "json", "/app/leader").stdout)
         return reply["kvs"][0]["mod_revision"]
-    _, conf, env, _ = blocks("election")
+    _, conf, env, *_ = blocks("election")
     leader = fleet.nodes[0]
     with cluster(fleet, conf, env) as start:
         application = start(leader, "sleep", "1d", fenced=True)
@@ -188,7 +190,7 @@ def test_the_group_changes_in_any_order(fleet):
 
 def test_a_replaced_machine_spares_its_successor(fleet):
     """n1 is fenced and has no quorum. Another machine of that name writes the key."""
-    _, conf, env, _ = blocks("election")
+    _, conf, env, *_ = blocks("election")
     old = fleet.nodes[0]
     with cluster(fleet, conf, env) as start:
         application = start(old, "sleep", "1d", fenced=True)
@@ -210,7 +212,7 @@ def test_a_replaced_machine_spares_its_successor(fleet):
 
 
 def test_a_user_that_may_read_only_the_leader_key(fleet):
-    _, conf, env, _ = blocks("election")
+    _, conf, env, *_ = blocks("election")
     leader = fleet.nodes[0]
     with cluster(fleet, conf, env) as start:
         leader.daemon.close()
