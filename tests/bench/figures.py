@@ -33,6 +33,9 @@ class Figures:
         self.used[part] = dict(line.split(": ", 1) for line in header.splitlines())
         return text
 
+    def failed(self, part: str) -> bool:
+        return any(line.startswith("not ok") for line in self.text(part).splitlines())
+
     def headers(self):
         """Of all parts"""
         for path in sorted(self.folder.glob("*.txt")):

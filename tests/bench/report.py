@@ -64,6 +64,8 @@ def origin(figures):
         # What measures only rivals has no version of hb.
         facts = [] if part.endswith("-rivals") else [f"hb {header['version'].partition(',')[0]}"]
         facts += [header[key] for key in ("host", "note") if header.get(key, usual) != usual]
+        if figures.failed(part):
+            facts.append("a test failed")
         runs.setdefault(f" ({'; '.join(facts)})" if facts else "", []).append(part)
     return layout.paragraph("Measured with " + " and ".join(
         f"``tests/bench/run {' '.join(parts)}``{facts}" for facts, parts in runs.items()) + ".")
