@@ -31,7 +31,9 @@ def deaths(cluster, rounds, label):
         with cluster.outage(victim) as start:
             gone = since(start, cluster, lambda: not cluster.endpoints(victim))
             wait_for("the marks", lambda: cluster.mark(victim) == "marked")
-            confirmed = min(last_event(node, "confirmed") for node in cluster.nodes[1:]) - start
+            # A node that has not confirmed this death yet still has the event of the last one.
+            confirmed = min(when for node in cluster.nodes[1:]
+                            if (when := last_event(node, "confirmed")) > start) - start
             start = time.monotonic()
         back = since(start, cluster, lambda: cluster.endpoints(victim) == count)
         times.append((confirmed, gone, back))
