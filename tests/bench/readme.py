@@ -105,15 +105,16 @@ def false_alarms(figures):
     own = figures.records("idle", "loads", detector="hb")
     false = sum(record["false"] for record in own)
     busy = [*rivals("cfs", False), per_minute(figures.one("nice", detector="frr-nice", load="cfs"))]
+    prioritised = [*rivals("cfs", True), *rivals("fifo-all", True)]
     yield ("![False alarms per minute of hb, BIRD, FRR and keepalived, under four loads and with "
            "two priorities](Documentation/false-alarms.svg)")
     yield paragraph(
         "A process that waits for a CPU sends its heartbeats late, so its node looks dead. At 10 "
         f"ms x 3, hb {versions(figures)} raised {false or 'no'} such false alarms under {len(own)} "
-        "loads of a minute each. The BFD of BIRD, FRR and keepalived raised "
-        f"{words(rivals('idle', False, True))} a minute when idle, and {words(busy)} next to busy "
-        f"processes. With a real-time priority they raised {words(rivals('cfs', True))} there, so "
-        f"try `chrt` first; next to real-time loops, {words(rivals('fifo-all', True))} remained.")
+        "loads of a minute each. In a minute, the BFD of BIRD, FRR and keepalived raised "
+        f"{words(rivals('idle', False, True))} when idle, and {words(busy)} next to busy "
+        f"processes. With a real-time priority they raised at most {max(prioritised)}, even "
+        "next to real-time loops, so try `chrt` first.")
 
 
 PARTS = {"deadline": deadline, "uses": uses, "false_alarms": false_alarms}
