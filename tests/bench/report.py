@@ -8,7 +8,7 @@
 #   .. end of figures
 #
 # --check changes nothing, and fails if a page differs from the figures.
-# --release also fails if a figure is not of the version in VERSION.
+# --release also fails if a figure is not of the version in VERSION, or if its test failed.
 # --figures FOLDER prints the tables for which that folder has figures, and changes nothing.
 
 import argparse
@@ -120,6 +120,13 @@ def check_versions():
                             f"Commit version {version}, and run: tests/bench/run {' '.join(old)}")))
 
 
+def check_verdicts() -> None:
+    """The README and the chart have no place to say that a test failed."""
+    figures = Figures(FIGURES)
+    if failed := [part for part in figures.headers() if figures.failed(part)]:
+        sys.exit(f"A test failed in: {' '.join(failed)}")
+
+
 def show(folder):
     found = 0
     for name in ALL:
@@ -145,6 +152,7 @@ def main():
             check()
             if args.release:
                 check_versions()
+                check_verdicts()
         else:
             for path, text in list(wanted_files()):     # all pages, or none
                 path.write_text(text, encoding="utf-8")
