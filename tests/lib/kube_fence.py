@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0
 #
-# Step 2 on a cluster of kube_cluster.py. n1 is a worker, and the others only vote. The kubelet of
+# MovePods on a cluster of kube_cluster.py. n1 is a worker, and the others only vote. The kubelet of
 # n1 is a unit of a real systemd, with hb's drop-in. It is a script of the worst kind: it runs the
 # pod of the StatefulSet, starts it again whenever it can, and forgets it only at a restart.
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0
 #
-# Step 1 while more goes wrong than one node. Each test prints what was written.
+# The marks while more goes wrong than one node. Each test prints what was written.
 
 import base64
 import contextlib

@@ -159,7 +159,7 @@ def test_failures(cluster):
 
 
 def test_the_switch_stops_for_longer_than_the_lease(cluster):
-    """This is the price of step 2: all pods end. But the cluster comes back by itself."""
+    """This is the price of MovePods: all pods end. But the cluster comes back by itself."""
     group(cluster, "Fence=cgroup %n/kubepods\nDryRun=no", LEASE_S)
     settled(cluster)
     with cluster.dead(cluster.nodes):

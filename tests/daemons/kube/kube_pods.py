@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0
 #
-# Step 2 against a real control plane. n1 is a worker, and the others only vote. The kubelet of
+# MovePods against a real control plane. n1 is a worker, and the others only vote. The kubelet of
 # n1 is a unit of a real systemd, with hb's drop-in. It is a script of the worst kind: it runs the
 # pod of the StatefulSet, starts it again whenever it can, and forgets it only at a restart.
 

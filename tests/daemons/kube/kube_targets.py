@@ -6,7 +6,7 @@
 #
 # kube-proxy needs NAT, which User-Mode Linux lacks here. So it runs on this machine with the
 # control plane, in namespaces whose first process is this one. Each node is a virtual machine with
-# systemd and hb's units, and n1 is a worker of step 2. The Node `plain` has no hb. A script plays
+# systemd and hb's units, and n1 is a fenced worker. The Node `plain` has no hb. A script plays
 # the kubelets, the pods, and the driver of their volumes.
 
 import contextlib

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0
 #
-# Step 1 against a real control plane: the marks of a death, and the ways back.
+# hb-kube against a real control plane: the marks of a death, and the ways back.
 
 import time
 

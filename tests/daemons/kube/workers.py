@@ -93,7 +93,7 @@ def image():
 
 class Worker:
     def __init__(self, cluster, node, waits=True, system=None):
-        """With `waits`, the kubelet has the drop-in of step 2. The folder `system` has programs
+        """With `waits`, the kubelet has the drop-in for MovePods. The folder `system` has programs
         and libraries that replace those of this machine."""
         self.cluster, self.node = cluster, node
         self.home = f"{cluster.folder}/{node.name}"
