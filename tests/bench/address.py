@@ -101,7 +101,7 @@ class Keepalived:
                 vrrp_instance web {{
                     interface eth0
                     virtual_router_id 7
-                    priority {200 - node.number}
+                    priority {255 - node.number}
                     nopreempt
                     {f"advert_int {ms / 1000}" if ms else ""}
                     virtual_ipaddress {{

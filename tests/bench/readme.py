@@ -48,7 +48,7 @@ def address(figures):
         return trials([each / 1000 for each in record["ms"]])
 
     return ("move a [floating address](Documentation/address.rst) after a loss of power",
-            f"keepalived at its default of 1 s x 3: {outages('keepalived')}. "
+            f"keepalived with priority 253, at its default of 1 s x 3: {outages('keepalived')}. "
             f"At 10 ms x 3: {outages('keepalived', 10)}. It has no quorum against split brain.",
             f"At the default of 100 ms x 10: {outages('hb')}. "
             f"At 10 ms x 3 with `LeaseTime=30ms`: {outages('hb', 10, True)}.")
@@ -67,7 +67,8 @@ def patroni(figures):
 
 def kubernetes(figures):
     plain, with_hb = (trials(kube_tables.seconds(figures, "client", hb)) for hb in (False, True))
-    return ("stop traffic to a dead node of [Kubernetes](Documentation/kubernetes.rst)",
+    return ("stop one Service's new connections to a dead worker of "
+            "[Kubernetes](Documentation/kubernetes.rst)",
             f"With a grace period of 20 s instead of 50 s: {plain}.",
             f"At 100 ms x 10: {with_hb}.")
 
@@ -113,8 +114,8 @@ def false_alarms(figures):
         f"ms x 3, hb {versions(figures)} raised {false or 'no'} such false alarms under {len(own)} "
         "loads of a minute each. In a minute, the BFD of BIRD, FRR and keepalived raised "
         f"{words(rivals('idle', False, True))} when idle, and {words(busy)} next to busy "
-        f"processes. With a real-time priority they raised at most {max(prioritised)}, even "
-        "next to real-time loops, so try `chrt` first.")
+        f"processes. With a real-time priority they raised at most {max(prioritised)} there "
+        "or next to real-time loops, so try `chrt` first.")
 
 
 PARTS = {"deadline": deadline, "uses": uses, "false_alarms": false_alarms}

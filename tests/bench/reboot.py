@@ -108,7 +108,7 @@ def keepalived(number):
         vrrp_instance web {{
             interface eth0
             virtual_router_id 7
-            priority {200 - number}
+            priority {255 - number}
             virtual_ipaddress {{
                 {ADDRESS}/24
             }}
