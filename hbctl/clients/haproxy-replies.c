@@ -7,10 +7,13 @@
 #include "base/array.h"
 #include "clients/haproxy-replies.h"
 
+/* srv_op_state: no new clients, as after "http-check disable-on-404" */
+#define STATE_STOPPING	3
 /* srv_admin_state */
 #define ADMIN_FORCED	0x01
 #define ADMIN_MAINT	0x23
 #define ADMIN_DRAIN	0x08
+#define ADMIN_ANY_DRAIN	0x18
 /* srv_check_state and srv_agent_state */
 #define CHECK_EXISTS	0x02
 #define CHECK_ENABLED	0x04
@@ -23,13 +26,15 @@
 /* Numbers follow the texts. The columns from NEEDED on may be missing. */
 enum column {
 	BACKEND, SERVER, ADDRESS, PORT, STATE, ADMIN, RESULT, CHECK, AGENT,
-	NEEDED, CHECK_ADDRESS = NEEDED, BACKEND_ID, ID, COLUMNS,
+	NEEDED, CHECK_ADDRESS = NEEDED, AGENT_ADDRESS, BACKEND_ID, ID, WEIGHT,
+	COLUMNS,
 };
 
 static const char *const names[COLUMNS] = {
 	"be_name", "srv_name", "srv_addr", "srv_port", "srv_op_state",
 	"srv_admin_state", "srv_check_result", "srv_check_state",
-	"srv_agent_state", "srv_check_addr", "be_id", "srv_id",
+	"srv_agent_state", "srv_check_addr", "srv_agent_addr", "be_id",
+	"srv_id", "srv_uweight",
 };
 
 /* Returns the lines of one answer, or NULL if its end is missing. */
@@ -96,11 +101,11 @@ static struct haproxy_check check_of(__u64 state)
 	};
 }
 
-static unsigned int id_of(const char *cell)
+static unsigned int number_of(const char *cell)
 {
-	__u64 id;
+	__u64 n;
 
-	return !cell || hb_parse_uint(cell, &id) || id > INT_MAX ? 0 : id;
+	return !cell || hb_parse_uint(cell, &n) || n > INT_MAX ? 0 : n;
 }
 
 /* A port such as -1 is an offset. */
@@ -114,12 +119,27 @@ static int addr_order(const struct hb_addr *a, const struct hb_addr *b)
 	return (int)a->len - (int)b->len ?: memcmp(a->bytes, b->bytes, a->len);
 }
 
+static bool is_elsewhere(const char *cell, const struct haproxy_server *server)
+{
+	struct hb_addr addr;
+
+	return cell && !hb_parse_addr(cell, &addr) &&
+	       addr_order(&addr, &server->addr);
+}
+
+/* As srv_willbe_usable() in HAProxy */
+static bool is_usable(__u64 state, __u64 admin, const char *weight)
+{
+	return state && state != STATE_STOPPING &&
+	       !(admin & (ADMIN_MAINT | ADMIN_ANY_DRAIN)) &&
+	       (!weight || number_of(weight));
+}
+
 static bool server_read(char *line, const int at[COLUMNS],
 			struct haproxy_server *server)
 {
 	char *cell[COLUMNS] = { }, *word, *end;
 	__u64 number[COLUMNS] = { };
-	struct hb_addr checked;
 	int i, n;
 
 	for (n = 0; (word = strsep(&line, " ")); n++)
@@ -134,10 +154,11 @@ static bool server_read(char *line, const int at[COLUMNS],
 		return false;
 	*server = (struct haproxy_server){
 		.name = cell[BACKEND],
-		.backend_id = id_of(cell[BACKEND_ID]),
-		.id = id_of(cell[ID]),
+		.backend_id = number_of(cell[BACKEND_ID]),
+		.id = number_of(cell[ID]),
 		.port = port_of(number[PORT]),
 		.up = number[STATE],
+		.usable = is_usable(number[STATE], number[ADMIN], cell[WEIGHT]),
 		.maint = number[ADMIN] & ADMIN_MAINT,
 		.forced = number[ADMIN] & ADMIN_FORCED,
 		.drains = number[ADMIN] & ADMIN_DRAIN,
@@ -147,14 +168,26 @@ static bool server_read(char *line, const int at[COLUMNS],
 	};
 	if (hb_parse_addr(cell[ADDRESS], &server->addr))
 		server->addr = (struct hb_addr){ };
-	server->checks_elsewhere =
-		cell[CHECK_ADDRESS] &&
-		!hb_parse_addr(cell[CHECK_ADDRESS], &checked) &&
-		addr_order(&checked, &server->addr);
+	server->checks_elsewhere = is_elsewhere(cell[CHECK_ADDRESS], server);
+	server->agent_elsewhere = is_elsewhere(cell[AGENT_ADDRESS], server);
 	end = strchr(cell[BACKEND], 0);
 	*end = '/';
 	memmove(end + 1, cell[SERVER], strlen(cell[SERVER]) + 1);
 	return true;
+}
+
+/* HAProxy lists one backend after the other. */
+static void backends_number(struct haproxy_servers *servers)
+{
+	struct haproxy_server *server;
+	const char *last = "";
+
+	hb_for_each(server, servers->v, servers->n) {
+		if (strncmp(server->name, last, strcspn(last, "/") + 1) != 0)
+			servers->backends++;
+		server->backend = servers->backends - 1;
+		last = server->name;
+	}
 }
 
 /* The names are in the order of the reply. */
@@ -183,6 +216,7 @@ const char *haproxy_servers_read(char *reply, struct haproxy_servers *servers)
 	while ((line = strsep(&list, "\n")))
 		if (!server_read(line, at, hb_append(servers->v, servers->n)))
 			return "its list of servers has a wrong line";
+	backends_number(servers);
 	if (servers->n)
 		qsort(servers->v, servers->n, sizeof(*servers->v),
 		      server_order);
@@ -207,21 +241,45 @@ struct haproxy_server *haproxy_server_at(const struct haproxy_servers *servers,
 	       &servers->v[low] : NULL;
 }
 
-enum field { PXNAME, SVNAME, STATUS, ADDR, SCUR, FIELDS };
+enum field { PXNAME, SVNAME, STATUS, ADDR, SCUR, ACT, BCK, FIELDS };
 
-/* A line is like "S.3.1.4.scur.1:MGP:u32:7". */
-static void field_read(char *line, char *values[FIELDS])
+/* As strsep(), for CSV. The result of a check can have commas within quotes. */
+static char *cell_cut(char **rest)
+{
+	char *cell = *rest, *end;
+	bool quoted = false;
+
+	if (!cell)
+		return NULL;
+	for (end = cell; *end && (quoted || *end != ','); end++)
+		quoted ^= *end == '"';
+	*rest = *end ? end + 1 : NULL;
+	*end = 0;
+	return cell;
+}
+
+/* The lines are the names of the fields, the server, and its backend. */
+static void fields_read(char *lines, char *server[FIELDS],
+			char *backend[FIELDS])
 {
 	static const char *const fields[FIELDS] = {
-		".pxname.", ".svname.", ".status.", ".addr.", ".scur.",
+		"# pxname", "svname", "status", "addr", "scur", "act", "bck",
 	};
-	const char *head = strsep(&line, ":");
+	char *head = strsep(&lines, "\n"), *first = strsep(&lines, "\n");
+	char *name, *of_server, *of_backend;
+	int missing = FIELDS;
 
-	strsep(&line, ":");
-	strsep(&line, ":");
-	for (int i = 0; line && i < FIELDS; i++)
-		if (strstr(head, fields[i]))
-			values[i] = line;
+	while (missing && (name = cell_cut(&head))) {
+		of_server = cell_cut(&first);
+		of_backend = cell_cut(&lines);
+		for (int i = 0; i < FIELDS; i++) {
+			if (*name != *fields[i] || strcmp(name, fields[i]) != 0)
+				continue;
+			server[i] = of_server;
+			backend[i] = of_backend;
+			missing--;
+		}
+	}
 }
 
 static bool has_name(const struct haproxy_server *server, const char *backend,
@@ -253,12 +311,11 @@ static bool is_at(const struct haproxy_server *server, char *text)
 struct haproxy_stat haproxy_stat_next(char **rest,
 				      const struct haproxy_server *server)
 {
-	char *lines = answer_cut(rest), *line, *values[FIELDS] = { };
+	char *values[FIELDS] = { }, *backend[FIELDS] = { };
 	struct haproxy_stat stat = { };
 	const char *status;
 
-	while ((line = strsep(&lines, "\n")))
-		field_read(line, values);
+	fields_read(answer_cut(rest), values, backend);
 	if (!values[PXNAME] || !values[SVNAME] ||
 	    !has_name(server, values[PXNAME], values[SVNAME]))
 		return stat;
@@ -266,5 +323,6 @@ struct haproxy_stat haproxy_stat_next(char **rest,
 	stat.up = (!strncmp(status, "UP", 2) || !strcmp(status, "no check")) &&
 		  values[ADDR] && is_at(server, values[ADDR]);
 	stat.idle = values[SCUR] && !strcmp(values[SCUR], "0");
+	stat.usable = number_of(backend[ACT]) + number_of(backend[BCK]);
 	return stat;
 }

@@ -8,8 +8,8 @@
 #include "base/parse.h"
 
 #define HAPROXY_LIST		"show cli level;show servers state\n"
-/* For one server, by its two numbers */
-#define HAPROXY_STAT		"show stat %u 4 %u typed"
+/* For one server and its backend, by their numbers. "typed" would be slower. */
+#define HAPROXY_STAT		"show stat %u 6 %u"
 #define HAPROXY_NAME_MAX	500
 
 /*
@@ -23,25 +23,29 @@ struct haproxy_check {
 /**
  * struct haproxy_server - a line of "show servers state"
  * @name: BACKEND/SERVER, safe in a command; it points into the reply
+ * @backend: the place of its backend in the list, from 0
  * @backend_id: the number of its backend, or 0
  * @id: its number in the backend, or 0
  * @addr: its length is 0 if the server has no IP address
  * @port: 0 if the server takes the port of the client
  * @up: its health lets it have connections
+ * @usable: HAProxy chooses it for new clients, or would if it were no backup
  * @maint: it is in maintenance for any reason
  * @forced: a command or the configuration has caused the maintenance
  * @drains: because of a command
  * @passed: its last health check has succeeded
  * @checks_elsewhere: that check goes to another address
+ * @agent_elsewhere: its agent check does
  * @check: its health check
  * @agent: its agent check
  */
 struct haproxy_server {
 	const char *name;
-	unsigned int backend_id, id;
+	unsigned int backend, backend_id, id;
 	struct hb_addr addr;
 	unsigned int port;
-	bool up, maint, forced, drains, passed, checks_elsewhere;
+	bool up, usable, maint, forced, drains, passed;
+	bool checks_elsewhere, agent_elsewhere;
 	struct haproxy_check check, agent;
 };
 
@@ -49,6 +53,7 @@ struct haproxy_server {
 struct haproxy_servers {
 	struct haproxy_server *v;
 	size_t n;
+	unsigned int backends;
 };
 
 /* Read the reply to HAPROXY_LIST, and change its text. Returns NULL, or why the
@@ -74,9 +79,11 @@ enum haproxy_answer haproxy_answer_next(char **rest, const char **text);
  * struct haproxy_stat - a server now; all is false if that is not certain
  * @up: it still has its address and port, and gets new connections
  * @idle: it has no sessions
+ * @usable: the number of usable servers in its backend
  */
 struct haproxy_stat {
 	bool up, idle;
+	unsigned int usable;
 };
 
 /* Take the answer to HAPROXY_STAT from @rest. After a reload, it can be about

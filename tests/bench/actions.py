@@ -149,6 +149,18 @@ def test_many_servers(fleet):
     assert max(found.values()) <= ALLOWED * found["none"], found
 
 
+def test_servers_against_the_release(fleet):
+    """The question for another usable server delays nothing, whatever the answer is."""
+    texts = {name: HAPROXY + more for name, more in CROWDS.items()}
+    texts["no other"] = HAPROXY.replace("backup", "disabled")
+    found = {}
+    for name, text in texts.items():
+        for how, path in ("released", os.environ["RELEASED"]), ("present", ACT):
+            with haproxy(fleet, text), daemon(fleet, path):
+                found[name, how] = report(how, name, times(fleet, fleet.nodes[5], proxied))
+    assert all(found[name, "present"] <= ALLOWED * found[name, "released"] for name in texts), found
+
+
 def test_script(fleet):
     run("rm", "-r", "/run/hb/alive")    # The next hb-act then resets the track file.
     run("touch", "/run/hb/dead/n5", "/run/hb/dead/empty")       # The targets ask for this.

@@ -25,6 +25,7 @@ defaults
 listen db
     bind 10.0.0.1:80
     server one 10.0.0.6:80
+    server standby 10.0.0.9:80 backup
 """
 
 

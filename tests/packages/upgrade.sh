@@ -72,6 +72,7 @@ surroundings()
 		server node 10.0.0.3:80
 		server service 10.0.0.2:80
 		server checked 10.0.0.2:80 check inter 2s rise 1 fall 100
+		server standby 10.0.0.9:80 backup
 	EOF
 	echo 'router id 10.0.0.1; protocol static uplink { ipv4; }' > /etc/bird/bird.conf
 	printf '%s\n' '[Unit]' BindsTo=hb-down@web-3.target After=hb-down@web-3.target \

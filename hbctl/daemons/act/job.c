@@ -185,6 +185,7 @@ static struct task task_of(struct job *job, enum purpose purpose)
 		.inherited = job->inherited,
 		.answers = !state_rules[node->host->state].dead,
 		.drains = may_drain(node),
+		.heard = node->host->up_round == node->act->round,
 		.dry_run = node->act->dry_run,
 		.sample = node->act->cluster.members.engine,
 		.aim = addresses_find(node, scope),

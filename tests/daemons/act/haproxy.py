@@ -18,7 +18,7 @@ import tempfile
 import termios
 import time
 
-from actor import ACT, Actor, faults, is_idle
+from actor import ACT, Actor, connection, faults, is_idle
 from fleet import Fleet
 from nodes import Node, check, skip, wait_for
 from servers import client, request, served, status_of, web_server
@@ -43,6 +43,9 @@ backend web
 """
 CHECKED = "server n2 10.0.0.2:80 check\n"
 PLAIN = "server n2 10.0.0.2:80\n"
+# Without it, the servers of most tests would be the last of their backend.
+STANDBY = "server standby 10.9.9.9:80 backup\n"
+SPARED = "stays up in HAProxy"
 FRONTEND = "frontend in\nbind 10.0.0.1:80\ndefault_backend web\n"
 # A request with the header STICKY goes to n2 first.
 HTTP = f"""mode http
@@ -99,6 +102,7 @@ class Proxy:
                 (DOWN if row["srv_op_state"] == "0" else UP) + " maint" * (admin & 1) +
                 " drain" * (admin >> 3 & 1) + " paused" * (int(row["srv_check_state"]) & 6 == 2) +
                 " mute" * (int(row["srv_agent_state"]) & 6 == 2))
+        states.pop("standby", None)
         return states
 
     def wait(self, **want):
@@ -121,11 +125,12 @@ def put(fleet, state):
     fleet.nodes[1].do("service-set", {"name": "web", "state": state})
 
 
-def write(fleet, of_service=None, of_node=None):
+def write(fleet, of_service=None, of_node=None, of_n3=None):
     """Only hb-act reads these lines, so nothing has to be applied."""
     fleet.sections = ["[Service web]", "Nodes=n2", "Port=80", "ActOnLeave=yes",
                       *[f"Action=haproxy {of_service}"] * bool(of_service)]
     fleet.of_node["n2"] = [f"Action=haproxy {of_node}"] * bool(of_node)
+    fleet.of_node["n3"] = [f"Action=haproxy {of_n3}"] * bool(of_n3)
     fleet.write(fleet.keys[:1])
 
 
@@ -146,14 +151,14 @@ def restart(fleet):
 
 
 @contextlib.contextmanager
-def balancing(fleet, text, of_service=SOCKET, of_node=None):
+def balancing(fleet, text, of_service=SOCKET, of_node=None, of_n3=None, standby=STANDBY):
     put(fleet, "up")
     wait_for("all are up", lambda: fleet.is_up() and
              fleet.nodes[0].json("service")[0]["state"] == "up")
     shutil.rmtree("/run/hb", ignore_errors=True)
-    write(fleet, of_service, of_node)
+    write(fleet, of_service, of_node, of_n3)
     with served(fleet.nodes[1], 2) as fleet.server:
-        proxy = Proxy(fleet.nodes[0], text)
+        proxy = Proxy(fleet.nodes[0], standby + text)
         fleet.actor = start(fleet)
         try:
             yield proxy
@@ -276,6 +281,16 @@ def test_a_check_of_another_address(fleet):
             fleet.actor.wait(": done because n2 is down")
             proxy.stays(n2=HELD)
         proxy.wait(n2=UP)
+
+
+def test_an_agent_at_another_address(fleet):
+    """It would bring the server of the dead node back."""
+    with balancing(fleet, "server n2 10.0.0.2:80 agent-check agent-addr 10.0.0.3 agent-port 81\n"
+                   "server near 10.0.0.2:80 agent-check agent-addr 10.0.0.2 agent-port 81\n",
+                   None, SOCKET) as proxy:
+        with fleet.nodes[1].silent():
+            proxy.wait(n2="down mute", near=DOWN)
+        proxy.wait(n2=UP, near=UP)
 
 
 @contextlib.contextmanager
@@ -431,6 +446,128 @@ def test_the_last_list_is_outdated(fleet):
             put(fleet, "frozen")
             fleet.actor.wait("no server at the address of n2")
             check_open(user, far)
+
+
+def test_root_and_a_server_without_a_port(fleet):
+    """HAProxy's connection ends although another client connects, and a login of root stays."""
+    for standby in STANDBY, "":
+        with balancing(fleet, "server n2 10.0.0.2\ntimeout connect 1m\n" + FRONTEND, None, SOCKET,
+                       standby=standby), connected(fleet) as (user, _), \
+                connection(*fleet.nodes[:2]) as login:
+            time.sleep(2)
+            with fleet.nodes[1].silent(), request(fleet.nodes[3]):
+                check("the connection", user.recv(1), b"")
+            check_open(*login)
+
+
+def test_the_last_server_stays_up(fleet):
+    """Each backend counts for itself, by what HAProxy would give to a new client."""
+    others = {"backup": "backup", "drains": "", "weightless": "weight 0", "disabled": "disabled",
+              "sick": "", "follows": "track drains/drains-other"}
+    text = PLAIN + "server twin 10.0.0.2:80 check\n" + "".join(
+        f"backend {name}\nserver {name} 10.0.0.2:80\n"
+        f"server {name}-other 10.0.0.1:80 {words}{' check' * (name == 'drains')}\n"
+        for name, words in others.items())
+    with balancing(fleet, text + FRONTEND.replace("default_backend web", ""), standby="") as proxy:
+        # The last list of hb-act does not have these changes.
+        proxy.ask("set server drains/drains-other state drain;"
+                  "set server sick/sick-other health down")
+        put(fleet, "frozen")
+        fleet.actor.wait(f"web/n2 {SPARED}")
+        proxy.stays(n2=UP, twin=UP, backup=DOWN, **dict.fromkeys(list(others)[1:], UP))
+        for command, names in (("drains/drains-other state ready", ("drains", "follows")),
+                               ("weightless/weightless-other weight 1", ("weightless",)),
+                               ("disabled/disabled-other state ready", ("disabled",)),
+                               ("sick/sick-other health up", ("sick",))):
+            proxy.ask(f"set server {command}")
+            time.sleep(0.7)
+            check(command, {proxy.states()[name] for name in names}, {DOWN})
+        check("lines", sum(f"web/n2 {SPARED}" in line for line in fleet.actor.lines), 1)
+        put(fleet, "up")
+        proxy.wait(**dict.fromkeys(others, UP))
+        wait_for("no notes", lambda: not os.listdir("/run/hb/haproxy-notes"))
+
+
+@contextlib.contextmanager
+def frozen(fleet):
+    put(fleet, "frozen")
+    yield
+    put(fleet, "up")
+
+
+def test_both_servers_die(fleet):
+    """The second one goes down when the checks have brought the first one back."""
+    text = "default-server check fall 100 rise 1\n" + PLAIN + "server n3 10.0.0.3:80\n"
+    deaths = {"n2": lambda: frozen(fleet), "n3": fleet.nodes[2].silent}
+    downs = {"n2": HELD, "n3": DOWN}
+    for first, second in ("n2", "n3"), ("n3", "n2"):
+        with balancing(fleet, text, SOCKET, None, SOCKET, standby="") as proxy, \
+                web_server(fleet.nodes[2], 3), contextlib.ExitStack() as later:
+            # Until its first check has passed, a server goes down at one failure.
+            proxy.ask("set server web/n2 health up;set server web/n3 health up")
+            with deaths[first]():
+                proxy.wait(**{first: downs[first]})
+                later.enter_context(deaths[second]())
+                fleet.actor.wait(f"web/{second} {SPARED}")
+                proxy.stays(**{first: downs[first], second: UP})
+            proxy.wait(**{first: UP})
+            time.sleep(0.7)
+            check(second, proxy.states()[second], downs[second])
+
+
+def test_the_last_server_outlasts_restarts(fleet):
+    """Its last check has passed, so only the note tells the next hb-act to set it down."""
+    text = "server n2 10.0.0.2:80 check inter 1h\nserver other 10.0.0.3:80 disabled\n"
+    with balancing(fleet, text + "global\nmax-spread-checks 1\n", None, SOCKET, standby="") as proxy:
+        for replace in (lambda: restart(fleet)), proxy.reload:
+            time.sleep(2)
+            with fleet.nodes[1].silent():
+                fleet.actor.wait(SPARED)
+                replace()
+                proxy.stays(n2=UP)
+                proxy.ask("set server web/other state ready")
+                time.sleep(0.7)
+                check("states", proxy.states(), {"n2": DOWN, "other": UP})
+            fleet.actor.wait("n2 is up")
+            fleet.actor.lines.clear()
+            proxy.reload()
+
+
+def test_the_last_server_returns_in_time(fleet):
+    """Its old connection ends, but the requests that still connect get their answers."""
+    text = f"mode http\ntimeout connect 1m\nretries 0\n{PLAIN}{FRONTEND}mode http\n"
+    for name in SOCKET, "127.0.0.1:9999":
+        with balancing(fleet, text, None, name, standby=""):
+            fleet.server.close()
+            with web_server(fleet.nodes[1], 2):
+                with fleet.nodes[1].silent():
+                    users = [request(fleet.nodes[3]) for _ in range(2)]
+                    fleet.actor.wait(SPARED)
+                    time.sleep(1)
+                check(name, list(map(status_of, users)), ["200"] * 2)
+        with balancing(fleet, PLAIN + FRONTEND, name, standby="") as proxy, \
+                connected(fleet) as (user, _), frozen(fleet):
+            check(name, (user.recv(1), proxy.states()), (b"", {"n2": UP}))
+
+
+def test_the_last_server_is_away_on_purpose(fleet):
+    """Its connections last while its node is up, and no other server can have them."""
+    with balancing(fleet, PLAIN + "server other 10.0.0.3:80 disabled\n" + FRONTEND,
+                   standby="") as proxy:
+        for end in (lambda: proxy.ask("set server web/other state ready"),
+                    lambda: fleet.nodes[1].hbctl("leave")):
+            with connected(fleet) as (user, far):
+                put(fleet, "maintenance")
+                time.sleep(12)
+                check_open(user, far)
+                end()
+                time.sleep(8)
+                check_open(user, far)
+                check("the connection", user.recv(1), b"")
+            fleet.nodes[1].hbctl("peer", "enable", "all")
+            put(fleet, "up")
+            proxy.ask("set server web/other state maint")
+            proxy.wait(n2=UP)
 
 
 def test_a_dead_node(fleet):

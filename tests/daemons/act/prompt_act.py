@@ -20,19 +20,22 @@ from promptly import (COMMAND, PROGRAM, US, S, add, cable, change, check_time, m
 from timed_actor import D, T, Actor, dead
 
 SERVERS = ("admin\n\n1\n# be_name srv_name srv_addr srv_port srv_op_state srv_admin_state "
-           "srv_check_result srv_check_state srv_agent_state\ndb plain 10.0.0.2 80 {} 0 0 0 0\n\n")
-STAT = "".join(f"S.1.1.0.{name}.1:MGP:str:{value}\n" for name, value in (
-    ("pxname", "db"), ("svname", "plain"), ("scur", 0), ("status", "{}"), ("addr", "10.0.0.2:80")))
+           "srv_check_result srv_check_state srv_agent_state\ndb plain 10.0.0.2 80 {} 0 0 0 0\n"
+           "db other 10.0.0.3 80 {} 0 0 0 0\n\n")
+STAT = ("# pxname,svname,scur,status,act,last_chk,addr,\n"
+        'db,plain,{},{},1,"one, ""two""",10.0.0.2:80,\n'
+        "db,BACKEND,0,UP,{},,,\n\n")
 
 
 class Proxy(threading.Thread):
-    """HAProxy with one server. It leaves commands unanswered while `hangs` is set, and
-    needs `slow` ns for its list."""
+    """HAProxy with a server on b, and another that is up while `other` is set. It leaves commands
+    unanswered while `hangs` is set, needs `slow` ns for its list, and counts a session in its next
+    `busy` answers about the server."""
 
     def __init__(self, path):
         super().__init__(daemon=True)
         self.sock, self.hangs, self.commands = socket.socket(socket.AF_UNIX), False, queue.Queue()
-        self.slow = 0
+        self.slow, self.other, self.busy = 0, True, 0
         self.sock.bind(path)
         self.sock.listen()
         self.start()
@@ -43,10 +46,12 @@ class Proxy(threading.Thread):
             with self.sock.accept()[0] as sock, contextlib.suppress(OSError):
                 question = sock.recv(999).decode()
                 if question.startswith("show stat"):
-                    sock.send(STAT.format("no check" if up else "DOWN").encode() + b"\n")
+                    sock.send(STAT.format(int(self.busy > 0), "no check" if up else "DOWN",
+                                          up + self.other).encode())
+                    self.busy -= 1
                 elif question.startswith("show"):
                     sleep(self.slow)
-                    sock.send(SERVERS.format(2 * up).encode())
+                    sock.send(SERVERS.format(2 * up, 2 * self.other).encode())
                 elif self.hangs:
                     sock.recv(1)
                 elif question:
@@ -114,6 +119,22 @@ def test_haproxy_with_many_servers(a, b):
         haproxy.slow = S // 10
         with dead(a, b) as down:
             check_time("down", haproxy.commanded("health down") - down.time(), PROGRAM)
+
+
+def test_haproxy_with_its_last_server(a, b):
+    """It keeps a session that is counted twice without a socket, as refused ones can be. It goes
+    down within a second after another server has come."""
+    meet(a, b, interval_us=T // US)
+    with Actor(a, "Action=haproxy FOLDER/haproxy") as actor:
+        haproxy = Proxy(f"{actor.folder}/haproxy")
+        haproxy.other, haproxy.busy = False, 2
+        with dead(a, b):
+            actor.says("stays up", D + S)
+            sleep(3 * S)
+            check("commands, and counts to come", (haproxy.commands.qsize(), haproxy.busy < 0),
+                  (0, True))
+            haproxy.other, began = True, now()
+            check_time("down", haproxy.commanded("health down") - began, S // 2 + PROGRAM)
 
 
 def test_an_action_hangs(a, b):

@@ -70,6 +70,7 @@ enum outcome {
  *	would
  * @answers: the node itself may answer checks, although it must not be used
  * @drains: it is away on purpose, and may still answer the requests that it has
+ * @heard: the node itself is up
  * @dry_run: change nothing
  * @sample: the other tasks cover only some of the nodes, as in a ring
  * @aim: the target for the scope of the action; it has at least one address
@@ -84,7 +85,7 @@ struct task {
 	enum purpose purpose;
 	const char *const *arg;
 	const char *name, *node;
-	bool down, was_down, inherited, answers, drains, dry_run, sample;
+	bool down, was_down, inherited, answers, drains, heard, dry_run, sample;
 	struct aim aim;
 	struct hb_addrs dead_paths;
 	char why[HB_FMT_SIZE];
@@ -134,14 +135,23 @@ static inline char *task_word(const struct task *task, unsigned int index,
 	return buf;
 }
 
+/* Kinds of TCP connections */
+enum tcp_kind {
+	CONN_OPENING = 0x1,	/* it is not established yet */
+	CONN_OPEN = 0x2,
+	CONN_ABORTED = 0x4,
+};
+
+#define ANY_USER	((uid_t)-1)
+
 /* tcp-abort.c: milliseconds since anything came from there over TCP, or -1 */
 long long tcp_silence(const struct aim *aim);
-/* Abort the connections that @user has with one address of @aim, and with @port
- * unless that is 0. For (uid_t)-1, abort all that are not established yet.
- * Returns whether there are any.
+/* Find the connections that @user has with one address of @aim, and with @port
+ * unless that is 0. Abort those of @kinds, and return the kinds that they all
+ * have then.
  */
-bool tcp_abort_user(const struct aim *aim, const struct hb_addr *addr,
-		    unsigned int port, uid_t user);
+unsigned int tcp_abort_user(const struct aim *aim, const struct hb_addr *addr,
+			    unsigned int port, uid_t user, unsigned int kinds);
 /* When hb-act has last aborted a connection, or 0 */
 __u64 tcp_aborted_ns(void);
 /* Search the connections again, although the round is the same. */

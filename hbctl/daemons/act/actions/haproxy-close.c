@@ -4,6 +4,9 @@
  * server, after which HAProxy tries another one if its configuration allows
  * that. So hb-act aborts the sockets, and sends the command only if it finds
  * none, as for a HAProxy in another network namespace.
+ *
+ * The requests that still connect to the last server of a backend have nowhere
+ * else to go, and succeed if it returns in time. So they stay.
  */
 #include "base/clock.h"
 #include "daemons/act/actions/haproxy-close.h"
@@ -15,6 +18,12 @@
 /* All are over before HAProxy tries the same server again, after a second. */
 #define ABORTS_MAX	4
 
+/* The clients of a living last server would only connect to it again. */
+static bool is_put_off(unsigned int wish)
+{
+	return (wish & WISH_LAST) && (wish & WISH_HEARD) && !(wish & WISH_CUT);
+}
+
 unsigned int close_orders(const struct haproxy_server *server,
 			  struct note *note, unsigned int wish,
 			  unsigned int orders)
@@ -23,9 +32,11 @@ unsigned int close_orders(const struct haproxy_server *server,
 		note->flags |= NOTE_CLOSE;
 		note->aborts = 0;
 		note->close_ns = wish & WISH_CUT ? 0 : hb_deadline(DRAIN_NS);
-	} else if ((server->up && !server->maint) ||
+	} else if ((server->up && !server->maint && !(wish & WISH_LAST)) ||
 		   (note->flags & NOTE_GONE)) {
 		note->flags &= ~NOTE_CLOSE;
+	} else if (is_put_off(wish)) {
+		note->close_ns = hb_deadline(DRAIN_NS);
 	} else if (!note->close_ns && !(wish & WISH_CUT)) {
 		/* The file of the last hb-act does not have the time. */
 		note->close_ns = hb_deadline(DRAIN_NS);
@@ -36,30 +47,58 @@ unsigned int close_orders(const struct haproxy_server *server,
 	return orders | (note->aborts ? ORDER(COUNT) : ORDER(CLOSE));
 }
 
-/* The action tcp-abort may have come first. */
-bool close_abort(const struct haproxy_server *server, struct note *note,
-		 const struct aim *aim, uid_t user)
+/* The action tcp-abort may have come first. Without a port, root cannot be told
+ * from its logins on that node, so it counts as an unknown user.
+ */
+unsigned int close_abort(const struct haproxy_server *server, struct note *note,
+			 const struct pass_wish *wish, uid_t user)
 {
-	bool found = tcp_abort_user(aim, &server->addr, server->port, user);
+	bool known = user != ANY_USER && (user || server->port);
+	unsigned int kinds = (known ? CONN_OPEN : 0) |
+			     (wish->flags & WISH_LAST ? 0 : CONN_OPENING);
+	unsigned int found = tcp_abort_user(wish->aim, &server->addr,
+					    server->port,
+					    known ? user : ANY_USER, kinds);
 
 	note->aborts++;
-	note->reached |= found && user != (uid_t)-1;
+	note->reached |= known && (found & CONN_ABORTED);
 	note->close_ns = tcp_aborted_ns() + NOTICE_NS;
 	return found;
 }
 
-bool close_counted(const struct haproxy_server *server, struct note *note,
-		   const struct aim *aim, uid_t user, bool has_sessions)
+/* A session that is left gives a slow client what has arrived. */
+static bool close_end(struct note *note)
 {
-	if (has_sessions && note->aborts < ABORTS_MAX &&
-	    close_abort(server, note, aim, user))
-		return false;
-	if (has_sessions && !note->reached)
-		return true;
-	/* A session that is left gives a slow client what has arrived. */
 	note->flags &= ~NOTE_CLOSE;
 	note->reached = false;
 	return false;
+}
+
+/* The last server goes on getting sessions. One that is refused can be counted
+ * and have no socket a moment later, so a single count proves nothing.
+ */
+static bool last_counted(const struct haproxy_server *server, struct note *note,
+			 const struct pass_wish *wish, uid_t user)
+{
+	unsigned int found = note->reached ? 0 :
+			     close_abort(server, note, wish, user);
+
+	if (note->reached || found == CONN_OPENING)
+		return close_end(note);
+	return note->aborts >= ABORTS_MAX;
+}
+
+bool close_counted(const struct haproxy_server *server, struct note *note,
+		   const struct pass_wish *wish, uid_t user, bool has_sessions)
+{
+	if (!has_sessions)
+		return close_end(note);
+	if (wish->flags & WISH_LAST)
+		return last_counted(server, note, wish, user);
+	if (note->aborts < ABORTS_MAX &&
+	    (close_abort(server, note, wish, user) & CONN_ABORTED))
+		return false;
+	return note->reached ? close_end(note) : true;
 }
 
 __u64 close_due_ns(const struct notes *notes)

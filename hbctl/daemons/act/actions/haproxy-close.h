@@ -13,13 +13,13 @@
 unsigned int close_orders(const struct haproxy_server *server,
 			  struct note *note, unsigned int wish,
 			  unsigned int orders);
-/* Carry out ORDER_CLOSE. Returns whether it has found a connection. */
-bool close_abort(const struct haproxy_server *server, struct note *note,
-		 const struct aim *aim, uid_t user);
+/* Carry out ORDER_CLOSE. Returns the bits of enum tcp_kind that it found. */
+unsigned int close_abort(const struct haproxy_server *server, struct note *note,
+			 const struct pass_wish *wish, uid_t user);
 /* Take the answer to ORDER_COUNT. Returns whether ORDER_SHUTDOWN has to follow.
  */
 bool close_counted(const struct haproxy_server *server, struct note *note,
-		   const struct aim *aim, uid_t user, bool has_sessions);
+		   const struct pass_wish *wish, uid_t user, bool has_sessions);
 /* When the next step for any server is due, or 0 */
 __u64 close_due_ns(const struct notes *notes);
 

@@ -3,7 +3,7 @@
  *
  * The time for that list grows with HAProxy's configuration. So a new action
  * first takes its servers from the last list, asks whether each still has its
- * address and is up, and sets those down.
+ * address and is up, and sets those down whose backend has another server now.
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -71,10 +71,13 @@ static void list_free(struct pass *pass)
 {
 	free(pass->servers.v);
 	free(pass->wishes);
+	free(pass->backends);
 	free(pass->list);
 	pass->servers = (struct haproxy_servers){ };
 	pass->wishes = NULL;
+	pass->backends = NULL;
 	pass->list = NULL;
+	pass->spares = false;
 }
 
 static void pass_end(struct pass *pass, const char *why)
@@ -123,6 +126,26 @@ static struct pass_wish *wish_for(const struct pass *pass,
 	return &pass->wishes[server - pass->servers.v];
 }
 
+/* In a hurry, the server of a new action can have come up since the list. */
+static void backends_count(struct pass *pass)
+{
+	const struct haproxy_server *server;
+	struct pass_backend *backend;
+	unsigned int wish;
+
+	memset(pass->backends, 0, pass->servers.backends * sizeof(*backend));
+	hb_for_each(server, pass->servers.v, pass->servers.n) {
+		backend = &pass->backends[server->backend];
+		wish = wish_for(pass, server)->flags;
+		if (wish & WISH_DOWN)
+			backend->covered++;
+		else if (wish & WISH_EARLIER)
+			backend->covered += server->usable;
+		else
+			backend->others += server->usable;
+	}
+}
+
 static void order_add(struct pass *pass, enum order order,
 		      const struct haproxy_server *server)
 {
@@ -140,6 +163,15 @@ static void orders_clear(struct pass *pass)
 	pass->answered = 0;
 }
 
+static void spared_tell(struct pass *pass, const struct haproxy_server *server,
+			unsigned int before)
+{
+	pass->spares = true;
+	if (!(before & NOTE_SPARED))
+		hb_warn("%s stays up in HAProxy until its backend has another usable server",
+			server->name);
+}
+
 /* Returns whether the state of the server has to change. */
 static bool server_tend(struct pass *pass, const struct haproxy_server *server)
 {
@@ -149,6 +181,8 @@ static bool server_tend(struct pass *pass, const struct haproxy_server *server)
 
 	if (has_moved(pass, server))
 		wish_for(pass, server)->flags |= WISH_BACK;
+	if (!pass->backends[server->backend].others)
+		wish_for(pass, server)->flags |= WISH_LAST;
 	wish = wish_for(pass, server)->flags;
 	orders = server_orders(server, wish, flags);
 	if (pass->dry_run || (!orders && !(wish & WISH_DOWN)))
@@ -159,6 +193,8 @@ static bool server_tend(struct pass *pass, const struct haproxy_server *server)
 		note_place(note, &server->addr);
 		orders = close_orders(server, note, wish, orders);
 	}
+	if ((wish & WISH_LAST) && (note->flags & NOTE_SPARED) && server->up)
+		spared_tell(pass, server, flags);
 	for (i = 0; i < ORDERS; i++)
 		if (orders >> i & 1)
 			order_add(pass, i, server);
@@ -170,6 +206,7 @@ static const struct haproxy_server *orders_make(struct pass *pass)
 {
 	const struct haproxy_server *server, *wrong = NULL;
 
+	backends_count(pass);
 	hb_for_each(server, pass->servers.v, pass->servers.n)
 		if (server_tend(pass, server) && !wrong)
 			wrong = server;
@@ -187,6 +224,7 @@ static void looks_make(struct pass *pass)
 	pass->hurries = pass->hurry(pass);
 	if (!pass->hurries)
 		return;
+	backends_count(pass);
 	hb_for_each(server, pass->servers.v, pass->servers.n)
 		if (wish_for(pass, server)->aim)
 			order_add(pass, ORDER_LOOK, server);
@@ -204,7 +242,7 @@ static void closes_run(struct pass *pass)
 	hb_for_each(order, pass->orders, pass->n_orders)
 		if (order->order == ORDER_CLOSE)
 			close_abort(order->server, order->note,
-				    wish_for(pass, order->server)->aim,
+				    wish_for(pass, order->server),
 				    pass->haproxy.user);
 }
 
@@ -274,6 +312,8 @@ static void on_list(struct inquiry *haproxy, char *reply, int err)
 	}
 	pass->wishes = hb_need(calloc(pass->servers.n + 1,
 				      sizeof(*pass->wishes)));
+	pass->backends = hb_need(calloc(pass->servers.backends + 1,
+					sizeof(*pass->backends)));
 	pass->hurries = false;
 	pass->wish(pass);
 	differs = orders_make(pass);
@@ -289,10 +329,20 @@ static void on_list(struct inquiry *haproxy, char *reply, int err)
 	}
 }
 
+/* If the backend may have no other server, the next list decides. */
 static void look_take(struct pass *pass, struct pass_order order, char **rest)
 {
-	if (!haproxy_stat_next(rest, order.server).up)
+	struct haproxy_stat stat = haproxy_stat_next(rest, order.server);
+	struct pass_wish *wish = wish_for(pass, order.server);
+
+	if (!stat.up)
 		return;
+	if (stat.usable <= pass->backends[order.server->backend].covered) {
+		wish->flags |= WISH_LAST;
+		if (wish->flags & WISH_CUT)
+			order_add(pass, ORDER_CLOSE, order.server);
+		return;
+	}
 	order.note->flags = server_note_before(order.server, WISH_DOWN,
 					       order.note->flags, ORDER(DOWN));
 	note_place(order.note, &order.server->addr);
@@ -302,7 +352,7 @@ static void look_take(struct pass *pass, struct pass_order order, char **rest)
 static void count_take(struct pass *pass, struct pass_order order, char **rest)
 {
 	if (close_counted(order.server, order.note,
-			  wish_for(pass, order.server)->aim, pass->haproxy.user,
+			  wish_for(pass, order.server), pass->haproxy.user,
 			  !haproxy_stat_next(rest, order.server).idle))
 		order_add(pass, ORDER_SHUTDOWN, order.server);
 }

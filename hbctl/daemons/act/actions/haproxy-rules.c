@@ -8,19 +8,26 @@
 /* HAProxy would never run a check again that is paused during a maintenance.
  * A check that has passed shows that a dead node is reachable after all, unless
  * it asks another address. After a reload, a server is up and has not passed.
+ *
+ * It cannot help to take the last server out, and HAProxy would need "rise"
+ * checks to bring it back. So its action begins anew when another is usable.
  */
 static unsigned int down_orders(const struct haproxy_server *server,
 				unsigned int wish, unsigned int note)
 {
-	unsigned int orders = wish & WISH_FRESH ? ORDER(CLOSE) : 0;
+	unsigned int orders;
 
-	if (server->maint)
+	if ((note & NOTE_SPARED) && !(wish & WISH_LAST))
+		wish |= WISH_FRESH;
+	orders = wish & WISH_FRESH ? ORDER(CLOSE) : 0;
+	if (server->maint || (wish & WISH_LAST))
 		return orders;
 	if (server->checks_elsewhere)
 		wish |= WISH_HOLD;
 	if ((wish & WISH_HOLD) && server->check.runs)
 		orders |= ORDER(PAUSE_CHECK);
-	if ((wish & WISH_HOLD) && server->agent.runs)
+	if (((wish & WISH_HOLD) || server->agent_elsewhere) &&
+	    server->agent.runs)
 		orders |= ORDER(PAUSE_AGENT);
 	if (server->up && ((wish & (WISH_HOLD | WISH_FRESH)) ||
 			   !server->check.runs || !server->passed))
@@ -63,6 +70,18 @@ unsigned int server_orders(const struct haproxy_server *server,
 				  up_orders(server, wish, note);
 }
 
+/* NOTE_SPARED lasts until the server is seen down next to a usable one. */
+static unsigned int spared_note(const struct haproxy_server *server,
+				unsigned int wish, unsigned int note)
+{
+	bool goes_down = down_orders(server, wish & ~WISH_LAST, note) &
+			 (ORDER(DOWN) | ORDER(MAINT));
+
+	if (wish & WISH_LAST)
+		return goes_down ? note | NOTE_SPARED : note;
+	return goes_down ? note : note & ~NOTE_SPARED;
+}
+
 unsigned int server_note_before(const struct haproxy_server *server,
 				unsigned int wish, unsigned int note,
 				unsigned int orders)
@@ -72,7 +91,7 @@ unsigned int server_note_before(const struct haproxy_server *server,
 	    !server->maint)
 		note |= NOTE_DOWN;
 	if (wish & WISH_DOWN)
-		note |= NOTE_SEEN;
+		note = spared_note(server, wish, note) | NOTE_SEEN;
 	if (orders & ORDER(DOWN))
 		note |= NOTE_DOWN;
 	if (orders & ORDER(PAUSE_CHECK))

@@ -15,6 +15,18 @@ enum server_wish {
 	WISH_ADOPT = 0x20,	/* hb-act 0.2.0 has begun the action */
 	WISH_RESUME = 0x40,	/* only its checks, as hb-act has ended */
 	WISH_CUT = 0x80,	/* it will answer no request that it has */
+	WISH_HEARD = 0x100,	/* its node is up */
+	WISH_LAST = 0x200,	/* no other server could take its clients */
+	WISH_EARLIER = 0x400,	/* in a hurry: an older action covers it */
+};
+
+/*
+ * @flags: the bits of enum server_wish.
+ * @aim: the aim of an action with WISH_DOWN, or NULL
+ */
+struct pass_wish {
+	unsigned int flags;
+	const struct aim *aim;
 };
 
 /* What hb-act knows of a server. The numbers in NOTES_KEPT are in a file. */
@@ -26,6 +38,7 @@ enum server_note {
 	NOTE_MAINT = 0x10,	/* hb-act has begun its maintenance */
 	NOTE_DRAIN = 0x20,	/* this maintenance has ended a drain */
 	NOTE_CLOSE = 0x40,	/* its connections have yet to end */
+	NOTE_SPARED = 0x80,	/* only WISH_LAST has kept it up */
 	NOTES_KEPT = 0xff,
 	NOTE_TRACKS = 0x100,	/* HAProxy has answered so */
 	NOTE_GONE = 0x200,

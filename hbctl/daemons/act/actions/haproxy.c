@@ -15,6 +15,8 @@
 
 /* A search of all processes takes at most one part in so many of the time. */
 #define SEARCH_SHARE	1000
+/* HAProxy does not tell when another server becomes usable. */
+#define SPARED_NS	(500 * NS_PER_MS)
 
 /**
  * struct claim - the last task of a job; it ends with an undo that succeeds
@@ -113,6 +115,7 @@ static unsigned int wish_of(const struct claim *claim)
 	return WISH_DOWN | (task->answers ? WISH_HOLD : 0) |
 	       (claim->fresh ? WISH_FRESH : 0) |
 	       (task->inherited ? WISH_ADOPT : 0) |
+	       (task->heard ? WISH_HEARD : 0) |
 	       (task->drains ? 0 : WISH_CUT);
 }
 
@@ -135,13 +138,18 @@ static bool claims_hurry(struct pass *pass)
 	struct claim *claim;
 	bool any = false;
 
+	for_each_claim(claim, (struct proxy *)pass)
+		any |= claim->urgent;
+	if (!any)
+		return false;
 	for_each_claim(claim, (struct proxy *)pass) {
 		if (claim->urgent)
 			servers_visit(pass, &claim->task.aim, wish_of(claim));
-		any |= claim->urgent;
+		else if (claim->task.down)
+			servers_visit(pass, &claim->task.aim, WISH_EARLIER);
 		claim->urgent = false;
 	}
-	return any;
+	return true;
 }
 
 static bool haproxy_runs(void)
@@ -274,11 +282,21 @@ static int on_again(sd_event_source *source, uint64_t us, void *data)
 	return 0;
 }
 
+/* When HAProxy needs another pass without a new task, or 0 */
+static __u64 pass_due_ns(const struct pass *pass)
+{
+	__u64 close_ns = close_due_ns(&pass->notes);
+	__u64 look_ns = pass->spares ? hb_deadline(SPARED_NS) : 0;
+
+	return !look_ns || (close_ns && close_ns < look_ns) ? close_ns :
+							      look_ns;
+}
+
 /* An action that came during a failure gets a pass of its own. */
 static void claims_end(struct pass *pass, const char *why)
 {
 	struct proxy *proxy = (struct proxy *)pass;
-	__u64 close_ns = why ? 0 : close_due_ns(&pass->notes);
+	__u64 due_ns = why ? 0 : pass_due_ns(pass);
 	bool serves = false, again = false;
 	struct claim *claim;
 
@@ -292,9 +310,9 @@ static void claims_end(struct pass *pass, const char *why)
 			claim_report(pass, claim, why, serves);
 	}
 	claims_prune(proxy);
-	if (again || close_ns)
+	if (again || due_ns)
 		daemon_timer(pass->haproxy.daemon, &proxy->again,
-			     again ? 0 : close_ns, on_again, proxy);
+			     again ? 0 : due_ns, on_again, proxy);
 }
 
 static struct proxy *proxy_need(struct daemon *daemon, const char *socket)

@@ -263,32 +263,34 @@ static bool has_port(const struct connection *conn, unsigned int port)
 	return !port || port == ntohs(conn->abort.id.idiag_dport);
 }
 
-/* Without a port, root would also lose its logins on that node. */
-static bool is_of_user(const struct connection *conn, unsigned int port,
-		       uid_t user)
+static enum tcp_kind kind_of(const struct connection *conn)
 {
-	if (user == (uid_t)-1 || (!user && !port))
-		return conn->connects;
-	return conn->user == user;
+	if (conn->aborted)
+		return CONN_ABORTED;
+	return conn->connects ? CONN_OPENING : CONN_OPEN;
 }
 
-bool tcp_abort_user(const struct aim *aim, const struct hb_addr *addr,
-		    unsigned int port, uid_t user)
+unsigned int tcp_abort_user(const struct aim *aim, const struct hb_addr *addr,
+			    unsigned int port, uid_t user, unsigned int kinds)
 {
-	bool found = false;
+	unsigned int found = 0;
 	struct nl_sock *sk;
 	int err;
 
 	if (!aim->addresses.n)
-		return false;
+		return 0;
 	sk = hb_need(nl_socket_alloc());
 	err = nl_connect(sk, NETLINK_SOCK_DIAG) ?: look(aim);
 	for (size_t i = 0; !err && i < seen.n; i++) {
 		struct connection *conn = &seen.v[i];
 
-		if (leads_to(&conn->abort.id, conn->abort.sdiag_family, addr) &&
-		    has_port(conn, port) && is_of_user(conn, port, user))
-			found |= !connection_abort(sk, conn);
+		if (!leads_to(&conn->abort.id, conn->abort.sdiag_family,
+			      addr) || !has_port(conn, port) ||
+		    (user != ANY_USER && user != conn->user))
+			continue;
+		if (kinds & kind_of(conn))
+			connection_abort(sk, conn);
+		found |= kind_of(conn);
 	}
 	nl_socket_free(sk);
 	return found;
