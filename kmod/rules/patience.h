@@ -15,7 +15,7 @@
 /* The extra time is at most so many detection times. */
 #define HB_PATIENCE_TIMES	10
 /* A period lasts for the longest extra time, and this long. */
-#define HB_PATIENCE_PERIOD_NS	(10 * NSEC_PER_SEC)
+#define HB_PATIENCE_PERIOD_NS	(10ULL * NSEC_PER_SEC)
 
 /**
  * struct hb_patience - how much longer a path may be silent

@@ -26,7 +26,7 @@
  * user can flood the listeners with events.
  */
 #define HB_OWNER_PRICE_NS	NSEC_PER_SEC
-#define HB_OWNER_CREDIT_NS	(10 * NSEC_PER_SEC)
+#define HB_OWNER_CREDIT_NS	(10ULL * NSEC_PER_SEC)
 /* Number of stalls that excuse a silence, as for peers */
 #define HB_OWNER_EXCUSES	10
 /* How soon to look whether another CPU has answered */
