@@ -80,7 +80,7 @@ static void __net_exit hb_net_pre_exit(struct net *net)
 	hb_floating_stop_all(hn);
 	list_for_each_entry_safe(group, safe, &hn->groups, list) {
 		hb_lease_abandon(group);
-		hb_group_del(group);
+		hb_group_del(group, HB_EVENT_TYPE_REMOVED);
 	}
 	hb_engine_del_all(hn, hb_net_end_reason);
 	list_for_each_entry_safe(f, next, &hn->floating, list)

@@ -5,11 +5,13 @@
 #include <errno.h>
 #include <limits.h>
 #include <poll.h>
+#include <search.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 
+#include "base/array.h"
 #include "base/clock.h"
 #include "base/parse.h"
 #include "base/protect.h"
@@ -19,6 +21,7 @@
 
 /**
  * struct monitor - progress
+ * @known: the names of the peers that exist for the reader, for tsearch()
  * @printed: number of events so far
  * @synced: the output has told once where it is
  * @stop: the reader has enough, or something failed
@@ -26,6 +29,7 @@
  */
 struct monitor {
 	struct hb *hb;
+	void *known;
 	__u64 printed;
 	bool synced;
 	bool stop;
@@ -100,6 +104,63 @@ static void peer_print(struct monitor *m, const struct hb_rec *peer)
 	line_end(m);
 }
 
+static int name_compare(const void *a, const void *b)
+{
+	return strcmp(a, b);
+}
+
+static void name_add(void **names, const char *name)
+{
+	if (!tfind(name, names, name_compare))
+		hb_need(tsearch(hb_need(strdup(name)), names, name_compare));
+}
+
+static void name_remove(void **names, const char *name)
+{
+	char **found = tfind(name, names, name_compare);
+	char *copy = found ? *found : NULL;
+
+	tdelete(name, names, name_compare);
+	free(copy);
+}
+
+/* These peers are gone, but no event has told the reader, who would keep their
+ * last states for ever. Empties @names.
+ */
+static void gone_print(struct monitor *m, void **names, const char *reason)
+{
+	struct hb_out *out = &m->hb->out;
+	const char *name;
+
+	while (*names) {
+		name = *(char **)*names;
+		out->style = HB_STYLE_LINE;
+		line_start(m, "snapshot");
+		hb_out_str(out, "peer", "", name);
+		hb_out_str(out, "state", "", "admin-down");
+		hb_out_str(out, "reason", "reason", reason);
+		line_end(m);
+		name_remove(names, name);
+	}
+}
+
+static void peers_print(struct monitor *m, const struct hb_list *peers)
+{
+	void *gone = m->known;
+	const char *name;
+	size_t i;
+
+	m->known = NULL;
+	for (i = 0; i < peers->n; i++) {
+		name = hb_str(peers->v[i], HB_A_PEER_NAME);
+		name_remove(&gone, name);
+		name_add(&m->known, name);
+		peer_print(m, peers->v[i]);
+	}
+	gone_print(m, &gone, "removed");
+	sync_print(m, peers);
+}
+
 /* All peers as they are now. That is never older than the last event, so
  * nothing is missed; a change that happens meanwhile can show both here and as
  * an event, which does no harm as events say what became of a peer, not what to
@@ -108,14 +169,11 @@ static void peer_print(struct monitor *m, const struct hb_rec *peer)
 static void snapshot_print(struct monitor *m)
 {
 	int code = hb_read(m->hb, HB_PEERS, "peer show", NULL);
-	size_t i;
 
 	if (code)
 		monitor_fail(m, code);
-	for (i = 0; !m->stop && i < m->hb->peers.n; i++)
-		peer_print(m, m->hb->peers.v[i]);
-	if (!m->stop)
-		sync_print(m, &m->hb->peers);
+	else
+		peers_print(m, &m->hb->peers);
 	hb_forget(m->hb);
 }
 
@@ -153,8 +211,19 @@ static void event_exec(const struct hb_rec *event, const char *command)
 		hb_warn("--exec: %s", strerror(err));
 }
 
+static void event_note(struct monitor *m, const struct hb_rec *event)
+{
+	if (hb_uint(event, HB_A_EVENT_TYPE) != HB_EVENT_TYPE_STATE)
+		return;
+	if (hb_uint(event, HB_A_EVENT_REASON) == HB_REASON_REMOVED)
+		name_remove(&m->known, hb_str(event, HB_A_EVENT_PEER));
+	else
+		name_add(&m->known, hb_str(event, HB_A_EVENT_PEER));
+}
+
 static void event_print(struct monitor *m, struct hb_rec *event)
 {
+	event_note(m, event);
 	hb_event_print(&m->hb->out, !m->hb->opts.no_timestamp, event);
 	hb_out_line_end(&m->hb->out);
 	if (m->hb->opts.exec)
@@ -253,6 +322,9 @@ int hb_monitor_from(struct hb *hb, __u64 since)
 		hb_warn("event %llu is yet to come, the next is %llu; starting over",
 			since, next);
 	monitor_loop(&m);
+	if (hb_error(hb->conn)->code == ENOPKG)
+		gone_print(&m, &m.known, "unload");
+	tdestroy(m.known, free);
 	return m.code;
 }
 

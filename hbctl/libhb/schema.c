@@ -8,11 +8,11 @@ static const struct hb_names state_names = {
 } };
 
 static const struct hb_names reason_names = {
-	"reason", 20, (const char *const[]){
+	"reason", 22, (const char *const[]){
 	"none", "timeout", "goodbye", "reboot", "panic", "restart",
 	"path-deleted", "carrier", "remote-defect", "admin", "leave", "unload",
 	"namespace", "device", "shutdown", "suspend", "maintenance", "overdue",
-	"remote-down", "withdrawn"
+	"remote-down", "withdrawn", "added", "removed"
 }, (const __u64[]){
 	0,
 	0,
@@ -34,6 +34,8 @@ static const struct hb_names reason_names = {
 	0,
 	HB_FEATURE_BFD,
 	HB_FEATURE_BFD,
+	HB_FEATURE_REMOVAL_EVENTS,
+	HB_FEATURE_REMOVAL_EVENTS,
 } };
 
 static const struct hb_names obstacle_names = {
@@ -70,11 +72,11 @@ static const struct hb_names auth_names = {
 } };
 
 static const struct hb_names event_type_names = {
-	"event-type", 22, (const char *const[]){
+	"event-type", 24, (const char *const[]){
 	"state", "mistake", "stall", "one-way", "two-way", "path", "service",
 	"confirmed", "disputed", "takeover", "quorum", "isolated", "differs",
 	"lease", "released", "expired", "fenced", "fence-overrun", "recall",
-	"holder", "no-holder", "conflict"
+	"holder", "no-holder", "conflict", "removed", "replaced"
 } };
 
 static const struct hb_names detect_names = {
@@ -172,9 +174,9 @@ static const struct hb_names candidacy_names = {
 } };
 
 static const struct hb_names feature_names = {
-	"feature", 9, (const char *const[]){
+	"feature", 10, (const char *const[]){
 	"base", "networks", "fences", "peer-keys", "bfd", "extra-since",
-	"addresses", "removal", "forecast"
+	"addresses", "removal", "forecast", "removal-events"
 } };
 
 static const struct hb_set key_set = {

@@ -231,12 +231,16 @@ void hb_group_start(struct hb_group *group)
 	spin_unlock_bh(&group->lock);
 }
 
-void hb_group_del(struct hb_group *group)
+void hb_group_del(struct hb_group *group, enum hb_event_type type)
 {
 	list_del_rcu(&group->list);
-	spin_lock_bh(&group->lock);
+	local_bh_disable();
+	spin_lock(&group->lock);
 	group->dead = true;
-	spin_unlock_bh(&group->lock);
+	hb_group_report(&group->q, type, group->q.self, ktime_get_raw_ns());
+	spin_unlock(&group->lock);
+	hb_event_flush(group->hn);
+	local_bh_enable();
 	hb_timer_stop(&group->timer);
 	hb_fence_disarm(&group->fencer);
 	kvfree_rcu(group, rcu);

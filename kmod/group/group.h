@@ -107,10 +107,11 @@ void hb_group_start(struct hb_group *group);
 /**
  * hb_group_del() - remove a group, and free it after a grace period
  * @group: in the list of its namespace, not armed
+ * @type: its last event, HB_EVENT_TYPE_REMOVED or HB_EVENT_TYPE_REPLACED
  *
  * Context: process, under the namespace's lock.
  */
-void hb_group_del(struct hb_group *group);
+void hb_group_del(struct hb_group *group, enum hb_event_type type);
 
 /**
  * hb_group_wake_locked() - let the timer take a step and send the events

@@ -180,6 +180,21 @@ static void hb_change_use_name(const struct hb_change *c)
 	c->hn->incarnation = get_random_u64();
 }
 
+/* The end of a process writes the name to an event, so this needs the lock. */
+static void hb_change_use_name_with_services(const struct hb_change *c)
+{
+	struct hb_net *hn = c->hn;
+
+	local_bh_disable();
+	spin_lock(&hn->services->lock);
+	hb_services_report_name_locked(hn, false);
+	hb_change_use_name(c);
+	hb_services_report_name_locked(hn, true);
+	spin_unlock(&hn->services->lock);
+	hb_event_flush(hn);
+	local_bh_enable();
+}
+
 /* Routing rules can depend on the source port, so each path looks again. */
 static void hb_change_use_port(struct hb_change *c)
 {
@@ -202,14 +217,10 @@ void hb_change_use_node(struct hb_change *c)
 
 	if (c->socks.sk4)
 		hb_change_use_port(c);
-	/* The end of a process writes the name to an event. */
-	if (c->rename && hn->services) {
-		spin_lock_bh(&hn->services->lock);
+	if (c->rename && hn->services)
+		hb_change_use_name_with_services(c);
+	else if (c->rename)
 		hb_change_use_name(c);
-		spin_unlock_bh(&hn->services->lock);
-	} else if (c->rename) {
-		hb_change_use_name(c);
-	}
 	if (c->maintenance)
 		atomic64_set(&hn->maintenance_ns,
 			     hb_maintenance_until(nla_get_uint(c->maintenance),

@@ -393,7 +393,8 @@ void hb_change_use_groups(struct hb_change *c)
 		 */
 		if (new)
 			new->q.lease = old->q.lease;
-		hb_group_del(old);
+		hb_group_del(old, new ? HB_EVENT_TYPE_REPLACED :
+					HB_EVENT_TYPE_REMOVED);
 	}
 	list_for_each_entry_safe(new, safe, &c->groups, list)
 		hb_change_start_group(new);

@@ -106,6 +106,27 @@ bool hb_services_update_locked(struct hb_net *hn, u8 slot)
 	return true;
 }
 
+void hb_services_report_name_locked(struct hb_net *hn, bool begins)
+{
+	struct hb_service service;
+	unsigned int i;
+	u8 from;
+
+	lockdep_assert_held(&hn->services->lock);
+	for (i = 0; i < HB_SERVICES_MAX; i++) {
+		service = hn->services->slot[i];
+		if (!service.state)
+			continue;
+		from = begins ? HB_SERVICE_STATE_NONE : service.state;
+		if (!begins) {
+			service.state = HB_SERVICE_STATE_NONE;
+			service.reason = HB_SERVICE_REASON_NONE;
+		}
+		service.since_ns = ktime_get_ns();
+		hb_event_log_service(hn, hn->name, hn->id, &service, from);
+	}
+}
+
 void hb_services_add(struct hb_net *hn, const char *name,
 		     const struct hb_served *served)
 {

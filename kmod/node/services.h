@@ -99,6 +99,16 @@ int hb_services_find(struct hb_net *hn, const char *name);
 u8 hb_services_state(struct hb_net *hn, const char *name);
 
 /**
+ * hb_services_report_name_locked() - the node gets another name, by which
+ * events know its services
+ * @hn: the node, which has a table of services
+ * @begins: the node has just got its name; or else it is about to lose it
+ *
+ * Context: under the lock of the services. Follow up with hb_event_flush().
+ */
+void hb_services_report_name_locked(struct hb_net *hn, bool begins);
+
+/**
  * hb_services_add() - add a service
  * @hn: the node, which has an empty slot
  * @name: name of the service

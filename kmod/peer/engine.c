@@ -12,6 +12,7 @@
 #include "peer/engine.h"
 #include "peer/gasp.h"
 #include "peer/maintenance.h"
+#include "peer/services.h"
 #include "peer/tick.h"
 #include "peer/vrf.h"
 #include "rules/fsm.h"
@@ -164,7 +165,8 @@ void hb_engine_start(struct hb_peer *peer, const struct hb_peer_cfg *cfg)
 	u8 off;
 
 	hb_tick_init_peer(peer);
-	spin_lock_bh(&peer->lock);
+	local_bh_disable();
+	spin_lock(&peer->lock);
 	peer->cfg = *cfg;
 	off = hb_engine_why_off(peer, HB_REASON_ADMIN);
 	peer->state = off ? HB_STATE_ADMIN_DOWN : HB_STATE_INIT;
@@ -174,8 +176,11 @@ void hb_engine_start(struct hb_peer *peer, const struct hb_peer_cfg *cfg)
 		hb_for_each_path(path, peer)
 			hb_engine_begin(path, peer->since_ns);
 	}
+	hb_report_added(peer);
 	hb_step_tell_groups(peer, false);
-	spin_unlock_bh(&peer->lock);
+	spin_unlock(&peer->lock);
+	hb_event_flush(peer->hn);
+	local_bh_enable();
 	if (off)
 		hb_engine_rest_all(peer);
 }
@@ -383,15 +388,31 @@ void hb_engine_set_carrier(struct hb_path *path, bool carrier)
 		hb_engine_do(path, hb_engine_fail_path, HB_REASON_CARRIER);
 }
 
+/* These are the last events of the peer and of its services. */
+static void hb_engine_end(struct hb_peer *peer)
+{
+	struct hb_effects fx = { .flush = true };
+	u64 now;
+
+	local_bh_disable();
+	spin_lock(&peer->lock);
+	now = ktime_get_ns();
+	peer->dead = true;
+	hb_report_removed(peer, now);
+	if (!hb_peer_is_bfd(peer))
+		hb_news_end(peer, &fx, now);
+	hb_step_tell_groups(peer, false);
+	spin_unlock(&peer->lock);
+	hb_step_apply(peer, &fx);
+	local_bh_enable();
+}
+
 void hb_engine_del(struct hb_peer *peer, u8 reason)
 {
 	struct hb_path *path;
 
 	hb_peer_del(peer);
-	spin_lock_bh(&peer->lock);
-	peer->dead = true;
-	hb_step_tell_groups(peer, false);
-	spin_unlock_bh(&peer->lock);
+	hb_engine_end(peer);
 	hb_for_each_path(path, peer) {
 		hb_engine_do(path, hb_engine_leave, reason);
 		hb_engine_stop_path(path);

@@ -65,6 +65,37 @@ void hb_report_state(struct hb_peer *peer, const struct hb_fact *fact, u8 from)
 	hb_report(peer, hb_peer_last(peer), fact, &ev);
 }
 
+static void hb_report_table(struct hb_peer *peer, u8 from, u8 to, u8 reason,
+			    u64 now)
+{
+	const struct hb_fact fact = { .now = now };
+	struct hb_event ev = {
+		.type = HB_EVENT_TYPE_STATE,
+		.from = from,
+		.to = to,
+		.reason = reason,
+	};
+
+	trace_hb_state(peer->id, from, to, reason);
+	hb_report(peer, hb_peer_last(peer), &fact, &ev);
+}
+
+/* Programs act on a session that is withdrawn, however it came to be so. */
+void hb_report_added(struct hb_peer *peer)
+{
+	u8 reason = peer->reason == HB_REASON_WITHDRAWN ? HB_REASON_WITHDRAWN :
+							  HB_REASON_ADDED;
+
+	hb_report_table(peer, HB_STATE_ADMIN_DOWN, peer->state, reason,
+			peer->since_ns);
+}
+
+void hb_report_removed(struct hb_peer *peer, u64 now)
+{
+	hb_report_table(peer, peer->state, HB_STATE_ADMIN_DOWN,
+			HB_REASON_REMOVED, now);
+}
+
 void hb_report_path(struct hb_peer *peer, const struct hb_fact *fact, u8 from)
 {
 	struct hb_path *path = fact->path;

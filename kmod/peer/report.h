@@ -42,6 +42,23 @@ u32 hb_report_missed(const struct hb_path *path, u64 silence);
 void hb_report_state(struct hb_peer *peer, const struct hb_fact *fact, u8 from);
 
 /**
+ * hb_report_added() - a peer was added
+ * @peer: the peer, in its first state
+ *
+ * For events, a peer that does not exist is admin-down.
+ */
+void hb_report_added(struct hb_peer *peer);
+
+/**
+ * hb_report_removed() - a peer is being deleted
+ * @peer: the peer, in its last state
+ * @now: CLOCK_MONOTONIC in ns
+ *
+ * The event says admin-down, because programs may act on down and on left.
+ */
+void hb_report_removed(struct hb_peer *peer, u64 now);
+
+/**
  * hb_report_path() - a path has changed its state, and the peer has not
  * @peer: the peer
  * @fact: says which path

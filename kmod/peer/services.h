@@ -38,13 +38,13 @@ void hb_news_hear(struct hb_path *path, struct hb_effects *fx,
 void hb_news_continue(struct hb_path *path, u64 now);
 
 /**
- * hb_news_end() - the peer has begun a new life: the services of the old one
- * are gone
- * @peer: the peer
+ * hb_news_end() - the peer is deleted or has begun a new life: the services
+ * that it had are gone
+ * @peer: a native peer
  * @fx: what is to be done without the lock is noted here
  * @now: CLOCK_MONOTONIC in ns
  *
- * Context: softirq, under the peer's lock.
+ * Context: BH disabled, under the peer's lock.
  */
 void hb_news_end(struct hb_peer *peer, struct hb_effects *fx, u64 now);
 

@@ -15,7 +15,7 @@ import struct
 import time
 
 from cables import with_new_nodes
-from nodes import WAIT, check, enter, run_tests, steady
+from nodes import WAIT, check, enter, is_edit, run_tests, steady
 from promptly import MS, PROGRAM, S, dashed, need_virtual_time, reset, sleep
 
 PORT, MULTIHOP_PORT = 3784, 4784
@@ -118,7 +118,7 @@ class Peer:
         """Since the last call"""
         events = self.a.events(self.seen + 1)
         self.seen += len(events)
-        return [event for event in events if event.get("peer") == self.name]
+        return [event for event in events if event.get("peer") == self.name and not is_edit(event)]
 
     def tells(self, *wanted):
         """Node a has reported these events since the last call, and no others. Returns them."""

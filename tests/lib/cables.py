@@ -7,7 +7,7 @@ import functools
 import time
 
 from attributes import key
-from nodes import Node, check, plug, run, run_tests, wait_for
+from nodes import Node, check, is_edit, plug, run, run_tests, wait_for
 
 INTERVAL_US = 100000
 
@@ -33,7 +33,8 @@ def becomes(node, other, state, reason):
 
 
 def changes(node):
-    return [(event["to"], event["reason"]) for event in node.events() if event["type"] == "state"]
+    return [(event["to"], event["reason"]) for event in node.events()
+            if event["type"] == "state" and not is_edit(event)]
 
 
 def check_no_death(a, b, seconds=3):

@@ -152,6 +152,12 @@ def index_of(node, dev):
     return index
 
 
+def is_edit(event):
+    """The event tells of a peer that was added or deleted."""
+    return event["type"] == "state" and (event["reason"] in ("added", "removed") or
+                                         event["from"] == event["to"])
+
+
 def steady(item):
     """An item, and the items in it, without what changes by itself."""
     if isinstance(item, list):

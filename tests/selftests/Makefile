@@ -35,6 +35,7 @@ TEST_PROGS += floating_devices.py
 TEST_PROGS += floating_gate.py
 TEST_PROGS += floating_lists.py
 TEST_PROGS += floating_reach.py
+TEST_PROGS += following.py
 TEST_PROGS += forecast.py
 TEST_PROGS += healthy.py
 TEST_PROGS += careful.py
@@ -100,7 +101,7 @@ TEST_PROGS += ../daemons/act/prompt_act.py
 
 TEST_FILES := files.sh isolate.sh lib.sh $(wildcard ../lib/*.py)
 TEST_GEN_FILES := disturb.so fakepeer flood genl mortal replay follow follow++ serve failover
-TEST_GEN_FILES += asker resident.so
+TEST_GEN_FILES += asker follow-netlink resident.so
 TEST_GEN_MODS_DIR := modules
 
 BUILD	:= $(CURDIR)/../../build
@@ -140,8 +141,8 @@ clean:
 	$(Q)rm -f $(HELPERS)
 endif
 
-$(O)/genl: HB_CPPFLAGS += $(shell pkg-config --cflags libnl-genl-3.0)
-$(O)/genl: LIBS := $(shell pkg-config --libs libnl-genl-3.0)
+$(O)/genl $(O)/follow-netlink: HB_CPPFLAGS += $(shell pkg-config --cflags libnl-genl-3.0)
+$(O)/genl $(O)/follow-netlink: LIBS := $(shell pkg-config --libs libnl-genl-3.0)
 
 $(O)/%: $(CURDIR)/%.c $(HEADERS) $(CURDIR)/Makefile | $(O)
 	@printf '  %-7s %s\n' CC $(@F)
@@ -170,6 +171,10 @@ $(O)/follow $(O)/follow++ $(O)/serve $(O)/failover: $(O)/libhb
 		-Wl,-rpath,'$$ORIGIN/libhb/usr/lib' \
 		$$(PKG_CONFIG_SYSROOT_DIR=$(O)/libhb PKG_CONFIG_LIBDIR=$(O)/libhb/usr/lib/pkgconfig \
 			pkg-config --cflags --libs libhb)
+
+$(O)/follow-netlink: $(LIBHB)/examples/follow-netlink.c $(HEADERS) | $(O)
+	@printf '  %-7s %s\n' CC $(@F)
+	$(Q)$(CC) $(HB_CPPFLAGS) $(HB_CFLAGS) $(CFLAGS) -o $@ $< $(LIBS)
 
 # The kernel's netlink client, and the files of the project that the tests read
 $(O)/pyynl: | $(O)

@@ -16,8 +16,8 @@ test_both_up()
 	check_peer "$A" b state init
 	hb "$B" peer add a addr 10.0.0.1 "${timing[@]}" || fail "add a"
 	both_up
-	check_changes "$A" 0 "b>up none"
-	check_changes "$B" 0 "a>up none"
+	check_changes "$A" 0 "b>init added, b>up none"
+	check_changes "$B" 0 "a>init added, a>up none"
 	busywait agreed || fail "the sessions differ"
 	check_peer "$A" b remote_incarnation "$(of_node "$B" incarnation)" \
 		id "$(of_node "$B" id)" remote_defect false

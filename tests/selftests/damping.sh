@@ -51,7 +51,7 @@ test_each_death_doubles_it()
 {
 	local i left
 	start ${H}ms
-	check_changes "$A" 0 "b>up none"
+	check_changes "$A" 0 "b>init added, b>up none"
 	for i in 1 2 3; do
 		die
 		return_held

@@ -31,7 +31,7 @@ caught_up()
 }
 
 # Two of three listeners stop between the first life and the first death. Each peer has
-# three events: enabled, up, down.
+# four events: added, enabled, up, down.
 test_storm()
 {
 	local pid
@@ -45,14 +45,14 @@ interval-us=u32:$((INTERVAL_S * 1000000)) multiplier=u32:1 enabled=u32:0 auth=u3
 	listen "$A" "$TMP/tiny" --rcvbuf 4096
 	numbered "$COUNT" "peer-set name=s:p%s enabled=u32:1" |
 		in_ns "$A" genl - || fail "enabling"
-	busywait events_are -ge $((2 * COUNT)) || fail "not all came up"
+	busywait events_are -ge $((3 * COUNT)) || fail "not all came up"
 	kill -STOP $pid $!
 	stopped=$(stat "$A" events)
 	note "at the stop: $stopped events"
-	slowwait events_are -ge $((3 * COUNT)) || fail "not all died"
+	slowwait events_are -ge $((4 * COUNT)) || fail "not all died"
 	kill -CONT $pid $!
 	last=$(($(next_event "$A") - 1))
-	check_eq "events" "$last" $((3 * COUNT))
+	check_eq "events" "$last" $((4 * COUNT))
 	for pid in fast stopped tiny; do
 		slowwait caught_up $pid || fail "$pid is not done"
 	done
@@ -105,7 +105,7 @@ check_summary()
 	check_eq "dead for $1" "$(value dead)" "$COUNT"
 	check_eq "told twice" "$(value twice)" 0
 	check_eq "faults in the order" "$(value faults)" 0
-	check_eq "all numbers" $(($(value events) + $(value lost))) "$last"
+	check_eq "all numbers" $(($(value events) + $(value lost))) $((last - COUNT))
 }
 
 # The socket of `tiny` holds a few of the deaths, and the ring may not hold all others.

@@ -19,6 +19,7 @@ T, K = 500 * MS, 5      # interval and multiplier
 TIMING = {"interval-us": T // 1000, "multiplier": K}
 GOODBYES = 3            # copies, as in kmod/path/beat.h
 TIMEOUTS = ("timeout", "remote-defect")
+FIRST = "admin-down>init added, init>up none"      # the first events of a peer
 # Each kind of peer, as node number 1 or 2 knows the other one
 KINDS = {
     "IPv4": lambda node, other: {"path": [{"addr4": f"10.0.0.{other}"}], "auth": "none"},
@@ -92,12 +93,14 @@ class Side:
 
     def check_events(self):
         """Each event has these attributes, which agree with the events before it."""
-        state, since, was_up = "init", 0, False
+        state, since, was_up = "admin-down", 0, False
         clocks = time.time_ns() - time.monotonic_ns()
         for number, event in enumerate(self.events, self.since):
             now, kind, silent = event["monotonic-ns"], event["type"], event["reason"] in TIMEOUTS
             names = {"seq", "type", "realtime-ns", "monotonic-ns", "peer", "peer-id", "path",
                      "from", "to", "reason", "incarnation"}
+            if event["reason"] == "added":
+                names.remove("incarnation")
             if was_up:
                 names |= {"silence-ns", "detect-ns", "last-seq", "missed"}
                 check("evidence", (event["detect-ns"], event["missed"]),
@@ -236,10 +239,12 @@ class Pair:
             node.do("node-set", {"name": node.name})
         for node in a, b:
             self.add(node, kind)
-        self.tell("init>up none", "init>up none", losses=True)
+        self.tell(FIRST, FIRST, losses=True)
 
     def add(self, node, kind):
         other = self.nodes[node is self.nodes[0]]
+        if node in self.sides:
+            self.sides[node].listener.sock.close()
         self.sides[node] = Side(node, other, KINDS[kind](node, 1 + (node is self.nodes[0])))
 
     def read(self):
@@ -345,11 +350,14 @@ def life(kind, a, b):
         for name in "x", "b":
             b.do("node-set", {"name": name})
         pair.add(b, kind)
-    pair.tell("up>down restart, down>up none", "init>up none", losses=True)
+    pair.tell("up>down restart, down>up none", FIRST, losses=True)
 
     a.do("peer-del", {"name": "b"})
     pair.add(a, kind)
-    pair.tell("init>up none", "up>left goodbye, left>up none")
+    pair.tell(FIRST, "up>left goodbye, left>up none")
+    # Events that nobody reads would keep their memory.
+    for side in pair.sides.values():
+        side.listener.sock.close()
 
 
 def objects():

@@ -61,10 +61,10 @@ die()
 	numbered $COUNT "peer-new name=s:$1p%s path=[ addr4=4:10.0.0.2 ] \
 interval-us=u32:$((INTERVAL_S * 1000000)) multiplier=u32:1 auth=u32:0" |
 		in_ns "$A" genl - || fail "adding"
-	busywait events_are -ge $((before + COUNT)) || fail "not all came up"
+	busywait events_are -ge $((before + 2 * COUNT)) || fail "not all came up"
 	retries=$(stat "$A" event_retries)
 	lack "$1"
-	busywait events_are -ge $((before + 2 * COUNT)) || fail "not all died"
+	busywait events_are -ge $((before + 3 * COUNT)) || fail "not all died"
 	sleep 0.2
 }
 

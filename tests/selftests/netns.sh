@@ -40,7 +40,7 @@ test_twins_are_strangers()
 	before=$(drops "$B" rx_drop_replay)
 	silence "$B2"
 	wait_for "$A2" b down
-	check_changes "$A" 0 "b>up none"
+	check_changes "$A" 0 "b>init added, b>up none"
 	check_eq "refused there" "$(drops "$B" rx_drop_replay)" "$before"
 	unsilence "$B2"
 	wait_for "$A2" b up

@@ -12,7 +12,7 @@ import socket
 import sys
 import time
 
-from nodes import BEAT, GOODBYE, HEADER, FakePeer, check, run_tests, skip, stalls
+from nodes import BEAT, GOODBYE, HEADER, FakePeer, check, is_edit, run_tests, skip, stalls
 
 MS, S = 10 ** 6, 10 ** 9        # ns
 DEFECT, MAINTENANCE = 2, 4      # flags, as in kmod/wire/proto.h
@@ -75,7 +75,7 @@ class Script:
         """Since the last call"""
         events = self.a.events(self.seen + 1)
         self.seen += len(events)
-        return [event for event in events if event["type"] == kind]
+        return [event for event in events if event["type"] == kind and not is_edit(event)]
 
 
 def test_header(a, b):

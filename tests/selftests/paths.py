@@ -13,7 +13,7 @@ import sys
 import time
 
 from attributes import key
-from nodes import Node, check, index_of, plug, run, run_tests, sets_up, stalls, wait_for
+from nodes import Node, check, index_of, is_edit, plug, run, run_tests, sets_up, stalls, wait_for
 
 SHORT = {"auth": "none", "interval-us": 10000, "multiplier": 3}
 # For tests in which no path may time out. In real time, the host may stop a CPU for long.
@@ -37,7 +37,8 @@ def up(*nodes):
 def events(node, since):
     """Changes of state from a number on, without the mistakes of this machine."""
     return [(event["type"], event.get("path"), event["to"], event["reason"])
-            for event in node.events(since) if event["type"] in ("state", "path")]
+            for event in node.events(since)
+            if event["type"] in ("state", "path") and not is_edit(event)]
 
 
 def next_event(node):

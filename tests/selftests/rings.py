@@ -54,7 +54,7 @@ def test_eight_peers(crowd):
     write(crowd.file, f"[Cluster]\nKey={crowd.keys[0]}\nWatch=ring 8\nMembers=serf\n"
           f"Interval={T}s\nMultiplier={K}\n")
     apply(crowd, crowd.grow(COUNT))
-    check("events", count(events(crowd)), {"up": 8 * COUNT})
+    check("events", count(events(crowd)), {"init": 8 * COUNT, "up": 8 * COUNT})
     check("again", apply(crowd, crowd.nodes[:1]), 0)
     check("check", crowd.nodes[0].hbctl("check")[0], 0)
 
@@ -179,7 +179,8 @@ def test_members_change(crowd):
     changed = apply(crowd, crowd.nodes, 60)
     print(f"# {changed} peers added or deleted")
     assert changed <= size * (16 + 24)
-    check("events", set(count(events(crowd))), {"left", "up"})
+    check("events", set(count(events(crowd))),
+          {"left", "admin-down", "init", "up", "removed", "replaced"})
     kill(crowd, crowd.nodes[-size:])
 
 

@@ -55,12 +55,11 @@ test_states()
 {
 	check_eq "states" "$(said state "$of_b")" "$(jq -r '
 		["init", "up", "down", "left", "admin-down"] as $state |
-		["none", "timeout", "goodbye", "reboot", "panic", "restart",
-		 "path-down", "carrier", "remote-defect", "admin"] as $reason |
+		{"none": 0, "timeout": 1, "remote-defect": 8, "admin": 9, "added": 20} as $reason |
 		.[] | select(.event == "state") |
 		"from=\(.from as $s | $state | index($s)) " +
 		"to=\(.to as $s | $state | index($s)) " +
-		"reason=\(.reason as $r | $reason | index($r))"' "$TMP/events")"
+		"reason=\($reason[.reason])"' "$TMP/events")"
 	check_num "of them" "$(said state "$of_b" | wc -l)" -ge 2
 }
 

@@ -67,6 +67,10 @@ class Events:
         for number, event in enumerate(self.life.events, self.life.since):
             if event["type"] == "service":
                 continue
+            if event["reason"] == "added":
+                if (event["from"], event["to"]) != ("admin-down", self.views[event["peer"]].state):
+                    yield f"this is not the first event of its peer: {event}"
+                continue
             truth = {"seq": {number}, **self.truth(event, self.views[event["peer"]])}
             wrong = [f"{key} is {event.get(key)}, not {truth.get(key)}"
                      for key in sorted({*event, *truth})

@@ -198,7 +198,7 @@ definitions:
         doc: Said goodbye.
       -
         name: admin-down
-        doc: Disabled on this node.
+        doc: Disabled on this node. In an event, also a peer that was deleted.
   -
     type: enum
     name: reason
@@ -267,6 +267,16 @@ definitions:
           work or because of the attribute withdraw. The peer is admin-down
           meanwhile.
           Needs the feature bfd.
+      -
+        name: added
+        doc: |
+          The peer was added on this node. Only events have this reason. Needs
+          the feature removal-events.
+      -
+        name: removed
+        doc: |
+          The peer was deleted on this node. Only events have this reason. Needs
+          the feature removal-events.
   -
     type: enum
     name: obstacle
@@ -371,7 +381,7 @@ definitions:
     entries:
       -
         name: state
-        doc: A peer changed its state.
+        doc: A peer changed its state, or was added or deleted.
       -
         name: mistake
         doc: |
@@ -450,6 +460,14 @@ definitions:
         doc: |
           This node holds the addresses of a group, and another machine has
           answered for one of them for longer than a lease.
+      -
+        name: removed
+        doc: A group was deleted on this node.
+      -
+        name: replaced
+        doc: |
+          A group has got other settings or members on this node. Its quorum
+          and its votes begin again.
   -
     type: enum
     name: detect
@@ -836,6 +854,11 @@ definitions:
           Members tell who would back them and which settings they have, a
           change can be checked without an effect, and a candidate can be
           demoted.
+      -
+        name: removal-events
+        doc: |
+          Events tell of a peer that is added or deleted, and of a group that is
+          deleted or replaced.
 
 attribute-sets:
   -

@@ -55,6 +55,7 @@ static void state_log(const struct hb_rec *event)
 {
 	const char *name = TEXT(PEER), *state = TEXT(TO), *why = TEXT(REASON);
 	bool down = hb_uint(event, HB_A_EVENT_TO) == HB_STATE_DOWN;
+	enum hb_reason reason = hb_uint(event, HB_A_EVENT_REASON);
 	int priority = down ? LOG_WARNING : LOG_NOTICE;
 	struct log_entry entry = { ID_STATE, priority, .fields = {
 		{ "HB_PEER", name }, { "HB_STATE", state },
@@ -65,8 +66,10 @@ static void state_log(const struct hb_rec *event)
 	if (down)
 		log_write(&entry, "%s is %s (%s), silent for %s", name, state,
 			  why, TEXT(SILENCE_NS));
+	else if (reason == HB_REASON_ADDED || reason == HB_REASON_REMOVED)
+		log_write(&entry, "the peer %s was %s", name, why);
 	else if (hb_uint(event, HB_A_EVENT_TO) == HB_STATE_ADMIN_DOWN &&
-		 hb_uint(event, HB_A_EVENT_REASON) == HB_REASON_WITHDRAWN)
+		 reason == HB_REASON_WITHDRAWN)
 		log_write(&entry, "the session with %s is withdrawn", name);
 	else
 		log_write(&entry, "%s %s %s", name, verb_of(state), state);

@@ -17,6 +17,7 @@ int main(void)
 	while (ret >= 0) {
 		ret = hb_next_event(conn, &event);
 		if (ret == HB_READ_PEERS) {
+			/* Forget each peer that this list lacks. */
 			ret = hb_read_peers(conn);
 			while ((peer = hb_next_peer(conn)))
 				printf("%s is %s\n", hb_peer_name(peer),

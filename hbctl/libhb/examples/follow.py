@@ -63,7 +63,9 @@ def follow(conn: int, known: set[bytes]) -> int:
             ret = read_peers(conn, known)
         elif ret == HB_EVENT and (state := lib.hb_event_state(event)):
             known.add(name := lib.hb_event_peer(event))
-            on_state(name, state, lib.hb_event_reason(event))
+            on_state(name, state, reason := lib.hb_event_reason(event))
+            if reason == b"removed":
+                known.remove(name)
         elif ret == HB_NONE:
             select.select([lib.hb_fd(conn)], [], [])
     return ret

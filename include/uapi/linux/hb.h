@@ -51,7 +51,8 @@
  * @HB_STATE_UP: Beats arrive in time.
  * @HB_STATE_DOWN: Declared dead; the reason says why.
  * @HB_STATE_LEFT: Said goodbye.
- * @HB_STATE_ADMIN_DOWN: Disabled on this node.
+ * @HB_STATE_ADMIN_DOWN: Disabled on this node. In an event, also a peer that
+ *   was deleted.
  */
 enum hb_state {
 	HB_STATE_INIT,
@@ -86,6 +87,10 @@ enum hb_state {
  * @HB_REASON_WITHDRAWN: This node keeps the BFD session down, because its
  *   service does not work or because of the attribute withdraw. The peer is
  *   admin-down meanwhile. Needs the feature bfd.
+ * @HB_REASON_ADDED: The peer was added on this node. Only events have this
+ *   reason. Needs the feature removal-events.
+ * @HB_REASON_REMOVED: The peer was deleted on this node. Only events have this
+ *   reason. Needs the feature removal-events.
  */
 enum hb_reason {
 	HB_REASON_NONE,
@@ -108,6 +113,8 @@ enum hb_reason {
 	HB_REASON_OVERDUE,
 	HB_REASON_REMOTE_DOWN,
 	HB_REASON_WITHDRAWN,
+	HB_REASON_ADDED,
+	HB_REASON_REMOVED,
 };
 
 /**
@@ -189,7 +196,7 @@ enum hb_auth {
 
 /**
  * enum hb_event_type
- * @HB_EVENT_TYPE_STATE: A peer changed its state.
+ * @HB_EVENT_TYPE_STATE: A peer changed its state, or was added or deleted.
  * @HB_EVENT_TYPE_MISTAKE: A peer that was declared down was heard again in the
  *   same session, or in the same life, so it had been alive.
  * @HB_EVENT_TYPE_STALL: This node ran too late, or one of its CPUs did not
@@ -225,6 +232,9 @@ enum hb_auth {
  *   group, and this node knows no other holder.
  * @HB_EVENT_TYPE_CONFLICT: This node holds the addresses of a group, and
  *   another machine has answered for one of them for longer than a lease.
+ * @HB_EVENT_TYPE_REMOVED: A group was deleted on this node.
+ * @HB_EVENT_TYPE_REPLACED: A group has got other settings or members on this
+ *   node. Its quorum and its votes begin again.
  */
 enum hb_event_type {
 	HB_EVENT_TYPE_STATE,
@@ -249,6 +259,8 @@ enum hb_event_type {
 	HB_EVENT_TYPE_HOLDER,
 	HB_EVENT_TYPE_NO_HOLDER,
 	HB_EVENT_TYPE_CONFLICT,
+	HB_EVENT_TYPE_REMOVED,
+	HB_EVENT_TYPE_REPLACED,
 };
 
 /**
@@ -562,6 +574,8 @@ enum hb_candidacy {
  * @HB_FEATURE_FORECAST: Members tell who would back them and which settings
  *   they have, a change can be checked without an effect, and a candidate can
  *   be demoted.
+ * @HB_FEATURE_REMOVAL_EVENTS: Events tell of a peer that is added or deleted,
+ *   and of a group that is deleted or replaced.
  */
 enum hb_feature {
 	HB_FEATURE_BASE = 1,
@@ -573,9 +587,10 @@ enum hb_feature {
 	HB_FEATURE_ADDRESSES = 64,
 	HB_FEATURE_REMOVAL = 128,
 	HB_FEATURE_FORECAST = 256,
+	HB_FEATURE_REMOVAL_EVENTS = 512,
 
 	/* private: */
-	HB_FEATURE_MASK = 511,
+	HB_FEATURE_MASK = 1023,
 };
 
 enum {

@@ -161,7 +161,7 @@ class Neighbour:
     def failures(self):
         """A session also ends with its device. That is an event of its path alone."""
         return sum(event["type"] in ("state", "path") and event["from"] == "up"
-                   for event in self.node.events())
+                   for event in self.node.events() if event.get("reason") != "removed")
 
     def should_have(self, protocol):
         """None where only the timers of BGP and OSPF can tell. The oracle is FRR's own BFD."""

@@ -1,0 +1,161 @@
+// SPDX-License-Identifier: LGPL-2.1-or-later
+/* Follow the states of the peers with libnl-3 alone, without libhb:
+ *
+ *   gcc follow-netlink.c $(pkg-config --cflags --libs libnl-genl-3.0)
+ *
+ * It prints "PEER is STATE". The lines between "begin" and "end" replace all
+ * that was known, so a peer that they lack is gone. Only "up" means alive.
+ */
+#include <stdint.h>
+#include <stdio.h>
+#include <unistd.h>
+#include <linux/hb.h>
+#include <netlink/genl/ctrl.h>
+#include <netlink/genl/genl.h>
+
+static int family;	/* it changes with each load of the module */
+static uint64_t next;	/* number of the next event */
+static int again;	/* events were lost, or the module is gone */
+
+/* Put your own code here. It has to accept a state that it knows already. */
+static void on_state(struct nlattr *peer, struct nlattr *state)
+{
+	static const char * const names[] = {
+		[HB_STATE_INIT] = "init", [HB_STATE_UP] = "up",
+		[HB_STATE_DOWN] = "down", [HB_STATE_LEFT] = "left",
+		[HB_STATE_ADMIN_DOWN] = "admin-down",
+	};
+
+	printf("%s is %s\n", nla_get_string(peer), names[nla_get_u32(state)]);
+}
+
+static uint64_t get_uint(struct nlattr *attr)
+{
+	return nla_len(attr) == 4 ? nla_get_u32(attr) : nla_get_u64(attr);
+}
+
+static void on_event(struct nlattr *nest)
+{
+	struct nlattr *tb[HB_A_EVENT_MAX + 1];
+	uint64_t seq;
+
+	nla_parse_nested(tb, HB_A_EVENT_MAX, nest, NULL);
+	seq = get_uint(tb[HB_A_EVENT_SEQ]);
+	/* A lower number is older than the list of peers. */
+	again |= seq > next;
+	if (seq != next)
+		return;
+	next++;
+	if (nla_get_u32(tb[HB_A_EVENT_TYPE]) == HB_EVENT_TYPE_STATE)
+		on_state(tb[HB_A_EVENT_PEER], tb[HB_A_EVENT_TO]);
+}
+
+static struct nlattr *find(struct nlmsghdr *nlh, int type)
+{
+	return nlmsg_find_attr(nlh, GENL_HDRLEN, type);
+}
+
+static int on_message(struct nl_msg *msg, void *unused)
+{
+	struct nlmsghdr *nlh = nlmsg_hdr(msg);
+	int cmd = genlmsg_hdr(nlh)->cmd, left;
+	struct nlattr *attr;
+
+	(void)unused;
+	if (nlh->nlmsg_type == GENL_ID_CTRL) {
+		again |= cmd == CTRL_CMD_DELFAMILY &&
+			 nla_get_u16(find(nlh, CTRL_ATTR_FAMILY_ID)) == family;
+	} else if (cmd == HB_CMD_EVENT_GET) {
+		next = get_uint(find(nlh, HB_A_EVENTS_NEXT));
+	} else if (cmd == HB_CMD_PEER_GET) {
+		on_state(find(nlh, HB_A_PEER_NAME), find(nlh, HB_A_PEER_STATE));
+	} else if (cmd == HB_CMD_EVENT_NTF) {
+		nlmsg_for_each_attr(attr, nlh, GENL_HDRLEN, left)
+			if (nla_type(attr) == HB_A_EVENTS_EVENT)
+				on_event(attr);
+	}
+	return NL_OK;
+}
+
+/* event-get asks for no event, because only the next number matters. */
+static int dump(struct nl_sock *sk, int cmd)
+{
+	struct nl_msg *msg = nlmsg_alloc();
+	int err;
+
+	if (!msg)
+		return -NLE_NOMEM;
+	genlmsg_put(msg, NL_AUTO_PORT, NL_AUTO_SEQ, family, 0, NLM_F_DUMP, cmd,
+		    HB_FAMILY_VERSION);
+	if (cmd == HB_CMD_EVENT_GET)
+		nla_put_u64(msg, HB_A_EVENTS_SINCE, UINT64_MAX);
+	err = nl_send_auto(sk, msg);
+	nlmsg_free(msg);
+	return err < 0 ? err : nl_recvmsgs_default(sk);
+}
+
+static int join(struct nl_sock *requests, struct nl_sock *events,
+		const char *name, const char *group)
+{
+	int id = genl_ctrl_resolve_grp(requests, name, group);
+
+	return id < 0 ? id : nl_socket_add_membership(events, id);
+}
+
+/* Returns when the states are in doubt. ENOBUFS is one of the errors. */
+static void follow(struct nl_sock *requests, struct nl_sock *events)
+{
+	nl_socket_disable_seq_check(events);
+	nl_socket_modify_cb(events, NL_CB_VALID, NL_CB_CUSTOM, on_message,
+			    NULL);
+	nl_socket_modify_cb(requests, NL_CB_VALID, NL_CB_CUSTOM, on_message,
+			    NULL);
+	/* Only the controller tells that the module was unloaded. */
+	if (genl_connect(requests) || genl_connect(events) ||
+	    join(requests, events, "nlctrl", "notify"))
+		return;
+	family = genl_ctrl_resolve(requests, HB_FAMILY_NAME);
+	if (family < 0 ||
+	    join(requests, events, HB_FAMILY_NAME, HB_MCGRP_EVENTS) ||
+	    dump(requests, HB_CMD_EVENT_GET))
+		return;
+	puts("begin");
+	if (dump(requests, HB_CMD_PEER_GET))
+		return;
+	puts("end");
+	for (again = 0; !again;)
+		if (nl_recvmsgs_default(events))
+			return;
+}
+
+/* A request would load the module, while somebody perhaps replaces it. */
+static int module_is_live(void)
+{
+	FILE *file = fopen("/sys/module/hb/initstate", "r");
+	int live = file && fgetc(file) == 'l';
+
+	if (file)
+		fclose(file);
+	return live;
+}
+
+int main(void)
+{
+	struct nl_sock *requests, *events;
+
+	setvbuf(stdout, NULL, _IOLBF, 0);
+	for (;;) {
+		if (!module_is_live())
+			puts("begin\nend");
+		while (!module_is_live())
+			usleep(100000);
+		/* New sockets have no old messages. */
+		requests = nl_socket_alloc();
+		events = nl_socket_alloc();
+		if (requests && events)
+			follow(requests, events);
+		nl_socket_free(requests);
+		nl_socket_free(events);
+		usleep(10000);
+	}
+}

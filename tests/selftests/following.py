@@ -1,0 +1,250 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: GPL-2.0
+#
+# A subscriber never keeps a wrong state. Three of them follow node a through random commands,
+# files, deaths, overflows and reloads of the module: the JSON monitor, libhb, and the example for
+# netlink. SEED selects the sequence, and ROUNDS its length.
+
+import contextlib
+import json
+import os
+import pathlib
+import random
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+
+from nodes import HBCTL, HELPERS, ROOT, Node, add_both, check, plug, run, run_tests, wait_for
+
+KEPT = 8192             # events in the kernel's ring
+ADDRESSES = {"b": "10.0.0.2", "c": "10.1.0.2", **{f"x{i}": f"10.0.0.{10 + i}" for i in range(6)}}
+GONE = (None, "admin-down", "unknown")
+
+
+def does(node, *words):
+    code, said = node.hbctl(*words)
+    check(f"{words}: {said}", code, 0)
+
+
+def states(node):
+    return {peer["name"]: peer["state"] for peer in node.json("peer")}
+
+
+def present(table):
+    return {name: state for name, state in table.items() if state not in GONE}
+
+
+class Subscriber(contextlib.ExitStack):
+    """A program on a node, and the states that follow from its output"""
+
+    def __init__(self, node, *command):
+        super().__init__()
+        self.name, self.states, self.list = command[-1], {}, None
+        path = f"{self.enter_context(tempfile.TemporaryDirectory())}/output"
+        with open(path, "wb") as file:
+            self.process = self.enter_context(subprocess.Popen(
+                ("nsenter", f"--net=/run/netns/{node.space}", *command), stdout=file,
+                stderr=subprocess.DEVNULL, start_new_session=True,
+                env={**os.environ, "LD_LIBRARY_PATH": f"{HELPERS}/libhb/usr/lib"}))
+        self.callback(self.signal, signal.SIGKILL)
+        self.output, self.rest = self.enter_context(open(path, encoding="ascii")), ""
+
+    def signal(self, number):
+        os.killpg(self.process.pid, number)
+
+    def read(self):
+        *lines, self.rest = (self.rest + self.output.read()).split("\n")
+        for line in lines:
+            self.take(line)
+        return present(self.states)
+
+    def take(self, line):
+        """The reader of JSON knows only the keys `peer` and `state`."""
+        if line == "begin":
+            self.list = {}
+        elif line == "end":
+            self.states, self.list = self.list, None
+        elif not line.startswith("{"):
+            peer, _, state = line.split(",")[0].split()
+            (self.states if self.list is None else self.list)[peer] = state
+        elif "state" in (item := json.loads(line)):
+            self.states[item["peer"]] = item["state"]
+
+
+class Operator(contextlib.ExitStack):
+    """Works on node a, which has cables to b and c. The other peers never answer."""
+
+    def __init__(self, a, b, rng):
+        super().__init__()
+        self.a, self.rng, self.dead = a, rng, {}
+        self.others = b, self.enter_context(contextlib.closing(Node("c")))
+        plug(a, self.others[1], "eth1", 1)
+        self.folder = self.enter_context(tempfile.TemporaryDirectory())
+        run(HBCTL, "key", "generate", f"{self.folder}/key")
+        self.callback(lambda: [silence.close() for silence in self.dead.values()])
+        self.configure()
+        self.subscribers = [self.enter_context(Subscriber(a, *command)) for command in (
+            ("sh", "-c", f"while sleep 0.1; do {HBCTL} -j monitor --rcvbuf 65536; done"),
+            ("/usr/bin/python3", f"{ROOT}/hbctl/libhb/examples/follow.py"),
+            (f"{HELPERS}/follow-netlink",))]
+
+    def apply(self, node, addresses):
+        path = pathlib.Path(self.folder, "hb.conf")
+        nodes = "".join(f"[Node {name}]\nAddress={to}\n" for name, to in addresses.items())
+        path.write_text(f"[Cluster]\nKey={self.folder}/key\nInterval=200ms\nMultiplier=3\n{nodes}")
+        does(node, "apply", path)
+
+    def configure(self):
+        for net, node in enumerate(self.others):
+            self.apply(node, {"a": f"10.{net}.0.1", node.name: ADDRESSES[node.name]})
+        self.edit()
+
+    ## Single steps
+
+    def edit(self):
+        names = self.rng.sample(sorted(ADDRESSES), 5)
+        self.apply(self.a, {"a": "10.0.0.1", **{name: ADDRESSES[name] for name in names}})
+
+    def command(self):
+        name = self.rng.choice(("b", "c", *ADDRESSES))
+        if name in states(self.a):
+            does(self.a, "peer", self.rng.choice(("del", "del", "disable", "enable")), name)
+        else:
+            does(self.a, "peer", "add", name, "addr", ADDRESSES[name], "interval", "200ms",
+                 "multiplier", 3)
+
+    def command_for_all(self):
+        does(self.a, "peer", self.rng.choice(("del", "disable", "enable")), "all")
+
+    def death_or_return(self):
+        net = self.rng.randrange(2)
+        if net in self.dead:
+            self.dead.pop(net).close()
+        else:
+            self.dead[net] = contextlib.ExitStack()
+            self.dead[net].enter_context(self.others[net].silent(f"eth{net}"))
+
+    def step(self):
+        step, = self.rng.choices((self.edit, self.command, self.command_for_all,
+                                  self.death_or_return), (2, 5, 1, 3))
+        step()
+        time.sleep(self.rng.choice((0, 1.5)))
+
+    ## What a slow subscriber misses
+
+    def flood(self, events):
+        does(self.a, "peer", "add", "flood", "addr", "10.0.0.9")
+        requests = "peer-set name=s:flood enabled=u32:0\npeer-set name=s:flood enabled=u32:1\n"
+        subprocess.run(("nsenter", f"--net=/run/netns/{self.a.space}", f"{HELPERS}/genl", "-"),
+                       input=(events // 2 * requests).encode(), stdout=subprocess.DEVNULL,
+                       check=True)
+        does(self.a, "peer", "del", "flood")
+
+    def drops(self):
+        """Of each socket of node a"""
+        with open(f"/proc/{self.subscribers[0].process.pid}/net/netlink", encoding="ascii") as file:
+            return {words[9]: int(words[8]) for words in map(str.split, list(file)[1:])}
+
+    def overflow(self):
+        """Each socket drops all that follows, until its program has emptied it."""
+        before = self.drops()
+        for _ in range(KEPT // 1000):
+            self.flood(1000)
+            if sum(count > before[inode] for inode, count in self.drops().items()
+                   if inode in before) >= len(self.subscribers):
+                return
+        raise AssertionError(f"not all sockets overflow: {self.drops()}")
+
+    def loss(self):
+        self.flood(KEPT)
+
+    def reload(self):
+        wait_for("the end of the module", lambda: not subprocess.call(("rmmod", "hb")))
+        time.sleep(self.rng.choice((0, 1)))
+        Node.load()
+        self.configure()
+
+    ## Rounds
+
+    def check(self):
+        def wrong():
+            truth = present(states(self.a))
+            return {each.name: (said, truth) for each in self.subscribers
+                    if (said := each.read()) != truth}
+        try:
+            wait_for("the agreement of all subscribers", lambda: not wrong())
+        except AssertionError as error:
+            raise AssertionError(f"they have, and the kernel has: {wrong()}") from error
+
+    def play(self, *troubles):
+        """The troubles hide a new file and other steps from subscribers that stand still."""
+        time.sleep(1)
+        for each in self.subscribers:
+            each.signal(signal.SIGSTOP)
+        for trouble in troubles:
+            trouble()
+            self.edit()
+            self.step()
+        for each in self.subscribers:
+            each.signal(signal.SIGCONT)
+        self.check()
+
+
+def a_random_operator(a, b):
+    seed = int(os.environ.get("SEED", 1))
+    print(f"# seed {seed}")
+    with Operator(a, b, random.Random(seed)) as it:
+        rounds = [(it.overflow,), (it.overflow, it.loss), (it.reload,), (it.overflow, it.reload)]
+        for _ in range(int(os.environ.get("ROUNDS", 1))):
+            for troubles in it.rng.sample(rounds, len(rounds)):
+                for step in *4 * [it.step], it.edit:
+                    step()
+                    it.check()
+                it.play(*troubles)
+            it.reload()
+            it.check()
+
+
+def told(node, command):
+    """The events of a command"""
+    since = node.json("stats")[0]["events"] + 1
+    does(node, *command.split())
+    keys = "event", "peer", "from", "state", "reason", "service", "service_to", "group"
+    return [" ".join(event[key] for key in keys if key in event)
+            for event in node.json("events", "since", str(since))
+            if event["event"] in ("state", "service", "removed", "replaced")]
+
+
+def what_comes_and_goes(a, b):
+    """A removal is admin-down, because programs may act on down and on left."""
+    add_both(a, b)
+    b.do("service-new", {"name": "web", "state": "up"})
+    wait_for("the service", lambda: a.ynl.dump("service-get", {}))
+    check("a peer goes", told(a, "peer del b"),
+          ["state b up admin-down removed", "service b web none"])
+    check("a peer comes", told(a, "peer add x addr 10.0.0.9 auth none"),
+          ["state x admin-down init added"])
+    does(a, "peer", "disable", "x")
+    check("a disabled peer goes", told(a, "peer del all"),
+          ["state x admin-down admin-down removed"])
+    does(a, "service", "add", "db")
+    check("a router comes withdrawn", told(a, "peer add r addr 10.0.0.9 protocol bfd service db"),
+          ["state r admin-down admin-down withdrawn"])
+    does(a, "peer", "del", "r")
+    check("another name", told(a, "node set name z"), ["service a db none", "service z db stopped"])
+    check("a service goes", told(a, "service del db"), ["service z db none"])
+    since = a.do("stats-get")["events"] + 1
+    group = {"name": "g", "member": [{"name": "z"}, {"name": "b"}], "lease-time-us": 10 ** 6}
+    for groups in [group], [group], [{**group, "lease-time-us": 2 * 10 ** 6}], []:
+        a.do("change", {"groups": {"group": groups}})
+    check("a group", [(event["type"], event["peer"], event["group"]) for event in a.events(since)
+                      if event["type"] in ("removed", "replaced")],
+          [("replaced", "z", "g"), ("removed", "z", "g")])
+    b.do("service-del", {"name": "web"})
+    b.do("peer-del", {"all": True})
+
+
+# The operator comes last, because the clients of this file do not outlive a reload.
+sys.exit(run_tests([what_comes_and_goes, a_random_operator]))
