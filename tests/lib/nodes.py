@@ -329,6 +329,11 @@ def sets_up(test):
     return test
 
 
+def in_virtual_time(test):
+    """Marks a test that is complete only in the virtual time of QEMU. See tests/runner/marks.py."""
+    return test
+
+
 def progress(*words):
     """For isolate.sh"""
     if "HB_PROGRESS" in os.environ:

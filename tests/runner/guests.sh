@@ -81,6 +81,18 @@ selftests()
 		${pages+"HB_PAGES=$pages"} tests/selftests/run.sh "${tests[@]}"
 }
 
+# marked_selftests [FILE...]: of these files or those of the stage, only the tests with the mark
+# in_virtual_time
+marked_selftests()
+{
+	local marked
+	# shellcheck disable=SC2086 # names of files
+	marked=$(python3 -B tests/runner/marks.py ${*:-$files})
+	# shellcheck disable=SC2046 # likewise
+	TESTS=${TESTS:-$(cut -d ' ' -f 2 <<< "$marked" | sort -u | paste -sd ,)} \
+		selftests $(cut -d ' ' -f 1 <<< "$marked" | uniq)
+}
+
 # with_systemd FILE...: for tests/lib/manager.py
 with_systemd()
 {

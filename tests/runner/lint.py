@@ -8,6 +8,7 @@ import sys
 from collections.abc import Iterator
 from pathlib import Path
 
+import marks
 import stages as table
 from sources import Sources, matches
 from stages import TOP, Job, Stage, path_of
@@ -56,6 +57,19 @@ def tests_outside_of_ci(stages: dict[str, Stage]) -> Iterator[str]:
             yield f"{file}: CI does not run this test; add it, or give [{stage.name}] a `why`"
 
 
+def wrong_marks(stages: dict[str, Stage]) -> Iterator[str]:
+    """Of some files, CI runs only the marked tests in virtual time."""
+    files = {path_of(file) for stage in stages.values() if "marked_selftests" in stage.run
+             for file in stage.files.split()}
+    for file in sorted(all_tests()):
+        text = (TOP / file).read_text()
+        if file in files:
+            for name in marks.lacking(text):
+                yield f"{file}: {name} asks for HB_ICOUNT, so a test of it needs {marks.MARK}"
+        elif marks.marked(text):
+            yield f"{file}: it has {marks.MARK}, but no stage runs the marked tests of this file"
+
+
 def imported(file: Path) -> Iterator[str]:
     for node in ast.walk(ast.parse(file.read_text())):
         if isinstance(node, ast.Import):
@@ -91,7 +105,8 @@ def wrong_names(stages: dict[str, Stage]) -> Iterator[str]:
 
 def main() -> int:
     stages = table.load()
-    complaints = [*wrong_names(stages), *tests_outside_of_ci(stages), *imports_of_tests()]
+    complaints = [*wrong_names(stages), *tests_outside_of_ci(stages), *imports_of_tests(),
+                  *wrong_marks(stages)]
     for complaint in complaints:
         print(complaint)
     return int(bool(complaints))

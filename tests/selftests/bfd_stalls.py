@@ -8,7 +8,7 @@ import sys
 import time
 
 from bfd import ADMIN_DOWN, AT_ONCE, DOWN, EXPIRED, PATH_DOWN, after, has, main, now
-from nodes import check, stalls, trap
+from nodes import check, in_virtual_time, stalls, trap
 from promptly import MS, PROGRAM, S, sleep
 
 FAST = {"multiplier": 3, "tx_us": 100000}
@@ -64,6 +64,7 @@ def test_down_waits_in_a_queue(_a, r):
         returns(r, "remote-down")
 
 
+@in_virtual_time
 def test_down_is_read_before_the_timers(_a, r):
     """Node a stalls while it receives the Down, so no timer has noticed the gap yet."""
     start = time.monotonic_ns() + 3 * S

@@ -47,6 +47,7 @@ held()
 
 # The first life is not held. The second death is soon after the return, and the third
 # one soon after that.
+# @in_virtual_time
 test_each_death_doubles_it()
 {
 	local i left

@@ -13,7 +13,7 @@ import time
 
 from cgroups import expire, read, start
 from leases import CGROUP, FENCE, group, main, news, numbers, set_group, take_lease
-from nodes import HBCTL, Skip, check, run, stalls, wait_for
+from nodes import HBCTL, Skip, check, in_virtual_time, run, stalls, wait_for
 
 
 def start_many(count, then="exec sleep 1d", cgroup=CGROUP):
@@ -113,6 +113,7 @@ def test_release_disarms(fleet):
     process.wait()
 
 
+@in_virtual_time
 def test_needs_no_cpu_time(fleet):
     """The application takes the whole CPU, at a higher priority than any thread."""
     take_lease(set_group(fleet, 3, FENCE, "LeaseTime=500ms")[0])
@@ -134,6 +135,7 @@ def test_processes_that_fork(fleet):
     wait_for("no process", lambda: "populated 0" in read(f"{CGROUP}/cgroup.events"))
 
 
+@in_virtual_time
 def test_a_slow_clock_does_not_delay_the_fence(fleet):
     """adjtimex() slows all timers by 10 %."""
     def set_tick(us):
@@ -163,6 +165,7 @@ def test_watchdog_is_fed_and_stopped(fleet):
     time.sleep(3)
 
 
+@in_virtual_time
 def test_suspend(fleet):
     """A lease forbids a suspend. After a suspend, the group starts again."""
     if not os.path.exists("/sys/power/pm_test"):

@@ -84,6 +84,7 @@ switches()
 }
 
 # One request stops 2000 peers. Another process that often wants the CPU gets it meanwhile.
+# @in_virtual_time
 test_many_let_others_run()
 {
 	local others none command
@@ -363,6 +364,7 @@ go_to_sleep()
 	echo none > /sys/power/pm_test
 }
 
+# @in_virtual_time
 test_suspend()
 {
 	local before since_a
@@ -379,6 +381,7 @@ test_suspend()
 }
 
 # A peer that is enabled while the machine goes to sleep rests until the machine is awake.
+# @in_virtual_time
 test_suspend_while_others_enable()
 {
 	local i other states
@@ -399,6 +402,7 @@ test_suspend_while_others_enable()
 }
 
 # A process that sleeps with the machine is not frozen.
+# @in_virtual_time
 test_suspend_with_a_service()
 {
 	local process

@@ -11,7 +11,7 @@ import sys
 import time
 
 from leases import FENCE, group, main, news, numbers, set_group, settle, take_lease
-from nodes import check, wait_for
+from nodes import check, in_virtual_time, wait_for
 from pages import blocks
 
 
@@ -92,6 +92,7 @@ def partition(fleet, cut, *want):
 ALONE = "expired, isolated, lost"
 
 
+@in_virtual_time
 def test_one_is_cut_off(fleet):
     set_group(fleet, 5, FENCE)
     said = partition(fleet, fleet.cut_off(5), *4 * ["confirmed 5, takeover 5"], ALONE)

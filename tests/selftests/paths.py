@@ -13,7 +13,8 @@ import sys
 import time
 
 from attributes import key
-from nodes import Node, check, index_of, is_edit, plug, run, run_tests, sets_up, stalls, wait_for
+from nodes import (Node, check, in_virtual_time, index_of, is_edit, plug, run, run_tests,
+                   sets_up, stalls, wait_for)
 
 SHORT = {"auth": "none", "interval-us": 10000, "multiplier": 3}
 # For tests in which no path may time out. In real time, the host may stop a CPU for long.
@@ -77,6 +78,7 @@ def one_path_is_enough(a, b):
                             if event["type"] == "path"}, {f"10.{index}.0.2"})
 
 
+@in_virtual_time
 def all_paths_fail(a, b):
     """In every order, the death is told a detection time after the last heartbeat."""
     for order in (0, 1), (1, 0):
@@ -277,6 +279,7 @@ def the_last_path_is_deleted(a, b):
             check("reason", a.peer("b")["reason"], "timeout")
 
 
+@in_virtual_time
 def the_working_path_ends_first(a, b):
     """The other path is already silent. The last heartbeat counts, on whatever path."""
     detect_s = 2        # The silent path must not time out first.
@@ -336,6 +339,7 @@ def a_question_waits_for_its_own_path(a, b):
         wait_for("a refusal", lambda: a.do("stats-get")["rx-drop-address"] > before)
 
 
+@in_virtual_time
 def one_address_is_enough_for_two_paths(a, b):
     """b has two addresses. a has one, so b knows one path, and keeps its session.
 
@@ -390,6 +394,7 @@ def the_spare_path_takes_over(a, b):
     b.ip("addr del 10.0.0.3/24 dev eth0")
 
 
+@in_virtual_time
 def a_spare_path_waits_for_a_failure(a, b):
     """Lost heartbeats move no session, but a failure does in time."""
     with_a_spare_path(a, b, 10)
@@ -403,6 +408,7 @@ def a_spare_path_waits_for_a_failure(a, b):
         check("deaths", (a.peer("b")["downs"], b.peer("a")["downs"]), (0, 0))
 
 
+@in_virtual_time
 def a_spare_path_keeps_a_lease(a, b):
     """The lease is shorter than half the detection time, and the third member is absent."""
     def group():
@@ -424,6 +430,7 @@ def a_spare_path_keeps_a_lease(a, b):
         check("the lease", state, "valid")
 
 
+@in_virtual_time
 def a_spare_path_ignores_a_longer_adaptive_time(a, b):
     """Only b has it, so a would declare b dead after a second."""
     with_a_spare_path(a, b, 10)

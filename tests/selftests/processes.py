@@ -13,7 +13,7 @@ import subprocess
 import sys
 import time
 
-from nodes import HELPERS, add_both, check, enter, run_tests, sets_up, wait_for
+from nodes import HELPERS, add_both, check, enter, in_virtual_time, run_tests, sets_up, wait_for
 
 DEVICE = "/dev/hb/service"
 MORTAL = f"{HELPERS}/mortal"
@@ -135,6 +135,7 @@ def pair_is_up(a, b):
     add_both(a, b)
 
 
+@in_virtual_time
 def service_ends_with_its_process(a, b):
     add(a)
     becomes(b, "stopped")
@@ -212,6 +213,7 @@ def signals(a, b):
         time.sleep(1)
 
 
+@in_virtual_time
 def frozen(a, b):
     """Stopped, and without a CPU"""
     add(a, **{"detect-us": DETECT * 1000})

@@ -10,7 +10,7 @@ import sys
 import time
 
 from cables import both_up, firewall, inside, main, watch
-from nodes import Node, check, run, wait_for
+from nodes import Node, check, in_virtual_time, run, wait_for
 
 
 def meet(a, b):
@@ -40,6 +40,7 @@ def test_one_direction(a, b):
         check_deaths(a, b)
 
 
+@in_virtual_time
 def test_both_directions(a, b):
     """Only virtual time makes sure that both queues fill within the detection time."""
     meet(a, b)

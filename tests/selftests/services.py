@@ -13,7 +13,7 @@ import struct
 import sys
 import time
 
-from nodes import HEADER, HELPERS, add_both, check, enter, run_tests, wait_for
+from nodes import HEADER, HELPERS, add_both, check, enter, in_virtual_time, run_tests, wait_for
 
 KEPT = 64               # services, and changes, that a node keeps
 STATES = ("up", "frozen", "exited", "failed", "stopped", "maintenance")
@@ -63,6 +63,7 @@ def meet(a, b):
 ## Tests
 
 
+@in_virtual_time
 def peers_learn(a, b):
     meet(a, b)
     since, at_home = next_event(b), next_event(a)
@@ -85,6 +86,7 @@ def peers_learn(a, b):
     assert max(ages) < 10 ** 6 or not os.environ.get("HB_ICOUNT"), ages
 
 
+@in_virtual_time
 def units_and_ages(a, b):
     """Peers learn a reason, and since when it holds. A maintenance hides the reason."""
     def shows(*want):
@@ -194,6 +196,7 @@ def missed_changes(a, b):
         learn(b, "a", {"pg": "up"})
 
 
+@in_virtual_time
 def whole_table(a, b):
     """A new watcher learns each service once, whatever happened before."""
     meet(a, b)

@@ -10,7 +10,7 @@ import time
 
 from cables import (becomes, both_up, check_no_death, firewall, inside, is_up, main, new_node,
                     watch)
-from nodes import check, index_of, plug, run, trap, wait_for
+from nodes import check, in_virtual_time, index_of, plug, run, trap, wait_for
 from subnet import socket_in
 
 
@@ -144,6 +144,7 @@ def test_ipv6_address_that_needs_no_new_route(a, b):
     sends_from(a, "fd77::11")
 
 
+@in_virtual_time
 def test_route_loses_its_ipv6_source(a, b):
     """The route still has the address when hb hears that it is gone, and the stall makes node a
     send in that moment. The peer keeps answering, so nothing else makes the path look again."""

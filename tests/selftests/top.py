@@ -10,7 +10,8 @@ import subprocess
 import sys
 import time
 
-from nodes import HBCTL, ROOT, Node, add_both, check, plug, run_tests, sets_up, wait_for
+from nodes import (HBCTL, ROOT, Node, add_both, check, in_virtual_time, plug,
+                   run_tests, sets_up, wait_for)
 from terminal import Terminal
 
 OFF = {"name": "aa-off", "path": [{"addr4": "10.0.0.3"}], "auth": "none", "enabled": 0}
@@ -43,6 +44,7 @@ def shows(terminal, *texts):
 
 
 @sets_up
+@in_virtual_time
 def three_peers(a, b):
     # top has to read while the peer has missed heartbeats, but is still up. After each reading it
     # pauses nine times as long.
@@ -157,6 +159,7 @@ def finds(terminal, pattern):
     return re.search(pattern, "\n".join(lines), re.S).groups()
 
 
+@in_virtual_time
 def the_demo_moves_an_address(_a, _b):
     """The user stops the holder, and sees its silence, the move, and the gap of the client."""
     with contextlib.closing(Terminal(f"{ROOT}/tests/demo/top.sh")) as terminal:
