@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "cluster/cluster.h"
+#include "cluster/groups.h"
 
 /* One mistake can concern every node. */
 #define WARNINGS_MAX	5
@@ -226,6 +226,7 @@ void hb_cluster_doubt(const struct hb_cluster *cluster)
 	    !cluster->members.engine)
 		only_routers_doubt(cluster);
 	hb_peers_doubt(cluster);
+	hb_fences_doubt(cluster);
 	if (cluster->literal.file)
 		hb_warn_at(&cluster->literal,
 			   "quotes, ; and invisible characters are a part of this value, as in version 0.2.0; remove them unless you mean them");

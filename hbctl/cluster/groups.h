@@ -49,6 +49,14 @@ int hb_floating_check(const struct hb_cluster *cluster,
 		      const struct hb_group_section *group,
 		      const struct hb_group_spec *spec, __u64 interval_us);
 
+/* fences.c: whether two cgroups are equal or nested; "" is no cgroup */
+bool hb_cgroups_overlap(const char *a, const char *b);
+/* A format that takes the names of two groups with such cgroups */
+#define HB_SHARED_FENCE \
+	"groups %s and %s fence equal or nested cgroups, so one fence would also kill the application of the other group"
+/* Warn of fences and actions that harm a healthy application. */
+void hb_fences_doubt(const struct hb_cluster *cluster);
+
 /* The LeaseTime of a group that names none, if all members have this timing */
 __u64 hb_lease_default_us(__u64 interval_us, __u64 multiplier);
 /* DryRun, or its default */

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Could this node get a lease? A witness needs no cgroup and no watchdog, and
- * hb does not know which members run the application. So a missing target
- * counts if nobody has a lease, or if this node is meant to lead.
+/* Does each fence of this node kill only its own application, and could this
+ * node get a lease? A witness needs no cgroup and no watchdog, and hb does not
+ * know which members run the application. So a missing target counts if nobody
+ * has a lease, or if this node is meant to lead.
  */
 #include <limits.h>
 
 #include "base/file.h"
+#include "cluster/groups.h"
 #include "health/groups.h"
 #include "health/symptom.h"
 
@@ -62,12 +64,37 @@ static void watchdog_examine(struct hb_health *health,
 		       name, HB_ATTR(f->group, HB_A_GROUP_FENCE_TARGET));
 }
 
+static const char *cgroup_of(const struct hb_rec *group)
+{
+	return hb_uint(group, HB_A_GROUP_FENCE) == HB_FENCE_CGROUP ?
+	       hb_str(group, HB_A_GROUP_FENCE_TARGET) : "";
+}
+
+void hb_shared_fences_check(const struct hb_groups *groups,
+			    struct hb_symptoms *found)
+{
+	struct hb_rec **group, **other;
+
+	hb_for_each(group, groups->list.v, groups->list.n)
+		for (other = groups->list.v; other < group; other++)
+			if (hb_cgroups_overlap(cgroup_of(*other),
+					       cgroup_of(*group)))
+				hb_symptoms_add(found, HB_WARNING,
+						HB_PROBLEM_GROUP,
+						HB_ATTR(*group, HB_A_GROUP_NAME),
+						"Give each group a cgroup of its own in Fence.",
+						HB_SHARED_FENCE,
+						HB_ATTR(*other, HB_A_GROUP_NAME),
+						HB_ATTR(*group, HB_A_GROUP_NAME));
+}
+
 void hb_fences_examine(struct hb_health *health)
 {
 	struct hb_forecast f;
 	struct hb_rec **group;
 	enum hb_fence fence;
 
+	hb_shared_fences_check(health->groups, &health->found);
 	hb_for_each(group, health->groups->list.v, health->groups->list.n) {
 		if (!hb_group_fences(*group))
 			continue;

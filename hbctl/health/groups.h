@@ -5,6 +5,7 @@
 
 #include <stdio.h>
 
+#include "base/symptom.h"
 #include "forecast/forecast.h"
 
 /* As in "down, confirmed by 4 of 5" */
@@ -12,6 +13,9 @@ void hb_verdict_print(FILE *fp, const struct hb_rec *member);
 /* For a group that is changing: who has to act, or that a recall goes on */
 void hb_change_print(FILE *fp, const struct hb_rec *group,
 		     const struct hb_list *members);
+/* fences.c: add a symptom for each two groups that fence the same processes */
+void hb_shared_fences_check(const struct hb_groups *groups,
+			    struct hb_symptoms *found);
 /* floating.c: a line for each floating address of a group, with its holder */
 void hb_holder_print(FILE *fp, const char *indent, const struct hb_forecast *f);
 
