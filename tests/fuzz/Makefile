@@ -60,7 +60,8 @@ $(DAEMONS): %: %.o $(O)/readers.a
 $(O)/readers.a: $(READERS) $(filter-out $(O)/tool/cli/%,$(TOOL))
 	@rm -f $@ && ar qcs $@ $^
 $(DAEMONS:=.o) $(READERS): FLAGS += $(TOOL_FLAGS)
-$(O)/tool/daemons/etcd/patroni.o: FLAGS += -Dhb_group_find_member=played_member
+$(O)/tool/daemons/etcd/patroni.o: FLAGS += -Dhb_group_find_member=played_member \
+	-Dhb_member_state_id=played_state
 $(O)/daemon_environment: LIBS := -Wl,--wrap=setenv,--defsym=__wrap_setenv=played_setenv
 
 vpath %.c . ../lib ../unit

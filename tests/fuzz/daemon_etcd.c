@@ -29,12 +29,19 @@ static char *encoded(const uint8_t *data, size_t size)
 	return text;
 }
 
-/* The group of Patroni has one member. The Makefile renames the call. */
+/* The group of Patroni has one member. The Makefile renames the calls. */
 const void *played_member(const void *group, const char *name);
 const void *played_member(const void *group, const char *name)
 {
 	(void)group;
 	return strcmp(name, "n1") != 0 ? NULL : name;
+}
+
+int played_state(const void *member);
+int played_state(const void *member)
+{
+	(void)member;
+	return HB_MEMBER_STATE_UP;
 }
 
 static void reply_take(struct keys *keys, const json_t *reply)
@@ -47,7 +54,7 @@ static void reply_take(struct keys *keys, const json_t *reply)
 	else
 		keys_list(keys, reply);
 	key_changed(reply);
-	patroni_take(&patroni, reply, NULL, "n1");
+	patroni_take(&patroni, reply, NULL, "n1", UINT64_MAX);
 	FUZZ_CHECK(!strchr(patroni.stranger, '\n'));
 	fuzz_check_text(patroni.stranger);
 }

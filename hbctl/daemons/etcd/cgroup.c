@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Read the files of a cgroup. */
 #include <fts.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/file.h"
@@ -14,24 +15,41 @@ bool cgroup_is_populated(const char *cgroup)
 	return !strcmp(hb_file_line(path, line, sizeof(line)), "populated 1");
 }
 
-static bool list_has(const char *procs, const char *program)
+bool cgroup_has(const char *cgroup, pid_t pid)
 {
-	char pid[32], path[64], name[32];
+	size_t length = strlen(cgroup), size = 0;
+	char path[64], *line = NULL;
+	bool has = false;
+	FILE *fp;
+
+	snprintf(path, sizeof(path), "/proc/%d/cgroup", pid);
+	fp = fopen(path, "re");
+	if (!fp)
+		return false;
+	while (!has && getline(&line, &size, fp) > 0)
+		has = !strncmp(line, "0::/", 4) &&
+		      !strncmp(line + 4, cgroup, length) &&
+		      strchr("/\n", line[4 + length]);
+	free(line);
+	fclose(fp);
+	return has;
+}
+
+static bool list_search(const char *procs, cgroup_match_fn *match, void *data)
+{
 	FILE *fp = fopen(procs, "re");
 	bool found = false;
+	char pid[32];
 
 	if (!fp)
 		return false;
-	while (!found && fscanf(fp, "%31s", pid) == 1) {
-		snprintf(path, sizeof(path), "/proc/%s/comm", pid);
-		found = !strcmp(hb_file_line(path, name, sizeof(name)),
-				program);
-	}
+	while (!found && fscanf(fp, "%31s", pid) == 1)
+		found = match((pid_t)strtol(pid, NULL, 10), data);
 	fclose(fp);
 	return found;
 }
 
-bool cgroup_runs(const char *cgroup, const char *program)
+bool cgroup_search(const char *cgroup, cgroup_match_fn *match, void *data)
 {
 	char path[256], *paths[] = { path, NULL };
 	const FTSENT *file;
@@ -44,7 +62,20 @@ bool cgroup_runs(const char *cgroup, const char *program)
 		return false;
 	while (!found && (file = fts_read(tree)))
 		found = !strcmp(file->fts_name, "cgroup.procs") &&
-			list_has(file->fts_path, program);
+			list_search(file->fts_path, match, data);
 	fts_close(tree);
 	return found;
+}
+
+static bool is_called(pid_t pid, void *program)
+{
+	char path[64], name[32];
+
+	snprintf(path, sizeof(path), "/proc/%d/comm", pid);
+	return !strcmp(hb_file_line(path, name, sizeof(name)), program);
+}
+
+bool cgroup_runs(const char *cgroup, const char *program)
+{
+	return cgroup_search(cgroup, is_called, (void *)program);
 }

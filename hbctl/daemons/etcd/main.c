@@ -16,10 +16,9 @@
 
 #include "base/guess.h"
 #include "base/text.h"
-#include "daemons/etcd/cgroup.h"
+#include "daemons/etcd/fence.h"
 #include "daemons/etcd/key.h"
 #include "daemons/etcd/status.h"
-#include "daemons/etcd/watchdog.h"
 #include "runtime/daemon.h"
 #include "runtime/environment.h"
 #include "runtime/log.h"
@@ -32,7 +31,11 @@
 /* Only the leader must notice a pause soon. */
 #define PATRONI_NS	(5 * NS_PER_SEC)
 #define PATIENCE_MAX_NS	(300 * NS_PER_SEC)
-/* How often to try whether etcd would take a change, if it did and if not */
+/* A replica that only restarts must not cost the lease. */
+#define CANDIDATE_NS	(10 * NS_PER_SEC)
+/* How often to try whether etcd would take a change. The shorter time applies
+ * if it did not, and under a lease, because disarming the fence is a change.
+ */
 #define TRIAL_NS	(300 * NS_PER_SEC)
 #define RETRIAL_NS	(5 * NS_PER_SEC)
 /* Each try to disarm the fence at the end goes to the next endpoint. */
@@ -57,14 +60,16 @@
  * @patroni: the application, if it is Patroni
  * @patroni_ns: when to ask for it again
  * @patience_ns: the pause after the last question, which has failed, or 0
- * @stopped: the last lease after whose fence the watchdogs were stopped
+ * @candidate_ns: when Patroni last had a candidate, or may have had one
+ * @fence: the application in the cgroup of the fence
  * @busy: a pass waits for etcd
  * @missed: a round has come while a pass was waiting
  * @urgent: the next pass must not wait for @next_ns
  * @stopping: a signal has come
  * @tries: passes that have failed since then
  * @next_ns: when to read the key again
- * @trial_ns: when to try a change
+ * @tried_ns: when a change was last tried, or 0
+ * @refused: etcd did not take that change
  * @rewind_ns: when to return to the first endpoint
  */
 struct keeper {
@@ -81,10 +86,13 @@ struct keeper {
 	struct status status;
 	const char *said;
 	struct patroni patroni;
-	__u64 patroni_ns, patience_ns, stopped;
+	__u64 patroni_ns, patience_ns, candidate_ns;
+	struct fence fence;
 	bool busy, missed, urgent, stopping;
 	unsigned int tries;
-	__u64 next_ns, trial_ns, rewind_ns;
+	__u64 next_ns, tried_ns;
+	bool refused;
+	__u64 rewind_ns;
 };
 
 static void pass_end(struct keeper *me, bool ok)
@@ -97,7 +105,7 @@ static void pass_end(struct keeper *me, bool ok)
 	status_write(&me->status, &me->facts, &me->patroni);
 	if (!me->facts.stopping || (!ok && ++me->tries < STOP_TRIES))
 		return;
-	if (!ok)
+	if (!ok && me->facts.state != HB_LEASE_STATE_NONE)
 		hb_warn("a lease of this node stays armed");
 	daemon_exit(me->daemon, ok ? 0 : HB_EXIT_KERNEL);
 }
@@ -120,6 +128,7 @@ static void lease_change(struct keeper *me, __u64 revision)
 		err = hb_request_lease(conn, me->name, revision);
 		if (!err) {
 			me->facts.unused = 0;
+			fence_armed(&me->fence, revision);
 			log_write(NULL, "this node leads, with lease %llu",
 				  revision);
 		}
@@ -135,18 +144,47 @@ static void lease_change(struct keeper *me, __u64 revision)
 	pass_end(me, !err || me->decision.lease == LEASE_REQUEST);
 }
 
+/* Whether etcd has refused the call that has just failed */
+static bool is_denied(const struct keeper *me)
+{
+	return *me->etcd.trouble && me->etcd.told == OUTCOME_DENIED;
+}
+
+/* A full etcd can refuse the question about Patroni too, so ask again soon. */
+static void change_note(struct keeper *me, const json_t *reply)
+{
+	if (reply && *me->status.denial) {
+		me->patroni.restricted = false;
+		me->patroni_ns = 0;
+	}
+	if (reply || is_denied(me))
+		memcpy(me->status.denial, me->etcd.trouble,
+		       sizeof(me->status.denial));
+	me->tried_ns = hb_clock_ns(CLOCK_MONOTONIC);
+	me->refused = !reply;
+}
+
+/* A takeover matches the key for as long as its revision is the number of the
+ * lease. After a restore of etcd, even a new revision can be this number.
+ */
 static void on_changed(void *data, const json_t *reply)
 {
+	__u64 revision = key_changed(reply);
 	struct keeper *me = data;
+	bool renews = me->decision.key == KEY_RENEW;
 
-	if (me->decision.key == KEY_REMOVE && key_changed(reply))
+	if (renews) {
+		change_note(me, reply);
+		me->facts.unused = revision;
+	} else if (revision) {
 		say_removed(me, hb_node_name(me->node), me->facts.revision);
-	if (me->decision.key == KEY_RENEW)
-		me->facts.unused = key_changed(reply);
-	if (reply)
-		lease_change(me, key_changed(reply));
-	else
+	}
+	if (!reply)
 		pass_end(me, me->decision.lease == LEASE_REQUEST);
+	else if (renews && (!revision || revision == me->facts.lease))
+		pass_end(me, false);
+	else
+		lease_change(me, revision);
 }
 
 /* A node that does not lead writes nothing until a takeover. That would be too
@@ -155,22 +193,20 @@ static void on_changed(void *data, const json_t *reply)
 static void on_tried(void *data, const json_t *reply)
 {
 	struct keeper *me = data;
-	bool denied = !reply && *me->etcd.trouble &&
-		      me->etcd.told == OUTCOME_DENIED;
 
-	if (reply || denied) {
-		memcpy(me->status.denial, me->etcd.trouble,
-		       sizeof(me->status.denial));
+	change_note(me, reply);
+	if (is_denied(me))
 		etcd_forgive(&me->etcd);
-	}
-	me->trial_ns = hb_deadline(reply ? TRIAL_NS : RETRIAL_NS);
 	pass_end(me, true);
 }
 
 static bool trial_is_due(const struct keeper *me)
 {
+	bool often = me->refused || me->facts.state == HB_LEASE_STATE_VALID;
+	__u64 due_ns = me->tried_ns + (often ? RETRIAL_NS : TRIAL_NS);
+
 	return me->decision.lease == LEASE_STAYS && !me->stopping &&
-	       !me->missed && me->daemon->now_ns >= me->trial_ns;
+	       !me->missed && (!me->tried_ns || me->daemon->now_ns >= due_ns);
 }
 
 static void facts_read(struct facts *facts, const struct hb_group *group)
@@ -181,18 +217,39 @@ static void facts_read(struct facts *facts, const struct hb_group *group)
 	facts->changing = hb_group_changing(group);
 	facts->fence_acts = hb_group_fence_acts(group);
 	facts->cgroup = hb_group_fence_id(group) == HB_FENCE_CGROUP;
-	facts->populated = facts->cgroup &&
-			   cgroup_is_populated(hb_group_fence_target(group));
 }
 
-/* This cannot wait for etcd, because a fenced node is usually cut off. */
-static void fence_finish(struct keeper *me)
+/* A postmaster that is still starting has no postmaster.pid, so one look after
+ * the fence is not enough.
+ */
+static void fence_watch(struct keeper *me, const struct hb_group *group)
 {
-	if (!is_fenced(&me->facts) || !me->facts.cgroup ||
-	    me->facts.populated || me->stopped == me->facts.lease)
+	const char *before = me->facts.survival;
+
+	fence_look(&me->fence, group, &me->patroni, &me->facts);
+	if (me->fence.patroni && is_fenced(&me->facts))
+		daemon_wake_at(me->daemon, hb_deadline(RETRY_NS));
+	if (me->facts.survival == before)
 		return;
-	me->stopped = me->facts.lease;
-	watchdogs_stop();
+	if (me->facts.survival && !me->facts.quitting && me->fence.patroni)
+		hb_warn("PostgreSQL may run on after the fence: %s",
+			me->facts.survival);
+	status_write(&me->status, &me->facts, &me->patroni);
+}
+
+/* A node that is cut off waits for etcd nearly all the time. The pass that is
+ * waiting still needs its own copy of the group.
+ */
+static void fence_watch_meanwhile(struct keeper *me)
+{
+	struct hb_group *group;
+
+	if (me->facts.state == HB_LEASE_STATE_NONE ||
+	    hb_get_group(me->daemon->conn, me->name, &group))
+		return;
+	facts_read(&me->facts, group);
+	fence_watch(me, group);
+	hb_group_free(group);
 }
 
 static int group_read(struct keeper *me)
@@ -208,7 +265,6 @@ static int group_read(struct keeper *me)
 	me->group = hb_group_list_find(me->groups, me->name);
 	if (me->group) {
 		facts_read(&me->facts, me->group);
-		fence_finish(me);
 		return 0;
 	}
 	hb_guess_start(&guess, me->name);
@@ -235,6 +291,18 @@ static void leadership_tell(struct keeper *me)
 		hb_warn("addresses of %s: %s", me->name, hb_strerror(conn));
 }
 
+static void patroni_facts(struct keeper *me)
+{
+	struct facts *facts = &me->facts;
+	__u64 now = me->daemon->now_ns;
+
+	facts->paused = me->patroni.found && me->patroni.paused;
+	facts->no_candidate = me->patroni.no_candidate;
+	if (!facts->no_candidate)
+		me->candidate_ns = now;
+	facts->candidate_overdue = now >= me->candidate_ns + CANDIDATE_NS;
+}
+
 /* The group must not be older than the key. Otherwise a machine that was cut
  * off and replaced would count on its old quorum, and take over the key of its
  * successor. The next round reports an error.
@@ -249,10 +317,8 @@ static void act(struct keeper *me)
 		return;
 	}
 	leadership_tell(me);
-	facts->paused = me->patroni.found && me->patroni.paused;
-	facts->database_outside =
-		me->patroni.found && facts->cgroup &&
-		!cgroup_runs(hb_group_fence_target(me->group), "postgres");
+	fence_watch(me, me->group);
+	patroni_facts(me);
 	*decision = decide(facts);
 	if (decision->obstacle && decision->obstacle != me->said)
 		hb_warn("this node leads without a lease: %s",
@@ -272,23 +338,33 @@ static void act(struct keeper *me)
 			   on_changed);
 }
 
-/* The user of etcd may be allowed to read only the leader key. That must not
- * cost the lease, or the local endpoint.
+/* The user of etcd may be allowed to read only some of Patroni's keys, or only
+ * the leader key. That must not cost the lease, or the local endpoint.
  */
 static void on_patroni(void *data, const json_t *reply)
 {
 	struct keeper *me = data;
+	struct patroni *patroni = &me->patroni;
+	bool denied = !reply && is_denied(me);
 
 	if (reply) {
-		patroni_take(&me->patroni, reply, me->group,
-			     hb_node_name(me->node));
+		patroni_take(patroni, reply, me->group, hb_node_name(me->node),
+			     me->daemon->now_ns);
 		me->patience_ns = 0;
 	} else {
-		me->patience_ns = MIN(2 * me->patience_ns ?: POLL_NS,
-				      PATIENCE_MAX_NS);
 		etcd_rewind(&me->etcd);
 		etcd_forgive(&me->etcd);
 	}
+	patroni->restricted ^= denied;
+	if (denied && patroni->restricted) {
+		patroni_ask(patroni, &me->etcd, me->key, on_patroni);
+		return;
+	}
+	if (denied)
+		patroni->no_candidate = false;
+	if (!reply)
+		me->patience_ns = MIN(2 * me->patience_ns ?: POLL_NS,
+				      PATIENCE_MAX_NS);
 	me->patroni_ns = hb_deadline(me->patience_ns ?: PATRONI_NS);
 	act(me);
 }
@@ -314,6 +390,9 @@ static void on_read(void *data, const json_t *reply)
 		pass_end(me, false);
 		return;
 	}
+	me->patroni.ruled_out |= pair && !json_object_get(pair, "lease");
+	me->facts.etcd_revision = etcd_number(json_object_get(reply, "header"),
+					      "revision");
 	etcd_decode(json_object_get(pair, "value"), text, sizeof(text));
 	me->facts.revision = strcmp(text, hb_node_name(me->node)) != 0 ? 0 :
 			     etcd_number(pair, "mod_revision");
@@ -327,7 +406,7 @@ static void on_read(void *data, const json_t *reply)
 			me->name);
 	memcpy(me->status.leader, leader, sizeof(leader));
 	if (patroni_is_due(me, pair))
-		patroni_ask(&me->etcd, me->key, on_patroni);
+		patroni_ask(&me->patroni, &me->etcd, me->key, on_patroni);
 	else
 		act(me);
 }
@@ -390,8 +469,10 @@ static int pass_begin(struct daemon *daemon)
 	int code;
 
 	me->missed = me->busy;
-	if (me->busy)
+	if (me->busy) {
+		fence_watch_meanwhile(me);
 		return 0;
+	}
 	if (!me->stopping && daemon->now_ns >= me->rewind_ns) {
 		etcd_rewind(&me->etcd);
 		me->rewind_ns = daemon->now_ns + REWIND_NS;
@@ -399,6 +480,8 @@ static int pass_begin(struct daemon *daemon)
 	code = group_read(me);
 	if (code)
 		return code;
+	if (me->facts.state != HB_LEASE_STATE_NONE)
+		fence_watch(me, me->group);
 	if (!me->stopping && daemon->now_ns >= me->etcd.resume_ns)
 		take_over(me);
 	if (me->busy)
@@ -424,11 +507,28 @@ static void stop(struct daemon *daemon)
 static void event_take(struct daemon *daemon, const struct hb_event *event)
 {
 	struct keeper *me = daemon->data;
+	enum hb_event_type type;
 
-	if (event && !strcmp(hb_event_group(event), me->name) &&
-	    (hb_event_type_id(event) == HB_EVENT_TYPE_RECALL ||
-	     hb_event_type_id(event) == HB_EVENT_TYPE_DIFFERS))
+	if (!event || strcmp(hb_event_group(event), me->name) != 0)
+		return;
+	type = hb_event_type_id(event);
+	if (type == HB_EVENT_TYPE_RECALL || type == HB_EVENT_TYPE_DIFFERS)
 		me->urgent = true;
+	if (type == HB_EVENT_TYPE_EXPIRED)
+		me->fence.acts_ns = hb_event_monotonic_ns(event);
+}
+
+static int on_database_end(sd_event_source *source, int fd, uint32_t what,
+			   void *data)
+{
+	struct keeper *me = data;
+
+	(void)source;
+	(void)fd;
+	(void)what;
+	me->urgent = true;
+	daemon_wake(me->daemon);
+	return 0;
 }
 
 /* The unit passes the variable as a word, but systemd can have misread it. */
@@ -449,6 +549,11 @@ static int start(struct daemon *daemon)
 	me->daemon = daemon;
 	me->name = daemon->words[0];
 	me->key = key_of(daemon->words[1]);
+	me->candidate_ns = daemon->now_ns;
+	me->fence.key = me->key;
+	me->fence.database.loop = daemon->loop;
+	me->fence.database.on_end = on_database_end;
+	me->fence.database.data = me;
 	me->status.key = me->key;
 	me->status.trouble = me->etcd.trouble;
 	if (!*me->key)
@@ -470,7 +575,9 @@ int main(int argc, char **argv)
 		.start = start, .event = event_take, .round = pass_begin,
 		.stop = stop,
 	};
-	static struct keeper keeper = { .status.leader = "?" };
+	static struct keeper keeper = {
+		.status.leader = "?", .fence.database = DATABASE_NONE,
+	};
 
 	return daemon_main(&ops, &keeper, argc, argv);
 }

@@ -1,15 +1,30 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Read the keys "config" and "members/NAME" of Patroni. */
+/* Read the keys of Patroni, and foresee its leader race as is_healthiest_node()
+ * in its ha.py runs it. What the keys do not tell counts for the replica.
+ */
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/array.h"
+#include "base/clock.h"
 #include "daemons/etcd/key.h"
 #include "daemons/etcd/patroni.h"
+
+/* The defaults of Patroni */
+#define LOOP_WAIT	10
+#define MAX_LAG		1048576
+
+/* The ranges of a request. A restricted user asks only for the first two. */
+enum range { CONFIG, MEMBERS, INITIALIZE, SYNC, STATUS, RANGES };
 
 bool patroni_fits(const char *key)
 {
 	return !strcmp(strrchr(key, '/') ?: "", "/leader");
+}
+
+bool patroni_is_possible(const struct patroni *patroni, const char *key)
+{
+	return patroni->found || (patroni_fits(key) && !patroni->ruled_out);
 }
 
 static json_t *sibling(const char *key, const char *name)
@@ -22,21 +37,49 @@ static json_t *sibling(const char *key, const char *name)
 }
 
 /* The character after the slash is the 0. */
-void patroni_ask(struct etcd *etcd, const char *key, etcd_reply_fn *answer)
+void patroni_ask(const struct patroni *patroni, struct etcd *etcd,
+		 const char *key, etcd_reply_fn *answer)
 {
-	json_t *both = json_pack("{s:[{s:{s:o}},{s:{s:o,s:o,s:b}}]}", "success",
-				 "request_range", "key", sibling(key, "config"),
-				 "request_range", "key",
-				 sibling(key, "members/"), "range_end",
-				 sibling(key, "members0"), "keys_only", 1);
+	static const char *const names[RANGES] = {
+		"config", "members/", "initialize", "sync", "status",
+	};
+	json_t *all = json_array(), *range;
 
-	etcd_call(etcd, "kv/txn", both, KEY_TIMEOUT_MS, answer);
+	for (int i = 0; i < (patroni->restricted ? INITIALIZE : RANGES); i++) {
+		range = json_pack("{s:o}", "key", sibling(key, names[i]));
+		if (i == MEMBERS)
+			json_object_set_new(range, "range_end",
+					    sibling(key, "members0"));
+		json_array_append_new(all, json_pack("{s:o}", "request_range",
+						     range));
+	}
+	etcd_call(etcd, "kv/txn", json_pack("{s:o}", "success", all),
+		  KEY_TIMEOUT_MS, answer);
 }
 
-static const json_t *pairs_of(const json_t *reply, size_t i)
+static const json_t *pairs_of(const json_t *reply, enum range range)
 {
-	reply = json_array_get(json_object_get(reply, "responses"), i);
+	reply = json_array_get(json_object_get(reply, "responses"), range);
 	return json_object_get(json_object_get(reply, "response_range"), "kvs");
+}
+
+static const json_t *pair_of(const json_t *reply, enum range range)
+{
+	return json_array_get(pairs_of(reply, range), 0);
+}
+
+/* The caller frees the result, which is NULL unless the value is JSON. */
+static json_t *value_of(const json_t *pair)
+{
+	const json_t *value = json_object_get(pair, "value");
+	size_t size = json_string_length(value) + 1;
+	char *text = hb_need(malloc(size));
+	json_t *result;
+
+	etcd_decode(value, text, size);
+	result = json_loads(text, JSON_ALLOW_NUL, NULL);
+	free(text);
+	return result;
 }
 
 static bool is_word(const json_t *value, const char *word)
@@ -52,47 +95,188 @@ static bool is_on(const json_t *value)
 	       is_word(value, "yes") || is_word(value, "1");
 }
 
+/* Patroni also takes a number in quotes. */
+static json_int_t number_of(const json_t *object, const char *key,
+			    json_int_t otherwise)
+{
+	const json_t *value = json_object_get(object, key);
+	const char *text = json_string_value(value) ?: "";
+	json_int_t number;
+	char *end;
+
+	if (json_is_integer(value))
+		return json_integer_value(value);
+	number = strtoll(text, &end, 10);
+	return *text && !*end ? number : otherwise;
+}
+
 /* If etcd loses this key, Patroni keeps the last settings too. */
 static bool config_take(struct patroni *patroni, const json_t *pair)
 {
-	const json_t *value = json_object_get(pair, "value"), *mode;
-	size_t size = json_string_length(value) + 1;
-	char *text = hb_need(malloc(size));
-	json_t *config;
-	bool valid;
+	json_t *config = value_of(pair);
+	const json_t *mode = json_object_get(config, "synchronous_mode");
+	bool valid = json_is_object(config);
 
-	etcd_decode(value, text, size);
-	config = json_loads(text, JSON_ALLOW_NUL, NULL);
-	valid = json_is_object(config);
 	if (valid) {
-		mode = json_object_get(config, "synchronous_mode");
 		patroni->paused = is_on(json_object_get(config, "pause"));
 		patroni->synchronous = is_on(mode) || is_word(mode, "quorum");
+		patroni->loop_ns = NS_PER_SEC *
+				   number_of(config, "loop_wait", LOOP_WAIT);
+		patroni->max_lag = number_of(config, "maximum_lag_on_failover",
+					     MAX_LAG);
+		patroni->check_timeline =
+			is_on(json_object_get(config, "check_timeline"));
 	}
 	json_decref(config);
-	free(text);
 	return valid;
 }
 
-void patroni_take(struct patroni *patroni, const json_t *reply,
-		  const struct hb_group *group, const char *self)
+/* The leader and a replica each tell their position once in a loop. So only a
+ * position of the leader that is a loop old shows whether the replica lags.
+ */
+static void lsn_take(struct patroni *patroni, const json_t *pair, __u64 now_ns)
 {
-	const json_t *config = json_array_get(pairs_of(reply, 0), 0);
-	bool valid = config_take(patroni, config);
-	const json_t *members = pairs_of(reply, 1);
+	json_t *status;
+
+	if (now_ns - patroni->lsn_ns < patroni->loop_ns + NS_PER_SEC)
+		return;
+	status = value_of(pair);
+	patroni->lsn[0] = patroni->lsn[1];
+	patroni->lsn[1] = number_of(status, "optime", 0);
+	patroni->lsn_ns = now_ns;
+	json_decref(status);
+}
+
+static const char *name_of(const json_t *pair, char *buf, size_t size)
+{
+	etcd_decode(json_object_get(pair, "key"), buf, size);
+	return (strrchr(buf, '/') ?: "/") + 1;
+}
+
+static bool is_replica(const json_t *member)
+{
+	return is_word(json_object_get(member, "state"), "running") &&
+	       is_word(json_object_get(member, "role"), "replica");
+}
+
+/* Any text counts as true here, because Python tests the tag itself. */
+static bool has_nofailover(const json_t *member)
+{
+	const json_t *tags = json_object_get(member, "tags");
+	const json_t *tag = json_object_get(tags, "nofailover");
+
+	if (!tag || json_is_null(tag))
+		return number_of(tags, "failover_priority", 1) <= 0;
+	return json_is_true(tag) || json_integer_value(tag) ||
+	       json_string_length(tag);
+}
+
+static bool lags(const struct patroni *patroni, const json_t *member,
+		 json_int_t timeline)
+{
+	json_int_t lsn = number_of(member, "xlog_location", 0);
+
+	if (patroni->check_timeline &&
+	    number_of(member, "timeline", timeline) < timeline)
+		return true;
+	return lsn > 0 && lsn < patroni->lsn[0] &&
+	       patroni->lsn[0] - lsn > patroni->max_lag;
+}
+
+/* Until the key "sync" names a leader, each member may take part in the race. */
+static bool may_race(const struct patroni *patroni, const json_t *sync,
+		     const char *name)
+{
+	const char *list = json_string_value(json_object_get(sync,
+							     "sync_standby"));
+	size_t length;
+
+	if (!patroni->synchronous ||
+	    !json_is_string(json_object_get(sync, "leader")))
+		return true;
+	for (; list && *list; list += length) {
+		list += strspn(list, ", ");
+		length = strcspn(list, ", ");
+		if (length == strlen(name) && !strncasecmp(list, name, length))
+			return true;
+	}
+	return false;
+}
+
+/* The key of a dead member stays for its TTL, but hb knows better. */
+static bool is_alive(const struct hb_group *group, const char *name)
+{
+	const struct hb_member *member = hb_group_find_member(group, name);
+
+	return !member || hb_member_state_id(member) <= HB_MEMBER_STATE_UP ||
+	       hb_member_state_id(member) == HB_MEMBER_STATE_DISPUTED;
+}
+
+static bool has_candidate(const struct patroni *patroni, const json_t *reply,
+			  const struct hb_group *group, const char *self,
+			  json_int_t timeline)
+{
+	json_t *sync = value_of(pair_of(reply, SYNC)), *member;
+	const json_t *pairs = pairs_of(reply, MEMBERS);
 	char key[KEY_MAX + HB_FMT_SIZE];
 	const char *name;
+	bool has = false;
 
-	patroni->found |= valid && json_array_size(members);
-	patroni->listed = false;
+	for (size_t i = 0; !has && i < json_array_size(pairs); i++) {
+		name = name_of(json_array_get(pairs, i), key, sizeof(key));
+		member = value_of(json_array_get(pairs, i));
+		has = strcmp(name, self) != 0 && is_replica(member) &&
+		      !has_nofailover(member) && is_alive(group, name) &&
+		      may_race(patroni, sync, name) &&
+		      !lags(patroni, member, timeline);
+		json_decref(member);
+	}
+	json_decref(sync);
+	return has;
+}
+
+/* Before 3.2.0, Patroni removes its key only at the revision that it has read
+ * last. Returns the timeline of this member, or 0.
+ */
+static json_int_t self_take(struct patroni *patroni, const json_t *pair)
+{
+	json_t *member = value_of(pair);
+	const json_t *version = json_object_get(member, "version");
+	json_int_t timeline = number_of(member, "timeline", 0);
+
+	patroni->listed = pair;
+	patroni->replica = is_replica(member);
+	patroni->deletes_any_revision =
+		strverscmp(json_string_value(version) ?: "", "3.2") >= 0;
+	json_decref(member);
+	return timeline;
+}
+
+void patroni_take(struct patroni *patroni, const json_t *reply,
+		  const struct hb_group *group, const char *self, __u64 now_ns)
+{
+	const json_t *pairs = pairs_of(reply, MEMBERS), *own = NULL;
+	bool valid = config_take(patroni, pair_of(reply, CONFIG));
+	char text[KEY_MAX + HB_FMT_SIZE];
+	json_int_t timeline;
+	const char *name;
+
+	patroni->found |= valid && json_array_size(pairs);
+	patroni->ruled_out = !patroni->found;
+	etcd_decode(json_object_get(pair_of(reply, INITIALIZE), "value"), text,
+		    sizeof(text));
+	patroni->system_id = strtoull(text, NULL, 10);
+	lsn_take(patroni, pair_of(reply, STATUS), now_ns);
 	*patroni->stranger = 0;
-	for (size_t i = 0; i < json_array_size(members); i++) {
-		etcd_decode(json_object_get(json_array_get(members, i), "key"),
-			    key, sizeof(key));
-		name = (strrchr(key, '/') ?: "/") + 1;
-		patroni->listed |= !strcmp(name, self);
+	for (size_t i = 0; i < json_array_size(pairs); i++) {
+		name = name_of(json_array_get(pairs, i), text, sizeof(text));
+		if (!strcmp(name, self))
+			own = json_array_get(pairs, i);
 		if (!hb_group_find_member(group, name))
 			hb_fmt_text(name, patroni->stranger,
 				    sizeof(patroni->stranger));
 	}
+	timeline = self_take(patroni, own);
+	patroni->no_candidate = patroni->found &&
+		!has_candidate(patroni, reply, group, self, timeline);
 }

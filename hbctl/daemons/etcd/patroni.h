@@ -12,20 +12,42 @@
 /**
  * struct patroni - its state, as etcd told it last
  * @found: the key belongs to a Patroni
+ * @ruled_out: the key has no TTL, or etcd has had no Patroni beside it
+ * @restricted: the user of etcd may read only "config" and "members/"
  * @paused: it neither starts nor promotes a database
  * @synchronous: a failover loses no acknowledged write
+ * @loop_ns: the pause between two of its loops
+ * @max_lag: a replica that lags by more bytes is not promoted
+ * @check_timeline: nor is one on an older timeline
+ * @system_id: the system identifier of its databases, or 0
  * @listed: one of its members has the name of this node
+ * @replica: this member is a running replica
+ * @deletes_any_revision: its Patroni can remove a key that hb-etcd has written
  * @stranger: a member whose name the group lacks, fit to print, or ""
+ * @no_candidate: Patroni could promote none of the other members
+ * @lsn: two positions of the leader's log, the older one first
+ * @lsn_ns: when the newer one was read
  */
 struct patroni {
-	bool found, paused, synchronous, listed;
+	bool found, ruled_out, restricted, paused, synchronous;
+	__u64 loop_ns;
+	json_int_t max_lag;
+	bool check_timeline;
+	uint64_t system_id;
+	bool listed, replica, deletes_any_revision;
 	char stranger[HB_FMT_SIZE];
+	bool no_candidate;
+	json_int_t lsn[2];
+	__u64 lsn_ns;
 };
 
 /* Whether Patroni could have a leader key of this name */
 bool patroni_fits(const char *key);
-void patroni_ask(struct etcd *etcd, const char *key, etcd_reply_fn *answer);
+/* The same, unless etcd has shown that it has not */
+bool patroni_is_possible(const struct patroni *patroni, const char *key);
+void patroni_ask(const struct patroni *patroni, struct etcd *etcd,
+		 const char *key, etcd_reply_fn *answer);
 void patroni_take(struct patroni *patroni, const json_t *reply,
-		  const struct hb_group *group, const char *self);
+		  const struct hb_group *group, const char *self, __u64 now_ns);
 
 #endif

@@ -9,30 +9,56 @@ bool is_fenced(const struct facts *facts)
 	return facts->state == HB_LEASE_STATE_EXPIRED && facts->fence_acts;
 }
 
+bool is_restored(const struct facts *facts)
+{
+	return facts->revision && facts->etcd_revision < facts->lease;
+}
+
+/* The leader works on without a fence, and no takeover matches its key. */
+static struct decision abstain(const struct facts *facts, const char *why)
+{
+	if (facts->state == HB_LEASE_STATE_NONE)
+		return (struct decision){ .obstacle = why };
+	return (struct decision){ KEY_RENEW, LEASE_RELEASE, .obstacle = why };
+}
+
+/* Why a lease must neither begin nor stay. A fence that misses the leader would
+ * allow two leaders, and one after which nobody leads only does harm.
+ */
 static const char *obstacle(const struct facts *facts)
 {
-	if (facts->revision < facts->lease)
+	if (facts->paused)
+		return "Patroni is paused";
+	if (facts->changing)
+		return "the group is changing; see 'hbctl group'";
+	if (is_restored(facts))
 		return "etcd is older than the last lease; see 'man hb-etcd'";
-	if (!facts->quorum)
-		return "the group has no quorum";
-	/* A fence that misses the leader would allow two leaders. */
 	if (facts->cgroup && !facts->populated)
 		return "no process runs in the cgroup of the fence (cgroup v2)";
+	if (facts->database_unreadable)
+		return "hb-etcd cannot read the data directory of PostgreSQL";
 	if (facts->database_outside)
 		return "PostgreSQL does not run in the cgroup of the fence";
+	if (facts->no_candidate && (facts->candidate_overdue ||
+				    facts->state != HB_LEASE_STATE_VALID))
+		return "Patroni could promote no other member";
 	return NULL;
 }
 
-/* The kernel forgets old numbers at a reboot, so each lease gets a new one. */
+/* The kernel forgets old numbers at a reboot, so each lease gets a new one. A
+ * lease without a quorum ends by itself, which is the purpose of the fence.
+ */
 static struct decision lead(const struct facts *facts)
 {
 	if (facts->state == HB_LEASE_STATE_VALID &&
 	    facts->revision == facts->lease)
 		return (struct decision){ };
-	if (obstacle(facts))
-		return (struct decision){ .obstacle = obstacle(facts) };
+	if (!facts->quorum)
+		return (struct decision){
+			.obstacle = "the group has no quorum",
+		};
 	/* This process has written the revision, so no lease has had it. */
-	if (facts->revision == facts->unused)
+	if (facts->revision == facts->unused && facts->unused > facts->lease)
 		return (struct decision){ KEY_STAYS, LEASE_REQUEST };
 	return (struct decision){ KEY_RENEW, LEASE_REQUEST };
 }
@@ -47,15 +73,10 @@ static struct decision clean_up(const struct facts *facts)
 			.again = facts->stopping,
 			.obstacle = "only a quorum can tell whose key this is",
 		};
+	/* The key has to stay, because it keeps a second primary away. */
+	if (facts->survival)
+		return abstain(facts, "PostgreSQL may have survived the fence");
 	return (struct decision){ KEY_REMOVE, LEASE_RELEASE };
-}
-
-/* The leader works on without a fence, and no takeover matches its key. */
-static struct decision abstain(const struct facts *facts, const char *why)
-{
-	if (facts->state == HB_LEASE_STATE_NONE)
-		return (struct decision){ .obstacle = why };
-	return (struct decision){ KEY_RENEW, LEASE_RELEASE, .obstacle = why };
 }
 
 /* No takeover can remove a key that has changed, so the lease may end then. The
@@ -67,7 +88,7 @@ struct decision decide(const struct facts *facts)
 
 	/* A killed process can still be in a system call, or hold a device. */
 	if (facts->state == HB_LEASE_STATE_FENCING ||
-	    (is_fenced(facts) && facts->populated))
+	    (is_fenced(facts) && (facts->populated || facts->quitting)))
 		return (struct decision){ .again = true };
 	/* The key does not name this node, so it needs no lease. */
 	if (!facts->revision && has_lease)
@@ -78,11 +99,9 @@ struct decision decide(const struct facts *facts)
 		return clean_up(facts);
 	if (facts->stopping)
 		return (struct decision){ KEY_RENEW, LEASE_RELEASE };
-	/* Nobody would start or promote a database after the fence. */
-	if (facts->paused)
-		return abstain(facts, "Patroni is paused");
-	if (facts->changing)
-		return abstain(facts,
-			       "the group is changing; see 'hbctl group'");
+	if (facts->resigning)
+		return (struct decision){ .again = true };
+	if (obstacle(facts))
+		return abstain(facts, obstacle(facts));
 	return lead(facts);
 }

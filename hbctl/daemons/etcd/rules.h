@@ -14,8 +14,16 @@
  * @fence_acts: the end of a lease stops the application
  * @cgroup: the fence is a cgroup
  * @populated: a process runs in the cgroup of the fence
- * @database_outside: the key is Patroni's, but the cgroup has no PostgreSQL
+ * @database_outside: the key is Patroni's, but the cgroup lacks its PostgreSQL
+ * @database_unreadable: that may be so only because its files are unreadable
+ * @resigning: PostgreSQL has just stopped. Patroni may be about to remove its
+ *	key, and would fail if the key got a new revision.
+ * @survival: why PostgreSQL may run on after the fence, or NULL
+ * @quitting: it has got SIGQUIT
  * @paused: Patroni is paused
+ * @no_candidate: Patroni could promote nobody
+ * @candidate_overdue: that has lasted too long for a lease to stay
+ * @etcd_revision: the revision of etcd as a whole
  * @revision: the revision of the key if it names this node, or else 0
  * @unused: a revision that this process has written, and no lease has had
  * @stopping: this process is to end
@@ -24,8 +32,10 @@ struct facts {
 	enum hb_lease_state state;
 	uint64_t lease;
 	bool quorum, changing, fence_acts, cgroup, populated;
-	bool database_outside, paused;
-	uint64_t revision, unused;
+	bool database_outside, database_unreadable, resigning;
+	const char *survival;
+	bool quitting, paused, no_candidate, candidate_overdue;
+	uint64_t etcd_revision, revision, unused;
 	bool stopping;
 };
 
@@ -47,6 +57,8 @@ struct decision {
 };
 
 bool is_fenced(const struct facts *facts);
+/* A new or restored etcd cannot give a number above that of the last lease. */
+bool is_restored(const struct facts *facts);
 struct decision decide(const struct facts *facts);
 
 #endif

@@ -9,7 +9,7 @@
 /* This node has the key with revision 7, and nothing is in the way. */
 static const struct facts leader = {
 	.lease = 5, .quorum = true, .fence_acts = true, .cgroup = true,
-	.populated = true, .revision = 7,
+	.populated = true, .revision = 7, .etcd_revision = 7,
 };
 
 static bool does(struct facts facts, unsigned int key, unsigned int lease)
@@ -53,6 +53,64 @@ TEST(each_obstacle_has_its_text)
 	CHECK(says(facts, "no quorum"));
 	facts.lease = 8;
 	CHECK(says(facts, "etcd is older"));
+}
+
+static bool gives_back(struct facts facts, const char *text)
+{
+	facts.state = HB_LEASE_STATE_VALID;
+	facts.lease = facts.lease < 7 ? 7 : facts.lease;
+	return does(facts, KEY_RENEW, LEASE_RELEASE) &&
+	       strstr(decide(&facts).obstacle ?: "", text);
+}
+
+TEST(an_obstacle_ends_a_valid_lease)
+{
+	struct facts facts = leader;
+
+	facts.no_candidate = true;
+	CHECK(says(facts, "promote"));
+	CHECK(!gives_back(facts, ""));
+	facts.candidate_overdue = true;
+	CHECK(gives_back(facts, "promote"));
+	facts.database_outside = true;
+	CHECK(gives_back(facts, "PostgreSQL does not run"));
+	facts.populated = false;
+	CHECK(gives_back(facts, "no process"));
+	facts.lease = 8;
+	CHECK(gives_back(facts, "etcd is older"));
+}
+
+TEST(a_lease_without_a_quorum_runs_out)
+{
+	struct facts facts = leader;
+
+	facts.state = HB_LEASE_STATE_VALID;
+	facts.lease = 7;
+	facts.quorum = false;
+	CHECK(does(facts, KEY_STAYS, LEASE_STAYS));
+}
+
+TEST(a_restored_etcd_catches_up)
+{
+	struct facts facts = leader;
+
+	facts.lease = 20;
+	facts.unused = 7;
+	CHECK(says(facts, "etcd is older"));
+	facts.etcd_revision = 20;
+	CHECK(does(facts, KEY_RENEW, LEASE_REQUEST));
+}
+
+TEST(the_key_stays_while_postgresql_may_run)
+{
+	struct facts facts = leader;
+
+	facts.state = HB_LEASE_STATE_EXPIRED;
+	facts.populated = false;
+	facts.survival = "";
+	CHECK(does(facts, KEY_RENEW, LEASE_RELEASE));
+	facts.quitting = true;
+	CHECK(decide(&facts).again);
 }
 
 TEST(a_fenced_node_removes_its_key_when_all_is_dead)
@@ -137,6 +195,11 @@ static bool combine(struct facts *facts, unsigned int n)
 	facts->lease = digit(&n, 3);
 	facts->revision = digit(&n, 3);
 	facts->unused = digit(&n, 3);
+	facts->etcd_revision = facts->revision + digit(&n, 2);
+	facts->survival = digit(&n, 2) ? "" : NULL;
+	facts->resigning = digit(&n, 2);
+	facts->no_candidate = digit(&n, 2);
+	facts->candidate_overdue = digit(&n, 2);
 	facts->quorum = digit(&n, 2);
 	facts->changing = digit(&n, 2);
 	facts->fence_acts = digit(&n, 2);
@@ -166,11 +229,19 @@ TEST(no_combination_is_unsafe)
 			CHECK(d.key != KEY_STAYS);
 		if (d.key == KEY_REMOVE)
 			CHECK(f.state == HB_LEASE_STATE_EXPIRED &&
-			      f.fence_acts && !f.populated);
+			      f.fence_acts && !f.populated && !f.survival);
+		/* What forbids a lease also ends one. */
+		if (f.state == HB_LEASE_STATE_VALID && !f.resigning &&
+		    (f.database_outside || (f.cgroup && !f.populated) ||
+		     (f.no_candidate && f.candidate_overdue)))
+			CHECK(d.lease == LEASE_RELEASE);
 		if (d.lease != LEASE_REQUEST)
 			continue;
 		CHECK(d.key == KEY_RENEW || f.revision == f.unused);
 		CHECK(!f.changing && !f.paused && !f.database_outside);
+		CHECK(!f.no_candidate || f.state == HB_LEASE_STATE_VALID);
+		CHECK(d.key == KEY_RENEW ? f.etcd_revision >= f.lease :
+					   f.revision > f.lease);
 		CHECK(f.quorum && !f.stopping && (!f.cgroup || f.populated));
 		CHECK(f.state != HB_LEASE_STATE_EXPIRED || !f.fence_acts);
 	}
