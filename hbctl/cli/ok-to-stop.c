@@ -4,10 +4,12 @@
  */
 #include <poll.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/param.h>
 
 #include "base/clock.h"
 #include "cli/losses.h"
+#include "health/patroni.h"
 #include "health/symptom.h"
 #include "state/daemons.h"
 
@@ -115,6 +117,25 @@ static void leases_foresee(struct hb_symptoms *losses,
 	}
 }
 
+/* A leader can be without a lease, for example while Patroni is paused. */
+static void leaders_foresee(const struct hb *hb, struct hb_symptoms *losses)
+{
+	struct hb_etcd_status is;
+	struct hb_rec **group;
+
+	hb_for_each(group, hb->groups.list.v, hb->groups.list.n) {
+		hb_etcd_status_read(hb_str(*group, HB_A_GROUP_NAME), &is);
+		if (is.runs && hb->node.n &&
+		    !strcmp(is.leader, hb_str(hb->node.v[0], HB_A_NODE_NAME)) &&
+		    hb_uint(*group, HB_A_GROUP_LEASE_STATE) !=
+		    HB_LEASE_STATE_VALID)
+			hb_symptoms_add(losses, HB_WARNING,
+					HB_PROBLEM_NO_FAILOVER,
+					HB_ATTR(*group, HB_A_GROUP_NAME), "",
+					"this node is the leader in etcd; first move the application to another node");
+	}
+}
+
 /* A node that has left takes nothing more away. */
 static bool has_left(const struct hb *hb)
 {
@@ -134,8 +155,11 @@ static int losses_find(struct hb *hb, struct hb_symptoms *losses)
 	hb_symptoms_free(losses);
 	hb_forget(hb);
 	code = hb_forecasts_read(hb, "ok-to-stop");
-	if (code || has_left(hb))
+	if (code)
 		return code;
+	leaders_foresee(hb, losses);
+	if (has_left(hb))
+		return 0;
 	hb_for_each(group, hb->groups.list.v, hb->groups.list.n) {
 		hb_forecast_of(hb, *group, &f);
 		if (f.self == HB_NO_MEMBER)
@@ -168,13 +192,26 @@ static void json_print(struct hb_out *out, const struct hb_symptoms *losses)
 	hb_out_array_end(out);
 }
 
-static void text_print(const struct hb_symptoms *losses)
+/* A witness has no hb-etcd, so only the fence tells of an application. */
+static bool has_fence(const struct hb *hb)
+{
+	struct hb_rec **group;
+
+	hb_for_each(group, hb->groups.list.v, hb->groups.list.n)
+		if (hb_uint(*group, HB_A_GROUP_FENCE))
+			return true;
+	return false;
+}
+
+static void text_print(const struct hb *hb, const struct hb_symptoms *losses)
 {
 	const struct hb_symptom *loss;
 
 	puts(losses->n ? "not ok to stop this node:" : "ok to stop this node");
 	hb_for_each_symptom(loss, losses)
 		printf("  group %s: %s\n", loss->subject, loss->what);
+	if (has_fence(hb))
+		puts("This answer covers neither the replication of a database nor etcd's own quorum.");
 }
 
 int hb_ok_to_stop(struct hb *hb, int argc, char **argv)
@@ -194,7 +231,7 @@ int hb_ok_to_stop(struct hb *hb, int argc, char **argv)
 	if (hb->out.json)
 		json_print(&hb->out, &losses);
 	else
-		text_print(&losses);
+		text_print(hb, &losses);
 	if (losses.n)
 		code = waits ? HB_EXIT_TIMEOUT : HB_EXIT_FOUND;
 	hb_symptoms_free(&losses);

@@ -19,12 +19,16 @@ static void line_take(struct hb_etcd_status *status, const char *name,
 		{ "leader", status->leader },
 		{ "obstacle", status->obstacle },
 		{ "stranger", status->stranger },
+		{ "survival", status->survival },
 		{ "etcd", .flag = &status->etcd },
 		{ "patroni", .flag = &status->patroni },
 		{ "paused", .flag = &status->paused },
 		{ "synchronous", .flag = &status->synchronous },
 		{ "listed", .flag = &status->listed },
 		{ "database", .flag = &status->database },
+		{ "replica", .flag = &status->replica },
+		{ "restored", .flag = &status->restored },
+		{ "refuses", .flag = &status->refuses },
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(fields); i++) {

@@ -4,6 +4,7 @@
  */
 #include <limits.h>
 #include <stdarg.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "health/patroni.h"
@@ -25,6 +26,34 @@ void hb_patroni_say(const struct hb_patroni_exam *exam, enum hb_level level,
 #define problem(...)	hb_patroni_problem(__VA_ARGS__)
 #define note(...)	hb_patroni_note(__VA_ARGS__)
 
+/* Only the kernel knows whether the fence is armed. Disarming it needs hb-etcd
+ * and a change in etcd.
+ */
+static void fence_check(const struct hb_patroni_exam *exam,
+			const struct hb_group *group,
+			const struct hb_etcd_status *is)
+{
+	enum hb_lease_state state = hb_group_lease_state_id(group);
+	const char *why = !is->runs ? "hb-etcd does not run" :
+			  !is->etcd ? "etcd does not answer" :
+			  is->refuses ? "etcd refuses changes" : NULL;
+
+	if (!why || !hb_group_fence_acts(group))
+		return;
+	if (state == HB_LEASE_STATE_VALID)
+		hb_symptoms_add(exam->found, HB_WARNING, HB_PROBLEM_NO_FAILOVER,
+				HB_TEXT(exam->group),
+				"Repair that first. 'man hb-etcd' says how to switch the fence off without etcd.",
+				"Group %s: the fence is still armed, and cannot be disarmed, because %s",
+				HB_TEXT(exam->group), why);
+	else if (state == HB_LEASE_STATE_EXPIRED)
+		hb_symptoms_add(exam->found, HB_WARNING, HB_PROBLEM_NO_FAILOVER,
+				HB_TEXT(exam->group),
+				"hb-etcd lifts the fence when it has asked etcd who leads.",
+				"Group %s: the fence has acted, and still keeps the application from starting, because %s",
+				HB_TEXT(exam->group), why);
+}
+
 /* Returns whether the later links can be judged. */
 static bool etcd_check(const struct hb_patroni_exam *exam,
 		       const struct hb_etcd_status *is)
@@ -32,7 +61,7 @@ static bool etcd_check(const struct hb_patroni_exam *exam,
 	if (!is->runs)
 		problem(exam,
 			"See \"journalctl -u 'hb-etcd@*'\", then run 'hbctl patroni setup'.",
-			"hb-etcd does not run, so this node has no fence and no fast failover");
+			"hb-etcd does not run, so this node has no fast failover");
 	else if (!is->etcd)
 		problem(exam,
 			"\"journalctl -u 'hb-etcd@*'\" says why. Check Etcd=, TLS and the password.",
@@ -58,6 +87,28 @@ static void names_check(const struct hb_patroni_exam *exam,
 		     is->stranger);
 }
 
+static void obstacle_add(const struct hb_patroni_exam *exam,
+			 const struct hb_group *group,
+			 const struct hb_etcd_status *is)
+{
+	bool foreign = exam->self && strcmp(exam->self, is->leader) != 0;
+
+	if (is->restored)
+		problem(exam,
+			"Write any key in etcd until its revision is higher. 'man hb-etcd' has another way for a large gap.",
+			"the leader %s holds no lease, because etcd was restored or replaced; raise the revision of etcd above %llu",
+			is->leader, (__u64)hb_group_lease(group));
+	else if (foreign)
+		note(exam, "That is normal until the leader is set up too.",
+		     "the leader %s holds no lease", is->leader);
+	else
+		problem(exam, *is->obstacle ?
+			"The lease returns by itself when that has changed." :
+			"Run 'hbctl doctor' on the leader.",
+			"the leader %s holds no lease%s%s", is->leader,
+			*is->obstacle ? ": " : "", is->obstacle);
+}
+
 /* The check of groups already tells of a change. */
 static void lease_check(const struct hb_patroni_exam *exam,
 			const struct hb_group *group,
@@ -77,9 +128,7 @@ static void lease_check(const struct hb_patroni_exam *exam,
 			"the leader %s is not in the group, so it has no fence",
 			is->leader);
 	else if (!hb_member_lease(leader) && !hb_group_changing(group))
-		problem(exam, "Run 'hbctl doctor' on the leader.",
-			"the leader %s holds no lease%s%s", is->leader,
-			*is->obstacle ? ": " : "", is->obstacle);
+		obstacle_add(exam, group, is);
 	if (!hb_group_fence_acts(group))
 		note(exam, "Give the group a Fence, and no DryRun.",
 		     "the fence only reports, so there is no fast failover");
@@ -97,32 +146,55 @@ bool hb_patroni_is_set_up(const char *group)
 	return !access(path, F_OK);
 }
 
+static void chain_check(const struct hb_patroni_exam *exam,
+			const struct hb_group *group,
+			const struct hb_etcd_status *is)
+{
+	if (*is->survival)
+		hb_patroni_say(exam, HB_CRITICAL,
+			       "Another node may be the primary too. Unless you are sure that none is, run 'pg_ctl stop -m immediate' here.",
+			       "PostgreSQL may run on after the fence: %s",
+			       is->survival);
+	if (!etcd_check(exam, is))
+		return;
+	names_check(exam, is);
+	if (!is->database)
+		problem(exam,
+			"Restart Patroni while it is a replica and not paused, so that it moves into the Slice of its unit.",
+			"PostgreSQL does not run in the cgroup of the fence");
+	lease_check(exam, group, is);
+}
+
 static void group_check(struct hb_conn *conn,
 			const struct hb_patroni_exam *exam)
 {
 	struct hb_etcd_status is;
 	struct hb_group *group;
+	bool patroni;
 
 	hb_etcd_status_read(exam->group, &is);
-	if ((!is.patroni && !hb_patroni_is_set_up(exam->group)) ||
-	    !etcd_check(exam, &is) || hb_get_group(conn, exam->group, &group))
+	patroni = is.patroni || hb_patroni_is_set_up(exam->group);
+	if ((!patroni && !is.runs) || hb_get_group(conn, exam->group, &group))
 		return;
-	names_check(exam, &is);
-	if (!is.database)
-		problem(exam,
-			"Restart Patroni while it is a replica and not paused, so that it moves into the Slice of its unit.",
-			"PostgreSQL does not run in the cgroup of the fence");
-	lease_check(exam, group, &is);
+	fence_check(exam, group, &is);
+	if (patroni)
+		chain_check(exam, group, &is);
 	hb_group_free(group);
 }
 
-void hb_patroni_check(struct hb_conn *conn, const struct hb_groups *groups,
-		      struct hb_symptoms *found)
+void hb_patroni_check_own(struct hb_conn *conn, const struct hb_groups *groups,
+			  const char *self, struct hb_symptoms *found)
 {
-	struct hb_patroni_exam exam = { found };
+	struct hb_patroni_exam exam = { found, .self = self };
 
 	for (size_t i = 0; i < groups->list.n; i++) {
 		exam.group = hb_str(groups->list.v[i], HB_A_GROUP_NAME);
 		group_check(conn, &exam);
 	}
+}
+
+void hb_patroni_check(struct hb_conn *conn, const struct hb_groups *groups,
+		      struct hb_symptoms *found)
+{
+	hb_patroni_check_own(conn, groups, NULL, found);
 }

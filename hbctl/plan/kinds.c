@@ -74,7 +74,8 @@ const struct hb_daemon_kind hb_daemon_kinds[] = {
 		HB_FOR_UNITS | HB_QUIET_WITHOUT_WORK,
 	},
 	[HB_DAEMON_ETCD] = {
-		"hb-etcd", "this node has no fence and no fast failover",
+		"hb-etcd",
+		"this node has no fast failover, and nothing arms or disarms its fence",
 		HB_PER_GROUP | HB_IF_ENABLED,
 	},
 	[HB_DAEMON_FRR] = {

@@ -10,6 +10,7 @@
 #include "base/clock.h"
 #include "cli/health.h"
 #include "cli/patroni/patroni.h"
+#include "health/groups.h"
 
 #define LOOK_US		100000
 /* For hb-etcd to reach etcd, and for the leader to get its lease */
@@ -17,35 +18,66 @@
 /* For a replica to run again */
 #define RESTART_NS	(120 * NS_PER_SEC)
 
-static void status_await(const char *group, struct hb_etcd_status *status,
-			 const bool *wanted, __u64 ns)
+typedef bool status_test_fn(const struct hb_etcd_status *status);
+
+static bool has_patroni(const struct hb_etcd_status *is)
+{
+	return is->patroni;
+}
+
+static bool has_database(const struct hb_etcd_status *is)
+{
+	return is->database;
+}
+
+static bool has_settled(const struct hb_etcd_status *is)
+{
+	return is->database || is->replica;
+}
+
+static bool status_await(const char *group, struct hb_etcd_status *status,
+			 status_test_fn *test, __u64 ns)
 {
 	__u64 end = hb_deadline(ns);
 
 	do {
 		usleep(LOOK_US);
 		hb_etcd_status_read(group, status);
-	} while (!*wanted && hb_time_left(end));
+	} while (!test(status) && hb_time_left(end));
+	return test(status);
 }
 
-/* A unit moves into its slice when it starts. A paused Patroni would leave
- * PostgreSQL behind. Under another name, this node may be the leader.
+/* A paused Patroni would leave PostgreSQL behind. Under another name, this node
+ * may be the leader.
+ */
+static bool has_to_move(const struct hb_etcd_status *is)
+{
+	return is->patroni && !is->database && !is->paused && is->listed &&
+	       *is->leader;
+}
+
+/* A unit moves into its slice when it starts. A Patroni that is stopped during
+ * a demotion can leave PostgreSQL behind too, so this waits for the replica.
  */
 static int patroni_move(const struct hb_group_section *group, const char *self)
 {
 	struct hb_etcd_status is = { };
 	int code;
 
-	status_await(group->name, &is, &is.patroni, SETTLE_NS);
-	if (!is.patroni || is.database || is.paused || !is.listed ||
-	    !*is.leader)
+	status_await(group->name, &is, has_patroni, SETTLE_NS);
+	if (has_to_move(&is) && strcmp(is.leader, self) != 0 &&
+	    hb_unit_is_active(group->patroni) &&
+	    !status_await(group->name, &is, has_settled, RESTART_NS))
+		return hb_fail(HB_EXIT_FOUND,
+			       "Patroni needs a restart, but its database is no running replica yet; see 'patronictl list', and then run this command again");
+	if (!has_to_move(&is))
 		return 0;
 	if (!strcmp(is.leader, self))
 		return hb_fail(HB_EXIT_FOUND,
 			       "Patroni needs a restart, but this node is the primary; run 'patronictl switchover', and then this command again");
 	code = hb_systemctl("restart", group->patroni);
 	if (!code)
-		status_await(group->name, &is, &is.database, RESTART_NS);
+		status_await(group->name, &is, has_database, RESTART_NS);
 	return code;
 }
 
@@ -95,21 +127,24 @@ static int node_set_up(struct hb *hb, const struct hb_cluster *cluster)
 
 static int report(struct hb *hb)
 {
-	int code = hb_read(hb, HB_GROUPS, "groups", NULL);
+	int code = hb_read(hb, HB_NODE | HB_GROUPS, "groups", NULL);
 	__u64 end = hb_deadline(SETTLE_NS);
 	struct hb_symptoms found = { };
+	const char *self;
 	bool wrong;
 
 	if (code)
 		return code;
+	self = hb_str(hb->node.v[0], HB_A_NODE_NAME);
 	do {
 		usleep(LOOK_US);
-		hb_patroni_check(hb->conn, &hb->groups, &found);
+		hb_patroni_check_own(hb->conn, &hb->groups, self, &found);
 		wrong = hb_symptoms_level(&found) >= HB_WARNING;
 		hb_symptoms_free(&found);
 	} while (wrong && hb_time_left(end));
 	hb_patroni_check_files(hb->conn, &found);
-	hb_patroni_check(hb->conn, &hb->groups, &found);
+	hb_patroni_check_own(hb->conn, &hb->groups, self, &found);
+	hb_shared_fences_check(&hb->groups, &found);
 	hb_remedies_print(&found);
 	wrong = hb_symptoms_level(&found) >= HB_WARNING;
 	hb_symptoms_free(&found);
