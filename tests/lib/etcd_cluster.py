@@ -2,7 +2,8 @@
 #
 # Debian's etcd, hb and hb-etcd on three nodes. n1 and n2 can lead, and n3 runs etcd. VARIANT=plain
 # leaves out hb. VARIANT=three runs etcd on all three nodes. VARIANT=plain-three does both.
-# A further word `tuned` gives Patroni its shortest ttl.
+# A further word `tuned` gives Patroni its shortest ttl. `first` takes the first recipe of the page on
+# Patroni instead of its faster settings.
 
 import contextlib
 import glob
@@ -19,8 +20,8 @@ import nodes
 from nodes import check, run, wait_for
 
 nodes.WAIT = 300
-PLAIN, THREE, TUNED = (word in os.environ.get("VARIANT", "").split("-")
-                       for word in ("plain", "three", "tuned"))
+PLAIN, THREE, TUNED, FIRST_RECIPE = (word in os.environ.get("VARIANT", "").split("-")
+                                     for word in ("plain", "three", "tuned", "first"))
 ETCD = "http://10.0.0.3:2379"
 
 
@@ -44,6 +45,8 @@ class Unit:
         while not self.ended:
             with self.power:
                 self.process = self.start(self.words)
+            if self.ended:
+                self.process.kill()
             self.process.wait()
             time.sleep(1)
             if self.post and not self.ended:
@@ -51,7 +54,8 @@ class Unit:
 
     def close(self):
         self.ended = True
-        self.process.kill()
+        if self.process:
+            self.process.kill()
 
 
 def kill(node):

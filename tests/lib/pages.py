@@ -25,3 +25,14 @@ def blocks(page, title=None):
     if title:
         text = re.search(rf"^{title}\n=+\n(.*?)(?=^[^\n]+\n===|\Z)", text, re.M | re.S)[1]
     return [textwrap.dedent(block) for block in re.findall(r"::\n\n((?:    .*\n|\n)+)", text)]
+
+
+def patroni_recipe(fast=False, dry_run=False):
+    """The cluster file of the page on Patroni, perhaps with its faster settings"""
+    text = blocks("patroni", "Set it up as a dry run")[0]
+    faster = blocks("patroni", "Faster settings, and what a kill costs")[0] if fast else ""
+    for head, lines in re.findall(r"^(\[.*]\n)((?:\w.*\n)+)", faster, re.M):
+        for name in re.findall(r"^\w+=", lines, re.M):
+            text = re.sub(rf"^{name}.*\n", "", text, flags=re.M)
+        text = text.replace(head, head + lines)
+    return text if dry_run else text.replace("DryRun=yes\n", "")

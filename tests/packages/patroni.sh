@@ -71,11 +71,11 @@ edit()
 	hbctl -n web-2 apply &> /dev/null && hbctl -n web-3 apply &> /dev/null
 }
 
-# Only the primary is missing its lease, so the other findings must be gone.
+# Only the primary is missing its lease, which is no fault of this node.
 replica_moves()
 {
-	fails 3 "the leader web-2 holds no lease" hbctl patroni setup | tee /dev/stderr |
-		grep -c '^Group' | grep -qx 1 && systemd-cgls -u pg.slice | grep -q bin/postgres
+	fails 0 "the leader web-2 holds no lease" hbctl patroni setup &&
+		systemd-cgls -u pg.slice | grep -q bin/postgres
 }
 
 holds_the_address()
@@ -100,7 +100,7 @@ step "hb-act runs again" wait_active hb-act
 step "Patroni starts" start_patroni
 step "web-1 is the primary" answers 1 primary
 step "a second Patroni starts" start_second
-block patroni.rst "[Cluster]" > /drill/page
+block patroni.rst "[Cluster]" | sed /^DryRun/d > /drill/page
 sed -n '/^\[Group/,$p' /drill/page | sed "s/^Nodes=.*/Nodes=web-1 web-2 web-3/
 	s/^Patroni=.*/Patroni=$unit/" >> /etc/hb/hb.conf
 printf 'Address=10.0.0.100/24\nHolders=web-1 web-2\n' >> /etc/hb/hb.conf
@@ -129,7 +129,7 @@ step "the address returns" holds_the_address
 step "a pause of Patroni" keeps_the_address sh -c 'patronictl pause --wait; sleep 40; patronictl resume'
 step "a restart of hb-etcd" keeps_the_address systemctl restart hb-etcd@pg
 step "an outage of etcd" keeps_the_address sh -c 'systemctl stop etcd; sleep 3; systemctl start etcd'
-systemctl stop second
+step "web-2 is synchronous again" answers 2 sync
 run patroni.rst "hbctl patroni setup"
 sed 's/^/# /' /drill/log
 systemctl reload nftables

@@ -21,9 +21,10 @@ import psycopg2
 import leases
 import nodes
 from cgroups import read
-from etcd_cluster import ETCD, PLAIN, THREE, TUNED, cluster, endpoint, etcdctl, holds, kill
+from etcd_cluster import (ETCD, FIRST_RECIPE, PLAIN, THREE, TUNED, cluster, endpoint, etcdctl, holds,
+                          kill)
 from nodes import check, run, wait_for
-from pages import blocks
+from pages import patroni_recipe
 
 AS_POSTGRES = "setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups", "--reset-env"
 # Patroni's manual allows no shorter ttl, and demands loop_wait + 2 * retry_timeout <= ttl. A
@@ -129,7 +130,7 @@ def move_etcd_leader(fleet, number):
 
 def patroni_page():
     """The cluster file of the page, and what `hbctl patroni setup` gives to hb-etcd"""
-    conf = blocks("patroni")[0]
+    conf = patroni_recipe(fast=not FIRST_RECIPE)
     return conf, f"LEADER_KEY={re.search('LeaderKey=(.*)', conf)[1]} ETCDCTL_ENDPOINTS={ETCD}"
 
 
@@ -172,6 +173,9 @@ def test_patroni_with_a_pause_and_a_watchdog(fleet):
         node.ip("link set lo up")
         file = patroni_file(fleet, 1, watchdog={"mode": "required"})
         patroni = start(node, *AS_POSTGRES, "patroni", file, fenced=True)
+        wait_for("the primary", lambda: database.ask("select 1") or time.sleep(1))
+        fleet.nodes[1].ip("link set lo up")
+        start(fleet.nodes[1], *AS_POSTGRES, "patroni", patroni_file(fleet, 2), fenced=True)
         wait_for("the lease", lambda: (holds(node) and has_watchdog(node)) or time.sleep(1))
         wait_for("no warning", lambda: not node.hbctl("check")[0])
         started = database.ask("select pg_postmaster_start_time()")
@@ -202,7 +206,8 @@ def test_patroni_with_a_pause_and_a_watchdog(fleet):
             assert "stopped /dev/watchdog after the fence" in read(daemon.log)
             assert "etcd does not answer" in node.hbctl("check")[1]
     shutil.rmtree("/run/hb-etcd")
-    shutil.rmtree(f"{fleet.folder}/pg1")
+    for number in 1, 2:
+        shutil.rmtree(f"{fleet.folder}/pg{number}")
 
 
 def move(pids, cgroup):
