@@ -1,0 +1,282 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: GPL-2.0
+#
+# hb-etcd next to a real PostgreSQL and a real etcd, at exact moments. The test writes the keys of
+# Patroni itself, because Patroni would start and stop the database in between.
+# patroni_histories.py has the real one.
+
+import contextlib
+import glob
+import json
+import os
+import shutil
+import signal
+import subprocess
+import sys
+import time
+
+import leases
+import nodes
+from cgroups import read
+from etcd_cluster import ETCD, cluster, etcdctl, holds
+from nodes import check, run, wait_for
+from pages import patroni_recipe
+
+nodes.WAIT = 30
+PREFIX, STATUS = "/service/main", "/run/hb-etcd/pg"
+BIN = max(glob.glob("/usr/lib/postgresql/*/bin"))
+AS_POSTGRES = "setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups"
+REPLICA = {"state": "running", "role": "replica"}
+
+
+class Database:
+    """Its program is not called postgres."""
+
+    def __init__(self, fleet, scope="main", port=5432):
+        self.data, self.scope, self.port = f"{fleet.folder}/data-{port}", scope, port
+        self.program, self.process = f"{fleet.folder}/bin/server", None
+        if not os.path.exists(self.program):
+            os.chmod(fleet.folder, 0o777)
+            os.mkdir(f"{fleet.folder}/bin")
+            os.symlink(f"{BIN}/postgres", self.program)
+        if not os.path.exists(self.data):
+            subprocess.run((*AS_POSTGRES, f"{BIN}/initdb", "--no-sync", "--wal-segsize=1",
+                            self.data), check=True, capture_output=True, cwd="/")
+        with open(f"{self.data}/global/pg_control", "rb") as file:
+            self.system_id = int.from_bytes(file.read(8), sys.byteorder)
+
+    def start(self, cgroup):
+        self.process = subprocess.Popen(
+            ("sh", "-c", f'echo 0 > /sys/fs/cgroup/{cgroup}/cgroup.procs; exec "$@"', "-",
+             *AS_POSTGRES, self.program, "-D", self.data, f"--cluster_name={self.scope}",
+             f"--port={self.port}", "--listen_addresses=", "-k", self.data, "--fsync=off",
+             "--shared_buffers=1MB"), stderr=subprocess.DEVNULL, cwd="/")
+        wait_for("PostgreSQL", self.is_ready)
+
+    def is_ready(self):
+        with contextlib.suppress(FileNotFoundError):
+            words = read(f"{self.data}/postmaster.pid").split()
+            return words[:1] == [str(self.process.pid)] and "ready" in words
+        return False
+
+    def stop(self):
+        if self.runs():
+            self.process.send_signal(signal.SIGCONT)
+            self.process.send_signal(signal.SIGINT)
+            self.process.wait()
+
+    def runs(self):
+        return self.process and self.process.poll() is None
+
+
+class Primary:
+    """n1, with a lease. `sleep` stands for Patroni in the cgroup."""
+
+    def __init__(self, fleet, start, version):
+        self.fleet, self.start, self.node = fleet, start, fleet.nodes[0]
+        self.database, self.daemon = Database(fleet), None
+        self.node.daemon.close()
+        self.put("config", {})
+        self.put("initialize", self.database.system_id)
+        self.put("members/n1", {"version": version})
+        self.put("members/n2", REPLICA)
+        self.start_daemon()
+        start(self.node, "sleep", "1d", fenced=True)
+        self.database.start("n1.slice")
+        ttl = etcdctl(fleet, "lease", "grant", "100000").stdout.split()[1]
+        etcdctl(fleet, "put", "--lease", ttl, f"{PREFIX}/leader", "n1")
+        self.await_lease()
+
+    def start_daemon(self, *env):
+        if self.daemon:
+            self.daemon.close()
+        self.daemon = self.start(self.node, "env", f"RUNTIME_DIRECTORY={STATUS}", *env, "hb-etcd",
+                                 "pg", f"{PREFIX}/leader")
+
+    def put(self, name, value):
+        etcdctl(self.fleet, "put", f"{PREFIX}/{name}", json.dumps(value)).check_returncode()
+
+    def revision(self):
+        reply = json.loads(etcdctl(self.fleet, "get", "-w", "json", f"{PREFIX}/leader").stdout)
+        return reply["kvs"][0]["mod_revision"] if "kvs" in reply else 0
+
+    def await_lease(self):
+        wait_for("the lease", lambda: holds(self.node))
+        time.sleep(4)
+
+    def await_release(self, words):
+        """The key must stay, and must not match the lease."""
+        wait_for("the release", lambda: leases.group(self.node)["lease-state"] == "none")
+        assert self.revision() > leases.group(self.node)["lease"]
+        self.says(1, words)
+
+    def says(self, code, words):
+        wait_for(f"'{words}'", lambda: words in self.node.hbctl("check")[1])
+        assert self.node.hbctl("check")[0] >= code
+
+    def has_fenced(self):
+        return leases.group(self.node)["lease-state"] == "expired"
+
+    def restart_by_hand(self):
+        self.database.stop()
+        self.database.start("")
+
+
+@contextlib.contextmanager
+def primary(fleet, version="4.0.7", **recipe):
+    os.makedirs(STATUS, exist_ok=True)
+    with cluster(fleet, patroni_recipe(**recipe), f"LEADER_KEY={PREFIX}/leader "
+                 f"ETCDCTL_ENDPOINTS={ETCD}", "--bcrypt-cost", "4",
+                 "--quota-backend-bytes", "500000") as start:
+        it = Primary(fleet, start, version)
+        try:
+            yield it
+        finally:
+            it.database.stop()
+    shutil.rmtree(STATUS)
+
+
+@contextlib.contextmanager
+def watchdog():
+    """As a killed Patroni leaves it. Yields a function that tells whether hb-etcd has stopped it."""
+    shutil.chown("/dev/watchdog", "postgres")
+    try:
+        yield lambda it: "stopped /dev/watchdog" in read(it.daemon.log)
+    finally:
+        shutil.chown("/dev/watchdog", "root")
+
+
+def test_a_restart_by_hand_ends_the_lease(fleet):
+    """A copy of the database and a database of the same name in the cgroup are no substitute."""
+    with primary(fleet) as it:
+        it.database.stop()
+        time.sleep(0.1)
+        check("a lease without a postmaster", holds(it.node), False)
+        run("cp", "-a", it.database.data, f"{fleet.folder}/data-5433")
+        for other in Database(fleet, "copy", 5433), Database(fleet, "main", 5434):
+            other.start("n1.slice")
+            it.restart_by_hand()
+            time.sleep(2)
+            it.await_release("PostgreSQL does not run in the cgroup")
+            other.stop()
+        assert "leader in etcd" in it.node.hbctl("ok-to-stop")[1]
+        it.database.stop()
+        it.database.start("n1.slice")
+        it.await_lease()
+
+
+def test_an_old_patroni_can_remove_its_key(fleet):
+    """Before 3.2.0, it names the revision that it has read before it stopped the database."""
+    with primary(fleet, "3.0.2") as it:
+        revision = it.revision()
+        it.database.stop()
+        time.sleep(2)
+        check("the revision", it.revision(), revision)
+        it.database.start("")
+        time.sleep(0.2)
+        check("a lease with the database outside", holds(it.node), False)
+        it.database.stop()
+        it.database.start("n1.slice")
+        it.await_lease()
+        it.database.stop()
+        it.await_release("PostgreSQL does not run in the cgroup")
+
+
+def test_a_database_that_escapes_gets_sigquit(fleet):
+    """It is stopped at first, so it survives the signal for a while."""
+    with primary(fleet) as it, watchdog() as is_stopped, fleet.cut_off(1):
+        it.restart_by_hand()
+        it.database.process.send_signal(signal.SIGSTOP)
+        wait_for("the fence", it.has_fenced)
+        time.sleep(0.1)
+        assert "sent SIGQUIT" in read(it.daemon.log)
+        it.says(2, "has not ended after SIGQUIT")
+        assert not is_stopped(it)
+        it.database.process.send_signal(signal.SIGCONT)
+        wait_for("its end", lambda: not it.database.runs() and is_stopped(it))
+
+
+def test_a_start_after_the_fence_is_spared(fleet):
+    with primary(fleet) as it, fleet.cut_off(1):
+        wait_for("the fence", it.has_fenced)
+        it.database.process.wait()
+        it.database.start("")
+        it.says(2, "it was started after the fence")
+        time.sleep(2)
+        assert it.database.runs()
+
+
+def test_a_new_daemon_is_unsure(fleet):
+    """Nobody takes over, so the key of the surviving primary has to stay."""
+    with primary(fleet) as it, watchdog() as is_stopped:
+        fleet.nodes[1].daemon.close()
+        with fleet.cut_off(1):
+            it.daemon.close()
+            it.restart_by_hand()
+            wait_for("the fence", it.has_fenced)
+            it.start_daemon()
+            wait_for("its doubt", lambda: "survival=hb-etcd has not" in read(f"{STATUS}/status"))
+            time.sleep(2)
+        it.await_release("PostgreSQL does not run in the cgroup")
+        assert it.database.runs() and not is_stopped(it)
+
+
+def test_a_dry_run_kills_nothing(fleet):
+    with primary(fleet, dry_run=True) as it, fleet.cut_off(1):
+        it.restart_by_hand()
+        wait_for("the end of the lease", it.has_fenced)
+        time.sleep(2)
+        assert it.database.runs()
+
+
+def test_no_lease_without_a_candidate(fleet):
+    with primary(fleet) as it:
+        it.put("members/n2", {**REPLICA, "tags": {"nofailover": True}})
+        time.sleep(9)
+        check("the lease after 9 s", holds(it.node), True)
+        time.sleep(2)
+        check("the lease after 11 s", holds(it.node), False)
+        it.await_release("could promote no other member")
+        revision = it.revision()
+        it.put("members/n2", REPLICA)
+        it.await_lease()
+        check("the revision", it.revision(), revision)
+
+
+def test_a_restricted_user(fleet):
+    """It may read only the keys that 0.4.0 has read, and then only the leader key."""
+    def admin(*commands):
+        for words in commands:
+            etcdctl(fleet, "--user", "root:x", *words.split()).check_returncode()
+
+    with primary(fleet) as it:
+        it.put("members/n2", {})
+        it.daemon.close()
+        admin("user add root:x", "user grant-role root root", "role add r", "user add r:x",
+              "user grant-role r r", f"role grant-permission r readwrite {PREFIX}/leader",
+              f"role grant-permission r read {PREFIX}/config",
+              f"role grant-permission --prefix r read {PREFIX}/members/", "auth enable")
+        it.start_daemon("ETCDCTL_USER=r:x")
+        it.says(1, "could promote no other member")
+        admin(f"role revoke-permission r {PREFIX}/config")
+        it.await_lease()
+        it.start_daemon("ETCDCTL_USER=r:x")
+        time.sleep(12)
+        check("the lease", holds(it.node), True)
+        it.restart_by_hand()
+        wait_for("the release", lambda: not holds(it.node))
+
+
+def test_check_tells_of_an_armed_fence(fleet):
+    with primary(fleet) as it:
+        wait_for("a full etcd", lambda: etcdctl(fleet, "put", "x", "x" * 100000).returncode)
+        time.sleep(10)
+        assert "still armed, and cannot be disarmed, because etcd refuses" in \
+            it.node.hbctl("check")[1]
+        it.restart_by_hand()
+        time.sleep(3)
+        check("a lease whose key cannot change", holds(it.node), True)
+
+
+if __name__ == "__main__":
+    sys.exit(leases.main(3, globals()))

@@ -1,0 +1,248 @@
+# SPDX-License-Identifier: GPL-2.0
+#
+# Two database servers and a witness, with Debian's units of etcd and Patroni, Debian's template,
+# and hb as Documentation/patroni.rst sets it up. The machines share a tree of cgroups, so their
+# slices are pg1.slice and pg2.slice.
+
+import base64
+import glob
+import itertools
+import json
+import os
+import re
+import threading
+import time
+import urllib.request
+
+import psycopg2
+
+import machines
+import nodes
+from cgroups import read
+from machines import Machine, must, shell
+from pages import patroni_recipe
+
+nodes.WAIT = 90
+VERSION = os.path.basename(max(glob.glob("/usr/lib/postgresql/*")))
+SCOPE = f"{VERSION}-main"
+UNIT, PREFIX, FILE = f"patroni@{SCOPE}", f"/postgresql-common/{SCOPE}", f"/etc/patroni/{SCOPE}.yml"
+DATA = f"/var/lib/postgresql/{VERSION}/main"
+PG_CTL = (f"setpriv --reuid=postgres --regid=postgres --init-groups "
+          f"/usr/lib/postgresql/{VERSION}/bin/pg_ctl -D {DATA}")
+MEMBERS = "db-1=http://10.0.0.1:2380,db-2=http://10.0.0.2:2380,witness=http://10.0.0.3:2380"
+# The shortest ttl that Patroni allows. A short loop makes each step short.
+TTL, LOOP = 20, 3
+SCHEMA = """create table t (i int);
+create function write(i int) returns text language plpgsql as $$ begin
+    if pg_is_in_recovery() then return null; end if;
+    insert into t values (i);
+    return left(pg_walfile_name(pg_current_wal_lsn()), 8);
+end $$"""
+
+
+def until(condition, seconds):
+    end = time.monotonic() + seconds
+    while not condition():
+        if time.monotonic() > end:
+            return False
+        time.sleep(0.5)
+    return True
+
+
+def need(what, condition):
+    assert until(condition, nodes.WAIT), f"{what} does not happen"
+
+
+def http(url, data=None, method=None):
+    """The text of the reply, or None after an error"""
+    request = urllib.request.Request(url, data and json.dumps(data).encode(), method=method)
+    try:
+        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(
+                request, timeout=60 if method else 3) as reply:
+            return reply.read().decode()
+    except OSError:
+        return None
+
+
+def encode(text):
+    return base64.b64encode(text.encode()).decode()
+
+
+class Session:
+    """A client on the machine of a server, so no partition hides the server."""
+
+    def __init__(self, machine, commit="local"):
+        self.address = {"host": f"{machine.root}/run/postgresql", "user": "postgres",
+                        "options": f"-c synchronous_commit={commit}"}
+        self.db = None
+
+    def ask(self, query):
+        """The first column, or None after an error"""
+        try:
+            if not self.db or self.db.closed:
+                self.db = psycopg2.connect(**self.address)
+                self.db.autocommit = True
+            cursor = self.db.cursor()
+            cursor.execute(query)
+            return [row[0] for row in cursor] if cursor.description else []
+        except psycopg2.Error:
+            return None
+
+
+class Writer(threading.Thread):
+    """Notes each acknowledged write as (began, ended, timeline, row)."""
+
+    rows = itertools.count()
+
+    def __init__(self, machine, commit, pause):
+        super().__init__(daemon=True)
+        self.session, self.pause = Session(machine, commit), pause
+        self.writes, self.ended = [], False
+        self.start()
+
+    def run(self):
+        while not self.ended:
+            row, began = next(self.rows), time.monotonic()
+            timeline, = self.session.ask(f"select write({row})") or (None,)
+            if timeline:
+                self.writes.append((began, time.monotonic(), int(timeline, 16), row))
+            time.sleep(self.pause)
+
+
+class Cluster:
+    def __init__(self):
+        machines.install("patroni@.service", "etcd.service")
+        with open("/etc/postgresql-common/createcluster.conf", "w", encoding="ascii") as file:
+            file.write("ssl = off\ninitdb_options = '--no-sync --wal-segsize=1'\n"
+                       "shared_buffers = 8MB\nautovacuum = off\nwal_retrieve_retry_interval = 1s\n")
+        self.machines = [Machine(*each) for each in enumerate(("db-1", "db-2", "witness"), 1)]
+        self.servers, self.witness = self.machines[:2], self.machines[2]
+        self.sessions = {server: Session(server) for server in self.servers}
+        self.primary, self.replica = self.servers
+        self.fast = self.dry_run = self.has_hb = False
+
+    def close(self):
+        for machine in self.machines:
+            machine.close()
+
+    def start(self):
+        for machine in self.machines:
+            machine.write("/etc/default/etcd", f"""ETCD_PRE_VOTE=true
+ETCD_LISTEN_CLIENT_URLS=http://{machine.address}:2379,http://127.0.0.1:2379
+ETCD_ADVERTISE_CLIENT_URLS=http://{machine.address}:2379
+ETCD_LISTEN_PEER_URLS=http://{machine.address}:2380
+ETCD_INITIAL_ADVERTISE_PEER_URLS=http://{machine.address}:2380
+ETCD_INITIAL_CLUSTER={MEMBERS}
+ETCD_QUOTA_BACKEND_BYTES=8000000
+ETCD_LOG_PACKAGE_LEVELS=*=E
+""")
+        self.start_etcd()
+        for server in self.servers:
+            self.start_patroni(server)
+            if server is self.primary:
+                need("the table", lambda: self.sessions[self.primary].ask(SCHEMA) is not None)
+        self.settle()
+
+    def start_patroni(self, server):
+        """The template gets what the page asks for, and lets the test log in."""
+        template = read("/etc/patroni/config.yml.in")
+        for old, new in ((r"^#( +synchronous_mode:).*", r"\1 true\n    failsafe_mode: true"),
+                         (r"^#( +(- host |rewind:|(username|password): \"rewind))", r"\1"),
+                         (" peer$", " trust"), ("ttl: 30", f"ttl: {TTL}"),
+                         ("loop_wait: 10", f"loop_wait: {LOOP}"),
+                         ("retry_timeout: 10", "retry_timeout: 5")):
+            template = re.sub(old, new, template, flags=re.M)
+        server.write("/etc/patroni/config.yml.in", template)
+        server.write("/etc/patroni/dcs.yml",
+                     "etcd3:\n  hosts: 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379\n")
+        server.run(f"""pg_createconfig_patroni --hostip={server.address} --network=10.0.0.0/24 \\
+            --port=5432 {VERSION} main; systemctl start {UNIT}""")
+
+    def start_etcd(self):
+        for machine in self.machines:
+            machine.run("systemctl start --no-block etcd")
+        need("etcd", lambda: all(self.etcd("kv/range", each, key=encode("x"))
+                                 for each in self.machines))
+
+    def stop_etcd(self):
+        for machine in self.machines:
+            machine.run("systemctl stop etcd")
+
+    def etcd(self, method, machine=None, **request):
+        address = (machine or self.witness).address
+        return json.loads(http(f"http://{address}:2379/v3/{method}", request) or "{}")
+
+    def key(self, name):
+        pairs = self.etcd("kv/range", key=encode(f"{PREFIX}/{name}")).get("kvs")
+        return base64.b64decode(pairs[0].get("value", "")).decode() if pairs else ""
+
+    def patroni(self, server, method, path, **request):
+        """What patronictl sends"""
+        return http(f"http://{server.address}:8008/{path}", request, method)
+
+    def configure(self, **settings):
+        need("a new setting", lambda: any(self.patroni(server, "PATCH", "config", **settings)
+                                          for server in self.servers))
+        time.sleep(LOOP + 1)
+
+    def switch_over(self):
+        reply = self.patroni(self.primary, "POST", "switchover", leader=self.primary.name,
+                             candidate=self.replica.name)
+        assert "Successfully" in (reply or ""), f"the switchover says {reply}"
+
+    def find_primary(self):
+        found = [server for server in self.servers
+                 if self.sessions[server].ask("select pg_is_in_recovery()") == [False]]
+        if len(found) == 1:
+            self.primary, self.replica = found[0], self.servers[2 - found[0].number]
+        return len(found) == 1
+
+    def replicates(self):
+        return (self.find_primary() and self.key("leader") == self.primary.name and
+                self.sessions[self.primary].ask("select sync_state from pg_stat_replication") ==
+                ["sync"] and f'"sync_standby":"{self.replica.name}"' in self.key("sync"))
+
+    def is_ok(self):
+        return all(not machine.attempt("hbctl check").returncode
+                   for machine in (self.primary, self.replica, self.witness))
+
+    def settle(self):
+        need("a primary with a synchronous standby", self.replicates)
+        if self.dry_run:
+            need("a lease", lambda: not self.primary.attempt("hbctl lease pg").returncode)
+        elif self.has_hb:
+            need("an OK on all nodes", lambda: (self.replicates() and self.is_ok()) or time.sleep(1))
+
+    def apply(self, **recipe):
+        """The file of the page, with the names for Debian's template"""
+        self.fast, self.dry_run = recipe.setdefault("fast", self.fast), recipe.get("dry_run")
+        text = patroni_recipe(**recipe).replace("patroni.service", f"{UNIT}.service")
+        text = text.replace("/service/main", PREFIX).replace("]\n", "]\nKey=/etc/hb/key\n", 1)
+        text += "".join(f"[Node {each.name}]\nAddress={each.address}\n" for each in self.machines)
+        for machine in self.machines:
+            machine.write("/etc/hb/hb.conf", text.replace("pg.slice", f"pg{machine.number}.slice"))
+            machine.run("hbctl apply")
+
+    def install_hb(self):
+        """The steps of the page. The former primary does not wait after the switchover."""
+        must(shell("rm -f /opt/key; hbctl key generate /opt/key"))
+        for machine in self.machines:
+            machine.run("cp -p /opt/key /etc/hb/key; systemctl -q enable hb hb-act")
+        self.apply(dry_run=True)
+        for machine in self.machines:
+            machine.run("systemctl start hb hb-act")
+        for machine in self.witness, self.replica, self.primary:
+            if machine is self.primary:
+                need("a synchronous standby", self.replicates)
+                self.switch_over()
+            done = machine.attempt("hbctl patroni setup")
+            assert "PROGRAMS" in os.environ or "This node is set up" in must(done)
+        self.has_hb = True
+        self.settle()
+        self.apply()
+        self.settle()
+
+    def boot(self, machine):
+        machine.power_on()
+        machine.run("systemctl start --no-block etcd hb hb-act hb-patroni-rules " +
+                    (UNIT if machine in self.servers else ""))
