@@ -9,6 +9,7 @@
 
 #include "base/clock.h"
 #include "cli/losses.h"
+#include "health/groups.h"
 #include "health/patroni.h"
 #include "health/symptom.h"
 #include "state/daemons.h"
@@ -136,6 +137,17 @@ static void leaders_foresee(const struct hb *hb, struct hb_symptoms *losses)
 	}
 }
 
+static void unknown_leader_foresee(struct hb_symptoms *losses,
+				   const struct hb_forecast *f)
+{
+	const char *name = hb_str(f->group, HB_A_GROUP_NAME);
+
+	if (hb_patroni_is_set_up(name) && !daemon_runs("hb-etcd", name) &&
+	    !hb_group_has_lease(f))
+		loss_add(losses, f,
+			 "this node may be the leader in etcd, because hb-etcd does not run to tell; see 'patronictl list'");
+}
+
 /* A node that has left takes nothing more away. */
 static bool has_left(const struct hb *hb)
 {
@@ -169,6 +181,7 @@ static int losses_find(struct hb *hb, struct hb_symptoms *losses)
 		if (hb_group_needs_votes(&f))
 			quorum_foresee(losses, &f, may_stop(hb, &f));
 		leases_foresee(losses, &f);
+		unknown_leader_foresee(losses, &f);
 	}
 	return 0;
 }

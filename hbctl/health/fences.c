@@ -11,7 +11,7 @@
 #include "health/groups.h"
 #include "health/symptom.h"
 
-static bool has_leader(const struct hb_forecast *f)
+bool hb_group_has_lease(const struct hb_forecast *f)
 {
 	for (int i = 0; i < f->n; i++)
 		if (hb_uint(f->v[i].rec, HB_A_MEMBER_LEASE))
@@ -41,7 +41,7 @@ static void cgroup_examine(struct hb_health *health,
 
 	snprintf(path, sizeof(path), "/sys/fs/cgroup/%s",
 		 hb_str(f->group, HB_A_GROUP_FENCE_TARGET));
-	if (!has_leader(f) && hb_file_is_missing(path))
+	if (!hb_group_has_lease(f) && hb_file_is_missing(path))
 		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_NO_FAILOVER, name,
 			       "Correct Fence, or start the application in this cgroup. A witness stops warning when a member has a lease.",
 			       "group %s: no member has a lease, and this node cannot get one, because there is no cgroup %s",
@@ -54,7 +54,7 @@ static void watchdog_examine(struct hb_health *health,
 {
 	const char *name = HB_ATTR(f->group, HB_A_GROUP_NAME);
 
-	if ((has_leader(f) && !is_meant_to_lead(f)) ||
+	if ((hb_group_has_lease(f) && !is_meant_to_lead(f)) ||
 	    hb_uint(f->v[f->self].rec, HB_A_MEMBER_LEASE) ||
 	    !hb_watchdog_is_missing(hb_str(f->group, HB_A_GROUP_FENCE_TARGET)))
 		return;

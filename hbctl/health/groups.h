@@ -13,7 +13,9 @@ void hb_verdict_print(FILE *fp, const struct hb_rec *member);
 /* For a group that is changing: who has to act, or that a recall goes on */
 void hb_change_print(FILE *fp, const struct hb_rec *group,
 		     const struct hb_list *members);
-/* fences.c: add a symptom for each two groups that fence the same processes */
+/* fences.c: whether any member holds a lease */
+bool hb_group_has_lease(const struct hb_forecast *f);
+/* Add a symptom for each two groups that fence the same processes */
 void hb_shared_fences_check(const struct hb_groups *groups,
 			    struct hb_symptoms *found);
 /* floating.c: a line for each floating address of a group, with its holder */

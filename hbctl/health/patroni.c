@@ -146,6 +146,15 @@ bool hb_patroni_is_set_up(const char *group)
 	return !access(path, F_OK);
 }
 
+/* A set-up by hand has this file instead of the drop-in. */
+static bool has_environment(const char *group)
+{
+	char path[PATH_MAX];
+
+	snprintf(path, sizeof(path), "/etc/hb/etcd-%s.env", group);
+	return !access(path, F_OK);
+}
+
 static void chain_check(const struct hb_patroni_exam *exam,
 			const struct hb_group *group,
 			const struct hb_etcd_status *is)
@@ -174,7 +183,8 @@ static void group_check(struct hb_conn *conn,
 
 	hb_etcd_status_read(exam->group, &is);
 	patroni = is.patroni || hb_patroni_is_set_up(exam->group);
-	if ((!patroni && !is.runs) || hb_get_group(conn, exam->group, &group))
+	if ((!patroni && !is.runs && !has_environment(exam->group)) ||
+	    hb_get_group(conn, exam->group, &group))
 		return;
 	fence_check(exam, group, &is);
 	if (patroni)

@@ -2,7 +2,8 @@
 #
 # Two database servers and a witness, with Debian's units of etcd and Patroni, Debian's template,
 # and hb as Documentation/patroni.rst sets it up. The machines share a tree of cgroups, so their
-# slices are pg1.slice and pg2.slice.
+# slices are pg1.slice and pg2.slice. etcd runs on the witness, or with ETCDS=3 on all machines,
+# which takes twice as long.
 
 import base64
 import glob
@@ -29,7 +30,6 @@ UNIT, PREFIX, FILE = f"patroni@{SCOPE}", f"/postgresql-common/{SCOPE}", f"/etc/p
 DATA = f"/var/lib/postgresql/{VERSION}/main"
 PG_CTL = (f"setpriv --reuid=postgres --regid=postgres --init-groups "
           f"/usr/lib/postgresql/{VERSION}/bin/pg_ctl -D {DATA}")
-MEMBERS = "db-1=http://10.0.0.1:2380,db-2=http://10.0.0.2:2380,witness=http://10.0.0.3:2380"
 # The shortest ttl that Patroni allows. A short loop makes each step short.
 TTL, LOOP = 20, 3
 SCHEMA = """create table t (i int);
@@ -117,6 +117,8 @@ class Cluster:
                        "shared_buffers = 8MB\nautovacuum = off\nwal_retrieve_retry_interval = 1s\n")
         self.machines = [Machine(*each) for each in enumerate(("db-1", "db-2", "witness"), 1)]
         self.servers, self.witness = self.machines[:2], self.machines[2]
+        self.etcds = self.machines[-int(os.environ.get("ETCDS", 1)):]
+        self.members = ",".join(f"{each.name}=http://{each.address}:2380" for each in self.etcds)
         self.sessions = {server: Session(server) for server in self.servers}
         self.primary, self.replica = self.servers
         self.fast = self.dry_run = self.has_hb = False
@@ -126,14 +128,16 @@ class Cluster:
             machine.close()
 
     def start(self):
-        for machine in self.machines:
+        for machine in self.etcds:
             machine.write("/etc/default/etcd", f"""ETCD_PRE_VOTE=true
 ETCD_LISTEN_CLIENT_URLS=http://{machine.address}:2379,http://127.0.0.1:2379
 ETCD_ADVERTISE_CLIENT_URLS=http://{machine.address}:2379
 ETCD_LISTEN_PEER_URLS=http://{machine.address}:2380
 ETCD_INITIAL_ADVERTISE_PEER_URLS=http://{machine.address}:2380
-ETCD_INITIAL_CLUSTER={MEMBERS}
-ETCD_QUOTA_BACKEND_BYTES=8000000
+ETCD_INITIAL_CLUSTER={self.members}
+ETCD_QUOTA_BACKEND_BYTES=3000000
+ETCD_AUTO_COMPACTION_MODE=revision
+ETCD_AUTO_COMPACTION_RETENTION=500
 ETCD_LOG_PACKAGE_LEVELS=*=E
 """)
         self.start_etcd()
@@ -153,19 +157,21 @@ ETCD_LOG_PACKAGE_LEVELS=*=E
                          ("retry_timeout: 10", "retry_timeout: 5")):
             template = re.sub(old, new, template, flags=re.M)
         server.write("/etc/patroni/config.yml.in", template)
-        server.write("/etc/patroni/dcs.yml",
-                     "etcd3:\n  hosts: 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379\n")
+        server.write("/etc/patroni/dcs.yml", f"etcd3:\n  hosts: {self.endpoints()}\n")
         server.run(f"""pg_createconfig_patroni --hostip={server.address} --network=10.0.0.0/24 \\
             --port=5432 {VERSION} main; systemctl start {UNIT}""")
 
+    def endpoints(self):
+        return ",".join(f"{each.address}:2379" for each in self.etcds)
+
     def start_etcd(self):
-        for machine in self.machines:
+        for machine in self.etcds:
             machine.run("systemctl start --no-block etcd")
         need("etcd", lambda: all(self.etcd("kv/range", each, key=encode("x"))
-                                 for each in self.machines))
+                                 for each in self.etcds))
 
     def stop_etcd(self):
-        for machine in self.machines:
+        for machine in self.etcds:
             machine.run("systemctl stop etcd")
 
     def etcd(self, method, machine=None, **request):
@@ -218,6 +224,7 @@ ETCD_LOG_PACKAGE_LEVELS=*=E
         self.fast, self.dry_run = recipe.setdefault("fast", self.fast), recipe.get("dry_run")
         text = patroni_recipe(**recipe).replace("patroni.service", f"{UNIT}.service")
         text = text.replace("/service/main", PREFIX).replace("]\n", "]\nKey=/etc/hb/key\n", 1)
+        text = re.sub("Etcd=.*", f"Etcd={self.endpoints()}", text)
         text += "".join(f"[Node {each.name}]\nAddress={each.address}\n" for each in self.machines)
         for machine in self.machines:
             machine.write("/etc/hb/hb.conf", text.replace("pg.slice", f"pg{machine.number}.slice"))
@@ -244,5 +251,5 @@ ETCD_LOG_PACKAGE_LEVELS=*=E
 
     def boot(self, machine):
         machine.power_on()
-        machine.run("systemctl start --no-block etcd hb hb-act hb-patroni-rules " +
-                    (UNIT if machine in self.servers else ""))
+        machine.run(f"systemctl start --no-block hb hb-act hb-patroni-rules {UNIT}" +
+                    " etcd" * (machine in self.etcds))

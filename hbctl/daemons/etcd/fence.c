@@ -21,6 +21,8 @@
 
 /* For Patroni to remove its key after it has stopped PostgreSQL */
 #define RESIGN_NS	(5 * NS_PER_SEC)
+/* For a postmaster that began just before the fence to write postmaster.pid */
+#define START_NS	(500 * NS_PER_MS)
 
 void fence_armed(struct fence *fence, uint64_t lease)
 {
@@ -53,7 +55,14 @@ static void database_look(struct fence *fence, const char *cgroup,
 				   fence->covered == facts->lease &&
 				   now < fence->covered_ns + RESIGN_NS;
 	}
-	if (place != DATABASE_INSIDE && facts->state == HB_LEASE_STATE_NONE)
+	if (place == DATABASE_INSIDE ||
+	    (place == DATABASE_STOPPED && fence->database.directory >= 0))
+		fence->survival = NULL;
+	/* While the key names this node, there is no second primary. */
+	if (!facts->revision)
+		facts->survival = fence->survival;
+	if (place != DATABASE_INSIDE && !fence->survival &&
+	    facts->state == HB_LEASE_STATE_NONE)
 		database_forget(&fence->database);
 }
 
@@ -93,15 +102,16 @@ static void survivor_look(struct fence *fence, const char *cgroup,
 		facts->survival = postmaster_quit(fence);
 	if (place == DATABASE_OUTSIDE && !facts->survival) {
 		facts->survival = "it has not ended after SIGQUIT";
-		facts->quitting = true;
+		facts->dying = true;
 	}
+	facts->dying |= hb_clock_ns(CLOCK_MONOTONIC) < fence->acts_ns + START_NS;
 }
 
 /* This cannot wait for etcd, because a fenced node is usually cut off. */
 static void fence_finish(struct fence *fence, const struct facts *facts)
 {
-	if (!is_fenced(facts) || facts->populated || facts->survival ||
-	    fence->finished == facts->lease)
+	if (!is_fenced(facts) || facts->populated || facts->dying ||
+	    facts->survival || fence->finished == facts->lease)
 		return;
 	fence->finished = facts->lease;
 	watchdogs_stop();
@@ -120,14 +130,16 @@ void fence_look(struct fence *fence, const struct hb_group *group,
 	facts->database_outside = false;
 	facts->database_unreadable = false;
 	facts->resigning = false;
-	facts->quitting = false;
+	facts->dying = false;
 	facts->survival = NULL;
 	if (facts->state == HB_LEASE_STATE_VALID)
 		fence->watched = facts->lease;
-	if (has_database && acted)
+	if (has_database && acted) {
 		survivor_look(fence, cgroup, facts);
-	else if (has_database)
+		fence->survival = facts->survival;
+	} else if (has_database) {
 		database_look(fence, cgroup, patroni, facts);
+	}
 	facts->populated = facts->cgroup && cgroup_is_populated(cgroup);
 	if (facts->cgroup)
 		fence_finish(fence, facts);

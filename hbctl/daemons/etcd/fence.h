@@ -16,6 +16,7 @@
  * @covered: the last lease under which the database ran in the cgroup
  * @covered_ns: when it was last seen there
  * @acts_ns: when the last fence began, as far as its event has told
+ * @survival: why the database may have run on after the last fence, or NULL
  * @quit: the last postmaster that got SIGQUIT
  * @finished: the last lease after whose fence the watchdogs were stopped
  */
@@ -25,6 +26,7 @@ struct fence {
 	bool patroni;
 	uint64_t watched, covered;
 	__u64 covered_ns, acts_ns;
+	const char *survival;
 	pid_t quit;
 	uint64_t finished;
 };

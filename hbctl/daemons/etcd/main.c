@@ -219,9 +219,7 @@ static void facts_read(struct facts *facts, const struct hb_group *group)
 	facts->cgroup = hb_group_fence_id(group) == HB_FENCE_CGROUP;
 }
 
-/* A postmaster that is still starting has no postmaster.pid, so one look after
- * the fence is not enough.
- */
+/* A postmaster can appear at any time after the fence, so this keeps looking. */
 static void fence_watch(struct keeper *me, const struct hb_group *group)
 {
 	const char *before = me->facts.survival;
@@ -231,7 +229,7 @@ static void fence_watch(struct keeper *me, const struct hb_group *group)
 		daemon_wake_at(me->daemon, hb_deadline(RETRY_NS));
 	if (me->facts.survival == before)
 		return;
-	if (me->facts.survival && !me->facts.quitting && me->fence.patroni)
+	if (me->facts.survival && me->fence.patroni && !me->facts.dying)
 		hb_warn("PostgreSQL may run on after the fence: %s",
 			me->facts.survival);
 	status_write(&me->status, &me->facts, &me->patroni);
@@ -480,7 +478,7 @@ static int pass_begin(struct daemon *daemon)
 	code = group_read(me);
 	if (code)
 		return code;
-	if (me->facts.state != HB_LEASE_STATE_NONE)
+	if (me->facts.state != HB_LEASE_STATE_NONE || me->urgent)
 		fence_watch(me, me->group);
 	if (!me->stopping && daemon->now_ns >= me->etcd.resume_ns)
 		take_over(me);

@@ -120,6 +120,9 @@ static bool config_take(struct patroni *patroni, const json_t *pair)
 	if (valid) {
 		patroni->paused = is_on(json_object_get(config, "pause"));
 		patroni->synchronous = is_on(mode) || is_word(mode, "quorum");
+		patroni->standby =
+			json_object_size(json_object_get(config,
+							 "standby_cluster"));
 		patroni->loop_ns = NS_PER_SEC *
 				   number_of(config, "loop_wait", LOOP_WAIT);
 		patroni->max_lag = number_of(config, "maximum_lag_on_failover",
@@ -191,7 +194,7 @@ static bool may_race(const struct patroni *patroni, const json_t *sync,
 							     "sync_standby"));
 	size_t length;
 
-	if (!patroni->synchronous ||
+	if (!patroni->synchronous || patroni->standby ||
 	    !json_is_string(json_object_get(sync, "leader")))
 		return true;
 	for (; list && *list; list += length) {

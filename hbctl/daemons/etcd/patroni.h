@@ -16,6 +16,7 @@
  * @restricted: the user of etcd may read only "config" and "members/"
  * @paused: it neither starts nor promotes a database
  * @synchronous: a failover loses no acknowledged write
+ * @standby: its cluster is a standby, for which newer versions ignore that mode
  * @loop_ns: the pause between two of its loops
  * @max_lag: a replica that lags by more bytes is not promoted
  * @check_timeline: nor is one on an older timeline
@@ -29,7 +30,7 @@
  * @lsn_ns: when the newer one was read
  */
 struct patroni {
-	bool found, ruled_out, restricted, paused, synchronous;
+	bool found, ruled_out, restricted, paused, synchronous, standby;
 	__u64 loop_ns;
 	json_int_t max_lag;
 	bool check_timeline;

@@ -88,7 +88,7 @@ struct decision decide(const struct facts *facts)
 
 	/* A killed process can still be in a system call, or hold a device. */
 	if (facts->state == HB_LEASE_STATE_FENCING ||
-	    (is_fenced(facts) && (facts->populated || facts->quitting)))
+	    (is_fenced(facts) && (facts->populated || facts->dying)))
 		return (struct decision){ .again = true };
 	/* The key does not name this node, so it needs no lease. */
 	if (!facts->revision && has_lease)

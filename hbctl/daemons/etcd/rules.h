@@ -19,7 +19,7 @@
  * @resigning: PostgreSQL has just stopped. Patroni may be about to remove its
  *	key, and would fail if the key got a new revision.
  * @survival: why PostgreSQL may run on after the fence, or NULL
- * @quitting: it has got SIGQUIT
+ * @dying: it has got SIGQUIT, or may still need one
  * @paused: Patroni is paused
  * @no_candidate: Patroni could promote nobody
  * @candidate_overdue: that has lasted too long for a lease to stay
@@ -34,7 +34,7 @@ struct facts {
 	bool quorum, changing, fence_acts, cgroup, populated;
 	bool database_outside, database_unreadable, resigning;
 	const char *survival;
-	bool quitting, paused, no_candidate, candidate_overdue;
+	bool dying, paused, no_candidate, candidate_overdue;
 	uint64_t etcd_revision, revision, unused;
 	bool stopping;
 };

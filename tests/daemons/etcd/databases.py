@@ -46,12 +46,15 @@ class Database:
             self.system_id = int.from_bytes(file.read(8), sys.byteorder)
 
     def start(self, cgroup):
+        self.begin(cgroup, 0)
+        wait_for("PostgreSQL", self.is_ready)
+
+    def begin(self, cgroup, delay):
         self.process = subprocess.Popen(
-            ("sh", "-c", f'echo 0 > /sys/fs/cgroup/{cgroup}/cgroup.procs; exec "$@"', "-",
+            ("sh", "-c", f'echo 0 > /sys/fs/cgroup/{cgroup}/cgroup.procs; sleep {delay}; exec "$@"', "-",
              *AS_POSTGRES, self.program, "-D", self.data, f"--cluster_name={self.scope}",
              f"--port={self.port}", "--listen_addresses=", "-k", self.data, "--fsync=off",
              "--shared_buffers=1MB"), stderr=subprocess.DEVNULL, cwd="/")
-        wait_for("PostgreSQL", self.is_ready)
 
     def is_ready(self):
         with contextlib.suppress(FileNotFoundError):
@@ -196,14 +199,30 @@ def test_a_database_that_escapes_gets_sigquit(fleet):
         wait_for("its end", lambda: not it.database.runs() and is_stopped(it))
 
 
+def test_a_slow_start_keeps_the_watchdog_armed(fleet):
+    """The postmaster begins before the fence, but writes postmaster.pid after it."""
+    with primary(fleet) as it, watchdog() as is_stopped, fleet.cut_off(1):
+        it.database.stop()
+        time.sleep(1)
+        it.database.begin("", leases.group(it.node)["lease-left-ns"] / 1e9 + 0.2)
+        wait_for("the watchdog", lambda: is_stopped(it))
+        assert not it.database.runs() and "sent SIGQUIT" in read(it.daemon.log)
+
+
 def test_a_start_after_the_fence_is_spared(fleet):
-    with primary(fleet) as it, fleet.cut_off(1):
-        wait_for("the fence", it.has_fenced)
-        it.database.process.wait()
-        it.database.start("")
-        it.says(2, "it was started after the fence")
+    """The alarm outlasts the partition and the lease."""
+    with primary(fleet) as it:
+        with fleet.cut_off(1):
+            wait_for("the takeover", lambda: not it.revision())
+            it.database.process.wait()
+            it.database.start("")
+            it.says(2, "it was started after the fence")
+        wait_for("the release", lambda: not it.has_fenced())
         time.sleep(2)
+        it.says(2, "it was started after the fence")
         assert it.database.runs()
+        it.database.stop()
+        wait_for("the end of the alarm", lambda: "after the" not in it.node.hbctl("check")[1])
 
 
 def test_a_new_daemon_is_unsure(fleet):
@@ -276,6 +295,11 @@ def test_check_tells_of_an_armed_fence(fleet):
         it.restart_by_hand()
         time.sleep(3)
         check("a lease whose key cannot change", holds(it.node), True)
+        it.daemon.close()
+        os.remove(f"{STATUS}/status")
+        os.makedirs("/etc/hb", exist_ok=True)
+        run("touch", "/etc/hb/etcd-pg.env")
+        it.says(1, "still armed, and cannot be disarmed, because hb-etcd does not run")
 
 
 if __name__ == "__main__":

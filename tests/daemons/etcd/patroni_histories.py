@@ -26,8 +26,8 @@ import time
 from machines import cut_off
 from nodes import check, run_tests
 from pages import blocks
-from patroni_cluster import (DATA, FILE, LOOP, MEMBERS, PG_CTL, TTL, UNIT, Cluster, Writer, encode,
-                             need, until)
+from patroni_cluster import (DATA, FILE, LOOP, PG_CTL, TTL, UNIT, Cluster, Writer, encode, need,
+                             until)
 
 WORK, STATES, FAULTS = {}, {}, {}
 # hb-etcd waits this long for a candidate, and Patroni needs its loops to tell.
@@ -121,7 +121,7 @@ def reinit(c):
 
 @work
 def care_for_etcd(c):
-    for machine in c.machines:
+    for machine in c.etcds:
         machine.run("systemctl restart etcd")
         c.start_etcd()
     compact(c)
@@ -142,6 +142,7 @@ def says(machine, words):
     time.sleep(10)
     said = machine.attempt("hbctl check").stdout
     assert words in said, f"check does not say '{words}': {said}"
+    return said
 
 
 @state
@@ -254,6 +255,7 @@ def dry_run(c):
 def fence_off(c):
     server = c.primary
     server.run("systemctl stop hb-etcd@pg")
+    assert "leader in etcd" in server.attempt("hbctl ok-to-stop").stdout
     yield True
     server.run("systemctl start hb-etcd@pg")
 
@@ -268,7 +270,7 @@ def etcd_down(c):
 
 @state
 def etcd_full(c):
-    need("a full etcd", lambda: not c.etcd("kv/put", key=encode("x"), value=encode("x" * 900000)))
+    need("a full etcd", lambda: not c.etcd("kv/put", key=encode("x"), value=encode("x" * 400000)))
     says(c.primary, "the fence is still armed")
     yield False
     c.start_etcd()
@@ -280,24 +282,24 @@ def etcd_full(c):
 def etcd_restored(c):
     """The lease of the primary is newer than the snapshot."""
     c.witness.run("etcdctl snapshot save /opt/snapshot")
-    for _ in range(300):
+    for _ in range(80):
         c.etcd("kv/put", key=encode("x"))
     c.primary.run("systemctl restart hb-etcd@pg")
     c.settle()
     c.stop_etcd()
-    for machine in c.machines:
+    for machine in c.etcds:
         machine.run(f"""cd /var/lib/etcd; rm -r default
             etcdctl snapshot restore /opt/snapshot --name {machine.name} --data-dir default \\
-                --initial-cluster {MEMBERS} \\
+                --initial-cluster {c.members} \\
                 --initial-advertise-peer-urls http://{machine.address}:2380
             chown -R etcd: default""")
     c.start_etcd()
     need("a primary with a synchronous standby", c.replicates)
-    says(c.primary, "raise the revision of etcd")
+    wanted = int(re.search(r"above (\d+)", says(c.primary, "raise the revision of etcd"))[1])
     yield True
     c.start_etcd()
-    for _ in range(400):
-        c.etcd("kv/put", key=encode("x"))
+    while int(c.etcd("kv/put", key=encode("x")).get("header", {}).get("revision", 0)) <= wanted:
+        time.sleep(0.01)
 
 
 def survived(c):
@@ -386,7 +388,7 @@ def fence_off_without_etcd(c):
     says(old, "the fence is still armed")
     old.run(release.split("\n\n")[0])
     with cut_off(old):
-        for machine in c.machines:
+        for machine in c.etcds:
             machine.run("systemctl start --no-block etcd")
         await_successor(c, time.monotonic())
     need("a primary with a synchronous standby", c.replicates)
@@ -423,7 +425,8 @@ def meet(c, in_state, do_fault):
 
 
 def take_step(c, step):
-    print(f"# {step}, with the {'fast' if c.fast else 'first'} recipe", flush=True)
+    print(f"# {time.monotonic():.0f} s: {step}, with the {'fast' if c.fast else 'first'} recipe",
+          flush=True)
     if "+" in step:
         name, other = step.split("+")
         meet(c, STATES[name], FAULTS[other])

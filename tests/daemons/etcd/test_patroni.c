@@ -102,6 +102,7 @@ TEST(the_synchronous_mode_needs_a_listed_standby)
 	CHECK(!promotes("'synchronous_mode':'quorum'", alone, RUNNING));
 	CHECK(promotes(SYNC, "", RUNNING));
 	CHECK(promotes("", alone, RUNNING));
+	CHECK(promotes(SYNC ",'standby_cluster':{'host':'x'}", alone, RUNNING));
 }
 
 TEST(an_old_timeline_counts_only_with_its_setting)

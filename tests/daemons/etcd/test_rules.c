@@ -109,7 +109,7 @@ TEST(the_key_stays_while_postgresql_may_run)
 	facts.populated = false;
 	facts.survival = "";
 	CHECK(does(facts, KEY_RENEW, LEASE_RELEASE));
-	facts.quitting = true;
+	facts.dying = true;
 	CHECK(decide(&facts).again);
 }
 
