@@ -4,6 +4,9 @@
  * Your engine has elected a leader, and has given this term a NUMBER that it
  * never gives again. Run this program on all members, outside the cgroup of the
  * fence, and pass the number on the leader. Each line says what is safe now.
+ *
+ * This program does not know your application. Yours has to check for the whole
+ * term that the fence would stop it; see libhb(3).
  */
 #include <errno.h>
 #include <poll.h>

@@ -78,6 +78,38 @@ def test_election(fleet):
     check("the order", numbers, sorted(numbers))
 
 
+def test_a_program_outside_the_fence(fleet):
+    """Another process keeps the cgroup busy. No systemd runs here, so the test obeys systemctl."""
+    _, conf, env, *_ = blocks("election")
+    leader, told = fleet.nodes[0], f"{fleet.folder}/told"
+    script = f'systemctl() {{ echo "$@" > {told}; }}\n' + read(f"{nodes.ROOT}/hbctl/examples/elect")
+    elect = ("env", f"RUNTIME_DIRECTORY={tempfile.mkdtemp(dir=fleet.folder)}", "bash", "-c", script,
+             "elect", "app", "sleep", "1d")
+
+    def move(cgroup, word):
+        run("sh", "-c", f"echo {unit.process.pid} > /sys/fs/cgroup/{cgroup}/cgroup.procs")
+        wait_for(word, lambda: read(told).split() == [word, "hb-etcd@app"])
+
+    run("touch", told)
+    with cluster(fleet, conf, env) as start:
+        start(leader, "sleep", "1d", fenced=True)
+        unit = start(leader, *elect)
+        wait_for("the refusal", lambda: "compare its Slice=" in read(unit.log))
+        unit.close()
+        check("the key", etcdctl(fleet, "get", "/app/leader").stdout, "")
+        unit = start(leader, *elect, fenced=True)
+        wait_for("the lease", lambda: holds(leader))
+        time.sleep(3)
+        check("systemctl", read(told), "")
+        move("", "stop")
+        with leader.daemon.power:
+            leader.daemon.process.terminate()
+            wait_for("the release", lambda: not holds(leader))
+            assert "n1" in etcdctl(fleet, "get", "/app/leader").stdout
+            move("n1.slice", "start")
+        wait_for("the next lease", lambda: holds(leader))
+
+
 def test_dry_run(fleet):
     """The leader keeps its key, and gets a new lease for the next report."""
     _, conf, env, *_ = blocks("election")
