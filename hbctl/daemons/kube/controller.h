@@ -91,6 +91,7 @@ struct remote {
  *	during the job
  * @job: does this, and all that follows
  * @written: the last number that it has written
+ * @cgroup: the path of the cgroup that its fence kills, or ""
  * @cgroup_ns: the time until which the cgroup of the fence may be missing
  * @second_ns: when to look for marks on pods that have come late, or 0
  * @look_ns: when a member of that group reads its Node again
@@ -103,6 +104,7 @@ struct own {
 	struct own_status is;
 	const struct hb_group_section *section;
 	char group[HB_NAME_MAX + 1];
+	char cgroup[sizeof("/sys/fs/cgroup/") + HB_FENCE_TARGET_MAX];
 	bool due, stale;
 	struct job job;
 	__u64 written, cgroup_ns, second_ns, look_ns;
@@ -225,6 +227,10 @@ extern const step_t marks_steps[], unmark_steps[], takeover_steps[];
 
 /* caches.c: a step of this node's job, after a list of its pods */
 enum flow caches_compare(struct job *job);
+
+/* strays.c: the first two steps of this node's job, which set is.strays */
+enum flow strays_list(struct job *job);
+enum flow strays_judge(struct job *job);
 
 /* marked.c: follow the Nodes with hb's marks. */
 void marked_open(struct controller *ctrl);

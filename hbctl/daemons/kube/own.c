@@ -83,16 +83,17 @@ static void cgroup_check(struct controller *ctrl, const struct hb_group *group,
 			 struct own_status *is)
 {
 	__u64 now = ctrl->daemon->now_ns;
-	char path[256];
+	char *path = ctrl->own.cgroup;
 	bool overdue;
 
-	snprintf(path, sizeof(path), "/sys/fs/cgroup/%s",
+	snprintf(path, sizeof(ctrl->own.cgroup), "/sys/fs/cgroup/%s",
 		 hb_group_fence_target(group));
 	overdue = !is->waits && access(path, F_OK);
 	if (!overdue)
 		ctrl->own.cgroup_ns = now + CGROUP_NS;
 	is->astray = now >= ctrl->own.cgroup_ns;
 	is->misnamed = is_misnamed(path, overdue);
+	is->strays = ctrl->own.is.strays;
 }
 
 static struct own_status own_status_read(struct controller *ctrl)
@@ -105,6 +106,7 @@ static struct own_status own_status_read(struct controller *ctrl)
 		.stopping = ctrl->stop_ns,
 	};
 
+	*own->cgroup = 0;
 	if (!group)
 		return is;
 	snprintf(own->group, sizeof(own->group), "%s", hb_group_name(group));
@@ -381,7 +383,9 @@ static void own_status_take(struct controller *ctrl,
 
 void own_tend(struct controller *ctrl)
 {
-	static const step_t steps[] = { job_read_node, decide, NULL };
+	static const step_t steps[] = {
+		strays_list, strays_judge, job_read_node, decide, NULL
+	};
 	struct daemon *daemon = ctrl->daemon;
 	struct own *own = &ctrl->own;
 	struct own_status is;

@@ -20,6 +20,8 @@
 	"the cgroup of the fence does not exist in cgroup v2 at /sys/fs/cgroup; name the one in which the kubelet runs its pods"
 #define MISNAMED \
 	"the kubelet uses another cgroup than the fence; change kubepods to kubepods.slice, or the reverse"
+#define STRAYS \
+	"a pod runs outside the cgroup of the fence; compare Fence with 'systemd-cgls', and give the kubelet and the runtime the same cgroup driver"
 #define MUTED \
 	"[Cluster] has DryRun=yes, but the fence of the group would act"
 
@@ -182,6 +184,8 @@ const char *rule_obstacle(const struct own_status *is,
 		return MISNAMED;
 	if (is->astray)
 		return ASTRAY;
+	if (is->strays)
+		return STRAYS;
 	if (is->muted && !is->dry)
 		return MUTED;
 	return NULL;

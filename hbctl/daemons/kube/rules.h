@@ -84,13 +84,14 @@ bool node_shows(const struct kube_node *node, const struct kube_node *old,
  * @waits: the kubelet waits for a lease now
  * @astray: the fence names a cgroup that the kubelet does not make
  * @misnamed: the kubelet has made its cgroup under the other usual name
+ * @strays: a pod that a takeover would move runs outside the fence
  * @stopping: this process is to end
  * @state: the state of its lease
  * @lease: the number of its last lease
  */
 struct own_status {
 	bool present, member, dry, muted, quorum, changing;
-	bool drop_in, waits, astray, misnamed, stopping;
+	bool drop_in, waits, astray, misnamed, strays, stopping;
 	enum hb_lease_state state;
 	__u64 lease;
 };

@@ -659,6 +659,41 @@ def test_a_boot_without_the_cgroup_of_the_pods(cluster):
     wait_for("the next kubelet", lambda: lease(cluster) and kubelet_runs(cluster))
 
 
+@contextlib.contextmanager
+def running_in(name):
+    cgroup = pathlib.Path("/sys/fs/cgroup", name)
+    cgroup.mkdir(parents=True, exist_ok=True)
+    with subprocess.Popen(("sleep", "1d")) as process:
+        try:
+            (cgroup / "cgroup.procs").write_text(str(process.pid))
+            yield
+        finally:
+            process.kill()
+
+
+def test_a_pod_outside_the_fence(cluster):
+    """The cgroup of the fence exists. A pod that stays, or of another cluster, is no obstacle."""
+    worker, _ = begin(cluster, "cgroup kubepods")
+    moves, stays, foreign = (f"{digit * 8}-aaaa-4bbb-8ccc-0123456789ab" for digit in "123")
+    pod(cluster, "moves", {"metadata": {"uid": moves}})
+    pod(cluster, "stays", merge({"metadata": {"uid": stays}}, VOLUME))
+    old = lease(cluster)
+    with running_in(f"kubepods/pod{moves}"), running_in(f"other/pod{stays}"), \
+            running_in(f"other/pod{foreign}"):
+        time.sleep(11)
+        check("the lease", lease(cluster), old)
+    for name in (f"root/kubepods/burstable/pod{moves}/container",
+                 f"containerd.service/kubepods-pod{moves.replace('-', '_')}.slice:cri-containerd:1"):
+        with running_in(name):
+            wait_for("no lease", lambda: not number(cluster) and not lease(cluster) and
+                     "a pod runs outside" in faults(worker, "hb-kube"))
+            cluster.api.log.clear()
+            restart(cluster, worker)
+            hears(cluster, worker, "a pod runs outside")
+            check("a new number", changes(cluster, "nodes"), [])
+        wait_for("the next lease", lambda: lease(cluster))
+
+
 def test_the_account_of_the_last_release(cluster):
     worker, _ = begin(cluster, "cgroup kubepods")
     cluster.api.denied = {("nodes", "status")}
