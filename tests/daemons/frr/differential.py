@@ -22,6 +22,8 @@
 #   client asks again at once, OSPF hears this Down and begins anew. FRR's own BFD sends the Down
 #   to the router instead, which would reset OSPF too, if BIRD followed BFD here.
 # - bfdd does not count a failure if a client has let go just before, which is a race in both runs.
+# - While the VRF is deleted, both routers are 10.0.0.2 in one table. A session with r0 that names no
+#   device then hears r1 too, and fails in both runs. So that event does not judge r0.
 
 import collections
 import contextlib
@@ -59,6 +61,11 @@ Event = collections.namedtuple("Event", "kind router clients pause")
 # `back` has the seconds for which each living route was missing, and `gone` those for which each
 # removed route was still there.
 Result = collections.namedtuple("Result", "living dead back gone failures seen")
+
+
+def judged(event):
+    """The routers whose failures and delays count"""
+    return (1,) if event.kind == "vrf_is_made_again" else (0, 1)
 
 
 class Watch(threading.Thread, contextlib.AbstractContextManager):
@@ -306,12 +313,14 @@ class Play:
                  if self.routers[number].should_have(protocol) is False and
                  not self.routers[number].alive})
 
-    def new_failures(self):
+    def new_failures(self, event):
         """The counter of a session begins anew with its number."""
-        numbers = [peer["id"] for peer in self.frr.show("bfdd", "bfd peers")]
-        before, self.counted = self.counted, dict(zip(numbers, (
+        routers = {peer["id"]: int(peer["vrf"] == "red")
+                   for peer in self.frr.show("bfdd", "bfd peers")}
+        before, self.counted = self.counted, dict(zip(routers, (
             peer["session-down"] for peer in self.frr.show("bfdd", "bfd peers counters"))))
-        return sum(count - before.get(number, 0) for number, count in self.counted.items())
+        return sum(count - before.get(number, 0) for number, count in self.counted.items()
+                   if routers[number] in judged(event))
 
     def play(self, event):
         seen = sum(each.failures() for each in self.routers)
@@ -323,7 +332,7 @@ class Play:
                    for each in self.routers for protocol in PROTOCOLS}
         back = {route: counted[None] - seconds[route] for route in living}
         gone = {route: seconds[route] for route in seconds.keys() - self.routes()}
-        return Result(living, dead, back, gone, self.new_failures(),
+        return Result(living, dead, back, gone, self.new_failures(event),
                       sum(each.failures() for each in self.routers) - seen)
 
 
@@ -388,6 +397,7 @@ def return_limit(event, own, protocol):
 
 def faults_of(event, own, ours):
     back, gone = lateness(own.back, ours.back), lateness(own.gone, ours.gone)
+    back = {route: seconds for route, seconds in back.items() if route[0] in judged(event)}
     allowed = INTERVAL + LOOK + ADMIN_DOWN * (event.kind == "says_admin_down")
     most = max(own.failures, ours.seen)
     faults = {"hb-frr keeps": ours.dead - own.dead, "hb-frr lacks": own.living - ours.living,
