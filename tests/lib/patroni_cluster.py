@@ -32,6 +32,8 @@ PG_CTL = (f"setpriv --reuid=postgres --regid=postgres --init-groups "
           f"/usr/lib/postgresql/{VERSION}/bin/pg_ctl -D {DATA}")
 # The shortest ttl that Patroni allows. A short loop makes each step short.
 TTL, LOOP = 20, 3
+# A standby can reconnect without any pause, and virtual time would then hardly move.
+PAUSE = "'case %f in *.history) ;; *) sleep 0.2 ;; esac; false'"
 SCHEMA = """create table t (i int);
 create function write(i int) returns text language plpgsql as $$ begin
     if pg_is_in_recovery() then return null; end if;
@@ -152,6 +154,7 @@ ETCD_LOG_PACKAGE_LEVELS=*=E
         template = read("/etc/patroni/config.yml.in")
         for old, new in ((r"^#( +synchronous_mode:).*", r"\1 true\n    failsafe_mode: true"),
                          (r"^#( +(- host |rewind:|(username|password): \"rewind))", r"\1"),
+                         (r"^#( +recovery_conf:)\n#( +restore_command:).*", rf"\1\n\2 {PAUSE}"),
                          (" peer$", " trust"), ("ttl: 30", f"ttl: {TTL}"),
                          ("loop_wait: 10", f"loop_wait: {LOOP}"),
                          ("retry_timeout: 10", "retry_timeout: 5")):
