@@ -224,7 +224,7 @@ static void text_print(const struct hb *hb, const struct hb_symptoms *losses)
 	hb_for_each_symptom(loss, losses)
 		printf("  group %s: %s\n", loss->subject, loss->what);
 	if (has_fence(hb))
-		puts("This answer covers neither the replication of a database nor etcd's own quorum.");
+		printf("This answer covers neither the replication of a database nor etcd's own quorum.\n");
 }
 
 int hb_ok_to_stop(struct hb *hb, int argc, char **argv)

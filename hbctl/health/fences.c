@@ -70,22 +70,26 @@ static const char *cgroup_of(const struct hb_rec *group)
 	       hb_str(group, HB_A_GROUP_FENCE_TARGET) : "";
 }
 
+static void overlap_check(const struct hb_rec *one, const struct hb_rec *other,
+			  struct hb_symptoms *found)
+{
+	const char *name = HB_ATTR(other, HB_A_GROUP_NAME);
+
+	if (hb_cgroups_overlap(cgroup_of(one), cgroup_of(other)))
+		hb_symptoms_add(found, HB_WARNING, HB_PROBLEM_GROUP, name,
+				"Give each group a cgroup of its own in Fence.",
+				HB_SHARED_FENCE, HB_ATTR(one, HB_A_GROUP_NAME),
+				name);
+}
+
 void hb_shared_fences_check(const struct hb_groups *groups,
 			    struct hb_symptoms *found)
 {
-	struct hb_rec **group, **other;
+	struct hb_rec **group, **earlier;
 
 	hb_for_each(group, groups->list.v, groups->list.n)
-		for (other = groups->list.v; other < group; other++)
-			if (hb_cgroups_overlap(cgroup_of(*other),
-					       cgroup_of(*group)))
-				hb_symptoms_add(found, HB_WARNING,
-						HB_PROBLEM_GROUP,
-						HB_ATTR(*group, HB_A_GROUP_NAME),
-						"Give each group a cgroup of its own in Fence.",
-						HB_SHARED_FENCE,
-						HB_ATTR(*other, HB_A_GROUP_NAME),
-						HB_ATTR(*group, HB_A_GROUP_NAME));
+		for (earlier = groups->list.v; earlier < group; earlier++)
+			overlap_check(*earlier, *group, found);
 }
 
 void hb_fences_examine(struct hb_health *health)

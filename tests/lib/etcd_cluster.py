@@ -2,8 +2,8 @@
 #
 # Debian's etcd, hb and hb-etcd on three nodes. n1 and n2 can lead, and n3 runs etcd. VARIANT=plain
 # leaves out hb. VARIANT=three runs etcd on all three nodes. VARIANT=plain-three does both.
-# A further word `tuned` gives Patroni its shortest ttl. `first` takes the first recipe of the page on
-# Patroni instead of its faster settings.
+# A further word `tuned` gives Patroni its shortest ttl. `first` takes the first recipe of the
+# page on Patroni instead of its faster settings.
 
 import contextlib
 import glob

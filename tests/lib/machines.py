@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # Machines on one switch, in one guest of User-Mode Linux. Each has its own network, its own files
-# and its own systemd, which starts the shipped units. systemd runs as a user's manager, but as root,
-# because a PID namespace cannot arm a fence.
+# and its own systemd, which starts the shipped units. systemd runs as a user's manager, but as
+# root, because a PID namespace cannot arm a fence.
 
 import contextlib
 import glob

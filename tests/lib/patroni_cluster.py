@@ -220,7 +220,8 @@ ETCD_LOG_PACKAGE_LEVELS=*=E
         if self.dry_run:
             need("a lease", lambda: not self.primary.attempt("hbctl lease pg").returncode)
         elif self.has_hb:
-            need("an OK on all nodes", lambda: (self.replicates() and self.is_ok()) or time.sleep(1))
+            need("an OK on all nodes",
+                 lambda: (self.replicates() and self.is_ok()) or time.sleep(1))
 
     def apply(self, **recipe):
         """The file of the page, with the names for Debian's template"""

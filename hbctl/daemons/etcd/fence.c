@@ -104,7 +104,8 @@ static void survivor_look(struct fence *fence, const char *cgroup,
 		facts->survival = "it has not ended after SIGQUIT";
 		facts->dying = true;
 	}
-	facts->dying |= hb_clock_ns(CLOCK_MONOTONIC) < fence->acts_ns + START_NS;
+	if (hb_clock_ns(CLOCK_MONOTONIC) < fence->acts_ns + START_NS)
+		facts->dying = true;
 }
 
 /* This cannot wait for etcd, because a fenced node is usually cut off. */

@@ -219,7 +219,7 @@ static void facts_read(struct facts *facts, const struct hb_group *group)
 	facts->cgroup = hb_group_fence_id(group) == HB_FENCE_CGROUP;
 }
 
-/* A postmaster can appear at any time after the fence, so this keeps looking. */
+/* A postmaster can appear at any time after the fence, so keep looking. */
 static void fence_watch(struct keeper *me, const struct hb_group *group)
 {
 	const char *before = me->facts.survival;

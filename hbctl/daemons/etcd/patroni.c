@@ -186,7 +186,7 @@ static bool lags(const struct patroni *patroni, const json_t *member,
 	       patroni->lsn[0] - lsn > patroni->max_lag;
 }
 
-/* Until the key "sync" names a leader, each member may take part in the race. */
+/* Until the key "sync" names a leader, each member may enter the race. */
 static bool may_race(const struct patroni *patroni, const json_t *sync,
 		     const char *name)
 {

@@ -518,7 +518,8 @@ def test_both_servers_die(fleet):
 def test_the_last_server_outlasts_restarts(fleet):
     """Its last check has passed, so only the note tells the next hb-act to set it down."""
     text = "server n2 10.0.0.2:80 check inter 1h\nserver other 10.0.0.3:80 disabled\n"
-    with balancing(fleet, text + "global\nmax-spread-checks 1\n", None, SOCKET, standby="") as proxy:
+    text += "global\nmax-spread-checks 1\n"
+    with balancing(fleet, text, None, SOCKET, standby="") as proxy:
         for replace in (lambda: restart(fleet)), proxy.reload:
             time.sleep(2)
             with fleet.nodes[1].silent():

@@ -50,11 +50,12 @@ class Database:
         wait_for("PostgreSQL", self.is_ready)
 
     def begin(self, cgroup, delay):
+        enter = f'echo 0 > /sys/fs/cgroup/{cgroup}/cgroup.procs; sleep {delay}; exec "$@"'
         self.process = subprocess.Popen(
-            ("sh", "-c", f'echo 0 > /sys/fs/cgroup/{cgroup}/cgroup.procs; sleep {delay}; exec "$@"', "-",
-             *AS_POSTGRES, self.program, "-D", self.data, f"--cluster_name={self.scope}",
-             f"--port={self.port}", "--listen_addresses=", "-k", self.data, "--fsync=off",
-             "--shared_buffers=1MB"), stderr=subprocess.DEVNULL, cwd="/")
+            ("sh", "-c", enter, "-", *AS_POSTGRES, self.program, "-D", self.data,
+             f"--cluster_name={self.scope}", f"--port={self.port}", "--listen_addresses=",
+             "-k", self.data, "--fsync=off", "--shared_buffers=1MB"),
+            stderr=subprocess.DEVNULL, cwd="/")
 
     def is_ready(self):
         with contextlib.suppress(FileNotFoundError):
@@ -141,7 +142,7 @@ def primary(fleet, version="4.0.7", **recipe):
 
 @contextlib.contextmanager
 def watchdog():
-    """As a killed Patroni leaves it. Yields a function that tells whether hb-etcd has stopped it."""
+    """As a killed Patroni leaves it. Yields a test of whether hb-etcd has stopped it."""
     shutil.chown("/dev/watchdog", "postgres")
     try:
         yield lambda it: "stopped /dev/watchdog" in read(it.daemon.log)

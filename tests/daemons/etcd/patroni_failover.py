@@ -21,8 +21,8 @@ import psycopg2
 import leases
 import nodes
 from cgroups import read
-from etcd_cluster import (ETCD, FIRST_RECIPE, PLAIN, THREE, TUNED, cluster, endpoint, etcdctl, holds,
-                          kill)
+from etcd_cluster import (ETCD, FIRST_RECIPE, PLAIN, THREE, TUNED, cluster, endpoint, etcdctl,
+                          holds, kill)
 from nodes import check, run, wait_for
 from pages import patroni_recipe
 

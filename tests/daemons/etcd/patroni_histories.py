@@ -351,7 +351,8 @@ def partition(c):
 
 @fault
 def drill(c):
-    c.primary.run(blocks("failover", "Drill")[0].replace("15s", "6s").replace("sleep 20", "sleep 7"))
+    commands = blocks("failover", "Drill")[0]
+    c.primary.run(commands.replace("15s", "6s").replace("sleep 20", "sleep 7"))
     return True
 
 

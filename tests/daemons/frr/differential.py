@@ -22,8 +22,8 @@
 #   client asks again at once, OSPF hears this Down and begins anew. FRR's own BFD sends the Down
 #   to the router instead, which would reset OSPF too, if BIRD followed BFD here.
 # - bfdd does not count a failure if a client has let go just before, which is a race in both runs.
-# - While the VRF is deleted, both routers are 10.0.0.2 in one table. A session with r0 that names no
-#   device then hears r1 too, and fails in both runs. So that event does not judge r0.
+# - While the VRF is deleted, both routers are 10.0.0.2 in one table. A session with r0 that names
+#   no device then hears r1 too, and fails in both runs. So that event does not judge r0.
 
 import collections
 import contextlib

@@ -682,8 +682,9 @@ def test_a_pod_outside_the_fence(cluster):
             running_in(f"other/pod{foreign}"):
         time.sleep(11)
         check("the lease", lease(cluster), old)
+    escaped = moves.replace("-", "_")
     for name in (f"root/kubepods/burstable/pod{moves}/container",
-                 f"containerd.service/kubepods-pod{moves.replace('-', '_')}.slice:cri-containerd:1"):
+                 f"containerd.service/kubepods-pod{escaped}.slice:cri-containerd:1"):
         with running_in(name):
             wait_for("no lease", lambda: not number(cluster) and not lease(cluster) and
                      "a pod runs outside" in faults(worker, "hb-kube"))
