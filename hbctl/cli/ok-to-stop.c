@@ -15,6 +15,8 @@
 #include "state/daemons.h"
 
 #define POLL_MS	200
+#define NOT_COVERED \
+	"This answer covers neither the replication of a database nor etcd's own quorum."
 
 #define loss_add(losses, f, ...)					\
 	hb_symptoms_add(losses, HB_WARNING, HB_PROBLEM_NO_FAILOVER,	\
@@ -224,7 +226,7 @@ static void text_print(const struct hb *hb, const struct hb_symptoms *losses)
 	hb_for_each_symptom(loss, losses)
 		printf("  group %s: %s\n", loss->subject, loss->what);
 	if (has_fence(hb))
-		printf("This answer covers neither the replication of a database nor etcd's own quorum.\n");
+		puts(NOT_COVERED);
 }
 
 int hb_ok_to_stop(struct hb *hb, int argc, char **argv)

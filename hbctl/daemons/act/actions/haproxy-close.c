@@ -35,9 +35,8 @@ unsigned int close_orders(const struct haproxy_server *server,
 	} else if ((server->up && !server->maint && !(wish & WISH_LAST)) ||
 		   (note->flags & NOTE_GONE)) {
 		note->flags &= ~NOTE_CLOSE;
-	} else if (is_put_off(wish)) {
-		note->close_ns = hb_deadline(DRAIN_NS);
-	} else if (!note->close_ns && !(wish & WISH_CUT)) {
+	} else if (is_put_off(wish) ||
+		   (!note->close_ns && !(wish & WISH_CUT))) {
 		/* The file of the last hb-act does not have the time. */
 		note->close_ns = hb_deadline(DRAIN_NS);
 	}
