@@ -27,13 +27,12 @@ static int hb_nl_put_detections(struct sk_buff *skb,
 static int hb_nl_put_mistakes(struct sk_buff *skb,
 			      const struct hb_qos_sum *sum)
 {
-	u64 avg = hb_qos_mean(sum->wrong_ns, sum->mistakes);
+	u64 avg = hb_qos_ns(sum, hb_qos_mean(sum->wrong_ns, sum->mistakes));
+	u64 span = hb_qos_ns(sum, hb_qos_mean(sum->span_ns, sum->spans));
 
 	if (nla_put_uint(skb, HB_A_QOS_MISTAKES, sum->mistakes))
 		return -EMSGSIZE;
-	if (sum->spans &&
-	    nla_put_uint(skb, HB_A_QOS_RECURRENCE_NS,
-			 hb_qos_mean(sum->span_ns, sum->spans)))
+	if (sum->spans && nla_put_uint(skb, HB_A_QOS_RECURRENCE_NS, span))
 		return -EMSGSIZE;
 	if (!sum->mistakes)
 		return 0;
@@ -52,7 +51,8 @@ int hb_nl_put_qos(struct sk_buff *skb, int attr, const struct hb_qos_sum *sum)
 		return 0;
 	nest = nla_nest_start(skb, attr);
 	if (!nest ||
-	    nla_put_uint(skb, HB_A_QOS_OBSERVED_NS, sum->observed_ns) ||
+	    nla_put_uint(skb, HB_A_QOS_OBSERVED_NS,
+			 hb_qos_ns(sum, sum->observed_ns)) ||
 	    hb_nl_put_detections(skb, sum) || hb_nl_put_mistakes(skb, sum) ||
 	    nla_put_uint(skb, HB_A_QOS_ACCURACY_PPB,
 			 hb_qos_accuracy_ppb(sum)) ||

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* How well the detector did on a peer, see qos.h. Pure: no clock, no lock. */
+#include <linux/limits.h>
 #include <linux/math64.h>
 #include <linux/minmax.h>
 
@@ -65,21 +66,38 @@ static void hb_qos_add_detections(struct hb_qos_sum *sum,
 	sum->detections += one->detections;
 }
 
+/* The other times are parts of the known one, so they fit if that one does. */
+static void hb_qos_make_room(struct hb_qos_sum *sum, u64 known_ns)
+{
+	while (known_ns >> sum->shift > U64_MAX - sum->known_ns) {
+		sum->shift++;
+		sum->observed_ns >>= 1;
+		sum->known_ns >>= 1;
+		sum->wrong_ns >>= 1;
+		sum->span_ns >>= 1;
+	}
+}
+
 void hb_qos_add(struct hb_qos_sum *sum, const struct hb_qos *q, u64 now)
 {
+	u64 known_ns = q->seen ? now - q->first_ns : 0;
+	u64 up_ns = q->up ? now - q->since_ns : 0;
 	const struct hb_qos_sum *one = &q->sum;
 
-	sum->observed_ns += one->observed_ns;
-	if (q->up)
-		sum->observed_ns += now - q->since_ns;
-	if (q->seen)
-		sum->known_ns += now - q->first_ns;
+	hb_qos_make_room(sum, known_ns);
+	sum->observed_ns += (one->observed_ns + up_ns) >> sum->shift;
+	sum->known_ns += known_ns >> sum->shift;
 	hb_qos_add_detections(sum, one);
 	sum->mistakes += one->mistakes;
-	sum->wrong_ns += one->wrong_ns;
+	sum->wrong_ns += one->wrong_ns >> sum->shift;
 	sum->wrong_max_ns = max(sum->wrong_max_ns, one->wrong_max_ns);
 	sum->spans += one->spans;
-	sum->span_ns += one->span_ns;
+	sum->span_ns += one->span_ns >> sum->shift;
+}
+
+u64 hb_qos_ns(const struct hb_qos_sum *sum, u64 time)
+{
+	return time > U64_MAX >> sum->shift ? U64_MAX : time << sum->shift;
 }
 
 u64 hb_qos_mean(u64 total, u64 n)

@@ -10,6 +10,9 @@
 
 /**
  * struct hb_qos_sum - what adds up over peers; times are in ns
+ * @shift: the unit of @observed_ns, @known_ns, @wrong_ns and @span_ns is
+ *	2^shift ns, because the times of 1,000 peers would fill 64 bits
+ *	in 214 days
  * @observed_ns: time that peers were up and judged
  * @known_ns: time since they were first up
  * @detections: deaths declared by timeout
@@ -23,6 +26,7 @@
  * @span_ns: time lived from one to the next, in total
  */
 struct hb_qos_sum {
+	u8 shift;
 	u64 observed_ns;
 	u64 known_ns;
 	u64 detections;
@@ -89,6 +93,15 @@ void hb_qos_mistake(struct hb_qos *q, u64 duration);
  * @now: ns, up to when what goes on counts
  */
 void hb_qos_add(struct hb_qos_sum *sum, const struct hb_qos *q, u64 now);
+
+/**
+ * hb_qos_ns() - convert a time from the unit of a sum
+ * @sum: the sum
+ * @time: one of the times that &hb_qos_sum.shift names, or a mean of it
+ *
+ * Return: ns, or U64_MAX for more than 584 years.
+ */
+u64 hb_qos_ns(const struct hb_qos_sum *sum, u64 time);
 
 /**
  * hb_qos_mean() - mean of times

@@ -145,6 +145,36 @@ static void hb_qos_adds_up(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, sum.detection_min_ns, 20);
 }
 
+/* Ten of a thousand peers are down. The others are wronged for a second after
+ * each third of the time.
+ */
+static void hb_qos_lasts_ten_years(struct kunit *test)
+{
+	const u64 third = 1217ULL * 86400 * S, now = 3 * third;
+	struct hb_qos lives = {}, dead = {};
+	struct hb_qos_sum sum = {};
+	u64 mean;
+	int i;
+
+	hb_qos_up(&dead, 0);
+	hb_qos_gone(&dead, 0);
+	hb_qos_up(&lives, 0);
+	for (i = 1; i < 3; i++) {
+		hb_qos_gone(&lives, i * third);
+		hb_qos_mistake(&lives, S);
+		hb_qos_up(&lives, i * third + S);
+	}
+	for (i = 0; i < 1000; i++)
+		hb_qos_add(&sum, i % 100 ? &lives : &dead, now);
+	KUNIT_EXPECT_EQ(test, hb_qos_availability_ppb(&sum) / 100, 9899999);
+	KUNIT_EXPECT_EQ(test, hb_qos_accuracy_ppb(&sum) / 10, 99999999);
+	KUNIT_EXPECT_EQ(test, hb_qos_ns(&sum, sum.observed_ns), U64_MAX);
+	mean = hb_qos_ns(&sum, hb_qos_mean(sum.span_ns, sum.spans));
+	KUNIT_EXPECT_EQ(test, mean, third);
+	mean = hb_qos_ns(&sum, hb_qos_mean(sum.wrong_ns, sum.mistakes));
+	KUNIT_EXPECT_EQ(test, mean, S);
+}
+
 /* A thousand peers for a hundred years each, and one wrong second */
 static void hb_qos_does_not_overflow(struct kunit *test)
 {
@@ -169,6 +199,7 @@ static struct kunit_case hb_qos_cases[] = {
 	KUNIT_CASE(hb_qos_mistakes),
 	KUNIT_CASE(hb_qos_one_mistake_has_no_recurrence),
 	KUNIT_CASE(hb_qos_adds_up),
+	KUNIT_CASE(hb_qos_lasts_ten_years),
 	KUNIT_CASE(hb_qos_does_not_overflow),
 	{}
 };

@@ -997,7 +997,7 @@ attribute-sets:
       -
         name: observed-ns
         type: uint
-        doc: Time that peers were up and judged.
+        doc: Time that peers were up and judged. A sum stops at 584 years.
       -
         name: detections
         type: uint
