@@ -190,13 +190,13 @@ static bool by_firewall(struct hb_exam *exam, const struct hb_rec *path,
 		hb_advise(advice, HB_CAUSE_FIREWALL_IN,
 			  "this machine receives heartbeats of the peer, but drops them");
 		return hb_advise_how(advice,
-				     "open UDP port %u in its firewall, see 'nft list ruleset' or 'firewall-cmd --list-all'",
+				     "open UDP port %u in its firewall, see 'nft list ruleset', 'firewall-cmd --list-all' or 'ufw status verbose'",
 				     own_port(exam, path));
 	}
 	hb_advise(advice, HB_CAUSE_FIREWALL,
 		  "this machine's own firewall refuses the heartbeats");
 	return hb_advise_how(advice,
-			     "let it send to UDP port %llu, see 'nft list ruleset' or 'firewall-cmd --list-all'",
+			     "let it send to UDP port %llu, see 'nft list ruleset', 'firewall-cmd --list-all' or 'ufw status verbose'",
 			     hb_uint(path, HB_A_PATH_PORT));
 }
 

@@ -138,7 +138,7 @@ test_a_firewall_for_input()
 	refuse 0 "$text" as_nobody "$A"
 	refuse 1 "$text" as_nobody "$A" check
 	refuse 3 "$text" as_nobody "$A" doctor
-	check "firewalld" shows "$A" "firewall-cmd --list-all"
+	check "firewalld and ufw" shows "$A" "'firewall-cmd --list-all' or 'ufw status verbose'"
 	check_not "the other node" shows "$B" "drops them"
 	# A dead peer is not blamed on the firewall.
 	silence "$B"
