@@ -174,9 +174,9 @@ static const struct hb_names candidacy_names = {
 } };
 
 static const struct hb_names feature_names = {
-	"feature", 10, (const char *const[]){
+	"feature", 11, (const char *const[]){
 	"base", "networks", "fences", "peer-keys", "bfd", "extra-since",
-	"addresses", "removal", "forecast", "removal-events"
+	"addresses", "removal", "forecast", "removal-events", "reclaim"
 } };
 
 static const struct hb_set key_set = {
@@ -467,7 +467,7 @@ static const struct hb_set member_set = {
 } };
 
 static const struct hb_set address_set = {
-	"address", 6, (const struct hb_attr[]){
+	"address", 7, (const struct hb_attr[]){
 	{ },
 	{ "addr4", HB_KIND_ADDR, 4 },
 	{ "addr6", HB_KIND_ADDR },
@@ -476,6 +476,8 @@ static const struct hb_set address_set = {
 	{ "ifname", HB_KIND_STRING },
 	{ "ifindex", HB_KIND_DEV, 4 },
 	{ "rival", HB_KIND_MAC },
+	{ "reclaim", HB_KIND_NONE,
+	  .needs = HB_FEATURE_RECLAIM },
 } };
 
 static const struct hb_set group_set = {

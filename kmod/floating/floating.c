@@ -267,6 +267,8 @@ static void hb_floating_inherit(struct hb_floating *f, struct hb_floating *old)
 	spin_lock_bh(&old->lock);
 	old->dead = true;
 	f->stopped = old->stopped;
+	f->installer.left = old->installer.left;
+	atomic64_set(&f->gate.lifted_ns, atomic64_read(&old->gate.lifted_ns));
 	f->device_candidacy = old->device_candidacy;
 	f->changes = old->changes;
 	atomic64_add(atomic64_read(&old->gate.drops), &f->gate.drops);

@@ -72,6 +72,8 @@ static bool hb_gate_passes(const struct hb_gate *gate,
 
 static noinline unsigned int hb_gate_drop(struct hb_gate *gate)
 {
+	if (hb_gate_is_lifted(gate))
+		return NF_ACCEPT;
 	atomic64_inc(&gate->drops);
 	return NF_DROP_ERR(HB_GATE_ERROR);
 }

@@ -41,6 +41,7 @@ struct hb_gate_address {
 /**
  * struct hb_gate - the addresses of a group, and their hooks in netfilter
  * @until_ns: the gate is open until this time on CLOCK_MONOTONIC_RAW
+ * @lifted_ns: from this time on the same clock, it drops nothing; or 0
  * @overheard_ns: when another machine last spoke for an address, or 0
  * @drops: number of packets that the gate has dropped
  * @n: number of addresses; like them, it is constant
@@ -50,6 +51,7 @@ struct hb_gate_address {
  */
 struct hb_gate {
 	atomic64_t until_ns;
+	atomic64_t lifted_ns;
 	atomic64_t overheard_ns;
 	atomic64_t drops;
 	unsigned int n;
@@ -72,6 +74,20 @@ struct hb_gate {
 static inline bool hb_gate_is_open(const struct hb_gate *gate)
 {
 	return ktime_get_raw_ns() < (u64)atomic64_read(&gate->until_ns);
+}
+
+/**
+ * hb_gate_is_lifted() - has this node left, and handed the addresses over?
+ * @gate: the gate
+ *
+ * Context: any.
+ * Return: true if all packets pass, although this node has no lease.
+ */
+static inline bool hb_gate_is_lifted(const struct hb_gate *gate)
+{
+	u64 from = atomic64_read(&gate->lifted_ns);
+
+	return from && ktime_get_raw_ns() >= from;
 }
 
 /**

@@ -157,13 +157,11 @@ static enum hb_candidacy hb_install_await_probes(struct hb_installer *in,
 	return now < in->probed_ns ? HB_CANDIDACY_STARTING : candidacy;
 }
 
-u64 hb_install_look(struct hb_installer *in)
+static u64 hb_install_look_locked(struct hb_installer *in, u64 now)
 {
 	enum hb_candidacy candidacy;
-	u64 now, next;
+	u64 next;
 
-	mutex_lock(&in->lock);
-	now = ktime_get_ns();
 	in->scope = test_and_clear_bit(HB_INSTALL_SEARCH, &in->flags) ?
 		    HB_LINK_ALL : HB_LINK_CHOSEN;
 	in->holds = !in->dry_run && hb_gate_is_open(in->gate);
@@ -174,6 +172,16 @@ u64 hb_install_look(struct hb_installer *in)
 	next = in->announce_ns;
 	if (now < in->probed_ns)
 		next = min(next, in->probed_ns);
+	return next;
+}
+
+u64 hb_install_look(struct hb_installer *in)
+{
+	u64 next = KTIME_MAX;
+
+	mutex_lock(&in->lock);
+	if (!in->left)
+		next = hb_install_look_locked(in, ktime_get_ns());
 	mutex_unlock(&in->lock);
 	return next;
 }
@@ -184,18 +192,21 @@ static bool hb_install_is_woken(struct hb_installer *in)
 	       kthread_should_stop();
 }
 
-static void hb_install_remove_all(struct hb_installer *in)
+bool hb_install_remove_all(struct hb_installer *in)
 {
 	struct hb_gate_address *each;
+	bool gone = true;
 
-	mutex_lock(&in->lock);
+	lockdep_assert_held(&in->lock);
 	in->scope = HB_LINK_ALL;
 	hb_for_each_address(each, in->gate) {
-		if (!each->handed_over && !hb_install_remove(in, each))
-			pr_err("the kernel does not delete the floating address %pI6c\n",
-			       &each->addr);
+		if (each->handed_over || hb_install_remove(in, each))
+			continue;
+		pr_err("the kernel does not delete the floating address %pI6c\n",
+		       &each->addr);
+		gone = false;
 	}
-	mutex_unlock(&in->lock);
+	return gone;
 }
 
 static void hb_install_sleep(struct hb_installer *in, u64 until_ns)
@@ -215,7 +226,10 @@ static int hb_install_thread(void *arg)
 	complete(&in->runs);
 	while (!kthread_should_stop())
 		hb_install_sleep(in, hb_install_look(in));
-	hb_install_remove_all(in);
+	mutex_lock(&in->lock);
+	if (!in->left)
+		hb_install_remove_all(in);
+	mutex_unlock(&in->lock);
 	return 0;
 }
 

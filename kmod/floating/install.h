@@ -29,6 +29,7 @@ enum hb_install_flag {
  * @flags: enum hb_install_flag; atomic
  * @lock: protects all that follows, and serialises the work on the addresses;
  *	taken under the namespace's lock, and before RTNL
+ * @left: this node has left, so the thread touches no address, and is silent
  * @scope: the devices that this look considers
  * @holds: the addresses were installed at the last look
  * @probed_ns: when the first probes have had their time, or 0 before them
@@ -48,6 +49,7 @@ struct hb_installer {
 	unsigned long flags;
 
 	struct mutex lock;	/* protects all that follows */
+	bool left;
 	enum hb_link_scope scope;
 	bool holds;
 	u64 probed_ns;
@@ -76,11 +78,20 @@ void hb_install_start(struct hb_installer *in);
 
 /**
  * hb_install_exit() - delete the addresses that are not handed over, and end
- * @in: a thread that never ran deletes nothing
+ * @in: a thread that never ran deletes nothing, nor one whose node has left
  *
  * Context: process; may wait for RTNL.
  */
 void hb_install_exit(struct hb_installer *in);
+
+/**
+ * hb_install_remove_all() - delete the addresses that are not handed over
+ * @in: the thread
+ *
+ * Context: process, with CAP_NET_ADMIN, under &hb_installer.lock.
+ * Return: false if a device still has one of them.
+ */
+bool hb_install_remove_all(struct hb_installer *in);
 
 /**
  * hb_install_wake() - let the thread look again

@@ -7,6 +7,7 @@
 
 #include "floating/announce.h"
 #include "floating/floating.h"
+#include "floating/leave.h"
 #include "floating/link.h"
 #include "netlink/change.h"
 #include "peer/members.h"
@@ -98,6 +99,7 @@ static int hb_change_add_address(struct hb_change *c, const struct nlattr *nest,
 		return hb_nl_refuse(extack, nest, -EEXIST,
 				    "a group has this address already: to give it another group, first remove it on all members");
 	if (!f->installer.dry_run && !hb_floating_has(c->hn, addr) &&
+	    !nla_find_nested(nest, HB_A_ADDRESS_RECLAIM) &&
 	    hb_link_find(c->hn->net, address, HB_LINK_ALL).ifindex)
 		return hb_nl_refuse(extack, nest, -EADDRNOTAVAIL,
 				    "this machine has the address already, so it can't float");
@@ -353,6 +355,8 @@ void hb_change_follow_peers(struct hb_net *hn)
 
 	list_for_each_entry(f, &hn->floating, list) {
 		stopped = !hb_change_has_peers(f);
+		if (!stopped)
+			hb_floating_return(f);
 		hb_floating_stop(f, stopped);
 		if (stopped)
 			hb_install_look(&f->installer);

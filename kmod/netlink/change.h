@@ -291,7 +291,8 @@ void hb_change_forget_floating(struct hb_change *c);
  * hb_change_follow_peers() - stop the addresses of groups without enabled peers
  * @hn: the namespace, whose peers may have changed
  *
- * The other addresses go on. Those that stop are deleted on return.
+ * The other addresses go on, also after a leave. Those that stop are deleted on
+ * return.
  *
  * Context: process, under the namespace's lock.
  */

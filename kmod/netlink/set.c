@@ -3,7 +3,7 @@
 #include <linux/sched.h>
 #include <net/genetlink.h>
 
-#include "floating/floating.h"
+#include "floating/leave.h"
 #include "bfd/bfd.h"
 #include "group/lease.h"
 #include "netlink/change.h"
@@ -75,6 +75,9 @@ static void hb_nl_switch_all(struct hb_net *hn, bool enabled, u8 reason,
 		cond_resched();
 	}
 	hb_change_follow_peers(hn);
+	/* A machine that shuts down still runs its NAT, and keeps its gate. */
+	if (reason == HB_REASON_LEAVE)
+		hb_floating_leave_all(hn);
 	hn->generation++;
 }
 

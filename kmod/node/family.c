@@ -51,13 +51,14 @@ static const struct netlink_range_validation hb_a_group_preempt_us_range = {
 };
 
 /* Common nested types */
-const struct nla_policy hb_address_nl_policy[HB_A_ADDRESS_RIVAL + 1] = {
+const struct nla_policy hb_address_nl_policy[HB_A_ADDRESS_RECLAIM + 1] = {
 	[HB_A_ADDRESS_ADDR4] = { .type = NLA_BE32, },
 	[HB_A_ADDRESS_ADDR6] = NLA_POLICY_EXACT_LEN(16),
 	[HB_A_ADDRESS_PREFIX_LEN] = NLA_POLICY_RANGE(NLA_U32, 1, 128),
 	[HB_A_ADDRESS_IFNAME] = { .type = NLA_NUL_STRING, .len = HB_IFNAME_MAX, },
 	[HB_A_ADDRESS_IFINDEX] = { .type = NLA_U32, },
 	[HB_A_ADDRESS_RIVAL] = NLA_POLICY_EXACT_LEN(6),
+	[HB_A_ADDRESS_RECLAIM] = { .type = NLA_FLAG, },
 };
 
 const struct nla_policy hb_bfd_key_nl_policy[HB_A_BFD_KEY_SECRET + 1] = {

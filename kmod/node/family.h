@@ -13,7 +13,7 @@
 #include <uapi/linux/hb.h>
 
 /* Common nested types */
-extern const struct nla_policy hb_address_nl_policy[HB_A_ADDRESS_RIVAL + 1];
+extern const struct nla_policy hb_address_nl_policy[HB_A_ADDRESS_RECLAIM + 1];
 extern const struct nla_policy hb_bfd_key_nl_policy[HB_A_BFD_KEY_SECRET + 1];
 extern const struct nla_policy hb_group_change_nl_policy[HB_A_GROUP_SERVICE_OPTIONAL + 1];
 extern const struct nla_policy hb_groups_nl_policy[HB_A_GROUPS_GROUP + 1];

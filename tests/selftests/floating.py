@@ -324,15 +324,8 @@ def test_dry_run(net):
     wait_for("the address", lambda: has(net.nodes[1]))
 
 
-def test_the_way_back_to_keepalived(net):
-    """A node that has left still silences the address, until its group is gone."""
+def test_a_file_without_the_group(net):
     _, n2, _ = net.start()
-    for node in net.nodes:
-        check("leave", node.hbctl("leave")[0], 0)
-    n2.ip(f"addr add {ADDRESS}/24 dev eth0")
-    check("after a stop", reaches(net.client), False)
-    net.apply(*net.nodes)
-    wait_for("hb's holder", lambda: reaches(net.client))
     file = pathlib.Path(net.file)
     file.write_text(file.read_text().partition("[Group")[0])
     net.apply(*net.nodes)

@@ -5,18 +5,27 @@
 # would delete the address there. So a local route stands in for a thread that is late.
 
 import contextlib
+import os
 import select
 import socket
 import struct
 import sys
+import time
 
-from nodes import Node, check, run, trap, wait_for
-from subnet import (ADDRESS, ADDRESS6, batch, card, family_of, group, inside, main, reaches, says,
-                    socket_in, sysctl, will_say)
+from nodes import Node, Skip, check, run, trap, wait_for
+from subnet import (ADDRESS, ADDRESS6, batch, candidacies, card, family_of, group, has, inside,
+                    main, reaches, says, socket_in, sysctl, will_say)
 
 BOTH = f"{ADDRESS}/24 {ADDRESS6}/64"
 PORT = 5000
 IP_TRANSPARENT, IPV6_TRANSPARENT = 19, 75
+# The longest lease, and a time after which a node that has left has no gate
+HANDOVER_S, LIFTED_S = 5.1, 6.5
+
+
+def need_debians_kernel(why):
+    if os.environ.get("HB_VEHICLE", "").startswith("uml"):
+        raise Skip(f"User-Mode Linux has no {why}")
 
 
 def lead_to(net, node):
@@ -138,6 +147,81 @@ def test_each_node_translates_the_address(net):
     says(n2, "group", 0, "dropped here without the lease")
 
 
+def test_a_published_port_while_hb_stops(net):
+    """As with docker run -p ADDRESS:PORT:PORT. Conntrack goes on translating for a client that
+    still knows the card of the former holder, although no device has the address."""
+    def is_served():
+        return arrives(net.client, "10.0.0.99", ADDRESS, pod, "10.7.0.2") is not None
+
+    n1, n2, _ = net.start()
+    inside(n1, "nft", f"""table ip nat {{
+        chain in {{ type nat hook prerouting priority -100
+            iifname != "pod" ip daddr {ADDRESS} udp dport {PORT} dnat to 10.7.0.2; }}
+        chain out {{ type nat hook postrouting priority 100
+            ip saddr 10.7.0.0/24 oifname != "pod" masquerade; }}
+    }}""")
+    with pod_on(n1) as pod:
+        lead_to(net, n1)
+        check("on the holder", is_served(), True)
+        began = time.monotonic()
+        n1.hbctl("leave")
+        check("at once", (has(n1), is_served()), (False, False))
+        wait_for("the next holder", lambda: has(n2))
+        wait_for("the end of the gate", is_served)
+        assert time.monotonic() - began > HANDOVER_S
+        net.apply(n1)
+        check("after a start", is_served(), False)
+        for what, words in (("a restart", ["leave"]), ("a reboot", ["leave", "reboot"]),
+                            ("a shutdown", ["leave", "shutdown"]),
+                            ("disabled peers", ["peer", "disable", "all"])):
+            check(what, (n1.hbctl(*words)[0], is_served()), (0, False))
+            if what == "a restart":
+                net.apply(n1)
+            time.sleep(LIFTED_S)
+            check(f"long after {what}", is_served(), False)
+            net.apply(n1)
+
+
+def stop_and_set_by_hand(net):
+    """All members leave, and n2 gets the addresses at once."""
+    n2 = net.start(Address=BOTH)[1]
+    for node in net.nodes:
+        check("leave", node.hbctl("leave")[0], 0)
+    batch(n2, *(f"addr add {each} dev eth0" for each in BOTH.split()))
+    time.sleep(LIFTED_S)
+    lead_to(net, n2)
+    check_by_hand(net, "after a stop")
+
+
+def check_by_hand(net, when):
+    wait_for(when, lambda: reaches(net.client) and reaches(net.client, ADDRESS6))
+    for address in ADDRESS, ADDRESS6:
+        check(when, [node.name for node in net.nodes if has(node, address)], ["n2"])
+
+
+def test_a_stopped_node_leaves_the_address_alone(net):
+    stop_and_set_by_hand(net)
+    n2 = net.nodes[1]
+    n2.do("group-set", {"name": "web", "lease-time-us": 300000, "address": [{"addr4": ADDRESS}],
+                        "member": [{"name": each.name, "rank": 1} for each in net.nodes]})
+    check_by_hand(net, "with other settings")
+    for words in ["leave"], ["leave", "reboot"], ["node", "del"]:
+        check(words, n2.hbctl(*words)[0], 0)
+        check_by_hand(net, f"after {words}")
+
+
+def test_a_node_that_returns_probes_again(net):
+    stop_and_set_by_hand(net)
+    n1, n2, n3 = net.nodes
+    net.apply(n1, n3)
+    time.sleep(LIFTED_S)
+    check("while n2 has it", (candidacies(n1)["n1"], has(n1)), ("in-use", False))
+    net.apply(n2)
+    check("after its start", (has(n2), has(n2, ADDRESS6)), (False, False))
+    wait_for("a holder", lambda: group(n3).get("holder"))
+    net.settles_on(n1 if group(n3)["holder"] == "n1" else n2)
+
+
 def test_advice_names_the_gate(net):
     """NAT is chosen at the first packet of a connection, so the witness must not begin."""
     n2 = net.nodes[1]
@@ -161,6 +245,7 @@ def balance(node, server):
 
 def test_ipvs(net):
     """The standby is the real server, and has the address as its gateway to the client."""
+    need_debians_kernel("IPVS")
     run("modprobe", "ip_vs_rr")
     n1, n2, n3 = net.start()
     for node in n1, n3:
@@ -178,6 +263,7 @@ def test_ipvs(net):
 
 def test_ipsec(net):
     """A gateway wraps what it forwards for the witness."""
+    need_debians_kernel("IPsec")
     n1, n2, n3 = net.start()
     tunnel = f"src {ADDRESS} dst 10.0.0.99 proto esp spi 1 mode tunnel"
     for node in n1, n2:
@@ -205,6 +291,7 @@ def test_a_pause(net):
     def accepts():
         return arrives(net.client, "fd00::99", ADDRESS6, n1, "::") is not None
 
+    need_debians_kernel("kprobes")
     # No other packet of this test meets these functions.
     ways = {"udp_v6_early_demux": accepts, "icmp_echo": lambda: reaches(net.client)}
     n1 = net.nodes[0]

@@ -859,6 +859,11 @@ definitions:
         doc: |
           Events tell of a peer that is added or deleted, and of a group that is
           deleted or replaced.
+      -
+        name: reclaim
+        doc: |
+          A group can take a floating address that this machine has already, and
+          a node that has left neither silences nor deletes its addresses.
 
 attribute-sets:
   -
@@ -955,6 +960,8 @@ attribute-sets:
           Take the node out of the cluster: say goodbye to every peer, with
           reason leave, and put it admin-down. Goes only with leave-reason.
           A peer with an owner stays, unless the reason is reboot or shutdown.
+          The node deletes its floating addresses. With the reason leave, it
+          stops silencing them 6 seconds later.
       -
         name: qos
         type: nest
@@ -2255,6 +2262,12 @@ attribute-sets:
           in replies.
         checks:
           exact-len: 6
+      -
+        name: reclaim
+        type: flag
+        doc: |
+          The address floats even if this machine has it already, so the kernel
+          deletes it there. Only in requests. Needs the feature reclaim.
   -
     name: group
     attributes:

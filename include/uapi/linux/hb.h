@@ -576,6 +576,9 @@ enum hb_candidacy {
  *   be demoted.
  * @HB_FEATURE_REMOVAL_EVENTS: Events tell of a peer that is added or deleted,
  *   and of a group that is deleted or replaced.
+ * @HB_FEATURE_RECLAIM: A group can take a floating address that this machine
+ *   has already, and a node that has left neither silences nor deletes its
+ *   addresses.
  */
 enum hb_feature {
 	HB_FEATURE_BASE = 1,
@@ -588,9 +591,10 @@ enum hb_feature {
 	HB_FEATURE_REMOVAL = 128,
 	HB_FEATURE_FORECAST = 256,
 	HB_FEATURE_REMOVAL_EVENTS = 512,
+	HB_FEATURE_RECLAIM = 1024,
 
 	/* private: */
-	HB_FEATURE_MASK = 1023,
+	HB_FEATURE_MASK = 2047,
 };
 
 enum {
@@ -899,6 +903,7 @@ enum {
 	HB_A_ADDRESS_IFNAME,
 	HB_A_ADDRESS_IFINDEX,
 	HB_A_ADDRESS_RIVAL,
+	HB_A_ADDRESS_RECLAIM,
 
 	__HB_A_ADDRESS_MAX,
 	HB_A_ADDRESS_MAX = (__HB_A_ADDRESS_MAX - 1)
