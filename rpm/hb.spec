@@ -33,6 +33,11 @@ if [ -d /sys/module/hb ] &&
     echo "hb: to keep hb, run 'hbctl apply'" >&2
     exit 1
 fi}
+# hb.service may not have run, and the module would go on silencing floating addresses.
+%global leave_the_addresses %{expand:
+if [ -d /sys/module/hb ] && hbctl -j group 2> /dev/null | grep -q '"address":'; then
+    hbctl leave || :
+fi}
 
 Name: hb
 Version: 0
@@ -137,7 +142,7 @@ make %{hb_make} DESTDIR=%{buildroot} DOCDIR=%{_datadir}/doc/hbctl install instal
 chmod 0755 %{buildroot}%{_libdir}/libhb.so.0
 # Debian's rpm fails to do this.
 gzip -9n %{buildroot}%{_mandir}/man?/*
-install -d %{buildroot}%{_sysconfdir}/hb %{buildroot}/run/hb
+install -d %{buildroot}%{_sysconfdir}/hb %{buildroot}/run/hb %{buildroot}/var/lib/hb
 install -D -m 0644 -t %{buildroot}%{units}-preset rpm/80-hb.preset
 
 source=%{buildroot}%{_usrsrc}/hb-%{version}
@@ -185,6 +190,7 @@ if %{booted}; then
         hb-act-cleanup.service hb-yield.service || :
     # Without hbctl, nobody could disarm the fence.
     %{keep_for_a_lease}
+    %{leave_the_addresses}
     systemctl stop hb-goodbye.service hb-metrics.timer || :
 fi
 systemctl --no-reload --quiet disable hb.service hb-act.service hb-units.service hb-ring.service \
@@ -193,7 +199,7 @@ systemctl --no-reload --quiet disable hb.service hb-act.service hb-units.service
 %postun -n hbctl
 [ "$1" = 0 ] || exit 0
 # Old metrics would look like new ones. 'hbctl patroni setup' has written the drop-in.
-rm -rf /run/hb
+rm -rf /run/hb /var/lib/hb
 rm -f /var/lib/prometheus/node-exporter/hb.* \
     %{_sysconfdir}/systemd/system/*.service.d/hb-patroni.conf
 ! %{booted} || systemctl daemon-reload || :
@@ -221,6 +227,7 @@ if [ "$1" = 0 ]; then
         # These daemons would load the module again.
         systemctl stop 'hb.*' 'hb-act.*' 'hb-units.*' 'hb-ring.*' 'hb-kube*' 'hb-etcd@*' || :
         %{keep_for_a_lease}
+        %{leave_the_addresses}
         systemctl stop 'hb-frr*' || :
         modprobe -r hb || :
     fi
@@ -289,6 +296,7 @@ systemctl --no-reload --quiet disable hb-kube.service || :
 %license COPYING
 %dir %{_sysconfdir}/hb
 %ghost %dir /run/hb
+%dir /var/lib/hb
 %{_sbindir}/hb*
 # Fedora has only one folder for programs.
 %if "%{_bindir}" != "%{_sbindir}"

@@ -11,7 +11,7 @@
 #include "base/text.h"
 #include "plan/apply.h"
 #include "plan/daemons.h"
-#include "plan/plan.h"
+#include "plan/floated.h"
 #include "plan/record.h"
 #include "state/peers.h"
 #include "state/port.h"
@@ -82,6 +82,7 @@ static int plan_make(struct work *w, struct hb_conn *conn, unsigned int flags)
 static void work_free(struct work *w)
 {
 	free(w->plan.peers);
+	free(w->plan.reclaimed);
 	hb_present_free(&w->now);
 	hb_spec_free(&w->spec);
 	hb_cluster_free(&w->cluster);
@@ -135,7 +136,7 @@ static int plan_check(struct work *w, struct hb_conn *conn, unsigned int flags)
 {
 	unsigned int strict = is_booting(w) ? 0 : HB_FLOATING_STRICT;
 
-	return left_check(w) ?:
+	return left_check(w) ?: hb_plan_reclaim(&w->plan) ?:
 	       hb_plan_check_floating(&w->plan, HB_FLOATING_PATHS | strict) ?:
 	       hb_plan_check_holders(conn, &w->plan, &w->cluster,
 				     flags & HB_APPLY_FORCE);
@@ -216,6 +217,8 @@ static int plan_apply(struct work *w, struct hb_conn *conn, unsigned int flags)
 	if (!diff && sets_keys(&w->plan) &&
 	    !hb_cluster_is_default(w->cluster.file))
 		hb_record_key_set(conn, NULL);
+	if (!diff && !w->spec.early && hb_cluster_is_default(w->cluster.file))
+		hb_floated_write(&w->plan);
 	if (diff && w->now.keys_unknown)
 		hb_warn("the loaded module cannot compare the keys of pairs, so 'hbctl apply' always sets them");
 	if (!diff) {

@@ -60,6 +60,8 @@ struct hb_plan {
 	bool services;
 	bool groups;
 	bool resend_keys;	/* keys that may be others count as a change */
+	struct hb_addr *reclaimed;	/* the caller frees this too */
+	size_t n_reclaimed;
 };
 
 /* compare.c: fill in a @plan that has @spec and @now. */
@@ -104,6 +106,11 @@ unsigned int hb_plan_own_rank(const struct hb_plan *plan,
 /* Whether the kernel's @group lacks this address. @group may be NULL. */
 bool hb_plan_address_is_new(const struct hb_rec *group,
 			    const struct hb_addr *addr);
+
+/* reclaim.c: refuse a new floating address that this machine has already,
+ * unless it is a leftover. Fill in @plan->reclaimed with those.
+ */
+int hb_plan_reclaim(struct hb_plan *plan);
 
 /* holder.c: refuse a plan that takes floating addresses from all nodes. With
  * @force, only warn.

@@ -121,7 +121,8 @@ static void put_service(struct hb_conn *conn,
 	hb_nest_end(conn);
 }
 
-static void put_floating(struct hb_conn *conn, const struct hb_group_spec *spec)
+static void put_floating(struct hb_conn *conn, const struct hb_plan *plan,
+			 const struct hb_group_spec *spec)
 {
 	const struct hb_group_section *group = spec->floats;
 	const struct hb_addr *addr;
@@ -135,6 +136,8 @@ static void put_floating(struct hb_conn *conn, const struct hb_group_spec *spec)
 		hb_put_uint(conn, HB_A_ADDRESS_PREFIX_LEN, addr->prefix);
 		if (*addr->dev)
 			hb_put_str(conn, HB_A_ADDRESS_IFNAME, addr->dev);
+		if (hb_addr_among(addr, plan->reclaimed, plan->n_reclaimed))
+			hb_put_flag(conn, HB_A_ADDRESS_RECLAIM);
 		hb_nest_end(conn);
 	}
 	for (attr = hb_floating_integers; *attr; attr++)
@@ -144,7 +147,8 @@ static void put_floating(struct hb_conn *conn, const struct hb_group_spec *spec)
 		hb_put_str(conn, HB_A_GROUP_SERVICE, group->service);
 }
 
-static void put_group(struct hb_conn *conn, const struct hb_group_spec *spec)
+static void put_group(struct hb_conn *conn, const struct hb_plan *plan,
+		      const struct hb_group_spec *spec)
 {
 	const unsigned int *attr;
 	size_t i;
@@ -170,7 +174,7 @@ static void put_group(struct hb_conn *conn, const struct hb_group_spec *spec)
 	if (*spec->target)
 		hb_put_str(conn, HB_A_GROUP_FENCE_TARGET, spec->target);
 	if (spec->floats)
-		put_floating(conn, spec);
+		put_floating(conn, plan, spec);
 	hb_nest_end(conn);
 }
 
@@ -260,7 +264,7 @@ static int plan_try(struct hb_conn *conn, const struct hb_plan *plan,
 	if (plan->groups) {
 		hb_nest_begin(conn, HB_A_CHANGE_GROUPS);
 		for (i = 0; i < spec->n_groups; i++)
-			put_group(conn, &spec->groups[i]);
+			put_group(conn, plan, &spec->groups[i]);
 		hb_nest_end(conn);
 	}
 	if (flags & HB_APPLY_FORCE)

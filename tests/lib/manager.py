@@ -57,6 +57,7 @@ def install_hb():
     with open(f"{modules}/modules.dep", "w", encoding="ascii") as file:
         file.write("extra/hb.ko:\n")
     os.makedirs("/run/hb")
+    os.makedirs("/var/lib/hb")
 
 
 class Manager:

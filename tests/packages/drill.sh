@@ -384,7 +384,7 @@ leftovers()
 {
 	local left
 	left=$(ls -d /etc/hb /run/hb /lib/modules/*/updates/dkms/hb* /usr/src/hb* /var/lib/dkms/hb \
-		/sys/module/hb /etc/systemd/system/*/hb.service \
+		/var/lib/hb /sys/module/hb /etc/systemd/system/*/hb.service \
 		/var/lib/systemd/deb-systemd-helper-*/hb* "$METRICS"/hb.* 2> /dev/null)
 	echo "$left"
 	[[ ! $left ]]

@@ -8,19 +8,22 @@ import http.server
 import os
 import pathlib
 import shutil
+import socket
 import subprocess
 import sys
 import threading
 import time
 
 from manager import Manager, install_hb
-from nodes import HBCTL, check, run_tests, sets_up, skip, wait_for
+from nodes import HBCTL, ROOT, check, run_tests, sets_up, skip, wait_for
 from pages import blocks
-from subnet import ADDRESS, Subnet, batch, candidacies, check_within, end, has, inside, serve
+from subnet import (ADDRESS, ADDRESS6, Subnet, batch, candidacies, check_within, end, has, inside,
+                    reaches, serve)
 
 CONF, UNITS, CALLS = "/etc/hb/hb.conf", "/etc/systemd/system", pathlib.Path("/run/calls")
 FOLLOWS = blocks("address", "Follow a server")[-1]
 HTTP_CHECK, NOTIFY, ROUTE, TWO_NODES = blocks("address", "Recipes")
+RECORD = pathlib.Path("/var/lib/hb/floating.n1")
 ENTER, net = [], None
 
 
@@ -101,6 +104,10 @@ def a_route_follows(*_):
         move_to(node)
         wait_for("the route", lambda node=node: ("via 192.0.2.1" in inside(n1, "ip", "route")) ==
                  (node is n1))
+    # A network manager that sets the device up anew deletes all that it does not know.
+    for command in "addr flush dev eth1", "route del default":
+        n1.ip(command)
+        wait_for(f"the route after {command}", lambda: "via 192.0.2.1" in inside(n1, "ip", "route"))
     disable("route.service")
     apply(Address=f"{ADDRESS}/24")
 
@@ -142,6 +149,129 @@ def an_http_check_rises_and_falls(*_):
     end(other)
 
 
+def boot(*commands):
+    """The module and /run forget this node, the network comes up, and hb starts. Returns whether
+    it does."""
+    do("systemctl", "stop", "hb")
+    do("systemctl", "reset-failed")
+    do("hbctl", "node", "del")
+    for path in pathlib.Path("/run/hb").glob("applied.*"):
+        path.unlink()
+    batch(net.nodes[0], *commands)
+    return not subprocess.call((*ENTER, "systemctl", "start", "hb"), stderr=subprocess.DEVNULL)
+
+
+def check_refusal(*texts):
+    do("systemctl", "stop", "hb")
+    code, out = net.nodes[0].hbctl("apply")
+    assert code == 1 and all(text in out for text in texts), out
+
+
+def await_candidate():
+    wait_for("a candidate", lambda: candidacies(net.nodes[1])["n1"] == "candidate")
+
+
+def a_node_boots_with_the_address(*_):
+    """The floating address comes first, so the own one is only a secondary address."""
+    n1, n2, _ = net.nodes
+    apply(Address=f"{ADDRESS}/24 {ADDRESS6}/64")
+    move_to(n2)
+    RECORD.unlink()
+    do("systemctl", "reload", "hb")
+    check("the record", RECORD.read_text(), f"{ADDRESS}\n{ADDRESS6}\n")
+    RECORD.write_text(f"of a later version\n{ADDRESS} web\n{ADDRESS6}\n")
+    check("the start", boot("addr del 10.0.0.1/24 dev eth0", f"addr add {ADDRESS}/24 dev eth0",
+                            "addr add 10.0.0.1/24 dev eth0", f"addr add {ADDRESS6}/64 dev eth0"),
+          True)
+    await_candidate()
+    check("its addresses", [has(n1, each) for each in (ADDRESS, ADDRESS6, "10.0.0.1")],
+          [False, False, True])
+    net.bring_up(n1)
+    net.tally()
+    net.stays_on(n2)
+    apply(Address=f"{ADDRESS}/24")
+    check("the record afterwards", RECORD.read_text(), f"{ADDRESS}\n")
+
+
+def the_heartbeats_need_the_address(*_):
+    """The node lacks its own address, so it finds itself in the file by its name."""
+    n1, name = net.nodes[0], socket.gethostname()
+    socket.sethostname("n1")
+    check("the start", boot("addr del 10.0.0.1/24 dev eth0", f"addr add {ADDRESS}/24 dev eth0"),
+          False)
+    check_refusal(f"{ADDRESS} is on eth0, and the heartbeats to n2 come from it")
+    socket.sethostname(name)
+    n1.ip(f"addr del {ADDRESS}/24 dev eth0")
+    net.bring_up(n1)
+    do("systemctl", "start", "hb")
+    await_candidate()
+    net.tally()
+
+
+def a_mistyped_address_stays_across_a_reboot(*_):
+    """The management address has once floated, and has been part of a dry run since."""
+    n1, own = net.nodes[0], "192.0.2.7"
+    batch(n1, "link add mgmt up type dummy", "addr add 192.0.2.1/24 dev mgmt")
+    net.more = f"[Group old]\nNodes=n1 n2 n3\nAddress={own}/24\nHolders=n1"
+    apply()
+    assert own in RECORD.read_text()
+    net.more += "\nAddressDryRun=yes"
+    apply()
+    net.more = ""
+    apply()
+    batch(n1, "addr flush dev mgmt", f"addr add {own}/24 dev mgmt")
+    good = pathlib.Path(CONF).read_text()
+    pathlib.Path(CONF).write_text(f"{good}Address={own}/24\n")
+    code, out = n1.hbctl("apply")
+    assert code == 1 and f"{own} is on mgmt" in out, out
+    check("the start", boot(), False)
+    check_refusal(f"{own} is on mgmt, and it has not floated here before",
+                  f"'ip address del {own}/24 dev mgmt'")
+    check("a start before its device has it", boot("addr flush dev mgmt"), True)
+    check("the next start", boot(f"addr add {own}/24 dev mgmt"), False)
+    check_refusal("it has not floated here before")
+    check("the address", has(n1, own), True)
+    pathlib.Path(CONF).write_text(good)
+    check("the start with the right file", boot(), True)
+    await_candidate()
+
+
+def the_address_by_hand_after_a_stop(*_):
+    n1, n2, n3 = net.nodes
+    move_to(n1)
+    do("systemctl", "stop", "hb")
+    net.settles_on(n2)
+    for node in n2, n3:
+        node.hbctl("leave")
+    n1.ip(f"addr add {ADDRESS}/24 dev eth0")
+    net.client.ip("neigh flush all")
+    wait_for("an answer", lambda: reaches(net.client))
+    net.settles_on(n1)
+    do("systemctl", "start", "hb")
+    check("after a start", (has(n1), reaches(net.client)), (False, False))
+    net.apply(n2, n3)
+    await_candidate()
+
+
+def a_removal_leaves_no_filter(*_):
+    """The node runs without hb.service, and a process keeps the module loaded."""
+    n1, n2, _ = net.nodes
+    for package in "hbctl", "hb-dkms":
+        do("systemctl", "stop", "hb")
+        do("hbctl", "peer", "enable", "all")
+        move_to(n1)
+        with open("/dev/hb/service", "wb"):
+            do("sh", f"{ROOT}/debian/{package}.prerm", "remove")
+        net.settles_on(n2)
+        check("leave", n2.hbctl("leave")[0], 0)
+        n1.ip(f"addr add {ADDRESS}/24 dev eth0")
+        net.client.ip("neigh flush all")
+        wait_for(f"an answer without {package}", lambda: reaches(net.client))
+        do("systemctl", "reset-failed")
+        do("systemctl", "start", "hb", "hb-act")
+        net.apply(n2)
+
+
 def the_file_for_two_nodes(*_):
     subprocess.run((HBCTL, "apply", "--syntax", "-"), input=TWO_NODES, text=True, check=True)
 
@@ -167,5 +297,7 @@ def the_address_moves_before_the_server_stops(*_):
 if not os.environ.get("HB_VEHICLE", "").startswith("uml"):
     skip("this test replaces the units and programs of its machine")
 sys.exit(run_tests([start, notify_scripts_run_only_on_the_holder, a_route_follows,
-                    an_http_check_rises_and_falls, the_file_for_two_nodes,
-                    the_address_moves_before_the_server_stops]))
+                    an_http_check_rises_and_falls, a_node_boots_with_the_address,
+                    the_heartbeats_need_the_address, a_mistyped_address_stays_across_a_reboot,
+                    the_address_by_hand_after_a_stop, a_removal_leaves_no_filter,
+                    the_file_for_two_nodes, the_address_moves_before_the_server_stops]))
