@@ -12,7 +12,7 @@ import struct
 import sys
 import time
 
-from nodes import Node, Skip, check, run, trap, wait_for
+from nodes import Node, Skip, check, in_virtual_time, run, trap, wait_for
 from subnet import (ADDRESS, ADDRESS6, batch, candidacies, card, family_of, group, has, inside,
                     main, reaches, says, socket_in, sysctl, will_say)
 
@@ -147,18 +147,26 @@ def test_each_node_translates_the_address(net):
     says(n2, "group", 0, "dropped here without the lease")
 
 
+def start_for_long(net, **changes):
+    """The client asks rarely, because each question costs real time."""
+    net.start(**changes)
+    net.asker.communicate()
+    net.watch(100000)
+    return net.nodes
+
+
 def test_a_published_port_while_hb_stops(net):
     """As with docker run -p ADDRESS:PORT:PORT. Conntrack goes on translating for a client that
     still knows the card of the former holder, although no device has the address."""
     def is_served():
         return arrives(net.client, "10.0.0.99", ADDRESS, pod, "10.7.0.2") is not None
 
-    n1, n2, _ = net.start()
+    n1, n2, _ = start_for_long(net)
     inside(n1, "nft", f"""table ip nat {{
         chain in {{ type nat hook prerouting priority -100
             iifname != "pod" ip daddr {ADDRESS} udp dport {PORT} dnat to 10.7.0.2; }}
         chain out {{ type nat hook postrouting priority 100
-            ip saddr 10.7.0.0/24 oifname != "pod" masquerade; }}
+            ip saddr 10.7.0.0/24 oifname != "pod" snat to 10.0.0.1; }}
     }}""")
     with pod_on(n1) as pod:
         lead_to(net, n1)
@@ -184,7 +192,7 @@ def test_a_published_port_while_hb_stops(net):
 
 def stop_and_set_by_hand(net):
     """All members leave, and n2 gets the addresses at once."""
-    n2 = net.start(Address=BOTH)[1]
+    n2 = start_for_long(net, Address=BOTH)[1]
     for node in net.nodes:
         check("leave", node.hbctl("leave")[0], 0)
     batch(n2, *(f"addr add {each} dev eth0" for each in BOTH.split()))
@@ -243,6 +251,7 @@ def balance(node, server):
             "4s2sIiII", socket.inet_aton(server), PORT.to_bytes(2, "big"), 0, 1, 0, 0))
 
 
+@in_virtual_time
 def test_ipvs(net):
     """The standby is the real server, and has the address as its gateway to the client."""
     need_debians_kernel("IPVS")
@@ -261,6 +270,7 @@ def test_ipvs(net):
     check("on the witness", arrives(net.client, "10.0.0.99", ADDRESS, n2, "10.0.0.2"), None)
 
 
+@in_virtual_time
 def test_ipsec(net):
     """A gateway wraps what it forwards for the witness."""
     need_debians_kernel("IPsec")
@@ -285,6 +295,7 @@ def test_a_container_of_the_standby_reaches_the_holder(net):
         wait_for("an answer", lambda: reaches(pod))
 
 
+@in_virtual_time
 def test_a_pause(net):
     """The CPU stands still in softirq, just before a packet meets the gate. The clock runs, but no
     timer can close the gate. A pause of 400 ms ends the lease, and one of 1 ms does not."""
