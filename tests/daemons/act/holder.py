@@ -71,7 +71,7 @@ def start(*_):
     do("systemctl", "enable", "hb", "hb-act")
     do("systemctl", "start", "multi-user.target")
     net.apply(*net.nodes[1:])
-    net.watch()
+    net.watch(50000)
     move_to(net.nodes[0])
 
 
@@ -285,6 +285,8 @@ def the_address_moves_before_the_server_stops(*_):
            f"ExecStop=/bin/sh -c 'ip -o addr > {CALLS}; sleep 2'\n"
            "[Install]\nWantedBy=multi-user.target\n")
     do("systemctl", "start", "www")
+    net.asker.communicate()
+    net.watch()
     move_to(n1)
     do("hbctl", "ok-to-stop", "--timeout", "10s")
     do("systemctl", "start", "reboot.target")
