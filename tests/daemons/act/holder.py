@@ -105,7 +105,7 @@ def a_route_follows(*_):
         wait_for("the route", lambda node=node: ("via 192.0.2.1" in inside(n1, "ip", "route")) ==
                  (node is n1))
     # A network manager that sets the device up anew deletes all that it does not know.
-    for command in "addr flush dev eth1", "route del default":
+    for command in "addr del 192.0.2.2/30 dev eth1", "route del default":
         n1.ip(command)
         wait_for(f"the route after {command}", lambda: "via 192.0.2.1" in inside(n1, "ip", "route"))
     disable("route.service")
