@@ -88,10 +88,12 @@ def reboot(c):
 
 @work
 def upgrade(c):
-    c.configure(pause=True)
-    for server in c.replica, c.primary:
-        server.run(f"systemctl restart {UNIT} hb-etcd@pg")
-    c.configure(pause=None)
+    """Patroni 3.0.2 forgets synchronous_standby_names in this restart, until the mode changes."""
+    with without_synchronous_mode(c):
+        c.configure(pause=True)
+        for server in c.replica, c.primary:
+            server.run(f"systemctl restart {UNIT} hb-etcd@pg")
+        c.configure(pause=None)
 
 
 @work
