@@ -88,7 +88,7 @@ static void candidacy_read(struct hb_prospect *it, const struct hb_list *peers)
 	it->rank = hb_uint(it->rec, HB_A_MEMBER_ITS_RANK) ?:
 		   hb_uint(it->rec, HB_A_MEMBER_RANK);
 	if (hb_uint(it->rec, HB_A_MEMBER_DEMOTED))
-		it->rank += HB_MEMBERS_MAX;
+		it->rank += 2 * HB_MEMBERS_MAX;
 }
 
 /* A round trip is as long in both directions, so one member that tells it is

@@ -13,6 +13,8 @@
 #define STARTING	"is starting, which takes 5 seconds"
 #define DEMOTED \
 	"is a candidate, but comes last (its Service is not up, it yields, or it was cut off)"
+#define DISTANT \
+	"is a candidate, but comes last (its round trips do not fit the lease)"
 
 const char *hb_candidacy_words(const struct hb_rec *group,
 			       const struct hb_rec *member)
@@ -52,6 +54,8 @@ const char *hb_candidacy_words(const struct hb_rec *group,
 	if (candidacy == HB_CANDIDACY_CANDIDATE &&
 	    hb_uint(member, HB_A_MEMBER_DEMOTED))
 		return DEMOTED;
+	if (hb_uint(member, HB_A_MEMBER_ITS_RANK) > HB_MEMBERS_MAX)
+		return DISTANT;
 	return candidacy < ARRAY_SIZE(words) ? words[candidacy] :
 					       "is no candidate";
 }

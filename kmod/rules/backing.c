@@ -17,6 +17,10 @@
 #define HB_BACKING_TIMELY_NS	(1000000ULL * NSEC_PER_USEC)
 /* Paths that have been down ask once a second, so they return one by one. */
 #define HB_BACKING_RETURN_NS	(1500000ULL * NSEC_PER_USEC)
+/* A cut that follows the addresses moves them only once in this time. */
+#define HB_BACKING_STAY_NS	(60000000ULL * NSEC_PER_USEC)
+/* A preemption that fails is two moves, so it gets twice the time. */
+#define HB_BACKING_TRIAL_NS	(2 * HB_BACKING_STAY_NS)
 
 #define hb_for_each_member(i, b) \
 	for ((i) = 0; (i) < hb_backing_own(b)->n; (i)++)
@@ -274,6 +278,34 @@ static void hb_backing_take_support(struct hb_backing *b, u8 member, u64 sent)
 			    sent + (u64)it->says.grant_us * NSEC_PER_USEC);
 }
 
+/* A member that gives the addresses up by a command has not failed. */
+static bool hb_backing_obeys(const struct hb_ballot *ballot)
+{
+	return ballot->yields || ballot->candidacy == HB_CANDIDACY_STOPPED ||
+	       ballot->candidacy == HB_CANDIDACY_MAINTENANCE ||
+	       (ballot->successor != HB_NOBODY &&
+		!(ballot->rank & HB_RANK_DEMOTED));
+}
+
+/* Note since when a member has said what it says now. */
+static void hb_backing_take_history(struct hb_backing *b, u8 member,
+				    const struct hb_ballot *ballot, u64 now)
+{
+	struct hb_backer *it = &b->member[member];
+
+	if (hb_backing_candidacy(b, member, now) != HB_CANDIDACY_CANDIDATE ||
+	    ballot->rank != it->says.rank)
+		it->candidate_ns = now;
+	if (!it->says.reaches || now >= hb_backing_silent_ns(b, member))
+		it->reaches_ns = now;
+	if (ballot->members != it->says.members)
+		it->listed_ns = now;
+	if (it->says.holds && !ballot->holds && ballot->paths_down)
+		it->cut_ns = now;
+	if (hb_backing_obeys(ballot))
+		it->trial_ns = 0;
+}
+
 void hb_backing_hear(struct hb_backing *b, u8 member,
 		     const struct hb_ballot *ballot, u64 now)
 {
@@ -288,16 +320,11 @@ void hb_backing_hear(struct hb_backing *b, u8 member,
 	if (sent > b->stamp_ns)
 		sent = 0;
 	hb_backing_take_release(b, it, ballot, sent);
-	if (hb_backing_candidacy(b, member, now) != HB_CANDIDACY_CANDIDATE ||
-	    ballot->rank != it->says.rank)
-		it->candidate_ns = now;
-	if (!it->says.reaches || now >= hb_backing_silent_ns(b, member))
-		it->reaches_ns = now;
-	if (ballot->members != it->says.members)
-		it->listed_ns = now;
+	hb_backing_take_history(b, member, ballot, now);
+	b->rivalled |= own->holds && ballot->holds != it->says.holds;
 	/* Without a quorum, a member that did not hear us has held too. */
-	b->rivalled |= own->holds && (ballot->holds != it->says.holds ||
-				      sent > it->until_ns[HB_SUPPORT_HEARS]);
+	b->rivalled |= own->holds && b->terms.alone &&
+		       sent > it->until_ns[HB_SUPPORT_HEARS];
 	if (ballot->leadership > own->leadership)
 		own->leadership = 0;
 	it->says = *ballot;
@@ -319,7 +346,9 @@ void hb_backing_time(struct hb_backing *b, u8 member, u32 hold_us,
 	u64 ahead_us = 2ULL * interval_us - min(hold_us, interval_us);
 	struct hb_backer *it = &b->member[member];
 
-	if (now + ahead_us * NSEC_PER_USEC <= it->until_ns[HB_SUPPORT_HEARS])
+	it->late = now + ahead_us * NSEC_PER_USEC >
+		   it->until_ns[HB_SUPPORT_HEARS];
+	if (!it->late)
 		it->timely_ns = now;
 }
 
@@ -331,50 +360,88 @@ bool hb_backing_is_urgent(const struct hb_backing *b, u8 member,
 	return b->backs == member && hb_backing_grant_us(b, member) < usual_us;
 }
 
-/* Would a member give this node backings that follow each other without gaps?
- */
-static bool hb_backing_would_back(const struct hb_backing *b, u8 member,
-				  u64 now)
+/* Would the backings of a member follow each other without gaps? */
+static bool hb_backing_is_near(const struct hb_backing *b, u8 member, u64 now)
 {
 	const struct hb_backer *it = &b->member[member];
 	u64 lately = max(HB_BACKING_TIMELY_NS, hb_backing_lease_ns(b));
 
 	if (member == b->terms.self)
 		return true;
-	return it->shared && !it->says.waits && it->timely_ns &&
-	       now < it->until_ns[HB_SUPPORT_HEARS] &&
-	       now < it->timely_ns + lately;
+	return it->shared && now < it->until_ns[HB_SUPPORT_HEARS] &&
+	       (!it->late || now < it->timely_ns + lately);
 }
 
-static u64 hb_backing_backers(const struct hb_backing *b, u64 now)
+/* Returns the number of near members. Those that do not wait are @backers. */
+static u8 hb_backing_count_near(const struct hb_backing *b, u64 *backers,
+				u64 now)
 {
-	u64 backers = 0;
-	u8 i;
+	u8 i, near = 0;
 
-	hb_for_each_member(i, b)
-		backers |= (u64)hb_backing_would_back(b, i, now) << i;
-	return backers;
+	*backers = BIT_ULL(b->terms.self);
+	hb_for_each_member(i, b) {
+		if (!hb_backing_is_near(b, i, now))
+			continue;
+		near++;
+		*backers |= (u64)!b->member[i].says.waits << i;
+	}
+	return near;
 }
 
 /* The lease */
 
-/* Until when do @need members of @set give this support? */
+/* Until when do @need members of @set give this support? This is quickselect.
+ * The times tend to be in the order of the members, hence the middle pivot.
+ */
 static u64 hb_backing_enough_ns(const struct hb_backing *b,
 				enum hb_support kind, u64 set, u8 need)
 {
+	u64 pivot, until, later, earlier, rest;
+	u8 i;
+
+	while (set) {
+		i = (__ffs64(set) + fls64(set) - 1) / 2;
+		pivot = b->member[i + __ffs64(set >> i)].until_ns[kind];
+		later = 0;
+		earlier = 0;
+		for (rest = set; rest; rest &= rest - 1) {
+			i = __ffs64(rest);
+			until = b->member[i].until_ns[kind];
+			later |= (u64)(until > pivot) << i;
+			earlier |= (u64)(until < pivot) << i;
+		}
+		if (hweight64(later) >= need) {
+			set = later;
+			continue;
+		}
+		if (hweight64(set & ~earlier) >= need)
+			return pivot;
+		need -= hweight64(set & ~earlier);
+		set = earlier;
+	}
+	return 0;
+}
+
+/* Until when does @all contain a quorum of each list that one of @other has? */
+static u64 hb_backing_other_lists_ns(const struct hb_backing *b,
+				     enum hb_support kind, u64 all, u64 other)
+{
 	const struct hb_backer *it = b->member;
-	u8 i, j, later;
-	u64 until = 0;
+	u64 until = U64_MAX;
+	u8 i, j;
 
 	hb_for_each_member(i, b) {
-		if (it[i].until_ns[kind] <= until)
+		if (!(other & BIT_ULL(i)))
 			continue;
-		later = 0;
-		hb_for_each_member(j, b)
-			later += set & BIT_ULL(j) &&
-				 it[j].until_ns[kind] >= it[i].until_ns[kind];
-		if (later >= need)
-			until = it[i].until_ns[kind];
+		until = min(until,
+			    hb_backing_enough_ns(b, kind, all & it[i].shared,
+						 it[i].says.quorum));
+		/* Most of them have the same list, and a quorum is costly. */
+		hb_for_each_member(j, b) {
+			if (it[j].shared == it[i].shared &&
+			    it[j].says.quorum == it[i].says.quorum)
+				other &= ~BIT_ULL(j);
+		}
 	}
 	return until;
 }
@@ -397,13 +464,7 @@ static u64 hb_backing_quorum_ns(const struct hb_backing *b,
 	until = hb_backing_enough_ns(b, kind, all, own->quorum);
 	if (!other)
 		return until;
-	hb_for_each_member(i, b) {
-		if (other & BIT_ULL(i))
-			until = min(until,
-				    hb_backing_enough_ns(b, kind,
-							 all & it[i].shared,
-							 it[i].says.quorum));
-	}
+	until = min(until, hb_backing_other_lists_ns(b, kind, all, other));
 	return max(until,
 		   hb_backing_enough_ns(b, kind, all & ~other, own->quorum));
 }
@@ -445,9 +506,12 @@ static void hb_backing_claim(struct hb_backing *b, u64 now)
 	else
 		until = hb_backing_quorum_ns(b, HB_SUPPORT_BACKS, now);
 	b->lease_ns = max(b->lease_ns, until);
-	if (!own->holds)
-		b->holds_ns = now;
-	own->holds = now < b->lease_ns;
+	if (own->holds || now >= b->lease_ns)
+		return;
+	own->holds = true;
+	b->holds_ns = now;
+	/* If the addresses have come back, the successor has failed. */
+	own->successor = HB_NOBODY;
 }
 
 /* The choice */
@@ -472,6 +536,25 @@ void hb_backing_survey(struct hb_backing *b, bool paths_down, u64 reaches,
 	b->reaches = reaches;
 }
 
+/* Overload follows the addresses, and looks like a cut. So a holder stays for a
+ * while if the former one has recovered by giving them up.
+ */
+static u64 hb_backing_stays_ns(const struct hb_backing *b)
+{
+	const struct hb_backer *it;
+	u64 until = 0;
+	u8 i;
+
+	hb_for_each_member(i, b) {
+		it = &b->member[i];
+		if (it->cut_ns)
+			until = max(until, it->cut_ns + (it->says.paths_down ?
+							 HB_BACKING_RETURN_NS :
+							 HB_BACKING_STAY_NS));
+	}
+	return hb_backing_own(b)->holds ? until : 0;
+}
+
 /* From when on is it this member that is cut off, and not the whole network?
  * The others notice a failure of the network up to a lease later.
  */
@@ -488,6 +571,7 @@ static u64 hb_backing_cut_off_ns(const struct hb_backing *b, u64 now)
 			proven = min(proven, b->member[i].reaches_ns +
 					     HB_BACKING_RETURN_NS);
 	}
+	proven = max(proven, hb_backing_stays_ns(b));
 	return max(proven, b->paths_down_ns + hb_backing_lease_ns(b));
 }
 
@@ -581,37 +665,58 @@ bool hb_backing_move(struct hb_backing *b, u8 member, u64 now)
 	return true;
 }
 
-/* When does the holder yield to a member because of its rank? */
+static bool hb_backing_is_distant(const struct hb_backing *b, u8 member)
+{
+	return (b->member[member].says.rank & ~HB_RANK_DEMOTED) >
+	       HB_RANK_DISTANT;
+}
+
+/* When does the holder yield to a member because of its rank? If the addresses
+ * have come back from there during a trial, the next one waits as long.
+ */
 static u64 hb_backing_preempts_ns(const struct hb_backing *b, u8 member)
 {
 	const struct hb_backer *it = &b->member[member];
+	u64 wait = b->holds_ns < it->trial_ns ? HB_BACKING_TRIAL_NS : 0;
 
 	if (hb_backing_is_demoted(b, b->terms.self) &&
 	    !hb_backing_is_demoted(b, member))
-		return 0;
+		return hb_backing_is_distant(b, member) && !b->yields ?
+		       b->holds_ns + wait : 0;
 	if (!b->terms.preempt_us || it->says.rank >= hb_backing_own(b)->rank)
 		return U64_MAX;
-	return max(it->candidate_ns, b->holds_ns) +
-	       (u64)b->terms.preempt_us * NSEC_PER_USEC;
+	wait = max(wait, (u64)b->terms.preempt_us * NSEC_PER_USEC);
+	return max(it->candidate_ns, b->holds_ns) + wait;
+}
+
+/* The member to which the holder yields now for its rank, or HB_NOBODY */
+static u8 hb_backing_preempt(struct hb_backing *b, u64 now)
+{
+	u64 better = 0;
+	u8 i;
+
+	hb_for_each_member(i, b)
+		better |= (u64)(now >= hb_backing_preempts_ns(b, i)) << i;
+	i = hb_backing_best(b, better, now);
+	if (i != HB_NOBODY && !b->yields)
+		b->member[i].trial_ns = now + HB_BACKING_TRIAL_NS;
+	return i;
 }
 
 /* The release names the successor, because not all may have heard the wish. */
 static void hb_backing_step_move(struct hb_backing *b, u64 now)
 {
 	struct hb_ballot *own = hb_backing_own(b);
-	u8 i, successor;
-	u64 better = 0;
+	u8 successor;
 
 	if (own->successor != HB_NOBODY &&
 	    (now >= b->successor_ns || b->member[own->successor].says.holds))
 		own->successor = HB_NOBODY;
 	if (!own->holds)
 		return;
-	hb_for_each_member(i, b)
-		better |= (u64)(now >= hb_backing_preempts_ns(b, i)) << i;
 	successor = hb_backing_successor(b, now);
 	if (successor == HB_NOBODY)
-		successor = hb_backing_best(b, better, now);
+		successor = hb_backing_preempt(b, now);
 	if (successor != HB_NOBODY && hb_backing_move(b, successor, now))
 		hb_backing_release(b);
 }
@@ -708,22 +813,37 @@ static u64 hb_backing_next(const struct hb_backing *b, u64 now)
 	return next;
 }
 
-/* What this member says about itself, before it chooses */
-static void hb_backing_step_own(struct hb_backing *b, u64 now)
+/* A holder is never distant, because its own load can be what delays it. The
+ * last of all ranks has no room to get worse, and needs none.
+ */
+static void hb_backing_step_rank(struct hb_backing *b, u8 near)
 {
 	struct hb_ballot *own = hb_backing_own(b);
 
 	own->rank &= ~HB_RANK_DEMOTED;
-	/* The proof ends with the third member, but the cable is no better. */
-	b->was_cut_off &= own->paths_down;
+	if (own->rank > HB_RANK_DISTANT)
+		own->rank -= HB_RANK_DISTANT;
+	if (own->candidacy == HB_CANDIDACY_CANDIDATE && near < own->quorum &&
+	    !own->holds && !b->terms.alone && own->rank < HB_RANK_DISTANT)
+		own->rank += HB_RANK_DISTANT;
 	if (own->rank && (b->demoted || b->yields || b->was_cut_off))
 		own->rank |= HB_RANK_DEMOTED;
+}
+
+/* What this member says about itself, before it chooses */
+static void hb_backing_step_own(struct hb_backing *b, u64 now)
+{
+	struct hb_ballot *own = hb_backing_own(b);
+	u8 near = hb_backing_count_near(b, &own->readiness.backers, now);
+
 	own->yields = b->yields;
 	own->holds = now < b->lease_ns;
 	own->waits = now < b->started_ns;
-	own->readiness.backers = hb_backing_backers(b, now);
 	own->candidacy = hb_backing_own_candidacy(b, now);
 	b->was_cut_off |= own->candidacy == HB_CANDIDACY_CUT_OFF;
+	/* The proof ends with the third member, but the cable is no better. */
+	b->was_cut_off &= own->paths_down;
+	hb_backing_step_rank(b, near);
 }
 
 static bool hb_backing_has_news(const struct hb_ballot *own,
@@ -731,8 +851,7 @@ static bool hb_backing_has_news(const struct hb_ballot *own,
 {
 	return own->claims != was->claims || own->holds != was->holds ||
 	       own->candidacy != was->candidacy || own->rank != was->rank ||
-	       own->waits != was->waits || own->yields != was->yields ||
-	       own->readiness.backers != was->readiness.backers;
+	       own->waits != was->waits || own->yields != was->yields;
 }
 
 u64 hb_backing_step(struct hb_backing *b, u64 now)

@@ -17,7 +17,8 @@
 
 /* In the place of the number of a member */
 #define HB_NOBODY	0xff
-/* In a rank. To an older release, this is just a worse rank. */
+/* Added to a rank. To an older release, each is just a worse rank. */
+#define HB_RANK_DISTANT	HB_MEMBERS_MAX
 #define HB_RANK_DEMOTED	0x80
 
 /**
@@ -47,8 +48,8 @@ struct hb_readiness {
  * @addresses: hash of the addresses; it decides nothing
  * @n: number of members
  * @quorum: more than half of @n
- * @rank: rank of the sender, perhaps with HB_RANK_DEMOTED; the lowest one is
- *	preferred
+ * @rank: rank of the sender, perhaps plus HB_RANK_DISTANT and HB_RANK_DEMOTED;
+ *	the lowest one is preferred
  * @successor: member to which the addresses should move, or HB_NOBODY
  * @claims: the sender counts backings. Else it has closed its gate, and will
  *	never count a backing for this ballot or an earlier one.
@@ -100,6 +101,10 @@ enum hb_support {
  * @candidate_ns: time since which it has been a candidate with its rank
  * @reaches_ns: time since which it has reached a third member
  * @timely_ns: when a ballot last came over a path that is short enough, or 0
+ * @late: the last ballot came over a longer one
+ * @cut_ns: when it last gave the addresses up while its paths were down, or 0
+ * @trial_ns: this node has yielded to it for its rank, which has not helped if
+ *	the addresses come back before this time; or 0
  * @until_ns: it hears this node, and backs it, until these times
  * @promised_ns: it may count a backing of this node until this time
  * @former_ns: the same for backings that another life of it has got
@@ -114,6 +119,9 @@ struct hb_backer {
 	u64 candidate_ns;
 	u64 reaches_ns;
 	u64 timely_ns;
+	bool late;
+	u64 cut_ns;
+	u64 trial_ns;
 	u64 until_ns[HB_SUPPORTS];
 	u64 promised_ns;
 	u64 former_ns;

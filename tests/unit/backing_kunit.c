@@ -7,6 +7,7 @@
 #include <kunit/test.h>
 #include <linux/bitops.h>
 #include <linux/errno.h>
+#include <linux/math64.h>
 #include <linux/prandom.h>
 #include <linux/string.h>
 
@@ -38,12 +39,13 @@
  * @list: number of its list of members
  * @candidacy: what its machine says
  * @cut: nodes that do not hear it
+ * @delay: how late its ballots are
  * @runs: it is in its list
  */
 struct hb_float_node {
 	struct hb_backing b;
 	struct hb_backer member[NODES];
-	u64 clock, speed, paused, next;
+	u64 clock, speed, paused, next, delay;
 	u64 beat[NODES];
 	u8 list, cut;
 	enum hb_candidacy candidacy;
@@ -52,6 +54,7 @@ struct hb_float_node {
 
 struct hb_float_flight {
 	u64 at;
+	u32 hold_us;
 	u8 from, to;
 	struct hb_wire_ballot wire;
 };
@@ -169,7 +172,9 @@ static void hb_float_send(u8 from, u8 to)
 	hb_ballot_write(7, &ballot, &flight->wire);
 	flight->from = from;
 	flight->to = to;
-	flight->at = fl.now;
+	flight->hold_us = div_u64(node->clock - node->member[member].heard_ns,
+				  1000);
+	flight->at = fl.now + node->delay;
 	if (hb_float_below(100) < fl.late)
 		flight->at += hb_float_below(800) * MS;
 	fl.flights++;
@@ -190,6 +195,8 @@ static void hb_float_deliver(struct hb_float_flight *flight)
 	    hb_ballot_find(7, (u8 *)&flight->wire, sizeof(flight->wire),
 			   &ballot)) {
 		hb_backing_hear(&node->b, member, &ballot, node->clock);
+		hb_backing_time(&node->b, member, flight->hold_us,
+				INTERVAL / 1000, node->clock);
 		node->next = hb_backing_step(&node->b, node->clock);
 	}
 	if (fl.late && !hb_float_below(10))
@@ -589,6 +596,168 @@ static void hb_backing_yields_only_if_cut_off(struct kunit *test)
 						 fl.node[1].clock));
 }
 
+/* The first nodes, in the order of their ranks. Node 0 holds. */
+static void hb_float_begin_ranked(u8 members, u32 preempt_us)
+{
+	u8 i;
+
+	hb_float_begin(members);
+	hb_float_move(0);
+	for (i = 0; members & BIT(i); i++) {
+		hb_backing_own(&fl.node[i].b)->rank = i + 1;
+		hb_backing_own(&fl.node[i].b)->lease_us = 250000;
+		fl.node[i].b.terms.preempt_us = preempt_us;
+	}
+	hb_float_pass(CALM, false);
+}
+
+/* This node holds all the time. */
+static void hb_float_stays(u8 holder, u64 time, const char *what)
+{
+	fl.tenures = 0;
+	fl.vacant = 0;
+	hb_float_pass(time, false);
+	HB_FLOAT_CHECK(fl.holder == holder && !fl.tenures && !fl.vacant, what);
+}
+
+static void hb_float_reaches(u8 holder, u64 time, const char *what)
+{
+	hb_float_pass(time, false);
+	HB_FLOAT_CHECK(fl.holder == holder, what);
+}
+
+/* The paths of node 0 go down, and it yields to node 1. */
+static void hb_float_begin_cut_off(void)
+{
+	u8 i;
+
+	hb_float_begin_ranked(0x1f, 0);
+	for (i = 1; i < 5; i++)
+		hb_float_survey(i, false, U64_MAX);
+	hb_float_survey(0, true, 0);
+	hb_float_reaches(1, 2000 * MS, "the first cut waits");
+}
+
+static void hb_backing_stays_if_the_cut_follows(struct kunit *test)
+{
+	fl.test = test;
+	hb_float_begin_cut_off();
+	hb_float_survey(0, false, U64_MAX);
+	hb_float_survey(1, true, 0);
+	hb_float_stays(1, 58000 * MS, "a move is repeated");
+	hb_float_reaches(0, 3000 * MS, "a holder stays for good");
+	hb_float_survey(0, true, 0);
+	hb_float_survey(1, false, U64_MAX);
+	hb_float_stays(0, CALM, "a move is repeated twice");
+	fl.node[0].candidacy = HB_CANDIDACY_NO_LINK;
+	hb_float_expect(6 * TICK, "a lost carrier waits");
+	hb_float_begin_cut_off();
+	hb_float_survey(1, true, 0);
+	hb_float_reaches(2, 2000 * MS, "a second cut cable waits");
+}
+
+/* Node 0 loses its lease, and is heard again. */
+static void hb_float_lapse(void)
+{
+	fl.node[0].cut = U8_MAX;
+	hb_float_reaches(1, 500 * MS, "a failover is slow");
+	fl.node[0].cut = 0;
+}
+
+static void hb_backing_repeats_no_failed_preemption(struct kunit *test)
+{
+	fl.test = test;
+	hb_float_begin_ranked(0x07, 1000000);
+	hb_float_lapse();
+	hb_float_reaches(0, 1500 * MS, "the first preemption waits");
+	hb_backing_move(&fl.node[2].b, 1, fl.node[2].clock);
+	fl.node[2].next = 0;
+	hb_float_reaches(1, 500 * MS, "a move is slow");
+	hb_float_reaches(0, 1000 * MS, "a command counts as a failure");
+	hb_float_lapse();
+	hb_float_stays(1, 117000 * MS, "a preemption is repeated");
+	hb_float_reaches(0, 4000 * MS, "Preempt has ended for good");
+	hb_float_stays(0, 125000 * MS, "a preemption does not last");
+	hb_float_lapse();
+	hb_float_reaches(0, 1500 * MS, "a preemption that has helped counts");
+}
+
+static void hb_backing_ranks_a_distant_member_last(struct kunit *test)
+{
+	fl.test = test;
+	hb_float_begin_ranked(0x1f, 1000000);
+	fl.node[0].delay = 180 * MS;
+	hb_float_reaches(1, CALM, "a distant member keeps the addresses");
+	hb_float_stays(1, 130000 * MS, "a distant member preempts");
+	fl.node[1].cut = U8_MAX;
+	hb_float_expect(270 * MS, "a distant member disturbs a failover");
+	KUNIT_EXPECT_EQ(test, fl.holder, 2U);
+	fl.node[2].candidacy = HB_CANDIDACY_SERVICE;
+	fl.node[3].candidacy = HB_CANDIDACY_SERVICE;
+	fl.node[4].candidacy = HB_CANDIDACY_SERVICE;
+	fl.vacant = 0;
+	hb_float_pass(CALM, false);
+	HB_FLOAT_CHECK(fl.vacant * TICK < CALM - 500 * MS,
+		       "the last candidate does not hold");
+}
+
+/* The distant node has the service that all others lack. */
+static void hb_backing_tries_a_distant_member_once(struct kunit *test)
+{
+	fl.test = test;
+	hb_float_begin_ranked(0x07, 0);
+	fl.node[1].delay = 230 * MS;
+	hb_float_pass(CALM, false);
+	hb_float_demote(2, true);
+	hb_float_pass(100 * MS, false);
+	hb_float_demote(0, true);
+	fl.tenures = 0;
+	hb_float_reaches(0, CALM, "the addresses do not come back");
+	KUNIT_EXPECT_EQ(test, fl.tenures, 1U);
+	hb_float_stays(0, 60000 * MS, "a move is repeated");
+	fl.node[0].b.yields = true;
+	fl.vacant = 0;
+	hb_float_pass(500 * MS, false);
+	HB_FLOAT_CHECK(fl.vacant, "a command waits");
+}
+
+/* All of the largest group back node 0, and all but the last one lack that one
+ * in their list. So 33 of all must back it, and 32 of the first 63.
+ */
+static void hb_backing_finds_the_end_of_a_large_quorum(struct kunit *test)
+{
+	static struct hb_backer member[HB_MEMBERS_MAX];
+	struct hb_backing b = { .member = member };
+	const u8 n = HB_MEMBERS_MAX;
+	u8 i, at, after;
+	u64 until;
+
+	fl.test = test;
+	prandom_seed_state(&fl.rnd, 1);
+	for (fl.seed = 0; fl.seed < HB_SEEDS; fl.seed++) {
+		memset(member, 0, sizeof(member));
+		member[0].says = (struct hb_ballot) {
+			.n = n, .quorum = 33, .rank = 1, .lease_us = 50000,
+		};
+		hb_backing_start(&b, 0, 0);
+		for (i = 1; i < n; i++) {
+			member[i].says.n = i < n - 1 ? n - 1 : n;
+			member[i].says.quorum = member[i].says.n / 2 + 1;
+			member[i].shared = i < n - 1 ? U64_MAX >> 1 : U64_MAX;
+			member[i].until_ns[HB_SUPPORT_HEARS] = U64_MAX;
+			member[i].until_ns[HB_SUPPORT_BACKS] =
+				CALM + 1 + hb_float_below(1 + fl.seed);
+		}
+		hb_backing_step(&b, CALM);
+		for (i = 0, at = 0, after = 0; i < n; i++) {
+			until = member[i].until_ns[HB_SUPPORT_BACKS];
+			at += until >= b.lease_ns;
+			after += until > b.lease_ns;
+		}
+		HB_FLOAT_CHECK(at >= 33 && after < 33, "the lease is wrong");
+	}
+}
+
 static struct kunit_case hb_backing_cases[] = {
 	KUNIT_CASE(hb_backing_survives_attacks),
 	KUNIT_CASE(hb_backing_recovers),
@@ -600,6 +769,11 @@ static struct kunit_case hb_backing_cases[] = {
 	KUNIT_CASE(hb_backing_ignores_old_backings),
 	KUNIT_CASE(hb_backing_prefers_whoever_is_not_demoted),
 	KUNIT_CASE(hb_backing_yields_only_if_cut_off),
+	KUNIT_CASE(hb_backing_stays_if_the_cut_follows),
+	KUNIT_CASE(hb_backing_repeats_no_failed_preemption),
+	KUNIT_CASE(hb_backing_ranks_a_distant_member_last),
+	KUNIT_CASE(hb_backing_tries_a_distant_member_once),
+	KUNIT_CASE(hb_backing_finds_the_end_of_a_large_quorum),
 	{}
 };
 

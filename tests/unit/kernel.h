@@ -64,6 +64,7 @@ typedef __s64 s64;
 #define div_u64(_a, _b)		((u64)(_a) / (u32)(_b))
 #define div64_u64(_a, _b)	((u64)(_a) / (u64)(_b))
 #define fls64(_x)		((_x) ? 64 - __builtin_clzll(_x) : 0)
+#define __ffs64		__builtin_ctzll
 #define hweight8		__builtin_popcount
 #define hweight64		__builtin_popcountll
 #define fls(_x)			fls64((u64)(_x))

@@ -2157,7 +2157,9 @@ attribute-sets:
       -
         name: its-rank
         type: u32
-        doc: The rank that the member has for itself.
+        doc: |
+          The rank that the member has for itself. A candidate adds 64 while
+          its round trips to a quorum do not fit the lease.
       -
         name: its-members
         type: u32
