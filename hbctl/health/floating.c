@@ -179,7 +179,7 @@ static void member_examine(struct hb_health *health, const struct hb_rec *group,
 			       node, hb_candidacy_words(group, member));
 }
 
-static bool carries_heartbeats(const struct hb_health *health,
+static bool carries_heartbeats(struct hb_health *health,
 			       const struct hb_rec *group, unsigned int ifindex)
 {
 	struct hb_rec **peer;
@@ -190,15 +190,16 @@ static bool carries_heartbeats(const struct hb_health *health,
 				    hb_str(*peer, HB_A_PEER_NAME)))
 			continue;
 		hb_for_each_path(path, *peer)
-			if (hb_way_of(path).out == ifindex)
+			if (hb_way_of(path).out == ifindex &&
+			    !hb_path_is_spare(&health->exam, path))
 				return true;
 	}
 	return false;
 }
 
 /* A cloud routes an address on the loopback, whatever the cables do. */
-static bool is_watched(const struct hb_health *health,
-		       const struct hb_rec *group, const struct hb_rec *address)
+static bool is_watched(struct hb_health *health, const struct hb_rec *group,
+		       const struct hb_rec *address)
 {
 	const struct hb_rec *self = NULL;
 	unsigned int ifindex = hb_uint(address, HB_A_ADDRESS_IFINDEX);

@@ -39,6 +39,16 @@ static bool is_member(const struct hb_group_spec *group,
 	return false;
 }
 
+/* The peer has no path for an address that the file omits. */
+static bool is_spare(const struct hb_plan *plan,
+		     const struct hb_peer_spec *peer, unsigned int path)
+{
+	const struct hb_node_section *self = plan->spec->self;
+
+	return !peer->local[path].len && !self->own.source_by_routing.val &&
+	       peer->paths.n > self->addresses.n;
+}
+
 static bool carries_heartbeats(const struct hb_plan *plan,
 			       const struct hb_group_spec *group,
 			       const struct hb_link *link)
@@ -54,7 +64,7 @@ static bool carries_heartbeats(const struct hb_plan *plan,
 			to = &peer->paths.v[i];
 			out = to->ifindex ?:
 			      hb_net_route(to, &peer->local[i]).ifindex;
-			if (out == link->index)
+			if (out == link->index && !is_spare(plan, peer, i))
 				return true;
 		}
 	}

@@ -142,45 +142,46 @@ static void hb_floating_set_devices(struct hb_installer *in,
 	spin_unlock_bh(&f->lock);
 }
 
-/* Returns false unless a member that is heard has a path on the device. */
-static bool hb_floating_reached(struct hb_floating *f, int ifindex, u64 *up)
+/* Returns the members that are heard, and have a path on the device. */
+static u64 hb_floating_reached(struct hb_floating *f, int ifindex, u64 *up)
 {
 	enum hb_reach reach;
-	bool known = false;
+	u64 known = 0;
 	u8 i;
 
 	*up = 0;
 	for (i = 0; ifindex && i < hb_backing_own(&f->b)->n; i++) {
 		reach = f->peers->reach(f->hn, f->b.member[i].id, ifindex);
-		known |= reach != HB_REACH_UNKNOWN;
+		known |= (u64)(reach != HB_REACH_UNKNOWN) << i;
 		*up |= (u64)(reach == HB_REACH_UP) << i;
 	}
 	return known;
 }
 
 /* A device keeps its carrier if its switch port loses the VLAN, or if it is a
- * bridge. Only the heartbeats on that device notice.
+ * bridge. Only the heartbeats on that device notice. A third member on one
+ * device is enough, because a witness is seldom in both subnets of a router.
  */
 static void hb_floating_survey(struct hb_installer *in)
 {
 	struct hb_floating *f = container_of(in, struct hb_floating, installer);
-	bool known = false, paths_down = false;
+	u64 known, up, reaches = 0, on_all = U64_MAX;
 	const struct hb_gate_address *each;
-	u64 up, reaches = U64_MAX;
+	bool paths_down = false;
 
 	hb_for_each_address(each, &f->gate) {
 		if (each > f->gate.address && each->ifindex == each[-1].ifindex)
 			continue;
-		if (!hb_floating_reached(f, each->ifindex, &up))
+		known = hb_floating_reached(f, each->ifindex, &up);
+		if (!known)
 			continue;
-		known = true;
+		on_all &= known;
 		paths_down |= !up;
 		/* The only member that it reaches is no third one to itself. */
-		if (hweight64(up) < 2)
-			reaches &= up ? ~up : 0;
+		reaches |= hweight64(up) < 2 ? ~up : U64_MAX;
 	}
 	spin_lock_bh(&f->lock);
-	hb_backing_survey(&f->b, paths_down, known ? reaches : 0,
+	hb_backing_survey(&f->b, paths_down, paths_down ? 0 : reaches & on_all,
 			  ktime_get_raw_ns());
 	hb_floating_step_locked(f);
 	spin_unlock_bh(&f->lock);

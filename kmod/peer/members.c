@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* What the floating addresses of a group need of the peers of its members */
+#include <net/ipv6.h>
+
 #include "path/pace.h"
 #include "path/tx.h"
 #include "peer/members.h"
@@ -23,6 +25,27 @@ static void hb_member_hasten(struct hb_net *hn, u64 id)
 	rcu_read_unlock();
 }
 
+static bool hb_member_has_source(const struct hb_path *path)
+{
+	return !ipv6_addr_any(&path->route.local.v6);
+}
+
+/* A peer has one path for each address of this node. hbctl gives each of these
+ * addresses to a path here, so a path that got none has no partner there.
+ */
+static bool hb_member_is_spare(struct hb_peer *peer, const struct hb_path *path)
+{
+	struct hb_path *other;
+
+	if (hb_member_has_source(path))
+		return false;
+	hb_for_each_path(other, peer) {
+		if (hb_member_has_source(other))
+			return true;
+	}
+	return false;
+}
+
 /* The paths to a dead member say nothing about this node's own cable. */
 static enum hb_reach hb_member_reach_locked(struct hb_peer *peer, int ifindex)
 {
@@ -36,7 +59,8 @@ static enum hb_reach hb_member_reach_locked(struct hb_peer *peer, int ifindex)
 			continue;
 		if (path->state == HB_STATE_UP)
 			return HB_REACH_UP;
-		reach = HB_REACH_DOWN;
+		if (!hb_member_is_spare(peer, path))
+			reach = HB_REACH_DOWN;
 	}
 	return reach;
 }
