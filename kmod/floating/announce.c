@@ -8,6 +8,12 @@
 
 #include "floating/announce.h"
 
+/* With the credit, a minute has fewer than two rounds a second. */
+#define HB_ANNOUNCE_PRICE_NS	(600ULL * NSEC_PER_MSEC)
+#define HB_ANNOUNCE_CREDIT_NS	(15 * HB_ANNOUNCE_PRICE_NS)
+/* Repeats leave this part of the credit to the first announcements. */
+#define HB_ANNOUNCE_RESERVE_NS	(5 * HB_ANNOUNCE_PRICE_NS)
+
 /* A neighbour solicitation ends before the option. */
 struct hb_announce_msg {
 	struct icmp6hdr icmp;
@@ -75,6 +81,19 @@ static void hb_announce6(struct net_device *dev, const struct hb_gate *gate,
 		dev_queue_xmit(skb);
 	else
 		kfree_skb(skb);
+}
+
+/* A takeover never waits, because the clients would wait with it. */
+u64 hb_announce_pay(u64 *paid_ns, enum hb_announce_kind kind, u64 now)
+{
+	u64 credit = HB_ANNOUNCE_CREDIT_NS;
+
+	if (kind == HB_ANNOUNCE_REPEAT)
+		credit -= HB_ANNOUNCE_RESERVE_NS;
+	if (kind != HB_ANNOUNCE_TAKEOVER && *paid_ns > now + credit)
+		return *paid_ns - credit;
+	*paid_ns = clamp(*paid_ns, now, now + credit) + HB_ANNOUNCE_PRICE_NS;
+	return now;
 }
 
 void hb_announce(struct net *net, const struct hb_gate *gate,

@@ -5,6 +5,24 @@
 
 #include "floating/gate.h"
 
+/* The later a kind, the more the clients need it. */
+enum hb_announce_kind {
+	HB_ANNOUNCE_REPEAT,
+	HB_ANNOUNCE_FIRST,	/* the neighbours may know another card */
+	HB_ANNOUNCE_TAKEOVER,	/* they do, because another member has held */
+};
+
+/**
+ * hb_announce_pay() - take one round of announcements from the budget
+ * @paid_ns: the budget; earlier rounds are paid for up to this time
+ * @kind: what the round is for
+ * @now: CLOCK_MONOTONIC in ns
+ *
+ * Context: any; the caller serialises the calls for one budget.
+ * Return: @now if the round is paid for, or else when to ask again.
+ */
+u64 hb_announce_pay(u64 *paid_ns, enum hb_announce_kind kind, u64 now);
+
 /**
  * hb_announce() - send a gratuitous ARP or an unsolicited advertisement
  * @net: the namespace

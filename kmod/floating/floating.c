@@ -80,6 +80,8 @@ static void hb_floating_tell_installer(struct hb_floating *f, bool moved)
 {
 	if (f->b.joined && !test_bit(HB_INSTALL_JOINED, &f->installer.flags))
 		hb_install_wake(&f->installer, HB_INSTALL_JOINED);
+	if (f->b.holder != HB_NOBODY && f->b.holder != f->b.terms.self)
+		set_bit(HB_INSTALL_ELSEWHERE, &f->installer.flags);
 	if (moved || f->b.rivalled)
 		hb_install_wake(&f->installer, HB_INSTALL_ANNOUNCE);
 	f->b.rivalled = false;
@@ -469,22 +471,6 @@ bool hb_floating_has(struct hb_net *hn, const struct in6_addr *addr)
 	return has;
 }
 
-/* Two holders of different groups back each other. So each answers at most
- * twice in an interval, or they would answer each other without an end.
- */
-static bool hb_floating_answers_locked(struct hb_floating *f, u8 member,
-				       const struct hb_pdu *pdu, u64 now)
-{
-	u64 *answered = &f->member[member].answered_ns;
-
-	if (!hb_backing_is_urgent(&f->b, member, pdu->interval_us,
-				  pdu->multiplier) ||
-	    now - *answered < (u64)pdu->interval_us * (NSEC_PER_USEC / 2))
-		return false;
-	*answered = now;
-	return true;
-}
-
 bool hb_floating_hear(struct hb_net *hn, const struct hb_pdu *pdu)
 {
 	struct hb_ballot ballot;
@@ -507,7 +493,8 @@ bool hb_floating_hear(struct hb_net *hn, const struct hb_pdu *pdu)
 		hb_backing_hear(&f->b, i, &ballot, now);
 		hb_backing_time(&f->b, i, pdu->hold_us, pdu->interval_us, now);
 		hb_floating_step_locked(f);
-		answers |= hb_floating_answers_locked(f, i, pdu, now);
+		answers |= hb_backing_is_urgent(&f->b, i, pdu->interval_us,
+						pdu->multiplier);
 		spin_unlock(&f->lock);
 	}
 	return answers;

@@ -9,26 +9,26 @@
 #include "group/group.h"
 #include "rules/backing.h"
 
-/* A member: its name, its rank in the settings here, the key of its ballots,
- * and when it last got a backing before the next heartbeat was due
+/* A member: its name, its rank in the settings here, and the key of its
+ * ballots
  */
 struct hb_floating_member {
 	char name[HB_NAME_MAX + 1];
 	u8 rank;
 	u32 key;
-	u64 answered_ns;
 };
 
 /* The paths to a member on one device */
 enum hb_reach {
-	HB_REACH_UNKNOWN,	/* there is none, or the member is not heard */
+	HB_REACH_UNKNOWN,	/* none but spares, or the member is unheard */
 	HB_REACH_DOWN,
 	HB_REACH_UP,
 };
 
 /**
  * struct hb_floating_peers - the peers of the members, by their identities
- * @hasten: sends the next heartbeats at once; softirq, under no lock
+ * @hasten: sends the next heartbeats at once, within their budget; softirq,
+ *	under no lock
  * @reach: looks at the paths on a device; process, without the group's lock
  */
 struct hb_floating_peers {

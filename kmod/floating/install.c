@@ -120,6 +120,14 @@ static bool hb_install_probes(const struct hb_installer *in)
 	return !in->dry_run && !test_bit(HB_INSTALL_JOINED, &in->flags);
 }
 
+static enum hb_announce_kind hb_install_announce_kind(struct hb_installer *in)
+{
+	if (test_and_clear_bit(HB_INSTALL_ELSEWHERE, &in->flags))
+		return HB_ANNOUNCE_TAKEOVER;
+	return in->gap_ns == HB_INSTALL_FIRST_GAP_NS ? HB_ANNOUNCE_FIRST :
+						       HB_ANNOUNCE_REPEAT;
+}
+
 static void hb_install_announce(struct hb_installer *in, u64 now)
 {
 	const struct hb_gate_address *each;
@@ -128,6 +136,10 @@ static void hb_install_announce(struct hb_installer *in, u64 now)
 		in->announce_ns = now;
 		in->gap_ns = HB_INSTALL_FIRST_GAP_NS;
 	}
+	if (in->holds && now >= in->announce_ns)
+		in->announce_ns = hb_announce_pay(&in->paid_ns,
+						  hb_install_announce_kind(in),
+						  now);
 	if (now < in->announce_ns)
 		return;
 	hb_for_each_address(each, in->gate) {

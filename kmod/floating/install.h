@@ -14,6 +14,7 @@ enum hb_install_flag {
 	HB_INSTALL_SEARCH,	/* another device may suit or have an address */
 	HB_INSTALL_ANNOUNCE,	/* neighbours may know another card */
 	HB_INSTALL_JOINED,	/* the addresses are the group's */
+	HB_INSTALL_ELSEWHERE,	/* another member held since the last round */
 };
 
 /**
@@ -36,6 +37,7 @@ enum hb_install_flag {
  * @retry_ns: when to try again after the kernel has refused an address
  * @announce_ns: when to announce or probe next
  * @gap_ns: time from that announcement to the one after it
+ * @paid_ns: the budget of the announcements
  */
 struct hb_installer {
 	struct net *net;
@@ -56,6 +58,7 @@ struct hb_installer {
 	u64 retry_ns;
 	u64 announce_ns;
 	u64 gap_ns;
+	u64 paid_ns;
 };
 
 /**

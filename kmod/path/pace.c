@@ -9,6 +9,9 @@
 #include "path/beat.h"
 #include "path/pace.h"
 
+/* So many changed ballots can leave at once. A move needs about four. */
+#define HB_PACE_BALLOTS_BURST	32
+
 /* Another CPU sends a heartbeat that is late by a quarter of the interval. Then
  * all heartbeats of a detection time still arrive within it.
  */
@@ -67,6 +70,32 @@ void hb_pace_hasten(struct hb_path *path, u64 now)
 {
 	if (!hb_pace_is_limited(path) && hb_session_live(&path->session))
 		hb_pace_soon(path, now);
+}
+
+/* If a round trip is just below the lease, each ballot changes the next one. */
+void hb_pace_tell_ballot(struct hb_path *path, u64 now)
+{
+	u64 full = now + HB_PACE_BALLOTS_BURST * path->tx_interval_ns;
+	u64 due = hb_timer_deadline(&path->tx_timer);
+
+	/* The interval may have been longer when the last one was paid. */
+	path->ballots_ns = clamp(path->ballots_ns, now, full);
+	if (path->ballots_ns + path->tx_interval_ns > full)
+		return;
+	hb_pace_hasten(path, now);
+	if (hb_timer_deadline(&path->tx_timer) < due)
+		path->ballots_ns += path->tx_interval_ns;
+}
+
+/* Two holders of different groups back each other, and would answer each other
+ * without an end.
+ */
+void hb_pace_answer_ballot(struct hb_path *path, u64 now)
+{
+	if (now - path->backed_ns < path->tx_interval_ns / 2)
+		return;
+	path->backed_ns = now;
+	hb_pace_hasten(path, now);
 }
 
 void hb_pace_announce(struct hb_path *path, u64 now)

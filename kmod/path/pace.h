@@ -93,4 +93,22 @@ void hb_pace_wake(struct hb_path *path, u64 now);
  */
 void hb_pace_hasten(struct hb_path *path, u64 now);
 
+/**
+ * hb_pace_tell_ballot() - hb_pace_hasten() for a ballot that has changed
+ * @path: the path; on average, it gets one such heartbeat in an interval
+ * @now: CLOCK_MONOTONIC in ns
+ *
+ * Context: BH disabled.
+ */
+void hb_pace_tell_ballot(struct hb_path *path, u64 now);
+
+/**
+ * hb_pace_answer_ballot() - hb_pace_hasten() for a backing that cannot wait
+ * @path: the path; it gets at most two such heartbeats in an interval
+ * @now: CLOCK_MONOTONIC in ns
+ *
+ * Context: BH disabled.
+ */
+void hb_pace_answer_ballot(struct hb_path *path, u64 now);
+
 #endif /* _HB_PACE_H */

@@ -241,6 +241,8 @@ struct hb_bfd_path {
  * @rx_sent_us: its sender's clock when it was sent
  * @rtt_ns: last round-trip time, 0 if unknown
  * @answer_ns: answers are paid for up to this time
+ * @ballots_ns: heartbeats for changed ballots are paid for up to this time
+ * @backed_ns: when a backing last left before the next heartbeat was due
  * @stats: counters
  * @est: what is known of the arrivals
  * @est_session: discriminator of the session that @est is about
@@ -314,6 +316,8 @@ struct hb_path {
 			struct hb_lateness lateness;
 			u64 rtt_ns;
 			u64 answer_ns;
+			u64 ballots_ns;
+			u64 backed_ns;
 			struct hb_est est;
 			u64 est_session;
 			u64 detour_seq;

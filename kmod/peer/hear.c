@@ -209,7 +209,7 @@ static void hb_hear_take_life(struct hb_path *path, struct hb_effects *fx,
 	if (!list_empty(&path->hn->groups)) {
 		hb_groups_hear(path->hn, pdu);
 		if (hb_floating_hear(path->hn, pdu))
-			hb_pace_hasten(path, now);
+			hb_pace_answer_ballot(path, now);
 	}
 	if (pdu->news)
 		hb_news_hear(path, fx, pdu, now);

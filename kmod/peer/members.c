@@ -18,7 +18,7 @@ static void hb_member_hasten(struct hb_net *hn, u64 id)
 		spin_lock(&peer->lock);
 		if (!peer->dead) {
 			hb_for_each_path(path, peer)
-				hb_pace_hasten(path, ktime_get_ns());
+				hb_pace_tell_ballot(path, ktime_get_ns());
 		}
 		spin_unlock(&peer->lock);
 	}

@@ -5,6 +5,8 @@
 # wrong device, and with a working server if there is one.
 
 import json
+import pathlib
+import shutil
 import sys
 import time
 
@@ -28,6 +30,52 @@ def test_a_holder_that_is_cut_off_yields(net):
         will_say(n3, "check", 1, "n1 is cut off from the network of an address")
     wait_for("its return", lambda: candidacies(n3)["n1"] == "candidate")
     net.stays_on(n2)
+
+
+def omit(net, *addresses):
+    """Every node gets the file without these addresses. Returns what the first node says."""
+    file = pathlib.Path(net.file)
+    lines = file.read_text().splitlines(keepends=True)
+    file.write_text("".join(line for line in lines if line[8:-1] not in addresses))
+    said = net.nodes[0].hbctl("apply", net.file)[1]
+    net.apply(*net.nodes)
+    return said
+
+
+def test_a_pair_of_routers(net):
+    """The witness is not in the second subnet."""
+    net.add_network()
+    n1, n2, _ = net.start(Address=f"{ADDRESS}/24 10.1.0.100/24")
+    omit(net, "10.1.0.3")
+    net.stays_on(n1, 3)
+    net.switch.ip("link set back2 nomaster")
+    net.stays_on(n1, 3)
+    net.switch.ip("link set back2 master br1")
+    net.stays_on(n1, 3)
+    with net.unplugged(n1):
+        check_within("the move", net.settles_on(n2), 500)
+
+
+def test_a_spare_path_is_no_failed_one(net):
+    """The file lacks the holder's address in the network of the client."""
+    net.add_network()
+    net.write()
+    assert "hb sees only the carrier of eth0" in omit(net, "10.0.0.1")
+    n1, *_ = net.start()
+    omit(net, "10.0.0.1")
+    net.stays_on(n1, 4)
+    pathlib.Path("/etc/hb").mkdir(exist_ok=True)
+    shutil.copy(net.file, "/etc/hb/hb.conf")
+    try:
+        for node in net.nodes:
+            says(node, "check", 0, "")
+        says(n1, "status", 0, "hb sees only the carrier of eth0")
+    finally:
+        pathlib.Path("/etc/hb/hb.conf").unlink()
+    net.settings["Source"] = "routing"
+    net.write()
+    omit(net, "10.0.0.1")
+    net.stays_on(n1, 4)
 
 
 def test_the_card_of_a_bridge_loses_its_cable(net):
@@ -175,6 +223,22 @@ def test_a_node_yields(net):
     says(n2, "leave", 0, "")
     net.apply(n2)
     will_say(n1, "move web n2", 0, "")
+
+
+def test_a_slow_second_network(net):
+    """The members must not spend their answers on the slow path."""
+    net.add_network()
+    n1, *_ = net.start(LeaseTime="150ms")
+    for node in net.nodes:
+        inside(net.switch, "tc", "qdisc", "add", "dev", f"back{node.number}", "root", "netem",
+               "delay", "75ms")
+    time.sleep(2)
+    changes = group(n1)["holder-changes"]
+    for number in range(20):
+        time.sleep(0.5 + number / 400)
+        with net.unplugged(n1):
+            time.sleep(0.085)
+    check("leases lost", group(n1)["holder-changes"] - changes, 0)
 
 
 @with_nodes(4)
