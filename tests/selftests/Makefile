@@ -16,6 +16,7 @@ TEST_PROGS += bfd_networks.py
 TEST_PROGS += bfd_packets.py
 TEST_PROGS += bfd_peers.py
 TEST_PROGS += bfd_stalls.py
+TEST_PROGS += calm.py
 TEST_PROGS += cards.py
 TEST_PROGS += changes.py
 TEST_PROGS += cluster.py
