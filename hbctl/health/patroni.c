@@ -169,7 +169,7 @@ static void chain_check(const struct hb_patroni_exam *exam,
 	names_check(exam, is);
 	if (!is->database)
 		problem(exam,
-			"Restart Patroni while it is a replica and not paused, so that it moves into the Slice of its unit.",
+			"After a start by hand, run 'patronictl restart' for this member. Otherwise run 'hbctl patroni setup' while this node is a replica and not paused.",
 			"PostgreSQL does not run in the cgroup of the fence");
 	lease_check(exam, group, is);
 }

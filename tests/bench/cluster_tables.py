@@ -106,8 +106,9 @@ def failovers(figures, *rows):
 
 @in_page
 def patroni(figures):
-    yield failovers(figures, ("without hb", "patroni-plain"), ("with hb", "patroni"),
-                    ("with hb, three members of etcd", "patroni-three"),
+    yield failovers(figures, ("without hb", "patroni-plain"),
+                    ("with the recipe", "patroni-first"), ("with its faster settings", "patroni"),
+                    ("the same, three members of etcd", "patroni-three"),
                     ("the same, etcd's leader fails too", "patroni-three", True))
 
 
