@@ -246,8 +246,12 @@ ETCD_LOG_PACKAGE_LEVELS=*=E
             if machine is self.primary:
                 need("a synchronous standby", self.replicates)
                 self.switch_over()
-            done = machine.attempt("hbctl patroni setup")
-            assert "PROGRAMS" in os.environ or "This node is set up" in must(done)
+            if "PROGRAMS" in os.environ:
+                # The command of 0.4.0 neither waits for the replica nor succeeds on one.
+                need("a synchronous standby", self.replicates)
+                machine.attempt("hbctl patroni setup")
+            else:
+                assert "This node is set up" in machine.run("hbctl patroni setup")
         self.has_hb = True
         self.settle()
         self.apply()

@@ -86,7 +86,7 @@ selftests()
 marked_selftests()
 {
 	local marked
-	# shellcheck disable=SC2086 # names of files
+	# shellcheck disable=SC2048,SC2086 # names of files
 	marked=$(python3 -B tests/runner/marks.py ${*:-$files})
 	# shellcheck disable=SC2046 # likewise
 	TESTS=${TESTS:-$(cut -d ' ' -f 2 <<< "$marked" | sort -u | paste -sd ,)} \
