@@ -321,6 +321,8 @@ void hb_backing_hear(struct hb_backing *b, u8 member,
 		sent = 0;
 	hb_backing_take_release(b, it, ballot, sent);
 	hb_backing_take_history(b, member, ballot, now);
+	/* The forecasts of the others need this node's new backers. */
+	b->news |= ballot->waits != it->says.waits;
 	b->rivalled |= own->holds && ballot->holds != it->says.holds;
 	/* Without a quorum, a member that did not hear us has held too. */
 	b->rivalled |= own->holds && b->terms.alone &&
