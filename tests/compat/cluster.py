@@ -99,7 +99,7 @@ def leases():
 
 def address():
     """The quorum is 3 of 4, so each holder needs both modules. No check complains of the other
-    version, and ok-to-stop assumes that an old witness waits after it has appeared."""
+    version, and ok-to-stop assumes that a witness with 0.3.0 waits after it has appeared."""
     def holders():
         return [one for one in machines if FLOATING in subprocess.check_output(
             ("ip", "-n", one.name, "addr"), text=True)]
@@ -129,7 +129,8 @@ def address():
         with witness.cut_off():
             new.wait(f"down {witness.name}")
         new.wait("up all")
-        check("ok-to-stop", new.call("hbctl", "ok-to-stop")[0], 3)
+        if " 0.3." in witness.hbctl("-V"):
+            check("ok-to-stop", new.call("hbctl", "ok-to-stop")[0], 3)
         new.hbctl("ok-to-stop --timeout 30s")
 
 

@@ -40,6 +40,15 @@ def steady(item):
     return "later" if str(item).startswith("unknown-") else item
 
 
+def as_seen_by(earlier, item):
+    """The same values are later ones, although the other hbctl can name them."""
+    if isinstance(earlier, list) and isinstance(item, list) and len(earlier) == len(item):
+        return [as_seen_by(*pair) for pair in zip(earlier, item, strict=True)]
+    if isinstance(earlier, dict) and isinstance(item, dict):
+        return {key: as_seen_by(earlier.get(key), value) for key, value in item.items()}
+    return earlier if earlier == "later" and isinstance(item, str) else item
+
+
 def works(programs, module):
     """hbctl, hb-act, hb-units, and the release's examples with the libhb of `programs`"""
     with three(programs, module) as (n1, n2, _):
@@ -67,7 +76,8 @@ def works(programs, module):
         # The module's own hbctl says what is true.
         earlier, other = sorted((programs, module), key=("old", "new", "later").index)
         for words in SHOWN:
-            yield from lost(steady(n1.json(words, earlier)), steady(n1.json(words, other)), words)
+            seen = steady(n1.json(words, earlier))
+            yield from lost(seen, as_seen_by(seen, steady(n1.json(words, other))), words)
         if module == "later":
             assert "UNKNOWN-" in n1.hbctl("events")
             n1.hbctl("peer set n2 detect later", "later")
