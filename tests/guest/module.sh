@@ -41,7 +41,7 @@ qemu-*)
 esac
 [[ $vehicle != @(uml-debug|qemu-kasan) ]] || make+=(KCOV_INSTRUMENT=y)
 [[ ! ${HB_GCOV:-} ]] || make+=(GCOV_PROFILE=y)
-make+=(-C "$kdir" -s -j "$(nproc)" "M=$work")
+make+=(-C "$kdir" -s "M=$work")
 [[ $vehicle == qemu-host ]] || make+=(W=1)
 make+=(modules)
 
@@ -54,6 +54,7 @@ if [[ ! -e $work/.made || $(< "$work/.made") != "${make[*]}" ]]; then
 	find "$work" -mindepth 1 ! -name .lock -delete
 	echo "${make[*]}" > "$work/.made"
 fi
+make+=(-j "$(nproc)")
 # Our files have relative names, the kernel's headers have absolute names.
 warnings()
 {
