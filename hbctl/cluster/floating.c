@@ -79,8 +79,8 @@ static int address_check(const struct hb_cluster *cluster,
 			      owner);
 	for (other = cluster->groups; other <= group; other++)
 		if (hb_addr_among(addr, other->addresses.v,
-				  other == group ? addr - group->addresses.v :
-						   other->addresses.n))
+				  other != group ? other->addresses.n :
+				  (size_t)(addr - group->addresses.v)))
 			return refuse(&addr->at,
 				      "group %s has this address already",
 				      other->name);

@@ -17,6 +17,6 @@ unpack()
 }
 
 tests/guest/deps.sh alerts >&2
-version=$(apt_version prometheus bookworm)
+version=$(apt_version prometheus)
 folder=$(cached "prometheus/$version" unpack "$version")
 echo "$folder/promtool"

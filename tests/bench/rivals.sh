@@ -9,7 +9,6 @@ cd "$(dirname "$0")/../.."
 . tests/guest/cache.sh
 . tests/guest/apt.sh
 
-suite=bookworm
 packages=(bird2 frr keepalived corosync serf)
 programs=(
 	/usr/sbin/{bird,birdc,keepalived,corosync,corosync-cfgtool}
@@ -36,7 +35,7 @@ copy_libraries_of()
 make_root()
 {
 	local root=$1 packed=$1/packed user file name plugged
-	mapfile -t versions < <(apt_closure "$suite" "${packages[@]}")
+	mapfile -t versions < <(apt_closure "${packages[@]}")
 	apt_unpack "$packed" "${versions[@]}"
 	mkdir -p "$root"/{etc/frr,proc,sys,dev,tmp,run/frr,var/{log,tmp,lib/corosync}}
 	ln -s ../run "$root/var/run"

@@ -10,13 +10,14 @@ cd "$(dirname "$0")/../.."
 . tests/guest/cache.sh
 . tests/guest/apt.sh
 suite=$1
+apt_use "$suite"
 shift
 wanted=("$@")
 
 unpack()
 {
 	local root=$1 packages folder
-	mapfile -t packages < <(apt_closure "$suite" "${wanted[@]}" |
+	mapfile -t packages < <(apt_closure "${wanted[@]}" |
 		grep -E "^($(IFS='|' && echo "${wanted[*]}")|openvswitch|wireshark|lib|zlib)" |
 		grep -v ^libpython)
 	apt_unpack "$root" "${packages[@]}"
@@ -31,5 +32,5 @@ unpack()
 }
 
 apt_update
-versions=$(for package; do apt_version "$package" "$suite"; done)
+versions=$(for package; do apt_version "$package"; done)
 cached "speakers/$suite-$1-$(key_of tests/bfd/fetch.sh - <<< "$versions")" unpack

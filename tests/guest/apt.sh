@@ -7,28 +7,31 @@
 # The archive's address and apt's network settings are the machine's.  To source
 # after cache.sh.
 
-APT_SUITES=(bookworm bookworm-backports trixie trixie-backports)
 APT_KEYRING=/usr/share/keyrings/debian-archive-keyring.gpg
-APT_HOME=$HB_CACHE/apt
-# Mirrors drop old suites. With lists of its own, such a suite cannot make the others fail.
-if [[ ${APT_OLD_SUITE:-} ]]; then
-	APT_SUITES=("$APT_OLD_SUITE")
-	APT_HOME+=-$APT_OLD_SUITE
-fi
 APT_MAX_AGE=7		# days before the lists are read again
 
-apt_options=(
-	-o "Dir::State=$APT_HOME/state"
-	-o "Dir::State::status=$APT_HOME/status"
-	-o "Dir::Cache=$APT_HOME/cache"
-	-o "Dir::Etc::sourcelist=$APT_HOME/sources.list"
-	-o "Dir::Etc::sourceparts=/dev/null"
-	-o "Dir::Etc::preferences=/dev/null"
-	-o "Dir::Etc::preferencesparts=/dev/null"
-	-o "Dir::Cache::pkgcache=pkgcache.bin"
-	-o "Dir::Cache::srcpkgcache=srcpkgcache.bin"
-	-o "APT::Sandbox::User="
-)
+# apt_use SUITE: the other functions take their packages from this suite. Each suite has lists of
+# its own, so one that the mirror has dropped cannot make the others fail.
+apt_use()
+{
+	APT_SUITE=$1
+	APT_HOME=$HB_CACHE/suites/$1
+	apt_options=(
+		-o "Dir::State=$APT_HOME/state"
+		-o "Dir::State::status=$APT_HOME/status"
+		-o "Dir::Cache=$APT_HOME/cache"
+		-o "Dir::Etc::sourcelist=$APT_HOME/sources.list"
+		-o "Dir::Etc::sourceparts=/dev/null"
+		-o "Dir::Etc::preferences=/dev/null"
+		-o "Dir::Etc::preferencesparts=/dev/null"
+		-o "Dir::Cache::pkgcache=pkgcache.bin"
+		-o "Dir::Cache::srcpkgcache=srcpkgcache.bin"
+		-o "APT::Sandbox::User="
+		-o "Acquire::Languages=none"
+	)
+}
+
+apt_use bookworm
 
 # The Debian mirror of this machine's apt. Ubuntu has none.
 apt_mirror()
@@ -53,8 +56,9 @@ apt_update() (
 	! apt_fresh || exit 0
 	: > "$APT_HOME/status"
 	mirror=$(apt_mirror) || exit
-	printf "deb [signed-by=$APT_KEYRING] $mirror %s main\n" \
-		"${APT_SUITES[@]}" > "$APT_HOME/sources.list"
+	# Backports depend on the packages of their release.
+	printf "deb [signed-by=$APT_KEYRING] $mirror %s main\n" "${APT_SUITE%-backports}" "$APT_SUITE" |
+		uniq > "$APT_HOME/sources.list"
 	apt-get "${apt_options[@]}" -o APT::Update::Error-Mode=any \
 		-qq update 2> "$APT_HOME/errors" ||
 		{ head -n 1 "$APT_HOME/errors" >&2 && exit 1; }
@@ -63,10 +67,11 @@ apt_update() (
 	touch "$APT_HOME/updated"
 )
 
-# apt_version PACKAGE SUITE: the version that SUITE has now. Without a network, the version
-# that it had.
+# apt_version PACKAGE [SUITE]: the version that the suite has now. Without a network, the version
+# that it had. For backports, SUITE can name their release.
 apt_version()
 {
+	set -- "$1" "${2:-$APT_SUITE}"
 	local memo=$APT_HOME/versions/$1@$2
 	apt_fresh || apt_update || [[ -s $memo ]] ||
 		die "Set DEBIAN_MIRROR to a Debian mirror that this machine can reach." \
@@ -106,12 +111,10 @@ apt_unpack()
 	rm -r "$into/.debs"
 }
 
-# apt_closure SUITE PACKAGE...: these and all they depend on, as PACKAGE=VERSION
+# apt_closure PACKAGE...: these and all they depend on, as PACKAGE=VERSION
 apt_closure()
 {
-	local suite=$1
-	shift
 	apt-get "${apt_options[@]}" -qq --simulate --no-install-recommends \
-		-t "$suite" install "$@" |
+		-t "$APT_SUITE" install "$@" |
 		sed -n 's/^Inst \([^ ]*\) (\([^ ]*\) .*/\1=\2/p'
 }

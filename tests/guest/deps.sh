@@ -49,6 +49,7 @@ declare -A groups=(
 	[model]="spin gcc libc6-dev"
 	[packages]="debhelper dh-dkms dpkg-dev fakeroot lintian mmdebstrap uidmap e2fsprogs"
 	[arm64]="gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-system-arm"
+	[armhf]="gcc-arm-linux-gnueabihf libc6-dev-armhf-cross"
 	[s390x]="gcc-s390x-linux-gnu libc6-dev-s390x-cross qemu-system-misc"
 	[rpm]="rpm rpmlint mmdebstrap uidmap e2fsprogs"
 	[roots]="mmdebstrap uidmap"

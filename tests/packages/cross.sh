@@ -62,6 +62,17 @@ is_banned()
 	in_db true 2>&1 | grep 'not permitted'
 }
 
+# A thaw needs a credit of seconds, which does not fit into a long of 32 bits as nanoseconds.
+# shellcheck disable=SC2016 # The inner shell expands it.
+thaws()
+{
+	hbctl -n a service add web detect 500ms &&
+		/bin/ip netns exec a sh -c 'exec 3> /dev/hb/service; echo web >&3
+			hbctl service wait web state frozen --timeout 1m || exit
+			for _ in $(seq 100); do echo works >&3; sleep 0.1; done
+			hbctl service wait web state up --timeout 1ms'
+}
+
 # Three nodes in namespaces
 alone()
 {
@@ -84,6 +95,7 @@ alone()
 	ok "the release" hbctl -n a lease db release
 	/bin/ip link set to-a master br0
 	ok "up again" hbctl -n b wait up a --timeout 1m
+	ok "a frozen service is up when it reports again" thaws
 	hbctl -n a leave
 	ok "left" hbctl -n b wait left a --timeout 1m
 	ok "the module unloads" rmmod hb

@@ -1,11 +1,14 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# A Debian 12 with a kernel and its headers in the folder $tree, for tests that print TAP. To
+# A Debian with a kernel and its headers in the folder $tree, for tests that print TAP. To
 # source in the top folder of the project.
 
 . tests/guest/cache.sh
 . tests/guest/apt.sh
+
+# A script can choose another suite, no kernel, and the network of this machine.
+suite=bookworm kernel="linux-image-amd64 linux-headers-amd64 tiny-initramfs" network=
 
 # bootstrap PACKAGES FOLDER: without most drivers, because depmod reads all of them again and again
 bootstrap()
@@ -13,12 +16,12 @@ bootstrap()
 	local modules='*/lib/modules/*/kernel'
 	apt-config dump | grep -E '^Acquire::(https?::|Check-)' > "$2/apt.conf" || :
 	INITRD=No mmdebstrap --variant=apt --aptopt "$2/apt.conf" \
-		--include "linux-image-amd64 linux-headers-amd64 tiny-initramfs $1" \
+		--include "$kernel $1" \
 		--dpkgopt force-unsafe-io --dpkgopt "path-exclude=$modules/sound/*" \
 		--dpkgopt "path-exclude=$modules/drivers/*" \
 		--dpkgopt "path-include=$modules/drivers/*virtio*" \
 		"--dpkgopt=path-include=$modules/drivers/net/*"{veth,dummy,macvlan,failover}"*" \
-		bookworm "$2/root.tar" "deb $(apt_mirror) bookworm main"
+		"$suite" "$2/root.tar" "deb $(apt_mirror) $suite main"
 }
 
 # unpack_root PACKAGES WORD...: users other than root get the rights of root in a user namespace,
@@ -26,7 +29,7 @@ bootstrap()
 unpack_root()
 {
 	if [[ ! ${ROOT_TAR:-} ]]; then
-		ROOT_TAR=$(cached "root/bookworm-$({ echo "$1" && declare -f bootstrap; } | key_of -)" \
+		ROOT_TAR=$(cached "root/$suite-$({ echo "$kernel $1" && declare -f bootstrap; } | key_of -)" \
 			bootstrap "$1")/root.tar
 		export ROOT_TAR
 		[[ $EUID -eq 0 ]] ||
@@ -38,7 +41,7 @@ unpack_root()
 	mkdir "$tree"
 	tar -xf "$ROOT_TAR" -C "$tree" --numeric-owner --exclude './dev/*'
 	# shellcheck disable=SC2034 # for those who source this
-	release=$(ls "$tree/lib/modules")
+	[[ ! $kernel ]] || release=$(ls "$tree/lib/modules")
 }
 
 # copy_project FOLDER: as from a source archive
@@ -49,11 +52,13 @@ copy_project()
 		tar -c --null --ignore-failed-read -T - | tar -x --no-same-owner -C "$1"
 }
 
-# inside COMMAND...: in the folder /hb of that Debian, without a network
+# inside COMMAND...: in the folder /hb of that Debian, by default without a network
 # shellcheck disable=SC2016 # the inner shell expands
 inside()
 {
-	unshare --mount --net --pid --fork --kill-child sh -c 'mount -t proc proc "$1/proc" &&
+	local spaces=(--mount --pid)
+	[[ $network ]] || spaces+=(--net)
+	unshare "${spaces[@]}" --fork --kill-child sh -c 'mount -t proc proc "$1/proc" &&
 		mount --rbind /dev "$1/dev" && exec chroot "$@"' sh "$tree" \
 		env -i -C /hb PATH=/usr/local/bin:/usr/sbin:/usr/bin HOME=/root LC_ALL=C.UTF-8 "$@"
 }

@@ -132,9 +132,10 @@ skip()
 # Ends the stage with a skip if the mirror works, but no longer has Debian 11.
 need_debian_11()
 {
-	local ask='. tests/guest/cache.sh; . tests/guest/apt.sh; apt_version libc6'
-	! APT_OLD_SUITE=bullseye bash -c "$ask bullseye" > /dev/null || return 0
-	bash -c "$ask bookworm" > /dev/null || exit
+	# shellcheck disable=SC2016 # the inner shell expands
+	local ask='. tests/guest/cache.sh; . tests/guest/apt.sh; apt_use "$1"; apt_version libc6'
+	! bash -c "$ask" ask bullseye > /dev/null || return 0
+	bash -c "$ask" ask trixie > /dev/null || exit
 	skip "Debian 11" "the mirror lacks it"
 }
 

@@ -383,7 +383,7 @@ static void draw_help(const struct hb_top *top)
 		      *filter ? ": " : "", filter);
 	if (!top->typing && !hint && top->n_shown > (size_t)top->page)
 		print(0, "  arrows scroll: %zu to %zu of %zu", top->first + 1,
-		      top->first + top->page, top->n_shown);
+		      top->first + (size_t)top->page, top->n_shown);
 }
 
 /* Returns the line below the last peer. */

@@ -58,8 +58,8 @@ static void on_answer(struct inquiry *inquiry, char *reply, int err)
 	if (!err && !is_whole(reply, inquiry->len))
 		err = ECONNRESET;
 	if (!err)
-		snprintf(vty->version, sizeof(vty->version), "%s",
-			 reply + TRAILER_LEN);
+		snprintf(vty->version, sizeof(vty->version), "%.*s",
+			 (int)sizeof(vty->version) - 1, reply + TRAILER_LEN);
 	vty->err = err ?: sessions_take(vty, reply + list_offset(reply));
 	free(reply);
 	took_ns = hb_clock_ns(CLOCK_MONOTONIC) - vty->asked_ns;

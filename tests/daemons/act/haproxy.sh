@@ -7,16 +7,13 @@
 set -eu
 cd "$(dirname "$0")/../../.."
 . tests/guest/cache.sh
-suite=$1
-# The lists of apt for the kernels lack Debian's testing, so it gets lists of its own.
-[[ $suite != forky ]] || HB_CACHE+=/$suite
 . tests/guest/apt.sh
-[[ $suite != forky ]] || APT_SUITES=("$suite")
+apt_use "$1"
 
 unpack()
 {
 	local packages
-	mapfile -t packages < <(apt_closure "$suite" haproxy | grep -E '^(haproxy|lib|zlib)')
+	mapfile -t packages < <(apt_closure haproxy | grep -E '^(haproxy|lib|zlib)')
 	apt_unpack "$1" "${packages[@]}"
 	rm -rf "${1:?}/usr/share"
 	# The loader gives the process its name.
@@ -31,5 +28,5 @@ unpack()
 	chmod +x "$1/haproxy"
 }
 
-version=$(apt_version haproxy "$suite")
+version=$(apt_version haproxy)
 echo "$(cached "haproxy/$version" unpack)/haproxy"

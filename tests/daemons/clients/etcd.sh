@@ -6,10 +6,8 @@
 set -eu
 cd "$(dirname "$0")/../../.."
 . tests/guest/cache.sh
-# The lists of apt for the kernels lack Debian's unstable, so it gets lists of its own.
-[[ $1 != sid ]] || HB_CACHE+=/$1
 . tests/guest/apt.sh
-[[ $1 != sid ]] || APT_SUITES=("$1")
+apt_use "$1"
 
 unpack()
 {
@@ -18,5 +16,5 @@ unpack()
 	rm -r "$2/all"
 }
 
-version=$(apt_version etcd-server "$1")
+version=$(apt_version etcd-server)
 cached "etcd/$version" unpack "$version"

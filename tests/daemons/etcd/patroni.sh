@@ -9,6 +9,7 @@ cd "$(dirname "$0")/../../.."
 [[ $1 != bookworm ]] || exit 0
 . tests/guest/cache.sh
 . tests/guest/apt.sh
+apt_use "$1"
 
 unpack()
 {
@@ -16,6 +17,6 @@ unpack()
 	/usr/bin/python3 -m compileall -q "$1/usr/lib/python3"
 }
 
-version=$(apt_version patroni "$1")
+version=$(apt_version patroni)
 folder=$(cached "patroni/$version" unpack)
 echo "$folder/usr/lib/python3/dist-packages"

@@ -15,8 +15,13 @@ unpack()
 }
 
 packages=()
-for name in containerd runc containernetworking-plugins; do
-	packages+=("$name=$(apt_version "$name" bookworm)")
-done
-[[ ${1:-} != compiler ]] || mapfile -t packages < <(apt_closure trixie gcc)
+if [[ ${1:-} == compiler ]]; then
+	apt_use trixie
+	apt_version gcc > /dev/null
+	mapfile -t packages < <(apt_closure gcc)
+else
+	for name in containerd runc containernetworking-plugins; do
+		packages+=("$name=$(apt_version "$name")")
+	done
+fi
 cached "kubernetes/runtime-$(key_of - <<< "${packages[*]}")" unpack

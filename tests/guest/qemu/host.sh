@@ -10,6 +10,7 @@ set -eu
 cd "$(dirname "$0")/../../.."
 . tests/guest/cache.sh
 . tests/guest/apt.sh
+apt_use trixie
 
 image_of()
 {

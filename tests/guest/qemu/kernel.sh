@@ -8,13 +8,11 @@
 set -eu
 cd "$(dirname "$0")/../../.."
 . tests/guest/cache.sh
-[[ ${1:-} != 5.10* ]] || APT_OLD_SUITE=bullseye
 . tests/guest/apt.sh
 
 declare -A suites=(
-	[5.10]=bullseye [6.1]=bookworm [6.12]=bookworm-backports [7.3]=trixie-backports
-	[5.10-rt]=bullseye [6.1-rt]=bookworm [6.12-rt]=bookworm-backports
-	[7.3-rt]=trixie-backports
+	[5.10]=bullseye [6.1]=bookworm [6.12]=trixie [7.3]=trixie-backports
+	[5.10-rt]=bullseye [6.1-rt]=bookworm [6.12-rt]=trixie [7.3-rt]=trixie-backports
 )
 
 # All packages of this kernel which these need, and these
@@ -76,13 +74,14 @@ kasan | kcsan) exec tests/guest/qemu/build.sh "$1" ;;
 esac
 [[ $# -eq 1 && ${suites[$1]:-} ]] || die "usage: kernel.sh ${!suites[*]} kasan kcsan host"
 suite=${suites[$1]}
+apt_use "$suite"
 case $1 in
 *-rt) flavour=rt-amd64 ;;
 *) flavour=amd64 ;;
 esac
 parts='^linux-(image|binary|modules|base|headers|kbuild)-'
 
-version=$(apt_version "linux-image-$flavour" "$suite")
+version=$(apt_version "linux-image-$flavour")
 libc_version=
 [[ $suite != trixie* ]] || libc_version=$(apt_version libc6 trixie)
 cached "kernel/$1-$version${libc_version:+-libc6-$libc_version}" unpack_kernel
