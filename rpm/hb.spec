@@ -154,6 +154,8 @@ chmod -R u=rwX,go=rX "$source"
 sed 's/#MODULE_VERSION#/%{version}/; /^BUILD_EXCLUSIVE/d; /^# The same/d' debian/hb-dkms.dkms \
     > "$source/dkms.conf"
 echo 'NO_WEAK_MODULES="yes"' >> "$source/dkms.conf"
+# Without its name here, DKMS would keep a module of the same version from `make install`.
+echo hb | install -D -m 0644 /dev/stdin %{buildroot}%{_datadir}/dkms/modules_to_force_install/hb.force
 
 %post -n hbctl
 if [ "$1" = 1 ]; then
@@ -320,6 +322,7 @@ systemctl --no-reload --quiet disable hb-kube.service || :
 %files dkms
 %license COPYING
 %{_usrsrc}/hb-%{version}
+%{_datadir}/dkms/modules_to_force_install/hb.force
 
 %files frr
 %{_sbindir}/hb-frr

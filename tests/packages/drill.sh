@@ -145,9 +145,11 @@ readme()
 	leave_out README.md "[Group web]" "address.sh runs the whole guide"
 	leave_out README.md "$ hbctl monitor" "it is output"
 	leave_out README.md "apt build-dep" "DKMS has built the module"
-	mkdir /drill/build
+	ok "the module of the package has replaced that of make install" \
+		sh -c 'modinfo -n hb | grep /updates/dkms/'
+	mkdir /drill/build /drill/kmod
 	ln -s /usr/sbin /drill/build/hbctl
-	ln -s "/lib/modules/$(uname -r)/updates/dkms" /drill/kmod
+	xz -dcf "$(modinfo -n hb)" > /drill/kmod/hb.ko
 	run README.md "insmod"
 	run README.md "hbctl key generate"
 	ok "README.md: on web-2" ip netns exec web-2 \
@@ -368,6 +370,8 @@ first_boot()
 	[[ $(< /drill/length) != patroni ]] || . /drill/address.sh
 	# shellcheck source=tests/packages/patroni.sh
 	[[ $(< /drill/length) != patroni ]] || . /drill/patroni.sh
+	# shellcheck source=tests/packages/neighbours.sh
+	[[ $(< /drill/length) != neighbours ]] || { . /drill/neighbours.sh; finish; }
 	[[ $(< /drill/length) == patroni ]] || kubernetes
 	# shellcheck source=tests/packages/upgrade.sh
 	[[ $(< /drill/length) != short ]] || . /drill/upgrade.sh
