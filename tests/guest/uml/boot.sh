@@ -14,6 +14,19 @@
 
 set -eu
 cd "$(dirname "$0")/../../.."
+. tests/guest/cache.sh
+
+# The guest's kernel and its processes run by turns, and wake each other at each system call. That
+# takes half the time on one CPU. A lock keeps two guests from choosing the same one.
+pin()
+{
+	local cpu
+	for cpu in $(/usr/bin/python3 -Sc 'import os; print(*os.sched_getaffinity(0))'); do
+		exec 9> "$HB_CACHE/cpu-$cpu.lock"
+		! flock -n 9 || { taskset -cp "$cpu" $$ > /dev/null && return; }
+	done
+	exec 9>&-
+}
 
 job=$2
 kernel=$(tests/guest/uml/build.sh "$1")
@@ -41,4 +54,5 @@ fi
 # Simulated time takes its random numbers from this seed, see random.patch
 export UML_RANDOM_SEED="${HB_SEED:-0}"
 ulimit -c 0
+[[ ${args[*]} != *time-travel* ]] || pin
 exec setpriv --pdeathsig KILL "$kernel/linux" "${args[@]}" 2>&3
