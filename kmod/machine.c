@@ -14,6 +14,7 @@
 
 #include "floating/floating.h"
 #include "group/lease.h"
+#include "group/striker.h"
 #include "peer/engine.h"
 #include "peer/gasp.h"
 #include "machine.h"
@@ -83,6 +84,7 @@ static DECLARE_COMPLETION(hb_machine_left);
 
 static void hb_machine_leave(struct work_struct *work)
 {
+	hb_strikers_allow_hotplug();
 	hb_nets_each(hb_machine_sleep, hb_machine_end_reason);
 	complete(&hb_machine_left);
 }

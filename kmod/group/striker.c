@@ -22,9 +22,10 @@
 /* The least part of a CPU that SCHED_DEADLINE guarantees to a striker */
 #define HB_FENCE_PERCENT	10
 
-/* Protects the list, and where the strikers of the fences in it are. */
+/* Protects the next two, and where the strikers of the listed fences are. */
 static DEFINE_MUTEX(hb_strikers_lock);
 static LIST_HEAD(hb_armed_fencers);
+static bool hb_strikers_rebooting;
 static enum cpuhp_state hb_strikers_hotplug;
 
 static void hb_striker_wait(struct hb_striker *striker, u64 raw_ns)
@@ -82,6 +83,11 @@ static int hb_striker_wake(struct hb_striker *striker, int cpu,
 				       "hb-fence", striker->fencer->name);
 	if (err)
 		return err;
+	if (hb_strikers_rebooting) {
+		hb_thread_raise(thread->task);
+		wake_up_process(thread->task);
+		return 0;
+	}
 	hb_thread_move(thread, cpu);
 	if (hb_thread_reserve(thread, striker->fencer->percent)) {
 		NL_SET_ERR_MSG(extack,
@@ -251,6 +257,29 @@ static int hb_strikers_cpu_goes(unsigned int cpu)
 {
 	hb_threads_leave_cpu(cpu);
 	return hb_strikers_cpu_changes(cpu);
+}
+
+/* The fence must go on, because the application may run until the very end. One
+ * striker watches while the other one gets a new thread.
+ */
+void hb_strikers_allow_hotplug(void)
+{
+	struct hb_striker *striker;
+	struct hb_fencer *fencer;
+	unsigned int i;
+
+	if (!IS_ENABLED(CONFIG_PREEMPT_RT) || !COMPAT_ISOLATES_AT_RUN_TIME)
+		return;
+	mutex_lock(&hb_strikers_lock);
+	hb_strikers_rebooting = true;
+	list_for_each_entry(fencer, &hb_armed_fencers, armed) {
+		for (i = 0; i < ARRAY_SIZE(fencer->striker); i++) {
+			striker = &fencer->striker[i];
+			hb_thread_stop(&striker->thread);
+			hb_striker_wake(striker, 0, NULL);
+		}
+	}
+	mutex_unlock(&hb_strikers_lock);
 }
 
 int hb_strikers_init(void)

@@ -41,6 +41,16 @@ int hb_fence_arm(struct hb_fencer *fencer, struct netlink_ext_ack *extack);
 void hb_fence_disarm(struct hb_fencer *fencer);
 
 /**
+ * hb_strikers_allow_hotplug() - let a reboot take CPUs offline
+ *
+ * kexec crashes on arm64 and RISC-V while a thread forbids that. So from now
+ * on, the threads of all fences have SCHED_FIFO, and no CPU of their own.
+ *
+ * Context: process.
+ */
+void hb_strikers_allow_hotplug(void);
+
+/**
  * hb_strikers_init() - begin to follow CPUs that come and go
  *
  * Context: process.

@@ -27,7 +27,7 @@ sys.path.insert(0, f"{os.path.dirname(os.path.abspath(__file__))}/../lib")
 import bfd_speakers
 import nodes
 from nodes import HBCTL, check, run_tests, stalls, wait_for
-from subnet import ADDRESS, Subnet, batch, candidacies, group, has, socket_in
+from subnet import ADDRESS, ADDRESS6, Subnet, batch, candidacies, group, has, reaches, socket_in
 
 FAULTS, REPEATS, DURATION = (int(os.environ.get(name, usual)) for name, usual in
                              (("FAULTS", 1000), ("REPEATS", 10), ("DURATION", 60)))
@@ -289,6 +289,45 @@ def hogs(*_):
                    moves=takeovers(tool) - before, outage_ms=seen.outage_ms)
 
 
+def families(*_):
+    """How long after a planned move does the client get an answer from each address?"""
+    def move_ms():
+        time.sleep(1 + random.random())
+        with socket_in(net.client, socket.AF_INET, socket.SOCK_RAW, 1) as four, \
+                socket_in(net.client, socket.AF_INET6, socket.SOCK_RAW, 58) as six:
+            asks = {four: (ADDRESS, b"\x08\0\xf7\xff\0\0\0\0", 20, 0),
+                    six: (ADDRESS6, b"\x80" + bytes(7), 0, 129)}
+            holder = net.nodes[0] if has(net.nodes[0]) else net.nodes[1]
+            began, took = time.monotonic(), {}
+            holder.do("address-move", {"name": "web"})
+            while len(took) < 2:
+                for sock in asks.keys() - took.keys():
+                    address, request, place, reply = asks[sock]
+                    with contextlib.suppress(OSError):
+                        sock.sendto(request, socket.MSG_DONTWAIT, (address, 0))
+                        while sock.recv(99, socket.MSG_DONTWAIT)[place] != reply:
+                            pass
+                        took[sock] = 1000 * (time.monotonic() - began)
+                time.sleep(0.001)
+        return took[four], took[six]
+
+    def measure(loop):
+        for family, times in zip((4, 6), zip(*(move_ms() for _ in range(REPEATS)))):
+            report(what="families", family=family, loop=loop, ms=times)
+    with running(Hb, 100000) as (net, tool):
+        net.write(Address=f"{ADDRESS}/24 {ADDRESS6}/64")
+        net.apply(*net.nodes)
+        calm(net, tool)
+        wait_for("IPv6", lambda: reaches(net.client, ADDRESS6))
+        os.sched_setscheduler(0, os.SCHED_FIFO, os.sched_param(60))
+        measure(loop=False)
+        hog = spin()
+        measure(loop=True)
+        os.kill(hog, signal.SIGKILL)
+        os.waitpid(hog, 0)
+        os.sched_setscheduler(0, os.SCHED_OTHER, os.sched_param(0))
+
+
 class Faults:
     """Each method is a context in which a node has this fault."""
 
@@ -399,4 +438,4 @@ def gate(*_):
 
 
 if __name__ == "__main__":
-    sys.exit(run_tests([power, cuts, planned, hogs, faults, gate], bfd_speakers.prepare))
+    sys.exit(run_tests([power, cuts, planned, hogs, families, faults, gate], bfd_speakers.prepare))

@@ -35,6 +35,14 @@ def address_outages(figures):
 
 
 @in_page
+def address_families(figures):
+    yield table(("address", "the CPU has", "times", "mean, ms", "longest, ms"),
+                [(f"IPv{each['family']}", "a real-time loop" if each["loop"] else "no load",
+                  len(each["ms"]), ms(statistics.mean(each["ms"])), ms(max(each["ms"])))
+                 for each in records(figures, "address-times", "families")])
+
+
+@in_page
 def address_reboot(figures):
     yield table(("a reboot with", "times", "mean, ms", "longest, ms"),
                 [(each["tool"], len(each["ms"]), ms(statistics.mean(each["ms"])),

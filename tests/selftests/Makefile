@@ -51,6 +51,7 @@ TEST_PROGS += goodbye.sh
 TEST_PROGS += groups.py
 TEST_PROGS += hop.sh
 TEST_PROGS += hotplug.py
+TEST_PROGS += kexec.py
 TEST_PROGS += ipv6.sh
 TEST_PROGS += isolated.sh
 TEST_PROGS += lease_races.py

@@ -3,11 +3,13 @@
  * in a panic. After `echo DEVICE > .../spoil`, the driver of this device
  * crashes if it has to send in a panic. After `echo 1 > .../wedge`, the list of
  * network namespaces is locked for ever. Only a reboot undoes these two.
+ * `echo ADDRESS > .../reboot` tells the notifier at this address of a reboot.
  */
 #include <linux/irqflags.h>
 #include <linux/limits.h>
 #include <linux/module.h>
 #include <linux/netdevice.h>
+#include <linux/reboot.h>
 #include <linux/rtnetlink.h>
 #include <linux/stop_machine.h>
 
@@ -102,6 +104,27 @@ static const struct kernel_param_ops hb_panic_wedge_ops = {
 
 module_param_cb(wedge, &hb_panic_wedge_ops, NULL, 0200);
 MODULE_PARM_DESC(wedge, "anything");
+
+/* The kernel exports its list of these notifiers to no module. */
+static int hb_panic_reboot(const char *val, const struct kernel_param *kp)
+{
+	struct notifier_block *nb;
+	unsigned long address;
+	int err = kstrtoul(val, 16, &address);
+
+	if (err)
+		return err;
+	nb = (struct notifier_block *)address;
+	nb->notifier_call(nb, SYS_RESTART, NULL);
+	return 0;
+}
+
+static const struct kernel_param_ops hb_panic_reboot_ops = {
+	.set = hb_panic_reboot,
+};
+
+module_param_cb(reboot, &hb_panic_reboot_ops, NULL, 0200);
+MODULE_PARM_DESC(reboot, "the address of a notifier, from /proc/kallsyms");
 
 static int __init hb_panic_init(void)
 {
