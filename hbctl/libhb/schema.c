@@ -173,6 +173,12 @@ static const struct hb_names candidacy_names = {
 	"in-use", "no-quorum", "unheard", "other-members", "cut-off"
 } };
 
+static const struct hb_names move_reason_names = {
+	"move-reason", 12, (const char *const[]){
+	"unknown", "death", "link", "service", "command", "reboot", "preempt",
+	"maintenance", "stop", "quorum", "leader", "settings"
+} };
+
 static const struct hb_names feature_names = {
 	"feature", 11, (const char *const[]){
 	"base", "networks", "fences", "peer-keys", "bfd", "extra-since",
@@ -247,7 +253,7 @@ static const struct hb_set lateness_set = {
 } };
 
 static const struct hb_set path_set = {
-	"path", 47, (const struct hb_attr[]){
+	"path", 48, (const struct hb_attr[]){
 	{ },
 	{ "index", HB_KIND_UINT, 4,
 	  .min = 0, .max = HB_PATH_INDEX_MAX },
@@ -324,6 +330,7 @@ static const struct hb_set path_set = {
 	  .needs = HB_FEATURE_BFD },
 	{ "extra-since-ns", HB_KIND_NS,
 	  .needs = HB_FEATURE_EXTRA_SINCE },
+	{ "lossy", HB_KIND_BOOL, 4 },
 } };
 
 static const struct hb_set peer_set = {
@@ -431,7 +438,7 @@ static const struct hb_set witness_set = {
 } };
 
 static const struct hb_set member_set = {
-	"member", 28, (const struct hb_attr[]){
+	"member", 29, (const struct hb_attr[]){
 	{ },
 	{ "name", HB_KIND_STRING },
 	{ "group", HB_KIND_STRING },
@@ -464,6 +471,7 @@ static const struct hb_set member_set = {
 	{ "unconfirmed", HB_KIND_BOOL, 4 },
 	{ "yields", HB_KIND_BOOL, 4 },
 	{ "omits", HB_KIND_UINT },
+	{ "yields-since-ns", HB_KIND_NS },
 } };
 
 static const struct hb_set address_set = {
@@ -481,7 +489,7 @@ static const struct hb_set address_set = {
 } };
 
 static const struct hb_set group_set = {
-	"group", 32, (const struct hb_attr[]){
+	"group", 36, (const struct hb_attr[]){
 	{ },
 	{ "name", HB_KIND_STRING },
 	{ "member", HB_KIND_LIST, .nest = &member_set },
@@ -534,6 +542,10 @@ static const struct hb_set group_set = {
 	  .needs = HB_FEATURE_FORECAST,
 	  .min = 0, .max = 1 },
 	{ "gate-drops", HB_KIND_UINT },
+	{ "holder-since-ns", HB_KIND_NS },
+	{ "move-missed", HB_KIND_BOOL, 4 },
+	{ "former-holder", HB_KIND_STRING },
+	{ "move-reason", HB_KIND_ENUM, 4, .names = &move_reason_names },
 } };
 
 static const struct hb_set groups_set = {
@@ -558,7 +570,7 @@ static const struct hb_set change_set = {
 } };
 
 static const struct hb_set event_set = {
-	"event", 44, (const struct hb_attr[]){
+	"event", 45, (const struct hb_attr[]){
 	{ },
 	{ "seq", HB_KIND_UINT },
 	{ "type", HB_KIND_ENUM, 4, .names = &event_type_names },
@@ -605,6 +617,7 @@ static const struct hb_set event_set = {
 	  .names = &bfd_diagnostic_names },
 	{ "candidacy", HB_KIND_ENUM, 4, .names = &candidacy_names },
 	{ "rival", HB_KIND_MAC },
+	{ "move-reason", HB_KIND_ENUM, 4, .names = &move_reason_names },
 } };
 
 static const struct hb_set events_set = {

@@ -29,6 +29,7 @@ static const struct hb_field event_line[] = {
 	{ HB_A_EVENT_DRY_RUN, "dry-run" },
 	{ HB_A_EVENT_HEARD_BY, "heard-by" },
 	{ HB_A_EVENT_CANDIDACY, "reason" },
+	{ HB_A_EVENT_MOVE_REASON, "reason" },
 	{ HB_A_EVENT_RIVAL, "rival" },
 	{ HB_A_EVENT_FENCE, "fence" },
 	{ HB_A_EVENT_PROCESSES, "processes" },
@@ -67,6 +68,7 @@ static const struct hb_field event_brief[] = {
 	{ HB_A_EVENT_MEMBERS, "of" },
 	{ HB_A_EVENT_DRY_RUN, "dry-run" },
 	{ HB_A_EVENT_CANDIDACY, "" },
+	{ HB_A_EVENT_MOVE_REASON, "" },
 	{ HB_A_EVENT_RIVAL, "with" },
 	{ HB_A_EVENT_DURATION_NS, "alive, back after" },
 	{ HB_A_EVENT_SILENCE_NS, "silent" },
@@ -140,6 +142,9 @@ static void event_strip(struct hb_rec *event)
 		event->tb[HB_A_EVENT_FROM] = NULL;
 		event->tb[HB_A_EVENT_TO] = NULL;
 	}
+	/* A line has one reason, and that of a move is the plainer one. */
+	if (event->tb[HB_A_EVENT_MOVE_REASON])
+		event->tb[HB_A_EVENT_CANDIDACY] = NULL;
 	strip_zeros(event, always, ARRAY_SIZE(always));
 	if (!is_change(event) || hb_uint(event, HB_A_EVENT_TO) != HB_STATE_DOWN)
 		strip_zeros(event, evidence, ARRAY_SIZE(evidence));

@@ -8,7 +8,7 @@
 
 #include "base/message.h"
 
-#define LOG_FIELDS	5
+#define LOG_FIELDS	6
 
 /**
  * struct log_entry - what the journal knows of a message besides its text

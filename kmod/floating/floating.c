@@ -18,28 +18,6 @@
 
 #define HB_FLOATING_BALLOTS_MAX	(HB_VIEWS_MAX / sizeof(struct hb_wire_ballot))
 
-static void hb_floating_report(struct hb_floating *f, u8 was, u64 now)
-{
-	bool held = f->b.holder != HB_NOBODY;
-	u8 member = held ? f->b.holder : was;
-	struct hb_event ev = {
-		.type = held ? HB_EVENT_TYPE_HOLDER : HB_EVENT_TYPE_NO_HOLDER,
-		.monotonic_ns = ktime_get_ns(),
-		.peer_id = f->b.member[member].id,
-		.peer_len = strlen(f->member[member].name),
-		.group = {
-			.detail = hb_backing_candidacy(&f->b, member, now),
-			.dry_run = f->installer.dry_run,
-		},
-	};
-
-	memcpy(ev.peer, f->member[member].name, sizeof(ev.peer));
-	memcpy(ev.group.name, f->name, sizeof(ev.group.name));
-	hb_event_log(f->hn, &ev);
-	f->changes += held;
-	f->b.news = true;
-}
-
 /* The state of a unit is unknown while hb-units restarts, so a holder stays. */
 static bool hb_floating_serves(struct hb_floating *f)
 {
@@ -106,7 +84,7 @@ void hb_floating_step_locked(struct hb_floating *f)
 	/* A full barrier: the gate is closed before a release can leave. */
 	atomic64_xchg(&f->gate.until_ns, f->b.lease_ns);
 	if (f->b.holder != was)
-		hb_floating_report(f, was, now);
+		hb_move_report(f, was, now);
 	hb_conflict_step(f, now);
 	moved = f->b.holder != was || was_open != (now < f->b.lease_ns);
 	hb_floating_tell_installer(f, moved);
@@ -273,10 +251,12 @@ static void hb_floating_inherit(struct hb_floating *f, struct hb_floating *old)
 	f->installer.left = old->installer.left;
 	atomic64_set(&f->gate.lifted_ns, atomic64_read(&old->gate.lifted_ns));
 	f->device_candidacy = old->device_candidacy;
-	f->changes = old->changes;
 	atomic64_add(atomic64_read(&old->gate.drops), &f->gate.drops);
 	hb_backing_inherit(&f->b, &old->b, ktime_get_raw_ns());
 	atomic64_xchg(&f->gate.until_ns, f->b.lease_ns);
+	if (f->b.holder == HB_NOBODY)
+		hb_move_forget(old);
+	f->move = old->move;
 	hb_for_each_address(each, &old->gate) {
 		new = hb_gate_find(&f->gate, &each->addr);
 		if (!new)
@@ -312,9 +292,13 @@ void hb_floating_start(struct hb_floating *f, struct hb_floating *old)
 void hb_floating_del(struct hb_floating *f)
 {
 	list_del_rcu(&f->list);
-	spin_lock_bh(&f->lock);
+	local_bh_disable();
+	spin_lock(&f->lock);
 	f->dead = true;
-	spin_unlock_bh(&f->lock);
+	hb_move_forget(f);
+	spin_unlock(&f->lock);
+	hb_event_flush(f->hn);
+	local_bh_enable();
 	hb_floating_free(f);
 }
 

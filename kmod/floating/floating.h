@@ -6,6 +6,7 @@
 #define _HB_FLOATING_H
 
 #include "floating/install.h"
+#include "floating/move.h"
 #include "group/group.h"
 #include "rules/backing.h"
 
@@ -53,7 +54,7 @@ struct hb_floating_peers {
  * @dead: removed or replaced; it says nothing, and arms no timer
  * @stopped: this node has left, or is about to
  * @device_candidacy: what the installer has last found on the devices
- * @changes: number of the events holder
+ * @move: the last move
  * @timer: takes the next step, and sends what a step has noted
  * @b: the rules
  * @member: the members, in the same order as in the group
@@ -73,7 +74,7 @@ struct hb_floating {
 	bool dead;
 	bool stopped;
 	enum hb_candidacy device_candidacy;
-	u64 changes;
+	struct hb_move move;
 	struct hb_timer timer;
 	struct hb_backing b;
 	struct hb_floating_member member[];

@@ -45,6 +45,17 @@ static bool hb_nl_put_address_locked(struct sk_buff *skb,
 	return false;
 }
 
+static bool hb_nl_put_move_locked(struct sk_buff *skb,
+				  const struct hb_move *move)
+{
+	return nla_put_uint(skb, HB_A_GROUP_HOLDER_SINCE_NS,
+			    ktime_get_ns() - move->since_ns) ||
+	       hb_nl_put_unless_0(skb, HB_A_GROUP_MOVE_MISSED, move->missed) ||
+	       (move->reason &&
+		(nla_put_u32(skb, HB_A_GROUP_MOVE_REASON, move->reason) ||
+		 nla_put_string(skb, HB_A_GROUP_FORMER_HOLDER, move->former)));
+}
+
 static bool hb_nl_put_holder_locked(struct sk_buff *skb,
 				    const struct hb_floating *f)
 {
@@ -53,10 +64,11 @@ static bool hb_nl_put_holder_locked(struct sk_buff *skb,
 	return hb_nl_put_unless_0(skb, HB_A_GROUP_LEADERSHIP,
 				  hb_backing_own(b)->leadership) ||
 	       (b->holder != HB_NOBODY &&
-		nla_put_string(skb, HB_A_GROUP_HOLDER,
-			       f->member[b->holder].name)) ||
+		(nla_put_string(skb, HB_A_GROUP_HOLDER,
+				f->member[b->holder].name) ||
+		 hb_nl_put_move_locked(skb, &f->move))) ||
 	       nla_put_u32(skb, HB_A_GROUP_HOLDS, hb_gate_is_open(&f->gate)) ||
-	       nla_put_uint(skb, HB_A_GROUP_HOLDER_CHANGES, f->changes) ||
+	       nla_put_uint(skb, HB_A_GROUP_HOLDER_CHANGES, f->move.count) ||
 	       hb_nl_put_unless_0(skb, HB_A_GROUP_YIELDS, b->yields) ||
 	       nla_put_uint(skb, HB_A_GROUP_GATE_DROPS,
 			    atomic64_read(&f->gate.drops));
@@ -136,7 +148,10 @@ static bool hb_nl_put_ballot(struct sk_buff *skb, const struct hb_backer *it,
 				  !!(says->rank & HB_RANK_DEMOTED)) ||
 	       hb_nl_put_unless_0(skb, HB_A_MEMBER_PATHS_DOWN,
 				  says->paths_down) ||
-	       hb_nl_put_unless_0(skb, HB_A_MEMBER_YIELDS, says->yields) ||
+	       (says->yields &&
+		(nla_put_u32(skb, HB_A_MEMBER_YIELDS, 1) ||
+		 nla_put_uint(skb, HB_A_MEMBER_YIELDS_SINCE_NS,
+			      ktime_get_raw_ns() - it->yields_ns))) ||
 	       (omits && nla_put_uint(skb, HB_A_MEMBER_OMITS, omits)) ||
 	       hb_nl_put_readiness(skb, says, own, omits);
 }

@@ -198,7 +198,9 @@ static int hb_nl_put_path_remote(struct sk_buff *skb,
 	    nla_put_uint(skb, HB_A_PATH_REMOTE_STALLED_US,
 			 remote->stalled_us) ||
 	    nla_put_uint(skb, HB_A_PATH_RX_BEATS, path->stats.rx) ||
-	    nla_put_uint(skb, HB_A_PATH_RX_LOST, path->stats.lost))
+	    nla_put_uint(skb, HB_A_PATH_RX_LOST, path->stats.lost) ||
+	    (hb_path_is_lossy(&path->stats) &&
+	     nla_put_u32(skb, HB_A_PATH_LOSSY, 1)))
 		return -EMSGSIZE;
 	return hb_nl_put_lateness(skb, &path->lateness);
 }

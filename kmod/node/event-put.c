@@ -140,6 +140,9 @@ static void hb_event_put_group(u8 **pos, const struct hb_event *ev)
 		if (group->detail)
 			hb_event_put_u32(pos, HB_A_EVENT_CANDIDACY,
 					 group->detail);
+		if (ev->reason)
+			hb_event_put_u32(pos, HB_A_EVENT_MOVE_REASON,
+					 ev->reason);
 		hb_event_put_u32(pos, HB_A_EVENT_DRY_RUN, group->dry_run);
 		break;
 	case HB_EVENT_TYPE_CONFLICT:

@@ -59,7 +59,7 @@ struct hb_event {
 	u8 type;
 	u8 from;
 	u8 to;
-	u8 reason;
+	u8 reason;		/* of a peer, a service or a move */
 	u8 path;
 	bool cpu_known;
 	u8 diagnostic;		/* 1 + enum hb_bfd_diagnostic, or 0 */

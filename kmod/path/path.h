@@ -83,7 +83,26 @@ struct hb_path_stats {
 	 * largest number.
 	 */
 	u32 burst[HB_BURST_MAX];
+	/* A leaky bucket, which is empty when rx has reached this number */
+	u64 lossy_rx;
 };
+
+/* Each loss fills the bucket by ten heartbeats, and each heartbeat takes one
+ * out. So a heartbeat without a loss costs nothing.
+ */
+#define HB_LOSS_WEIGHT	10
+#define HB_LOSSY_LEVEL	50
+
+static inline void hb_path_note_loss(struct hb_path_stats *s)
+{
+	s->lossy_rx = clamp(s->lossy_rx + HB_LOSS_WEIGHT,
+			    s->rx + HB_LOSS_WEIGHT, s->rx + 2 * HB_LOSSY_LEVEL);
+}
+
+static inline bool hb_path_is_lossy(const struct hb_path_stats *s)
+{
+	return s->lossy_rx > s->rx + HB_LOSSY_LEVEL;
+}
 
 /**
  * struct hb_lateness - who was to blame for late heartbeats

@@ -113,6 +113,7 @@ static void hb_hear_measure_gap(struct hb_path *path, u64 lost, u64 now)
 	if (!lost)
 		return;
 	path->stats.lost += lost;
+	hb_path_note_loss(&path->stats);
 	burst = &path->stats.burst[min_t(u64, lost, HB_BURST_MAX) - 1];
 	*burst += *burst < U32_MAX;
 	trace_hb_miss(path->peer_id, lost, gap);

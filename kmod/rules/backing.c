@@ -179,6 +179,7 @@ static void hb_backing_inherit_own(struct hb_backing *b,
 	own.claims = self->says.claims;
 	own.holds = self->says.holds;
 	own.detailed = true;
+	own.yields = self->says.yields;
 	own.paths_down = self->says.paths_down;
 	self->says = own;
 }
@@ -291,19 +292,30 @@ static bool hb_backing_obeys(const struct hb_ballot *ballot)
 static void hb_backing_take_history(struct hb_backing *b, u8 member,
 				    const struct hb_ballot *ballot, u64 now)
 {
+	bool was_silent = now >= hb_backing_silent_ns(b, member);
 	struct hb_backer *it = &b->member[member];
 
 	if (hb_backing_candidacy(b, member, now) != HB_CANDIDACY_CANDIDATE ||
 	    ballot->rank != it->says.rank)
 		it->candidate_ns = now;
-	if (!it->says.reaches || now >= hb_backing_silent_ns(b, member))
+	if (!it->says.reaches || was_silent)
 		it->reaches_ns = now;
+	if (!it->says.yields)
+		it->yields_ns = now;
+	if (!it->says.holds || was_silent)
+		it->seen_to_begin = !was_silent;
 	if (ballot->members != it->says.members)
 		it->listed_ns = now;
-	if (it->says.holds && !ballot->holds && ballot->paths_down)
+	if (it->says.holds && !ballot->holds && ballot->paths_down &&
+	    !was_silent)
 		it->cut_ns = now;
 	if (hb_backing_obeys(ballot))
 		it->trial_ns = 0;
+	if (hb_backing_obeys(ballot) && it->says.holds)
+		b->member[b->terms.self].cut_ns = 0;
+	/* It has got another chance. */
+	if (ballot->holds)
+		it->cut_ns = 0;
 }
 
 void hb_backing_hear(struct hb_backing *b, u8 member,
@@ -539,20 +551,24 @@ void hb_backing_survey(struct hb_backing *b, bool paths_down, u64 reaches,
 }
 
 /* Overload follows the addresses, and looks like a cut. So a holder stays for a
- * while if the former one has recovered by giving them up.
+ * while if the former one has recovered by giving them up, or if they have come
+ * back after it gave them up itself.
  */
 static u64 hb_backing_stays_ns(const struct hb_backing *b)
 {
 	const struct hb_backer *it;
-	u64 until = 0;
+	u64 stay, until = 0;
 	u8 i;
 
 	hb_for_each_member(i, b) {
 		it = &b->member[i];
+		if (i == b->terms.self)
+			stay = HB_BACKING_TRIAL_NS;
+		else
+			stay = it->says.paths_down ? HB_BACKING_RETURN_NS :
+						     HB_BACKING_STAY_NS;
 		if (it->cut_ns)
-			until = max(until, it->cut_ns + (it->says.paths_down ?
-							 HB_BACKING_RETURN_NS :
-							 HB_BACKING_STAY_NS));
+			until = max(until, it->cut_ns + stay);
 	}
 	return hb_backing_own(b)->holds ? until : 0;
 }
@@ -673,18 +689,28 @@ static bool hb_backing_is_distant(const struct hb_backing *b, u8 member)
 	       HB_RANK_DISTANT;
 }
 
-/* When does the holder yield to a member because of its rank? If the addresses
- * have come back from there during a trial, the next one waits as long.
+/* The addresses have come back from there during a trial. Or the member has
+ * recovered from a cut by giving them up, as from an overload.
  */
+static bool hb_backing_has_failed(const struct hb_backing *b, u8 member)
+{
+	const struct hb_backer *it = &b->member[member];
+
+	return b->holds_ns < it->trial_ns ||
+	       (it->cut_ns &&
+		it->candidate_ns < it->cut_ns + 2 * HB_BACKING_RETURN_NS);
+}
+
+/* When does the holder yield to a member because of its rank? */
 static u64 hb_backing_preempts_ns(const struct hb_backing *b, u8 member)
 {
 	const struct hb_backer *it = &b->member[member];
-	u64 wait = b->holds_ns < it->trial_ns ? HB_BACKING_TRIAL_NS : 0;
+	u64 wait = hb_backing_has_failed(b, member) ? HB_BACKING_TRIAL_NS : 0;
 
 	if (hb_backing_is_demoted(b, b->terms.self) &&
 	    !hb_backing_is_demoted(b, member))
-		return hb_backing_is_distant(b, member) && !b->yields ?
-		       b->holds_ns + wait : 0;
+		return hb_backing_is_distant(b, member) && !b->yields &&
+		       b->began_demoted ? b->holds_ns + wait : 0;
 	if (!b->terms.preempt_us || it->says.rank >= hb_backing_own(b)->rank)
 		return U64_MAX;
 	wait = max(wait, (u64)b->terms.preempt_us * NSEC_PER_USEC);
@@ -717,7 +743,8 @@ static void hb_backing_step_move(struct hb_backing *b, u64 now)
 	if (!own->holds)
 		return;
 	successor = hb_backing_successor(b, now);
-	if (successor == HB_NOBODY)
+	own->ordered = successor != HB_NOBODY;
+	if (!own->ordered)
 		successor = hb_backing_preempt(b, now);
 	if (successor != HB_NOBODY && hb_backing_move(b, successor, now))
 		hb_backing_release(b);
@@ -830,6 +857,8 @@ static void hb_backing_step_rank(struct hb_backing *b, u8 near)
 		own->rank += HB_RANK_DISTANT;
 	if (own->rank && (b->demoted || b->yields || b->was_cut_off))
 		own->rank |= HB_RANK_DEMOTED;
+	b->began_demoted = (b->began_demoted || !own->holds) &&
+			   own->rank & HB_RANK_DEMOTED;
 }
 
 /* What this member says about itself, before it chooses */
@@ -838,10 +867,14 @@ static void hb_backing_step_own(struct hb_backing *b, u64 now)
 	struct hb_ballot *own = hb_backing_own(b);
 	u8 near = hb_backing_count_near(b, &own->readiness.backers, now);
 
+	if (!own->yields)
+		b->member[b->terms.self].yields_ns = now;
 	own->yields = b->yields;
 	own->holds = now < b->lease_ns;
 	own->waits = now < b->started_ns;
 	own->candidacy = hb_backing_own_candidacy(b, now);
+	if (own->holds && own->candidacy == HB_CANDIDACY_CUT_OFF)
+		b->member[b->terms.self].cut_ns = now;
 	b->was_cut_off |= own->candidacy == HB_CANDIDACY_CUT_OFF;
 	/* The proof ends with the third member, but the cable is no better. */
 	b->was_cut_off &= own->paths_down;

@@ -57,6 +57,7 @@ struct hb_readiness {
  * @detailed: its release knows all that follows
  * @waits: it backs nobody yet, because it has just started
  * @yields: it is about to stop
+ * @ordered: as the holder, it has named @successor because of a command
  * @paths_down: all its paths on the device of an address are down
  * @reaches: it reaches a member other than the receiver on those devices
  * @readiness: the last one that it has told
@@ -79,6 +80,7 @@ struct hb_ballot {
 	bool detailed;
 	bool waits;
 	bool yields;
+	bool ordered;
 	bool paths_down;
 	bool reaches;
 	struct hb_readiness readiness;
@@ -100,6 +102,8 @@ enum hb_support {
  * @listed_ns: time since which it has had its list of members
  * @candidate_ns: time since which it has been a candidate with its rank
  * @reaches_ns: time since which it has reached a third member
+ * @yields_ns: time since which it has yielded
+ * @seen_to_begin: this node has heard it ever since before it began to hold
  * @timely_ns: when a ballot last came over a path that is short enough, or 0
  * @late: the last ballot came over a longer one
  * @cut_ns: when it last gave the addresses up while its paths were down, or 0
@@ -118,6 +122,8 @@ struct hb_backer {
 	u64 listed_ns;
 	u64 candidate_ns;
 	u64 reaches_ns;
+	u64 yields_ns;
+	bool seen_to_begin;
 	u64 timely_ns;
 	bool late;
 	u64 cut_ns;
@@ -150,6 +156,7 @@ struct hb_backing_terms {
  * @demoted: all other candidates come first; the caller sets this
  * @yields: the same, because it is about to stop; the caller sets this
  * @was_cut_off: the same, because its paths have not returned since then
+ * @began_demoted: it has been demoted since before it became the holder
  * @reaches: the members whose ballots get &hb_ballot.reaches
  * @paths_down_ns: time since which this member has had &hb_ballot.paths_down
  * @lease_ns: this node may answer for the addresses until this time
@@ -177,6 +184,7 @@ struct hb_backing {
 	bool demoted;
 	bool yields;
 	bool was_cut_off;
+	bool began_demoted;
 	u64 reaches;
 	u64 paths_down_ns;
 	u64 lease_ns;

@@ -186,6 +186,7 @@ enum hb_wire_ballot_flags {
 	HB_WIRE_B_PATHS_DOWN = 0x10,
 	HB_WIRE_B_REACHES = 0x20,
 	HB_WIRE_B_YIELDS = 0x40,
+	HB_WIRE_B_ORDERED = 0x80,
 };
 
 /* HB_WIRE_TLV_BALLOTS has one for each group of both nodes that has addresses;

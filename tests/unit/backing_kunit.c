@@ -656,6 +656,37 @@ static void hb_backing_stays_if_the_cut_follows(struct kunit *test)
 	hb_float_reaches(2, 2000 * MS, "a second cut cable waits");
 }
 
+/* Node 0 is well again as soon as the load has moved. */
+static void hb_backing_preempts_no_overload(struct kunit *test)
+{
+	fl.test = test;
+	hb_float_begin_cut_off();
+	fl.node[1].b.terms.preempt_us = 1000000;
+	hb_float_survey(0, false, U64_MAX);
+	hb_float_stays(1, 114000 * MS, "Preempt brings the load back");
+	hb_float_reaches(0, 10000 * MS, "Preempt has ended for good");
+
+	hb_float_begin_cut_off();
+	fl.node[1].b.terms.preempt_us = 1000000;
+	hb_float_stays(1, 5000 * MS, "a cut member preempts");
+	hb_float_survey(0, false, U64_MAX);
+	hb_float_reaches(0, 1500 * MS, "a mended cable waits");
+}
+
+static void hb_backing_stays_if_the_successor_fails(struct kunit *test)
+{
+	fl.test = test;
+	hb_float_begin_cut_off();
+	hb_float_survey(0, false, U64_MAX);
+	hb_float_pass(100 * MS, false);
+	fl.node[1].cut = U8_MAX;
+	hb_float_reaches(0, 500 * MS, "a failover is slow");
+	fl.node[1].cut = 0;
+	hb_float_survey(0, true, 0);
+	hb_float_stays(0, 114000 * MS, "a move is repeated");
+	hb_float_reaches(1, 8000 * MS, "a holder stays for good");
+}
+
 /* Node 0 loses its lease, and is heard again. */
 static void hb_float_lapse(void)
 {
@@ -715,6 +746,12 @@ static void hb_backing_tries_a_distant_member_once(struct kunit *test)
 	hb_float_reaches(0, CALM, "the addresses do not come back");
 	KUNIT_EXPECT_EQ(test, fl.tenures, 1U);
 	hb_float_stays(0, 60000 * MS, "a move is repeated");
+	hb_float_demote(0, false);
+	hb_float_pass(100 * MS, false);
+	hb_float_demote(0, true);
+	fl.tenures = 0;
+	hb_float_reaches(0, CALM, "the addresses do not come back");
+	HB_FLOAT_CHECK(fl.tenures, "a service that has just failed waits");
 	fl.node[0].b.yields = true;
 	fl.vacant = 0;
 	hb_float_pass(500 * MS, false);
@@ -770,6 +807,8 @@ static struct kunit_case hb_backing_cases[] = {
 	KUNIT_CASE(hb_backing_prefers_whoever_is_not_demoted),
 	KUNIT_CASE(hb_backing_yields_only_if_cut_off),
 	KUNIT_CASE(hb_backing_stays_if_the_cut_follows),
+	KUNIT_CASE(hb_backing_preempts_no_overload),
+	KUNIT_CASE(hb_backing_stays_if_the_successor_fails),
 	KUNIT_CASE(hb_backing_repeats_no_failed_preemption),
 	KUNIT_CASE(hb_backing_ranks_a_distant_member_last),
 	KUNIT_CASE(hb_backing_tries_a_distant_member_once),

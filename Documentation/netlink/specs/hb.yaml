@@ -454,7 +454,8 @@ definitions:
         name: no-holder
         doc: |
           This member no longer holds the addresses of a group, and this node
-          knows no other holder.
+          knows no other holder. Or this node has got settings without the
+          addresses, or without this member.
       -
         name: conflict
         doc: |
@@ -808,6 +809,47 @@ definitions:
         doc: |
           All its paths on the device of an address are down, and another
           candidate still reaches a third member there.
+  -
+    type: enum
+    name: move-reason
+    doc: Why a holder has lost the addresses of its group.
+    entries:
+      -
+        name: unknown
+        doc: This node does not know, for example because it was cut off.
+      -
+        name: death
+        doc: It fell silent, while this node still heard a quorum.
+      -
+        name: link
+        doc: It lost the device of an address, its carrier, or its network.
+      -
+        name: service
+        doc: The service of the group was no longer up there.
+      -
+        name: command
+        doc: Somebody asked for the move.
+      -
+        name: reboot
+        doc: It yielded, as a node does before a reboot or a shutdown.
+      -
+        name: preempt
+        doc: A member with a better rank had been a candidate for long enough.
+      -
+        name: maintenance
+        doc: Its maintenance began.
+      -
+        name: stop
+        doc: It left the cluster or the group.
+      -
+        name: quorum
+        doc: Too few members backed it in time.
+      -
+        name: leader
+        doc: It was no longer the leader that the addresses follow.
+      -
+        name: settings
+        doc: It got settings with which it cannot hold.
   -
     type: flags
     name: feature
@@ -1361,6 +1403,12 @@ attribute-sets:
         doc: |
           For how long the path has had extra-us, in nanoseconds. Needs the
           feature extra-since.
+      -
+        name: lossy
+        type: u32
+        doc: |
+          1 while a loss has lately come before more than every tenth heartbeat
+          on this path. A long loss counts once.
   -
     name: peer
     attributes:
@@ -1979,6 +2027,13 @@ attribute-sets:
         doc: MAC address of the other machine, or zeros if its link has none.
         checks:
           exact-len: 6
+      -
+        name: move-reason
+        type: u32
+        enum: move-reason
+        doc: |
+          Why the last holder has lost the addresses. Omitted if that is
+          unknown.
   -
     name: service
     doc: A service of a node.
@@ -2211,6 +2266,10 @@ attribute-sets:
         name: omits
         type: uint
         doc: The member that its own list lacks, as a bit like those of backers.
+      -
+        name: yields-since-ns
+        type: uint
+        doc: Time for which this node has known it to yield, in nanoseconds.
   -
     name: member-change
     subset-of: member
@@ -2479,6 +2538,25 @@ attribute-sets:
         name: gate-drops
         type: uint
         doc: Packets that this node has dropped for lack of the lease.
+      -
+        name: holder-since-ns
+        type: uint
+        doc: Time for which this node has known the holder, in nanoseconds.
+      -
+        name: move-missed
+        type: u32
+        doc: |
+          1 if the holder may have begun earlier, while this node did not hear
+          it.
+      -
+        name: former-holder
+        type: string
+        doc: The member that held before. Omitted without a move-reason.
+      -
+        name: move-reason
+        type: u32
+        enum: move-reason
+        doc: Why that member has lost the addresses. Omitted if that is unknown.
   -
     name: group-change
     subset-of: group
@@ -3247,6 +3325,10 @@ operations:
             - service-optional
             - yields
             - gate-drops
+            - holder-since-ns
+            - move-missed
+            - former-holder
+            - move-reason
     -
       name: member-get
       doc: Read the members of all groups.
@@ -3281,6 +3363,8 @@ operations:
             - paths-down
             - unconfirmed
             - yields
+            - omits
+            - yields-since-ns
     -
       name: lease-new
       doc: |

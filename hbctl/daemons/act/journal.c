@@ -104,6 +104,7 @@ static void group_log(struct hb_rec *event)
 		{ "HB_PEER", hb_str(event, HB_A_EVENT_PEER) },
 		{ "HB_GROUP", hb_str(event, HB_A_EVENT_GROUP) },
 		{ "HB_LEASE", NUMBER(LEASE) }, { "HB_SEQ", NUMBER(SEQ) },
+		{ "HB_REASON", TEXT(MOVE_REASON) },
 	} }, "%s", text);
 }
 

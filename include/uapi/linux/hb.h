@@ -229,7 +229,8 @@ enum hb_auth {
  *   node to give its lease back.
  * @HB_EVENT_TYPE_HOLDER: A member holds the addresses of a group now.
  * @HB_EVENT_TYPE_NO_HOLDER: This member no longer holds the addresses of a
- *   group, and this node knows no other holder.
+ *   group, and this node knows no other holder. Or this node has got settings
+ *   without the addresses, or without this member.
  * @HB_EVENT_TYPE_CONFLICT: This node holds the addresses of a group, and
  *   another machine has answered for one of them for longer than a lease.
  * @HB_EVENT_TYPE_REMOVED: A group was deleted on this node.
@@ -555,6 +556,41 @@ enum hb_candidacy {
 };
 
 /**
+ * enum hb_move_reason - Why a holder has lost the addresses of its group.
+ * @HB_MOVE_REASON_UNKNOWN: This node does not know, for example because it was
+ *   cut off.
+ * @HB_MOVE_REASON_DEATH: It fell silent, while this node still heard a quorum.
+ * @HB_MOVE_REASON_LINK: It lost the device of an address, its carrier, or its
+ *   network.
+ * @HB_MOVE_REASON_SERVICE: The service of the group was no longer up there.
+ * @HB_MOVE_REASON_COMMAND: Somebody asked for the move.
+ * @HB_MOVE_REASON_REBOOT: It yielded, as a node does before a reboot or a
+ *   shutdown.
+ * @HB_MOVE_REASON_PREEMPT: A member with a better rank had been a candidate
+ *   for long enough.
+ * @HB_MOVE_REASON_MAINTENANCE: Its maintenance began.
+ * @HB_MOVE_REASON_STOP: It left the cluster or the group.
+ * @HB_MOVE_REASON_QUORUM: Too few members backed it in time.
+ * @HB_MOVE_REASON_LEADER: It was no longer the leader that the addresses
+ *   follow.
+ * @HB_MOVE_REASON_SETTINGS: It got settings with which it cannot hold.
+ */
+enum hb_move_reason {
+	HB_MOVE_REASON_UNKNOWN,
+	HB_MOVE_REASON_DEATH,
+	HB_MOVE_REASON_LINK,
+	HB_MOVE_REASON_SERVICE,
+	HB_MOVE_REASON_COMMAND,
+	HB_MOVE_REASON_REBOOT,
+	HB_MOVE_REASON_PREEMPT,
+	HB_MOVE_REASON_MAINTENANCE,
+	HB_MOVE_REASON_STOP,
+	HB_MOVE_REASON_QUORUM,
+	HB_MOVE_REASON_LEADER,
+	HB_MOVE_REASON_SETTINGS,
+};
+
+/**
  * enum hb_feature - What a module can do. If an operation, an attribute or a
  *   value of a request needs a feature other than base, its description names
  *   it.
@@ -712,6 +748,7 @@ enum {
 	HB_A_PATH_POLLING,
 	HB_A_PATH_SOURCE_PORT,
 	HB_A_PATH_EXTRA_SINCE_NS,
+	HB_A_PATH_LOSSY,
 
 	__HB_A_PATH_MAX,
 	HB_A_PATH_MAX = (__HB_A_PATH_MAX - 1)
@@ -827,6 +864,7 @@ enum {
 	HB_A_EVENT_REMOTE_DIAGNOSTIC,
 	HB_A_EVENT_CANDIDACY,
 	HB_A_EVENT_RIVAL,
+	HB_A_EVENT_MOVE_REASON,
 
 	__HB_A_EVENT_MAX,
 	HB_A_EVENT_MAX = (__HB_A_EVENT_MAX - 1)
@@ -891,6 +929,7 @@ enum {
 	HB_A_MEMBER_UNCONFIRMED,
 	HB_A_MEMBER_YIELDS,
 	HB_A_MEMBER_OMITS,
+	HB_A_MEMBER_YIELDS_SINCE_NS,
 
 	__HB_A_MEMBER_MAX,
 	HB_A_MEMBER_MAX = (__HB_A_MEMBER_MAX - 1)
@@ -942,6 +981,10 @@ enum {
 	HB_A_GROUP_SERVICE_OPTIONAL,
 	HB_A_GROUP_YIELDS,
 	HB_A_GROUP_GATE_DROPS,
+	HB_A_GROUP_HOLDER_SINCE_NS,
+	HB_A_GROUP_MOVE_MISSED,
+	HB_A_GROUP_FORMER_HOLDER,
+	HB_A_GROUP_MOVE_REASON,
 
 	__HB_A_GROUP_MAX,
 	HB_A_GROUP_MAX = (__HB_A_GROUP_MAX - 1)
