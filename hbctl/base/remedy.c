@@ -98,7 +98,7 @@ void hb_error_remedy(int code, char *buf, size_t size)
 			 hb_module_remedy(remedy, sizeof(remedy)));
 	else if (code == EOPNOTSUPP)
 		snprintf(buf, size,
-			 "the loaded module is too old for this; load the new module with 'hbctl ok-to-stop && modprobe -r hb && hbctl apply'");
+			 "the loaded module is too old for this; load the new module with 'hbctl ok-to-stop --claim && modprobe -r hb && hbctl apply'");
 	else if (code == EPERM)
 		snprintf(buf, size, "not permitted, needs CAP_NET_ADMIN");
 	else

@@ -34,6 +34,7 @@ enum hb_level {
 	X(ALONE, "alone", "alone")					\
 	X(ENDLESS, "endless-maintenance", "maintenance")		\
 	X(MAINTENANCE, "maintenance", "maintenance")			\
+	X(YIELD, "yield", "yield")					\
 	X(FILE_REFUSED, "file-refused", "file")				\
 	X(FILE_DIFFERS, "file-differs", "file")				\
 	X(FILE_MISSING, "file-missing", "file")				\
@@ -64,6 +65,7 @@ enum hb_level {
 	X(PORT, "port", "port")						\
 	X(QUEUE, "queue", "queue")					\
 	X(FIREWALL, "firewall", "firewall")				\
+	X(MOVES, "moves", "moves")					\
 	X(MTU, "mtu", "mtu")
 
 #define HB_PROBLEM_ID(id, word, check)	HB_PROBLEM_##id,

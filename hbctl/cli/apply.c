@@ -2,7 +2,7 @@
 /* hbctl apply */
 #include <string.h>
 
-#include "cli/cmd.h"
+#include "cli/losses.h"
 #include "plan/apply.h"
 #include "plan/review.h"
 
@@ -23,15 +23,18 @@ int hb_apply(struct hb *hb, int argc, char **argv)
 	const char *file = argc ? argv[0] : HB_CLUSTER_FILE;
 	bool diff = hb->opts.given & HB_OPT_DIFF;
 	bool syntax = hb->opts.given & HB_OPT_SYNTAX;
-	unsigned int flags = diff ? HB_APPLY_DIFF : HB_APPLY_RECALL;
+	unsigned int flags = HB_APPLY_DAEMONS;
 
-	flags |= HB_APPLY_DAEMONS;
+	flags |= diff ? HB_APPLY_DIFF : HB_APPLY_RECALL | HB_APPLY_LOOK;
+	if (hb->opts.given & HB_OPT_ASSERT_HOLDER)
+		flags |= HB_APPLY_ASSERT;
 	if (!strcmp(file, HB_CLUSTER_FILE))
 		flags |= HB_APPLY_UNITS;
 	if (hb->opts.given & HB_OPT_FORCE)
 		flags |= HB_APPLY_FORCE;
 	if (!(hb->opts.given & (HB_OPT_CHECK | HB_OPT_SYNTAX)))
-		return hb_plan_apply(hb->conn, file, NULL, flags);
+		return hb_lost_members_hint(hb, hb_plan_apply(hb->conn, file,
+							      NULL, flags));
 	if (diff)
 		return hb_fail(HB_EXIT_USAGE, "say either %s or --diff",
 			       syntax ? "--syntax" : "--check");

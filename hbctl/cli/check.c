@@ -6,6 +6,7 @@
 
 #include "base/parse.h"
 #include "cli/health.h"
+#include "health/symptom.h"
 
 /* More would not fit into the buffers of some monitoring systems. */
 #define ADVICE_MAX	3
@@ -67,6 +68,21 @@ static void advice_print(const struct hb_exam *exam)
 		printf(". %s", HB_ADVICE_DEEPER);
 }
 
+/* Whoever is woken first wants to know whether clients are served. */
+static void holders_print(const struct hb_health *health, const char **before)
+{
+	const struct hb_list *groups = &health->groups->list;
+	struct hb_forecast f;
+	struct hb_rec **group;
+
+	hb_for_each(group, groups->v, health->idle ? 0 : groups->n) {
+		if (!hb_group_floats(*group))
+			continue;
+		hb_health_forecast(health, *group, &f);
+		symptom_print(before, HB_FMT(hb_standby_text, &f), NULL);
+	}
+}
+
 static void line_print(const struct hb_health *health, enum status status)
 {
 	const struct hb_set *set = hb_operations[HB_CMD_PEER_GET].set;
@@ -81,8 +97,9 @@ static void line_print(const struct hb_health *health, enum status status)
 			counts[state]++;
 	}
 	printf("HB %s - ", words[status]);
+	holders_print(health, &before);
 	if (health->n_peers && !health->idle) {
-		printf("%zu of %zu peers up", counts[HB_STATE_UP],
+		printf("%s%zu of %zu peers up", before, counts[HB_STATE_UP],
 		       health->n_peers);
 		before = ": ";
 		hb_symptoms_print(health, is_state, symptom_print, &before);

@@ -95,6 +95,9 @@ int hb_events_read(struct hb *hb, __u64 since, struct hb_list *pages);
 int hb_monitor_from(struct hb *hb, __u64 since);
 void hb_subscriber_protect(struct hb *hb);
 
+/* move.c */
+int hb_yield_set(struct hb *hb, const char *group, bool yields);
+
 void hb_roster_brief(void);
 void hb_peers_print(struct hb *hb, const char *key);
 void hb_paths_explain(struct hb *hb);

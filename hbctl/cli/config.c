@@ -8,7 +8,7 @@
 
 #include "base/array.h"
 #include "cli/cmd.h"
-#include "cluster/tuning.h"
+#include "cluster/group-settings.h"
 #include "print/fmt.h"
 #include "state/way.h"
 
@@ -235,12 +235,34 @@ static void print_attr(const struct hb_rec *rec, unsigned int attr,
 		printf("%s=%s\n", key, HB_ATTR(rec, attr));
 }
 
+/* The file demands the service of a group on all its Holders. This node has
+ * said so itself, if it has the service.
+ */
+static void print_service_holders(const struct hb *hb, const char *service)
+{
+	const char *self = hb_str(hb->node.v[0], HB_A_NODE_NAME);
+	const struct hb_groups *groups = &hb->groups;
+	const struct hb_rec *group;
+	struct hb_rec **member;
+
+	hb_for_each(member, groups->members.v, groups->members.n) {
+		group = hb_group_find(groups,
+				      hb_str(*member, HB_A_MEMBER_GROUP));
+		if (group && hb_uint(*member, HB_A_MEMBER_RANK) &&
+		    !strcmp(hb_str(group, HB_A_GROUP_SERVICE), service) &&
+		    strcmp(hb_str(*member, HB_A_MEMBER_NAME), self) != 0)
+			print_attr(*member, HB_A_MEMBER_NAME, "Nodes");
+	}
+}
+
 /* The kernel knows the settings only for the services of this node. */
-static void print_service(const struct hb_rec *service, bool with_nodes)
+static void print_service(const struct hb *hb, const struct hb_rec *service,
+			  bool with_nodes)
 {
 	printf("\n[Service %s]\n", HB_ATTR(service, HB_A_SERVICE_NAME));
 	if (with_nodes)
 		print_attr(service, HB_A_SERVICE_NODE, "Nodes");
+	print_service_holders(hb, hb_str(service, HB_A_SERVICE_NAME));
 	print_attr(service, HB_A_SERVICE_UNIT, "Unit");
 	print_attr(service, HB_A_SERVICE_USER, "User");
 	print_attr(service, HB_A_SERVICE_DETECT_US, "Detect");
@@ -281,11 +303,22 @@ static void print_floating(const struct hb_rec *group,
 			    hb_uint(*member, HB_A_MEMBER_RANK) == rank)
 				print_attr(*member, HB_A_MEMBER_NAME,
 					   "Holders");
-	print_attr(group, HB_A_GROUP_SERVICE, "Service");
-	print_attr(group, HB_A_GROUP_SERVICE_OPTIONAL, "ServiceOptional");
-	print_attr(group, HB_A_GROUP_PREEMPT_US, "Preempt");
-	print_attr(group, HB_A_GROUP_ADDRESS_DRY_RUN, "AddressDryRun");
-	print_attr(group, HB_A_GROUP_ALLOW_SPLIT_BRAIN, "AllowSplitBrain");
+}
+
+static void print_settings(const struct hb_rec *group)
+{
+	const char *target = HB_ATTR(group, HB_A_GROUP_FENCE_TARGET);
+	const struct hb_group_setting *s;
+
+	hb_for_each_group_setting(s) {
+		if (!s->key || !group->tb[s->attr])
+			continue;
+		if (s->attr == HB_A_GROUP_FENCE && *target)
+			printf("%s=%s %s\n", s->key, HB_ATTR(group, s->attr),
+			       target);
+		else
+			print_attr(group, s->attr, s->key);
+	}
 	if (group->tb[HB_A_GROUP_FOLLOW_LEADER])
 		puts("# The addresses need Patroni= to follow its leader.");
 }
@@ -293,7 +326,6 @@ static void print_floating(const struct hb_rec *group,
 static void print_group(const struct hb_rec *group,
 			const struct hb_list *members)
 {
-	const char *target = HB_ATTR(group, HB_A_GROUP_FENCE_TARGET);
 	size_t i, n = 0;
 
 	if (group->tb[HB_A_GROUP_SUBJECT])
@@ -305,15 +337,8 @@ static void print_group(const struct hb_rec *group,
 			printf("%s%s", n++ ? " " : "Nodes=",
 			       HB_ATTR(members->v[i], HB_A_MEMBER_NAME));
 	putchar('\n');
-	print_attr(group, HB_A_GROUP_QUORUM, "Quorum");
-	print_attr(group, HB_A_GROUP_LEASE_TIME_US, "LeaseTime");
-	if (group->tb[HB_A_GROUP_FENCE])
-		printf("Fence=%s%s%s\n", HB_ATTR(group, HB_A_GROUP_FENCE),
-		       *target ? " " : "", target);
-	print_attr(group, HB_A_GROUP_FENCE_TIME_US, "FenceTime");
-	print_attr(group, HB_A_GROUP_DRY_RUN, "DryRun");
-	print_attr(group, HB_A_GROUP_OVERRUN, "Overrun");
 	print_floating(group, members);
+	print_settings(group);
 }
 
 /* The file has a local address for all paths, or for none. */
@@ -406,6 +431,23 @@ static bool is_needed(const struct hb_rec *service, const struct hb_rec *node,
 			     hb_str(service, HB_A_SERVICE_NAME)));
 }
 
+/* A witness lacks the service of its group. */
+static void print_foreign_service(const struct hb *hb,
+				  const struct hb_rec *group,
+				  const struct hb_list *routers)
+{
+	const char *name = hb_str(group, HB_A_GROUP_SERVICE);
+	const struct hb_rec *node = hb->node.v[0], *own;
+
+	own = hb_service_find(&hb->services, hb_str(node, HB_A_NODE_NAME),
+			      name);
+	if (!*name || (own && is_needed(own, node, routers)) ||
+	    hb_list_find(&hb->groups.list, HB_A_GROUP_SERVICE, name) != group)
+		return;
+	printf("\n[Service %s]\n", HB_TEXT(name));
+	print_service_holders(hb, name);
+}
+
 static void print_all(struct hb *hb)
 {
 	struct hb_list routers = peers_of(&hb->peers, true);
@@ -413,8 +455,8 @@ static void print_all(struct hb *hb)
 	bool cluster = nodes.n || !routers.n || hb->groups.list.n;
 	size_t i, owned = hb->peers.n - nodes.n - routers.n;
 
-	puts("# Do not replace the cluster file with this. It lacks");
-	puts("# key files, actions, and what only other nodes need.");
+	puts("# What the kernel of this node knows. It lacks the paths of keys, what");
+	puts("# only other nodes need, and settings of daemons, as Action and Patroni.");
 	if (owned)
 		printf("# Peers that belong to other programs: %zu\n", owned);
 	if (cluster)
@@ -423,7 +465,9 @@ static void print_all(struct hb *hb)
 		print_router(routers.v[i], cluster ? hb->node.v[0] : NULL);
 	for (i = 0; i < hb->services.n; i++)
 		if (is_needed(hb->services.v[i], hb->node.v[0], &routers))
-			print_service(hb->services.v[i], cluster);
+			print_service(hb, hb->services.v[i], cluster);
+	for (i = 0; i < hb->groups.list.n; i++)
+		print_foreign_service(hb, hb->groups.list.v[i], &routers);
 	for (i = 0; i < hb->groups.list.n; i++)
 		print_group(hb->groups.list.v[i], &hb->groups.members);
 	free(routers.v);

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /* hbctl events: the events that the kernel has kept */
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/clock.h"
+#include "base/moment.h"
 #include "base/parse.h"
 #include "base/text.h"
 #include "cli/cmd.h"
@@ -41,12 +43,9 @@ static __u64 end_of(const struct hb_list *pages)
 	return pages->n ? hb_uint(pages->v[pages->n - 1], HB_A_EVENTS_NEXT) : 1;
 }
 
-/* The number of the first event that is at most @age_ns old */
-static __u64 first_within(const struct hb_list *pages, __u64 age_ns)
+/* The number of the first event from the time @begin of CLOCK_REALTIME on */
+static __u64 first_from(const struct hb_list *pages, __u64 begin)
 {
-	__u64 now = hb_clock_ns(CLOCK_REALTIME);
-	__u64 begin = now > age_ns ? now - age_ns : 0;
-
 	for (size_t i = 0; i < pages->n; i++)
 		hb_for_each_nested(event, pages->v[i], HB_A_EVENTS_EVENT)
 			if (hb_uint(event, HB_A_EVENT_REALTIME_NS) >= begin)
@@ -54,25 +53,45 @@ static __u64 first_within(const struct hb_list *pages, __u64 age_ns)
 	return end_of(pages);
 }
 
-/* SEQ or DUR. journalctl needs the word "ago", so people write it. */
-static int since_parse(struct hb *hb, const char *text, __u64 *seq)
+/* DUR or TIME. journalctl needs the word "ago", so people write it. */
+static bool begin_parse(const char *text, __u64 *begin)
 {
+	__u64 now = hb_clock_ns(CLOCK_REALTIME), ns;
 	size_t len = strlen(text);
-	struct hb_list pages = { };
 	char age[HB_FMT_SIZE];
-	__u64 ns;
-	int code;
+	time_t moment;
 
-	if (!hb_parse_uint(text, seq))
-		return 0;
+	if (hb_moment_parse(text, (time_t)(now / NS_PER_SEC), &moment)) {
+		*begin = MIN((__u64)MAX(moment, 0), ~0ULL / NS_PER_SEC) *
+			 NS_PER_SEC;
+		return true;
+	}
 	if (len > 4 && !strcasecmp(text + len - 4, " ago"))
 		len -= 4;
 	snprintf(age, sizeof(age), "%.*s", (int)len, text + (*text == '-'));
 	if (hb_parse_duration(age, &ns))
+		return false;
+	*begin = now - MIN(ns, now);
+	return true;
+}
+
+static int since_parse(struct hb *hb, const char *text, __u64 *seq)
+{
+	struct hb_list pages = { };
+	__u64 begin;
+	int code;
+
+	if (!hb_parse_uint(text, seq))
+		return 0;
+	if (!begin_parse(text, &begin))
 		return hb_value_fail("since", text,
-				     "is neither the number of an event nor a duration such as 1h");
+				     "is neither the number of an event, nor a duration such as 1h, nor a time such as 03:00 or yesterday");
 	code = hb_events_read(hb, 0, &pages);
-	*seq = first_within(&pages, ns);
+	*seq = first_from(&pages, begin);
+	if (pages.n && *seq > 1 &&
+	    *seq == hb_uint(pages.v[0], HB_A_EVENTS_OLDEST))
+		hb_warn("the events before %llu are no longer kept, and some may belong to this time",
+			*seq);
 	hb_list_free(&pages);
 	return code;
 }

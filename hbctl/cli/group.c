@@ -56,10 +56,29 @@ static const struct hb_field *fields_of(const struct hb_out *out,
 							      address_line;
 }
 
+/* The verdict has said so if the member lacks the group. */
+static void candidacy_print(const struct hb_forecast *f,
+			    const struct hb_rec *member)
+{
+	enum hb_candidacy candidacy = hb_uint(member, HB_A_MEMBER_CANDIDACY);
+
+	if (!member->tb[HB_A_MEMBER_CANDIDACY] ||
+	    hb_uint(member, HB_A_MEMBER_DIFFERENCE) == HB_DIFFERENCE_NO_GROUP)
+		return;
+	if (candidacy == HB_CANDIDACY_CANDIDATE && f->holder != HB_NO_MEMBER &&
+	    member != f->v[f->holder].rec &&
+	    hb_forecast_successor(f) == HB_NO_MEMBER)
+		printf("; would lack a quorum without %s",
+		       HB_PROSPECT(f, f->holder));
+	else
+		printf("; %s", HB_CANDIDACY(f->group, member));
+}
+
 static void members_print(struct hb_out *out, const struct hb_list *members,
-			  const struct hb_rec *group)
+			  const struct hb_forecast *f)
 {
 	static const struct hb_field all[] = { { } };
+	const struct hb_rec *group = f->group;
 	size_t i, width = 0;
 
 	for (i = 0; i < members->n; i++)
@@ -80,9 +99,7 @@ static void members_print(struct hb_out *out, const struct hb_list *members,
 			hb_verdict_print(stdout, members->v[i]);
 		else
 			printf("observer");
-		if (members->v[i]->tb[HB_A_MEMBER_CANDIDACY])
-			printf("; %s",
-			       hb_candidacy_words(group, members->v[i]));
+		candidacy_print(f, members->v[i]);
 		putchar('\n');
 	}
 	hb_out_array_end(out);
@@ -115,7 +132,10 @@ static void group_print(struct hb *hb, const struct hb_rec *group)
 	hb_out_obj(out, NULL);
 	hb_out_attrs(out, group, fields_of(out, group));
 	addresses_print(out, &f);
-	members_print(out, members, group);
+	members_print(out, members, &f);
+	if (!out->json && hb_group_lacks_most(group, &hb->groups))
+		puts("If the other members are off for good, see "
+		     HB_LOST_MEMBERS ".");
 	if (!out->json && hb_uint(group, HB_A_GROUP_CHANGING)) {
 		hb_change_print(stdout, group, members);
 		putchar('\n');

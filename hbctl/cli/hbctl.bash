@@ -159,7 +159,7 @@ _hbctl()
 		_hbctl_reply "--json --netns --details --stats --timestamp
 			--no-timestamp --color --version --help --histogram --lines --follow
 			--count --duration --rcvbuf --exec --check --syntax --diff
-			--report --timeout --force"
+			--report --timeout --force --assert-holder --claim"
 		return
 	fi
 	for ((i = 1; i < COMP_CWORD; i++)); do

@@ -64,15 +64,25 @@ const char *hb_full_stop(const char *text)
 	return *text && text[strlen(text) - 1] == '?' ? "" : ".";
 }
 
+static void remedy_print(const struct hb_symptom *symptom)
+{
+	printf("%s%s%s\n    %s\n",
+	       symptom->level == HB_CRITICAL ? "CRITICAL: " :
+	       symptom->level < HB_WARNING ? "Note: " : "",
+	       symptom->what, hb_full_stop(symptom->what), symptom->how);
+}
+
+/* An outage must not hide behind notes. */
 void hb_remedies_print(const struct hb_symptoms *all)
 {
 	const struct hb_symptom *symptom;
 
 	hb_for_each_symptom(symptom, all)
-		printf("%s%s%s\n    %s\n",
-		       symptom->level < HB_WARNING ? "Note: " : "",
-		       symptom->what, hb_full_stop(symptom->what),
-		       symptom->how);
+		if (symptom->level == HB_CRITICAL)
+			remedy_print(symptom);
+	hb_for_each_symptom(symptom, all)
+		if (symptom->level != HB_CRITICAL)
+			remedy_print(symptom);
 }
 
 void hb_health_json(struct hb_out *out, const char *key,

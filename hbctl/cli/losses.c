@@ -4,6 +4,7 @@
  */
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "cli/losses.h"
 #include "print/fmt.h"
@@ -45,18 +46,36 @@ static __u64 step_take(struct hb_forecast *f, enum hb_step step,
 	return 0;
 }
 
+static void useless_move_foresee(struct hb_symptoms *losses,
+				 const struct hb_forecast *f, int next)
+{
+	if (f->v[next].demotion != HB_DEMOTION_SERVICE ||
+	    f->v[f->holder].demotion == HB_DEMOTION_SERVICE)
+		return;
+	hb_symptoms_add(losses, HB_WARNING, HB_PROBLEM_FLOATING, "", "",
+			"from now on nobody serves %s of group %s, because it goes to %s, and %s is not up there",
+			HB_FMT(hb_addresses_text, f->group),
+			HB_ATTR(f->group, HB_A_GROUP_NAME),
+			HB_PROSPECT(f, next),
+			HB_FMT(hb_service_text, f->group));
+}
+
 static void group_foresee(struct hb_symptoms *losses, struct hb_forecast *f,
 			  enum hb_step step, const char *name)
 {
 	__u64 lost;
 	char *why;
+	int next;
 
 	if (f->self == HB_NO_MEMBER || f->holder == HB_NO_MEMBER ||
 	    hb_forecast_holder(f, 0) == HB_NO_MEMBER)
 		return;
 	lost = step_take(f, step, name);
-	if (hb_forecast_holder(f, lost) != HB_NO_MEMBER)
+	next = hb_forecast_holder(f, lost);
+	if (next != HB_NO_MEMBER) {
+		useless_move_foresee(losses, f, next);
 		return;
+	}
 	why = hb_forecast_why(f, lost, NULL);
 	hb_symptoms_add(losses, HB_WARNING, HB_PROBLEM_FLOATING, "", "",
 			"from now on nobody holds %s of group %s, because %s",
@@ -65,19 +84,28 @@ static void group_foresee(struct hb_symptoms *losses, struct hb_forecast *f,
 	free(why);
 }
 
-struct hb_symptoms hb_losses_foresee(struct hb *hb, enum hb_step step,
-				     const char *name)
+/* An error is left to the command's own request. Returns the number of groups.
+ */
+static size_t groups_peek(struct hb *hb)
 {
 	struct hb_listener silent = { };
-	struct hb_symptoms losses = { };
-	struct hb_forecast f;
-	struct hb_rec **group;
 	int code;
 
 	hb_listen(&silent);
 	code = hb_forecasts_read(hb, "group");
 	hb_unlisten(&silent);
-	hb_for_each(group, hb->groups.list.v, code ? 0 : hb->groups.list.n) {
+	return code ? 0 : hb->groups.list.n;
+}
+
+struct hb_symptoms hb_losses_foresee(struct hb *hb, enum hb_step step,
+				     const char *name)
+{
+	struct hb_symptoms losses = { };
+	size_t n = groups_peek(hb);
+	struct hb_forecast f;
+	struct hb_rec **group;
+
+	hb_for_each(group, hb->groups.list.v, n) {
 		if (!hb_group_floats(*group))
 			continue;
 		hb_forecast_of(hb, *group, &f);
@@ -95,5 +123,54 @@ int hb_losses_warn(struct hb_symptoms *losses, int code)
 		if (!code)
 			hb_warn("%s", loss->what);
 	hb_symptoms_free(losses);
+	return code;
+}
+
+struct hb_held hb_holders_note(struct hb *hb, const char *peer)
+{
+	size_t n = groups_peek(hb);
+	struct hb_held held = { };
+	struct hb_rec **group;
+
+	hb_for_each(group, hb->groups.list.v, n)
+		if (hb->node.n &&
+		    (!peer || hb_member_find(&hb->groups.members,
+					     hb_str(*group, HB_A_GROUP_NAME),
+					     peer)))
+			hb_held_add(&held, *group, &hb->groups,
+				    hb_str(hb->node.v[0], HB_A_NODE_NAME));
+	hb_forget(hb);
+	return held;
+}
+
+int hb_holders_check(struct hb *hb, struct hb_held *held, int code)
+{
+	if (code || !held->n)
+		return code;
+	hb_forget(hb);
+	if (!hb_read(hb, HB_NODE, "node show", NULL))
+		hb_held_are_lost(held, hb->conn,
+				 hb_str(hb->node.v[0], HB_A_NODE_NAME),
+				 "'hbctl apply' goes back to the cluster file");
+	return 0;
+}
+
+/* A request would load the module. */
+int hb_lost_members_hint(struct hb *hb, int code)
+{
+	struct hb_rec **group;
+	size_t n;
+
+	if ((code != HB_EXIT_KERNEL && code != HB_EXIT_USAGE) ||
+	    access("/sys/module/hb", F_OK))
+		return code;
+	hb_forget(hb);
+	n = groups_peek(hb);
+	hb_for_each(group, hb->groups.list.v, n)
+		if (hb_group_lacks_most(*group, &hb->groups))
+			hb_warn("%s; if the others are off for good, %s says how 'hbctl apply --force' brings %s up",
+				HB_FMT(hb_heard_text, *group, &hb->groups),
+				HB_LOST_MEMBERS,
+				HB_FMT(hb_addresses_text, *group));
 	return code;
 }

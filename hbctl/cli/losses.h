@@ -6,6 +6,7 @@
 #include "base/symptom.h"
 #include "cli/cmd.h"
 #include "forecast/forecast.h"
+#include "plan/result.h"
 
 /* What a command does to this node */
 enum hb_step {
@@ -26,5 +27,15 @@ struct hb_symptoms hb_losses_foresee(struct hb *hb, enum hb_step step,
 /* Print the losses if the command has succeeded, and free them. Returns @code.
  */
 int hb_losses_warn(struct hb_symptoms *losses, int code);
+
+/* For a command whose effect cannot be foreseen. Call the first one before
+ * hb_request(), with the peer that changes, or NULL for the node. The second
+ * one waits for about a lease if the command has succeeded. Returns @code.
+ */
+struct hb_held hb_holders_note(struct hb *hb, const char *peer);
+int hb_holders_check(struct hb *hb, struct hb_held *held, int code);
+
+/* After a refusal, name the way out if most members are gone. Returns @code. */
+int hb_lost_members_hint(struct hb *hb, int code);
 
 #endif

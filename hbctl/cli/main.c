@@ -138,23 +138,24 @@ static const struct hb_cmd {
 	{ "members", NULL, hb_members, "[TEXT]",
 	  "show the problems of a whole ring, or search its nodes", 0, 0, 1 },
 	{ "apply", NULL, hb_apply,
-	  "[FILE] [--check | --syntax | --diff] [--force]",
+	  "[FILE] [--check | --syntax | --diff] [--force] [--assert-holder]",
 	  "configure this node as the cluster file says",
-	  HB_OPT_CHECK | HB_OPT_SYNTAX | HB_OPT_DIFF | HB_OPT_FORCE | TEXT,
-	  0, 1 },
+	  HB_OPT_CHECK | HB_OPT_SYNTAX | HB_OPT_DIFF | HB_OPT_FORCE |
+	  HB_OPT_ASSERT_HOLDER | TEXT, 0, 1 },
 	{ "config", NULL, hb_config, "",
 	  "print the present configuration as a cluster file", TEXT },
-	{ "ok-to-stop", NULL, hb_ok_to_stop, "[--timeout DUR]",
+	{ "ok-to-stop", NULL, hb_ok_to_stop, "[--claim] [--timeout DUR]",
 	  "say whether all addresses, leases and quorums survive without this node",
-	  HB_OPT_TIMEOUT },
+	  HB_OPT_CLAIM | HB_OPT_TIMEOUT },
 	{ "leave", NULL, hb_leave, "[reboot | shutdown]",
 	  "say goodbye to all peers and disable them", SILENT, 0, 1 },
 	{ "top", NULL, hb_top, "", "watch the peers live on a terminal" },
 	{ "monitor", NULL, hb_monitor,
-	  "[since SEQ|DUR] [--count N] [--duration DUR] [--rcvbuf SIZE] [--exec COMMAND]",
+	  "[since SEQ|DUR|TIME] [--count N] [--duration DUR] [--rcvbuf SIZE] [--exec COMMAND]",
 	  "print events as they happen",
 	  HB_OPT_MONITOR | HB_OPT_TIME | HB_OPT_SINCE, 0, 2 },
-	{ "events", NULL, hb_events, "[since SEQ|DUR] [--lines N] [--follow]",
+	{ "events", NULL, hb_events,
+	  "[since SEQ|DUR|TIME] [--lines N] [--follow]",
 	  "print the events that the kernel has kept",
 	  HB_OPT_TIME | HB_OPT_SINCE | HB_OPT_LINES | HB_OPT_FOLLOW, 0, 2 },
 	{ "wait", NULL, hb_wait,
@@ -220,7 +221,8 @@ static void help_print(void)
 	for (cmd = commands; cmd->run; cmd++)
 		command_print(cmd);
 	fprintf(stdout,
-		"\nDUR is a number and a unit: us, ms, s, min, h or d, as in 10ms or 1h30m.\n\n");
+		"\nDUR is a number and a unit: us, ms, s, min, h or d, as in 10ms or 1h30m.\n"
+		"TIME is today, yesterday, or a time such as 03:00.\n\n");
 	hb_opts_help();
 	fprintf(stdout,
 		"\n'man hbctl' explains the commands, and 'man hb.conf' the cluster file.\n");

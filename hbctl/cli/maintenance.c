@@ -64,6 +64,8 @@ static int window_set(struct hb *hb, const char *peer, int argc, char **argv)
 		hb_warn("%s is now in maintenance without an end, so its death raises no alarm; 'hbctl %s%s%s end' ends this, and 'for 1h' in the place of 'end' limits it",
 			peer ? HB_TEXT(peer) : "this node", verb,
 			peer ? " " : "", HB_TEXT(peer ?: ""));
+	if (!code && us && !peer)
+		hb_warn("a reboot ends this maintenance, so begin it again afterwards if the work goes on");
 	return code;
 }
 

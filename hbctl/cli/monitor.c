@@ -307,6 +307,19 @@ void hb_subscriber_protect(struct hb *hb)
 		hb_protect_if_allowed(hb->conn);
 }
 
+/* A reader that continues has these peers from its last monitor. */
+static void peers_note(struct monitor *m)
+{
+	struct hb_list peers = { };
+	struct hb_rec **peer;
+
+	hb_request(m->hb->conn, HB_CMD_PEER_GET);
+	hb_send(m->hb->conn, &peers);
+	hb_for_each(peer, peers.v, peers.n)
+		name_add(&m->known, hb_str(*peer, HB_A_PEER_NAME));
+	hb_list_free(&peers);
+}
+
 int hb_monitor_from(struct hb *hb, __u64 since)
 {
 	struct monitor m = { .hb = hb };
@@ -321,6 +334,8 @@ int hb_monitor_from(struct hb *hb, __u64 since)
 	if (since != HB_NOW && since > next)
 		hb_warn("event %llu is yet to come, the next is %llu; starting over",
 			since, next);
+	if (since != HB_NOW)
+		peers_note(&m);
 	monitor_loop(&m);
 	if (hb_error(hb->conn)->code == ENOPKG)
 		gone_print(&m, &m.known, "unload");

@@ -28,7 +28,7 @@ static int refusal_explain(struct hb *hb, const struct hb_rec *group,
 		return hb_fail(HB_EXIT_KERNEL,
 			       "the addresses stay, because %s %s",
 			       HB_TEXT(node),
-			       hb_candidacy_words(group, member));
+			       HB_CANDIDACY(group, member));
 	return hb_fail(HB_EXIT_KERNEL,
 		       "the addresses stay, because %s; see 'hbctl group %s'",
 		       group->tb[HB_A_GROUP_HOLDER] ?
@@ -87,7 +87,8 @@ int hb_move(struct hb *hb, int argc, char **argv)
 	if (hb_subscribe(hb->conn, HB_NOW))
 		return hb_request_fail(hb->conn, "move", NULL);
 	if (hb_move_addresses(hb->conn, argv[0], node))
-		return refusal_explain(hb, group, node);
+		return hb_lost_members_hint(hb,
+					    refusal_explain(hb, group, node));
 	return holder_await(hb, group, node);
 }
 
@@ -101,7 +102,15 @@ static bool would_move(const struct hb *hb, const struct hb_rec *group)
 	hb_forecast_keep_leader(&f);
 	next = hb_forecast_successor(&f);
 	return f.holder == f.self && next != HB_NO_MEMBER &&
-	       !hb_uint(f.v[next].rec, HB_A_MEMBER_DEMOTED);
+	       !f.v[next].demotion;
+}
+
+int hb_yield_set(struct hb *hb, const char *group, bool yields)
+{
+	hb_request(hb->conn, HB_CMD_ADDRESS_MOVE);
+	hb_put_str(hb->conn, HB_A_GROUP_NAME, group);
+	hb_put_uint(hb->conn, HB_A_GROUP_YIELDS, yields);
+	return hb_request_send(hb->conn, NULL, "node yield", group);
 }
 
 /* [end] */
@@ -120,10 +129,7 @@ int hb_node_yield(struct hb *hb, int argc, char **argv)
 		name = hb_str(*group, HB_A_GROUP_NAME);
 		if (code || !(*group)->tb[HB_A_GROUP_ADDRESS])
 			continue;
-		hb_request(hb->conn, HB_CMD_ADDRESS_MOVE);
-		hb_put_str(hb->conn, HB_A_GROUP_NAME, name);
-		hb_put_uint(hb->conn, HB_A_GROUP_YIELDS, !argc);
-		code = hb_request_send(hb->conn, NULL, "node yield", name);
+		code = hb_yield_set(hb, name, !argc);
 	}
 	hb_for_each(group, hb->groups.list.v, hb->groups.list.n)
 		if (!code && !argc && would_move(hb, *group))

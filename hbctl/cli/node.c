@@ -56,10 +56,12 @@ int hb_node_set(struct hb *hb, int argc, char **argv)
 {
 	bool force = hb->opts.given & HB_OPT_FORCE;
 	struct hb_words words = { };
+	struct hb_held held = { };
 	int code;
 
 	code = hb_words_parse(&words, HB_WORDS_NODE_SET, argc, argv);
 	if (!code) {
+		held = hb_holders_note(hb, NULL);
 		/* Only a transaction can force a change of the node. */
 		hb_request(hb->conn, force ? HB_CMD_CHANGE : HB_CMD_NODE_SET);
 		if (force) {
@@ -74,7 +76,7 @@ int hb_node_set(struct hb *hb, int argc, char **argv)
 	if (!code && words.has_key)
 		hb_record_key_set(hb->conn, NULL);
 	explicit_bzero(&words, sizeof(words));
-	return code;
+	return hb_holders_check(hb, &held, code);
 }
 
 /* The groups come first, because a lease refuses their end. */
@@ -121,15 +123,13 @@ static void node_del_request(struct hb *hb, const char *name)
 	hb_put_str(hb->conn, HB_A_NODE_NAME, name);
 }
 
-int hb_node_del(struct hb *hb, int argc, char **argv)
+static int node_del(struct hb *hb)
 {
 	int code = hb_read(hb, HB_NODE | HB_PEERS | HB_SERVICES, "node del",
 			   NULL);
 	const char *name;
 	int err;
 
-	(void)argc;
-	(void)argv;
 	if (code || !hb->node.v[0]->tb[HB_A_NODE_NAME])
 		return code;
 	name = hb_str(hb->node.v[0], HB_A_NODE_NAME);
@@ -143,6 +143,15 @@ int hb_node_del(struct hb *hb, int argc, char **argv)
 		return code;
 	node_del_request(hb, name);
 	return hb_ask(hb, NULL, "node del", NULL);
+}
+
+int hb_node_del(struct hb *hb, int argc, char **argv)
+{
+	struct hb_symptoms losses = hb_losses_foresee(hb, HB_STEP_STOP, NULL);
+
+	(void)argc;
+	(void)argv;
+	return hb_losses_warn(&losses, node_del(hb));
 }
 
 int hb_node_machine(struct hb *hb, int argc, char **argv)

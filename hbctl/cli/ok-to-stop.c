@@ -6,15 +6,22 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
+#include <sys/random.h>
 
 #include "base/clock.h"
+#include "cli/claim.h"
 #include "cli/losses.h"
 #include "health/groups.h"
 #include "health/patroni.h"
 #include "health/symptom.h"
 #include "state/daemons.h"
+#include "state/services.h"
 
 #define POLL_MS	200
+/* Two nodes that have spoilt each other's claim try again at other times. */
+#define BACK_OFF_MS	2000
+#define CLAIM_ENDS \
+	"A reboot or 'hbctl node maintenance end' ends it sooner."
 #define NOT_COVERED \
 	"This answer covers neither the replication of a database nor etcd's own quorum."
 
@@ -48,24 +55,34 @@ static char *why_stopping(const struct hb_forecast *f, __u64 away)
 			  "about to stop" : "in maintenance");
 }
 
-static bool is_demoted(const struct hb_forecast *f, int member)
+/* In the ballot, a yield hides whether an optional service is up. */
+static bool serves(const struct hb *hb, const struct hb_forecast *f)
 {
-	return hb_uint(f->v[member].rec, HB_A_MEMBER_DEMOTED);
+	const struct hb_prospect *self = &f->v[f->self];
+	const struct hb_rec *service;
+
+	if (self->demotion != HB_DEMOTION_YIELDS)
+		return !self->demotion;
+	service = hb_service_find(&hb->services,
+				  hb_str(self->rec, HB_A_MEMBER_NAME),
+				  hb_str(f->group, HB_A_GROUP_SERVICE));
+	return service &&
+	       hb_uint(service, HB_A_SERVICE_STATE) == HB_SERVICE_STATE_UP;
 }
 
-static void addresses_foresee(struct hb_symptoms *losses,
+static void addresses_foresee(const struct hb *hb, struct hb_symptoms *losses,
 			      const struct hb_forecast *f, __u64 away)
 {
 	__u64 self = HB_MEMBER(f->self);
 	int next = hb_forecast_holder(f, self | away);
 	char *why;
 
-	if (next != HB_NO_MEMBER && is_demoted(f, next) &&
-	    f->holder == f->self && !is_demoted(f, f->self))
-		loss_add(losses, f,
-			 "%s would go to %s, which lacks its Service or its network",
+	if (next != HB_NO_MEMBER && f->v[next].demotion &&
+	    f->holder == f->self && serves(hb, f))
+		loss_add(losses, f, "%s would go to %s, which %s",
 			 HB_FMT(hb_addresses_text, f->group),
-			 HB_PROSPECT(f, next));
+			 HB_PROSPECT(f, next),
+			 HB_CANDIDACY(f->group, f->v[next].rec));
 	if (next != HB_NO_MEMBER)
 		return;
 	if (hb_forecast_holder(f, self) != HB_NO_MEMBER)
@@ -169,6 +186,8 @@ static int losses_find(struct hb *hb, struct hb_symptoms *losses)
 	hb_symptoms_free(losses);
 	hb_forget(hb);
 	code = hb_forecasts_read(hb, "ok-to-stop");
+	if (!code && hb->groups.list.n)
+		code = hb_read(hb, HB_SERVICES, "ok-to-stop", NULL);
 	if (code)
 		return code;
 	leaders_foresee(hb, losses);
@@ -179,7 +198,7 @@ static int losses_find(struct hb *hb, struct hb_symptoms *losses)
 		if (f.self == HB_NO_MEMBER)
 			continue;
 		if (hb_group_floats(*group))
-			addresses_foresee(losses, &f, may_stop(hb, &f));
+			addresses_foresee(hb, losses, &f, may_stop(hb, &f));
 		if (hb_group_needs_votes(&f))
 			quorum_foresee(losses, &f, may_stop(hb, &f));
 		leases_foresee(losses, &f);
@@ -188,13 +207,15 @@ static int losses_find(struct hb *hb, struct hb_symptoms *losses)
 	return 0;
 }
 
-static void json_print(struct hb_out *out, const struct hb_symptoms *losses)
+static void json_print(struct hb_out *out, const struct hb_symptoms *losses,
+		       bool claimed)
 {
 	const struct hb_symptom *loss;
 
 	hb_out_array(out, NULL);
 	hb_out_obj(out, NULL);
 	hb_json_bool(out, "ok", !losses->n);
+	hb_json_bool(out, "claimed", claimed);
 	hb_out_array(out, "losses");
 	hb_for_each_symptom(loss, losses) {
 		hb_out_obj(out, NULL);
@@ -218,36 +239,61 @@ static bool has_fence(const struct hb *hb)
 	return false;
 }
 
-static void text_print(const struct hb *hb, const struct hb_symptoms *losses)
+static void text_print(const struct hb *hb, const struct hb_symptoms *losses,
+		       bool claimed)
 {
 	const struct hb_symptom *loss;
 
 	puts(losses->n ? "not ok to stop this node:" : "ok to stop this node");
 	hb_for_each_symptom(loss, losses)
 		printf("  group %s: %s\n", loss->subject, loss->what);
+	if (claimed)
+		printf("The claim is a maintenance, which lasts for %s. %s\n",
+		       HB_ATTR(hb->node.v[0], HB_A_NODE_MAINTENANCE_US),
+		       CLAIM_ENDS);
 	if (has_fence(hb))
 		puts(NOT_COVERED);
 }
 
+/* A node without groups, or one that has left, needs no claim. */
+static bool needs_claim(const struct hb *hb)
+{
+	return hb->opts.given & HB_OPT_CLAIM && hb->groups.list.n &&
+	       !has_left(hb);
+}
+
+/* @pause_ms: how long to wait before the next try */
+static int answer_find(struct hb *hb, struct hb_symptoms *losses, int *pause_ms)
+{
+	int code = losses_find(hb, losses);
+	unsigned int dice = 0;
+
+	*pause_ms = POLL_MS;
+	if (code || losses->n || !needs_claim(hb))
+		return code;
+	if (getrandom(&dice, sizeof(dice), 0) > 0)
+		*pause_ms += (int)(dice % BACK_OFF_MS);
+	return hb_claim(hb, losses_find, losses);
+}
+
 int hb_ok_to_stop(struct hb *hb, int argc, char **argv)
 {
-	bool waits = hb->opts.given & HB_OPT_TIMEOUT;
+	bool claimed, waits = hb->opts.given & HB_OPT_TIMEOUT;
 	__u64 deadline = hb_deadline(hb->opts.duration_ns);
 	struct hb_symptoms losses = { };
-	int code;
+	int code, pause_ms;
 
 	(void)argc;
 	(void)argv;
-	while (!(code = losses_find(hb, &losses)) && losses.n && waits &&
-	       hb_time_left(deadline))
-		poll(NULL, 0, MIN(hb_time_left(deadline), POLL_MS));
-	if (code)
-		return code;
-	if (hb->out.json)
-		json_print(&hb->out, &losses);
-	else
-		text_print(hb, &losses);
-	if (losses.n)
+	while (!(code = answer_find(hb, &losses, &pause_ms)) && losses.n &&
+	       waits && hb_time_left(deadline))
+		poll(NULL, 0, MIN(hb_time_left(deadline), pause_ms));
+	claimed = !losses.n && needs_claim(hb);
+	if (!code && hb->out.json)
+		json_print(&hb->out, &losses, claimed);
+	else if (!code)
+		text_print(hb, &losses, claimed);
+	if (!code && losses.n)
 		code = waits ? HB_EXIT_TIMEOUT : HB_EXIT_FOUND;
 	hb_symptoms_free(&losses);
 	return code;

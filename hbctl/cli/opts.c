@@ -75,6 +75,8 @@ static const struct opt {
 	{ { "--dry-run", .flags = HB_PARAM_ALIAS }, no_argument, HB_OPT_DIFF },
 	{ { "--report" }, no_argument, HB_OPT_REPORT },
 	{ { "--force" }, no_argument, HB_OPT_FORCE },
+	{ { "--assert-holder" }, no_argument, HB_OPT_ASSERT_HOLDER },
+	{ { "--claim" }, no_argument, HB_OPT_CLAIM },
 	{ { "--timeout", hb_param_ns, AT(duration_ns), HB_PARAM_POSITIVE },
 	  required_argument, HB_OPT_TIMEOUT },
 	{ { "--since", hb_param_text, AT(since) }, required_argument,

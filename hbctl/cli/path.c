@@ -5,7 +5,7 @@
 
 #include "advice/advice.h"
 #include "base/array.h"
-#include "cli/cmd.h"
+#include "cli/losses.h"
 #include "cli/peer-words.h"
 
 static const struct hb_field path_columns[] = {
@@ -126,20 +126,24 @@ int hb_path_set(struct hb *hb, int argc, char **argv)
 {
 	struct hb_words words = { };
 	int code = hb_words_parse(&words, HB_WORDS_PATH, argc - 2, argv + 2);
+	struct hb_held held;
 
 	if (code)
 		return code;
+	held = hb_holders_note(hb, argv[0]);
 	hb_words_fit(&words, hb->conn);
 	code = request_for(hb, HB_CMD_PATH_SET, argv);
 	if (code)
 		return code;
 	hb_spec_put_path(hb->conn, &words.peer, 0);
 	hb_nest_end(hb->conn);
-	return hb_ask(hb, NULL, "path set", argv[0]);
+	return hb_holders_check(hb, &held,
+				hb_ask(hb, NULL, "path set", argv[0]));
 }
 
 int hb_path_del(struct hb *hb, int argc, char **argv)
 {
+	struct hb_held held = hb_holders_note(hb, argv[0]);
 	int code = request_for(hb, HB_CMD_PATH_DEL, argv);
 
 	(void)argc;
@@ -147,5 +151,6 @@ int hb_path_del(struct hb *hb, int argc, char **argv)
 		return code;
 	hb_nest_end(hb->conn);
 	hb_put_force(hb);
-	return hb_ask(hb, NULL, "path del", argv[0]);
+	return hb_holders_check(hb, &held,
+				hb_ask(hb, NULL, "path del", argv[0]));
 }

@@ -72,15 +72,19 @@ static void drain_explain(const char *name)
 static int peer_send(struct hb *hb, enum hb_words_of cmd, int argc, char **argv)
 {
 	struct hb_words words = { };
-	int code = hb_words_parse(&words, cmd, argc - 1, argv + 1) ?:
-		   words_send(hb, &words, cmd == HB_WORDS_PEER_ADD, argv[0]);
+	int code = hb_words_parse(&words, cmd, argc - 1, argv + 1);
+	bool add = cmd == HB_WORDS_PEER_ADD;
+	struct hb_held held = { };
 
+	if (!code && !add)
+		held = hb_holders_note(hb, argv[0]);
+	code = code ?: words_send(hb, &words, add, argv[0]);
 	if (!code && (words.has_key || words.peer.bfd_keys.n))
 		hb_record_key_set(hb->conn, argv[0]);
 	if (!code && words.peer.tuning.withdraw.val)
 		drain_explain(argv[0]);
 	explicit_bzero(&words, sizeof(words));
-	return code;
+	return hb_holders_check(hb, &held, code);
 }
 
 int hb_peer_add(struct hb *hb, int argc, char **argv)

@@ -154,6 +154,19 @@ static int settings_check(const struct hb_group_section *group, size_t members,
 	return 0;
 }
 
+static int no_addresses_check(const struct hb_group_section *group)
+{
+	const char *key = group->holders.text ? "Holders" : NULL;
+	const struct hb_group_setting *s;
+
+	hb_for_each_group_setting(s)
+		if (!key && s->flags & HB_OF_ADDRESSES &&
+		    hb_group_value(group, s))
+			key = s->key;
+	return key ? refuse(&group->at, "group %s: %s needs an Address",
+			    group->name, key) : 0;
+}
+
 int hb_floating_check(const struct hb_cluster *cluster,
 		      const struct hb_group_section *group,
 		      const struct hb_group_spec *spec, __u64 interval_us)
@@ -174,9 +187,5 @@ int hb_floating_check(const struct hb_cluster *cluster,
 	if (group->addresses.n)
 		return settings_check(group, spec->n, interval_us) ?:
 		       holders_check(cluster, group);
-	if (group->holders.text || group->service || group->preempt.val ||
-	    group->address_dry_run.val || group->allow_split_brain.val)
-		return group_refuse(group,
-				    "Holders, Service, Preempt, AddressDryRun and AllowSplitBrain need an Address");
-	return 0;
+	return no_addresses_check(group);
 }

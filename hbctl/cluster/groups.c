@@ -20,17 +20,6 @@ static const __u64 fence_us[] = {
 	[HB_FENCE_REBOOT] = 1000000,
 };
 
-const unsigned int hb_group_integers[] = {
-	HB_A_GROUP_QUORUM, HB_A_GROUP_LEASE_TIME_US, HB_A_GROUP_FENCE,
-	HB_A_GROUP_FENCE_TIME_US, HB_A_GROUP_DRY_RUN, HB_A_GROUP_OVERRUN, 0,
-};
-
-const unsigned int hb_floating_integers[] = {
-	HB_A_GROUP_PREEMPT_US, HB_A_GROUP_ADDRESS_DRY_RUN,
-	HB_A_GROUP_ALLOW_SPLIT_BRAIN, HB_A_GROUP_FOLLOW_LEADER,
-	HB_A_GROUP_SERVICE_OPTIONAL, 0,
-};
-
 static int by_place(const void *va, const void *vb)
 {
 	const struct hb_node_section *const *a = va, *const *b = vb;
@@ -74,6 +63,7 @@ static __u64 spec_make(const struct hb_cluster *cluster,
 		       struct hb_group_spec *spec)
 {
 	__u64 longest = 0, lease = 0, *val = spec->val;
+	const struct hb_group_setting *s;
 	const struct hb_tuning *its;
 
 	*spec = (struct hb_group_spec){ .target = group->fence.target };
@@ -84,22 +74,17 @@ static __u64 spec_make(const struct hb_cluster *cluster,
 		lease = MAX(lease, hb_lease_default_us(its->interval.val,
 						       its->multiplier.val));
 	}
-	val[HB_A_GROUP_QUORUM] =
-		group->quorum.set ? group->quorum.val : spec->n / 2 + 1;
-	val[HB_A_GROUP_LEASE_TIME_US] = group->lease_time.val ?: lease;
-	val[HB_A_GROUP_FENCE] = group->fence.method;
-	val[HB_A_GROUP_FENCE_TIME_US] =
-		group->fence_time.val ?: fence_us[group->fence.method];
+	spec->floats = group->addresses.n ? group : NULL;
+	hb_for_each_group_setting(s)
+		if (spec->floats || !(s->flags & HB_OF_ADDRESSES))
+			val[s->attr] = hb_group_value(group, s);
+	if (!group->quorum.set)
+		val[HB_A_GROUP_QUORUM] = spec->n / 2 + 1;
+	if (!group->lease_time.val)
+		val[HB_A_GROUP_LEASE_TIME_US] = lease;
+	if (!group->fence_time.val)
+		val[HB_A_GROUP_FENCE_TIME_US] = fence_us[group->fence.method];
 	val[HB_A_GROUP_DRY_RUN] = hb_group_is_dry(group);
-	val[HB_A_GROUP_OVERRUN] = group->overrun.val;
-	if (!group->addresses.n)
-		return longest;
-	spec->floats = group;
-	val[HB_A_GROUP_PREEMPT_US] = group->preempt.val;
-	val[HB_A_GROUP_ADDRESS_DRY_RUN] = group->address_dry_run.val;
-	val[HB_A_GROUP_ALLOW_SPLIT_BRAIN] = group->allow_split_brain.val;
-	val[HB_A_GROUP_SERVICE_OPTIONAL] = group->service_optional.val;
-	val[HB_A_GROUP_FOLLOW_LEADER] = !!group->patroni;
 	return longest;
 }
 

@@ -3,7 +3,7 @@
 #ifndef HB_CLUSTER_GROUPS_H
 #define HB_CLUSTER_GROUPS_H
 
-#include "cluster/cluster.h"
+#include "cluster/group-settings.h"
 
 /* No more fit into a heartbeat. */
 #define HB_GROUP_SPECS_MAX	16
@@ -14,7 +14,7 @@
  * @subject: the node that the other nodes observe, or NULL
  * @member: its nodes
  * @n: number of nodes
- * @val: integers, by HB_A_GROUP_...; 0 is omitted
+ * @val: hb_group_value() or its default, by HB_A_GROUP_...; 0 is omitted
  * @target: cgroup or watchdog of the fence, or ""
  * @floats: its section if it has addresses, or else NULL
  */
@@ -36,9 +36,6 @@ static inline const char *hb_group_token(const struct hb_group_spec *spec,
 		return "";
 	return spec->member[i]->machine ?: "";
 }
-
-/* The attributes in @val, and then 0. The second list needs addresses. */
-extern const unsigned int hb_group_integers[], hb_floating_integers[];
 
 /* floating.c: the rank of a member among the Holders, or 0 */
 unsigned int hb_group_rank(const struct hb_group_spec *spec, size_t i);

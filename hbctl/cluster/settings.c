@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "cluster/group-settings.h"
 #include "cluster/settings.h"
 
 /**
@@ -33,11 +34,6 @@ static const struct hb_names sources = {
 	"source", 2, (const char *const[]){ "address", "routing" },
 };
 
-static const struct hb_names overruns = {
-	"overrun", 2, (const char *const[]){ "report", "reset" },
-};
-
-static const struct hb_attr overrun = { .names = &overruns };
 static const struct hb_attr number = { .kind = HB_KIND_UINT };
 static const struct hb_attr port = {
 	.kind = HB_KIND_UINT, .min = 1, .max = UINT16_MAX,
@@ -45,11 +41,6 @@ static const struct hb_attr port = {
 
 static const struct hb_attr profile = { .names = &hb_profiles };
 static const struct hb_attr source = { .names = &sources };
-static const struct hb_attr group_time = {
-	.kind = HB_KIND_US,
-	.min = HB_GROUP_TIME_MIN_US, .max = HB_GROUP_TIME_MAX_US,
-};
-
 static const struct hb_attr service_time = {
 	.kind = HB_KIND_US,
 	.min = HB_SERVICE_DETECT_MIN_US, .max = HB_SERVICE_DETECT_MAX_US,
@@ -70,18 +61,12 @@ static const struct setting settings[] = {
 	/* setting_get() inserts the table of tuning.c here. */
 	{ "Profile", &hb_type_value,
 	  { CLUSTER(defaults.profile), NODE(own.profile) }, &profile },
-	{ "DryRun", &hb_type_yes, { CLUSTER(dry_run), 0, 0, GROUP(dry_run) } },
+	{ "DryRun", &hb_type_yes, { CLUSTER(dry_run) } },
 	{ "ActionLimit", &hb_type_value, { CLUSTER(action_limit) }, &number },
 	{ "ActOnLeave", &hb_type_yes,
 	  { CLUSTER(defaults.act_on_leave), NODE(own.act_on_leave),
 	    SERVICE(act_on_leave), ROUTER(node.own.act_on_leave) } },
 	{ "Detect", &hb_type_value, { 0, 0, SERVICE(detect) }, &service_time },
-	{ "Quorum", &hb_type_value, { 0, 0, 0, GROUP(quorum) }, &number },
-	{ "LeaseTime", &hb_type_value, { 0, 0, 0, GROUP(lease_time) },
-	  &group_time },
-	{ "Fence", &hb_type_fence, { 0, 0, 0, GROUP(fence) } },
-	{ "FenceTime", &hb_type_value, { 0, 0, 0, GROUP(fence_time) },
-	  &group_time },
 	{ "Watch", &hb_type_ring, { CLUSTER(ring) } },
 	{ "Members", &hb_type_members, { CLUSTER(members) } },
 	{ "EndpointSlices", &hb_type_yes, { CLUSTER(endpoint_slices) } },
@@ -105,33 +90,36 @@ static const struct setting settings[] = {
 	{ "Site", &hb_type_site, { 0, NODE(site) } },
 	{ "ExternalAddress", &hb_type_addresses, { 0, NODE(external) } },
 	{ "Machine", &hb_type_machine, { 0, NODE(machine) } },
-	{ "Overrun", &hb_type_value, { 0, 0, 0, GROUP(overrun) }, &overrun },
 	{ "Patroni", &hb_type_unit, { 0, 0, 0, GROUP(patroni) } },
 	{ "LeaderKey", &hb_type_leader_key, { 0, 0, 0, GROUP(leader_key) } },
 	{ "Etcd", &hb_type_plain, { 0, 0, 0, GROUP(etcd) } },
 	{ "MovePods", &hb_type_unit, { 0, 0, 0, GROUP(move_pods) } },
 	{ "Address", &hb_type_floating, { 0, 0, 0, GROUP(addresses) } },
 	{ "Holders", &hb_type_nodes, { 0, 0, 0, GROUP(holders) } },
-	{ "Preempt", &hb_type_delay, { 0, 0, 0, GROUP(preempt) }, &group_time },
-	{ "AddressDryRun", &hb_type_yes, { 0, 0, 0, GROUP(address_dry_run) } },
-	{ "AllowSplitBrain", &hb_type_yes,
-	  { 0, 0, 0, GROUP(allow_split_brain) } },
 	{ "LocalAddress", &hb_type_addresses, { ROUTER(local) } },
-	{ "Service", &hb_type_text,
-	  { 0, 0, 0, GROUP(service), ROUTER(service) } },
-	{ "ServiceOptional", &hb_type_yes,
-	  { 0, 0, 0, GROUP(service_optional) } },
+	{ "Service", &hb_type_text, { ROUTER(service) } },
 	{ "Key", &hb_type_bfd_keys, { ROUTER(keys) } },
+	/* setting_get() appends the table of group-settings.c. */
 };
 
-#define SETTINGS	(ARRAY_SIZE(settings) + HB_TUNABLES)
+#define FIRST_OF_GROUP	(ARRAY_SIZE(settings) + HB_TUNABLES)
+#define SETTINGS	(FIRST_OF_GROUP + HB_GROUP_SETTINGS)
 static_assert(SETTINGS <= 64, "each setting has a bit in 'given'");
+
+static struct setting setting_of_group(const struct hb_group_setting *s)
+{
+	return (struct setting){
+		s->key, s->type, { [HB_SECTION_GROUP] = s->offset }, s->limits,
+	};
+}
 
 static struct setting setting_get(size_t i)
 {
 	const struct hb_tunable *t;
 	struct setting setting;
 
+	if (i >= FIRST_OF_GROUP)
+		return setting_of_group(&hb_group_settings[i - FIRST_OF_GROUP]);
 	if (!i || i > HB_TUNABLES)
 		return settings[i ? i - HB_TUNABLES : 0];
 	t = &hb_tunables[i - 1];

@@ -24,7 +24,7 @@
     - name: Apply it, or take it back, because the next boot would load a refused file
       block:
         - name: Apply the file
-          ansible.builtin.command: hbctl apply
+          ansible.builtin.command: hbctl apply --assert-holder
           register: applied
           changed_when: applied.stdout != ""
 
@@ -41,6 +41,11 @@
             mode: "0644"
           when: file.backup_file is defined
 
+        - name: Apply the last file again, because this one has left an address without a holder
+          ansible.builtin.command: >-
+            hbctl apply {{ '--force' if 'on this node with --force' in applied.stderr else '' }}
+          when: applied.rc == 3 and file.backup_file is defined
+
         - name: Stop the run
           ansible.builtin.fail:
             msg: "{{ applied.stderr }}"
@@ -48,9 +53,8 @@
     - name: Reboot
       when: reboot | default(false) | bool
       block:
-        - name: Wait until the cluster can do without this host
-          ansible.builtin.command: hbctl ok-to-stop --timeout 2min
-          changed_when: false
+        - name: Wait until the cluster can do without this host, and claim the right to stop
+          ansible.builtin.command: hbctl ok-to-stop --claim --timeout 2min
 
         - name: Reboot the host
           ansible.builtin.reboot:

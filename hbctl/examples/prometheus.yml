@@ -14,15 +14,28 @@ groups:
             or node_textfile_mtime_seconds{file=~"(.*/)?hb.prom"} - time()
           ) > 60
 
-      # Only a watcher that says up or down has a vote. One that has rebooted since the death says
-      # init. The second half keeps the alert when all watchers have rebooted.
+      # Work on the network of a node in maintenance explains what that node does not hear.
+      - record: instance:hb:maintenance
+        expr: count by (instance) (hb_symptoms{problem="maintenance", subject=""})
+
+      # Only a watcher that says up or down has a vote. One in maintenance that misses most of its
+      # peers is probably cut off itself.
+      - record: peer:hb:vote
+        expr: >-
+          hb_peer_state{state=~"up|down"}
+          unless on (instance) instance:hb:stale
+          unless on (instance) (
+            instance:hb:maintenance and on (instance)
+            count by (instance) (hb_peer_state{state="down"})
+            / count by (instance) (hb_peer_state) > 0.5
+          )
+
+      # A watcher that has rebooted since the death says init. The second half keeps the alert when
+      # all watchers have rebooted.
       - alert: HbNodeDown
         expr: >
-          count by (cluster, peer) (
-            hb_peer_state{state="down"} unless on (instance) instance:hb:stale
-          ) / count by (cluster, peer) (
-            hb_peer_state{state=~"up|down"} unless on (instance) instance:hb:stale
-          ) > 0.5
+          count by (cluster, peer) (peer:hb:vote{state="down"})
+          / count by (cluster, peer) (peer:hb:vote) > 0.5
           or count by (cluster, peer) (hb_peer_state{state="init"})
           and on (cluster, peer) last_over_time(ALERTS{alertname="HbNodeDown"}[1h])
           unless on (cluster, peer) (
@@ -44,6 +57,7 @@ groups:
           / count by (instance) (peer:hb:node_state) > 0.5
           and count by (instance) (peer:hb:node_state) > 1
           unless on (instance) instance:hb:stale
+          unless on (instance) instance:hb:maintenance
         labels:
           severity: critical
         annotations:
@@ -56,6 +70,7 @@ groups:
           unless on (cluster, peer) ALERTS{alertname="HbNodeDown"}
           unless on (instance) ALERTS{alertname="HbNodeIsolated"}
           unless on (instance) instance:hb:stale
+          unless on (instance) instance:hb:maintenance
         for: 1m
         labels:
           severity: warning
@@ -65,8 +80,8 @@ groups:
 
       - alert: HbStopped
         expr: >-
-          hb_symptoms{problem=~"stopped|unconfigured|no-peers|no-module"}
-          unless on (instance) hb_symptoms{problem="maintenance", subject=""}
+          hb_symptoms{problem=~"stopped|unconfigured|no-peers|no-module", level!="note"}
+          unless on (instance) instance:hb:maintenance
         for: 2m
         labels:
           severity: critical
@@ -79,6 +94,7 @@ groups:
           count by (instance) (hb_peer_state{state!="withdrawn"})
           unless on (instance) hb_peer_state{state="up"}
           unless on (instance) hb_symptoms{problem="stopped"}
+          unless on (instance) hb_symptoms{problem="alone", level="note"}
           unless on (instance) ALERTS{alertname="HbNodeIsolated"}
         for: 2m
         labels:
@@ -113,7 +129,7 @@ groups:
 
       - alert: HbMaintenance
         expr: >-
-          count by (instance) (hb_symptoms{problem="maintenance", subject=""})
+          instance:hb:maintenance
           or count by (cluster, subject) (hb_symptoms{problem="maintenance", subject!=""})
         labels:
           severity: info
@@ -195,6 +211,9 @@ groups:
       - alert: HbPathDown
         expr: >
           hb_path_state{state!="up"} and on (instance, peer) hb_peer_state{state="up"}
+          unless on (instance) instance:hb:maintenance
+          unless on (instance, peer)
+          label_replace(hb_symptoms{problem="maintenance"}, "peer", "$1", "subject", "(.*)")
         for: 1m
         labels:
           severity: warning
@@ -203,7 +222,10 @@ groups:
           description: Another path still works. Run hbctl on this node to see the reason.
 
       - alert: HbNetworkProblem
-        expr: hb_problems{cause=~"cut-off|other-address|twin|shared|renamed"}
+        expr: >-
+          hb_problems{cause=~"cut-off|other-address|shared|renamed"}
+          unless on (instance) instance:hb:maintenance
+          or hb_problems{cause="twin"}
         for: 1m
         labels:
           severity: warning
@@ -212,7 +234,9 @@ groups:
           description: Run hbctl on this node to see whom it concerns, and what to do.
 
       - alert: HbLosesOwnPackets
-        expr: increase(hb_tx_refused_total[10m]) > 0 or increase(hb_tx_dropped_total[10m]) > 0
+        expr: >-
+          (increase(hb_tx_refused_total[10m]) > 0 or increase(hb_tx_dropped_total[10m]) > 0)
+          unless on (instance) instance:hb:maintenance
         for: 20m
         labels:
           severity: warning
@@ -230,7 +254,11 @@ groups:
           description: '{{ $value }} nodes wait for it. Run hbctl on one of them to see the reason.'
 
       - alert: HbNodeFlaps
-        expr: max by (cluster, peer) (increase(hb_peer_downs_total[1h])) > 2
+        expr: >-
+          max by (cluster, peer) (
+            increase(hb_peer_downs_total[1h])
+            unless on (instance) last_over_time(instance:hb:maintenance[1h])
+          ) > 2
         labels:
           severity: warning
         annotations:
@@ -263,7 +291,7 @@ groups:
       - alert: HbCannotLead
         expr: >-
           hb_group_state{state!="quorum"}
-          unless on (instance) hb_symptoms{problem="maintenance", subject=""}
+          unless on (instance) instance:hb:maintenance
           unless on (instance, group) hb_address_held == 1
           or hb_lease_state{state="expired"}
         for: 1m
@@ -290,14 +318,15 @@ groups:
           summary: The members of group {{ $labels.group }} still have different settings
           description: There is no fast failover. hbctl on a member says who lacks the file.
 
-      # The exporter of the holder may be missing, and a node that is cut off knows no holder.
+      # The exporter of the holder may be missing, and a node that is cut off knows no holder. In its
+      # maintenance, the symptom of that node is a note.
       - alert: HbNoHolder
         expr: >-
           max by (job, cluster, group) (
             hb_address_held unless on (instance) instance:hb:stale
           ) == 0
           and on (job, cluster, group) label_replace(
-            hb_symptoms{problem="floating", level="critical"}, "group", "$1", "subject", "(.*)"
+            hb_symptoms{problem="floating", level!="warning"}, "group", "$1", "subject", "(.*)"
           )
         for: 30s
         labels:
@@ -316,7 +345,7 @@ groups:
           description: hbctl on {{ $labels.instance }} names its MAC address.
 
       - alert: HbAddressUnreachable
-        expr: count by (job, cluster, subject) (hb_symptoms{problem="unreachable"})
+        expr: count by (job, cluster, subject) (hb_symptoms{problem="unreachable", level!="note"})
         for: 30s
         labels:
           severity: critical
@@ -325,7 +354,7 @@ groups:
           description: The holder hears no member in their network. Run hbctl on a member.
 
       - alert: HbAddressProblem
-        expr: count by (job, cluster, subject) (hb_symptoms{problem="floating"})
+        expr: count by (job, cluster, subject) (hb_symptoms{problem="floating", level!="note"})
         for: 10m
         labels:
           severity: warning
@@ -343,7 +372,11 @@ groups:
           description: Run hbctl on a member to see the reason.
 
       - alert: HbAddressFlaps
-        expr: max by (job, cluster, group) (increase(hb_address_holders_total[10m])) > 4
+        expr: >-
+          max by (job, cluster, group) (
+            increase(hb_address_holders_total[10m])
+            unless on (instance) last_over_time(instance:hb:maintenance[10m])
+          ) > 4
         labels:
           severity: warning
         annotations:

@@ -49,7 +49,9 @@ static bool is_quorum(const struct hb_forecast *f, int candidate, __u64 all)
 	}
 	if (!others_count)
 		all = alike;
-	return f->alone || count(all) + it->strangers >= (int)it->quorum;
+	/* Only a list of two members can have AllowSplitBrain. */
+	return (f->alone && it->members == 2) ||
+	       count(all) + it->strangers >= (int)it->quorum;
 }
 
 /* It stands for election if a quorum hears it, even if some of these wait. */
@@ -67,6 +69,14 @@ static bool stands(const struct hb_forecast *f, int candidate, __u64 lost)
 	return is_quorum(f, candidate, hearers & ~lost);
 }
 
+static bool comes_before(const struct hb_prospect *it,
+			 const struct hb_prospect *other)
+{
+	if (!it->demotion != !other->demotion)
+		return !it->demotion;
+	return it->rank < other->rank;
+}
+
 /* A member chooses the holder, or else the best rank. It stays with that choice
  * even if another candidate would find more backers.
  */
@@ -79,7 +89,8 @@ static int choice_of(const struct hb_forecast *f, int member, __u64 standing)
 			continue;
 		if (i == f->holder)
 			return i;
-		if (best == HB_NO_MEMBER || f->v[i].rank < f->v[best].rank)
+		if (best == HB_NO_MEMBER ||
+		    comes_before(&f->v[i], &f->v[best]))
 			best = i;
 	}
 	return best;
@@ -109,6 +120,15 @@ int hb_forecast_successor(const struct hb_forecast *f)
 	if (f->holder == HB_NO_MEMBER)
 		return HB_NO_MEMBER;
 	return hb_forecast_holder(f, HB_MEMBER(f->holder));
+}
+
+int hb_forecast_standby(const struct hb_forecast *f)
+{
+	int next = hb_forecast_successor(f);
+
+	if (next != HB_NO_MEMBER && f->v[next].demotion == HB_DEMOTION_SERVICE)
+		return HB_NO_MEMBER;
+	return next;
 }
 
 int hb_forecast_critical(const struct hb_forecast *f)
@@ -143,6 +163,7 @@ void hb_forecast_restore(struct hb_forecast *f, __u64 some, __u64 ranked)
 		it->backs = true;
 		it->waits = false;
 		it->can_hold = ranked & HB_MEMBER(i);
+		it->demotion = HB_DEMOTION_NONE;
 		it->backers = ~0ULL;
 	}
 }

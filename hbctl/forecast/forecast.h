@@ -12,6 +12,14 @@
 #define HB_NO_MEMBER	(-1)
 #define HB_MEMBER(i)	(1ULL << (i))
 
+/* Why a candidate comes after all others */
+enum hb_demotion {
+	HB_DEMOTION_NONE,
+	HB_DEMOTION_YIELDS,
+	HB_DEMOTION_CUT_OFF,
+	HB_DEMOTION_SERVICE,	/* so it would hold, but serve no client */
+};
+
 /**
  * struct hb_prospect - what can be expected of a member
  * @rec: the member, as the kernel has described it
@@ -20,6 +28,7 @@
  * @waits: it is heard, but still waits
  * @can_hold: nothing on its machine speaks against it
  * @replica: it can hold only after etcd has made it the leader
+ * @demotion: why it comes last, whatever its @rank
  * @rank: the lowest one is preferred
  * @members: size of its own list of members
  * @quorum: the quorum of that list
@@ -31,6 +40,7 @@
 struct hb_prospect {
 	const struct hb_rec *rec;
 	bool votes, backs, waits, can_hold, replica;
+	enum hb_demotion demotion;
 	unsigned int rank, members, quorum;
 	__u64 list, backers;
 	int strangers;
@@ -61,6 +71,8 @@ struct hb_forecast {
 int hb_forecast_holder(const struct hb_forecast *f, __u64 lost);
 /* The member that would take over from the holder, or HB_NO_MEMBER */
 int hb_forecast_successor(const struct hb_forecast *f);
+/* The same, but only if that member could serve the clients */
+int hb_forecast_standby(const struct hb_forecast *f);
 /* A member after whose death nobody would hold, or HB_NO_MEMBER. The holder is
  * tried first.
  */
@@ -84,6 +96,14 @@ void hb_forecast_read(struct hb_forecast *f, const struct hb_rec *group,
 int hb_forecast_find(const struct hb_forecast *f, const char *name);
 /* Whether the group has addresses, and is in no dry run */
 bool hb_group_floats(const struct hb_rec *group);
+/* Whether nobody holds them, because this node hears at most half of the
+ * members
+ */
+bool hb_group_lacks_most(const struct hb_rec *group,
+			 const struct hb_groups *groups);
+unsigned int hb_group_heard(const struct hb_rec *group,
+			    const struct hb_groups *groups);
+enum hb_demotion hb_demotion_of(const struct hb_rec *member);
 /* Whether the group is there for its votes */
 bool hb_group_needs_votes(const struct hb_forecast *f);
 
@@ -94,9 +114,20 @@ bool hb_group_needs_votes(const struct hb_forecast *f);
 /* words.c. These are fit to print. */
 #define HB_PROSPECT(f, i)	HB_ATTR((f)->v[i].rec, HB_A_MEMBER_NAME)
 
+/* The page for hb_group_lacks_most() */
+#define HB_LOST_MEMBERS	"lost-members.rst in hb's manual"
+
 /* As in "has no link", for a member of a group with addresses */
-const char *hb_candidacy_words(const struct hb_rec *group,
-			       const struct hb_rec *member);
+const char *hb_candidacy_text(const struct hb_rec *group,
+			      const struct hb_rec *member, char *buf,
+			      size_t size);
+#define HB_CANDIDACY(group, member)	HB_FMT(hb_candidacy_text, group, member)
+/* The name of the service of the group */
+const char *hb_service_text(const struct hb_rec *group, char *buf, size_t size);
+/* As in "only 1 of 3 members of group web is heard" */
+const char *hb_heard_text(const struct hb_rec *group,
+			  const struct hb_groups *groups, char *buf,
+			  size_t size);
 
 /* What stands in the way. The later value has the more lasting cause. */
 enum hb_hindrance {
@@ -119,5 +150,13 @@ const char *hb_addresses_text(const struct hb_rec *group, char *buf,
 /* As in "is on web-1, and web-2 would take over" */
 const char *hb_forecast_text(const struct hb_forecast *f, char *buf,
 			     size_t size);
+/* As in "10.0.0.100/24 is on web-2, without a standby" */
+const char *hb_standby_text(const struct hb_forecast *f, char *buf,
+			    size_t size);
+
+/* moves.c: as in "since 03:12:05, because web-1 lost its link"; or NULL */
+const char *hb_move_text(const struct hb_rec *group, char *buf, size_t size);
+/* Whether an operator has caused it */
+bool hb_move_is_planned(enum hb_move_reason reason);
 
 #endif

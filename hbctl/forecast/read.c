@@ -72,6 +72,56 @@ static bool is_up(const struct hb_rec *member)
 	return hb_uint(member, HB_A_MEMBER_STATE) == HB_MEMBER_STATE_UP;
 }
 
+unsigned int hb_group_heard(const struct hb_rec *group,
+			    const struct hb_groups *groups)
+{
+	const char *name = hb_str(group, HB_A_GROUP_NAME);
+	unsigned int heard = 0;
+
+	for (size_t i = 0; i < groups->members.n; i++)
+		heard += hb_member_is_in(groups->members.v[i], name) &&
+			 is_up(groups->members.v[i]);
+	return heard;
+}
+
+/* A new member hears nobody yet, but it finds the holder on the network. */
+static bool is_joining(const struct hb_rec *group,
+		       const struct hb_groups *groups)
+{
+	const char *name = hb_str(group, HB_A_GROUP_NAME);
+	const struct hb_rec *member;
+
+	for (size_t i = 0; i < groups->members.n; i++) {
+		member = groups->members.v[i];
+		if (hb_member_is_in(member, name) &&
+		    hb_uint(member, HB_A_MEMBER_CANDIDACY) ==
+		    HB_CANDIDACY_IN_USE)
+			return true;
+	}
+	return false;
+}
+
+bool hb_group_lacks_most(const struct hb_rec *group,
+			 const struct hb_groups *groups)
+{
+	return hb_group_floats(group) && !group->tb[HB_A_GROUP_HOLDER] &&
+	       !hb_uint(group, HB_A_GROUP_ALLOW_SPLIT_BRAIN) &&
+	       !is_joining(group, groups) &&
+	       hb_group_heard(group, groups) <=
+	       hb_uint(group, HB_A_GROUP_MEMBERS) / 2;
+}
+
+/* A ballot has one bit for all three causes, and others for the first two. */
+enum hb_demotion hb_demotion_of(const struct hb_rec *member)
+{
+	if (!hb_uint(member, HB_A_MEMBER_DEMOTED))
+		return HB_DEMOTION_NONE;
+	if (hb_uint(member, HB_A_MEMBER_YIELDS))
+		return HB_DEMOTION_YIELDS;
+	return hb_uint(member, HB_A_MEMBER_PATHS_DOWN) ? HB_DEMOTION_CUT_OFF :
+							 HB_DEMOTION_SERVICE;
+}
+
 static void candidacy_read(struct hb_prospect *it, const struct hb_list *peers)
 {
 	enum hb_candidacy candidacy = hb_uint(it->rec, HB_A_MEMBER_CANDIDACY);
@@ -87,8 +137,7 @@ static void candidacy_read(struct hb_prospect *it, const struct hb_list *peers)
 		       candidacy == HB_CANDIDACY_NO_QUORUM || it->replica;
 	it->rank = hb_uint(it->rec, HB_A_MEMBER_ITS_RANK) ?:
 		   hb_uint(it->rec, HB_A_MEMBER_RANK);
-	if (hb_uint(it->rec, HB_A_MEMBER_DEMOTED))
-		it->rank += 2 * HB_MEMBERS_MAX;
+	it->demotion = hb_demotion_of(it->rec);
 }
 
 /* A round trip is as long in both directions, so one member that tells it is

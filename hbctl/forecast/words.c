@@ -8,16 +8,12 @@
 #include "forecast/forecast.h"
 #include "print/fmt.h"
 
-#define NO_BALLOTS \
-	"has another file (Address, AddressDryRun or Machine), or an older module"
 #define STARTING	"is starting, which takes 5 seconds"
-#define DEMOTED \
-	"is a candidate, but comes last (its Service is not up, it yields, or it was cut off)"
-#define DISTANT \
-	"is a candidate, but comes last (its round trips do not fit the lease)"
+#define LAST		"comes last, because "
+#define OTHER_ADDRESS \
+	"may be on no node, because the holder %s has another Address"
 
-const char *hb_candidacy_words(const struct hb_rec *group,
-			       const struct hb_rec *member)
+static const char *candidacy_words(const struct hb_rec *member)
 {
 	static const char *const words[] = {
 		[HB_CANDIDACY_CANDIDATE] = "is a candidate",
@@ -39,25 +35,65 @@ const char *hb_candidacy_words(const struct hb_rec *group,
 	};
 	enum hb_candidacy candidacy = hb_uint(member, HB_A_MEMBER_CANDIDACY);
 
-	if (!strcmp(hb_str(group, HB_A_GROUP_HOLDER),
-		    hb_str(member, HB_A_MEMBER_NAME)))
-		return "is the holder";
+	/* It lacks the group, or has another Address, AddressDryRun or Machine.
+	 * A module without addresses would not have taken the same file.
+	 */
 	if (candidacy == HB_CANDIDACY_UNHEARD &&
 	    hb_uint(member, HB_A_MEMBER_STATE) == HB_MEMBER_STATE_UP)
-		return NO_BALLOTS;
-	if (candidacy == HB_CANDIDACY_NOT_LISTED &&
+		return "has another hb.conf";
+	if ((candidacy == HB_CANDIDACY_NOT_LISTED ||
+	     candidacy == HB_CANDIDACY_IN_USE) &&
 	    hb_uint(member, HB_A_MEMBER_WAITS))
 		return STARTING;
 	if (candidacy == HB_CANDIDACY_NOT_LISTED &&
 	    hb_uint(member, HB_A_MEMBER_RANK))
 		return "is not among the Holders of its own file";
-	if (candidacy == HB_CANDIDACY_CANDIDATE &&
-	    hb_uint(member, HB_A_MEMBER_DEMOTED))
-		return DEMOTED;
 	if (hb_uint(member, HB_A_MEMBER_ITS_RANK) > HB_MEMBERS_MAX)
-		return DISTANT;
+		return LAST "its round trips do not fit the lease";
 	return candidacy < ARRAY_SIZE(words) ? words[candidacy] :
 					       "is no candidate";
+}
+
+const char *hb_candidacy_text(const struct hb_rec *group,
+			      const struct hb_rec *member, char *buf,
+			      size_t size)
+{
+	if (!strcmp(hb_str(group, HB_A_GROUP_HOLDER),
+		    hb_str(member, HB_A_MEMBER_NAME)))
+		return "is the holder";
+	if (hb_uint(member, HB_A_MEMBER_CANDIDACY) != HB_CANDIDACY_CANDIDATE)
+		return candidacy_words(member);
+	switch (hb_demotion_of(member)) {
+	case HB_DEMOTION_YIELDS:
+		return LAST "it yields";
+	case HB_DEMOTION_CUT_OFF:
+		return LAST "it was cut off from the network of an address";
+	case HB_DEMOTION_SERVICE:
+		return hb_fmt_printf(buf, size, LAST "%s is not up there",
+				     HB_FMT(hb_service_text, group));
+	default:
+		return candidacy_words(member);
+	}
+}
+
+/* Only the file of another member may name one. */
+const char *hb_service_text(const struct hb_rec *group, char *buf, size_t size)
+{
+	return *hb_fmt_attr(group, HB_A_GROUP_SERVICE, buf, size) ? buf :
+	       "its Service";
+}
+
+const char *hb_heard_text(const struct hb_rec *group,
+			  const struct hb_groups *groups, char *buf,
+			  size_t size)
+{
+	unsigned int heard = hb_group_heard(group, groups);
+
+	return hb_fmt_printf(buf, size,
+			     "only %u of %llu members of group %s %s heard",
+			     heard, hb_uint(group, HB_A_GROUP_MEMBERS),
+			     HB_ATTR(group, HB_A_GROUP_NAME),
+			     heard == 1 ? "is" : "are");
 }
 
 /* Clauses with commas between them, and the worst hindrance among them */
@@ -112,7 +148,7 @@ static void absence_add(struct reasons *r, const struct hb_forecast *f, int i)
 	case HB_CANDIDACY_OTHER_MEMBERS:
 	case HB_CANDIDACY_STOPPED:
 		reason_add(r, HB_HINDRANCE_MEMBER, "%s %s", HB_PROSPECT(f, i),
-			   hb_candidacy_words(f->group, member));
+			   HB_CANDIDACY(f->group, member));
 		break;
 	default:
 		reason_add(r, HB_HINDRANCE_START, "%s " STARTING,
@@ -135,7 +171,7 @@ static void unfitness_add(struct reasons *r, const struct hb_forecast *f, int i)
 	reason_add(r, candidacy == HB_CANDIDACY_STARTING ? HB_HINDRANCE_START :
 							   HB_HINDRANCE_MEMBER,
 		   "%s %s", HB_PROSPECT(f, i),
-		   hb_candidacy_words(f->group, member));
+		   HB_CANDIDACY(f->group, member));
 }
 
 static void backers_add(struct reasons *r, const struct hb_forecast *f, int i,
@@ -227,6 +263,13 @@ const char *hb_addresses_text(const struct hb_rec *group, char *buf,
 			     more);
 }
 
+/* The addresses of this node's file need not be those of the holder. */
+static bool has_other_addresses(const struct hb_forecast *f)
+{
+	return f->holder != HB_NO_MEMBER &&
+	       hb_uint(f->v[f->holder].rec, HB_A_MEMBER_OTHER_ADDRESSES);
+}
+
 const char *hb_forecast_text(const struct hb_forecast *f, char *buf,
 			     size_t size)
 {
@@ -235,9 +278,31 @@ const char *hb_forecast_text(const struct hb_forecast *f, char *buf,
 
 	if (!f->group->tb[HB_A_GROUP_HOLDER])
 		return hb_fmt_printf(buf, size, "%s on no node", is);
+	if (has_other_addresses(f))
+		return hb_fmt_printf(buf, size, OTHER_ADDRESS,
+				     HB_PROSPECT(f, f->holder));
 	return hb_fmt_printf(buf, size, "%s on %s, and %s %s take over", is,
 			     HB_ATTR(f->group, HB_A_GROUP_HOLDER),
 			     next == HB_NO_MEMBER ? "nobody" :
 						    HB_PROSPECT(f, next),
 			     next == HB_NO_MEMBER ? "could" : "would");
+}
+
+const char *hb_standby_text(const struct hb_forecast *f, char *buf, size_t size)
+{
+	const char *addresses = HB_FMT(hb_addresses_text, f->group);
+	int next = hb_forecast_standby(f);
+
+	if (f->holder == HB_NO_MEMBER)
+		return hb_fmt_printf(buf, size,
+				     "%s is on no node that this one hears",
+				     addresses);
+	if (has_other_addresses(f))
+		return hb_fmt_printf(buf, size, "%s " OTHER_ADDRESS, addresses,
+				     HB_PROSPECT(f, f->holder));
+	return hb_fmt_printf(buf, size, "%s is on %s, %s%s", addresses,
+			     HB_PROSPECT(f, f->holder),
+			     next == HB_NO_MEMBER ? "without a standby" :
+						    "with the standby ",
+			     next == HB_NO_MEMBER ? "" : HB_PROSPECT(f, next));
 }

@@ -7,17 +7,22 @@
 
 #include "health/groups.h"
 #include "health/symptom.h"
+#include "plan/subnet.h"
 #include "state/way.h"
 
 #define LOOPBACK_IFINDEX	1
 
 #define SEE		"See 'hbctl group'."
+#define LOST \
+	"Bring the other members back. If they are off for good, see " \
+	HB_LOST_MEMBERS "."
 #define UNTIL_THEN	" Until then, it cannot take over."
 #define SAME_FILE \
 	"Give all members the same file and a module that knows floating addresses, and run 'hbctl apply' on each."
 
 void hb_holder_print(FILE *fp, const char *indent, const struct hb_forecast *f)
 {
+	const char *move = HB_FMT(hb_move_text, f->group);
 	struct hb_addr addr;
 
 	hb_for_each_nested(address, f->group, HB_A_GROUP_ADDRESS) {
@@ -25,6 +30,10 @@ void hb_holder_print(FILE *fp, const char *indent, const struct hb_forecast *f)
 		fprintf(fp, "%saddress %s %s\n", indent, HB_FLOATING(&addr),
 			HB_FMT(hb_forecast_text, f));
 	}
+	if (move)
+		fprintf(fp, "%sgroup %s has been on %s %s\n", indent,
+			HB_ATTR(f->group, HB_A_GROUP_NAME),
+			HB_ATTR(f->group, HB_A_GROUP_HOLDER), move);
 }
 
 static void vacancy_add(struct hb_health *health, const struct hb_rec *group)
@@ -45,12 +54,13 @@ static void vacancy_add(struct hb_health *health, const struct hb_rec *group)
 			continue;
 		fprintf(fp, "%s %s %s", before,
 			HB_ATTR(*member, HB_A_MEMBER_NAME),
-			hb_candidacy_words(group, *member));
+			HB_CANDIDACY(group, *member));
 		before = ",";
 	}
 	fclose(fp);
 	hb_symptom_add(health, hb_uint(group, HB_A_GROUP_ADDRESS_DRY_RUN) ?
-		       HB_WARNING : HB_CRITICAL, HB_PROBLEM_FLOATING, name, SEE,
+		       HB_WARNING : HB_CRITICAL, HB_PROBLEM_FLOATING, name,
+		       hb_group_lacks_most(group, health->groups) ? LOST : SEE,
 		       "nobody holds %s of group %s, as far as this node knows%s",
 		       HB_FLOATING(&addr), name, (char *)hb_need(text));
 	free(text);
@@ -168,7 +178,7 @@ static void member_examine(struct hb_health *health, const struct hb_rec *group,
 	    !hb_member_is_serviced(health, group, member))
 		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_FLOATING, name,
 			       remedy_of(member), "group %s: %s %s", name, node,
-			       hb_candidacy_words(group, member));
+			       HB_CANDIDACY(group, member));
 	/* Clients then look in vain for the addresses that this node knows. */
 	if (hb_uint(member, HB_A_MEMBER_OTHER_ADDRESSES))
 		hb_symptom_add(health,
@@ -176,7 +186,7 @@ static void member_examine(struct hb_health *health, const struct hb_rec *group,
 			       HB_WARNING : HB_CRITICAL, HB_PROBLEM_FLOATING,
 			       name, SAME_FILE,
 			       "group %s: %s %s, but has another Address", name,
-			       node, hb_candidacy_words(group, member));
+			       node, HB_CANDIDACY(group, member));
 }
 
 static bool carries_heartbeats(struct hb_health *health,
@@ -197,18 +207,25 @@ static bool carries_heartbeats(struct hb_health *health,
 	return false;
 }
 
-/* A cloud routes an address on the loopback, whatever the cables do. */
-static bool is_watched(struct hb_health *health, const struct hb_rec *group,
-		       const struct hb_rec *address)
+static bool is_among_holders(const struct hb_health *health,
+			     const struct hb_rec *group)
 {
 	const struct hb_rec *self = NULL;
-	unsigned int ifindex = hb_uint(address, HB_A_ADDRESS_IFINDEX);
 
 	if (health->node)
 		self = hb_member_find(&health->groups->members,
 				      hb_str(group, HB_A_GROUP_NAME),
 				      hb_str(health->node, HB_A_NODE_NAME));
-	return !self || !hb_uint(self, HB_A_MEMBER_RANK) ||
+	return self && hb_uint(self, HB_A_MEMBER_RANK);
+}
+
+/* A cloud routes an address on the loopback, whatever the cables do. */
+static bool is_watched(struct hb_health *health, const struct hb_rec *group,
+		       const struct hb_rec *address)
+{
+	unsigned int ifindex = hb_uint(address, HB_A_ADDRESS_IFINDEX);
+
+	return !is_among_holders(health, group) ||
 	       ifindex <= LOOPBACK_IFINDEX ||
 	       carries_heartbeats(health, group, ifindex);
 }
@@ -230,6 +247,8 @@ static void addresses_examine(struct hb_health *health,
 				       "another machine, with the MAC address %s, also answers for %s of group %s",
 				       HB_ATTR(address, HB_A_ADDRESS_RIVAL),
 				       HB_FLOATING(&addr), name);
+		if (ifindex != last && hb_uint(group, HB_A_GROUP_HOLDS))
+			hb_lossy_examine(health, group, address);
 		if (ifindex != last && !is_watched(health, group, address))
 			hb_symptom_add(health, HB_NOTE, HB_PROBLEM_CARRIER_ONLY,
 				       name,
@@ -238,6 +257,51 @@ static void addresses_examine(struct hb_health *health,
 				       HB_ATTR(address, HB_A_ADDRESS_IFINDEX));
 		last = ifindex;
 	}
+}
+
+static void others_find(const struct hb_health *health, const char *group,
+			struct hb_subnet_users *users)
+{
+	const struct hb_rec *member;
+	struct hb_rec **peer;
+	struct hb_addr to;
+
+	hb_for_each(peer, health->peers->v, health->peers->n) {
+		member = hb_member_find(&health->groups->members, group,
+					hb_str(*peer, HB_A_PEER_NAME));
+		if (!member || !hb_uint(member, HB_A_MEMBER_RANK))
+			continue;
+		hb_for_each_path(path, *peer) {
+			to = hb_path_to(path);
+			hb_subnet_users_add(users, &to,
+					    hb_str(*peer, HB_A_PEER_NAME));
+		}
+	}
+}
+
+/* The module trusts the name of a device. */
+static void devices_examine(struct hb_health *health,
+			    const struct hb_rec *group)
+{
+	const char *name = HB_ATTR(group, HB_A_GROUP_NAME);
+	struct hb_subnet_users users = { };
+	char doubt[HB_FMT_SIZE];
+	struct hb_addr addr;
+
+	if (!is_among_holders(health, group))
+		return;
+	others_find(health, hb_str(group, HB_A_GROUP_NAME), &users);
+	hb_subnet_users_add_floating(&users, health->groups);
+	hb_for_each_nested(address, group, HB_A_GROUP_ADDRESS) {
+		addr = hb_floating_of(address);
+		if (hb_subnet_doubt(&health->exam.net, &users, &addr, doubt,
+				    sizeof(doubt)))
+			hb_symptom_add(health, HB_WARNING, HB_PROBLEM_FLOATING,
+				       name,
+				       "Correct the device, or take this node out of the Holders.",
+				       "group %s: %s", name, doubt);
+	}
+	free(users.v);
 }
 
 static void group_examine(struct hb_health *health, const struct hb_rec *group)
@@ -249,6 +313,7 @@ static void group_examine(struct hb_health *health, const struct hb_rec *group)
 	if (!group->tb[HB_A_GROUP_HOLDER])
 		vacancy_add(health, group);
 	addresses_examine(health, group);
+	devices_examine(health, group);
 	hb_for_each(member, members->v, members->n)
 		if (hb_member_is_in(*member, hb_str(group, HB_A_GROUP_NAME)))
 			member_examine(health, group, *member);

@@ -3,11 +3,9 @@
  * purpose are missing for that, the symptom is a note.
  */
 #include <stdlib.h>
-#include <string.h>
 
 #include "health/groups.h"
 #include "health/symptom.h"
-#include "state/services.h"
 
 #define PLANNED	"This ends with the planned work. 'hbctl ok-to-stop' tells when another node may stop."
 
@@ -33,33 +31,6 @@ void hb_health_forecast(const struct hb_health *health,
 			 self_of(health));
 }
 
-bool hb_member_is_excused(const struct hb_health *health,
-			  const struct hb_rec *member)
-{
-	const char *name = hb_str(member, HB_A_MEMBER_NAME);
-	const struct hb_rec *peer;
-
-	if (health->node && !strcmp(name, self_of(health)))
-		return hb_uint(health->node, HB_A_NODE_MAINTENANCE_US);
-	peer = hb_list_find(health->peers, HB_A_PEER_NAME, name);
-	return peer && (hb_maintenance_covers(peer) || hb_peer_reboots(peer));
-}
-
-bool hb_member_is_serviced(const struct hb_health *health,
-			   const struct hb_rec *group,
-			   const struct hb_rec *member)
-{
-	const struct hb_rec *service;
-
-	service = hb_service_find(health->services,
-				  hb_str(member, HB_A_MEMBER_NAME),
-				  hb_str(group, HB_A_GROUP_SERVICE));
-	return service &&
-	       hb_uint(member, HB_A_MEMBER_CANDIDACY) == HB_CANDIDACY_SERVICE &&
-	       hb_uint(service, HB_A_SERVICE_STATE) ==
-	       HB_SERVICE_STATE_MAINTENANCE;
-}
-
 /* The group after all planned work */
 static struct hb_forecast after_work(const struct hb_health *health,
 				     const struct hb_forecast *now)
@@ -80,13 +51,36 @@ static struct hb_forecast after_work(const struct hb_health *health,
 	return later;
 }
 
+static bool is_protected(const struct hb_forecast *f)
+{
+	return f->holder == HB_NO_MEMBER ||
+	       (hb_forecast_critical(f) == HB_NO_MEMBER &&
+		hb_forecast_standby(f) != HB_NO_MEMBER);
+}
+
+static void standby_examine(struct hb_health *health,
+			    const struct hb_forecast *f, bool planned)
+{
+	const char *name = HB_ATTR(f->group, HB_A_GROUP_NAME);
+
+	if (is_protected(f))
+		return;
+	hb_symptom_add(health, planned ? HB_NOTE : HB_WARNING,
+		       HB_PROBLEM_NO_FAILOVER, name,
+		       planned ? PLANNED : "See 'hbctl service', and start it.",
+		       "group %s: %s would take over %s, but %s is not up there",
+		       name, HB_PROSPECT(f, hb_forecast_successor(f)),
+		       HB_FMT(hb_addresses_text, f->group),
+		       HB_FMT(hb_service_text, f->group));
+}
+
 static void addresses_examine(struct hb_health *health,
 			      const struct hb_forecast *now,
 			      const struct hb_forecast *later)
 {
 	const char *name = HB_ATTR(now->group, HB_A_GROUP_NAME);
 	const char *addresses = HB_FMT(hb_addresses_text, now->group);
-	bool planned = hb_forecast_critical(later) == HB_NO_MEMBER;
+	bool planned = is_protected(later);
 	const struct hb_forecast *f = planned ? now : later;
 	enum hb_level level = planned ? HB_NOTE : HB_WARNING;
 	int critical = hb_forecast_critical(f);
@@ -94,8 +88,10 @@ static void addresses_examine(struct hb_health *health,
 	const char *how;
 	char *why;
 
-	if (critical == HB_NO_MEMBER)
+	if (critical == HB_NO_MEMBER) {
+		standby_examine(health, f, planned);
 		return;
+	}
 	why = hb_forecast_why(f, HB_MEMBER(critical), &worst);
 	how = planned ? PLANNED : remedies[worst];
 	if (critical == f->holder)

@@ -15,7 +15,9 @@ static void network_examine(struct hb_health *health)
 		   health->flags & HB_HEALTH_QUICK, &health->exam);
 	hb_for_each_symptom(advice, &health->exam.found)
 		if (advice->level == HB_WARNING)
-			hb_symptom_add(health, HB_WARNING, HB_PROBLEM_NETWORK,
+			hb_symptom_add(health, advice->cause == HB_CAUSE_TWIN ?
+				       HB_WARNING : hb_link_level(advice->peer),
+				       HB_PROBLEM_NETWORK,
 				       hb_cause_words[advice->cause],
 				       "Run 'hbctl doctor'.", "%s: %s",
 				       hb_advice_subject(advice, subject,
@@ -48,16 +50,19 @@ void hb_health_examine(struct hb_health *health)
 		hb_services_examine(health);
 	}
 	if (whole && health->groups->list.n) {
+		hb_returns_read(health);
 		hb_groups_examine(health);
 		hb_overrun_examine(health);
 		if (!health->idle) {
 			hb_ring_examine(health, &machine);
 			hb_floating_examine(health);
+			hb_yields_examine(health);
 			hb_forecast_examine(health);
 			hb_fences_examine(health);
 			hb_patroni_check(health->conn, health->groups, found);
 		}
 	}
+	hb_maintenance_excuse(health);
 	if (found->n)
 		qsort(found->v, found->n, sizeof(*found->v), by_weight);
 	health->level = hb_symptoms_level(found);
@@ -71,6 +76,7 @@ const char *hb_health_word(const struct hb_health *health)
 void hb_health_free(struct hb_health *health)
 {
 	hb_symptoms_free(&health->found);
+	hb_list_free(&health->events);
 	hb_exam_free(&health->exam);
 	*health = (struct hb_health){ };
 }

@@ -38,6 +38,7 @@ enum hb_health_flag {
  * @level: the level of the worst one, and at least HB_NOTE
  * @idle: hb is stopped or not configured, so the peers' states mean nothing
  * @has_frr: hb-frr runs or should run, so the node needs no cluster file
+ * @events: the kept events, if a symptom has needed them
  * @exam: the advice on the network. Its warnings are symptoms too.
  *
  * The caller fills in the fields up to @groups, and keeps what they point to.
@@ -54,6 +55,7 @@ struct hb_health {
 	struct hb_symptoms found;
 	enum hb_level level;
 	bool idle, has_frr;
+	struct hb_list events;
 	struct hb_exam exam;
 };
 

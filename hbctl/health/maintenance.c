@@ -30,6 +30,11 @@ bool hb_maintenance_covers(const struct hb_rec *peer)
 	return left_us(peer) || hb_uint(peer, HB_A_PEER_REMOTE_MAINTENANCE);
 }
 
+enum hb_level hb_link_level(const struct hb_rec *peer)
+{
+	return peer && hb_maintenance_covers(peer) ? HB_NOTE : HB_WARNING;
+}
+
 void hb_maintenance_add(struct hb_health *health, const struct hb_rec *peer,
 			__u64 us)
 {

@@ -83,7 +83,7 @@ static void version_examine(struct hb_health *health)
 	    strverscmp(loaded.version, installed) >= 0)
 		return;
 	hb_symptom_add(health, HB_WARNING, HB_PROBLEM_OLD_MODULE, "",
-		       "Load it with 'hbctl ok-to-stop && modprobe -r hb && hbctl apply'.",
+		       "Load it with 'hbctl ok-to-stop --claim && modprobe -r hb && hbctl apply'.",
 		       "the module %s is loaded, but %s is installed",
 		       HB_TEXT(loaded.version), HB_TEXT(installed));
 }

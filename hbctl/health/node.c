@@ -20,11 +20,13 @@
  * @disabled: those of @own that are disabled
  * @nodes: those of @own that are no routers
  * @nodes_up: those of @nodes that are up
+ * @nodes_away: those of @nodes that are away on purpose
+ * @rebooting: those of @disabled that this node has just told of its reboot
  * @asked: the other ones of @own, if they are neither disabled nor withdrawn
  * @up: all that are up
  */
 struct census {
-	size_t own, disabled, nodes, nodes_up, asked, up;
+	size_t own, disabled, nodes, nodes_up, nodes_away, rebooting, asked, up;
 };
 
 static struct census census_of(const struct hb_list *peers)
@@ -41,11 +43,16 @@ static struct census census_of(const struct hb_list *peers)
 		n.own++;
 		n.disabled += state == HB_STATE_ADMIN_DOWN &&
 			      !hb_peer_is_withdrawn(*peer);
+		n.rebooting += state == HB_STATE_ADMIN_DOWN &&
+			       hb_uint(*peer, HB_A_PEER_REASON) ==
+			       HB_REASON_REBOOT &&
+			       hb_uint(*peer, HB_A_PEER_SINCE_NS) < HB_GRACE_NS;
 		if (hb_peer_is_bfd(*peer)) {
 			n.asked += state != HB_STATE_ADMIN_DOWN;
 		} else {
 			n.nodes++;
 			n.nodes_up += state == HB_STATE_UP;
+			n.nodes_away += hb_peer_is_away_on_purpose(*peer);
 		}
 	}
 	return n;
@@ -82,12 +89,11 @@ static void unstarted_add(struct hb_health *health, enum hb_level level)
 static void idle_examine(struct hb_health *health,
 			 const struct hb_machine *machine, bool planned)
 {
-	enum hb_level level = planned ? HB_WARNING : HB_CRITICAL;
-
 	if (has_ring(machine) && !health->peers->n)
-		unstarted_add(health, level);
+		unstarted_add(health, planned ? HB_WARNING : HB_CRITICAL);
 	else if (machine->managed || health->peers->n)
-		hb_symptom_add(health, level, HB_PROBLEM_STOPPED, "",
+		hb_symptom_add(health, planned ? HB_NOTE : HB_CRITICAL,
+			       HB_PROBLEM_STOPPED, "",
 			       !machine->managed ?
 			       "'hbctl peer enable all' starts it." :
 			       machine->systemd ?
@@ -111,9 +117,11 @@ void hb_node_examine(struct hb_health *health, const struct hb_machine *machine)
 	const struct hb_rec *node = health->node;
 	__u64 us = node ? hb_uint(node, HB_A_NODE_MAINTENANCE_US) : 0;
 	struct census n = census_of(health->peers);
+	enum hb_level alone = n.nodes && n.nodes_away == n.nodes ? HB_NOTE :
+								   HB_WARNING;
 
 	if (health->idle)
-		idle_examine(health, machine, us);
+		idle_examine(health, machine, us || n.rebooting);
 	if (health->flags & HB_HEALTH_SOME)
 		return;
 	if (us)
@@ -131,11 +139,11 @@ void hb_node_examine(struct hb_health *health, const struct hb_machine *machine)
 			       "'journalctl -u hb-ring' says why.",
 			       "no other node is a peer, because hb-ring knows none");
 	else if (!n.up && (n.nodes || n.asked))
-		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_ALONE, "",
+		hb_symptom_add(health, alone, HB_PROBLEM_ALONE, "",
 			       n.nodes ? ASK_NODES : ASK_ROUTERS,
 			       "no peer is up, so nobody watches this node");
 	else if (n.nodes && !n.nodes_up)
-		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_ALONE, "",
+		hb_symptom_add(health, alone, HB_PROBLEM_ALONE, "",
 			       ASK_NODES,
 			       "no node of the cluster is up, so none watches this node");
 }

@@ -3,8 +3,6 @@
 #include "health/symptom.h"
 #include "state/services.h"
 
-/* For this time, an absence that somebody has ordered needs no maintenance. */
-#define GRACE_NS	(600 * NS_PER_SEC)
 /* One burst in a queue is forgotten much sooner. */
 #define LASTING_NS	(300 * NS_PER_SEC)
 #define EXCUSE		"If this is planned, 'hbctl peer maintenance %s for DUR' says so."
@@ -98,7 +96,7 @@ static void absence_examine(struct hb_health *health, const struct hb_rec *peer)
 		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_PEER_AWAY, name,
 			       how, "%s %s, so its death raises no alarm", what,
 			       name);
-	else if (since_ns >= GRACE_NS && !(left && is_awaited(peer)))
+	else if (since_ns >= HB_GRACE_NS && !(left && is_awaited(peer)))
 		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_PEER_AWAY, name,
 			       how, "%s has been %s for %s", name,
 			       left ? "away" : "disabled",
@@ -111,7 +109,7 @@ static void withdrawal_examine(struct hb_health *health,
 {
 	const struct hb_rec *node = health->node, *service = NULL;
 	bool planned = hb_maintenance_covers(peer) ||
-		       hb_uint(peer, HB_A_PEER_SINCE_NS) < GRACE_NS;
+		       hb_uint(peer, HB_A_PEER_SINCE_NS) < HB_GRACE_NS;
 
 	if (node) {
 		service = hb_service_find(health->services,
@@ -144,8 +142,8 @@ static void peer_examine(struct hb_health *health, const struct hb_rec *peer)
 			break;
 		snprintf(more, sizeof(more), ", but not at %s",
 			 HB_FMT(hb_fmt_path, path));
-		state_add(health, peer, HB_WARNING, HB_PROBLEM_PEER_SILENT, how,
-			  more);
+		state_add(health, peer, hb_link_level(peer),
+			  HB_PROBLEM_PEER_SILENT, how, more);
 		break;
 	case HB_STATE_INIT:
 		state_add(health, peer, HB_WARNING, HB_PROBLEM_PEER_SILENT, how,

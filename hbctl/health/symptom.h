@@ -9,6 +9,8 @@
 #include "health/health.h"
 #include "plan/record.h"
 
+/* For this time, an absence that somebody has ordered needs no maintenance. */
+#define HB_GRACE_NS	(600 * NS_PER_SEC)
 /* Rounded up to seconds */
 #define HB_SECONDS(ns)	HB_DURATION(((ns) / NS_PER_SEC + 1) * NS_PER_SEC)
 
@@ -67,17 +69,31 @@ void hb_groups_examine(struct hb_health *health);
 void hb_ring_examine(struct hb_health *health,
 		     const struct hb_machine *machine);
 void hb_floating_examine(struct hb_health *health);
+void hb_yields_examine(struct hb_health *health);
 void hb_forecast_examine(struct hb_health *health);
 void hb_fences_examine(struct hb_health *health);
 void hb_overrun_examine(struct hb_health *health);
 
+/* events.c: the pages of the kept events. They are read at the first call. */
+const struct hb_list *hb_health_events(struct hb_health *health);
+
+/* lossy.c: the paths on the device of an address that this node holds */
+void hb_lossy_examine(struct hb_health *health, const struct hb_rec *group,
+		      const struct hb_rec *address);
+
 /* forecast.c */
 void hb_health_forecast(const struct hb_health *health,
 			const struct hb_rec *group, struct hb_forecast *f);
-/* Whether a member is in maintenance, or has announced a reboot */
+
+/* planned.c: fill @health->events before anything is excused. */
+void hb_returns_read(struct hb_health *health);
+/* Make notes of the symptoms that this node's own maintenance explains. */
+void hb_maintenance_excuse(struct hb_health *health);
+bool hb_peer_is_away_on_purpose(const struct hb_rec *peer);
+/* Whether a member is in maintenance, or in any part of a reboot */
 bool hb_member_is_excused(const struct hb_health *health,
 			  const struct hb_rec *member);
-/* Whether it is no candidate only because its service is in maintenance */
+/* Whether it cannot serve only because its service is in maintenance */
 bool hb_member_is_serviced(const struct hb_health *health,
 			   const struct hb_rec *group,
 			   const struct hb_rec *member);
@@ -89,6 +105,8 @@ void hb_maintenance_add(struct hb_health *health, const struct hb_rec *peer,
 			__u64 us);
 /* Whether this node or the peer has announced one */
 bool hb_maintenance_covers(const struct hb_rec *peer);
+/* The level of a fault on the way to a peer, which can be NULL */
+enum hb_level hb_link_level(const struct hb_rec *peer);
 void hb_maintenance_examine(struct hb_health *health,
 			    const struct hb_rec *peer);
 

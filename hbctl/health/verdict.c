@@ -42,7 +42,7 @@ static void difference_print(FILE *fp, const struct hb_rec *member)
 	if (what == HB_DIFFERENCE_NEVER_HEARD)
 		fprintf(fp, ", never heard");
 	else if (what == HB_DIFFERENCE_NO_GROUP)
-		fputs(", no vote: it lacks this group, or omits this node", fp);
+		fputs(", no vote: it has another hb.conf", fp);
 	else if (what == HB_DIFFERENCE_MEMBERS && member->tb[HB_A_MEMBER_TOKEN])
 		fprintf(fp, ", no vote: Nodes or Machine differs there");
 	else if (what)
@@ -59,8 +59,11 @@ void hb_verdict_print(FILE *fp, const struct hb_rec *member)
 
 	if (state == HB_MEMBER_STATE_DISPUTED)
 		witnesses_print(fp, member);
+	else if (state == HB_MEMBER_STATE_SILENT && votes == 1)
+		fputs("missed only by this node, which is no quorum", fp);
 	else if (state == HB_MEMBER_STATE_SILENT)
-		fprintf(fp, "down for %llu of %llu, not confirmed", votes, n);
+		fprintf(fp, "missed by %llu of %llu, which is no quorum", votes,
+			n);
 	else if (state >= HB_MEMBER_STATE_CONFIRMED)
 		fprintf(fp, "down, confirmed by %llu of %llu", votes, n);
 	else

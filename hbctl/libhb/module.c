@@ -84,7 +84,7 @@ int hb_check_needs(struct hb_conn *conn)
 		return err;
 	hb_features_text(lacks, names, sizeof(names));
 	snprintf(text, sizeof(text),
-		 "the loaded module hb %s lacks the feature %s; load the new module with 'hbctl ok-to-stop && %s'",
+		 "the loaded module hb %s lacks the feature %s; load the new module: 'hbctl ok-to-stop --claim && %s'",
 		 module.version, names, RELOAD);
 	return hb_fault(conn, EOPNOTSUPP, text);
 }

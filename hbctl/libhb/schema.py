@@ -114,9 +114,11 @@ COMPUTED = {
         **dict.fromkeys(("present", "proposed"), {
             "type": "object", "additionalProperties": False, "properties": TIMING})},
     "members": {**dict.fromkeys(("name", "state", "addr"), TEXT), "since_ns": NUMBER},
-    "ok-to-stop": {"ok": {"type": "boolean"}, "losses": {"type": "array", "items": {
-        "type": "object", "additionalProperties": False, "properties": dict.fromkeys(
-            ("group", "text"), TEXT)}}},
+    "ok-to-stop": {
+        **dict.fromkeys(("ok", "claimed"), {"type": "boolean"}),
+        "losses": {"type": "array", "items": {
+            "type": "object", "additionalProperties": False, "properties": dict.fromkeys(
+                ("group", "text"), TEXT)}}},
     "doctor": dict.fromkeys(("check", "problem", "remedy", "cause"), TEXT),
     "health": {"status": TEXT, "symptoms": {"type": "array", "items": {
         "type": "object", "additionalProperties": False, "properties": dict.fromkeys(

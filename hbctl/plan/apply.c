@@ -13,6 +13,7 @@
 #include "plan/daemons.h"
 #include "plan/floated.h"
 #include "plan/record.h"
+#include "plan/result.h"
 #include "state/peers.h"
 #include "state/port.h"
 
@@ -333,13 +334,40 @@ static bool is_running(struct hb_conn *conn)
 	return running;
 }
 
+#define WAY_BACK	"to go back, apply the former file on this node"
+
+/* A node that boots had no group, so it never waits. */
+static bool holders_are_lost(const struct work *w, struct hb_conn *conn)
+{
+	const struct hb_group_spec *spec;
+	const struct hb_rec *group;
+	struct hb_held held = { };
+	bool needs_force = false;
+
+	if (!w->plan.spec)
+		return false;
+	hb_for_each(spec, w->spec.groups, w->spec.n_groups) {
+		group = hb_group_find(&w->now.groups, spec->name);
+		if (!group || !spec->floats ||
+		    spec->val[HB_A_GROUP_ADDRESS_DRY_RUN] ||
+		    !hb_plan_touches(&w->plan, spec))
+			continue;
+		hb_held_add(&held, group, &w->now.groups, w->spec.self->name);
+		/* Without a quorum, the kernel refuses any other members. */
+		needs_force |= hb_uint(group, HB_A_GROUP_MEMBERS) != spec->n;
+	}
+	fflush(stdout);
+	return hb_held_are_lost(&held, conn, w->spec.self->name, needs_force ?
+				WAY_BACK " with --force" : WAY_BACK);
+}
+
 int hb_plan_apply(struct hb_conn *conn, const char *file,
 		  const struct hb_roster *roster, unsigned int flags)
 {
 	__u64 begin_ns = hb_clock_ns(CLOCK_REALTIME);
 	struct work w = { };
 	int code = hb_cluster_read(&w.cluster, file);
-	bool whole = !code;
+	bool whole = !code, applied;
 
 	if (code && !(flags & HB_APPLY_DIFF) && w.cluster.can_skip_drop_ins &&
 	    !is_running(conn) && hb_cluster_skip_drop_ins(&w.cluster))
@@ -353,7 +381,11 @@ int hb_plan_apply(struct hb_conn *conn, const char *file,
 		hb_plan_foresee(&w.cluster, &w.spec);
 	if (!code && whole)
 		hb_record_write(conn, &w.cluster, &w.needs, begin_ns);
+	applied = !code;
 	code = daemons_apply(&w.cluster, flags, code);
+	if (applied && flags & HB_APPLY_LOOK && holders_are_lost(&w, conn) &&
+	    flags & HB_APPLY_ASSERT)
+		code = code ?: HB_EXIT_FOUND;
 	work_free(&w);
 	return code;
 }

@@ -19,6 +19,10 @@ enum hb_apply_flag {
 	HB_APPLY_DAEMONS = 0x100,
 	/* Start the units that the file needs. */
 	HB_APPLY_UNITS = 0x200,
+	/* Wait, and warn if floating addresses have lost their holder. */
+	HB_APPLY_LOOK = 0x400,
+	/* Return HB_EXIT_FOUND after that warning. */
+	HB_APPLY_ASSERT = 0x800,
 };
 
 /* Read @file, send all differences in one request, and print them. Without a

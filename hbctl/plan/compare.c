@@ -142,11 +142,27 @@ char hb_service_sign(const struct hb_present *now,
 	return '~';
 }
 
+/* @kind: HB_OF_ADDRESSES, or 0 for the other settings */
+static bool settings_differ(const struct hb_rec *group,
+			    const struct hb_group_spec *spec, unsigned int kind)
+{
+	const struct hb_group_setting *s;
+	const char *text;
+
+	hb_for_each_group_setting(s) {
+		text = hb_group_text(spec->floats, s);
+		if ((s->flags & HB_OF_ADDRESSES) == kind &&
+		    (text ? strcmp(hb_str(group, s->attr), text) != 0 :
+			    hb_uint(group, s->attr) != spec->val[s->attr]))
+			return true;
+	}
+	return false;
+}
+
 static bool floating_differs(const struct hb_rec *group,
 			     const struct hb_group_spec *spec)
 {
 	const struct hb_group_section *to = spec->floats;
-	const unsigned int *attr;
 	struct hb_addr addr;
 	size_t n = 0;
 
@@ -156,12 +172,8 @@ static bool floating_differs(const struct hb_rec *group,
 		    !hb_floating_same(&addr, &to->addresses.v[n++]))
 			return true;
 	}
-	for (attr = hb_floating_integers; *attr; attr++)
-		if (hb_uint(group, *attr) != spec->val[*attr])
-			return true;
-	return to && (n != to->addresses.n ||
-		      strcmp(hb_str(group, HB_A_GROUP_SERVICE),
-			     to->service ?: "") != 0);
+	return (to && n != to->addresses.n) ||
+	       settings_differ(group, spec, HB_OF_ADDRESSES);
 }
 
 /* The addresses of a group change without a recall of its leases. */
@@ -170,14 +182,10 @@ bool hb_group_keeps_leases(const struct hb_present *now,
 {
 	const struct hb_rec *group = hb_group_find(&now->groups, spec->name);
 	const struct hb_rec *member;
-	const unsigned int *attr;
 	size_t i;
 
-	if (!group)
+	if (!group || settings_differ(group, spec, 0))
 		return false;
-	for (attr = hb_group_integers; *attr; attr++)
-		if (hb_uint(group, *attr) != spec->val[*attr])
-			return false;
 	for (i = 0; i < spec->n; i++) {
 		member = hb_member_find(&now->groups.members, spec->name,
 					spec->member[i]->name);
@@ -204,6 +212,19 @@ char hb_group_sign(const struct hb_present *now,
 			    HB_A_MEMBER_RANK) != hb_group_rank(spec, i))
 			return '~';
 	return 0;
+}
+
+bool hb_plan_touches(const struct hb_plan *plan,
+		     const struct hb_group_spec *spec)
+{
+	const struct hb_peer_change *change;
+
+	hb_for_each(change, plan->peers, plan->n_peers)
+		for (size_t i = 0; change->to && i < spec->n; i++)
+			if (change->to->node == spec->member[i])
+				return true;
+	return plan->node || hb_group_sign(plan->now, spec) ||
+	       (plan->services && spec->val[HB_A_GROUP_SERVICE]);
 }
 
 bool hb_plan_renames(const struct hb_plan *plan)

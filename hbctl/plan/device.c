@@ -4,9 +4,10 @@
  * hbctl_and_the_module_agree_on_the_device compares the two.
  */
 #include "plan/device.h"
+#include "plan/subnet.h"
 
 #define NO_SUBNET \
-	"no device of this machine has an address in its subnet; correct it, or name the device, as in 10.0.0.100/24%eth0"
+	"no device of this machine has an address in its subnet; leave this node out of Holders, or correct the address; name a device, as in 10.0.0.100/24%eth0, only if that is in the clients' network"
 
 enum fit { FIT_NONE, FIT_HOST, FIT_BESIDE, FIT_SUBNET };
 
@@ -24,13 +25,6 @@ static bool floats(const struct hb_plan *plan, const struct hb_addr *addr)
 		}
 	}
 	return false;
-}
-
-static bool is_in_subnet(const struct hb_own *own, const struct hb_addr *addr)
-{
-	return own->addr.len == addr->len &&
-	       hb_addr_common(&own->addr, addr) >=
-	       (addr->prefix < 8 * addr->len ? addr->prefix : own->prefix);
 }
 
 static unsigned int fit_of(const struct hb_own *own, const struct hb_link *link,
@@ -66,7 +60,8 @@ static struct hb_device by_subnet(const struct hb_plan *plan,
 
 	hb_for_each(own, net->own, net->n_own) {
 		link = hb_net_link(net, own->addr.ifindex);
-		if (link->flags & IFF_LOOPBACK || !is_in_subnet(own, addr))
+		if (link->flags & IFF_LOOPBACK ||
+		    !hb_own_is_in_subnet(own, addr))
 			continue;
 		if (!best.link)
 			best.state = HB_DEVICE_UNFIT;

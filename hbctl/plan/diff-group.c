@@ -19,13 +19,25 @@ void hb_diff_uint(const struct hb_attr *attr, __u64 from, __u64 to)
 		     to || !optional ? HB_FMT(hb_fmt_uint, attr, to) : "");
 }
 
-static void integers_print(const struct hb_rec *group,
-			   const struct hb_group_spec *spec,
-			   const unsigned int *attr)
+/* @kind: HB_OF_ADDRESSES, or 0 for the other settings */
+static void settings_print(const struct hb_rec *group,
+			   const struct hb_group_spec *spec, unsigned int kind)
 {
-	for (; *attr; attr++)
-		hb_diff_uint(&group->set->attrs[*attr], hb_uint(group, *attr),
-			     spec->val[*attr]);
+	const struct hb_group_setting *s;
+	const struct hb_attr *attr;
+	const char *text;
+
+	hb_for_each_group_setting(s) {
+		if ((s->flags & HB_OF_ADDRESSES) != kind)
+			continue;
+		attr = &group->set->attrs[s->attr];
+		text = hb_group_text(spec->floats, s);
+		if (text)
+			hb_diff_text(attr->name, hb_str(group, s->attr), text);
+		else
+			hb_diff_uint(attr, hb_uint(group, s->attr),
+				     spec->val[s->attr]);
+	}
 }
 
 static bool has_member(const struct hb_group_spec *spec, const char *name)
@@ -113,16 +125,14 @@ void hb_diff_group(const struct hb_groups *now,
 
 	printf("~ group %s", spec->name);
 	members_print(&now->members, spec);
-	integers_print(group, spec, hb_group_integers);
+	settings_print(group, spec, 0);
 	hb_diff_text("fence-target", hb_str(group, HB_A_GROUP_FENCE_TARGET),
 		     spec->target);
 	addresses_print(group, floats ? &floats->addresses :
 					&(struct hb_floating_addrs){ });
 	if (floats) {
 		ranks_print(&now->members, spec);
-		hb_diff_text("service", hb_str(group, HB_A_GROUP_SERVICE),
-			     floats->service ?: "");
-		integers_print(group, spec, hb_floating_integers);
+		settings_print(group, spec, HB_OF_ADDRESSES);
 	}
 	putchar('\n');
 }

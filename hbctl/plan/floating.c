@@ -3,9 +3,12 @@
  * kernel would only wait for one, but a new address without one is rather a
  * mistake.
  */
+#include <stdlib.h>
+
 #include "base/text.h"
 #include "forecast/forecast.h"
 #include "plan/device.h"
+#include "plan/subnet.h"
 
 bool hb_plan_address_is_new(const struct hb_rec *group,
 			    const struct hb_addr *addr)
@@ -94,6 +97,33 @@ static int address_check(const struct hb_plan *plan, const struct hb_net *net,
 	return 0;
 }
 
+static void subnets_doubt(const struct hb_plan *plan, const struct hb_net *net,
+			  const struct hb_group_spec *group)
+{
+	const struct hb_floating_addrs *all = &group->floats->addresses;
+	const struct hb_node_section *node;
+	struct hb_subnet_users users = { };
+	const struct hb_addr *addr;
+	char doubt[HB_FMT_SIZE];
+
+	hb_subnet_users_add_floating(&users, &plan->now->groups);
+	for (size_t i = 0; i < group->n; i++) {
+		node = group->member[i];
+		if (node == plan->spec->self || !hb_group_rank(group, i))
+			continue;
+		hb_for_each(addr, node->addresses.v, node->addresses.n)
+			hb_subnet_users_add(&users, addr, node->name);
+	}
+	hb_for_each(addr, all->v, all->n)
+		hb_subnet_users_add(&users, addr, NULL);
+	hb_for_each(addr, all->v, all->n)
+		if (hb_subnet_doubt(net, &users, addr, doubt, sizeof(doubt)))
+			hb_warn_at(&addr->at,
+				   "%s; correct the device, or take this node out of the Holders",
+				   doubt);
+	free(users.v);
+}
+
 int hb_plan_check_floating(const struct hb_plan *plan, unsigned int flags)
 {
 	const struct hb_group_spec *group;
@@ -112,6 +142,8 @@ int hb_plan_check_floating(const struct hb_plan *plan, unsigned int flags)
 			if (!code && hb_plan_address_is_new(now, addr))
 				code = address_check(plan, &net, group, addr,
 						     flags);
+		if (!code)
+			subnets_doubt(plan, &net, group);
 	}
 	hb_net_free(&net);
 	return code;

@@ -211,6 +211,21 @@ static bool is_meant(const struct hb_cluster *cluster, const char *name)
 	return true;
 }
 
+/* A node in a dry run has no vote for the real holder. */
+static void dry_run_foresee(const struct hb_plan *plan,
+			    const struct hb_rec *group)
+{
+	struct hb_forecast f;
+
+	hb_forecast_read(&f, group, &plan->now->groups, &plan->now->peers,
+			 plan->spec->self->name);
+	if (f.self != HB_NO_MEMBER && f.holder != HB_NO_MEMBER &&
+	    hb_forecast_holder(&f, HB_MEMBER(f.self)) == HB_NO_MEMBER)
+		hb_warn("with AddressDryRun on this node, nobody holds %s of group %s",
+			HB_FMT(hb_addresses_text, group),
+			HB_ATTR(group, HB_A_GROUP_NAME));
+}
+
 static int group_check(struct step *s, struct hb_conn *conn,
 		       const struct hb_rec *group, bool force)
 {
@@ -245,11 +260,13 @@ int hb_plan_check_holders(struct hb_conn *conn, const struct hb_plan *plan,
 
 	hb_for_each(group, groups->v, groups->n) {
 		name = hb_str(*group, HB_A_GROUP_NAME);
-		if (code || plan->spec->early || !hb_group_floats(*group) ||
-		    is_meant(cluster, name))
+		if (code || plan->spec->early || !hb_group_floats(*group))
 			continue;
 		s = (struct step){ plan, hb_spec_group(plan->spec, name) };
-		code = group_check(&s, conn, *group, force);
+		if (!is_meant(cluster, name))
+			code = group_check(&s, conn, *group, force);
+		else if (s.spec && s.spec->floats)
+			dry_run_foresee(plan, *group);
 	}
 	return code;
 }

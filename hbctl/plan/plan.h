@@ -75,6 +75,9 @@ char hb_service_sign(const struct hb_present *now,
 		     const struct hb_service_spec *spec);
 char hb_group_sign(const struct hb_present *now,
 		   const struct hb_group_spec *spec);
+/* Whether the plan can affect the heartbeats or the votes of a group */
+bool hb_plan_touches(const struct hb_plan *plan,
+		     const struct hb_group_spec *spec);
 bool hb_group_keeps_leases(const struct hb_present *now,
 			   const struct hb_group_spec *spec);
 

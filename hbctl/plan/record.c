@@ -75,18 +75,28 @@ static __u64 peer_digest(const struct hb_rec *peer, bool optional)
 	return sum;
 }
 
-/* What a release did not know adds nothing, so that its record stays valid. */
+/* What a release did not know adds nothing, so that its record stays valid.
+ * @kind: HB_OF_ADDRESSES, or 0 for the other settings
+ */
+static __u64 settings_digest(__u64 hash, const struct hb_rec *group,
+			     unsigned int kind)
+{
+	const struct hb_group_setting *s;
+
+	hb_for_each_group_setting(s)
+		if ((s->flags & HB_OF_ADDRESSES) == kind &&
+		    (s->flags & HB_ALWAYS_RECORDED || group->tb[s->attr]))
+			hash = DIGEST(hash, group, s->attr);
+	return hash;
+}
+
 static __u64 floating_digest(const struct hb_rec *group,
 			     const struct hb_list *members)
 {
-	__u64 own = DIGEST(0, group, HB_A_GROUP_NAME, HB_A_GROUP_SERVICE,
-			   HB_A_GROUP_PREEMPT_US, HB_A_GROUP_ADDRESS_DRY_RUN,
-			   HB_A_GROUP_ALLOW_SPLIT_BRAIN,
-			   HB_A_GROUP_FOLLOW_LEADER), sum = 0;
+	__u64 own = settings_digest(DIGEST(0, group, HB_A_GROUP_NAME), group,
+				    HB_OF_ADDRESSES), sum = 0;
 	struct hb_rec **member;
 
-	if (group->tb[HB_A_GROUP_SERVICE_OPTIONAL])
-		own = DIGEST(own, group, HB_A_GROUP_SERVICE_OPTIONAL);
 	hb_for_each_nested(address, group, HB_A_GROUP_ADDRESS)
 		sum += DIGEST(own, address, HB_A_ADDRESS_ADDR4,
 			      HB_A_ADDRESS_ADDR6, HB_A_ADDRESS_PREFIX_LEN,
@@ -118,10 +128,10 @@ static __u64 digest_of(const struct hb_rec *node, const struct hb_list *peers,
 				      HB_A_SERVICE_USER, HB_A_SERVICE_DETECT_US,
 				      HB_A_SERVICE_UNIT);
 	hb_for_each(rec, groups->list.v, groups->list.n)
-		sum += rec_digest(DIGEST(0, *rec, HB_A_GROUP_NAME,
-					 HB_A_GROUP_MEMBERS,
-					 HB_A_GROUP_FENCE_TARGET),
-				  *rec, hb_group_integers) +
+		sum += settings_digest(DIGEST(0, *rec, HB_A_GROUP_NAME,
+					      HB_A_GROUP_MEMBERS,
+					      HB_A_GROUP_FENCE_TARGET),
+				       *rec, 0) +
 		       floating_digest(*rec, &groups->members);
 	hb_for_each(rec, groups->members.v, groups->members.n)
 		sum += DIGEST(0, *rec, HB_A_MEMBER_GROUP, HB_A_MEMBER_NAME,

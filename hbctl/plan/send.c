@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "forecast/forecast.h"
 #include "plan/apply.h"
 #include "plan/plan.h"
 
@@ -126,7 +127,6 @@ static void put_floating(struct hb_conn *conn, const struct hb_plan *plan,
 {
 	const struct hb_group_section *group = spec->floats;
 	const struct hb_addr *addr;
-	const unsigned int *attr;
 
 	hb_for_each(addr, group->addresses.v, group->addresses.n) {
 		hb_nest_begin(conn, HB_A_GROUP_ADDRESS);
@@ -140,17 +140,29 @@ static void put_floating(struct hb_conn *conn, const struct hb_plan *plan,
 			hb_put_flag(conn, HB_A_ADDRESS_RECLAIM);
 		hb_nest_end(conn);
 	}
-	for (attr = hb_floating_integers; *attr; attr++)
-		if (spec->val[*attr])
-			hb_put_uint(conn, *attr, spec->val[*attr]);
-	if (group->service)
-		hb_put_str(conn, HB_A_GROUP_SERVICE, group->service);
+}
+
+/* @kind: HB_OF_ADDRESSES, or 0 for the others */
+static void put_settings(struct hb_conn *conn, const struct hb_group_spec *spec,
+			 unsigned int kind)
+{
+	const struct hb_group_setting *s;
+	const char *text;
+
+	hb_for_each_group_setting(s) {
+		if ((s->flags & HB_OF_ADDRESSES) != kind)
+			continue;
+		text = hb_group_text(spec->floats, s);
+		if (spec->val[s->attr] && text)
+			hb_put_str(conn, s->attr, text);
+		else if (spec->val[s->attr])
+			hb_put_uint(conn, s->attr, spec->val[s->attr]);
+	}
 }
 
 static void put_group(struct hb_conn *conn, const struct hb_plan *plan,
 		      const struct hb_group_spec *spec)
 {
-	const unsigned int *attr;
 	size_t i;
 
 	hb_nest_begin(conn, HB_A_GROUPS_GROUP);
@@ -166,15 +178,14 @@ static void put_group(struct hb_conn *conn, const struct hb_plan *plan,
 				    hb_group_rank(spec, i));
 		hb_nest_end(conn);
 	}
-	for (attr = hb_group_integers; *attr; attr++)
-		if (spec->val[*attr])
-			hb_put_uint(conn, *attr, spec->val[*attr]);
+	put_settings(conn, spec, 0);
 	if (spec->subject)
 		hb_put_str(conn, HB_A_GROUP_SUBJECT, spec->subject->name);
 	if (*spec->target)
 		hb_put_str(conn, HB_A_GROUP_FENCE_TARGET, spec->target);
 	if (spec->floats)
 		put_floating(conn, plan, spec);
+	put_settings(conn, spec, HB_OF_ADDRESSES);
 	hb_nest_end(conn);
 }
 
@@ -209,6 +220,24 @@ static const struct hb_peer_spec *peer_at(const struct hb_plan *plan, size_t i)
 	return NULL;
 }
 
+/* For the kernel, members that are dead are merely slow to get their list. */
+static int addresses_explain(const struct hb_plan *plan,
+			     const struct hb_error *error)
+{
+	const struct hb_place *at = HB_AT(plan->spec->self->at.file);
+	const struct hb_groups *groups = &plan->now->groups;
+	struct hb_rec **group;
+
+	hb_for_each(group, groups->list.v, groups->list.n)
+		if (error->code == EAGAIN &&
+		    hb_group_lacks_most(*group, groups))
+			return hb_fail_at(at, HB_EXIT_KERNEL,
+					  "the members cannot change, because %s; if the others are off for good, add --force",
+					  HB_FMT(hb_heard_text, *group,
+						 groups));
+	return hb_fail_at(at, HB_EXIT_KERNEL, "%s", error->text);
+}
+
 /* The kernel names the change that it refused by its number. */
 static int refusal_explain(struct hb_conn *conn, const struct hb_plan *plan,
 			   unsigned int flags)
@@ -230,8 +259,7 @@ static int refusal_explain(struct hb_conn *conn, const struct hb_plan *plan,
 	if (!error->attr)
 		return hb_request_fail(conn, "apply", NULL);
 	if (strstr(error->path, "group.address"))
-		return hb_fail_at(HB_AT(node->at.file), HB_EXIT_KERNEL, "%s",
-				  error->text);
+		return addresses_explain(plan, error);
 	if (error->item >= plan->node)
 		to = peer_at(plan, error->item - plan->node);
 	if (to)

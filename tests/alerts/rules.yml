@@ -34,6 +34,63 @@ tests:
           - { labels: '{alertname="HbNodeDown", peer="a"}', value: 1 }
           - { labels: '{alertname="HbNodeIsolated", instance="a"}', value: 1 }
 
+  - name: a lost its network in its maintenance
+    interval: 15s
+    input_series:
+      - { series: 'hb_symptoms{instance="a", problem="maintenance", level="note"}', values: 1x120 }
+      - { series: 'hb_symptoms{instance="a", problem="alone", level="note"}', values: 1x120 }
+      - { series: 'hb_symptoms{instance="a", problem="floating", level="note", subject="web"}', values: 1x120 }
+      - { series: 'hb_symptoms{instance="a", problem="unreachable", level="note", subject="web"}', values: 1x120 }
+      - { series: 'hb_peer_state{instance="a", peer="b", state="down"}', values: 1x120 }
+      - { series: 'hb_peer_state{instance="a", peer="c", state="down"}', values: 1x120 }
+      - { series: 'hb_problems{instance="a", cause="cut-off"}', values: 1x120 }
+      - { series: 'hb_tx_dropped_total{instance="a"}', values: 0+1x120 }
+      - { series: 'hb_peer_downs_total{instance="a", peer="b"}', values: 0+1x120 }
+      - { series: 'hb_address_holders_total{instance="a", group="web"}', values: 0+1x120 }
+      - { series: 'hb_address_held{instance="a", group="web"}', values: 0x120 }
+      - { series: 'hb_address_held{instance="b", group="web"}', values: 1x120 }
+      - { series: 'hb_peer_state{instance="b", peer="a", state="maintenance"}', values: 1x120 }
+      - { series: 'hb_peer_state{instance="b", peer="d", state="up"}', values: 1x120 }
+      - { series: 'hb_peer_state{instance="c", peer="b", state="up"}', values: 1x120 }
+    promql_expr_test:
+      - eval_time: 30m
+        expr: count by (alertname, instance, peer) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="HbMaintenance", instance="a"}', value: 1 }
+
+  - name: a is in maintenance, and the holder of their pair crashed
+    interval: 15s
+    input_series:
+      - { series: 'hb_symptoms{instance="a", problem="maintenance", level="note"}', values: 1x120 }
+      - { series: 'hb_symptoms{instance="a", problem="alone", level="note"}', values: 1x120 }
+      - { series: 'hb_symptoms{instance="a", problem="floating", level="note", subject="web"}', values: 1x120 }
+      - { series: 'hb_peer_state{instance="a", peer="b", state="down"}', values: 1x120 }
+      - { series: 'hb_address_held{instance="a", group="web"}', values: 0x120 }
+    promql_expr_test:
+      - eval_time: 30m
+        expr: count by (alertname, instance, peer) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="HbMaintenance", instance="a"}', value: 1 }
+          - { labels: '{alertname="HbNoHolder"}', value: 1 }
+
+  - name: a is in maintenance and lost one of two networks, and c crashed
+    interval: 15s
+    input_series:
+      - { series: 'hb_symptoms{instance="a", problem="maintenance", level="note"}', values: 1x120 }
+      - { series: 'hb_peer_state{instance="a", peer="b", state="up"}', values: 1x120 }
+      - { series: 'hb_path_state{instance="a", peer="b", state="down"}', values: 1x120 }
+      - { series: 'hb_peer_state{instance="a", peer="c", state="down"}', values: 1x120 }
+      - { series: 'hb_symptoms{instance="b", problem="maintenance", level="note", subject="a"}', values: 1x120 }
+      - { series: 'hb_peer_state{instance="b", peer="a", state="up"}', values: 1x120 }
+      - { series: 'hb_path_state{instance="b", peer="a", state="down"}', values: 1x120 }
+    promql_expr_test:
+      - eval_time: 30m
+        expr: count by (alertname, instance, peer) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="HbMaintenance", instance="a"}', value: 1 }
+          - { labels: '{alertname="HbMaintenance"}', value: 1 }
+          - { labels: '{alertname="HbNodeDown", peer="c"}', value: 1 }
+
   - name: a and b do not hear each other
     interval: 15s
     input_series:

@@ -123,6 +123,12 @@ def address():
                 is_on(other)
         new.hbctl("ok-to-stop --timeout 30s")
         wait_for("the move", lambda: not new.call("hbctl", "move", "web", new.name)[0])
+        new.hbctl("ok-to-stop --claim")
+        is_on(old)
+        if " 0.3." not in old.hbctl("-V"):
+            check("after a claim", old.call("hbctl", "ok-to-stop")[0], 3)
+        new.hbctl("node maintenance end")
+        wait_for("the move", lambda: not new.call("hbctl", "move", "web", new.name)[0])
         new.hbctl("node yield")
         is_on(old)
         new.hbctl("node yield end")

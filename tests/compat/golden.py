@@ -29,12 +29,15 @@ def without_prose(item):
 
 
 def objects(lines, released):
-    """A later version may add notes and warnings of kinds that @released does not name."""
+    """A later version may add notes and warnings of kinds that @released does not name. Up to 0.4.0,
+    a path that a maintenance had silenced was wrongly a warning."""
     def comparable(item):
         if isinstance(item.get("symptoms"), list):
+            planned = any(each["problem"] == "maintenance" for each in item["symptoms"])
             item["symptoms"] = [symptom for symptom in item["symptoms"]
                                 if symptom["level"] == "critical"
-                                or f'"{symptom["problem"]}"' in released]
+                                or f'"{symptom["problem"]}"' in released
+                                and not (planned and symptom["problem"] == "peer-silent")]
         return without_prose(item)
     return [json.loads(line, object_hook=comparable) for line in lines
             if line.startswith(("{", "[{", "[]"))]

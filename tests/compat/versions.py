@@ -82,6 +82,11 @@ def works(programs, module):
             assert "UNKNOWN-" in n1.hbctl("events")
             n1.hbctl("peer set n2 detect later", "later")
             assert n1.json("peer show n2")[0]["detect"].startswith("unknown-")
+        # A removal is no death, also for a program that does not know its event.
+        TRACK.write_text("not written again")
+        n1.hbctl("peer del n2 --force")
+        time.sleep(2)
+        assert content(TRACK) != "1\n" and not os.listdir("/run/hb/dead"), content(act.log)
         for program in follow, serve, act:
             check(content(program.log), program.process.poll(), None)
 

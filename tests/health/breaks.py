@@ -222,9 +222,9 @@ def peer_stays_away():
 
 @breaks
 def alone():
-    """both peers reboot at once"""
+    """both peers are shut down at once"""
     for name in PEERS:
-        on(name, "leave reboot")
+        on(name, "leave shutdown")
     yield list(PEERS)
     apply_on_peers()
 

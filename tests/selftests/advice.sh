@@ -208,7 +208,7 @@ test_a_failed_service()
 	hb "$B" service add pg state failed
 	busywait shows "$A" "service b:pg failed" || fail "hbctl: $(hb "$A")"
 	refuse 2 "service b:pg failed" hb "$A" check
-	check doctor grep -q "^service b:pg failed" <(hb "$A" doctor)
+	check doctor grep -q "^CRITICAL: service b:pg failed" <(hb "$A" doctor)
 }
 
 test_a_named_device_becomes_a_port()

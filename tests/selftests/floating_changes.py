@@ -7,7 +7,8 @@ import sys
 import time
 
 from nodes import check, wait_for
-from subnet import ADDRESS, ADDRESS6, candidacies, check_within, has, main, reaches, with_nodes
+from subnet import (ADDRESS, ADDRESS6, candidacies, check_within, has, holders_told, main, reaches,
+                    with_nodes)
 
 SECOND = "10.0.0.101"
 # The longest lease, after which a list of members counts as settled
@@ -77,10 +78,11 @@ def test_the_address_goes_with_its_group(net):
     net.apply(n1)
     wait_for("its silence", lambda: candidacies(n3)["n1"] == "unheard")
     code, out = n3.hbctl("check")
-    assert code == 1 and "n1 has another file (Address, AddressDryRun or Machine)" in out, out
+    assert code == 1 and "n1 has another hb.conf" in out, out
     net.stays_on(n2)
-    net.apply(n2)
+    net.apply(n3, n2)
     net.settles_on(None)
+    check("the witness's last event", holders_told(n3)[-1], ("no-holder", "n2", None))
 
 
 @with_nodes(5)

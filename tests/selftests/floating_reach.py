@@ -200,7 +200,7 @@ def test_an_optional_service(net):
     try:
         check_within("to the server", net.settles_on(n2), RELEASE_MS)
         says(n1, "move web n1", 1, "comes last")
-        says(n2, "ok-to-stop", 3, "would go to n1, which lacks its Service")
+        says(n2, "ok-to-stop", 3, "would go to n1, which comes last, because www is not up there")
         servers.append(serve(n1))
         net.stays_on(n2)
         end(servers[0])

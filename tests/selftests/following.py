@@ -246,5 +246,19 @@ def what_comes_and_goes(a, b):
     b.do("peer-del", {"all": True})
 
 
-# The operator comes last, because the clients of this file do not outlive a reload.
-sys.exit(run_tests([what_comes_and_goes, a_random_operator]))
+def a_monitor_that_continues(*_):
+    """Its reader knows a peer that causes no event before the module goes."""
+    with contextlib.closing(Node("d")) as node:
+        does(node, "node", "set", "name", "d")
+        does(node, "peer", "add", "x", "addr", "10.0.0.9", "auth", "none")
+        since = str(node.json("stats")[0]["events"] + 1)
+        with Subscriber(node, HBCTL, "-j", "monitor", "since", since) as monitor:
+            monitor.states["x"] = "init"
+            wait_for("its start", lambda: os.fstat(monitor.output.fileno()).st_size)
+            run("rmmod", "hb")
+            Node.load()
+            wait_for("the end of the peer", lambda: not monitor.read())
+
+
+# The clients of this file do not outlive a reload, so the tests with one come last.
+sys.exit(run_tests([what_comes_and_goes, a_random_operator, a_monitor_that_continues]))

@@ -10,7 +10,8 @@ import sys
 import time
 
 from nodes import check, wait_for
-from subnet import ADDRESS, check_within, distant, end, main, says, serve, will_say, with_nodes
+from subnet import (ADDRESS, batch, check_within, distant, end, main, says, serve, will_say,
+                    with_nodes)
 
 NOBODY = f"nobody would hold {ADDRESS}/24"
 
@@ -85,7 +86,7 @@ def test_a_rolling_restart(net):
         says(waits, "ok-to-stop", 3, f"{node.name} is not heard")
         node.do("change", {"groups": {}})
         net.apply(node)
-        will_say(waits, "check", 1, f"{node.name} is starting")
+        will_say(waits, "check", 0, f"{node.name} is starting")
         says(waits, "ok-to-stop --timeout 1s", 124, f"{node.name} is starting")
     answer, = json.loads(n1.hbctl("-j", "ok-to-stop")[1])
     check("JSON", (answer["ok"], answer["losses"][0]["group"]), (False, "web"))
@@ -112,7 +113,7 @@ def test_a_planned_absence_counts(net):
 def test_commands_warn(net):
     n1, n2, n3 = start(net)
     warning = f"from now on nobody holds {ADDRESS}/24 of group web"
-    check("the standby", n2.hbctl("node", "maintenance", "for", "1h"), (0, ""))
+    assert "nobody" not in n2.hbctl("node", "maintenance", "for", "1h")[1]
     will_say(n1, "ok-to-stop", 3, NOBODY)
     says(n1, "node maintenance for 1h", 0, warning)
     net.settles_on(None)
@@ -147,6 +148,19 @@ def test_apply_keeps_a_holder(net):
     net.write(Service="www")
     says(n3, f"apply --force {net.file}", 0, f"the change is forced, although {NOBODY}")
     net.settles_on(None)
+
+
+def test_apply_knows_what_keeps_a_holder(net):
+    """n1 is the only candidate."""
+    net.more = "[Service www]"
+    n1, *_ = net.start(Holders="n1")
+    batch(n1, "link add front up type veth peer name back", "addr add 192.0.2.1/24 dev front")
+    net.write(Address=f"{ADDRESS}/24 192.0.2.100/24")
+    refused(net, n1, "this node has no working device for 192.0.2.100/24")
+    batch(n1, "link set back up")
+    net.write(Service="www", ServiceOptional="yes")
+    net.apply(n1)
+    net.stays_on(n1)
 
 
 def test_a_label_is_no_device(net):
@@ -254,6 +268,31 @@ def test_a_group_with_leases(net):
         wait_for("the warning", lambda: "one more death would end the quorum, because n3 is not "
                  "heard" in n1.hbctl("status")[1])
         will_say(n2, "ok-to-stop", 3, "the quorum would end")
+
+
+def test_each_kind_of_missing_vote(net):
+    """Only planned work makes a note of it."""
+    def level():
+        symptoms = json.loads(n1.hbctl("-j", "check")[1])[0]["symptoms"]
+        return next((each["level"] for each in symptoms if each["problem"] == "no-failover"), None)
+
+    def loses_a_vote(expected):
+        wait_for(f"a {expected}", lambda: level() == expected)
+        says(n1, "ok-to-stop", 3, "the quorum would end")
+
+    n1, _, n3 = net.nodes
+    net.write(Address=None, Holders=None)
+    net.apply(*net.nodes)
+    will_say(n1, "ok-to-stop", 0, "")
+    with net.unplugged(n3):
+        loses_a_vote("warning")
+    will_say(n1, "ok-to-stop", 0, "")
+    says(n3, "leave reboot", 0, "")
+    loses_a_vote("note")
+    net.write(LeaseTime="2s")
+    net.apply(n3)
+    will_say(n1, "group", 0, "LeaseTime differs there")
+    loses_a_vote("warning")
 
 
 def test_a_group_that_needs_all_members(net):

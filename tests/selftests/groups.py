@@ -112,7 +112,7 @@ def test_one_is_cut_off(fleet):
 
 def test_minority(fleet):
     said = partition(fleet, fleet.cut_off(1, 2), ALONE, ALONE, *3 * ["confirmed 12, takeover 12"])
-    assert "n3  down for 2 of 5, not confirmed\n" in said, said
+    assert "n3  missed by 2 of 5, which is no quorum\n" in said, said
 
 
 def test_nobody_hears_one(fleet):
@@ -220,7 +220,7 @@ def test_members_disagree(fleet):
     here, _, odd = set_group(fleet, 3, FENCE)
     same = fleet.sections
     for lines, difference, text in (
-            ([], "no-group", "it lacks this group"),
+            ([], "no-group", "it has another hb.conf"),
             (["[Group db]", "Nodes=n1 n3 n4", FENCE], "members", "Nodes differs"),
             (same[:2] + ["Quorum=3"], "quorum", "Quorum differs"),
             (same[:2], "fence", "Fence differs"),

@@ -14,8 +14,8 @@
 #include "cluster/cluster.h"
 
 #define SAVE_CONFIG \
-	"To keep them, install hb, and save the output of 'hbctl config' as " \
-	HB_CLUSTER_FILE "."
+	"To keep them, install hb, copy the key file to /etc/hb/key, " \
+	"and save the output of 'hbctl config' as " HB_CLUSTER_FILE "."
 #define CLOCK		"/sys/devices/system/clocksource/clocksource0/current_clocksource"
 
 static bool is_line(const char *path, const char *line)

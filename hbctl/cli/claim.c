@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: GPL-2.0
+/* hbctl ok-to-stop --claim: take the right to stop.
+ *
+ * ok-to-stop does not count on a member that yields or is in maintenance. So a
+ * node gives such a sign, waits until the others have answered it, and asks
+ * again. Of two nodes that do this at once, at least one sees the other's sign.
+ *
+ * The claim that stays is a maintenance, because that ends by itself, and also
+ * counts in a group without addresses. But two candidates in maintenance would
+ * leave their addresses without a holder. So the node first only yields.
+ */
+#include <poll.h>
+#include <signal.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/clock.h"
+#include "cli/claim.h"
+#include "cluster/groups.h"
+#include "print/fmt.h"
+
+/* Long enough for a shutdown to reach hb, and shorter than ReturnWithin */
+#define CLAIM_US	300000000
+
+/**
+ * struct claim - what a claim has changed
+ * @hb: the command
+ * @find: the question
+ * @losses: its last answer
+ * @yielded: the groups in which it has begun to yield
+ * @n_yielded: their number
+ */
+struct claim {
+	struct hb *hb;
+	hb_losses_fn *find;
+	struct hb_symptoms *losses;
+	char yielded[HB_GROUP_SPECS_MAX][HB_NAME_MAX + 1];
+	size_t n_yielded;
+};
+
+static const struct hb_rec *peer_of(const struct hb *hb,
+				    const struct hb_rec *member)
+{
+	const struct hb_rec *peer;
+
+	peer = hb_list_find(&hb->peers, HB_A_PEER_NAME,
+			    hb_str(member, HB_A_MEMBER_NAME));
+	return peer && hb_uint(peer, HB_A_PEER_STATE) == HB_STATE_UP ? peer :
+								       NULL;
+}
+
+/* A peer that does not hear this node ends the session within a detection time,
+ * and this node notices that within a second one.
+ */
+static __u64 answer_ns(const struct hb *hb)
+{
+	const struct hb_rec *peer;
+	struct hb_rec **member;
+	__u64 ns = 0;
+
+	hb_for_each(member, hb->groups.members.v, hb->groups.members.n) {
+		peer = peer_of(hb, *member);
+		if (peer)
+			ns = MAX(ns, hb_peer_interval_ns(peer) + NS_PER_US *
+				     hb_uint(peer, HB_A_PEER_DETECT_US));
+	}
+	return 2 * ns;
+}
+
+/* Such a signal ends hbctl as soon as the claim has been taken back. */
+static bool is_interrupted(void)
+{
+	sigset_t pending;
+
+	return !sigpending(&pending) && (sigismember(&pending, SIGINT) ||
+					 sigismember(&pending, SIGTERM) ||
+					 sigismember(&pending, SIGHUP));
+}
+
+/* The question counts on no member that is not up. */
+static int sign_confirm(struct claim *c)
+{
+	__u64 ns = answer_ns(c->hb);
+	const struct hb_rec *peer;
+	struct hb_rec **member;
+	int code;
+
+	poll(NULL, 0, (int)(ns / NS_PER_MS + 1));
+	if (is_interrupted())
+		return hb_fail(HB_EXIT_KERNEL, "ok-to-stop was interrupted");
+	code = c->find(c->hb, c->losses);
+	hb_for_each(member, c->hb->groups.members.v, c->hb->groups.members.n) {
+		peer = peer_of(c->hb, *member);
+		if (!c->losses->n && peer &&
+		    hb_uint(peer, HB_A_PEER_SINCE_NS) < ns)
+			hb_symptoms_add(c->losses, HB_WARNING,
+					HB_PROBLEM_NO_FAILOVER,
+					HB_ATTR(*member, HB_A_MEMBER_GROUP), "",
+					"%s may not have seen the claim, because it has just come up",
+					HB_ATTR(*member, HB_A_MEMBER_NAME));
+	}
+	return code;
+}
+
+/* The module of 0.3.0 cannot yield. */
+static int yields_begin(struct claim *c)
+{
+	const struct hb_list *groups = &c->hb->groups.list;
+	struct hb_module module;
+	struct hb_rec **group;
+	bool signs = false;
+	const char *name;
+	int code;
+
+	if (hb_module_read(c->hb->conn, &module) ||
+	    !(module.features & HB_FEATURE_FORECAST))
+		return 0;
+	hb_for_each(group, groups->v, groups->n) {
+		name = hb_str(*group, HB_A_GROUP_NAME);
+		signs |= !!(*group)->tb[HB_A_GROUP_ADDRESS];
+		if (!(*group)->tb[HB_A_GROUP_ADDRESS] ||
+		    hb_uint(*group, HB_A_GROUP_YIELDS) ||
+		    c->n_yielded == ARRAY_SIZE(c->yielded))
+			continue;
+		code = hb_yield_set(c->hb, name, true);
+		if (code)
+			return code;
+		snprintf(c->yielded[c->n_yielded++], sizeof(*c->yielded), "%s",
+			 name);
+	}
+	return signs ? sign_confirm(c) : 0;
+}
+
+static int maintenance_set(struct hb *hb, __u64 us)
+{
+	hb_request(hb->conn, HB_CMD_NODE_SET);
+	hb_put_uint(hb->conn, HB_A_NODE_MAINTENANCE_US, us);
+	return hb_ask(hb, NULL, "ok-to-stop", NULL);
+}
+
+/* A maintenance of the operator never gets shorter. */
+static int maintenance_begin(struct claim *c)
+{
+	__u64 had_us = hb_uint(c->hb->node.v[0], HB_A_NODE_MAINTENANCE_US);
+	int code;
+
+	if (had_us >= CLAIM_US)
+		return sign_confirm(c);
+	code = maintenance_set(c->hb, CLAIM_US);
+	if (code)
+		return code;
+	code = sign_confirm(c);
+	if (code || c->losses->n)
+		maintenance_set(c->hb, had_us);
+	return code;
+}
+
+/* Signals wait, because a yield that is left behind would have no end. */
+int hb_claim(struct hb *hb, hb_losses_fn *find, struct hb_symptoms *losses)
+{
+	struct claim c = { hb, find, losses };
+	sigset_t all, before;
+	int code;
+
+	sigfillset(&all);
+	sigprocmask(SIG_BLOCK, &all, &before);
+	code = yields_begin(&c);
+	if (!code && !losses->n)
+		code = maintenance_begin(&c);
+	for (size_t i = 0; i < c.n_yielded; i++)
+		hb_yield_set(hb, c.yielded[i], false);
+	sigprocmask(SIG_SETMASK, &before, NULL);
+	return code;
+}

@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* hbctl ok-to-stop --claim: take the right to stop. */
+#ifndef HB_CLI_CLAIM_H
+#define HB_CLI_CLAIM_H
+
+#include "base/symptom.h"
+#include "cli/cmd.h"
+
+/* Reads @hb anew, and replaces @losses by what a stop of this node would cost.
+ * Returns an exit code.
+ */
+typedef int hb_losses_fn(struct hb *hb, struct hb_symptoms *losses);
+
+/* Call this when @find has just found nothing. The claim stands if @losses is
+ * still empty afterwards, and the exit code is 0.
+ */
+int hb_claim(struct hb *hb, hb_losses_fn *find, struct hb_symptoms *losses);
+
+#endif

@@ -1,0 +1,218 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Planned work pages nobody. Who is away on purpose, and which symptoms only
+ * follow from that?
+ *
+ * A reboot has three parts, and each has its own sign: the node yields while
+ * its servers stop, it has left with the reason reboot, and it is back but does
+ * not vote yet.
+ */
+#include <string.h>
+#include <sys/param.h>
+
+#include "health/symptom.h"
+#include "state/services.h"
+
+/* For the sessions of a node that has just come back */
+#define RETURN_SLACK_NS	NS_PER_SEC
+
+static bool is_self(const struct hb_health *health, const struct hb_rec *member)
+{
+	return health->node && !strcmp(hb_str(member, HB_A_MEMBER_NAME),
+				       hb_str(health->node, HB_A_NODE_NAME));
+}
+
+static bool is_in_maintenance(const struct hb_health *health)
+{
+	return health->node && hb_uint(health->node, HB_A_NODE_MAINTENANCE_US);
+}
+
+static const struct hb_rec *peer_of(const struct hb_health *health,
+				    const struct hb_rec *member)
+{
+	return hb_list_find(health->peers, HB_A_PEER_NAME,
+			    hb_str(member, HB_A_MEMBER_NAME));
+}
+
+static bool waits(const struct hb_rec *member)
+{
+	return hb_uint(member, HB_A_MEMBER_WAITS) ||
+	       hb_uint(member, HB_A_MEMBER_CANDIDACY) == HB_CANDIDACY_STARTING;
+}
+
+/* Whether it has just come, and does not vote yet */
+static bool is_starting(const struct hb_health *health,
+			const struct hb_rec *member)
+{
+	const struct hb_rec *peer = peer_of(health, member), *group;
+	__u64 us = HB_ADDRESS_LEASE_MAX_US;
+
+	group = hb_group_find(health->groups,
+			      hb_str(member, HB_A_MEMBER_GROUP));
+	if (group)
+		us = MAX(us, hb_uint(group, HB_A_GROUP_LEASE_TIME_US));
+	return (waits(member) || hb_uint(member, HB_A_MEMBER_UNCONFIRMED)) &&
+	       peer && hb_uint(peer, HB_A_PEER_STATE) == HB_STATE_UP &&
+	       hb_uint(peer, HB_A_PEER_SINCE_NS) <
+	       (us + us / 50) * NS_PER_US + RETURN_SLACK_NS;
+}
+
+/* A peer that is up no longer tells how it had gone. */
+void hb_returns_read(struct hb_health *health)
+{
+	const struct hb_list *members = &health->groups->members;
+	struct hb_rec **member;
+
+	hb_for_each(member, members->v, members->n)
+		if (is_starting(health, *member))
+			hb_health_events(health);
+}
+
+static bool had_left(const struct hb_health *health, const char *name)
+{
+	bool left = false;
+
+	for (size_t i = 0; i < health->events.n; i++)
+		hb_for_each_nested(event, health->events.v[i],
+				   HB_A_EVENTS_EVENT)
+			if (hb_uint(event, HB_A_EVENT_TYPE) ==
+			    HB_EVENT_TYPE_STATE &&
+			    !strcmp(hb_str(event, HB_A_EVENT_PEER), name))
+				left = hb_uint(event, HB_A_EVENT_FROM) ==
+				       HB_STATE_LEFT;
+	return left;
+}
+
+static bool has_forgotten_yield(const struct hb_rec *member)
+{
+	return hb_uint(member, HB_A_MEMBER_YIELDS_SINCE_NS) >= HB_GRACE_NS;
+}
+
+bool hb_peer_is_away_on_purpose(const struct hb_rec *peer)
+{
+	return hb_maintenance_covers(peer) || hb_peer_reboots(peer);
+}
+
+/* A node that starts cannot know why. If it had crashed, the others warn. */
+bool hb_member_is_excused(const struct hb_health *health,
+			  const struct hb_rec *member)
+{
+	const struct hb_rec *peer = peer_of(health, member);
+
+	if (hb_uint(member, HB_A_MEMBER_YIELDS) && !has_forgotten_yield(member))
+		return true;
+	if (is_self(health, member))
+		return is_in_maintenance(health) || waits(member) ||
+		       hb_uint(member, HB_A_MEMBER_UNCONFIRMED);
+	return peer && (hb_peer_is_away_on_purpose(peer) ||
+			(is_starting(health, member) &&
+			 had_left(health, hb_str(peer, HB_A_PEER_NAME))));
+}
+
+bool hb_member_is_serviced(const struct hb_health *health,
+			   const struct hb_rec *group,
+			   const struct hb_rec *member)
+{
+	const struct hb_rec *service;
+
+	service = hb_service_find(health->services,
+				  hb_str(member, HB_A_MEMBER_NAME),
+				  hb_str(group, HB_A_GROUP_SERVICE));
+	return service &&
+	       (hb_uint(member, HB_A_MEMBER_CANDIDACY) ==
+		HB_CANDIDACY_SERVICE ||
+		hb_demotion_of(member) == HB_DEMOTION_SERVICE) &&
+	       hb_uint(service, HB_A_SERVICE_STATE) ==
+	       HB_SERVICE_STATE_MAINTENANCE;
+}
+
+static bool has_yield_symptom(const struct hb_health *health, const char *name)
+{
+	const struct hb_symptom *symptom;
+
+	hb_for_each_symptom(symptom, &health->found)
+		if (symptom->problem == HB_PROBLEM_YIELD &&
+		    !strcmp(symptom->subject, name))
+			return true;
+	return false;
+}
+
+/* A yield has no end, but it blocks ok-to-stop on the others, and Preempt. */
+void hb_yields_examine(struct hb_health *health)
+{
+	const struct hb_list *members = &health->groups->members;
+	char how[HB_ADVICE_SIZE];
+	struct hb_rec **member;
+
+	hb_for_each(member, members->v, members->n) {
+		const char *name = HB_ATTR(*member, HB_A_MEMBER_NAME);
+		__u64 ns = hb_uint(*member, HB_A_MEMBER_YIELDS_SINCE_NS);
+
+		if (!hb_uint(*member, HB_A_MEMBER_YIELDS) ||
+		    has_yield_symptom(health, name))
+			continue;
+		snprintf(how, sizeof(how),
+			 "'hbctl node yield end' on %s ends that.", name);
+		if (has_forgotten_yield(*member))
+			hb_symptom_add(health, HB_WARNING, HB_PROBLEM_YIELD,
+				       name, how,
+				       "%s has yielded for %s without stopping, so the others count on it less",
+				       name, HB_SECONDS(ns));
+		else
+			hb_symptom_add(health, HB_NOTE, HB_PROBLEM_YIELD, name,
+				       how, "%s yields, as before a reboot",
+				       name);
+	}
+}
+
+/* Most nodes are down for this one. A fence that has fired is never planned. */
+static bool is_harmlessly_isolated(const struct hb_health *health)
+{
+	size_t nodes = 0, missed = 0;
+	struct hb_rec **rec;
+
+	hb_for_each(rec, health->groups->list.v, health->groups->list.n)
+		if (hb_uint(*rec, HB_A_GROUP_LEASE_STATE) >
+		    HB_LEASE_STATE_VALID)
+			return false;
+	hb_for_each(rec, health->peers->v, health->peers->n) {
+		if (hb_peer_is_bfd(*rec))
+			continue;
+		nodes++;
+		missed += hb_uint(*rec, HB_A_PEER_STATE) == HB_STATE_DOWN;
+	}
+	return !nodes || 2 * missed > nodes;
+}
+
+static bool follows_from_maintenance(const struct hb_symptom *symptom,
+				     bool isolated)
+{
+	switch (symptom->problem) {
+	case HB_PROBLEM_NETWORK:
+		return strcmp(symptom->subject, hb_cause_words[HB_CAUSE_TWIN]);
+	case HB_PROBLEM_PEER_SILENT:
+		return true;
+	case HB_PROBLEM_ALONE:
+	case HB_PROBLEM_FLOATING:
+	case HB_PROBLEM_GROUP:
+	case HB_PROBLEM_NO_FAILOVER:
+	case HB_PROBLEM_PEER_AWAY:
+	case HB_PROBLEM_PEER_DOWN:
+	case HB_PROBLEM_UNREACHABLE:
+		return isolated;
+	default:
+		return false;
+	}
+}
+
+void hb_maintenance_excuse(struct hb_health *health)
+{
+	struct hb_symptom *symptom;
+	bool isolated;
+
+	if (!is_in_maintenance(health))
+		return;
+	isolated = is_harmlessly_isolated(health);
+	hb_for_each_symptom(symptom, &health->found)
+		if (follows_from_maintenance(symptom, isolated))
+			symptom->level = MIN(symptom->level, HB_NOTE);
+}
