@@ -126,6 +126,16 @@ def serve(node):
     return subprocess.Popen((HBCTL, "-n", node.space, "service", "run", "www", "--", "sleep", "1d"))
 
 
+def claims(nodes, delay, *words):
+    """Each node claims the right to stop, so long after the one before. Returns the winners."""
+    asking = []
+    for node in nodes:
+        time.sleep(delay * bool(asking))
+        asking.append(subprocess.Popen((HBCTL, "-n", node.space, "ok-to-stop", "--claim", *words),
+                                       stdout=subprocess.DEVNULL))
+    return [node for node, process in zip(nodes, asking) if not process.wait()]
+
+
 def end(*processes):
     for process in processes:
         process.kill()

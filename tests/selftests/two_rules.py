@@ -1,30 +1,32 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0
 #
-# An operator works on three to five members, and makes mistakes. A client judges two rules:
+# An operator works on a group of a random shape, and makes mistakes. A client judges two rules:
 #
-# 1. If all checks are OK, and nobody is away on purpose, one machine answers, and the death of any
-#    member costs at most one failover. If ok-to-stop says yes, that node can stop.
+# 1. If all checks are OK, and nobody is away on purpose, one machine serves, and the death of any
+#    member costs at most one failover. The nodes to which ok-to-stop says yes can stop.
 # 2. No command takes the address from all nodes without saying so.
 #
-# A healthy cluster must also be OK within ten seconds. SEQUENCES is the number of clusters, and
-# FROM the number of the first one, which is its seed.
+# The converse holds too: a healthy cluster is OK within ten seconds, and stays so during a planned
+# reboot. SEQUENCES is the number of clusters, and FROM the number of the first one, which is its
+# seed.
 
 import collections
 import contextlib
 import os
-import pathlib
 import random
 import signal
 import sys
 import time
 
 from nodes import check
-from subnet import ADDRESS, batch, distant, end, main, serve, with_nodes
+from shapes import LEASE_MS, Shape, Site
+from subnet import (ADDRESS, ADDRESS6, batch, claims, distant, end, group, main, reaches, serve,
+                    with_nodes)
 
 FIRST, SEQUENCES = int(os.environ.get("FROM", 0)), int(os.environ.get("SEQUENCES", 8))
 SECOND = "192.0.2.100/24"
-LEASE_MS, NEAR_MS, FAR_MS = 500, 40, 450
+NEAR_MS, FAR_MS = 40, 450
 # The lease with its drift, two round trips for the election, and two rounds of the client
 FAILOVER_MS = LEASE_MS * 1.02 + 4 * NEAR_MS + 40
 # hb judges a round trip for a second, and needs two probes to be sure of a rival.
@@ -35,28 +37,25 @@ class Operator:
     """The methods in STEPS are the work, and the faults. `files` has what each node would load at
     its boot. check would tell of a refused file, so the operator takes that back at once."""
 
-    def __init__(self, net, rival, seed, counts):
-        self.net, self.rival, self.dice, self.counts = net, rival, random.Random(seed), counts
-        self.files, self.servers, self.faults, self.away, self.log = {}, {}, {}, set(), []
-        net.nodes = net.machines[:self.dice.randint(3, 5)]
-        names = [node.name for node in net.nodes]
-        net.group = {"Nodes": " ".join(names), "Address": f"{ADDRESS}/24"}
-        net.write(Holders=self.some(names, 2), Service=self.dice.choice((None, "www")))
-        for node in net.nodes:
-            self.files[node] = pathlib.Path(net.file).read_text()
-            self.boot(node)
-
-    def some(self, names, least):
-        return " ".join(self.dice.sample(names, self.dice.randint(least, len(names))))
+    def __init__(self, site, rival, seed, counts):
+        self.net, self.rival, self.dice, self.counts = site.net, rival, random.Random(seed), counts
+        self.shape = Shape(site, self.dice)
+        self.files = {node: self.shape.text(node) for node in self.shape.nodes}
+        self.servers, self.faults, self.away, self.log = {}, {}, set(), [str(self.shape)]
+        self.net.nodes, self.booted = self.shape.nodes, 0
 
     def one(self):
         return self.dice.choice(self.net.nodes)
 
     def boot(self, node):
-        pathlib.Path(own := f"{self.net.file}.own").write_text(self.files[node])
-        code, out = node.hbctl("apply", own)
+        code, out = node.hbctl("apply", self.shape.file(self.files[node]))
         check(f"the boot of {node.name}: {out}", code, 0)
         self.servers[node] = serve(node)
+        self.booted = time.monotonic()
+
+    def is_settled(self):
+        """A node that has rebooted is away on purpose until it votes again."""
+        return time.monotonic() > self.booted + 5.3
 
     def switch_off(self, node):
         if node in self.servers:
@@ -99,34 +98,52 @@ class Operator:
                 assert "nobody" in out, "a command has taken the address silently"
         return not code
 
+    def apply(self, nodes):
+        for node in nodes:
+            if self.command(node, "apply", self.shape.file(text := self.shape.text(node))):
+                self.files[node] = text
+
     def roll_out(self, **changes):
         self.log.append(str(changes))
-        self.net.write(**changes)
+        self.shape.group.update(changes)
         nodes = self.net.nodes
-        for node in self.dice.sample(nodes, self.dice.choice((1, 2, len(nodes), len(nodes)))):
-            if self.command(node, "apply", self.net.file):
-                self.files[node] = pathlib.Path(self.net.file).read_text()
+        self.apply(self.dice.sample(nodes, self.dice.choice((1, 2, len(nodes), len(nodes)))))
 
     def edit(self):
-        names = self.net.group["Nodes"].split()
+        shape, names = self.shape, self.shape.group["Nodes"].split()
         self.roll_out(**self.dice.choice((
-            {"Holders": self.some(names, 1)}, {"Holders": self.some(names, 2)},
-            {"Service": "www"}, {"Service": "www", "ServiceOptional": "yes"},
-            {"Service": None, "ServiceOptional": None}, {"Preempt": "10m"},
-            {"Address": f"{ADDRESS}/24 {SECOND}"}, {"Address": f"{ADDRESS}/24%eth0"}, {})))
+            {"Holders": shape.some(names, 1)}, {"Holders": shape.some(names, 2)},
+            {"Holders": None, "Address": shape.addresses("%eth0")},
+            shape.service(), shape.service(), {"Preempt": self.dice.choice((None, "1s", "10m"))},
+            {"Address": f"{shape.addresses()} {SECOND}"}, {"Address": shape.addresses("%eth0")},
+            {"LeaseTime": self.dice.choice((None, "300ms"))}, {"AddressDryRun": "yes"},
+            {"Quorum": max(len(names) - 1, 2)}, {"Fence": "reboot", "DryRun": "yes"},
+            {"AllowSplitBrain": None}, {})))
 
     def change_members(self):
-        names = set(self.net.group["Nodes"].split()) ^ {self.one().name}
+        names = sorted(set(self.shape.group["Nodes"].split()) ^ {self.one().name})
         if len(names) >= 3:
-            self.roll_out(Nodes=" ".join(sorted(names)), Holders=self.some(sorted(names), 2))
+            self.roll_out(Nodes=" ".join(names), Holders=self.shape.some(names, 2), Quorum=None)
 
     def mistype(self):
-        before = dict(self.net.group)
+        before = dict(self.shape.group)
         self.roll_out(**self.dice.choice((
             {"Address": f"{ADDRESS}/24%eth0:1"}, {"Address": f"{ADDRESS}/24%eht0"},
-            {"Address": f"{ADDRESS}/24 192.0.3.100/24"}, {"Address": f"{ADDRESS} 255.255.255.0"},
-            {"Address": f"{ADDRESS}/24 fd07::100/64"}, {"Service": "wwww"})))
-        self.net.group = before
+            {"Address": f"{ADDRESS}/24%eth1"}, {"Address": f"{ADDRESS}/24 192.0.3.100/24"},
+            {"Address": f"{ADDRESS} 255.255.255.0"}, {"Address": f"{ADDRESS}/24 fd07::100/64"},
+            {"Service": "wwww"})))
+        self.shape.group = before
+
+    def rotate_the_key(self):
+        """A role can generate the new key on each node, instead of copying it."""
+        if len(self.shape.keys) > 1:
+            return
+        old, = self.shape.keys
+        new = self.dice.choice([key for key in ("old", "new", "new", "own") if key != old])
+        for keys in ([old, new], [new, old], [new])[:self.dice.choice((2, 3, 3))]:
+            self.log.append(f"the keys {keys}")
+            self.shape.keys = keys
+            self.apply(self.net.nodes)
 
     def reboot(self):
         node = self.one()
@@ -180,12 +197,12 @@ class Operator:
         self.toggle("the rival", self.changed(self.rival, f"addr add {own}", f"addr del {own}"),
                     RIVAL_S)
 
-    STEPS = (edit, edit, edit, edit, change_members, mistype, reboot, maintain,
+    STEPS = (edit, edit, edit, edit, change_members, mistype, rotate_the_key, reboot, maintain,
              stop_or_start_a_server, change_a_device, move_away, add_a_rival)
 
-    def complaint(self):
-        return next((out for code, out in (node.hbctl("check") for node in self.net.nodes) if code),
-                    None)
+    def complaint(self, but=None):
+        answers = (node.hbctl("check") for node in self.net.nodes if node is not but)
+        return next((out for code, out in answers if code), None)
 
     def becomes_ok(self):
         deadline = time.monotonic() + 10
@@ -195,37 +212,77 @@ class Operator:
         self.counts["healthy clusters"] += 1
         assert not complaint, f"a healthy cluster says: {complaint}"
 
-    def survives(self, node, planned):
-        """The node stops, or loses its power. It boots again afterwards."""
-        self.log.append(f"{node.name} {'stops' if planned else 'dies'}")
+    def has_its_server(self, card):
+        holder = next(node for node in self.net.nodes if node.number == card)
+        return holder in self.servers or "service" not in group(holder)
+
+    def survives(self, nodes, planned):
+        """The nodes stop, or lose their power. They boot again afterwards."""
+        self.log.append(f"{[node.name for node in nodes]} {'stop' if planned else 'die'}")
         with self.client(), contextlib.ExitStack() as stack:
-            if planned:
+            for node in nodes * planned:
                 node.hbctl("leave", "reboot")
-            stack.enter_context(self.net.unplugged(node))
-            self.switch_off(node)
+            stack.enter_context(self.shape.unplugged(*nodes))
+            for node in nodes:
+                self.switch_off(node)
             time.sleep(2 * FAILOVER_MS / 1000 + 2 * FAR_MS / 1000)
             seen = self.net.tally()
-        assert seen.card and not seen.overlaps, f"the client sees {seen}"
-        assert seen.outage_ms <= FAILOVER_MS or "the rival" in self.faults, seen
+            assert seen.card and not seen.overlaps, f"the client sees {seen}"
+            assert seen.outage_ms <= FAILOVER_MS or "the rival" in self.faults, seen
+            assert planned or self.has_its_server(seen.card), "the holder lacks its server"
+            assert planned or not all(ADDRESS6 in text for text in self.files.values()) or \
+                reaches(self.net.client, ADDRESS6), "IPv6 does not answer"
+        for node in nodes:
+            self.boot(node)
+
+    def reboots_quietly(self, node):
+        """The converse, from the claim until the node votes again"""
+        def is_quiet(step, but=None):
+            assert not (said := self.complaint(but)), f"planned work warns {step}: {said}"
+
+        self.log.append(f"{node.name} reboots as planned")
+        if node.hbctl("ok-to-stop", "--claim")[0]:
+            return
+        self.counts["quiet reboots"] += 1
+        for words in ("node", "yield"), ("leave", "reboot"):
+            node.hbctl(*words)
+            is_quiet(f"after {words}")
+        self.switch_off(node)
+        time.sleep(1)
+        is_quiet("during the absence", but=node)
         self.boot(node)
+        for _ in range(3):
+            time.sleep(1.9)
+            is_quiet("after the return")
+
+    def may_stop(self):
+        """One operator asks, or two claim at about the same time."""
+        if self.dice.random() < 0.5:
+            return [node for node in [self.one()] if not node.hbctl("ok-to-stop")[0]]
+        self.counts["two operators"] += 1
+        return claims(self.dice.sample(self.net.nodes, 2), self.dice.choice((0, 0.5, 1, 1.5)))
 
     def judge(self):
         """Rule 1"""
         # A new holder has to find the rival anew.
         time.sleep(self.dice.choice((0, 1, 6, 6)) + RIVAL_S * ("the rival" in self.faults))
-        if not self.away and not self.complaint():
-            self.counts["deaths after OK"] += 1
+        if not self.away and self.is_settled() and not self.complaint():
             assert "the rival" not in self.faults, "all is OK, but two machines answer"
             assert self.is_served(), "all is OK, but nobody answers"
-            self.survives(self.one(), planned=False)
+            if not self.faults and self.dice.random() < 0.3:
+                self.reboots_quietly(self.one())
+            else:
+                self.counts["deaths after OK"] += 1
+                self.survives([self.one()], planned=False)
             time.sleep(self.dice.choice((0.3, 6)))
-        node = self.one()
-        if self.is_served() and not node.hbctl("ok-to-stop")[0]:
-            self.counts["stops after ok-to-stop"] += 1
-            self.survives(node, planned=True)
+        if self.is_served() and (nodes := self.may_stop()):
+            self.counts["stops after ok-to-stop"] += len(nodes)
+            self.survives(nodes, planned=True)
             time.sleep(self.dice.choice((0.3, 6)))
 
     def work(self):
+        for node in self.net.nodes:
+            self.boot(node)
         self.becomes_ok()
         for _ in range(2):
             for step in self.dice.choices(self.STEPS, k=self.dice.randint(1, 3)):
@@ -237,20 +294,17 @@ class Operator:
             fault.close()
         for node in self.net.nodes:
             self.switch_off(node)
-        self.net.nodes = self.net.machines
 
 
-@with_nodes(5)
+@with_nodes(6)
 def test_sequences(net):
-    net.machines, rival, counts, failed = net.nodes, net.plug_in(98), collections.Counter(), []
-    net.settings["Interval"] = f"{LEASE_MS // 5}ms"
-    net.more = "[Service www]"
+    site, rival, counts, failed = Site(net), net.plug_in(98), collections.Counter(), []
     for node in net.nodes:
         batch(node, "link add front up type dummy", "addr add 192.0.2.1/24 dev front")
     net.watch(10000)
     try:
         for seed in range(FIRST, FIRST + SEQUENCES):
-            with contextlib.closing(Operator(net, rival, seed, counts)) as operator:
+            with contextlib.closing(Operator(site, rival, seed, counts)) as operator:
                 try:
                     operator.work()
                 except AssertionError as error:
@@ -261,6 +315,7 @@ def test_sequences(net):
     finally:
         net.asker.send_signal(signal.SIGCONT)
         rival.close()
+        site.close()
     print("#", SEQUENCES, "sequences:", dict(counts))
     check("failed sequences", failed, [])
     assert counts["deaths after OK"] and counts["stops after ok-to-stop"], counts

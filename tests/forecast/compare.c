@@ -1,0 +1,211 @@
+// SPDX-License-Identifier: GPL-2.0
+/* compare [SEEDS [FIRST]]: does the forecast name the holder that the module's
+ * rules elect? Each seed draws a group and lets it settle. A member that hears
+ * all others then foresees the holder without some members, and these die.
+ */
+#include <linux/netlink.h>
+#include <stdlib.h>
+
+#include "forecast/forecast.h"
+
+#include "cluster.h"
+
+#define BIT(node)	(1U << (node))
+#define SETTLE_MS	1500
+#define WATCH_MS	(2 * LEASE_MS)
+
+static const char *const names[] = { "a", "b", "c", "d", "e", "f" };
+
+/* What the kernel would answer. It all lives until the next seed. */
+static struct hb_rec *recs[1 + NODES], *rec;
+static struct {
+	struct nlattr head;
+	char data[8];
+} attrs[(1 + NODES) * 20];
+static unsigned int n_recs, n_attrs;
+
+static struct {
+	unsigned int same, other, nobody;
+} outcomes;
+
+static unsigned int below(unsigned int n)
+{
+	return (unsigned int)random() % n;
+}
+
+static void put_data(unsigned int attr, const void *data, size_t len)
+{
+	attrs[n_attrs].head.nla_len = NLA_HDRLEN + len;
+	memcpy(attrs[n_attrs].data, data, len);
+	rec->tb[attr] = &attrs[n_attrs++].head;
+}
+
+static void put(unsigned int attr, unsigned long long value)
+{
+	put_data(attr, &value, sizeof(value));
+}
+
+static void put_name(unsigned int attr, const char *name)
+{
+	put_data(attr, name, strlen(name) + 1);
+}
+
+static void rec_begin(unsigned int last_attr)
+{
+	rec = calloc(1, sizeof(*rec) + (last_attr + 1) * sizeof(void *));
+	recs[n_recs++] = rec;
+}
+
+static void recs_free(void)
+{
+	while (n_recs)
+		free(recs[--n_recs]);
+	n_attrs = 0;
+}
+
+static void forecast_read(struct hb_forecast *f, int node)
+{
+	const struct machine *m = &machines[node];
+	int holder = cluster_holder(node);
+	struct hb_groups groups = { };
+	struct hb_list peers = { };
+
+	rec_begin(HB_A_GROUP_MAX);
+	put_name(HB_A_GROUP_NAME, "web");
+	put(HB_A_GROUP_ADDRESS, 0);
+	put(HB_A_GROUP_QUORUM, __builtin_popcount(m->list) / 2 + 1);
+	put(HB_A_GROUP_ALLOW_SPLIT_BRAIN, m->alone);
+	if (holder != NO_NODE)
+		put_name(HB_A_GROUP_HOLDER, names[holder]);
+	for (int i = 0; i < NODES; i++) {
+		if (!(m->list & BIT(i)))
+			continue;
+		rec_begin(HB_A_MEMBER_MAX);
+		put_name(HB_A_MEMBER_NAME, names[i]);
+		put_name(HB_A_MEMBER_GROUP, "web");
+		put(HB_A_MEMBER_STATE, machines[i].list ? HB_MEMBER_STATE_UP :
+						HB_MEMBER_STATE_CONFIRMED);
+		cluster_describe(node, i, put);
+	}
+	groups.members = (struct hb_list){ recs + 1, n_recs - 1 };
+	hb_forecast_read(f, recs[0], &groups, &peers, names[node]);
+}
+
+static void machine_draw(struct machine *m, unsigned int list, int rank)
+{
+	static const enum hb_candidacy faults[] = {
+		HB_CANDIDACY_SERVICE, HB_CANDIDACY_NO_LINK,
+		HB_CANDIDACY_MAINTENANCE,
+	};
+
+	m->list = list;
+	m->rank = below(4) ? rank : 0;
+	m->candidacy = below(6) ? HB_CANDIDACY_CANDIDATE : faults[below(3)];
+	m->demoted = !below(6);
+	m->yields = !below(8);
+}
+
+/* The observer hears all others. It has the longer list, if there are two. */
+static void group_draw(int n, int observer)
+{
+	int leaver = (observer + 1 + (int)below(n - 1)) % n, rank[NODES];
+	bool alone = n == 2 && below(2), changes = n > 3 && !below(3);
+	bool disturbed = !below(3);
+
+	for (int i = 0; i < n; i++) {
+		int other = (int)below(i + 1);
+
+		rank[i] = other < i ? rank[other] : 0;
+		rank[other] = i + 1;
+	}
+	for (int i = 0; i < n; i++) {
+		machine_draw(&machines[i], BIT(n) - 1, rank[i]);
+		machines[i].alone = alone;
+		if (changes && i != observer && i != leaver && below(2))
+			machines[i].list &= ~BIT(leaver);
+		for (int j = 0; disturbed && j < i; j++) {
+			bool cut = i != observer && j != observer && !below(5);
+			bool far = !alone && !below(8);
+
+			machines[i].cut |= cut << j;
+			machines[j].cut |= cut << i;
+			machines[i].far |= far << j;
+			machines[j].far |= far << i;
+		}
+		cluster_boot(i);
+	}
+}
+
+static int settle(void)
+{
+	cluster_run(SETTLE_MS);
+	return cluster_run(WATCH_MS);
+}
+
+static void group_print(const struct machine *all, int n)
+{
+	for (int i = 0; i < n; i++)
+		printf("#   %d: list %#x rank %u candidacy %u demoted %d yields %d cut %#x far %#x\n",
+		       i, all[i].list, all[i].rank, all[i].candidacy,
+		       all[i].demoted, all[i].yields, all[i].cut, all[i].far);
+}
+
+static bool agree(unsigned int seed)
+{
+	struct machine drawn[NODES];
+	int n, observer, rebooted, before, foreseen, elected;
+	struct hb_forecast f;
+	unsigned int lost;
+
+	srandom(seed);
+	n = 2 + (int)below(NODES - 1);
+	observer = (int)below(n);
+	cluster_reset();
+	group_draw(n, observer);
+	cluster_skip_wait();
+	before = settle();
+	rebooted = below(4) ? NO_NODE : (int)below(n);
+	if (rebooted != NO_NODE) {
+		cluster_boot(rebooted);
+		before = settle();
+	}
+	lost = BIT(before == NO_NODE || !below(4) ? (int)below(n) : before);
+	lost |= below(3) ? 0 : BIT(below(n));
+
+	forecast_read(&f, observer);
+	foreseen = hb_forecast_holder(&f, lost);
+	recs_free();
+	memcpy(drawn, machines, sizeof(drawn));
+	for (int i = 0; i < n; i++)
+		if (lost & BIT(i))
+			machines[i].list = 0;
+	elected = settle();
+	outcomes.nobody += elected == NO_NODE;
+	outcomes.same += elected != NO_NODE && elected == before;
+	outcomes.other += elected != NO_NODE && elected != before;
+	/* Nobody tells whether it hears a member that waits, so that is doubt. */
+	if (foreseen == elected ||
+	    (foreseen == NO_NODE && rebooted != NO_NODE &&
+	     drawn[rebooted].cut | drawn[rebooted].far))
+		return true;
+	printf("# seed %u: %d holds, %d has rebooted, and %#x die. %d foresees %d, but %d is elected.\n",
+	       seed, before, rebooted, lost, observer, foreseen, elected);
+	group_print(drawn, n);
+	return false;
+}
+
+int main(int argc, char **argv)
+{
+	unsigned int seeds = argc > 1 ? strtoul(argv[1], NULL, 10) : 2000;
+	unsigned int first = argc > 2 ? strtoul(argv[2], NULL, 10) : 1;
+	unsigned int wrong = 0;
+
+	puts("1..1");
+	for (unsigned int seed = first; seed < first + seeds; seed++)
+		wrong += !agree(seed);
+	printf("# %u groups: %u keep their holder, %u get another one, %u none; %u wrong forecasts\n",
+	       seeds, outcomes.same, outcomes.other, outcomes.nobody, wrong);
+	printf("%sok 1 the forecast agrees with the rules\n",
+	       wrong ? "not " : "");
+	return !!wrong;
+}

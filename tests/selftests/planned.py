@@ -1,0 +1,180 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: GPL-2.0
+#
+# Planned work pages nobody, and two nodes never both get the right to stop.
+
+import json
+import subprocess
+import sys
+import time
+
+from nodes import HBCTL, check, wait_for
+from subnet import ADDRESS, claims, group, main, says, will_say, with_nodes
+
+
+def start(net, **changes):
+    nodes = net.start(**changes)
+    for node in nodes:
+        will_say(node, "ok-to-stop", 0, "")
+    return nodes
+
+
+def all_are_ok(nodes, seconds=0):
+    deadline = time.monotonic() + seconds
+    while True:
+        for node in nodes:
+            says(node, "check", 0, "HB OK")
+        if time.monotonic() >= deadline:
+            return
+        time.sleep(0.3)
+
+
+def end_claims(nodes):
+    for node in nodes:
+        says(node, "node maintenance end", 0, "")
+    time.sleep(0.2)
+
+
+def test_a_question_changes_nothing(net):
+    n1, *_ = start(net)
+    before = n1.state()
+    check("JSON", n1.json("ok-to-stop"), [{"ok": True, "claimed": False, "losses": []}])
+    check("the node", n1.state(), before)
+
+
+def test_a_claim_stops_the_others(net):
+    n1, n2, n3 = start(net)
+    check("JSON", n1.json("ok-to-stop", "--claim"), [{"ok": True, "claimed": True, "losses": []}])
+    check("the holder at the yes", group(n3)["holder"], "n2")
+    for node in n2, n3:
+        says(node, "ok-to-stop --claim", 3, "n1 is in maintenance")
+    all_are_ok(net.nodes)
+    assert 290e6 < n1.do("node-get")["maintenance-us"] <= 300e6 and not group(n1).get("yields")
+    says(n1, "node maintenance for 1h", 0, "a reboot ends this maintenance")
+    says(n1, "ok-to-stop --claim", 0, "")
+    assert n1.do("node-get")["maintenance-us"] > 3500e6, "the claim has cut a maintenance short"
+
+
+def test_two_claim_at_once(net):
+    """The second one begins in each phase of the first one. The client never notices."""
+    n1, n2, n3 = start(net)
+    for pair in (n1, n2), (n2, n3):
+        for delay in 0, 0.2, 0.4, 0.6:
+            net.tally()
+            winners = claims(pair, delay)
+            assert len(winners) < 2, f"both may stop, {delay} s apart"
+            seen = net.tally()
+            assert seen.card and seen.outage_ms < 100, seen
+            for node in set(pair) - set(winners):
+                assert not node.do("node-get").get("maintenance-us"), "a lost claim stays"
+                assert not group(node).get("yields"), "a lost claim stays"
+            end_claims(pair)
+    check("the winners", len(claims((n1, n2), 0, "--timeout", "15s")), 1)
+
+
+def test_two_claim_without_an_address(net):
+    net.write(Address=None, Holders=None)
+    net.apply(*net.nodes)
+    for delay in 0, 0.2, 0.6:
+        will_say(net.nodes[0], "ok-to-stop", 0, "")
+        winners = claims(net.nodes[:2], delay)
+        assert len(winners) < 2 and (winners or not delay), (winners, delay)
+        end_claims(net.nodes)
+
+
+@with_nodes(5)
+def test_two_of_five_may_stop(net):
+    _, n2, n3, n4, n5 = start(net, Nodes="n1 n2 n3 n4 n5")
+    check("the winners", claims((n4, n5), 0), [n4, n5])
+    for node in n2, n3:
+        says(node, "ok-to-stop --claim", 3, "in maintenance")
+
+
+def test_a_claim_that_nobody_hears(net):
+    """The node still hears the others, and has not noticed the fault when it asks."""
+    n1, n2, n3 = start(net)
+    with net.deaf(n1, n3), net.deaf(n2, n3):
+        says(n3, "ok-to-stop --claim", 3, "not ok")
+    assert not n3.do("node-get").get("maintenance-us") and not group(n3).get("yields")
+
+
+def test_an_interrupted_claim(net):
+    _, n2, _ = start(net)
+    with subprocess.Popen((HBCTL, "-n", n2.space, "ok-to-stop", "--claim")) as process:
+        wait_for("the maintenance", lambda: n2.do("node-get").get("maintenance-us"))
+        process.terminate()
+    assert not n2.do("node-get").get("maintenance-us") and not group(n2).get("yields")
+
+
+def test_a_claim_while_no_server_runs(net):
+    net.more = "[Service www]\nNodes=n1 n2"
+    n1, *_ = start(net, Service="www", ServiceOptional="yes")
+    says(n1, "ok-to-stop --claim", 0, "")
+
+
+def reboots_quietly(net, node):
+    others = [each for each in net.nodes if each is not node]
+    says(node, "node yield", 0, "")
+    says(others[0], "check", 0, f"{node.name} yields")
+    all_are_ok(net.nodes, 0.5)
+    says(node, "leave reboot", 0, "")
+    all_are_ok(net.nodes, 0.5)
+    says(node, "node del", 0, "")
+    all_are_ok(others, 2)
+    net.apply(node)
+    says(node, "wait up all --timeout 5s", 0, "")
+    time.sleep(0.2)
+    all_are_ok(net.nodes, 6)
+    says(others[0], "ok-to-stop", 0, "")
+
+
+def test_a_reboot_is_no_warning(net):
+    n1, _, n3 = start(net)
+    for node in n1, n3:
+        reboots_quietly(net, node)
+
+
+@with_nodes(2)
+def test_a_reboot_in_a_pair_is_no_warning(net):
+    reboots_quietly(net, start(net, Nodes="n1 n2", AllowSplitBrain="yes")[0])
+
+
+def test_a_return_after_a_crash_is_a_warning(net):
+    """An earlier reboot is no excuse."""
+    n1, n2, _ = start(net)
+    says(n2, "leave reboot", 0, "")
+    net.apply(n2)
+    will_say(n1, "ok-to-stop", 0, "")
+    with net.unplugged(n2):
+        says(n2, "node del", 0, "")
+        will_say(n1, "check", 2, "n2 down")
+    net.apply(n2)
+    will_say(n1, "check", 1, "n2 is starting")
+
+
+def test_work_on_the_network(net):
+    n1, n2, _ = start(net)
+    says(n1, "node maintenance for 1h", 0, "")
+    net.settles_on(n2)
+    with net.unplugged(n1):
+        time.sleep(1)
+        all_are_ok(net.nodes, 1)
+        symptoms = json.loads(n1.hbctl("-j", "check")[1])[0]["symptoms"]
+        assert {"peer-down", "floating"} <= {each["problem"] for each in symptoms}, symptoms
+        says(n1, "node maintenance end", 0, "")
+        says(n1, "check", 2, f"{ADDRESS}/24 is on no node that this one hears")
+
+
+@with_nodes(5)
+def test_a_maintenance_hides_no_other_death(net):
+    n1, *_, n4, n5 = start(net, Nodes="n1 n2 n3 n4 n5")
+    says(n5, "node maintenance for 1h", 0, "")
+    with net.unplugged(n4):
+        for node in n1, n5:
+            will_say(node, "check", 2, "n4 down")
+        for node in net.nodes[1:3]:
+            says(node, "leave reboot", 0, "")
+        will_say(n5, "check", 2, "1 of 4 peers up")
+
+
+sys.exit(main(globals()))
