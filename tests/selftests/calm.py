@@ -23,6 +23,7 @@ import socket
 import struct
 import subprocess
 import sys
+import threading
 import time
 
 from nodes import check
@@ -82,10 +83,13 @@ class Draw:
     def can_keep_a_lease(self):
         """Whether a candidate and its quorum have a network that nothing disturbs"""
         def have_a_way(one, other):
-            hit = self.fault == "overload" or one in self.victims or other in self.victims
+            hit = self.fault == "overload" or not mild and {one, other} & set(self.victims)
             return one == other or not (self.is_far(one) or self.is_far(other)) and (
                 not hit or self.only_lan and 1 in self.networks(one) and 1 in self.networks(other))
 
+        # Two intervals and a round trip, with a short distance, still fit the lease.
+        mild = self.fault == "delay" and \
+            (self.strength + 0.1) * self.lease_ms + 2 * self.interval_ms < self.lease_ms
         numbers = range(1, self.members + 1)
         return any(2 * sum(have_a_way(one, other) for other in numbers) > self.members
                    for one in numbers[:self.holders])
@@ -121,14 +125,13 @@ class Client:
             return frame[54:55] == b"\x88" and frame[62:78] == packed
         return frame[12:14] == b"\x08\x06" and frame[28:32] == frame[38:42] == packed
 
-    def served(self, seconds=ROUND_S, between=lambda: None):
+    def served(self, seconds=ROUND_S):
         """The part of its pings that get an answer"""
         request = struct.pack(">BBHI", *((128, 0, 0) if self.ipv6 else (8, 0, 0xf7ff)), 0)
         pings = PINGS * seconds // ROUND_S
         for _ in range(pings):
             with contextlib.suppress(OSError):
                 self.ping.sendto(request, (self.address, 0))
-            between()
             time.sleep(seconds / pings)
         self.announcers += [frame[11] for frame, (device, *_) in self.drain(self.tap)
                             if device.startswith("port") and self.is_announcement(frame)]
@@ -218,21 +221,34 @@ class Trial:
             f"master br{int(port.startswith('back'))}" if plugged else "nomaster")
             for port in ports))
 
+    @contextlib.contextmanager
+    def load(self):
+        """A thread sends it, so that it also lasts while the test asks check."""
+        def send():
+            while self.draw.fault == "overload" and not ended.wait(0.1):
+                with contextlib.suppress(OSError):
+                    sock.sendto(bytes(60000), socket.MSG_DONTWAIT, (self.client.address, 9))
+
+        sock = socket_in(self.crowd, family_of(self.client.address), socket.SOCK_DGRAM)
+        sock.setsockopt(socket.SOL_SOCKET, 32, 1 << 22)     # SO_SNDBUFFORCE
+        ended, thread = threading.Event(), threading.Thread(target=send)
+        thread.start()
+        try:
+            yield
+        finally:
+            ended.set()
+            thread.join()
+            sock.close()
+
     def rounds(self):
         """Yields how well the client is served in each round of the fault."""
         fault, ports = self.draw.fault, self.ports(self.victims[0])
         self.shape(self.faulty_queues())
-        with socket_in(self.crowd, family_of(self.client.address), socket.SOCK_DGRAM) as sock:
-            def load():
-                for _ in range(2 * (fault == "overload")):
-                    with contextlib.suppress(OSError):
-                        sock.sendto(bytes(60000), socket.MSG_DONTWAIT, (self.client.address, 9))
-
-            sock.setsockopt(socket.SOL_SOCKET, 32, 1 << 22)     # SO_SNDBUFFORCE
+        with self.load():
             for number in itertools.count():
                 if fault == "flapping" or fault in ("cut", "death") and not number:
                     self.plug(ports, number % 2)
-                yield self.client.served(between=load)
+                yield self.client.served()
 
     def packets(self):
         return [stats["tx-beats"] + stats["tx-answers"]
