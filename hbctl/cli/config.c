@@ -455,8 +455,9 @@ static void print_all(struct hb *hb)
 	bool cluster = nodes.n || !routers.n || hb->groups.list.n;
 	size_t i, owned = hb->peers.n - nodes.n - routers.n;
 
-	puts("# What the kernel of this node knows. It lacks the paths of keys, what");
-	puts("# only other nodes need, and settings of daemons, as Action and Patroni.");
+	puts("# What the kernel of this node knows. It lacks the paths of");
+	puts("# keys, what only other nodes need, and the settings of");
+	puts("# daemons, such as Action and Patroni.");
 	if (owned)
 		printf("# Peers that belong to other programs: %zu\n", owned);
 	if (cluster)

@@ -29,8 +29,8 @@ def without_prose(item):
 
 
 def objects(lines, released):
-    """A later version may add notes and warnings of kinds that @released does not name. Up to 0.4.0,
-    a path that a maintenance had silenced was wrongly a warning."""
+    """A later version may add notes and warnings of kinds that @released does not name. Up to
+    0.4.0, a path that a maintenance had silenced was wrongly a warning."""
     def comparable(item):
         if isinstance(item.get("symptoms"), list):
             planned = any(each["problem"] == "maintenance" for each in item["symptoms"])
