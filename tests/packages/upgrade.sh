@@ -13,7 +13,7 @@ step()
 {
 	local began=$SECONDS
 	ok "${release##*/}: $1" "${@:2}" | tee /drill/step
-	! grep -q '^not ok' /drill/step || finish
+	! grep -q '^not ok' /drill/step || { journalctl -n 20 -u 'hb*' | sed 's/^/# /'; finish; }
 	echo "# $((SECONDS - began)) s"
 }
 
@@ -238,6 +238,8 @@ release=/drill/surroundings
 step "HAProxy, BIRD and a router" surroundings
 for release in /drill/releases/*; do
 	step "no hb" dpkg --purge hb-kube hbctl hb-dkms libhb-dev libhb0
+	# The packages of 0.4.0 would keep the module that `make install` has left.
+	find /lib/modules/ -name 'hb.ko*' -printf '# %p goes\n' -delete
 	step "its packages" install_from "$release"
 	routes=$(hbctl help | grep -om1 withdraw)
 	lasting=(haproxy-{node,service} track-{node,service} nftables standby ${routes:+nexthop drain})
