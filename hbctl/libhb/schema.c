@@ -180,9 +180,10 @@ static const struct hb_names move_reason_names = {
 } };
 
 static const struct hb_names feature_names = {
-	"feature", 11, (const char *const[]){
+	"feature", 12, (const char *const[]){
 	"base", "networks", "fences", "peer-keys", "bfd", "extra-since",
-	"addresses", "removal", "forecast", "removal-events", "reclaim"
+	"addresses", "removal", "forecast", "removal-events", "reclaim",
+	"lossy"
 } };
 
 static const struct hb_set key_set = {
@@ -330,7 +331,8 @@ static const struct hb_set path_set = {
 	  .needs = HB_FEATURE_BFD },
 	{ "extra-since-ns", HB_KIND_NS,
 	  .needs = HB_FEATURE_EXTRA_SINCE },
-	{ "lossy", HB_KIND_BOOL, 4 },
+	{ "lossy", HB_KIND_BOOL, 4,
+	  .needs = HB_FEATURE_LOSSY },
 } };
 
 static const struct hb_set peer_set = {

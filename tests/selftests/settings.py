@@ -170,7 +170,7 @@ def is_taken(request, setting, key_file, node, _other):
             fresh(node, request, bfd)
             code, out = node.hbctl(*words)
             note = ("without an end" if attrs.get("maintenance-us") == NO_END else
-                    "a reboot ends" if attrs.get("maintenance-us") else
+                    "a reboot ends" if attrs.get("maintenance-us") and words[0] == "node" else
                     "the drain of p ends" if attrs.get("withdraw") else "")
             check(f"{words}", (code, note if note and note in out else out), (0, note))
             check_set(node, request, setting.path, attrs)

@@ -906,6 +906,9 @@ definitions:
         doc: |
           A group can take a floating address that this machine has already, and
           a node that has left neither silences nor deletes its addresses.
+      -
+        name: lossy
+        doc: A path says whether it loses many heartbeats.
 
 attribute-sets:
   -
@@ -1408,7 +1411,7 @@ attribute-sets:
         type: u32
         doc: |
           1 while a loss has lately come before more than every tenth heartbeat
-          on this path. A long loss counts once.
+          on this path. A long loss counts once. Needs the feature lossy.
   -
     name: peer
     attributes:

@@ -615,6 +615,7 @@ enum hb_move_reason {
  * @HB_FEATURE_RECLAIM: A group can take a floating address that this machine
  *   has already, and a node that has left neither silences nor deletes its
  *   addresses.
+ * @HB_FEATURE_LOSSY: A path says whether it loses many heartbeats.
  */
 enum hb_feature {
 	HB_FEATURE_BASE = 1,
@@ -628,9 +629,10 @@ enum hb_feature {
 	HB_FEATURE_FORECAST = 256,
 	HB_FEATURE_REMOVAL_EVENTS = 512,
 	HB_FEATURE_RECLAIM = 1024,
+	HB_FEATURE_LOSSY = 2048,
 
 	/* private: */
-	HB_FEATURE_MASK = 2047,
+	HB_FEATURE_MASK = 4095,
 };
 
 enum {
