@@ -211,17 +211,11 @@ static bool is_meant(const struct hb_cluster *cluster, const char *name)
 	return true;
 }
 
-/* A node in a dry run has no vote for the real holder. */
-static void dry_run_foresee(const struct hb_plan *plan,
-			    const struct hb_rec *group)
+/* Other members may have begun theirs a moment ago, so no forecast can tell. */
+static void dry_run_warn(const struct hb_rec *group)
 {
-	struct hb_forecast f;
-
-	hb_forecast_read(&f, group, &plan->now->groups, &plan->now->peers,
-			 plan->spec->self->name);
-	if (f.self != HB_NO_MEMBER && f.holder != HB_NO_MEMBER &&
-	    hb_forecast_holder(&f, HB_MEMBER(f.self)) == HB_NO_MEMBER)
-		hb_warn("with AddressDryRun on this node, nobody holds %s of group %s",
+	if (group->tb[HB_A_GROUP_HOLDER])
+		hb_warn("with AddressDryRun, this node has no vote for %s of group %s, so perhaps nobody holds it then",
 			HB_FMT(hb_addresses_text, group),
 			HB_ATTR(group, HB_A_GROUP_NAME));
 }
@@ -266,7 +260,7 @@ int hb_plan_check_holders(struct hb_conn *conn, const struct hb_plan *plan,
 		if (!is_meant(cluster, name))
 			code = group_check(&s, conn, *group, force);
 		else if (s.spec && s.spec->floats)
-			dry_run_foresee(plan, *group);
+			dry_run_warn(*group);
 	}
 	return code;
 }

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /* compare [SEEDS [FIRST]]: does the forecast name the holder that the module's
  * rules elect? Each seed draws a group and lets it settle. A member that hears
- * all others then foresees the holder without some members, and these die.
+ * all others then foresees the holder without some members. These die, or begin
+ * a maintenance.
  */
 #include <linux/netlink.h>
 #include <stdlib.h>
@@ -125,7 +126,7 @@ static void group_draw(int n, int observer)
 			machines[i].list &= ~BIT(leaver);
 		for (int j = 0; disturbed && j < i; j++) {
 			bool cut = i != observer && j != observer && !below(5);
-			bool far = !alone && !below(8);
+			bool far = !below(n > 2 ? 8 : 2);
 
 			machines[i].cut |= cut << j;
 			machines[j].cut |= cut << i;
@@ -156,6 +157,7 @@ static bool agree(unsigned int seed)
 	int n, observer, rebooted, before, foreseen, elected;
 	struct hb_forecast f;
 	unsigned int lost;
+	bool dies;
 
 	srandom(seed);
 	n = 2 + (int)below(NODES - 1);
@@ -171,14 +173,20 @@ static bool agree(unsigned int seed)
 	}
 	lost = BIT(before == NO_NODE || !below(4) ? (int)below(n) : before);
 	lost |= below(3) ? 0 : BIT(below(n));
+	dies = below(4);
 
 	forecast_read(&f, observer);
-	foreseen = hb_forecast_holder(&f, lost);
-	recs_free();
 	memcpy(drawn, machines, sizeof(drawn));
-	for (int i = 0; i < n; i++)
-		if (lost & BIT(i))
+	for (int i = 0; i < n; i++) {
+		if (lost & BIT(i) && dies) {
 			machines[i].list = 0;
+		} else if (lost & BIT(i)) {
+			machines[i].candidacy = HB_CANDIDACY_MAINTENANCE;
+			f.v[i].can_hold = false;
+		}
+	}
+	foreseen = hb_forecast_holder(&f, dies ? lost : 0);
+	recs_free();
 	elected = settle();
 	outcomes.nobody += elected == NO_NODE;
 	outcomes.same += elected != NO_NODE && elected == before;
@@ -188,8 +196,9 @@ static bool agree(unsigned int seed)
 	    (foreseen == NO_NODE && rebooted != NO_NODE &&
 	     drawn[rebooted].cut | drawn[rebooted].far))
 		return true;
-	printf("# seed %u: %d holds, %d has rebooted, and %#x die. %d foresees %d, but %d is elected.\n",
-	       seed, before, rebooted, lost, observer, foreseen, elected);
+	printf("# seed %u: %d holds, %d has rebooted, and %#x %s. %d foresees %d, but %d is elected.\n",
+	       seed, before, rebooted, lost, dies ? "die" : "begin a maintenance",
+	       observer, foreseen, elected);
 	group_print(drawn, n);
 	return false;
 }

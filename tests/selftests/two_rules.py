@@ -18,6 +18,7 @@ import random
 import signal
 import sys
 import time
+import unittest.mock
 
 from nodes import check
 from shapes import LEASE_MS, Shape, Site
@@ -43,12 +44,16 @@ class Operator:
         self.files = {node: self.shape.text(node) for node in self.shape.nodes}
         self.servers, self.faults, self.away, self.log = {}, {}, set(), [str(self.shape)]
         self.net.nodes, self.booted = self.shape.nodes, 0
+        # A node has warned that its device is in another network. The others cannot know that.
+        self.misplaced = False
 
     def one(self):
         return self.dice.choice(self.net.nodes)
 
     def boot(self, node):
-        code, out = node.hbctl("apply", self.shape.file(self.files[node]))
+        # hbctl knows a boot by this variable of systemd.
+        with unittest.mock.patch.dict(os.environ, INVOCATION_ID="1"):
+            code, out = node.hbctl("apply", self.shape.file(self.files[node]))
         check(f"the boot of {node.name}: {out}", code, 0)
         self.servers[node] = serve(node)
         self.booted = time.monotonic()
@@ -60,9 +65,8 @@ class Operator:
     def switch_off(self, node):
         if node in self.servers:
             end(self.servers.pop(node))
-        node.do("change", {"groups": {}, "peer-del": [{"name": peer["name"]}
-                                                      for peer in node.peers()]})
         node.do("node-set", {"maintenance-us": 0})
+        check("the end of the node", node.hbctl("node", "del")[0], 0)
         self.away.discard(node)
 
     @contextlib.contextmanager
@@ -83,6 +87,13 @@ class Operator:
             seen = self.net.tally()
             return bool(seen.card) and not seen.outage_ms
 
+    def is_served_soon(self):
+        """A move can be under way, as for Preempt."""
+        if self.is_served():
+            return True
+        time.sleep(FAILOVER_MS / 1000 + 2 * FAR_MS / 1000)
+        return self.is_served()
+
     def command(self, node, *words):
         """Rule 2. Returns whether it has succeeded."""
         served = self.is_served()
@@ -91,11 +102,10 @@ class Operator:
         self.counts["refusals"] += code == 1
         # After an announced loss, the holder still has the rest of its lease.
         time.sleep(self.dice.choice((0.3, 1)) + FAILOVER_MS / 1000 * ("nobody" in out))
-        if served and not self.is_served():
-            time.sleep(FAILOVER_MS / 1000 + 2 * FAR_MS / 1000)
-            if not self.is_served():
-                self.counts["announced losses"] += 1
-                assert "nobody" in out, "a command has taken the address silently"
+        self.misplaced |= "may not reach" in out
+        if served and not code and not self.is_served_soon():
+            self.counts["announced losses"] += 1
+            assert "nobody" in out or self.misplaced, "a command has taken the address silently"
         return not code
 
     def apply(self, nodes):
@@ -268,14 +278,14 @@ class Operator:
         time.sleep(self.dice.choice((0, 1, 6, 6)) + RIVAL_S * ("the rival" in self.faults))
         if not self.away and self.is_settled() and not self.complaint():
             assert "the rival" not in self.faults, "all is OK, but two machines answer"
-            assert self.is_served(), "all is OK, but nobody answers"
+            assert self.is_served_soon(), "all is OK, but nobody answers"
             if not self.faults and self.dice.random() < 0.3:
                 self.reboots_quietly(self.one())
             else:
                 self.counts["deaths after OK"] += 1
                 self.survives([self.one()], planned=False)
             time.sleep(self.dice.choice((0.3, 6)))
-        if self.is_served() and (nodes := self.may_stop()):
+        if not self.misplaced and self.is_served() and (nodes := self.may_stop()):
             self.counts["stops after ok-to-stop"] += len(nodes)
             self.survives(nodes, planned=True)
             time.sleep(self.dice.choice((0.3, 6)))
