@@ -63,6 +63,10 @@ void hb_health_examine(struct hb_health *health);
 /* The one part that works without the module. It needs no field of @health. */
 void hb_next_kernel_examine(struct hb_health *health);
 void hb_health_free(struct hb_health *health);
+
+/* events.c: the pages of the kept events. They are read at the first call. */
+const struct hb_list *hb_health_events(struct hb_health *health);
+
 /* "ok", "warning" or "critical" */
 const char *hb_health_word(const struct hb_health *health);
 

@@ -74,9 +74,6 @@ void hb_forecast_examine(struct hb_health *health);
 void hb_fences_examine(struct hb_health *health);
 void hb_overrun_examine(struct hb_health *health);
 
-/* events.c: the pages of the kept events. They are read at the first call. */
-const struct hb_list *hb_health_events(struct hb_health *health);
-
 /* lossy.c: the paths on the device of an address that this node holds */
 void hb_lossy_examine(struct hb_health *health, const struct hb_rec *group,
 		      const struct hb_rec *address);

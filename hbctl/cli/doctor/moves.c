@@ -65,20 +65,12 @@ static void group_check(struct hb_doctor *doc, const struct hb_rec *group,
 			*reason ? reason : "unknown");
 }
 
-void hb_doctor_moves(struct hb_doctor *doc, const struct hb_groups *groups)
+void hb_doctor_moves(struct hb_doctor *doc, struct hb_health *health)
 {
-	struct hb_list pages = { };
+	const struct hb_list *groups = &health->groups->list;
 	struct hb_rec **group;
 
-	hb_for_each(group, groups->list.v, groups->list.n) {
-		if (hb_uint(*group, HB_A_GROUP_HOLDER_CHANGES) < OFTEN)
-			continue;
-		if (!pages.n) {
-			hb_request(doc->hb->conn, HB_CMD_EVENT_GET);
-			hb_put_uint(doc->hb->conn, HB_A_EVENTS_SINCE, 0);
-			hb_send(doc->hb->conn, &pages);
-		}
-		group_check(doc, *group, &pages);
-	}
-	hb_list_free(&pages);
+	hb_for_each(group, groups->v, groups->n)
+		if (hb_uint(*group, HB_A_GROUP_HOLDER_CHANGES) >= OFTEN)
+			group_check(doc, *group, hb_health_events(health));
 }
