@@ -72,7 +72,7 @@ static int plan_make(struct work *w, struct hb_conn *conn, unsigned int flags)
 	*plan = (struct hb_plan){
 		&w->spec, &w->now, .resend_keys = !(flags & HB_APPLY_DIFF),
 	};
-	code = code ?: hb_plan_check_rivals(plan);
+	code = code ?: hb_plan_check_in_use(plan);
 	if (code)
 		return code;
 	hb_plan_compare(plan);

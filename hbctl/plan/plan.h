@@ -86,10 +86,10 @@ void hb_source_choose(struct hb_peer_spec *peer,
 		      const struct hb_node_section *self,
 		      const struct hb_net *net, const struct hb_rec *now);
 
-/* rivals.c: refuse a plan that needs what another program has: the name or the
+/* in-use.c: refuse a plan that needs what another program has: the name or the
  * session of a peer with an owner, or a port of BFD.
  */
-int hb_plan_check_rivals(const struct hb_plan *plan);
+int hb_plan_check_in_use(const struct hb_plan *plan);
 /* Whether a peer with an owner makes way for a router of the file */
 bool hb_plan_displaces(const struct hb_plan *plan, const struct hb_rec *peer);
 

@@ -121,8 +121,8 @@ static bool fits_by_file(const struct pairing *p, const struct hb_addr *own,
 }
 
 /* Whether a later route may lead by an own address on another device */
-static bool has_rival(const struct pairing *p, const struct hb_own *here,
-		      const struct hb_addr *own, const struct hb_addr *far)
+static bool has_alternative(const struct pairing *p, const struct hb_own *here,
+			    const struct hb_addr *own, const struct hb_addr *far)
 {
 	const struct hb_addr *other;
 
@@ -140,7 +140,7 @@ static bool fits_route(const struct pairing *p, const struct hb_own *here,
 {
 	unsigned int out = hb_net_route(far, own).ifindex;
 
-	if (has_near(p, here) || has_rival(p, here, own, far) ||
+	if (has_near(p, here) || has_alternative(p, here, own, far) ||
 	    (out ? out != here->addr.ifindex : p->routed.ifindex != 0))
 		return false;
 	return fits_by_file(p, own, far) ||

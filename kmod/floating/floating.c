@@ -60,9 +60,9 @@ static void hb_floating_tell_installer(struct hb_floating *f, bool moved)
 		hb_install_wake(&f->installer, HB_INSTALL_JOINED);
 	if (f->b.holder != HB_NOBODY && f->b.holder != f->b.terms.self)
 		set_bit(HB_INSTALL_ELSEWHERE, &f->installer.flags);
-	if (moved || f->b.rivalled)
+	if (moved || f->b.contested)
 		hb_install_wake(&f->installer, HB_INSTALL_ANNOUNCE);
-	f->b.rivalled = false;
+	f->b.contested = false;
 }
 
 void hb_floating_step_locked(struct hb_floating *f)

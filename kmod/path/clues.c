@@ -86,15 +86,15 @@ void hb_clues_gated(struct hb_path *path, u64 now)
 		clues->gated_ns = now;
 }
 
-void hb_clues_rival(struct hb_path *path, u64 heard_ns, u64 now)
+void hb_clues_other_life(struct hb_path *path, u64 heard_ns, u64 now)
 {
 	struct hb_clues *clues = hb_clues_get(path);
 
 	if (!clues)
 		return;
-	if (!clues->rival_ns)
-		clues->rival_ns = now;
-	else if (heard_ns > clues->rival_ns + hb_detect_ns(path))
+	if (!clues->other_life_ns)
+		clues->other_life_ns = now;
+	else if (heard_ns > clues->other_life_ns + hb_detect_ns(path))
 		clues->twin_ns = now;
 }
 
@@ -109,7 +109,7 @@ void hb_clues_twin(struct hb_path *path, u64 now)
 void hb_clues_new_life(struct hb_path *path)
 {
 	if (path->clues)
-		path->clues->rival_ns = 0;
+		path->clues->other_life_ns = 0;
 }
 
 void hb_clues_blame(const struct hb_path *path, struct hb_parts *blame)

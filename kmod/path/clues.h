@@ -18,7 +18,7 @@
  * @refused_ns: when it last did so
  * @gated_ns: when the gate of a floating address last dropped a packet
  * @dropped: packets that a device of this node, or its queue, dropped
- * @rival_ns: when another life of the peer first asked beside the present one
+ * @other_life_ns: when another life first asked beside the present one
  * @twin_ns: when two lives of the peer were last seen side by side
  * @unplugged_ns: when a heartbeat last found the device without a carrier
  * @patience: more time after a false alarm that a queue has caused
@@ -35,7 +35,7 @@ struct hb_clues {
 	u64 refused_ns;
 	u64 gated_ns;
 	u64 dropped;
-	u64 rival_ns;
+	u64 other_life_ns;
 	u64 twin_ns;
 	u64 unplugged_ns;
 	struct hb_patience patience;
@@ -115,7 +115,7 @@ void hb_clues_unsent(struct hb_path *path, bool refused, u64 now);
 void hb_clues_gated(struct hb_path *path, u64 now);
 
 /**
- * hb_clues_rival() - another life of the peer asks for a session
+ * hb_clues_other_life() - another life of the peer asks for a session
  * @path: the path
  * @heard_ns: when the present life was last heard, on any path
  * @now: CLOCK_MONOTONIC in ns
@@ -123,7 +123,7 @@ void hb_clues_gated(struct hb_path *path, u64 now);
  * After a restart, the old life falls silent. If it is still heard a detection
  * time after the first such question, two machines have the name.
  */
-void hb_clues_rival(struct hb_path *path, u64 heard_ns, u64 now);
+void hb_clues_other_life(struct hb_path *path, u64 heard_ns, u64 now);
 
 /**
  * hb_clues_twin() - two machines have the name of the peer

@@ -10,7 +10,7 @@
 #include "peer/origin.h"
 
 /* So many refusals, with heartbeats between them, show a spare path. */
-#define HB_RX_RIVALRY	3
+#define HB_RX_REFUSALS	3
 
 /* How long a silence of this node may last. An adaptive detection time says
  * nothing about that of the peer. The last renewal of a lease can be two
@@ -35,7 +35,7 @@ static u64 hb_rx_busy_ns(const struct hb_path *path)
 	u64 room = 6 * guard + path->rtt_ns;
 	u64 most;
 
-	if (path->rivalry < HB_RX_RIVALRY)
+	if (path->rivalry < HB_RX_REFUSALS)
 		return 3 * guard;
 	most = hb_rx_silence_max_ns(path);
 	if (most < room)
@@ -43,9 +43,9 @@ static u64 hb_rx_busy_ns(const struct hb_path *path)
 	return max(3 * guard, min(most / 2, most - room));
 }
 
-static void hb_rx_note_rival(struct hb_path *path)
+static void hb_rx_note_refusal(struct hb_path *path)
 {
-	if (path->rivalry < HB_RX_RIVALRY &&
+	if (path->rivalry < HB_RX_REFUSALS &&
 	    path->rival_seq != (u8)path->rx_seq)
 		path->rivalry++;
 	path->rival_seq = path->rx_seq;
@@ -173,7 +173,7 @@ struct hb_path *hb_rx_guess_path(struct hb_peer *peer,
 			continue;
 		if (hb_rx_is_busy(peer, path, pdu) &&
 		    !hb_rx_gives_way(skb, path)) {
-			hb_rx_note_rival(path);
+			hb_rx_note_refusal(path);
 			continue;
 		}
 		hb_rx_offer(&best, path, hb_rx_rank(skb, path));

@@ -335,9 +335,9 @@ void hb_backing_hear(struct hb_backing *b, u8 member,
 	hb_backing_take_history(b, member, ballot, now);
 	/* The forecasts of the others need this node's new backers. */
 	b->news |= ballot->waits != it->says.waits;
-	b->rivalled |= own->holds && ballot->holds != it->says.holds;
+	b->contested |= own->holds && ballot->holds != it->says.holds;
 	/* Without a quorum, a member that did not hear us has held too. */
-	b->rivalled |= own->holds && b->terms.alone &&
+	b->contested |= own->holds && b->terms.alone &&
 		       sent > it->until_ns[HB_SUPPORT_HEARS];
 	if (ballot->leadership > own->leadership)
 		own->leadership = 0;

@@ -164,7 +164,7 @@ struct hb_backing_terms {
  * @backs: the other member that gets backings, or HB_NOBODY
  * @joined: this member has known a holder, so the addresses are the group's
  * @news: the members should get a ballot at once; the caller clears this
- * @rivalled: another member may have held at the same time as this one; the
+ * @contested: another member may have held at the same time as this one; the
  *	caller clears this
  * @life: random number that tells the stamps of this life from older stamps
  * @stamp_ns: time in the last stamp
@@ -192,7 +192,7 @@ struct hb_backing {
 	u8 backs;
 	bool joined;
 	bool news;
-	bool rivalled;
+	bool contested;
 	u64 life;
 	u64 stamp_ns;
 	u64 claim_ns;

@@ -109,7 +109,7 @@ static int port_check(const struct hb_plan *plan, unsigned int port)
 	return 0;
 }
 
-int hb_plan_check_rivals(const struct hb_plan *plan)
+int hb_plan_check_in_use(const struct hb_plan *plan)
 {
 	const struct hb_node_spec *spec = plan->spec;
 	const struct hb_peer_spec *to;
