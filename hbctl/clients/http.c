@@ -295,7 +295,7 @@ struct http *http_new(sd_event *loop)
 }
 
 /* The kernel would go on sending a request after its timeout. If the other host
- * returned, it would then take outdated news for the latest.
+ * returned, it would then take an outdated request for the latest.
  */
 static int socket_prepare(void *data, curl_socket_t fd, curlsocktype type)
 {

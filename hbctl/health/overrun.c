@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Has a fence of this node overrun its time? The counter stays until the module
- * is unloaded, so the event tells whether that is still news.
+ * is unloaded, so the event tells whether that is recent.
  */
 #include "health/symptom.h"
 
-#define NEWS_NS	(24ULL * 3600 * NS_PER_SEC)
+#define RECENT_NS (24ULL * 3600 * NS_PER_SEC)
 #define HOW \
 	"Check the data of the application. Then raise FenceTime, or set Overrun=reset."
 
@@ -43,7 +43,7 @@ void hb_overrun_examine(struct hb_health *health)
 	if (event) {
 		age = hb_clock_ns(CLOCK_MONOTONIC) -
 		      hb_uint(event, HB_A_EVENT_MONOTONIC_NS);
-		hb_symptom_add(health, age < NEWS_NS ? HB_WARNING : HB_REMARK,
+		hb_symptom_add(health, age < RECENT_NS ? HB_WARNING : HB_REMARK,
 			       HB_PROBLEM_OVERRUN,
 			       HB_ATTR(event, HB_A_EVENT_GROUP), HOW,
 			       "group %s: the fence overran its FenceTime %s ago, so two leaders may have worked at once",

@@ -81,7 +81,7 @@ static void bond_take(struct nlattr *data, struct hb_failover *out)
 }
 
 /* A blocked port listens and then learns. If the failure is elsewhere, it first
- * waits until the last news from there are too old.
+ * waits until the last BPDU from there is too old.
  */
 static void bridge_take(struct nlattr *data, struct hb_failover *out)
 {

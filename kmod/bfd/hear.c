@@ -284,9 +284,9 @@ static __always_inline void hb_bfd_accept(struct hb_path *path,
 	path->rx_ifindex = hb_rx_device(in->skb);
 }
 
-static void hb_bfd_hear_news(struct hb_path *path, struct hb_effects *fx,
-			     const struct hb_bfd_arrival *in,
-			     enum hb_bfd_claim claim)
+static void hb_bfd_hear_fresh(struct hb_path *path, struct hb_effects *fx,
+			      const struct hb_bfd_arrival *in,
+			      enum hb_bfd_claim claim)
 {
 	struct hb_bfd_session *s = &path->bfd.session;
 	bool was_up = hb_bfd_session_is_up(s), changed, sooner;
@@ -337,7 +337,7 @@ static noinline int hb_bfd_hear_other(struct hb_path *path,
 		drop = hb_bfd_authenticate(path, in);
 	}
 	if (!drop)
-		hb_bfd_hear_news(path, fx, in, claim);
+		hb_bfd_hear_fresh(path, fx, in, claim);
 	return drop;
 }
 

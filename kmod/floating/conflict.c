@@ -26,7 +26,7 @@ static void hb_conflict_report(struct hb_floating *f,
 	memcpy(ev.group.name, f->name, sizeof(ev.group.name));
 	u64_to_ether_addr(atomic64_read(&address->rival), ev.group.rival);
 	hb_event_log(f->hn, &ev);
-	f->b.news = true;
+	f->b.send_now = true;
 }
 
 /* The last packets of the former holder may arrive within a lease. */

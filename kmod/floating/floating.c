@@ -92,7 +92,7 @@ void hb_floating_step_locked(struct hb_floating *f)
 		next = hb_fence_alarm_ns(next);
 	if (mono < maintenance)
 		next = min(next, maintenance);
-	hb_floating_arm(f, f->b.news ? mono : next);
+	hb_floating_arm(f, f->b.send_now ? mono : next);
 }
 
 static void hb_floating_tick(struct hb_timer *timer)
@@ -101,9 +101,9 @@ static void hb_floating_tick(struct hb_timer *timer)
 	unsigned int i, n = 0;
 
 	spin_lock(&f->lock);
-	if (f->b.news)
+	if (f->b.send_now)
 		n = hb_backing_own(&f->b)->n;
-	f->b.news = false;
+	f->b.send_now = false;
 	hb_floating_step_locked(f);
 	spin_unlock(&f->lock);
 	for (i = 0; i < n; i++)

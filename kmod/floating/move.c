@@ -134,7 +134,7 @@ void hb_move_report(struct hb_floating *f, u8 was, u64 now)
 		hb_move_begin(f);
 	hb_move_log(f, held ? HB_EVENT_TYPE_HOLDER : HB_EVENT_TYPE_NO_HOLDER,
 		    member, hb_backing_candidacy(b, member, now));
-	b->news = true;
+	b->send_now = true;
 }
 
 void hb_move_forget(struct hb_floating *f)

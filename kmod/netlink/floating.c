@@ -214,7 +214,7 @@ static int hb_nl_lead_locked(struct genl_info *info, struct hb_floating *f)
 				    -EINVAL,
 				    "these addresses follow no leader");
 	hb_backing_own(&f->b)->leadership = number ? nla_get_uint(number) : 0;
-	f->b.news = true;
+	f->b.send_now = true;
 	return 0;
 }
 

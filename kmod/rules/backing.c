@@ -195,7 +195,7 @@ void hb_backing_inherit(struct hb_backing *b, const struct hb_backing *old,
 	b->terms = terms;
 	b->member = member;
 	b->backs = HB_NOBODY;
-	b->news = true;
+	b->send_now = true;
 	/* The members may have other numbers now. */
 	b->reaches = 0;
 	if (old->holder != HB_NOBODY)
@@ -334,7 +334,7 @@ void hb_backing_hear(struct hb_backing *b, u8 member,
 	hb_backing_take_release(b, it, ballot, sent);
 	hb_backing_take_history(b, member, ballot, now);
 	/* The forecasts of the others need this node's new backers. */
-	b->news |= ballot->waits != it->says.waits;
+	b->send_now |= ballot->waits != it->says.waits;
 	b->contested |= own->holds && ballot->holds != it->says.holds;
 	/* Without a quorum, a member that did not hear us has held too. */
 	b->contested |= own->holds && b->terms.alone &&
@@ -342,7 +342,7 @@ void hb_backing_hear(struct hb_backing *b, u8 member,
 	if (ballot->leadership > own->leadership)
 		own->leadership = 0;
 	it->says = *ballot;
-	/* News about services have left no room in this packet. */
+	/* Changes of services have left no room in this packet. */
 	if (ballot->detailed && !ballot->readiness.backers)
 		it->says.readiness = known;
 	it->shared = hb_backing_shared(b, ballot);
@@ -545,7 +545,7 @@ void hb_backing_survey(struct hb_backing *b, bool paths_down, u64 reaches,
 
 	if (!own->paths_down)
 		b->paths_down_ns = now;
-	b->news |= paths_down != own->paths_down || reaches != b->reaches;
+	b->send_now |= paths_down != own->paths_down || reaches != b->reaches;
 	own->paths_down = paths_down;
 	b->reaches = reaches;
 }
@@ -679,7 +679,7 @@ bool hb_backing_move(struct hb_backing *b, u8 member, u64 now)
 		return false;
 	hb_backing_own(b)->successor = member;
 	b->successor_ns = now + hb_backing_lease_ns(b);
-	b->news = true;
+	b->send_now = true;
 	return true;
 }
 
@@ -881,8 +881,8 @@ static void hb_backing_step_own(struct hb_backing *b, u64 now)
 	hb_backing_step_rank(b, near);
 }
 
-static bool hb_backing_has_news(const struct hb_ballot *own,
-				const struct hb_ballot *was)
+static bool hb_backing_differs(const struct hb_ballot *own,
+			       const struct hb_ballot *was)
 {
 	return own->claims != was->claims || own->holds != was->holds ||
 	       own->candidacy != was->candidacy || own->rank != was->rank ||
@@ -912,7 +912,7 @@ u64 hb_backing_step(struct hb_backing *b, u64 now)
 			backs = choice;
 	}
 	b->joined |= b->holder != HB_NOBODY;
-	b->news |= backs != b->backs || hb_backing_has_news(own, &was);
+	b->send_now |= backs != b->backs || hb_backing_differs(own, &was);
 	b->backs = backs;
 	return hb_backing_next(b, now);
 }

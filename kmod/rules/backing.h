@@ -163,7 +163,7 @@ struct hb_backing_terms {
  * @holder: the holder as far as this member knows, or HB_NOBODY
  * @backs: the other member that gets backings, or HB_NOBODY
  * @joined: this member has known a holder, so the addresses are the group's
- * @news: the members should get a ballot at once; the caller clears this
+ * @send_now: the members should get a ballot at once; the caller clears this
  * @contested: another member may have held at the same time as this one; the
  *	caller clears this
  * @life: random number that tells the stamps of this life from older stamps
@@ -191,7 +191,7 @@ struct hb_backing {
 	u8 holder;
 	u8 backs;
 	bool joined;
-	bool news;
+	bool send_now;
 	bool contested;
 	u64 life;
 	u64 stamp_ns;

@@ -114,9 +114,10 @@ static void node_tick(int node)
 	b->demoted = m->demoted;
 	b->yields = m->yields;
 	hb_backing_step(b, now);
-	if (!b->news && (now / MS / TICK_MS + node) % (INTERVAL_MS / TICK_MS))
+	if (!b->send_now &&
+	    (now / MS / TICK_MS + node) % (INTERVAL_MS / TICK_MS))
 		return;
-	b->news = false;
+	b->send_now = false;
 	for (int to = 0; to < NODES; to++)
 		ballot_send(node, to);
 }

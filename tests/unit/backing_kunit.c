@@ -208,7 +208,7 @@ static void hb_float_deliver(struct hb_float_flight *flight)
 static void hb_float_run(u8 i)
 {
 	struct hb_float_node *node = &fl.node[i];
-	bool news;
+	bool send_now;
 	u8 to;
 
 	if (node->clock >= node->next ||
@@ -216,10 +216,10 @@ static void hb_float_run(u8 i)
 		node->b.machine_candidacy = node->candidacy;
 		node->next = hb_backing_step(&node->b, node->clock);
 	}
-	news = node->b.news;
-	node->b.news = false;
+	send_now = node->b.send_now;
+	node->b.send_now = false;
 	for (to = 0; to < NODES; to++) {
-		if (to != i && (news || node->clock >= node->beat[to]))
+		if (to != i && (send_now || node->clock >= node->beat[to]))
 			hb_float_send(i, to);
 	}
 }

@@ -17,7 +17,7 @@ static bool has_advice(const struct hb_exam *exam, const struct hb_rec *peer)
 }
 
 /* Without a file, doctor has begun with the missing configuration. */
-static bool is_news(const struct hb_symptom *symptom)
+static bool is_unsaid(const struct hb_symptom *symptom)
 {
 	return symptom->problem != HB_PROBLEM_NETWORK &&
 	       (symptom->problem != HB_PROBLEM_UNCONFIGURED ||
@@ -29,7 +29,7 @@ void hb_doctor_symptoms(struct hb_doctor *doc, const struct hb_health *health)
 	const struct hb_symptom *symptom;
 
 	hb_for_each_symptom(symptom, &health->found) {
-		if (!is_news(symptom) ||
+		if (!is_unsaid(symptom) ||
 		    (symptom->peer &&
 		     (symptom->level < HB_WARNING ||
 		      has_advice(&health->exam, symptom->peer))))

@@ -96,7 +96,7 @@ static void job_collect(struct faults *all, const struct job *job)
 }
 
 /* A failure is in the journal already, and an idle action does no harm. */
-static void news_say(const struct faults *before, const struct faults *now)
+static void changes_say(const struct faults *before, const struct faults *now)
 {
 	const struct item *item, *other;
 	size_t i;
@@ -135,7 +135,7 @@ static int on_touched(sd_event_source *source, uint64_t us, void *data)
 	status_faults_publish();
 	if (!act->trials && act->try_ns)
 		status_trying(false);
-	news_say(&before, &now);
+	changes_say(&before, &now);
 	tdestroy(before.tree, item_free);
 	free(before.v);
 	before = now;

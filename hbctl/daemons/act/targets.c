@@ -193,7 +193,7 @@ static char *unit_name(const struct node *node, enum target target,
 }
 
 /* A unit that is not enabled can pull a target in when somebody starts it. This
- * news can come just after the stop was due.
+ * message can come just after the stop was due.
  */
 static int on_unit_new(sd_bus_message *msg, void *data, sd_bus_error *error)
 {

@@ -15,7 +15,7 @@
 /* bfdd hears of a device through zebra, and so later than hb-frr. */
 #define ZEBRA_NS	(200 * NS_PER_MS)
 #define RETRY_NS	NS_PER_SEC
-#define NEWS_MAX	32768
+#define BUFFER_MAX	32768
 
 void request_detach(struct frr *frr, struct request *request)
 {
@@ -44,7 +44,7 @@ static void device_detach(struct frr *frr, const char *name)
 }
 
 /* A device that is new or changes its VRF is down for a moment. */
-static void news_take(struct frr *frr, struct nlmsghdr *nlh)
+static void event_take(struct frr *frr, struct nlmsghdr *nlh)
 {
 	const struct ifinfomsg *info = nlmsg_data(nlh);
 	struct nlattr *name = nlmsg_find_attr(nlh, sizeof(*info), IFLA_IFNAME);
@@ -54,10 +54,10 @@ static void news_take(struct frr *frr, struct nlmsghdr *nlh)
 		device_detach(frr, nla_get_string(name));
 }
 
-static int on_news(sd_event_source *source, int fd, uint32_t what, void *data)
+static int on_events(sd_event_source *source, int fd, uint32_t what, void *data)
 {
-	static struct nlmsghdr news[NEWS_MAX / sizeof(struct nlmsghdr)];
-	int len = (int)recv(fd, news, sizeof(news), 0);
+	static struct nlmsghdr buffer[BUFFER_MAX / sizeof(struct nlmsghdr)];
+	int len = (int)recv(fd, buffer, sizeof(buffer), 0);
 	struct frr *frr = data;
 
 	(void)source;
@@ -65,9 +65,9 @@ static int on_news(sd_event_source *source, int fd, uint32_t what, void *data)
 	frr->net_ns = 0;
 	if (len < 0 && errno == ENOBUFS)
 		device_detach(frr, NULL);
-	for (struct nlmsghdr *nlh = news; len > 0 && nlmsg_ok(nlh, len);
+	for (struct nlmsghdr *nlh = buffer; len > 0 && nlmsg_ok(nlh, len);
 	     nlh = nlmsg_next(nlh, &len))
-		news_take(frr, nlh);
+		event_take(frr, nlh);
 	return 0;
 }
 
@@ -81,7 +81,7 @@ int devices_watch(struct frr *frr)
 		return hb_fail(HB_EXIT_KERNEL, "cannot watch the devices: %s",
 			       strerror(errno));
 	daemon_must(sd_event_add_io(frr->daemon->loop, NULL, fd, EPOLLIN,
-				    on_news, frr));
+				    on_events, frr));
 	return 0;
 }
 

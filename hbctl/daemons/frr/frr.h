@@ -221,7 +221,7 @@ int peer_end(struct frr *frr, const struct session *session);
 void peer_count(struct frr *frr, const struct session *session, __u64 *received,
 		__u64 *sent);
 
-/* devices.c: follow the kernel's news of devices. Returns an exit code. */
+/* devices.c: follow the kernel's events of devices. Returns an exit code. */
 int devices_watch(struct frr *frr);
 /* bfdd may forget its device or its VRF. */
 void request_detach(struct frr *frr, struct request *request);
@@ -241,7 +241,7 @@ bool vrf_guess(const struct frr *frr, struct bfd_key *key);
 bool vrf_exists(const struct frr *frr);
 
 /* journal.c: messages about a session; see hb-frr(8) */
-enum journal_kind { JOURNAL_NEWS, JOURNAL_LOSS, JOURNAL_REFUSAL };
+enum journal_kind { JOURNAL_INFO, JOURNAL_LOSS, JOURNAL_REFUSAL };
 void __printf(3, 4) journal_say(enum journal_kind kind,
 				const struct bfd_key *key, const char *fmt,
 				...);

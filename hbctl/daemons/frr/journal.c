@@ -6,7 +6,7 @@
 #include "runtime/log.h"
 
 static const struct log_entry kinds[] = {
-	[JOURNAL_NEWS] = { "8c1d47e05b9a4f3c9e62d7a0b4f1c835", LOG_NOTICE },
+	[JOURNAL_INFO] = { "8c1d47e05b9a4f3c9e62d7a0b4f1c835", LOG_NOTICE },
 	[JOURNAL_LOSS] = { "2e7b90c6d1f84a57b3c0e5a9f6d2481b", LOG_WARNING },
 	[JOURNAL_REFUSAL] = { "d05a63f8b72e4c19a8d41e6c3b97f520", LOG_ERR },
 };

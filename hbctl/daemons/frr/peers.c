@@ -244,7 +244,7 @@ static bool peer_share(struct frr *frr, struct session *session)
 	hb_list_free(&peers);
 	session->shared = *session->name;
 	if (session->shared)
-		journal_say(JOURNAL_NEWS, &session->params.key,
+		journal_say(JOURNAL_INFO, &session->params.key,
 			    "is that of the peer %s, whose settings hold instead of FRR's",
 			    session->name);
 	return session->shared;

@@ -167,7 +167,7 @@ static int session_update(struct frr *frr, struct session *session)
 		session->due_ns = daemon->now_ns + LOOK_NS -
 				  daemon->now_ns % SETTLE_NS;
 	if (is_up != was_up)
-		journal_say(is_up ? JOURNAL_NEWS : JOURNAL_LOSS,
+		journal_say(is_up ? JOURNAL_INFO : JOURNAL_LOSS,
 			    &session->params.key, "is %s",
 			    is_up ? "up" : "down");
 	/* bfdd silently sets a session Down whenever a client lets go of it. */
@@ -185,7 +185,7 @@ static int session_end(struct frr *frr, struct session **at)
 	if (err)
 		return daemon_fail(frr->daemon, err, "peers");
 	if (*session->name && !session->shared)
-		journal_say(JOURNAL_NEWS, &session->params.key,
+		journal_say(JOURNAL_INFO, &session->params.key,
 			    "has ended, because %s",
 			    frr->daemon->option ? "hb-frr has stopped" :
 						  "FRR no longer asks for it");

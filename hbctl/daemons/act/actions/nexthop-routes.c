@@ -23,7 +23,7 @@ static int socket_open(void)
 }
 
 /* The filter passes only routes of the group. Returns 0 after a failure. */
-static int news_open(__u32 group)
+static int monitor_open(__u32 group)
 {
 	struct sock_filter code[] = {
 		BPF_STMT(BPF_LD | BPF_IMM, NLMSG_SPACE(sizeof(struct rtmsg))),
@@ -123,12 +123,12 @@ static bool reading_begin(struct survey *survey)
 
 void survey_tend(struct survey *survey)
 {
-	if (!survey->news) {
-		survey->news = news_open(survey->group);
+	if (!survey->monitor) {
+		survey->monitor = monitor_open(survey->group);
 		survey->fresh = false;
 	}
-	while (survey->news &&
-	       (recv(survey->news, NULL, 0, 0) >= 0 || errno == ENOBUFS))
+	while (survey->monitor &&
+	       (recv(survey->monitor, NULL, 0, 0) >= 0 || errno == ENOBUFS))
 		survey->fresh = false;
 	if (!survey->fresh && !survey->reading)
 		survey->fresh = reading_begin(survey);

@@ -12,7 +12,7 @@
  * @group: its id
  * @done: takes the recipes out of @found, or leaves them
  * @found: so far
- * @news: a socket that hears of changes, or 0
+ * @monitor: a socket that hears of changes, or 0
  * @fresh: nothing has changed since the last reading began
  * @reading: the socket of the reading that is under way, or NULL
  */
@@ -21,7 +21,7 @@ struct survey {
 	__u32 group;
 	void (*done)(struct survey *survey);
 	struct recipes found;
-	int news;
+	int monitor;
 	bool fresh;
 	sd_event_source *reading;
 };

@@ -68,7 +68,7 @@ static bool is_on_dead_path(const struct task *task, __u32 id)
 	return is_among(&task->dead_paths, &nexthop.gateway);
 }
 
-/* Returns whether this is news. Somebody may have set the group anew. */
+/* Returns whether this is new. Somebody may have set the group anew. */
 static bool absence_note(const struct task *task, struct member member,
 			 size_t place)
 {
@@ -106,7 +106,8 @@ static bool gateway_find(const struct task *task, const struct nexthop *group)
 {
 	struct member *members = absences_room(&absences, group);
 	size_t n = absences_undo(&absences, group, members);
-	bool found = false, news = false, acts = task->purpose != PURPOSE_TRY;
+	bool found = false, changed = false;
+	bool acts = task->purpose != PURPOSE_TRY;
 	struct nexthop nexthop;
 	size_t i, others = 0;
 
@@ -119,9 +120,9 @@ static bool gateway_find(const struct task *task, const struct nexthop *group)
 			continue;
 		}
 		found = true;
-		news |= acts && absence_note(task, members[i], i);
+		changed |= acts && absence_note(task, members[i], i);
 	}
-	if (news)
+	if (changed)
 		notes_save();
 	for (i = 0; acts && i < others; i++)
 		found |= absence_end(task, members[i].id);
