@@ -22,7 +22,7 @@
 /* What is wanted: a detection time, or a rate, in seconds and per second; or
  * just a good profile
  */
-struct wish {
+struct want {
 	double detect;
 	double rate;
 	bool profile;
@@ -174,26 +174,26 @@ static bool is_too_early(const struct hb_tune_advice *a)
 	return d->span < DAY && (a->best.detect <= a->now.detect || !troubled);
 }
 
-static void choose(struct hb_tune_advice *a, const struct wish *wish)
+static void choose(struct hb_tune_advice *a, const struct want *want)
 {
 	__u64 most = longest_us(a->group, a->now.interval);
 	const struct hb_tune_model *m = &a->model;
 
-	if (wish->detect)
-		a->best = for_detect(m, wish->detect, most);
-	else if (!for_rate(m, wish->rate, wish->profile ? 3 : 2, most,
+	if (want->detect)
+		a->best = for_detect(m, want->detect, most);
+	else if (!for_rate(m, want->rate, want->profile ? 3 : 2, most,
 			   &a->best))
 		hb_warn("no setting that the kernel takes makes mistakes that rare");
-	if (!wish->profile)
+	if (!want->profile)
 		return;
-	a->profile = for_profile(m, wish->rate, most, &a->best);
+	a->profile = for_profile(m, want->rate, most, &a->best);
 	a->too_early = is_too_early(a);
 	if (a->too_early)
 		a->best = a->now;
 }
 
 static void tune_peer(struct hb *hb, const struct hb_rec *peer,
-		      const struct hb_list *events, const struct wish *wish)
+		      const struct hb_list *events, const struct want *want)
 {
 	const struct hb_rec *path = hb_tune_path(peer);
 	struct hb_tune_advice a = {
@@ -211,7 +211,7 @@ static void tune_peer(struct hb *hb, const struct hb_rec *peer,
 		return;
 	}
 	hb_tune_fit(&a.model, &d);
-	choose(&a, wish);
+	choose(&a, want);
 	hb_tune_print(hb, &a);
 }
 
@@ -268,25 +268,25 @@ static int read_detect(const struct hb_param *param, char *word, void *field)
 }
 
 static const struct hb_param words[] = {
-	{ "within", read_detect, offsetof(struct wish, detect) },
+	{ "within", read_detect, offsetof(struct want, detect) },
 	/* The word of version 0.1.0 */
-	{ "detect", read_detect, offsetof(struct wish, detect),
+	{ "detect", read_detect, offsetof(struct want, detect),
 	  HB_PARAM_ALIAS },
-	{ "mistakes", read_rate, offsetof(struct wish, rate) },
+	{ "mistakes", read_rate, offsetof(struct want, rate) },
 	{ }
 };
 
 /* [PEER] [within DUR | mistakes N/UNIT] */
 int hb_tune(struct hb *hb, int argc, char **argv)
 {
-	struct wish wish = { .rate = 1 / YEAR, .profile = argc < 2 };
+	struct want want = { .rate = 1 / YEAR, .profile = argc < 2 };
 	int code, named = argc % 2;
 	struct hb_list events = { };
 	bool needs_events = false;
 	size_t i;
 
 	hb->opts.given |= HB_OPT_STATS | HB_OPT_HISTOGRAM;
-	code = hb_params_parse(words, argc - named, argv + named, &wish,
+	code = hb_params_parse(words, argc - named, argv + named, &want,
 			       NULL) ?:
 	       hb_read(hb, HB_PEERS, "peer show", named ? argv[0] : NULL) ?:
 	       hb_read(hb, HB_GROUPS, "tune", NULL);
@@ -298,7 +298,7 @@ int hb_tune(struct hb *hb, int argc, char **argv)
 	if (!code) {
 		hb_out_array(&hb->out, NULL);
 		for (i = 0; i < hb->peers.n; i++)
-			tune_peer(hb, hb->peers.v[i], &events, &wish);
+			tune_peer(hb, hb->peers.v[i], &events, &want);
 		hb_out_array_end(&hb->out);
 	}
 	hb_list_free(&events);

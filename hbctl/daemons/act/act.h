@@ -37,7 +37,7 @@ struct job {
 
 /* Targets of a node in systemd, and what has to happen to each */
 enum target { TARGET_UP, TARGET_DOWN, TARGET_LEFT, TARGETS };
-enum wish { WISH_KEEP, WISH_START, WISH_STOP };
+enum want { WANT_KEEP, WANT_START, WANT_STOP };
 
 /**
  * struct node - a node of the file or the roster, or a service on one node
@@ -67,7 +67,7 @@ enum wish { WISH_KEEP, WISH_START, WISH_STOP };
  *	or 0
  * @jobs: its actions
  * @n_jobs: number of @jobs
- * @wish: the wish for its targets, not sent yet
+ * @want: the wanted state of its targets, not sent yet
  * @unsent: the targets that needed no stop, because systemd had not loaded them
  * @calls: that systemd has not answered
  */
@@ -89,7 +89,7 @@ struct node {
 	struct hb_addrs dead_paths;
 	struct job *jobs;
 	size_t n_jobs;
-	enum wish wish[TARGETS];
+	enum want want[TARGETS];
 	bool unsent[TARGETS];
 	unsigned int calls;
 };
@@ -205,7 +205,7 @@ void holder_end(const struct act *act);
 
 /* targets.c: the targets of systemd; without systemd, nothing happens. */
 void targets_open(struct act *act);
-void target_wish(struct node *node, enum target target, bool start);
+void target_want(struct node *node, enum target target, bool start);
 void targets_send(struct act *act);
 /* Start or stop the target of a group's holder. Returns false if it has to wait
  * for the next round.
@@ -227,7 +227,7 @@ void faults_of_units(struct act *act, char **units, size_t n);
 void faults_touch(struct act *act);
 
 /* addresses.c: what an action for this node may hit */
-struct aim addresses_find(const struct node *node, enum scope scope);
+struct selector addresses_find(const struct node *node, enum scope scope);
 /* Set @act->self. Returns an exit code. */
 int addresses_find_self(struct act *act);
 

@@ -55,19 +55,21 @@ static bool is_shared(const struct node *node, const struct hb_addr *addr,
 	return node->host->displaced || is_in_roster(act, node, addr);
 }
 
-struct aim addresses_find(const struct node *node, enum scope scope)
+struct selector addresses_find(const struct node *node, enum scope scope)
 {
-	struct aim aim = { .port = node_port(node), .round = node->act->round };
+	struct selector sel = {
+		.port = node_port(node), .round = node->act->round,
+	};
 	struct hb_contact all = contact_of(node->act, node->section);
 	unsigned int i;
 
 	for (i = 0; i < all.n; i++) {
 		if (scope != SCOPE_ALL && is_shared(node, &all.v[i], scope))
-			aim.spared = &all.v[i];
+			sel.spared = &all.v[i];
 		else
-			aim.addresses.v[aim.addresses.n++] = all.v[i];
+			sel.addresses.v[sel.addresses.n++] = all.v[i];
 	}
-	return aim;
+	return sel;
 }
 
 /* The name can come after the start of hb-act, and it matters only for sites.

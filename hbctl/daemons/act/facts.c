@@ -109,7 +109,7 @@ struct decision facts_judge_peer(const struct node *node,
 		.tcp_ms = TCP_UNASKED,
 	};
 	struct decision decision;
-	struct aim aim;
+	struct selector sel;
 	size_t i;
 
 	for (i = 0; i < view->peers.n; i++)
@@ -118,8 +118,8 @@ struct decision facts_judge_peer(const struct node *node,
 	decision = judge_death(&death);
 	if (decision.verdict == VERDICT_ASK_TCP) {
 		/* TCP from a shared address can be from the other node. */
-		aim = addresses_find(node, SCOPE_LASTING);
-		death.tcp_ms = tcp_silence(&aim);
+		sel = addresses_find(node, SCOPE_LASTING);
+		death.tcp_ms = tcp_silence(&sel);
 		decision = judge_death(&death);
 	}
 	free(peers);
@@ -138,7 +138,7 @@ struct decision facts_judge_member(const struct node *node,
 	const struct hb_listed *each;
 	struct decision decision;
 	const struct node *other;
-	struct aim aim;
+	struct selector sel;
 
 	hb_for_each(each, roster->v, roster->n) {
 		if (each->state != HB_ROSTER_DOWN)
@@ -151,8 +151,8 @@ struct decision facts_judge_member(const struct node *node,
 	decision = judge_hearsay(&death);
 	if (decision.verdict != VERDICT_ASK_TCP)
 		return decision;
-	aim = addresses_find(node, SCOPE_LASTING);
-	death.tcp_ms = tcp_silence(&aim);
+	sel = addresses_find(node, SCOPE_LASTING);
+	death.tcp_ms = tcp_silence(&sel);
 	return judge_hearsay(&death);
 }
 

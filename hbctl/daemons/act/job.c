@@ -188,7 +188,7 @@ static struct task task_of(struct job *job, enum purpose purpose)
 		.heard = node->host->up_round == node->act->round,
 		.dry_run = node->act->dry_run,
 		.sample = node->act->cluster.members.engine,
-		.aim = addresses_find(node, scope),
+		.sel = addresses_find(node, scope),
 		.dead_paths = job_has_dead_paths(job) ? node->dead_paths :
 							(struct hb_addrs){ },
 		.job = job,
@@ -221,11 +221,11 @@ void job_start(struct job *job, bool down)
 		return;
 	}
 	task = task_of(job, PURPOSE_ACT);
-	if (task.aim.spared && down)
+	if (task.sel.spared && down)
 		journal_say(JOURNAL_WITHHELD, name,
 			    "%s for %s spares %s, because another node has this address too",
-			    TEXT(job), name, HB_ADDR(task.aim.spared));
-	if (!task.aim.addresses.n && down)
+			    TEXT(job), name, HB_ADDR(task.sel.spared));
+	if (!task.sel.addresses.n && down)
 		return;
 	if (act->dry_run) {
 		if (down || job->in_force || task.dead_paths.n)
@@ -284,7 +284,7 @@ static void job_keep(struct job *job)
 {
 	struct task task = task_of(job, PURPOSE_KEEP);
 
-	if (task.aim.addresses.n)
+	if (task.sel.addresses.n)
 		task_run(&task);
 }
 
@@ -322,7 +322,7 @@ static void job_try(struct job *job)
 					   "%s does not report the service %s; copy the file there, and apply it",
 					   job->node->host->name,
 					   job->node->service->name));
-	else if (task.aim.addresses.n)
+	else if (task.sel.addresses.n)
 		task_run(&task);
 	else
 		trial_end(&task, OUTCOME_NONE);

@@ -57,7 +57,7 @@ void mark_busy_update(const struct node *node)
 	unsigned int i;
 
 	for (i = 0; i < TARGETS; i++)
-		busy |= node->wish[i] != WISH_KEEP;
+		busy |= node->want[i] != WANT_KEEP;
 	for_each_job(job, node) {
 		busy |= job->runs;
 		retry |= job->retry_ns;

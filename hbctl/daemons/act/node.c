@@ -17,8 +17,8 @@ static void node_become(struct node *node, enum node_state state)
 	jobs_run(node);
 	mark_set(node, MARK_ALIVE, alive);
 	mark_set(node, MARK_DEAD, !alive);
-	target_wish(node, TARGET_UP, alive);
-	target_wish(node, TARGET_DOWN, !alive);
+	target_want(node, TARGET_UP, alive);
+	target_want(node, TARGET_DOWN, !alive);
 	targets_send(node->act);
 	mark_set(node, MARK_OUT, false);
 	mark_busy_update(node);
@@ -41,7 +41,7 @@ void node_left(struct node *node, bool left)
 	node->left = left;
 	mark_set(node, MARK_BUSY, true);
 	mark_set(node, MARK_LEFT, left);
-	target_wish(node, TARGET_LEFT, left);
+	target_want(node, TARGET_LEFT, left);
 	targets_send(node->act);
 	mark_busy_update(node);
 }

@@ -26,7 +26,7 @@
  * struct targets - what hb-act knows of systemd
  * @systemd: the connection
  * @calls: the number of calls for nodes that systemd has not answered
- * @listing: the question for the targets has no answer yet, so wishes wait
+ * @listing: the question for the targets has no answer yet, so changes wait
  * @outdated: units have changed since that question
  * @used: the names of targets that have units, for tsearch()
  * @loaded: those that systemd has loaded since hb-act began
@@ -210,7 +210,7 @@ static int on_unit_new(sd_bus_message *msg, void *data, sd_bus_error *error)
 	node = table_find(act, instance_of(name, unit));
 	for (unsigned int i = 0; node && i < TARGETS; i++)
 		if (node->unsent[i] && !strcmp(unit_name(node, i, unit), name))
-			target_wish(node, i, false);
+			target_want(node, i, false);
 	targets_send(act);
 	return 0;
 }
@@ -302,13 +302,13 @@ static bool needs_start(struct targets *targets, const char *unit)
 	       is_used(targets, unit);
 }
 
-static void wish_send(struct node *node, enum target target)
+static void want_send(struct node *node, enum target target)
 {
 	struct targets *targets = node->act->targets;
 	char unit[HB_FMT_SIZE];
 
 	unit_name(node, target, unit);
-	if (node->wish[target] == WISH_STOP) {
+	if (node->want[target] == WANT_STOP) {
 		set_remove(&targets->active, unit);
 		node->unsent[target] = !is_used(targets, unit) &&
 				       !tfind(unit, &targets->loaded, compare);
@@ -317,19 +317,19 @@ static void wish_send(struct node *node, enum target target)
 	} else if (needs_start(targets, unit)) {
 		unit_call(node, "StartUnit", unit);
 	}
-	node->wish[target] = WISH_KEEP;
+	node->want[target] = WANT_KEEP;
 	mark_busy_update(node);
 }
 
-static void wishes_send(struct act *act, enum wish wish)
+static void wants_send(struct act *act, enum want want)
 {
 	struct node *node;
 	unsigned int i;
 
 	for_each_node(node, act)
 		for (i = 0; i < TARGETS && act->targets->calls < CALLS_MAX; i++)
-			if (node->wish[i] == wish)
-				wish_send(node, i);
+			if (node->want[i] == want)
+				want_send(node, i);
 }
 
 /* systemd would start a target later if it got a stop at the same time. */
@@ -337,16 +337,16 @@ void targets_send(struct act *act)
 {
 	if (!act->targets || act->daemon->starting || act->targets->listing)
 		return;
-	wishes_send(act, WISH_START);
+	wants_send(act, WANT_START);
 	if (!act->targets->calls)
-		wishes_send(act, WISH_STOP);
+		wants_send(act, WANT_STOP);
 }
 
-void target_wish(struct node *node, enum target target, bool start)
+void target_want(struct node *node, enum target target, bool start)
 {
 	node->unsent[target] = false;
 	if (node->act->targets)
-		node->wish[target] = start ? WISH_START : WISH_STOP;
+		node->want[target] = start ? WANT_START : WANT_STOP;
 }
 
 static int on_holder_answer(sd_bus_message *msg, void *data,

@@ -24,13 +24,13 @@ enum scope {
 };
 
 /**
- * struct aim - what an action hits
+ * struct selector - what an action hits
  * @addresses: the addresses of the node
  * @spared: a shared address that is left out, or NULL
  * @port: the port of the service, or 0 for all ports
  * @round: the present one. What the kernel says holds for one round.
  */
-struct aim {
+struct selector {
 	struct hb_addrs addresses;
 	const struct hb_addr *spared;
 	unsigned int port;
@@ -73,7 +73,7 @@ enum outcome {
  * @heard: the node itself is up
  * @dry_run: change nothing
  * @sample: the other tasks cover only some of the nodes, as in a ring
- * @aim: the target for the scope of the action; it has at least one address
+ * @sel: the selector for the scope of the action; it has at least one address
  * @dead_paths: for TRIGGER_NOT_UP, the addresses at which a peer that is up
  *	does not answer. The action is to be in force for these.
  * @why: the reason for OUTCOME_IDLE and OUTCOME_FAILED
@@ -86,7 +86,7 @@ struct task {
 	const char *const *arg;
 	const char *name, *node;
 	bool down, was_down, inherited, answers, drains, heard, dry_run, sample;
-	struct aim aim;
+	struct selector sel;
 	struct hb_addrs dead_paths;
 	char why[HB_FMT_SIZE];
 	bool waited;
@@ -145,13 +145,14 @@ enum tcp_kind {
 #define ANY_USER	((uid_t)-1)
 
 /* tcp-abort.c: milliseconds since anything came from there over TCP, or -1 */
-long long tcp_silence(const struct aim *aim);
-/* Find the connections that @user has with one address of @aim, and with @port
+long long tcp_silence(const struct selector *sel);
+/* Find the connections that @user has with one address of @sel, and with @port
  * unless that is 0. Abort those of @kinds, and return the kinds that they all
  * have then.
  */
-unsigned int tcp_abort_user(const struct aim *aim, const struct hb_addr *addr,
-			    unsigned int port, uid_t user, unsigned int kinds);
+unsigned int tcp_abort_user(const struct selector *sel,
+			    const struct hb_addr *addr, unsigned int port,
+			    uid_t user, unsigned int kinds);
 /* When hb-act has last aborted a connection, or 0 */
 __u64 tcp_aborted_ns(void);
 /* Search the connections again, although the round is the same. */

@@ -12,8 +12,8 @@
 
 #define NAME_SIZE	(HB_BIRD_NAME_MAX + HB_NAME_MAX + 1)
 
-struct errand {
-	struct errand *next;
+struct request {
+	struct request *next;
 	struct task task;
 };
 
@@ -24,14 +24,14 @@ struct errand {
  * @next: the next socket in the list of all
  * @path: its path, as in the file
  * @wrong: what is wrong with @path, or NULL
- * @errands: the first one is under way
+ * @requests: the first one is under way
  * @line: its command
  */
 struct bird {
 	struct inquiry inquiry;
 	struct bird *next;
 	const char *path, *wrong;
-	struct errand *errands;
+	struct request *requests;
 	char line[NAME_SIZE + 32];
 };
 
@@ -42,9 +42,9 @@ static const char *protocol_of(const struct task *task, char name[NAME_SIZE])
 
 #define PROTOCOL(task)	protocol_of(task, (char[NAME_SIZE]) { })
 
-static void errand_begin(struct bird *bird)
+static void request_begin(struct bird *bird)
 {
-	const struct task *task = &bird->errands->task;
+	const struct task *task = &bird->requests->task;
 
 	snprintf(bird->line, sizeof(bird->line), "%s \"%s\"\n",
 		 task->purpose == PURPOSE_TRY ? "show protocols" : "restart",
@@ -94,17 +94,17 @@ static enum outcome reply_judge(struct task *task, const char *reply)
 static void on_reply(struct inquiry *inquiry, char *reply, int err)
 {
 	struct bird *bird = (struct bird *)inquiry;
-	struct errand *errand = bird->errands;
-	struct task *task = &errand->task;
+	struct request *request = bird->requests;
+	struct task *task = &request->task;
 	enum outcome outcome = reply ? reply_judge(task, reply) :
 				       error_judge(bird, task, err);
 
 	free(reply);
-	bird->errands = errand->next;
-	if (bird->errands)
-		errand_begin(bird);
+	bird->requests = request->next;
+	if (bird->requests)
+		request_begin(bird);
 	task->report(task, outcome);
-	free(errand);
+	free(request);
 }
 
 static bool is_whole(const char *reply, size_t len)
@@ -135,16 +135,16 @@ static struct bird *bird_need(struct daemon *daemon, const char *path)
 static void bird_submit(struct daemon *daemon, const struct task *task)
 {
 	struct bird *bird = bird_need(daemon, task->arg[0]);
-	struct errand *errand = hb_need(malloc(sizeof(*errand)));
-	struct errand **at = &bird->errands;
+	struct request *request = hb_need(malloc(sizeof(*request)));
+	struct request **at = &bird->requests;
 
-	while (*at && (at == &bird->errands || task->purpose == PURPOSE_TRY ||
+	while (*at && (at == &bird->requests || task->purpose == PURPOSE_TRY ||
 		       (*at)->task.purpose != PURPOSE_TRY))
 		at = &(*at)->next;
-	*errand = (struct errand){ *at, *task };
-	*at = errand;
-	if (errand == bird->errands)
-		errand_begin(bird);
+	*request = (struct request){ *at, *task };
+	*at = request;
+	if (request == bird->requests)
+		request_begin(bird);
 }
 
 const struct action_ops bird_action = {

@@ -19,43 +19,43 @@
 #define ABORTS_MAX	4
 
 /* The clients of a living last server would only connect to it again. */
-static bool is_put_off(unsigned int wish)
+static bool is_put_off(unsigned int want)
 {
-	return (wish & WISH_LAST) && (wish & WISH_HEARD) && !(wish & WISH_CUT);
+	return (want & WANT_LAST) && (want & WANT_HEARD) && !(want & WANT_CUT);
 }
 
-unsigned int close_orders(const struct haproxy_server *server,
-			  struct note *note, unsigned int wish,
-			  unsigned int orders)
+unsigned int close_cmds(const struct haproxy_server *server,
+			struct note *note, unsigned int want,
+			unsigned int cmds)
 {
-	if (orders & ORDER(CLOSE)) {
+	if (cmds & CMD(CLOSE)) {
 		note->flags |= NOTE_CLOSE;
 		note->aborts = 0;
-		note->close_ns = wish & WISH_CUT ? 0 : hb_deadline(DRAIN_NS);
-	} else if ((server->up && !server->maint && !(wish & WISH_LAST)) ||
+		note->close_ns = want & WANT_CUT ? 0 : hb_deadline(DRAIN_NS);
+	} else if ((server->up && !server->maint && !(want & WANT_LAST)) ||
 		   (note->flags & NOTE_GONE)) {
 		note->flags &= ~NOTE_CLOSE;
-	} else if (is_put_off(wish) ||
-		   (!note->close_ns && !(wish & WISH_CUT))) {
+	} else if (is_put_off(want) ||
+		   (!note->close_ns && !(want & WANT_CUT))) {
 		/* The file of the last hb-act does not have the time. */
 		note->close_ns = hb_deadline(DRAIN_NS);
 	}
 	if (!(note->flags & NOTE_CLOSE) ||
 	    note->close_ns > hb_clock_ns(CLOCK_MONOTONIC))
-		return orders & ~ORDER(CLOSE);
-	return orders | (note->aborts ? ORDER(COUNT) : ORDER(CLOSE));
+		return cmds & ~CMD(CLOSE);
+	return cmds | (note->aborts ? CMD(COUNT) : CMD(CLOSE));
 }
 
 /* The action tcp-abort may have come first. Without a port, root cannot be told
  * from its logins on that node, so it counts as an unknown user.
  */
 unsigned int close_abort(const struct haproxy_server *server, struct note *note,
-			 const struct pass_wish *wish, uid_t user)
+			 const struct pass_want *want, uid_t user)
 {
 	bool known = user != ANY_USER && (user || server->port);
 	unsigned int kinds = (known ? CONN_OPEN : 0) |
-			     (wish->flags & WISH_LAST ? 0 : CONN_OPENING);
-	unsigned int found = tcp_abort_user(wish->aim, &server->addr,
+			     (want->flags & WANT_LAST ? 0 : CONN_OPENING);
+	unsigned int found = tcp_abort_user(want->sel, &server->addr,
 					    server->port,
 					    known ? user : ANY_USER, kinds);
 
@@ -77,10 +77,10 @@ static bool close_end(struct note *note)
  * and have no socket a moment later, so a single count proves nothing.
  */
 static bool last_counted(const struct haproxy_server *server, struct note *note,
-			 const struct pass_wish *wish, uid_t user)
+			 const struct pass_want *want, uid_t user)
 {
 	unsigned int found = note->reached ? 0 :
-			     close_abort(server, note, wish, user);
+			     close_abort(server, note, want, user);
 
 	if (note->reached || found == CONN_OPENING)
 		return close_end(note);
@@ -88,14 +88,14 @@ static bool last_counted(const struct haproxy_server *server, struct note *note,
 }
 
 bool close_counted(const struct haproxy_server *server, struct note *note,
-		   const struct pass_wish *wish, uid_t user, bool has_sessions)
+		   const struct pass_want *want, uid_t user, bool has_sessions)
 {
 	if (!has_sessions)
 		return close_end(note);
-	if (wish->flags & WISH_LAST)
-		return last_counted(server, note, wish, user);
+	if (want->flags & WANT_LAST)
+		return last_counted(server, note, want, user);
 	if (note->aborts < ABORTS_MAX &&
-	    (close_abort(server, note, wish, user) & CONN_ABORTED))
+	    (close_abort(server, note, want, user) & CONN_ABORTED))
 		return false;
 	return note->reached ? close_end(note) : true;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* A pass ends only with a list that needs no orders, so all is read back.
+/* A pass ends only with a list that needs no commands, so all is read back.
  *
  * The time for that list grows with HAProxy's configuration. So a new action
  * first takes its servers from the last list, asks whether each still has its
@@ -16,24 +16,24 @@
 /* A server with "track" needs three, and a check that is under way one more. */
 #define STEPS_MAX	5
 
-struct pass_order {
-	enum order order;
+struct pass_cmd {
+	enum cmd cmd;
 	const struct haproxy_server *server;
 	struct note *note;
 };
 
 /* The words before and after the server */
-static const char *const commands[ORDERS][2] = {
-	[ORDER_PAUSE_CHECK] = { "disable health", "" },
-	[ORDER_PAUSE_AGENT] = { "disable agent", "" },
-	[ORDER_DOWN] = { "set server", " health down" },
-	[ORDER_MAINT] = { "set server", " state maint" },
-	[ORDER_RESUME_CHECK] = { "enable health", "" },
-	[ORDER_RESUME_AGENT] = { "enable agent", "" },
-	[ORDER_UP] = { "set server", " health up" },
-	[ORDER_READY] = { "set server", " state ready" },
-	[ORDER_DRAIN] = { "set server", " state drain" },
-	[ORDER_SHUTDOWN] = { "shutdown sessions server", "" },
+static const char *const cmd_words[CMDS][2] = {
+	[CMD_PAUSE_CHECK] = { "disable health", "" },
+	[CMD_PAUSE_AGENT] = { "disable agent", "" },
+	[CMD_DOWN] = { "set server", " health down" },
+	[CMD_MAINT] = { "set server", " state maint" },
+	[CMD_RESUME_CHECK] = { "enable health", "" },
+	[CMD_RESUME_AGENT] = { "enable agent", "" },
+	[CMD_UP] = { "set server", " health up" },
+	[CMD_READY] = { "set server", " state ready" },
+	[CMD_DRAIN] = { "set server", " state drain" },
+	[CMD_SHUTDOWN] = { "shutdown sessions server", "" },
 };
 
 /* Without its notes, hb-act still acts. Only its successor would lack them. */
@@ -58,7 +58,7 @@ static void notes_settle(struct pass *pass)
 		if (!notes_get(&pass->notes, pass->servers.v[i].name))
 			continue;
 		note = notes_need(&pass->notes, pass->servers.v[i].name);
-		note->flags = server_note_after(pass->wishes[i].flags,
+		note->flags = server_note_after(pass->wants[i].flags,
 						note->flags);
 	}
 	for (note = pass->notes.first; note; note = note->next)
@@ -70,11 +70,11 @@ static void notes_settle(struct pass *pass)
 static void list_free(struct pass *pass)
 {
 	free(pass->servers.v);
-	free(pass->wishes);
+	free(pass->wants);
 	free(pass->backends);
 	free(pass->list);
 	pass->servers = (struct haproxy_servers){ };
-	pass->wishes = NULL;
+	pass->wants = NULL;
 	pass->backends = NULL;
 	pass->list = NULL;
 	pass->spares = false;
@@ -120,45 +120,45 @@ static bool has_moved(struct pass *pass, const struct haproxy_server *server)
 	       !hb_addr_same(was, &server->addr);
 }
 
-static struct pass_wish *wish_for(const struct pass *pass,
+static struct pass_want *want_for(const struct pass *pass,
 				  const struct haproxy_server *server)
 {
-	return &pass->wishes[server - pass->servers.v];
+	return &pass->wants[server - pass->servers.v];
 }
 
-/* In a hurry, the server of a new action can have come up since the list. */
+/* On the fast path, a new action's server can have come up since the list. */
 static void backends_count(struct pass *pass)
 {
 	const struct haproxy_server *server;
 	struct pass_backend *backend;
-	unsigned int wish;
+	unsigned int want;
 
 	memset(pass->backends, 0, pass->servers.backends * sizeof(*backend));
 	hb_for_each(server, pass->servers.v, pass->servers.n) {
 		backend = &pass->backends[server->backend];
-		wish = wish_for(pass, server)->flags;
-		if (wish & WISH_DOWN)
+		want = want_for(pass, server)->flags;
+		if (want & WANT_DOWN)
 			backend->covered++;
-		else if (wish & WISH_EARLIER)
+		else if (want & WANT_EARLIER)
 			backend->covered += server->usable;
 		else
 			backend->others += server->usable;
 	}
 }
 
-static void order_add(struct pass *pass, enum order order,
-		      const struct haproxy_server *server)
+static void cmd_add(struct pass *pass, enum cmd cmd,
+		    const struct haproxy_server *server)
 {
-	*hb_append(pass->orders, pass->n_orders) = (struct pass_order){
-		order, server, notes_need(&pass->notes, server->name),
+	*hb_append(pass->cmds, pass->n_cmds) = (struct pass_cmd){
+		cmd, server, notes_need(&pass->notes, server->name),
 	};
 }
 
-static void orders_clear(struct pass *pass)
+static void cmds_clear(struct pass *pass)
 {
-	free(pass->orders);
-	pass->orders = NULL;
-	pass->n_orders = 0;
+	free(pass->cmds);
+	pass->cmds = NULL;
+	pass->n_cmds = 0;
 	pass->sent = 0;
 	pass->answered = 0;
 }
@@ -176,33 +176,33 @@ static void spared_tell(struct pass *pass, const struct haproxy_server *server,
 static bool server_tend(struct pass *pass, const struct haproxy_server *server)
 {
 	unsigned int flags = notes_get(&pass->notes, server->name);
-	unsigned int wish, orders, i;
+	unsigned int want, cmds, i;
 	struct note *note;
 
 	if (has_moved(pass, server))
-		wish_for(pass, server)->flags |= WISH_BACK;
+		want_for(pass, server)->flags |= WANT_BACK;
 	if (!pass->backends[server->backend].others)
-		wish_for(pass, server)->flags |= WISH_LAST;
-	wish = wish_for(pass, server)->flags;
-	orders = server_orders(server, wish, flags);
-	if (pass->dry_run || (!orders && !(wish & WISH_DOWN)))
+		want_for(pass, server)->flags |= WANT_LAST;
+	want = want_for(pass, server)->flags;
+	cmds = server_cmds(server, want, flags);
+	if (pass->dry_run || (!cmds && !(want & WANT_DOWN)))
 		return false;
 	note = notes_need(&pass->notes, server->name);
-	note->flags = server_note_before(server, wish, flags, orders);
-	if (wish & WISH_DOWN) {
+	note->flags = server_note_before(server, want, flags, cmds);
+	if (want & WANT_DOWN) {
 		note_place(note, &server->addr);
-		orders = close_orders(server, note, wish, orders);
+		cmds = close_cmds(server, note, want, cmds);
 	}
-	if ((wish & WISH_LAST) && (note->flags & NOTE_SPARED) && server->up)
+	if ((want & WANT_LAST) && (note->flags & NOTE_SPARED) && server->up)
 		spared_tell(pass, server, flags);
-	for (i = 0; i < ORDERS; i++)
-		if (orders >> i & 1)
-			order_add(pass, i, server);
-	return orders & ~(ORDER(CLOSE) | ORDER(COUNT));
+	for (i = 0; i < CMDS; i++)
+		if (cmds >> i & 1)
+			cmd_add(pass, i, server);
+	return cmds & ~(CMD(CLOSE) | CMD(COUNT));
 }
 
 /* Returns a server whose state has to change, or NULL. */
-static const struct haproxy_server *orders_make(struct pass *pass)
+static const struct haproxy_server *cmds_make(struct pass *pass)
 {
 	const struct haproxy_server *server, *wrong = NULL;
 
@@ -220,54 +220,54 @@ static void looks_make(struct pass *pass)
 
 	if (!pass->servers.n)
 		return;
-	memset(pass->wishes, 0, pass->servers.n * sizeof(*pass->wishes));
-	pass->hurries = pass->hurry(pass);
-	if (!pass->hurries)
+	memset(pass->wants, 0, pass->servers.n * sizeof(*pass->wants));
+	pass->fast = pass->fast_want(pass);
+	if (!pass->fast)
 		return;
 	backends_count(pass);
 	hb_for_each(server, pass->servers.v, pass->servers.n)
-		if (wish_for(pass, server)->aim)
-			order_add(pass, ORDER_LOOK, server);
+		if (want_for(pass, server)->sel)
+			cmd_add(pass, CMD_LOOK, server);
 }
 
-/* In a hurry, the connections that the judge has found are enough. The others
- * end after the next list.
+/* On the fast path, the connections that the judge has found are enough. The
+ * others end after the next list.
  */
 static void closes_run(struct pass *pass)
 {
-	const struct pass_order *order;
+	const struct pass_cmd *cmd;
 
-	if (pass->n_orders && !pass->hurries)
+	if (pass->n_cmds && !pass->fast)
 		tcp_forget();
-	hb_for_each(order, pass->orders, pass->n_orders)
-		if (order->order == ORDER_CLOSE)
-			close_abort(order->server, order->note,
-				    wish_for(pass, order->server),
+	hb_for_each(cmd, pass->cmds, pass->n_cmds)
+		if (cmd->cmd == CMD_CLOSE)
+			close_abort(cmd->server, cmd->note,
+				    want_for(pass, cmd->server),
 				    pass->haproxy.user);
 }
 
-static size_t order_print(const struct pass_order *order, char *at, size_t size)
+static size_t cmd_print(const struct pass_cmd *cmd, char *at, size_t size)
 {
-	const struct haproxy_server *server = order->server;
+	const struct haproxy_server *server = cmd->server;
 
-	if (order->order == ORDER_CLOSE)
+	if (cmd->cmd == CMD_CLOSE)
 		return 0;
-	if (order->order == ORDER_LOOK || order->order == ORDER_COUNT)
+	if (cmd->cmd == CMD_LOOK || cmd->cmd == CMD_COUNT)
 		return snprintf(at, size, HAPROXY_STAT ";", server->backend_id,
 				server->id);
-	return snprintf(at, size, "%s %s%s;", commands[order->order][0],
-			server->name, commands[order->order][1]);
+	return snprintf(at, size, "%s %s%s;", cmd_words[cmd->cmd][0],
+			server->name, cmd_words[cmd->cmd][1]);
 }
 
-/* Returns false if no order is left. */
+/* Returns false if no command is left. */
 static bool line_fill(struct pass *pass)
 {
 	size_t len = 0;
 
-	while (pass->sent < pass->n_orders &&
+	while (pass->sent < pass->n_cmds &&
 	       len + HAPROXY_NAME_MAX + 64 < sizeof(pass->line))
-		len += order_print(&pass->orders[pass->sent++],
-				   pass->line + len, sizeof(pass->line) - len);
+		len += cmd_print(&pass->cmds[pass->sent++],
+				 pass->line + len, sizeof(pass->line) - len);
 	if (len)
 		pass->line[len - 1] = '\n';
 	return len;
@@ -276,19 +276,19 @@ static bool line_fill(struct pass *pass)
 static void on_list(struct inquiry *haproxy, char *reply, int err);
 static void on_answers(struct inquiry *haproxy, char *reply, int err);
 
-/* Send the next orders, or else ask for the list. */
+/* Send the next commands, or else ask for the list. */
 static void next_ask(struct pass *pass)
 {
-	bool orders = line_fill(pass);
+	bool cmds = line_fill(pass);
 
-	if (!orders) {
+	if (!cmds) {
 		closes_run(pass);
-		orders_clear(pass);
+		cmds_clear(pass);
 		looks_make(pass);
-		orders = line_fill(pass);
+		cmds = line_fill(pass);
 	}
-	pass->haproxy.answered = orders ? on_answers : on_list;
-	inquiry_ask(&pass->haproxy, orders ? pass->line : HAPROXY_LIST);
+	pass->haproxy.answered = cmds ? on_answers : on_list;
+	inquiry_ask(&pass->haproxy, cmds ? pass->line : HAPROXY_LIST);
 }
 
 static void on_list(struct inquiry *haproxy, char *reply, int err)
@@ -310,19 +310,19 @@ static void on_list(struct inquiry *haproxy, char *reply, int err)
 		pass_end(pass, why);
 		return;
 	}
-	pass->wishes = hb_need(calloc(pass->servers.n + 1,
-				      sizeof(*pass->wishes)));
+	pass->wants = hb_need(calloc(pass->servers.n + 1,
+				     sizeof(*pass->wants)));
 	pass->backends = hb_need(calloc(pass->servers.backends + 1,
 					sizeof(*pass->backends)));
-	pass->hurries = false;
-	pass->wish(pass);
-	differs = orders_make(pass);
+	pass->fast = false;
+	pass->want(pass);
+	differs = cmds_make(pass);
 	if (differs && ++pass->steps >= STEPS_MAX) {
 		snprintf(why, sizeof(why),
 			 "HAProxy does not keep the state of %s",
 			 differs->name);
 		pass_end(pass, why);
-	} else if (pass->n_orders) {
+	} else if (pass->n_cmds) {
 		next_ask(pass);
 	} else {
 		pass_end(pass, NULL);
@@ -330,35 +330,35 @@ static void on_list(struct inquiry *haproxy, char *reply, int err)
 }
 
 /* If the backend may have no other server, the next list decides. */
-static void look_take(struct pass *pass, struct pass_order order, char **rest)
+static void look_take(struct pass *pass, struct pass_cmd cmd, char **rest)
 {
-	struct haproxy_stat stat = haproxy_stat_next(rest, order.server);
-	struct pass_wish *wish = wish_for(pass, order.server);
+	struct haproxy_stat stat = haproxy_stat_next(rest, cmd.server);
+	struct pass_want *want = want_for(pass, cmd.server);
 
 	if (!stat.up)
 		return;
-	if (stat.usable <= pass->backends[order.server->backend].covered) {
-		wish->flags |= WISH_LAST;
-		if (wish->flags & WISH_CUT)
-			order_add(pass, ORDER_CLOSE, order.server);
+	if (stat.usable <= pass->backends[cmd.server->backend].covered) {
+		want->flags |= WANT_LAST;
+		if (want->flags & WANT_CUT)
+			cmd_add(pass, CMD_CLOSE, cmd.server);
 		return;
 	}
-	order.note->flags = server_note_before(order.server, WISH_DOWN,
-					       order.note->flags, ORDER(DOWN));
-	note_place(order.note, &order.server->addr);
-	order_add(pass, ORDER_DOWN, order.server);
+	cmd.note->flags = server_note_before(cmd.server, WANT_DOWN,
+					     cmd.note->flags, CMD(DOWN));
+	note_place(cmd.note, &cmd.server->addr);
+	cmd_add(pass, CMD_DOWN, cmd.server);
 }
 
-static void count_take(struct pass *pass, struct pass_order order, char **rest)
+static void count_take(struct pass *pass, struct pass_cmd cmd, char **rest)
 {
-	if (close_counted(order.server, order.note,
-			  wish_for(pass, order.server), pass->haproxy.user,
-			  !haproxy_stat_next(rest, order.server).idle))
-		order_add(pass, ORDER_SHUTDOWN, order.server);
+	if (close_counted(cmd.server, cmd.note,
+			  want_for(pass, cmd.server), pass->haproxy.user,
+			  !haproxy_stat_next(rest, cmd.server).idle))
+		cmd_add(pass, CMD_SHUTDOWN, cmd.server);
 }
 
 /* Returns NULL, or the text of a refusal. */
-static const char *answer_take(struct pass *pass, struct pass_order order,
+static const char *answer_take(struct pass *pass, struct pass_cmd cmd,
 			       char **rest)
 {
 	static const unsigned int learned[] = {
@@ -371,34 +371,34 @@ static const char *answer_take(struct pass *pass, struct pass_order order,
 
 	if (answer == HAPROXY_REFUSED)
 		return text;
-	if (order.order == ORDER_SHUTDOWN)
-		order.note->flags &= ~NOTE_CLOSE;
+	if (cmd.cmd == CMD_SHUTDOWN)
+		cmd.note->flags &= ~NOTE_CLOSE;
 	else
-		order.note->flags |= learned[answer];
-	if (pass->hurries && answer == HAPROXY_DONE &&
-	    wish_for(pass, order.server)->flags & WISH_CUT)
-		order_add(pass, ORDER_CLOSE, order.server);
+		cmd.note->flags |= learned[answer];
+	if (pass->fast && answer == HAPROXY_DONE &&
+	    want_for(pass, cmd.server)->flags & WANT_CUT)
+		cmd_add(pass, CMD_CLOSE, cmd.server);
 	return NULL;
 }
 
-/* An answer can cause another order. Returns NULL, or the text of a refusal. */
+/* An answer can cause another command. Returns NULL, or a refusal's text. */
 static const char *answers_take(struct pass *pass, char *rest)
 {
 	const char *refusal = NULL;
-	struct pass_order order;
+	struct pass_cmd cmd;
 
-	if (!pass->hurries)
+	if (!pass->fast)
 		tcp_forget();
 	while (!refusal && pass->answered < pass->sent) {
-		order = pass->orders[pass->answered++];
-		if (order.order == ORDER_LOOK)
-			look_take(pass, order, &rest);
-		else if (order.order == ORDER_COUNT)
-			count_take(pass, order, &rest);
-		else if (order.order != ORDER_CLOSE)
-			refusal = answer_take(pass, order, &rest);
+		cmd = pass->cmds[pass->answered++];
+		if (cmd.cmd == CMD_LOOK)
+			look_take(pass, cmd, &rest);
+		else if (cmd.cmd == CMD_COUNT)
+			count_take(pass, cmd, &rest);
+		else if (cmd.cmd != CMD_CLOSE)
+			refusal = answer_take(pass, cmd, &rest);
 	}
-	if (pass->hurries && pass->sent < pass->n_orders)
+	if (pass->fast && pass->sent < pass->n_cmds)
 		notes_keep(pass);
 	return refusal;
 }
@@ -426,6 +426,6 @@ void pass_begin(struct pass *pass)
 	pass->runs = true;
 	pass->err = 0;
 	pass->steps = 0;
-	orders_clear(pass);
+	cmds_clear(pass);
 	next_ask(pass);
 }

@@ -19,48 +19,49 @@ struct pass_backend {
 };
 
 /**
- * struct pass - lists the servers and sends orders, until no order is missing
+ * struct pass - lists the servers and sends commands, until none is missing
  * @haproxy: the socket; it stands first, so that both have one address
  * @notes: what hb-act has done
- * @wish: fills @wishes, whenever there is a new list of @servers
- * @hurry: fills them for the actions that have begun since that list or its own
- *	last call, and returns whether there are any. Others give WISH_EARLIER.
+ * @want: fills @wants, whenever there is a new list of @servers
+ * @fast_want: fills them for the actions that have begun since that list or its
+ *	own last call, and returns whether there are any. The older actions give
+ *	WANT_EARLIER.
  * @ended: gets NULL if all servers are as wanted, or else the reason
- * @dry_run: send no orders
+ * @dry_run: send no commands
  * @runs: the pass has begun, and not ended
- * @hurries: the orders come from @hurry
+ * @fast: the commands come from @fast_want
  * @spares: a server of the last list is up only because it is the last one
  * @err: the errno with which the socket has failed, or 0
  * @servers: the last list, also of an earlier pass
- * @wishes: the wish for each of those servers
- * @backends: what the wishes leave of each of their backends
+ * @wants: the wanted state of each of those servers
+ * @backends: what @wants leave of each of their backends
  * @list: the text of @servers
- * @steps: lists since the last new wish
- * @orders: the orders of this step
- * @n_orders: their number
+ * @steps: lists since the last new request
+ * @cmds: the commands of this step
+ * @n_cmds: their number
  * @sent: those that HAProxy has got
  * @answered: those that it has answered
- * @line: the orders in between
+ * @line: the commands in between
  */
 struct pass {
 	struct inquiry haproxy;
 	struct notes notes;
-	void (*wish)(struct pass *pass);
-	bool (*hurry)(struct pass *pass);
+	void (*want)(struct pass *pass);
+	bool (*fast_want)(struct pass *pass);
 	void (*ended)(struct pass *pass, const char *why);
-	bool dry_run, runs, hurries, spares;
+	bool dry_run, runs, fast, spares;
 	int err;
 	struct haproxy_servers servers;
-	struct pass_wish *wishes;
+	struct pass_want *wants;
 	struct pass_backend *backends;
 	char *list;
 	unsigned int steps;
-	struct pass_order *orders;
-	size_t n_orders, sent, answered;
+	struct pass_cmd *cmds;
+	size_t n_cmds, sent, answered;
 	char line[HAPROXY_LINE_MAX];
 };
 
-/* A pass that runs already takes the new wishes with its next list. */
+/* A pass that runs already takes the new requests with its next list. */
 void pass_begin(struct pass *pass);
 
 #endif

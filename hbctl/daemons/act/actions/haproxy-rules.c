@@ -12,103 +12,103 @@
  * It cannot help to take the last server out, and HAProxy would need "rise"
  * checks to bring it back. So its action begins anew when another is usable.
  */
-static unsigned int down_orders(const struct haproxy_server *server,
-				unsigned int wish, unsigned int note)
+static unsigned int down_cmds(const struct haproxy_server *server,
+			      unsigned int want, unsigned int note)
 {
-	unsigned int orders;
+	unsigned int cmds;
 
-	if ((note & NOTE_SPARED) && !(wish & WISH_LAST))
-		wish |= WISH_FRESH;
-	orders = wish & WISH_FRESH ? ORDER(CLOSE) : 0;
-	if (server->maint || (wish & WISH_LAST))
-		return orders;
+	if ((note & NOTE_SPARED) && !(want & WANT_LAST))
+		want |= WANT_FRESH;
+	cmds = want & WANT_FRESH ? CMD(CLOSE) : 0;
+	if (server->maint || (want & WANT_LAST))
+		return cmds;
 	if (server->checks_elsewhere)
-		wish |= WISH_HOLD;
-	if ((wish & WISH_HOLD) && server->check.runs)
-		orders |= ORDER(PAUSE_CHECK);
-	if (((wish & WISH_HOLD) || server->agent_elsewhere) &&
+		want |= WANT_HOLD;
+	if ((want & WANT_HOLD) && server->check.runs)
+		cmds |= CMD(PAUSE_CHECK);
+	if (((want & WANT_HOLD) || server->agent_elsewhere) &&
 	    server->agent.runs)
-		orders |= ORDER(PAUSE_AGENT);
-	if (server->up && ((wish & (WISH_HOLD | WISH_FRESH)) ||
+		cmds |= CMD(PAUSE_AGENT);
+	if (server->up && ((want & (WANT_HOLD | WANT_FRESH)) ||
 			   !server->check.runs || !server->passed))
-		orders |= ORDER(CLOSE) |
-			  (note & NOTE_TRACKS ? ORDER(MAINT) : ORDER(DOWN));
-	return orders;
+		cmds |= CMD(CLOSE) |
+			  (note & NOTE_TRACKS ? CMD(MAINT) : CMD(DOWN));
+	return cmds;
 }
 
 /* A server with a check returns when that succeeds. hb-act 0.2.0 kept no notes,
  * and a node that was deleted from the file may still be dead.
  */
-static unsigned int up_orders(const struct haproxy_server *server,
-			      unsigned int wish, unsigned int note)
+static unsigned int up_cmds(const struct haproxy_server *server,
+			    unsigned int want, unsigned int note)
 {
-	bool ours = note & NOTE_SEEN ? note & NOTE_DOWN : wish & WISH_UNDO;
-	unsigned int orders = 0;
+	bool ours = note & NOTE_SEEN ? note & NOTE_DOWN : want & WANT_UNDO;
+	unsigned int cmds = 0;
 
 	if ((note & NOTE_CHECK) && server->check.paused)
-		orders |= ORDER(RESUME_CHECK);
+		cmds |= CMD(RESUME_CHECK);
 	if ((note & NOTE_AGENT) && server->agent.paused)
-		orders |= ORDER(RESUME_AGENT);
+		cmds |= CMD(RESUME_AGENT);
 	if ((note & NOTE_MAINT) && server->forced)
-		orders |= note & NOTE_DRAIN ? ORDER(DRAIN) : ORDER(READY);
-	if (ours && (wish & WISH_BACK) && !(note & NOTE_TRACKS) &&
+		cmds |= note & NOTE_DRAIN ? CMD(DRAIN) : CMD(READY);
+	if (ours && (want & WANT_BACK) && !(note & NOTE_TRACKS) &&
 	    !server->up && !server->maint && !server->check.runs &&
-	    !(orders & ORDER(RESUME_CHECK)))
-		orders |= ORDER(UP);
-	return orders;
+	    !(cmds & CMD(RESUME_CHECK)))
+		cmds |= CMD(UP);
+	return cmds;
 }
 
-unsigned int server_orders(const struct haproxy_server *server,
-			   unsigned int wish, unsigned int note)
+unsigned int server_cmds(const struct haproxy_server *server,
+			 unsigned int want, unsigned int note)
 {
 	if (note & NOTE_GONE)
 		return 0;
-	if (wish & WISH_RESUME)
-		return up_orders(server, wish, note) &
-		       (ORDER(RESUME_CHECK) | ORDER(RESUME_AGENT));
-	return wish & WISH_DOWN ? down_orders(server, wish, note) :
-				  up_orders(server, wish, note);
+	if (want & WANT_RESUME)
+		return up_cmds(server, want, note) &
+		       (CMD(RESUME_CHECK) | CMD(RESUME_AGENT));
+	return want & WANT_DOWN ? down_cmds(server, want, note) :
+				  up_cmds(server, want, note);
 }
 
 /* NOTE_SPARED lasts until the server is seen down next to a usable one. */
 static unsigned int spared_note(const struct haproxy_server *server,
-				unsigned int wish, unsigned int note)
+				unsigned int want, unsigned int note)
 {
-	bool goes_down = down_orders(server, wish & ~WISH_LAST, note) &
-			 (ORDER(DOWN) | ORDER(MAINT));
+	bool goes_down = down_cmds(server, want & ~WANT_LAST, note) &
+			 (CMD(DOWN) | CMD(MAINT));
 
-	if (wish & WISH_LAST)
+	if (want & WANT_LAST)
 		return goes_down ? note | NOTE_SPARED : note;
 	return goes_down ? note : note & ~NOTE_SPARED;
 }
 
 unsigned int server_note_before(const struct haproxy_server *server,
-				unsigned int wish, unsigned int note,
-				unsigned int orders)
+				unsigned int want, unsigned int note,
+				unsigned int cmds)
 {
 	/* hb-act 0.2.0 has set it down, and has left no note. */
-	if ((wish & WISH_ADOPT) && !(note & NOTE_SEEN) && !server->up &&
+	if ((want & WANT_ADOPT) && !(note & NOTE_SEEN) && !server->up &&
 	    !server->maint)
 		note |= NOTE_DOWN;
-	if (wish & WISH_DOWN)
-		note = spared_note(server, wish, note) | NOTE_SEEN;
-	if (orders & ORDER(DOWN))
+	if (want & WANT_DOWN)
+		note = spared_note(server, want, note) | NOTE_SEEN;
+	if (cmds & CMD(DOWN))
 		note |= NOTE_DOWN;
-	if (orders & ORDER(PAUSE_CHECK))
+	if (cmds & CMD(PAUSE_CHECK))
 		note |= NOTE_CHECK;
-	if (orders & ORDER(PAUSE_AGENT))
+	if (cmds & CMD(PAUSE_AGENT))
 		note |= NOTE_AGENT;
-	if (orders & ORDER(MAINT))
+	if (cmds & CMD(MAINT))
 		note |= NOTE_MAINT | (server->drains ? NOTE_DRAIN : 0);
 	return note;
 }
 
 /* Until the address is back, a later hb-act has to know who has set it down. */
-unsigned int server_note_after(unsigned int wish, unsigned int note)
+unsigned int server_note_after(unsigned int want, unsigned int note)
 {
-	if (wish & WISH_DOWN)
+	if (want & WANT_DOWN)
 		return note & NOTES_KEPT;
-	if (wish & WISH_RESUME)
+	if (want & WANT_RESUME)
 		return note & NOTES_KEPT & ~(NOTE_CHECK | NOTE_AGENT);
-	return wish & WISH_BACK ? 0 : note & (NOTE_SEEN | NOTE_DOWN);
+	return want & WANT_BACK ? 0 : note & (NOTE_SEEN | NOTE_DOWN);
 }

@@ -19,25 +19,25 @@
 #define SPARED_NS	(500 * NS_PER_MS)
 
 /**
- * struct claim - the last task of a job; it ends with an undo that succeeds
+ * struct request - the last task of a job; it ends with an undo that succeeds
  * @task: the task
  * @waits: for each purpose, whether the job waits for its outcome
  * @fresh: no pass has seen that the action begins
- * @urgent: nor has a pass hurried for it
+ * @urgent: the fast path has not seen it either
  * @late: it came while the present pass was waiting for HAProxy
  * @next: a list of all
  */
-struct claim {
+struct request {
 	struct task task;
 	bool waits[PURPOSES], fresh, urgent, late;
-	struct claim *next;
+	struct request *next;
 };
 
 /**
  * struct proxy - one socket
  * @pass: stands first, so that both have one address
  * @wrong: why the socket in the file is none, or NULL
- * @claims: the claims of all jobs
+ * @requests: the requests of all jobs
  * @tree: the same by job, for tsearch()
  * @round: the round of hb-act in which the present pass began
  * @again: begins the next pass
@@ -46,7 +46,7 @@ struct claim {
 struct proxy {
 	struct pass pass;
 	const char *wrong;
-	struct claim *claims;
+	struct request *requests;
 	void *tree;
 	__u64 round;
 	sd_event_source *again;
@@ -56,7 +56,7 @@ struct proxy {
 /**
  * struct tally - what HAProxy has at the addresses of a task
  * @servers: that the task covers, in backends that are not disabled
- * @changed: those of them that have taken orders
+ * @changed: those of them that have taken commands
  * @other: a server with another port, or NULL
  * @stuck: one that is down with a paused check, and that no note knows; or NULL
  */
@@ -65,8 +65,9 @@ struct tally {
 	const struct haproxy_server *other, *stuck;
 };
 
-#define for_each_claim(claim, proxy) \
-	for ((claim) = (proxy)->claims; (claim); (claim) = (claim)->next)
+#define for_each_request(request, proxy) \
+	for ((request) = (proxy)->requests; (request); \
+	     (request) = (request)->next)
 
 static bool is_stuck(const struct haproxy_server *server)
 {
@@ -74,27 +75,27 @@ static bool is_stuck(const struct haproxy_server *server)
 	       (server->check.paused || server->agent.paused);
 }
 
-/* Count the servers of a task, and add @wish to theirs. */
-static struct tally servers_visit(struct pass *pass, const struct aim *aim,
-				  unsigned int wish)
+/* Count the servers of a task, and add @want to theirs. */
+static struct tally servers_visit(struct pass *pass, const struct selector *sel,
+				  unsigned int want)
 {
 	struct haproxy_server *server = NULL;
 	const struct hb_addr *addr;
-	struct pass_wish *its;
+	struct pass_want *its;
 	struct tally n = { };
 	unsigned int note;
 
-	hb_for_each(addr, aim->addresses.v, aim->addresses.n) {
+	hb_for_each(addr, sel->addresses.v, sel->addresses.n) {
 		while ((server = haproxy_server_at(&pass->servers, addr,
 						   server))) {
-			if (aim->port && aim->port != server->port) {
+			if (sel->port && sel->port != server->port) {
 				n.other = server;
 				continue;
 			}
-			its = &pass->wishes[server - pass->servers.v];
-			its->flags |= wish;
-			if (wish & WISH_DOWN)
-				its->aim = aim;
+			its = &pass->wants[server - pass->servers.v];
+			its->flags |= want;
+			if (want & WANT_DOWN)
+				its->sel = sel;
 			note = notes_get(&pass->notes, server->name);
 			n.servers += !(note & NOTE_GONE);
 			n.changed += !!(note & NOTE_CHANGED);
@@ -105,49 +106,50 @@ static struct tally servers_visit(struct pass *pass, const struct aim *aim,
 	return n;
 }
 
-static unsigned int wish_of(const struct claim *claim)
+static unsigned int want_of(const struct request *request)
 {
-	const struct task *task = &claim->task;
+	const struct task *task = &request->task;
 
 	if (!task->down)
-		return WISH_BACK |
-		       (task->was_down || task->inherited ? WISH_UNDO : 0);
-	return WISH_DOWN | (task->answers ? WISH_HOLD : 0) |
-	       (claim->fresh ? WISH_FRESH : 0) |
-	       (task->inherited ? WISH_ADOPT : 0) |
-	       (task->heard ? WISH_HEARD : 0) |
-	       (task->drains ? 0 : WISH_CUT);
+		return WANT_BACK |
+		       (task->was_down || task->inherited ? WANT_UNDO : 0);
+	return WANT_DOWN | (task->answers ? WANT_HOLD : 0) |
+	       (request->fresh ? WANT_FRESH : 0) |
+	       (task->inherited ? WANT_ADOPT : 0) |
+	       (task->heard ? WANT_HEARD : 0) |
+	       (task->drains ? 0 : WANT_CUT);
 }
 
-static void claims_wish(struct pass *pass)
+static void requests_want(struct pass *pass)
 {
-	struct claim *claim;
+	struct request *request;
 
-	for_each_claim(claim, (struct proxy *)pass) {
-		servers_visit(pass, &claim->task.aim, wish_of(claim));
-		if (claim->late)
+	for_each_request(request, (struct proxy *)pass) {
+		servers_visit(pass, &request->task.sel, want_of(request));
+		if (request->late)
 			pass->steps = 0;
-		claim->fresh = false;
-		claim->urgent = false;
-		claim->late = false;
+		request->fresh = false;
+		request->urgent = false;
+		request->late = false;
 	}
 }
 
-static bool claims_hurry(struct pass *pass)
+static bool requests_fast_want(struct pass *pass)
 {
-	struct claim *claim;
+	struct request *request;
 	bool any = false;
 
-	for_each_claim(claim, (struct proxy *)pass)
-		any |= claim->urgent;
+	for_each_request(request, (struct proxy *)pass)
+		any |= request->urgent;
 	if (!any)
 		return false;
-	for_each_claim(claim, (struct proxy *)pass) {
-		if (claim->urgent)
-			servers_visit(pass, &claim->task.aim, wish_of(claim));
-		else if (claim->task.down)
-			servers_visit(pass, &claim->task.aim, WISH_EARLIER);
-		claim->urgent = false;
+	for_each_request(request, (struct proxy *)pass) {
+		if (request->urgent)
+			servers_visit(pass, &request->task.sel,
+				      want_of(request));
+		else if (request->task.down)
+			servers_visit(pass, &request->task.sel, WANT_EARLIER);
+		request->urgent = false;
 	}
 	return true;
 }
@@ -188,10 +190,10 @@ static enum outcome miss_judge(struct task *task, struct tally n,
 	if (!n.other->port)
 		return task_end(task, outcome,
 				"the server %s has no port in HAProxy, so it cannot match Port=%u",
-				n.other->name, task->aim.port);
+				n.other->name, task->sel.port);
 	return task_end(task, outcome,
 			"HAProxy has the server %s on port %u, but none on Port=%u",
-			n.other->name, n.other->port, task->aim.port);
+			n.other->name, n.other->port, task->sel.port);
 }
 
 /* An action in [Cluster] also covers nodes that are no servers. So a trial
@@ -202,7 +204,7 @@ static enum outcome miss_judge(struct task *task, struct tally n,
 static enum outcome success_judge(struct pass *pass, struct task *task,
 				  bool serves)
 {
-	struct tally n = servers_visit(pass, &task->aim, 0);
+	struct tally n = servers_visit(pass, &task->sel, 0);
 
 	if (task->purpose == PURPOSE_TRY && !task->down && n.stuck)
 		return task_fail(task,
@@ -223,19 +225,19 @@ static bool is_absent(const struct pass *pass)
 	return pass->err == ENOENT || pass->err == ECONNREFUSED;
 }
 
-static void claim_report(struct pass *pass, struct claim *claim,
-			 const char *why, bool serves)
+static void request_report(struct pass *pass, struct request *request,
+			   const char *why, bool serves)
 {
-	struct task *task = &claim->task;
+	struct task *task = &request->task;
 	enum outcome outcome;
 	unsigned int i;
 
 	/* An action that has only just run is not repeated. */
-	claim->waits[PURPOSE_KEEP] &= !claim->waits[PURPOSE_ACT];
+	request->waits[PURPOSE_KEEP] &= !request->waits[PURPOSE_ACT];
 	for (i = 0; i < PURPOSES; i++) {
-		if (!claim->waits[i])
+		if (!request->waits[i])
 			continue;
-		claim->waits[i] = false;
+		request->waits[i] = false;
 		task->purpose = i;
 		if (!why)
 			outcome = success_judge(pass, task, serves);
@@ -249,35 +251,35 @@ static void claim_report(struct pass *pass, struct claim *claim,
 
 static int by_job(const void *va, const void *vb)
 {
-	const struct claim *a = va, *b = vb;
+	const struct request *a = va, *b = vb;
 
 	return (a->task.job > b->task.job) - (a->task.job < b->task.job);
 }
 
-static void claims_prune(struct proxy *proxy)
+static void requests_prune(struct proxy *proxy)
 {
-	struct claim **link = &proxy->claims, *claim;
+	struct request **link = &proxy->requests, *request;
 
-	while ((claim = *link)) {
-		if (claim->task.down || claim->late) {
-			link = &claim->next;
+	while ((request = *link)) {
+		if (request->task.down || request->late) {
+			link = &request->next;
 			continue;
 		}
-		*link = claim->next;
-		tdelete(claim, &proxy->tree, by_job);
-		free(claim);
+		*link = request->next;
+		tdelete(request, &proxy->tree, by_job);
+		free(request);
 	}
 }
 
 static int on_again(sd_event_source *source, uint64_t us, void *data)
 {
 	struct proxy *proxy = data;
-	struct claim *claim;
+	struct request *request;
 
 	(void)source;
 	(void)us;
-	for_each_claim(claim, proxy)
-		claim->late &= proxy->pass.runs;
+	for_each_request(request, proxy)
+		request->late &= proxy->pass.runs;
 	pass_begin(&proxy->pass);
 	return 0;
 }
@@ -293,23 +295,23 @@ static __u64 pass_due_ns(const struct pass *pass)
 }
 
 /* An action that came during a failure gets a pass of its own. */
-static void claims_end(struct pass *pass, const char *why)
+static void requests_end(struct pass *pass, const char *why)
 {
 	struct proxy *proxy = (struct proxy *)pass;
 	__u64 due_ns = why ? 0 : pass_due_ns(pass);
 	bool serves = false, again = false;
-	struct claim *claim;
+	struct request *request;
 
-	for_each_claim(claim, proxy)
+	for_each_request(request, proxy)
 		serves |= !why &&
-			  servers_visit(pass, &claim->task.aim, 0).servers;
-	for_each_claim(claim, proxy) {
-		claim->late &= pass->err == ETIME;
-		again |= claim->late;
-		if (!claim->late)
-			claim_report(pass, claim, why, serves);
+			  servers_visit(pass, &request->task.sel, 0).servers;
+	for_each_request(request, proxy) {
+		request->late &= pass->err == ETIME;
+		again |= request->late;
+		if (!request->late)
+			request_report(pass, request, why, serves);
 	}
-	claims_prune(proxy);
+	requests_prune(proxy);
 	if (again || due_ns)
 		daemon_timer(pass->haproxy.daemon, &proxy->again,
 			     again ? 0 : due_ns, on_again, proxy);
@@ -329,27 +331,27 @@ static struct proxy *proxy_need(struct daemon *daemon, const char *socket)
 	proxies = proxy;
 	pass = &proxy->pass;
 	pass->haproxy.daemon = daemon;
-	pass->wish = claims_wish;
-	pass->hurry = claims_hurry;
-	pass->ended = claims_end;
+	pass->want = requests_want;
+	pass->fast_want = requests_fast_want;
+	pass->ended = requests_end;
 	notes_load(&pass->notes, socket);
 	proxy->wrong = hb_socket_parse(pass->notes.socket,
 				       &pass->haproxy.socket);
 	return proxy;
 }
 
-static struct claim *claim_need(struct proxy *proxy, struct job *job)
+static struct request *request_need(struct proxy *proxy, struct job *job)
 {
-	const struct claim key = { .task.job = job };
-	struct claim **found = tfind(&key, &proxy->tree, by_job), *claim;
+	const struct request key = { .task.job = job };
+	struct request **found = tfind(&key, &proxy->tree, by_job), *request;
 
 	if (found)
 		return *found;
-	claim = hb_need(malloc(sizeof(*claim)));
-	*claim = (struct claim){ .task.job = job, .next = proxy->claims };
-	proxy->claims = claim;
-	hb_need(tsearch(claim, &proxy->tree, by_job));
-	return claim;
+	request = hb_need(malloc(sizeof(*request)));
+	*request = (struct request){ .task.job = job, .next = proxy->requests };
+	proxy->requests = request;
+	hb_need(tsearch(request, &proxy->tree, by_job));
+	return request;
 }
 
 static void task_submit(struct daemon *daemon, const struct task *task)
@@ -357,7 +359,7 @@ static void task_submit(struct daemon *daemon, const struct task *task)
 	bool is_undo = task->purpose == PURPOSE_ACT && !task->down;
 	struct proxy *proxy = proxy_need(daemon, task->arg[0]);
 	struct pass *pass = &proxy->pass;
-	struct claim *claim;
+	struct request *request;
 	struct task wrong;
 
 	if (proxy->wrong) {
@@ -366,18 +368,18 @@ static void task_submit(struct daemon *daemon, const struct task *task)
 			     task_fail(&wrong, "the socket %s", proxy->wrong));
 		return;
 	}
-	claim = claim_need(proxy, task->job);
+	request = request_need(proxy, task->job);
 	/* An action that is under way keeps its task. */
-	if (task->purpose == PURPOSE_ACT || !claim->waits[PURPOSE_ACT])
-		claim->task = *task;
-	claim->waits[task->purpose] = true;
+	if (task->purpose == PURPOSE_ACT || !request->waits[PURPOSE_ACT])
+		request->task = *task;
+	request->waits[task->purpose] = true;
 	if (task->purpose == PURPOSE_ACT) {
-		claim->fresh = task->down;
-		claim->urgent = task->down;
-		claim->late = pass->runs && task->aim.round != proxy->round;
+		request->fresh = task->down;
+		request->urgent = task->down;
+		request->late = pass->runs && task->sel.round != proxy->round;
 	}
 	if (!pass->runs)
-		proxy->round = task->aim.round;
+		proxy->round = task->sel.round;
 	pass->dry_run = task->dry_run;
 	pass_begin(pass);
 }
@@ -405,10 +407,10 @@ static void release_end(struct pass *pass, const char *why)
 				       "checks may still be paused: %s", why);
 }
 
-static void release_wish(struct pass *pass)
+static void release_want(struct pass *pass)
 {
 	for (size_t i = 0; i < pass->servers.n; i++)
-		pass->wishes[i].flags = WISH_RESUME;
+		pass->wants[i].flags = WANT_RESUME;
 }
 
 static void socket_release(const char *socket, void *data)
@@ -418,7 +420,7 @@ static void socket_release(const char *socket, void *data)
 
 	if (proxy->wrong)
 		return;
-	proxy->pass.wish = release_wish;
+	proxy->pass.want = release_want;
 	proxy->pass.ended = release_end;
 	pass_begin(&proxy->pass);
 	while (proxy->pass.runs)

@@ -115,7 +115,7 @@ static bool gateway_find(const struct task *task, const struct nexthop *group)
 		if (nexthop_read(members[i].id, &nexthop))
 			continue;
 		free(nexthop.members);
-		if (!is_among(&task->aim.addresses, &nexthop.gateway)) {
+		if (!is_among(&task->sel.addresses, &nexthop.gateway)) {
 			members[others++] = members[i];
 			continue;
 		}
@@ -285,7 +285,7 @@ static struct recipe *lost_next(const struct task *task, size_t *at)
 	struct recipe *recipe;
 
 	while ((recipe = rescue_next_lost(group_of(task), at)))
-		if (recipe_is_among(&task->aim.addresses, recipe))
+		if (recipe_is_among(&task->sel.addresses, recipe))
 			break;
 	return recipe;
 }
@@ -315,7 +315,7 @@ static enum outcome gateway_tend_down(struct task *task)
 
 	if (task->purpose != PURPOSE_TRY) {
 		rescue_look(group_of(task), &absences,
-			    outcome == OUTCOME_DONE ? 0 : task->aim.round);
+			    outcome == OUTCOME_DONE ? 0 : task->sel.round);
 		lost_tend(task);
 	}
 	if (outcome == OUTCOME_IDLE && lost_next(task, &(size_t){ 0 }))
@@ -331,7 +331,7 @@ static enum outcome paths_take_out(struct task *task)
 
 	if (!task->dead_paths.n)
 		return OUTCOME_NONE;
-	paths.aim.addresses = task->dead_paths;
+	paths.sel.addresses = task->dead_paths;
 	outcome = gateway_take_out(&paths);
 	memcpy(task->why, paths.why, sizeof(task->why));
 	return outcome == OUTCOME_IDLE ? OUTCOME_NONE : outcome;
@@ -342,7 +342,7 @@ static enum outcome gateway_tend_up(struct task *task)
 	enum outcome lost, outcome, paths = paths_take_out(task);
 	__u32 id = group_of(task);
 
-	rescue_look(id, &absences, paths == OUTCOME_DONE ? 0 : task->aim.round);
+	rescue_look(id, &absences, paths == OUTCOME_DONE ? 0 : task->sel.round);
 	lost = lost_tend(task);
 	outcome = gateway_put_back(task, id);
 	if (outcome == OUTCOME_DONE)

@@ -13,7 +13,7 @@
 #include "daemons/act/actions/nftables-sets.h"
 
 #define for_each_address(addr, task) \
-	hb_for_each(addr, (task)->aim.addresses.v, (task)->aim.addresses.n)
+	hb_for_each(addr, (task)->sel.addresses.v, (task)->sel.addresses.n)
 
 static struct nft_ctx *context(void)
 {
@@ -41,8 +41,8 @@ static bool set_change(struct task *task, const char *verb,
 	const char *error;
 	bool failed;
 
-	if (task->aim.port)
-		snprintf(rest, sizeof(rest), " . %u", task->aim.port);
+	if (task->sel.port)
+		snprintf(rest, sizeof(rest), " . %u", task->sel.port);
 	else if (hb_addr_same(first, last))
 		*rest = 0;
 	else
@@ -84,13 +84,13 @@ static enum outcome set_open(struct task *task, struct set *set)
 	if (err)
 		return set_fail(task, err);
 	for_each_address(addr, task)
-		if (set_takes(set, addr, task->aim.port))
+		if (set_takes(set, addr, task->sel.port))
 			return OUTCOME_NONE;
 	return task_fail(task,
 			 "the set cannot hold %s; that needs a set of the type ipv%c_addr%s that is not constant",
 			 task->name,
-			 task->aim.addresses.v->len == 4 ? '4' : '6',
-			 task->aim.port ? " . inet_service" : "");
+			 task->sel.addresses.v->len == 4 ? '4' : '6',
+			 task->sel.port ? " . inet_service" : "");
 }
 
 static enum outcome table_try(struct task *task)
@@ -122,8 +122,8 @@ static enum outcome set_try(struct task *task)
 	    table_try(task) == OUTCOME_FAILED)
 		return OUTCOME_FAILED;
 	for_each_address(addr, task)
-		if (!task->down && set_takes(&set, addr, task->aim.port) &&
-		    !set_find(task->arg, addr, task->aim.port))
+		if (!task->down && set_takes(&set, addr, task->sel.port) &&
+		    !set_find(task->arg, addr, task->sel.port))
 			return task_fail(task,
 					 "the set covers %s although %s does not count as dead; delete the element, also from saved rules",
 					 HB_ADDR(addr), task->name);
@@ -134,7 +134,7 @@ static enum outcome set_add(struct task *task)
 {
 	struct set set = { };
 	enum outcome outcome = set_open(task, &set);
-	unsigned int port = task->aim.port;
+	unsigned int port = task->sel.port;
 	const struct hb_addr *addr;
 
 	for_each_address(addr, task) {
@@ -170,7 +170,7 @@ static void interval_split(struct task *task, const struct hb_addr *addr)
 static enum outcome set_remove(struct task *task)
 {
 	enum outcome outcome = OUTCOME_NONE;
-	unsigned int port = task->aim.port;
+	unsigned int port = task->sel.port;
 	const struct hb_addr *addr;
 	struct set set;
 	int err = set_read(task->arg, &set);

@@ -41,7 +41,7 @@ struct connection {
 
 /**
  * struct seen - connections with the node that hb-act asked for last
- * @aim: its addresses, and the round
+ * @sel: its addresses, and the round
  * @silence_ms: the time since the last packet came in on any of them, or -1
  * @v: the connections
  * @n: number of @v
@@ -49,7 +49,7 @@ struct connection {
  * @net_err: why they could not be read, or 0
  */
 static struct seen {
-	struct aim aim;
+	struct selector sel;
 	long long silence_ms;
 	struct connection *v;
 	size_t n;
@@ -192,26 +192,26 @@ static int ask(struct nl_sock *sk, const struct hb_addrs *node)
 	return err;
 }
 
-static bool is_seen(const struct aim *aim)
+static bool is_seen(const struct selector *sel)
 {
-	const struct hb_addrs *now = &aim->addresses;
-	const struct hb_addrs *then = &seen.aim.addresses;
+	const struct hb_addrs *now = &sel->addresses;
+	const struct hb_addrs *then = &seen.sel.addresses;
 	unsigned int i = 0;
 
 	while (i < now->n && hb_addr_same(&now->v[i], &then->v[i]) &&
 	       !strcmp(now->v[i].dev, then->v[i].dev))
 		i++;
-	return seen.aim.round == aim->round && i == now->n && i == then->n;
+	return seen.sel.round == sel->round && i == now->n && i == then->n;
 }
 
-static int look(const struct aim *aim)
+static int look(const struct selector *sel)
 {
-	struct hb_addrs node = aim->addresses;
+	struct hb_addrs node = sel->addresses;
 	struct hb_addr *addr;
 	struct nl_sock *sk;
 	int err;
 
-	if (is_seen(aim))
+	if (is_seen(sel))
 		return 0;
 	hb_for_each(addr, node.v, node.n)
 		addr->ifindex = *addr->dev ? if_nametoindex(addr->dev) : 0;
@@ -220,7 +220,7 @@ static int look(const struct aim *aim)
 	seen = (struct seen){ .silence_ms = -1 };
 	sk = hb_need(nl_socket_alloc());
 	nl_socket_modify_cb(sk, NL_CB_VALID, NL_CB_CUSTOM, take, &node);
-	err = nl_connect(sk, NETLINK_SOCK_DIAG) ?: ask(sk, &aim->addresses);
+	err = nl_connect(sk, NETLINK_SOCK_DIAG) ?: ask(sk, &sel->addresses);
 	if (err >= 0)
 		err = nl_recvmsgs_default(sk);
 	nl_socket_free(sk);
@@ -228,13 +228,13 @@ static int look(const struct aim *aim)
 		err = -nl_syserr2nlerr(seen.net_err);
 	if (err < 0)
 		return err;
-	seen.aim = *aim;
+	seen.sel = *sel;
 	return 0;
 }
 
-long long tcp_silence(const struct aim *aim)
+long long tcp_silence(const struct selector *sel)
 {
-	return !aim->addresses.n || look(aim) ? -1 : seen.silence_ms;
+	return !sel->addresses.n || look(sel) ? -1 : seen.silence_ms;
 }
 
 static int abort_one(struct nl_sock *sk, struct inet_diag_req_v2 *req)
@@ -270,17 +270,18 @@ static enum tcp_kind kind_of(const struct connection *conn)
 	return conn->connects ? CONN_OPENING : CONN_OPEN;
 }
 
-unsigned int tcp_abort_user(const struct aim *aim, const struct hb_addr *addr,
-			    unsigned int port, uid_t user, unsigned int kinds)
+unsigned int tcp_abort_user(const struct selector *sel,
+			    const struct hb_addr *addr, unsigned int port,
+			    uid_t user, unsigned int kinds)
 {
 	unsigned int found = 0;
 	struct nl_sock *sk;
 	int err;
 
-	if (!aim->addresses.n)
+	if (!sel->addresses.n)
 		return 0;
 	sk = hb_need(nl_socket_alloc());
-	err = nl_connect(sk, NETLINK_SOCK_DIAG) ?: look(aim);
+	err = nl_connect(sk, NETLINK_SOCK_DIAG) ?: look(sel);
 	for (size_t i = 0; !err && i < seen.n; i++) {
 		struct connection *conn = &seen.v[i];
 
@@ -303,7 +304,7 @@ __u64 tcp_aborted_ns(void)
 
 void tcp_forget(void)
 {
-	seen.aim.addresses.n = 0;
+	seen.sel.addresses.n = 0;
 }
 
 static enum outcome abort_fail(struct task *task, int err)
@@ -326,9 +327,9 @@ static enum outcome connections_abort(struct task *task)
 	if (!task->down)
 		return OUTCOME_NONE;
 	sk = hb_need(nl_socket_alloc());
-	err = nl_connect(sk, NETLINK_SOCK_DIAG) ?: look(&task->aim);
+	err = nl_connect(sk, NETLINK_SOCK_DIAG) ?: look(&task->sel);
 	for (i = 0; !err && i < seen.n; i++)
-		if (has_port(&seen.v[i], task->aim.port))
+		if (has_port(&seen.v[i], task->sel.port))
 			failed = connection_abort(sk, &seen.v[i]) ?: failed;
 	nl_socket_free(sk);
 	err = err ?: failed;
@@ -364,7 +365,7 @@ static int own_socket_abort(struct nl_sock *sk)
 
 static int trial_run(void)
 {
-	static const struct aim nowhere = {
+	static const struct selector nowhere = {
 		.addresses = { .v = { { .len = 4 } }, .n = 1 },
 	};
 	struct nl_sock *sk = hb_need(nl_socket_alloc());
@@ -387,9 +388,9 @@ static enum outcome abort_try(struct task *task)
 {
 	static __u64 round;
 
-	if (trial && round != task->aim.round)
+	if (trial && round != task->sel.round)
 		tcp_prepare();
-	round = task->aim.round;
+	round = task->sel.round;
 	return trial ? abort_fail(task, trial) : OUTCOME_NONE;
 }
 
