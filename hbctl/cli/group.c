@@ -69,7 +69,7 @@ static void candidacy_print(const struct hb_forecast *f,
 	    member != f->v[f->holder].rec &&
 	    hb_forecast_successor(f) == HB_NO_MEMBER)
 		printf("; would lack a quorum without %s",
-		       HB_PROSPECT(f, f->holder));
+		       HB_NAME_OF(f, f->holder));
 	else
 		printf("; %s", HB_CANDIDACY(f->group, member));
 }

@@ -56,7 +56,7 @@ static void useless_move_foresee(struct hb_symptoms *losses,
 			"from now on nobody serves %s of group %s, because it goes to %s, and %s is not up there",
 			HB_FMT(hb_addresses_text, f->group),
 			HB_ATTR(f->group, HB_A_GROUP_NAME),
-			HB_PROSPECT(f, next),
+			HB_NAME_OF(f, next),
 			HB_FMT(hb_service_text, f->group));
 }
 

@@ -50,7 +50,7 @@ static char *why_stopping(const struct hb_forecast *f, __u64 away)
 {
 	int i = __builtin_ctzll(away);
 
-	return hb_printed("%s is %s", HB_PROSPECT(f, i),
+	return hb_printed("%s is %s", HB_NAME_OF(f, i),
 			  hb_uint(f->v[i].rec, HB_A_MEMBER_YIELDS) ?
 			  "about to stop" : "in maintenance");
 }
@@ -58,7 +58,7 @@ static char *why_stopping(const struct hb_forecast *f, __u64 away)
 /* In the ballot, a yield hides whether an optional service is up. */
 static bool serves(const struct hb *hb, const struct hb_forecast *f)
 {
-	const struct hb_prospect *self = &f->v[f->self];
+	const struct hb_forecast_member *self = &f->v[f->self];
 	const struct hb_rec *service;
 
 	if (self->demotion != HB_DEMOTION_YIELDS)
@@ -81,7 +81,7 @@ static void addresses_foresee(const struct hb *hb, struct hb_symptoms *losses,
 	    f->holder == f->self && serves(hb, f))
 		loss_add(losses, f, "%s would go to %s, which %s",
 			 HB_FMT(hb_addresses_text, f->group),
-			 HB_PROSPECT(f, next),
+			 HB_NAME_OF(f, next),
 			 HB_CANDIDACY(f->group, f->v[next].rec));
 	if (next != HB_NO_MEMBER)
 		return;

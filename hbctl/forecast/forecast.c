@@ -9,8 +9,8 @@ static int count(__u64 set)
 	return __builtin_popcountll(set);
 }
 
-static bool contains(const struct hb_prospect *longer,
-		     const struct hb_prospect *shorter)
+static bool contains(const struct hb_forecast_member *longer,
+		     const struct hb_forecast_member *shorter)
 {
 	return longer->members - shorter->members <= 1 &&
 	       !(shorter->list & ~longer->list);
@@ -20,7 +20,8 @@ static bool contains(const struct hb_prospect *longer,
 static bool could_support(const struct hb_forecast *f, int member,
 			  int candidate)
 {
-	const struct hb_prospect *it = &f->v[member], *other = &f->v[candidate];
+	const struct hb_forecast_member *it = &f->v[member];
+	const struct hb_forecast_member *other = &f->v[candidate];
 
 	return it->list & HB_MEMBER(candidate) &&
 	       other->list & HB_MEMBER(member) &&
@@ -36,7 +37,7 @@ static bool would_back(const struct hb_forecast *f, int member, int candidate)
 /* A member with another list counts only within a quorum of that list. */
 static bool is_quorum(const struct hb_forecast *f, int candidate, __u64 all)
 {
-	const struct hb_prospect *it = &f->v[candidate], *other;
+	const struct hb_forecast_member *it = &f->v[candidate], *other;
 	bool others_count = true;
 	__u64 alike = all;
 
@@ -51,13 +52,13 @@ static bool is_quorum(const struct hb_forecast *f, int candidate, __u64 all)
 		all = alike;
 	/* Only a list of two members can have AllowSplitBrain. */
 	return (f->alone && it->members == 2) ||
-	       count(all) + it->strangers >= (int)it->quorum;
+	       count(all) + it->extra_backers >= (int)it->quorum;
 }
 
 /* It stands for election if a quorum hears it, even if some of these wait. */
-static bool stands(const struct hb_forecast *f, int candidate, __u64 lost)
+static bool is_electable(const struct hb_forecast *f, int candidate, __u64 lost)
 {
-	const struct hb_prospect *it = &f->v[candidate];
+	const struct hb_forecast_member *it = &f->v[candidate];
 	__u64 hearers = 0;
 
 	if (lost & HB_MEMBER(candidate) || !it->can_hold || !it->backs)
@@ -69,8 +70,8 @@ static bool stands(const struct hb_forecast *f, int candidate, __u64 lost)
 	return is_quorum(f, candidate, hearers & ~lost);
 }
 
-static bool comes_before(const struct hb_prospect *it,
-			 const struct hb_prospect *other)
+static bool comes_before(const struct hb_forecast_member *it,
+			 const struct hb_forecast_member *other)
 {
 	if (!it->demotion != !other->demotion)
 		return !it->demotion;
@@ -80,12 +81,12 @@ static bool comes_before(const struct hb_prospect *it,
 /* A member chooses the holder, or else the best rank. It stays with that choice
  * even if another candidate would find more backers.
  */
-static int choice_of(const struct hb_forecast *f, int member, __u64 standing)
+static int choice_of(const struct hb_forecast *f, int member, __u64 electable)
 {
 	int best = HB_NO_MEMBER;
 
 	for (int i = 0; i < f->n; i++) {
-		if (!(standing & HB_MEMBER(i)) || !could_support(f, member, i))
+		if (!(electable & HB_MEMBER(i)) || !could_support(f, member, i))
 			continue;
 		if (i == f->holder)
 			return i;
@@ -100,7 +101,7 @@ static int choice_of(const struct hb_forecast *f, int member, __u64 standing)
 static bool needs_the_other(const struct hb_forecast *f, int candidate,
 			    __u64 lost)
 {
-	const struct hb_prospect *it = &f->v[candidate];
+	const struct hb_forecast_member *it = &f->v[candidate];
 
 	if (!f->alone || it->members != 2 || candidate == f->holder)
 		return false;
@@ -113,14 +114,14 @@ static bool needs_the_other(const struct hb_forecast *f, int candidate,
 
 int hb_forecast_holder(const struct hb_forecast *f, __u64 lost)
 {
-	__u64 standing = 0, backers[HB_MEMBERS_MAX] = { };
+	__u64 electable = 0, backers[HB_MEMBERS_MAX] = { };
 	int choice;
 
 	for (int i = 0; i < f->n; i++)
-		if (stands(f, i, lost))
-			standing |= HB_MEMBER(i);
+		if (is_electable(f, i, lost))
+			electable |= HB_MEMBER(i);
 	for (int i = 0; i < f->n; i++) {
-		choice = choice_of(f, i, standing);
+		choice = choice_of(f, i, electable);
 		if (choice != HB_NO_MEMBER && would_back(f, i, choice))
 			backers[choice] |= HB_MEMBER(i) & ~lost;
 	}
@@ -168,7 +169,7 @@ unsigned int hb_forecast_votes(const struct hb_forecast *f, __u64 lost)
 
 void hb_forecast_restore(struct hb_forecast *f, __u64 some, __u64 ranked)
 {
-	struct hb_prospect *it;
+	struct hb_forecast_member *it;
 
 	for (int i = 0; i < f->n; i++) {
 		it = &f->v[i];

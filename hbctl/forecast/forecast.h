@@ -21,7 +21,7 @@ enum hb_demotion {
 };
 
 /**
- * struct hb_prospect - what can be expected of a member
+ * struct hb_forecast_member - what can be expected of a member
  * @rec: the member, as the kernel has described it
  * @votes: it has the same settings, is heard, and would confirm a lease
  * @backs: it is heard, and does not wait after its start
@@ -34,16 +34,16 @@ enum hb_demotion {
  * @quorum: the quorum of that list
  * @list: those of the members here that its list has too
  * @backers: the members whose backing would reach it in time
- * @strangers: with a longer list, how many more backers it has than @backers
- *	says; negative if it has fewer
+ * @extra_backers: with a longer list, how many more backers it has than
+ *	@backers says; negative if it has fewer
  */
-struct hb_prospect {
+struct hb_forecast_member {
 	const struct hb_rec *rec;
 	bool votes, backs, waits, can_hold, replica;
 	enum hb_demotion demotion;
 	unsigned int rank, members, quorum;
 	__u64 list, backers;
-	int strangers;
+	int extra_backers;
 };
 
 /**
@@ -62,7 +62,7 @@ struct hb_forecast {
 	bool alone;
 	unsigned int quorum;
 	int n;
-	struct hb_prospect v[HB_MEMBERS_MAX];
+	struct hb_forecast_member v[HB_MEMBERS_MAX];
 };
 
 /* forecast.c is pure. The member that would hold the addresses without the
@@ -112,7 +112,7 @@ bool hb_group_needs_votes(const struct hb_forecast *f);
 	"no heartbeat uses the network of %s, so hb sees only the carrier of %s"
 
 /* words.c. These are fit to print. */
-#define HB_PROSPECT(f, i)	HB_ATTR((f)->v[i].rec, HB_A_MEMBER_NAME)
+#define HB_NAME_OF(f, i)	HB_ATTR((f)->v[i].rec, HB_A_MEMBER_NAME)
 
 /* The page for hb_group_lacks_most() */
 #define HB_LOST_MEMBERS	"lost-members.rst in hb's manual"
@@ -130,18 +130,18 @@ const char *hb_heard_text(const struct hb_rec *group,
 			  size_t size);
 
 /* What stands in the way. The later value has the more lasting cause. */
-enum hb_hindrance {
-	HB_HINDRANCE_START,
-	HB_HINDRANCE_MEMBER,
-	HB_HINDRANCE_DISTANCE,
-	HB_HINDRANCE_HOLDERS,
+enum hb_blocker {
+	HB_BLOCKER_START,
+	HB_BLOCKER_MEMBER,
+	HB_BLOCKER_DISTANCE,
+	HB_BLOCKER_HOLDERS,
 };
 
 /* Why nobody would hold without the members @lost, as in "web-2 has no link
  * for an address". @worst can be NULL. The caller frees the result.
  */
 char *hb_forecast_why(const struct hb_forecast *f, __u64 lost,
-		      enum hb_hindrance *worst);
+		      enum hb_blocker *worst);
 /* The same for the members that could not vote */
 char *hb_forecast_why_no_votes(const struct hb_forecast *f, __u64 lost);
 /* The first address of a group, as in "10.0.0.100/24 and 2 more" */

@@ -122,7 +122,8 @@ enum hb_demotion hb_demotion_of(const struct hb_rec *member)
 							 HB_DEMOTION_SERVICE;
 }
 
-static void candidacy_read(struct hb_prospect *it, const struct hb_list *peers)
+static void candidacy_read(struct hb_forecast_member *it,
+			   const struct hb_list *peers)
 {
 	enum hb_candidacy candidacy = hb_uint(it->rec, HB_A_MEMBER_CANDIDACY);
 	bool heard = is_up(it->rec) && candidacy != HB_CANDIDACY_UNHEARD &&
@@ -160,9 +161,9 @@ static __u64 backers_read(const struct hb_forecast *f, int member)
 }
 
 /* A member with a longer list tells only the number of its backers. */
-static int strangers_read(const struct hb_forecast *f, int member)
+static int extra_backers_read(const struct hb_forecast *f, int member)
 {
-	const struct hb_prospect *it = &f->v[member];
+	const struct hb_forecast_member *it = &f->v[member];
 	int known = 0;
 
 	if ((int)it->members <= f->n)
@@ -179,7 +180,7 @@ static int strangers_read(const struct hb_forecast *f, int member)
  */
 static void outsider_read(struct hb_forecast *f, int member)
 {
-	struct hb_prospect *it = &f->v[member];
+	struct hb_forecast_member *it = &f->v[member];
 
 	if (f->holder == HB_NO_MEMBER || f->self == HB_NO_MEMBER ||
 	    !is_up(it->rec) ||
@@ -211,7 +212,7 @@ static void prospects_read(struct hb_forecast *f, const struct hb_list *peers)
 {
 	__u64 all = f->n < 64 ? HB_MEMBER(f->n) - 1 : ~0ULL;
 	bool leases = uses_leases(f);
-	struct hb_prospect *it;
+	struct hb_forecast_member *it;
 
 	for (int i = 0; i < f->n; i++) {
 		it = &f->v[i];
@@ -227,7 +228,7 @@ static void prospects_read(struct hb_forecast *f, const struct hb_list *peers)
 	}
 	for (int i = 0; i < f->n; i++) {
 		f->v[i].backers = backers_read(f, i);
-		f->v[i].strangers = strangers_read(f, i);
+		f->v[i].extra_backers = extra_backers_read(f, i);
 	}
 }
 

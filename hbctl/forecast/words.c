@@ -96,12 +96,12 @@ const char *hb_heard_text(const struct hb_rec *group,
 			     heard == 1 ? "is" : "are");
 }
 
-/* Clauses with commas between them, and the worst hindrance among them */
+/* Clauses with commas between them, and the worst blocker among them */
 struct reasons {
 	FILE *fp;
 	char *text;
 	size_t size, n;
-	enum hb_hindrance worst;
+	enum hb_blocker worst;
 };
 
 static void reasons_open(struct reasons *r)
@@ -111,7 +111,7 @@ static void reasons_open(struct reasons *r)
 }
 
 /* The members of a large group would fill the screen. */
-static void __printf(3, 4) reason_add(struct reasons *r, enum hb_hindrance kind,
+static void __printf(3, 4) reason_add(struct reasons *r, enum hb_blocker kind,
 				      const char *fmt, ...)
 {
 	va_list args;
@@ -139,20 +139,20 @@ static void absence_add(struct reasons *r, const struct hb_forecast *f, int i)
 	const struct hb_rec *member = f->v[i].rec;
 
 	if (hb_uint(member, HB_A_MEMBER_STATE) != HB_MEMBER_STATE_UP) {
-		reason_add(r, HB_HINDRANCE_MEMBER, "%s is not heard",
-			   HB_PROSPECT(f, i));
+		reason_add(r, HB_BLOCKER_MEMBER, "%s is not heard",
+			   HB_NAME_OF(f, i));
 		return;
 	}
 	switch (hb_uint(member, HB_A_MEMBER_CANDIDACY)) {
 	case HB_CANDIDACY_UNHEARD:
 	case HB_CANDIDACY_OTHER_MEMBERS:
 	case HB_CANDIDACY_STOPPED:
-		reason_add(r, HB_HINDRANCE_MEMBER, "%s %s", HB_PROSPECT(f, i),
+		reason_add(r, HB_BLOCKER_MEMBER, "%s %s", HB_NAME_OF(f, i),
 			   HB_CANDIDACY(f->group, member));
 		break;
 	default:
-		reason_add(r, HB_HINDRANCE_START, "%s " STARTING,
-			   HB_PROSPECT(f, i));
+		reason_add(r, HB_BLOCKER_START, "%s " STARTING,
+			   HB_NAME_OF(f, i));
 	}
 }
 
@@ -168,9 +168,9 @@ static void unfitness_add(struct reasons *r, const struct hb_forecast *f, int i)
 	    (candidacy == HB_CANDIDACY_NOT_LISTED &&
 	     !hb_uint(member, HB_A_MEMBER_RANK)))
 		return;
-	reason_add(r, candidacy == HB_CANDIDACY_STARTING ? HB_HINDRANCE_START :
-							   HB_HINDRANCE_MEMBER,
-		   "%s %s", HB_PROSPECT(f, i),
+	reason_add(r, candidacy == HB_CANDIDACY_STARTING ? HB_BLOCKER_START :
+							   HB_BLOCKER_MEMBER,
+		   "%s %s", HB_NAME_OF(f, i),
 		   HB_CANDIDACY(f->group, member));
 }
 
@@ -181,19 +181,19 @@ static void backers_add(struct reasons *r, const struct hb_forecast *f, int i,
 		if (!f->v[j].backs || lost & HB_MEMBER(j))
 			continue;
 		if (!(f->v[i].backers & HB_MEMBER(j)))
-			reason_add(r, HB_HINDRANCE_DISTANCE,
+			reason_add(r, HB_BLOCKER_DISTANCE,
 				   "%s gets no answers from %s in time for the lease",
-				   HB_PROSPECT(f, i), HB_PROSPECT(f, j));
+				   HB_NAME_OF(f, i), HB_NAME_OF(f, j));
 		else if (f->v[j].members != f->v[i].members &&
 			 (j > i || !f->v[j].can_hold))
-			reason_add(r, HB_HINDRANCE_MEMBER,
+			reason_add(r, HB_BLOCKER_MEMBER,
 				   "%s and %s have different Nodes",
-				   HB_PROSPECT(f, i), HB_PROSPECT(f, j));
+				   HB_NAME_OF(f, i), HB_NAME_OF(f, j));
 	}
 }
 
 char *hb_forecast_why(const struct hb_forecast *f, __u64 lost,
-		      enum hb_hindrance *worst)
+		      enum hb_blocker *worst)
 {
 	bool candidates = false;
 	struct reasons r;
@@ -211,10 +211,10 @@ char *hb_forecast_why(const struct hb_forecast *f, __u64 lost,
 			backers_add(&r, f, i, lost);
 	}
 	if (!r.n && candidates)
-		reason_add(&r, HB_HINDRANCE_MEMBER,
+		reason_add(&r, HB_BLOCKER_MEMBER,
 			   "too few members would be left for the quorum");
 	else if (!r.n)
-		reason_add(&r, HB_HINDRANCE_HOLDERS,
+		reason_add(&r, HB_BLOCKER_HOLDERS,
 			   "no other member is among the Holders");
 	if (worst)
 		*worst = r.worst;
@@ -232,18 +232,18 @@ char *hb_forecast_why_no_votes(const struct hb_forecast *f, __u64 lost)
 		if (f->v[i].votes || lost & HB_MEMBER(i))
 			continue;
 		if (hb_uint(member, HB_A_MEMBER_STATE) != HB_MEMBER_STATE_UP)
-			reason_add(&r, HB_HINDRANCE_MEMBER, "%s is not heard",
-				   HB_PROSPECT(f, i));
+			reason_add(&r, HB_BLOCKER_MEMBER, "%s is not heard",
+				   HB_NAME_OF(f, i));
 		else if (hb_uint(member, HB_A_MEMBER_DIFFERENCE))
-			reason_add(&r, HB_HINDRANCE_MEMBER,
-				   "%s has other settings", HB_PROSPECT(f, i));
+			reason_add(&r, HB_BLOCKER_MEMBER,
+				   "%s has other settings", HB_NAME_OF(f, i));
 		else
-			reason_add(&r, HB_HINDRANCE_START,
+			reason_add(&r, HB_BLOCKER_START,
 				   "%s confirms no lease yet",
-				   HB_PROSPECT(f, i));
+				   HB_NAME_OF(f, i));
 	}
 	if (!r.n)
-		reason_add(&r, HB_HINDRANCE_MEMBER, "it needs %u members",
+		reason_add(&r, HB_BLOCKER_MEMBER, "it needs %u members",
 			   f->quorum);
 	return reasons_close(&r);
 }
@@ -280,11 +280,11 @@ const char *hb_forecast_text(const struct hb_forecast *f, char *buf,
 		return hb_fmt_printf(buf, size, "%s on no node", is);
 	if (has_other_addresses(f))
 		return hb_fmt_printf(buf, size, OTHER_ADDRESS,
-				     HB_PROSPECT(f, f->holder));
+				     HB_NAME_OF(f, f->holder));
 	return hb_fmt_printf(buf, size, "%s on %s, and %s %s take over", is,
 			     HB_ATTR(f->group, HB_A_GROUP_HOLDER),
 			     next == HB_NO_MEMBER ? "nobody" :
-						    HB_PROSPECT(f, next),
+						    HB_NAME_OF(f, next),
 			     next == HB_NO_MEMBER ? "could" : "would");
 }
 
@@ -299,10 +299,10 @@ const char *hb_standby_text(const struct hb_forecast *f, char *buf, size_t size)
 				     addresses);
 	if (has_other_addresses(f))
 		return hb_fmt_printf(buf, size, "%s " OTHER_ADDRESS, addresses,
-				     HB_PROSPECT(f, f->holder));
+				     HB_NAME_OF(f, f->holder));
 	return hb_fmt_printf(buf, size, "%s is on %s, %s%s", addresses,
-			     HB_PROSPECT(f, f->holder),
+			     HB_NAME_OF(f, f->holder),
 			     next == HB_NO_MEMBER ? "without a standby" :
 						    "with the standby ",
-			     next == HB_NO_MEMBER ? "" : HB_PROSPECT(f, next));
+			     next == HB_NO_MEMBER ? "" : HB_NAME_OF(f, next));
 }

@@ -138,11 +138,11 @@ static void compare(struct hb_health *health, struct hb_machine *machine,
 		changed_add(health, record->changed_key);
 	if (record->key_set && (!keys || code == HB_EXIT_FOUND))
 		key_set_add(health);
-	if (*found.astray)
+	if (*found.wrong_host)
 		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_ADDRESS, "",
 			       "Correct the address on this machine or in the file, unless NAT translates it.",
 			       "No peer is up. In " HB_CLUSTER_FILE ", %s",
-			       found.astray);
+			       found.wrong_host);
 }
 
 void hb_file_examine(struct hb_health *health, struct hb_machine *machine,

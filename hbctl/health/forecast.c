@@ -10,12 +10,12 @@
 #define PLANNED	"This ends with the planned work. 'hbctl ok-to-stop' tells when another node may stop."
 
 static const char *const remedies[] = {
-	[HB_HINDRANCE_START] = "Stop no other member until then.",
-	[HB_HINDRANCE_MEMBER] =
+	[HB_BLOCKER_START] = "Stop no other member until then.",
+	[HB_BLOCKER_MEMBER] =
 		"See 'hbctl group', and run 'hbctl' on that member.",
-	[HB_HINDRANCE_DISTANCE] =
+	[HB_BLOCKER_DISTANCE] =
 		"'hbctl path' shows the round trips. LeaseTime must be at least a round trip and two intervals.",
-	[HB_HINDRANCE_HOLDERS] =
+	[HB_BLOCKER_HOLDERS] =
 		"Add another member to Holders, on all members.",
 };
 
@@ -69,7 +69,7 @@ static void standby_examine(struct hb_health *health,
 		       HB_PROBLEM_NO_FAILOVER, name,
 		       planned ? PLANNED : "See 'hbctl service', and start it.",
 		       "group %s: %s would take over %s, but %s is not up there",
-		       name, HB_PROSPECT(f, hb_forecast_successor(f)),
+		       name, HB_NAME_OF(f, hb_forecast_successor(f)),
 		       HB_FMT(hb_addresses_text, f->group),
 		       HB_FMT(hb_service_text, f->group));
 }
@@ -84,7 +84,7 @@ static void addresses_examine(struct hb_health *health,
 	const struct hb_forecast *f = planned ? now : later;
 	enum hb_level level = planned ? HB_NOTE : HB_WARNING;
 	int critical = hb_forecast_critical(f);
-	enum hb_hindrance worst;
+	enum hb_blocker worst;
 	const char *how;
 	char *why;
 
@@ -97,11 +97,11 @@ static void addresses_examine(struct hb_health *health,
 	if (critical == f->holder)
 		hb_symptom_add(health, level, HB_PROBLEM_NO_FAILOVER, name, how,
 			       "group %s: no other member could take over %s from %s, because %s",
-			       name, addresses, HB_PROSPECT(f, critical), why);
+			       name, addresses, HB_NAME_OF(f, critical), why);
 	else
 		hb_symptom_add(health, level, HB_PROBLEM_NO_FAILOVER, name, how,
 			       "group %s: nobody would hold %s after the death of %s, because %s",
-			       name, addresses, HB_PROSPECT(f, critical), why);
+			       name, addresses, HB_NAME_OF(f, critical), why);
 	free(why);
 }
 
@@ -120,7 +120,7 @@ static void votes_examine(struct hb_health *health,
 	why = hb_forecast_why_no_votes(now, 0);
 	hb_symptom_add(health, planned ? HB_NOTE : HB_WARNING,
 		       HB_PROBLEM_NO_FAILOVER, name,
-		       planned ? PLANNED : remedies[HB_HINDRANCE_MEMBER],
+		       planned ? PLANNED : remedies[HB_BLOCKER_MEMBER],
 		       "group %s: one more death would end the quorum, because %s",
 		       name, why);
 	free(why);

@@ -228,7 +228,7 @@ static int plan_apply(struct work *w, struct hb_conn *conn, unsigned int flags)
 	}
 	if (w->now.features & HB_FEATURE_NETWORKS)
 		hb_plan_warn_devices(&w->plan, &w->cluster);
-	if (!diff && hb_plan_is_astray(&w->plan, text, sizeof(text)))
+	if (!diff && hb_plan_is_wrong_host(&w->plan, text, sizeof(text)))
 		hb_warn("%s; correct the Address, unless NAT translates it or it comes later",
 			text);
 	return code;
@@ -431,8 +431,8 @@ int hb_plan_examine(struct hb_conn *conn, const char *file, unsigned int flags,
 	*result = (struct hb_examined){ w.needs };
 	if (!code && w.spec.self) {
 		code = plan_make(&w, conn, HB_APPLY_STRICT | HB_APPLY_DIFF);
-		hb_plan_is_astray(&w.plan, result->astray,
-				  sizeof(result->astray));
+		hb_plan_is_wrong_host(&w.plan, result->wrong_host,
+				      sizeof(result->wrong_host));
 	}
 	if (code == HB_EXIT_FOUND && flags & HB_EXAMINE_REHEARSE)
 		plan_rehearse(&w, conn, 0, &r);

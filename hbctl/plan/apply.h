@@ -39,12 +39,12 @@ void hb_plan_warn_refusals(struct hb_conn *conn, const char *file,
 
 #define HB_REFUSAL_SIZE	(4 * HB_FMT_SIZE)
 
-/* @astray: a sentence if this machine seems to lack its node's addresses
+/* @wrong_host: a sentence if this machine seems to lack its node's addresses
  * @refusal: why "hbctl apply" would refuse the file, or ""
  */
 struct hb_examined {
 	struct hb_needs needs;
-	char astray[HB_FMT_SIZE];
+	char wrong_host[HB_FMT_SIZE];
 	char refusal[HB_REFUSAL_SIZE];
 };
 

@@ -110,7 +110,7 @@ static bool stays_unfit(const struct hb_rec *self)
 
 static void candidacy_change(struct step *s, struct hb_conn *conn)
 {
-	struct hb_prospect *self = &s->f.v[s->f.self];
+	struct hb_forecast_member *self = &s->f.v[s->f.self];
 
 	self->rank = hb_plan_own_rank(s->plan, s->spec);
 	if (!self->rank && self->can_hold)
@@ -123,7 +123,7 @@ static void candidacy_change(struct step *s, struct hb_conn *conn)
 
 static void members_change(struct step *s)
 {
-	struct hb_prospect *self = &s->f.v[s->f.self];
+	struct hb_forecast_member *self = &s->f.v[s->f.self];
 	const char *name;
 	int i;
 
@@ -159,7 +159,7 @@ static bool depends_on_newcomer(const struct step *s)
 {
 	struct hb_forecast hopeful = s->f;
 
-	hopeful.v[hopeful.self].strangers = !!s->newcomer;
+	hopeful.v[hopeful.self].extra_backers = !!s->newcomer;
 	return hb_forecast_holder(&hopeful, 0) != HB_NO_MEMBER;
 }
 
@@ -170,7 +170,7 @@ static const char *safe_order(const struct step *s, char *buf, size_t size)
 	if (f->holder != f->self)
 		return hb_fmt_printf(buf, size,
 				     "apply the file on the holder %s first",
-				     HB_PROSPECT(f, f->holder));
+				     HB_NAME_OF(f, f->holder));
 	return "correct that, or apply the file on a successor first";
 }
 

@@ -155,10 +155,10 @@ bool hb_plan_recall(struct hb_conn *conn, const struct hb_plan *plan);
 void hb_plan_foresee(const struct hb_cluster *cluster,
 		     const struct hb_node_spec *spec);
 
-/* astray.c: whether this machine has no address of its node, and no peer that
- * is up proves that this works. @buf then says so.
+/* wrong-host.c: whether this machine has no address of its node, and no peer
+ * that is up proves that this works. @buf then says so.
  */
-bool hb_plan_is_astray(const struct hb_plan *plan, char *buf, size_t size);
+bool hb_plan_is_wrong_host(const struct hb_plan *plan, char *buf, size_t size);
 /* Name each missing device of the paths once. It may be a typing mistake. */
 void hb_plan_warn_devices(const struct hb_plan *plan,
 			  const struct hb_cluster *cluster);

@@ -18,7 +18,7 @@
 	"If it is new, copy its cluster file to this node, and run 'hbctl apply'.%s"
 
 /* A node that hears nothing sends a packet each second. */
-#define STRANGER_MS	1500
+#define UNKNOWN_MS	1500
 #define STRANGE_ROUTER \
 	" It can also be a router that uses another address than its peer here has; 'tcpdump -n udp port 3784 or udp port 4784' shows it."
 
@@ -191,7 +191,7 @@ static void check_peers(struct hb_doctor *doc, struct hb_health *health)
 	hb_doctor_tables(doc, health);
 }
 
-static __u64 strangers_count(struct hb_conn *conn)
+static __u64 unknown_count(struct hb_conn *conn)
 {
 	struct hb_list stats = { };
 	__u64 n = 0;
@@ -212,12 +212,12 @@ static bool has_router(const struct hb_list *peers)
 }
 
 /* Anybody can send such packets, so they are only a note. */
-static void check_strangers(struct hb_doctor *doc)
+static void check_unknown_senders(struct hb_doctor *doc)
 {
-	__u64 before = strangers_count(doc->hb->conn);
+	__u64 before = unknown_count(doc->hb->conn);
 
-	if (!before || poll(NULL, 0, STRANGER_MS) ||
-	    strangers_count(doc->hb->conn) == before)
+	if (!before || poll(NULL, 0, UNKNOWN_MS) ||
+	    unknown_count(doc->hb->conn) == before)
 		return;
 	hb_doctor_note(doc, HB_PROBLEM_NETWORK,
 		       HB_HOW(COPY_FILE, has_router(&doc->hb->peers) ?
@@ -235,7 +235,7 @@ void hb_doctor_node(struct hb_doctor *doc, struct hb_health *health)
 	hb_doctor_symptoms(doc, health);
 	if (has_router(&hb->peers))
 		hb_doctor_flaps(doc, &hb->peers);
-	check_strangers(doc);
+	check_unknown_senders(doc);
 	hb_doctor_groups(doc, &hb->groups);
 	hb_doctor_moves(doc, health);
 	hb_doctor_nexthops(doc);

@@ -91,7 +91,7 @@ static void cgroup_check(struct controller *ctrl, const struct hb_group *group,
 	overdue = !is->waits && access(path, F_OK);
 	if (!overdue)
 		ctrl->own.cgroup_ns = now + CGROUP_NS;
-	is->astray = now >= ctrl->own.cgroup_ns;
+	is->wrong_cgroup = now >= ctrl->own.cgroup_ns;
 	is->misnamed = is_misnamed(path, overdue);
 	is->strays = ctrl->own.is.strays;
 }
@@ -129,7 +129,7 @@ static bool differs(const struct own_status *a, const struct own_status *b)
 	return a->present != b->present || a->member != b->member ||
 	       a->dry != b->dry || a->quorum != b->quorum ||
 	       a->changing != b->changing || a->drop_in != b->drop_in ||
-	       a->waits != b->waits || a->astray != b->astray ||
+	       a->waits != b->waits || a->wrong_cgroup != b->wrong_cgroup ||
 	       a->misnamed != b->misnamed || a->stopping != b->stopping ||
 	       a->state != b->state || a->lease != b->lease;
 }

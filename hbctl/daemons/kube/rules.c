@@ -16,7 +16,7 @@
 	"it belongs to the control plane, so its kubelet must not wait for one; remove hb-kube.conf from that unit"
 #define NO_DROP_IN \
 	"its kubelet could start old pods, because the unit of MovePods does not exist or lacks hb-kube.conf; see 'man hb-kube'"
-#define ASTRAY \
+#define WRONG_CGROUP \
 	"the cgroup of the fence does not exist in cgroup v2 at /sys/fs/cgroup; name the one in which the kubelet runs its pods"
 #define MISNAMED \
 	"the kubelet uses another cgroup than the fence; change kubepods to kubepods.slice, or the reverse"
@@ -182,8 +182,8 @@ const char *rule_obstacle(const struct own_status *is,
 		return NO_DROP_IN;
 	if (is->misnamed)
 		return MISNAMED;
-	if (is->astray)
-		return ASTRAY;
+	if (is->wrong_cgroup)
+		return WRONG_CGROUP;
 	if (is->strays)
 		return STRAYS;
 	if (is->muted && !is->dry)

@@ -82,7 +82,7 @@ bool node_shows(const struct kube_node *node, const struct kube_node *old,
  * @changing: a member recalls the leases, or has other settings
  * @drop_in: the kubelet waits for a lease whenever it starts
  * @waits: the kubelet waits for a lease now
- * @astray: the fence names a cgroup that the kubelet does not make
+ * @wrong_cgroup: the fence names a cgroup that the kubelet does not make
  * @misnamed: the kubelet has made its cgroup under the other usual name
  * @strays: a pod that a takeover would move runs outside the fence
  * @stopping: this process is to end
@@ -91,7 +91,7 @@ bool node_shows(const struct kube_node *node, const struct kube_node *old,
  */
 struct own_status {
 	bool present, member, dry, muted, quorum, changing;
-	bool drop_in, waits, astray, misnamed, strays, stopping;
+	bool drop_in, waits, wrong_cgroup, misnamed, strays, stopping;
 	enum hb_lease_state state;
 	__u64 lease;
 };

@@ -389,7 +389,7 @@ static void promises_check(const struct own_status *is,
 	/* A number without an armed fence would move pods that still run. */
 	CHECK(step != OWN_RELEASE || !node->lease);
 	if (step == OWN_NUMBER || (step == OWN_REQUEST && !is->dry))
-		CHECK(real && !node->control_plane && !is->astray &&
+		CHECK(real && !node->control_plane && !is->wrong_cgroup &&
 		      !is->stopping && !is->changing && is->quorum);
 	if (step == OWN_REQUEST && !is->dry)
 		CHECK(node->lease == written && written > is->lease);
@@ -434,7 +434,7 @@ TEST(a_member_without_a_lease_says_why)
 	CHECK(strstr(rule_obstacle(&is, &node), "DryRun=yes"));
 	is.dry = true;
 	CHECK(!rule_obstacle(&is, &node));
-	is.astray = true;
+	is.wrong_cgroup = true;
 	CHECK(strstr(rule_obstacle(&is, &node), "does not exist in cgroup v2"));
 	is.misnamed = true;
 	CHECK(strstr(rule_obstacle(&is, &node), "another cgroup"));

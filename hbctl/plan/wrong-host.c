@@ -48,7 +48,7 @@ static bool is_proven(const struct hb_plan *plan)
 /* Behind NAT this is normal, and a peer that is up proves that it works. A node
  * without peers needs no address.
  */
-bool hb_plan_is_astray(const struct hb_plan *plan, char *buf, size_t size)
+bool hb_plan_is_wrong_host(const struct hb_plan *plan, char *buf, size_t size)
 {
 	const struct hb_node_section *self = plan->spec->self;
 	const struct hb_list *peers = &plan->now->peers;
