@@ -176,7 +176,7 @@ bool judge_is_together(__u64 a, __u64 b)
 }
 
 /* The observers have judged already, but this machine may be nearer to it. */
-struct decision judge_hearsay(const struct hearsay *death)
+struct decision judge_reported(const struct reported_death *death)
 {
 	__u64 ns = NS_PER_MS * death->tcp_ms;
 

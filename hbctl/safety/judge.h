@@ -68,13 +68,13 @@ struct death {
 };
 
 /**
- * struct hearsay - the facts about a node whose observers have found it dead
+ * struct reported_death - a node whose observers have found it dead
  * @history: the time, the limit and the last hold
  * @since: when the news came
  * @died: the nodes that count for the limit, including this one
  * @tcp_ms: the TCP silence, as for a peer
  */
-struct hearsay {
+struct reported_death {
 	struct history history;
 	__u64 since;
 	unsigned int died;
@@ -96,7 +96,7 @@ struct decision {
 };
 
 struct decision judge_death(const struct death *death);
-struct decision judge_hearsay(const struct hearsay *death);
+struct decision judge_reported(const struct reported_death *death);
 /* Do two pieces of news tell of one failure? */
 bool judge_is_together(__u64 a, __u64 b);
 /* @failed: the nodes on which the service has a recent death, including this

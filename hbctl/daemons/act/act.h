@@ -175,7 +175,7 @@ struct decision facts_judge_member(const struct node *node,
 struct decision facts_judge_service(const struct node *node);
 
 /* node.c. If node_see() returns true, the node needs node_sentence(). */
-bool node_see(struct node *node, enum sight sight);
+bool node_see(struct node *node, enum observed seen);
 void node_sentence(struct node *node, struct decision decision);
 void node_left(struct node *node, bool left);
 

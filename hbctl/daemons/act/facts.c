@@ -130,7 +130,7 @@ struct decision facts_judge_member(const struct node *node,
 				   const struct hb_listed *listed)
 {
 	const struct hb_roster *roster = &node->act->roster;
-	struct hearsay death = {
+	struct reported_death death = {
 		.history = history_of(node),
 		.since = listed->since_ns,
 		.tcp_ms = TCP_UNASKED,
@@ -148,12 +148,12 @@ struct decision facts_judge_member(const struct node *node,
 			      (other && judge_is_recent(&death.history,
 							other->acted_ns));
 	}
-	decision = judge_hearsay(&death);
+	decision = judge_reported(&death);
 	if (decision.verdict != VERDICT_ASK_TCP)
 		return decision;
 	sel = addresses_find(node, SCOPE_LASTING);
 	death.tcp_ms = tcp_silence(&sel);
-	return judge_hearsay(&death);
+	return judge_reported(&death);
 }
 
 struct decision facts_judge_service(const struct node *node)

@@ -46,14 +46,14 @@ void node_left(struct node *node, bool left)
 	mark_busy_update(node);
 }
 
-bool node_see(struct node *node, enum sight sight)
+bool node_see(struct node *node, enum observed seen)
 {
-	enum step step = state_rules[node->state].step[sight];
+	enum step step = state_rules[node->state].step[seen];
 
 	if (step == STEP_JUDGE)
 		return true;
 	node->withheld = false;
-	if (sight == SEEN_UP && node->held_ns) {
+	if (seen == SEEN_UP && node->held_ns) {
 		node->held_ns = 0;
 		mark_set(node, MARK_HELD, false);
 	}

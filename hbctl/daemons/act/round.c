@@ -7,7 +7,7 @@
 /* No event tells of the end of a maintenance. */
 #define LOOK_NS		NS_PER_SEC
 
-static enum sight sight_of(const struct node *node, bool up, bool down)
+static enum observed observed_of(const struct node *node, bool up, bool down)
 {
 	bool act_on_leave = node->service ? node->service->act_on_leave.val :
 					    node->section->own.act_on_leave.val;
@@ -60,8 +60,8 @@ static void peer_take(struct act *act, const struct view *view, size_t index)
 	node->cut_off = reason == HB_REASON_DEVICE ||
 			reason == HB_REASON_MAINTENANCE ||
 			reason == HB_REASON_SUSPEND;
-	if (node_see(node, sight_of(node, state == HB_STATE_UP,
-				    state == HB_STATE_DOWN && !excused)))
+	if (node_see(node, observed_of(node, state == HB_STATE_UP,
+				       state == HB_STATE_DOWN && !excused)))
 		node_sentence(node, facts_judge_peer(node, view, index));
 	if (excused && !state_rules[node->state].dead)
 		daemon_wake_at(act->daemon, hb_deadline(LOOK_NS));
@@ -104,8 +104,8 @@ static void service_take(struct act *act, const struct hb_rec *service)
 	node_left(node, state == HB_SERVICE_STATE_STOPPED);
 	node->away = node->left || state == HB_SERVICE_STATE_MAINTENANCE ||
 		     (state == HB_SERVICE_STATE_UNKNOWN && node->host->away);
-	if (node_see(node, sight_of(node, state == HB_SERVICE_STATE_UP,
-				    hb_service_is_down(service))))
+	if (node_see(node, observed_of(node, state == HB_SERVICE_STATE_UP,
+				       hb_service_is_down(service))))
 		node_sentence(node, facts_judge_service(node));
 }
 

@@ -27,13 +27,13 @@ enum node_state {
 };
 
 /* What the kernel says about a node now */
-enum sight {
+enum observed {
 	SEEN_UP,
 	SEEN_DOWN,
 	SEEN_AWAY,	/* on purpose, and the node has ActOnLeave */
 	SEEN_ORPHAN,	/* it is a service, and its node is dead */
 	SEEN_OTHER,
-	SIGHTS,
+	SEEN_KINDS,
 };
 
 enum step {
@@ -51,7 +51,7 @@ enum step {
  * @unfinished: it stays busy until its next step
  */
 struct state_rule {
-	enum step step[SIGHTS];
+	enum step step[SEEN_KINDS];
 	bool dead, unfinished;
 };
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The states of a node, and what each sight means in them */
+/* The states of a node, and what each observation means in them */
 #include "daemons/act/rules.h"
 
 #define ON(up, down, away, orphan, other) \

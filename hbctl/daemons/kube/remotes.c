@@ -163,7 +163,7 @@ static struct decision judge(const struct controller *ctrl,
 	if (decision.verdict != VERDICT_GO ||
 	    marked_find(ctrl, remote->name))
 		return decision;
-	return judge_hearsay(&(struct hearsay){
+	return judge_reported(&(struct reported_death){
 		death.history, .tcp_ms = TCP_NONE,
 		.died = rule_deaths(ctrl->deaths, ctrl->n_deaths, remote->name,
 				    clock_ms()),

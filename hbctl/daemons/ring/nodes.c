@@ -53,7 +53,7 @@ void nodes_recall(struct nodes *nodes, const struct hb_cluster *cluster)
 		node = nodes_add(nodes, old->name);
 		node->listed = *old;
 		node->logged = old->state;
-		node->said = (struct hearsay){
+		node->said = (struct reported){
 			HB_ROSTER_SUSPECT, old->seated ? now : old->since_ns,
 			old->state == HB_ROSTER_SUSPECT ? NO_NEWS : old->state,
 			now,
@@ -234,12 +234,12 @@ __u64 nodes_settle(struct nodes *nodes, __u64 now)
 {
 	struct node *node, *kept = nodes->v;
 	__u64 wake_ns = NEVER;
-	struct standing is;
+	struct roster_entry is;
 
 	hb_for_each(node, nodes->v, nodes->n) {
-		is = rule_standing(&node->said,
-				   !strcmp(node->listed.name, nodes->self),
-				   node->listed.seated, now);
+		is = rule_entry(&node->said,
+				!strcmp(node->listed.name, nodes->self),
+				node->listed.seated, now);
 		if (is.seated != node->listed.seated)
 			ring_changed(nodes);
 		node->listed.seated = is.seated;

@@ -12,15 +12,15 @@
  * @host: what the engine calls it
  * @said: what the engine and its observers say
  * @logged: its state in the journal, or NO_NEWS
- * @speech: what this machine will say about it
+ * @pending: what this machine will say about it
  * @marked: Kubernetes has the marks of its death
  */
 struct node {
 	struct hb_listed listed;
 	char host[HB_NAME_MAX + 1];
-	struct hearsay said;
+	struct reported said;
 	enum hb_roster_state logged;
-	struct speech speech;
+	struct pending pending;
 	bool marked;
 };
 

@@ -36,12 +36,12 @@ static void observe(struct engine *engine, const struct hb_list *members,
 	const struct node *self = nodes_find(nodes, nodes->self);
 	struct node *node = nodes_find(nodes, subject);
 	__u64 now = engine->daemon->now_ns;
-	struct speech *speech;
-	struct sight sight;
+	struct pending *pending;
+	struct observed seen;
 
 	if (!node || !member)
 		return;
-	sight = (struct sight){
+	seen = (struct observed){
 		.member = hb_uint(member, HB_A_MEMBER_STATE),
 		.members = hb_uint(group, HB_A_GROUP_MEMBERS),
 		.quorum = hb_uint(group, HB_A_GROUP_QUORUM),
@@ -54,15 +54,15 @@ static void observe(struct engine *engine, const struct hb_list *members,
 		.self_up = self && self->listed.state == HB_ROSTER_UP,
 		.death_ns = nodes->death_ns,
 	};
-	speech = &node->speech;
-	*speech = rule_speech(*speech, &node->said, &sight, now);
-	if (speech->at_ns && speech->at_ns <= now &&
-	    engine->ops->publish(engine, subject, speech->state))
-		*speech = rule_spoken(*speech, &node->said, engine->ops->lossy,
-				      now);
-	daemon_wake_at(engine->daemon, speech->wake_ns);
-	if (speech->at_ns > now)
-		daemon_wake_at(engine->daemon, speech->at_ns);
+	pending = &node->pending;
+	*pending = rule_pending(*pending, &node->said, &seen, now);
+	if (pending->at_ns && pending->at_ns <= now &&
+	    engine->ops->publish(engine, subject, pending->state))
+		*pending = rule_published(*pending, &node->said,
+					  engine->ops->lossy, now);
+	daemon_wake_at(engine->daemon, pending->wake_ns);
+	if (pending->at_ns > now)
+		daemon_wake_at(engine->daemon, pending->at_ns);
 }
 
 void observe_all(struct engine *engine, const struct hb_groups *groups,

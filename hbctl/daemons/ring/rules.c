@@ -28,7 +28,7 @@ static bool is_gone(enum hb_roster_state news)
 }
 
 /* When the engine will have contradicted the news for so long, or NEVER */
-static __u64 contradicted_at(const struct hearsay *said, __u64 age)
+static __u64 contradicted_at(const struct reported *said, __u64 age)
 {
 	if (said->news == HB_ROSTER_UP || said->news == NO_NEWS ||
 	    said->engine != HB_ROSTER_UP)
@@ -39,7 +39,7 @@ static __u64 contradicted_at(const struct hearsay *said, __u64 age)
 /* A node that returns counts as up. Its observers must still say so, because
  * old news of its death can be under way.
  */
-void rule_member(struct hearsay *said, enum hb_roster_state state,
+void rule_member(struct reported *said, enum hb_roster_state state,
 		 bool lost_seat, __u64 now)
 {
 	if (said->engine == state)
@@ -53,7 +53,7 @@ void rule_member(struct hearsay *said, enum hb_roster_state state,
 /* Gossip arrives in any order. All nodes must break a tie in the same way. A
  * suspicion never hides a death, whichever arrives first.
  */
-bool rule_news(struct hearsay *said, enum hb_roster_state state, __u64 order,
+bool rule_news(struct reported *said, enum hb_roster_state state, __u64 order,
 	       __u64 now)
 {
 	order = order * HB_ROSTER_STATES + state;
@@ -67,11 +67,13 @@ bool rule_news(struct hearsay *said, enum hb_roster_state state, __u64 order,
 	return true;
 }
 
-struct standing rule_standing(const struct hearsay *said, bool is_self,
-			      bool seated, __u64 now)
+struct roster_entry rule_entry(const struct reported *said, bool is_self,
+			       bool seated, __u64 now)
 {
 	__u64 expiry = contradicted_at(said, EXPIRE_NS);
-	struct standing is = { .news = now < expiry ? said->news : NO_NEWS };
+	struct roster_entry is = {
+		.news = now < expiry ? said->news : NO_NEWS,
+	};
 
 	is.state = is.news;
 	if (is.news == HB_ROSTER_UP || is.news == NO_NEWS ||
@@ -87,7 +89,7 @@ struct standing rule_standing(const struct hearsay *said, bool is_self,
 	return is;
 }
 
-bool rule_is_forgotten(const struct hearsay *said, bool seated, __u64 now)
+bool rule_is_forgotten(const struct reported *said, bool seated, __u64 now)
 {
 	return !seated && now >= said->engine_ns + FORGET_NS;
 }
@@ -95,64 +97,64 @@ bool rule_is_forgotten(const struct hearsay *said, bool seated, __u64 now)
 /* Other goodbyes concern only this node, and a device that goes down excuses
  * nothing.
  */
-static bool is_farewell(const struct sight *sight)
+static bool is_farewell(const struct observed *seen)
 {
-	return sight->peer == HB_STATE_LEFT &&
-	       sight->reason != HB_REASON_GOODBYE &&
-	       sight->reason != HB_REASON_ADMIN &&
-	       sight->reason != HB_REASON_DEVICE &&
-	       sight->reason != HB_REASON_PATH_DELETED;
+	return seen->peer == HB_STATE_LEFT &&
+	       seen->reason != HB_REASON_GOODBYE &&
+	       seen->reason != HB_REASON_ADMIN &&
+	       seen->reason != HB_REASON_DEVICE &&
+	       seen->reason != HB_REASON_PATH_DELETED;
 }
 
 /* What the kernel proves about a subject, or else NO_NEWS. Up and down never
  * hold at the same time on different observers.
  */
-static enum hb_roster_state verdict(const struct sight *sight,
+static enum hb_roster_state verdict(const struct observed *seen,
 				    enum hb_roster_state news, __u64 now)
 {
-	bool recent = sight->age_ns < AGAIN_NS;
+	bool recent = seen->age_ns < AGAIN_NS;
 	/* A node that is cut off gets no news of deaths, or news of its own. */
-	bool survives_outage = sight->self_up && sight->death_ns &&
-			       now < sight->death_ns + AGAIN_NS;
+	bool survives_outage = seen->self_up && seen->death_ns &&
+			       now < seen->death_ns + AGAIN_NS;
 
-	if (sight->member == HB_MEMBER_STATE_CONFIRMED)
+	if (seen->member == HB_MEMBER_STATE_CONFIRMED)
 		return HB_ROSTER_DOWN;
-	if (sight->member == HB_MEMBER_STATE_UP && sight->peer == HB_STATE_UP &&
-	    sight->members - sight->heard_by < sight->quorum)
+	if (seen->member == HB_MEMBER_STATE_UP && seen->peer == HB_STATE_UP &&
+	    seen->members - seen->heard_by < seen->quorum)
 		return HB_ROSTER_UP;
 	/* An old goodbye proves nothing. */
-	if (is_farewell(sight) && (recent || news == HB_ROSTER_LEFT))
+	if (is_farewell(seen) && (recent || news == HB_ROSTER_LEFT))
 		return HB_ROSTER_LEFT;
 	/* Too few observers are left. */
-	if (sight->member == HB_MEMBER_STATE_SILENT && !sight->heard_by &&
+	if (seen->member == HB_MEMBER_STATE_SILENT && !seen->heard_by &&
 	    !is_gone(news) && recent && survives_outage)
 		return HB_ROSTER_SUSPECT;
 	return NO_NEWS;
 }
 
 /* How long a verdict must hold */
-static __u64 patience(const struct sight *sight, enum hb_roster_state state)
+static __u64 patience(const struct observed *seen, enum hb_roster_state state)
 {
 	/* After an outage, old votes can arrive before the subject answers. */
 	if (state == HB_ROSTER_DOWN &&
-	    sight->age_ns > 2 * sight->interval_ns + TURN_NS)
-		return sight->interval_ns + NS_PER_SEC;
+	    seen->age_ns > 2 * seen->interval_ns + TURN_NS)
+		return seen->interval_ns + NS_PER_SEC;
 	/* News of a death can be faster than the own detector, and more votes
 	 * can follow a suspicion.
 	 */
 	return is_gone(state) ? 0 : TURN_NS;
 }
 
-struct speech rule_speech(struct speech last, const struct hearsay *said,
-			  const struct sight *sight, __u64 now)
+struct pending rule_pending(struct pending last, const struct reported *said,
+			    const struct observed *seen, __u64 now)
 {
-	struct speech next = { .state = verdict(sight, said->news, now) };
+	struct pending next = { .state = verdict(seen, said->news, now) };
 	bool same = last.at_ns && last.state == next.state;
 	__u64 repeat = contradicted_at(said, REPEAT_NS);
 
 	next.wake_ns = NEVER;
 	/* Single votes cause no event. */
-	if (said->news != HB_ROSTER_UP || sight->peer == HB_STATE_DOWN)
+	if (said->news != HB_ROSTER_UP || seen->peer == HB_STATE_DOWN)
 		next.wake_ns = now + TURN_NS;
 	if (now < repeat)
 		next.wake_ns = MIN(next.wake_ns, repeat);
@@ -163,13 +165,13 @@ struct speech rule_speech(struct speech last, const struct hearsay *said,
 	next.at_ns = last.at_ns;
 	/* A new verdict must last, and nearer observers go first. */
 	if (!same)
-		next.at_ns = now + patience(sight, next.state) +
-			     sight->turn * TURN_NS;
+		next.at_ns = now + patience(seen, next.state) +
+			     seen->turn * TURN_NS;
 	return next;
 }
 
-struct speech rule_spoken(struct speech last, const struct hearsay *said,
-			  bool lossy, __u64 now)
+struct pending rule_published(struct pending last, const struct reported *said,
+			      bool lossy, __u64 now)
 {
 	last.echo = lossy && !last.echo && last.state != said->news &&
 		    last.state < HB_ROSTER_LEFT;

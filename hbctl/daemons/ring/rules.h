@@ -14,14 +14,14 @@
 #define NO_NEWS		HB_ROSTER_STATES
 
 /**
- * struct hearsay - what others say about a node
+ * struct reported - what others say about a node
  * @engine: what the engine says: up, left or suspect
  * @engine_ns: the time since which the engine says this
  * @news: what its observers said last, or NO_NEWS
  * @news_ns: when @news arrived
  * @order: the place of @news among all news
  */
-struct hearsay {
+struct reported {
 	enum hb_roster_state engine;
 	__u64 engine_ns;
 	enum hb_roster_state news;
@@ -29,30 +29,30 @@ struct hearsay {
 };
 
 /* These change @said. Later news have a higher @order. False if they lose. */
-void rule_member(struct hearsay *said, enum hb_roster_state state,
+void rule_member(struct reported *said, enum hb_roster_state state,
 		 bool lost_seat, __u64 now);
-bool rule_news(struct hearsay *said, enum hb_roster_state state, __u64 order,
+bool rule_news(struct reported *said, enum hb_roster_state state, __u64 order,
 	       __u64 now);
 
 /**
- * struct standing - what the roster says about a node
+ * struct roster_entry - what the roster says about a node
  * @news: the news that still hold, or NO_NEWS
  * @state: what operators see
  * @seated: it has a place in the ring
  * @wake_ns: see above
  */
-struct standing {
+struct roster_entry {
 	enum hb_roster_state news, state;
 	bool seated;
 	__u64 wake_ns;
 };
 
-struct standing rule_standing(const struct hearsay *said, bool is_self,
-			      bool seated, __u64 now);
-bool rule_is_forgotten(const struct hearsay *said, bool seated, __u64 now);
+struct roster_entry rule_entry(const struct reported *said, bool is_self,
+			       bool seated, __u64 now);
+bool rule_is_forgotten(const struct reported *said, bool seated, __u64 now);
 
 /**
- * struct sight - what the kernel of an observer knows about its subject
+ * struct observed - what the kernel of an observer knows about its subject
  * @member: the subject's state in its group
  * @members: size of this group
  * @quorum: votes that confirm a death
@@ -65,7 +65,7 @@ bool rule_is_forgotten(const struct hearsay *said, bool seated, __u64 now);
  * @self_up: the roster calls the observer up
  * @death_ns: arrival of the last news of any death, or 0
  */
-struct sight {
+struct observed {
 	enum hb_member_state member;
 	__u64 members, quorum, heard_by;
 	enum hb_state peer;
@@ -77,24 +77,24 @@ struct sight {
 };
 
 /**
- * struct speech - what an observer is going to tell the engine
+ * struct pending - what an observer is going to tell the engine
  * @state: which news
  * @at_ns: when, or 0 for never
  * @echo: it has told them, and tells them once more
  * @wake_ns: see above; does not include @at_ns
  */
-struct speech {
+struct pending {
 	enum hb_roster_state state;
 	__u64 at_ns;
 	bool echo;
 	__u64 wake_ns;
 };
 
-struct speech rule_speech(struct speech last, const struct hearsay *said,
-			  const struct sight *sight, __u64 now);
+struct pending rule_pending(struct pending last, const struct reported *said,
+			    const struct observed *seen, __u64 now);
 /* The engine has taken the news. A @lossy one can miss a node by chance. */
-struct speech rule_spoken(struct speech last, const struct hearsay *said,
-			  bool lossy, __u64 now);
+struct pending rule_published(struct pending last, const struct reported *said,
+			      bool lossy, __u64 now);
 
 /**
  * struct backlog - what the roster, the kernel and the journal still lack

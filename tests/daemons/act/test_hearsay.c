@@ -9,11 +9,11 @@
 
 static enum verdict verdict(unsigned int died, __u64 age, long long tcp_ms)
 {
-	const struct hearsay death = {
+	const struct reported_death death = {
 		{ .now = NOW, .limit = 3 }, NOW - age, died, tcp_ms,
 	};
 
-	return judge_hearsay(&death).verdict;
+	return judge_reported(&death).verdict;
 }
 
 TEST(the_limit_comes_before_the_search_for_connections)

@@ -13,38 +13,38 @@
 #define LEFT	HB_ROSTER_LEFT
 #define UP	HB_ROSTER_UP
 
-static const struct hearsay alive = { UP, NOW, UP, NOW };
-static const struct hearsay buried = { UP, NOW, DOWN, NOW };
-static const struct speech silent;
+static const struct reported alive = { UP, NOW, UP, NOW };
+static const struct reported buried = { UP, NOW, DOWN, NOW };
+static const struct pending silent;
 
 /* One of 8 observers, which hears the subject like all others */
-static const struct sight heard = {
+static const struct observed heard = {
 	.member = HB_MEMBER_STATE_UP, .members = 8, .quorum = 5, .heard_by = 8,
 	.peer = HB_STATE_UP, .interval_ns = S / 10, .self_up = true,
 };
 
-static struct sight missed(enum hb_member_state member)
+static struct observed missed(enum hb_member_state member)
 {
-	struct sight sight = heard;
+	struct observed seen = heard;
 
-	sight.member = member;
-	sight.peer = HB_STATE_DOWN;
-	sight.heard_by = 0;
-	return sight;
+	seen.member = member;
+	seen.peer = HB_STATE_DOWN;
+	seen.heard_by = 0;
+	return seen;
 }
 
 /* What an observer plans to say, or NO_NEWS */
-static enum hb_roster_state says(struct hearsay said, struct sight sight)
+static enum hb_roster_state says(struct reported said, struct observed seen)
 {
-	struct speech speech = rule_speech(silent, &said, &sight, NOW);
+	struct pending pending = rule_pending(silent, &said, &seen, NOW);
 
-	return speech.at_ns ? speech.state : NO_NEWS;
+	return pending.at_ns ? pending.state : NO_NEWS;
 }
 
 static enum hb_roster_state after(enum hb_roster_state a, __u64 a_order,
 				  enum hb_roster_state b, __u64 b_order)
 {
-	struct hearsay said = alive;
+	struct reported said = alive;
 
 	rule_news(&said, a, a_order, NOW);
 	rule_news(&said, b, b_order, NOW);
@@ -70,16 +70,16 @@ TEST(news_give_one_result_in_any_order)
 
 TEST(a_missed_node_keeps_its_seat_for_a_minute_and_its_line_for_a_day)
 {
-	struct hearsay said = alive;
-	struct standing is;
+	struct reported said = alive;
+	struct roster_entry is;
 
 	rule_member(&said, SUSPECT, false, NOW);
 	rule_member(&said, SUSPECT, false, NOW + S);
-	is = rule_standing(&said, false, true, NOW + S);
+	is = rule_entry(&said, false, true, NOW + S);
 	CHECK(is.state == SUSPECT && is.seated && is.wake_ns == NOW + 60 * S);
-	CHECK(!rule_standing(&said, false, true, is.wake_ns).seated);
-	CHECK(!rule_standing(&said, false, false, NOW).seated);
-	CHECK(rule_standing(&said, true, true, is.wake_ns).seated);
+	CHECK(!rule_entry(&said, false, true, is.wake_ns).seated);
+	CHECK(!rule_entry(&said, false, false, NOW).seated);
+	CHECK(rule_entry(&said, true, true, is.wake_ns).seated);
 	CHECK(!rule_is_forgotten(&said, false, NOW + 86399 * S));
 	CHECK(rule_is_forgotten(&said, false, NOW + 86400 * S));
 	CHECK(!rule_is_forgotten(&said, true, NOW + 86400 * S));
@@ -87,66 +87,66 @@ TEST(a_missed_node_keeps_its_seat_for_a_minute_and_its_line_for_a_day)
 
 TEST(news_of_a_death_beat_the_engine_until_they_expire)
 {
-	struct standing is = rule_standing(&buried, false, true, NOW);
-	struct hearsay said = buried;
+	struct roster_entry is = rule_entry(&buried, false, true, NOW);
+	struct reported said = buried;
 
 	CHECK(is.state == DOWN && is.wake_ns == NOW + 90 * S);
-	is = rule_standing(&buried, false, true, is.wake_ns);
+	is = rule_entry(&buried, false, true, is.wake_ns);
 	CHECK(is.state == UP && is.news == NO_NEWS && is.wake_ns == NEVER);
 	said.engine = SUSPECT;
-	CHECK(rule_standing(&said, false, true, NOW + 900 * S).state == DOWN);
+	CHECK(rule_entry(&said, false, true, NOW + 900 * S).state == DOWN);
 	said.engine = LEFT;
-	is = rule_standing(&said, false, true, NOW);
+	is = rule_entry(&said, false, true, NOW);
 	CHECK(is.state == LEFT && !is.seated);
 }
 
 TEST(only_a_node_without_a_seat_returns_without_its_observers)
 {
-	struct hearsay seated = { SUSPECT, NOW, DOWN, NOW }, unseated = seated;
+	struct reported seated = { SUSPECT, NOW, DOWN, NOW }, unseated = seated;
 
 	rule_member(&seated, UP, false, NOW);
 	rule_member(&unseated, UP, true, NOW);
-	CHECK(rule_standing(&seated, false, true, NOW).state == DOWN);
-	CHECK(rule_standing(&unseated, false, false, NOW).state == UP);
+	CHECK(rule_entry(&seated, false, true, NOW).state == DOWN);
+	CHECK(rule_entry(&unseated, false, false, NOW).state == UP);
 	CHECK(says(unseated, heard) == UP);
 }
 
 TEST(the_nearest_observer_speaks_first)
 {
-	struct sight sight = missed(HB_MEMBER_STATE_CONFIRMED);
+	struct observed seen = missed(HB_MEMBER_STATE_CONFIRMED);
 
 	CHECK(rule_speaks_first(-1, 5, 1) && !rule_speaks_first(5, -1, 1));
 	CHECK(!rule_speaks_first(1, 5, 1) && !rule_speaks_first(5, 5, 1));
-	CHECK(rule_speech(silent, &alive, &sight, NOW).at_ns == NOW);
-	sight.turn = 2;
-	CHECK(rule_speech(silent, &alive, &sight, NOW).at_ns == NOW + S);
-	CHECK(says(buried, sight) == NO_NEWS);
+	CHECK(rule_pending(silent, &alive, &seen, NOW).at_ns == NOW);
+	seen.turn = 2;
+	CHECK(rule_pending(silent, &alive, &seen, NOW).at_ns == NOW + S);
+	CHECK(says(buried, seen) == NO_NEWS);
 }
 
 TEST(old_votes_wait_for_an_answer_of_the_subject)
 {
-	struct sight sight = missed(HB_MEMBER_STATE_CONFIRMED);
-	struct speech speech;
+	struct observed seen = missed(HB_MEMBER_STATE_CONFIRMED);
+	struct pending pending;
 
-	sight.age_ns = 10 * S;
-	speech = rule_speech(silent, &alive, &sight, NOW);
-	CHECK(speech.at_ns == NOW + S + sight.interval_ns);
-	CHECK(rule_speech(speech, &alive, &sight, NOW + S).at_ns ==
-	      speech.at_ns);
-	CHECK(!rule_speech(speech, &alive, &heard, NOW + S).at_ns);
+	seen.age_ns = 10 * S;
+	pending = rule_pending(silent, &alive, &seen, NOW);
+	CHECK(pending.at_ns == NOW + S + seen.interval_ns);
+	CHECK(rule_pending(pending, &alive, &seen, NOW + S).at_ns ==
+	      pending.at_ns);
+	CHECK(!rule_pending(pending, &alive, &heard, NOW + S).at_ns);
 }
 
 TEST(a_return_needs_so_many_witnesses_that_no_quorum_remains)
 {
-	struct sight sight = heard;
+	struct observed seen = heard;
 
-	CHECK(says(alive, sight) == NO_NEWS);
-	CHECK(rule_speech(silent, &alive, &sight, NOW).wake_ns == NEVER);
-	sight.heard_by = 4;
-	CHECK(rule_speech(silent, &buried, &sight, NOW).at_ns == NOW + S / 2);
-	sight.heard_by = 3;
-	CHECK(says(buried, sight) == NO_NEWS);
-	CHECK(rule_speech(silent, &buried, &sight, NOW).wake_ns == NOW + S / 2);
+	CHECK(says(alive, seen) == NO_NEWS);
+	CHECK(rule_pending(silent, &alive, &seen, NOW).wake_ns == NEVER);
+	seen.heard_by = 4;
+	CHECK(rule_pending(silent, &buried, &seen, NOW).at_ns == NOW + S / 2);
+	seen.heard_by = 3;
+	CHECK(says(buried, seen) == NO_NEWS);
+	CHECK(rule_pending(silent, &buried, &seen, NOW).wake_ns == NOW + S / 2);
 }
 
 TEST(only_a_recent_goodbye_to_all_is_news)
@@ -155,65 +155,65 @@ TEST(only_a_recent_goodbye_to_all_is_news)
 		HB_REASON_GOODBYE, HB_REASON_ADMIN, HB_REASON_DEVICE,
 		HB_REASON_PATH_DELETED,
 	};
-	struct sight sight = { .member = HB_MEMBER_STATE_SILENT,
+	struct observed seen = { .member = HB_MEMBER_STATE_SILENT,
 			       .peer = HB_STATE_LEFT };
 	size_t i;
 
 	for (i = 0; i < sizeof(private) / sizeof(*private); i++) {
-		sight.reason = private[i];
-		CHECK(says(alive, sight) == NO_NEWS);
+		seen.reason = private[i];
+		CHECK(says(alive, seen) == NO_NEWS);
 	}
-	sight.reason = HB_REASON_REBOOT;
-	CHECK(says(alive, sight) == LEFT);
-	sight.age_ns = 5 * S;
-	CHECK(says(alive, sight) == NO_NEWS);
+	seen.reason = HB_REASON_REBOOT;
+	CHECK(says(alive, seen) == LEFT);
+	seen.age_ns = 5 * S;
+	CHECK(says(alive, seen) == NO_NEWS);
 }
 
 TEST(an_observer_that_may_be_cut_off_withholds_its_suspicion)
 {
-	struct sight sight = missed(HB_MEMBER_STATE_SILENT), other;
+	struct observed seen = missed(HB_MEMBER_STATE_SILENT), other;
 
-	CHECK(says(alive, sight) == NO_NEWS);
-	sight.death_ns = NOW - 5 * S;
-	CHECK(says(alive, sight) == NO_NEWS);
-	sight.death_ns = NOW - S;
-	CHECK(says(alive, sight) == SUSPECT);
-	CHECK(says(buried, sight) == NO_NEWS);
-	other = sight;
+	CHECK(says(alive, seen) == NO_NEWS);
+	seen.death_ns = NOW - 5 * S;
+	CHECK(says(alive, seen) == NO_NEWS);
+	seen.death_ns = NOW - S;
+	CHECK(says(alive, seen) == SUSPECT);
+	CHECK(says(buried, seen) == NO_NEWS);
+	other = seen;
 	other.self_up = false;
 	CHECK(says(alive, other) == NO_NEWS);
-	other = sight;
+	other = seen;
 	other.heard_by = 1;
 	CHECK(says(alive, other) == NO_NEWS);
 }
 
 TEST(a_lossy_engine_gets_a_death_twice)
 {
-	struct sight sight = missed(HB_MEMBER_STATE_CONFIRMED);
-	struct speech first = rule_speech(silent, &alive, &sight, NOW), next;
+	struct observed seen = missed(HB_MEMBER_STATE_CONFIRMED);
+	struct pending first = rule_pending(silent, &alive, &seen, NOW), next;
 
-	next = rule_spoken(first, &alive, true, NOW);
-	next = rule_speech(next, &buried, &sight, NOW);
+	next = rule_published(first, &alive, true, NOW);
+	next = rule_pending(next, &buried, &seen, NOW);
 	CHECK(next.state == DOWN && next.at_ns == NOW + S);
-	CHECK(!rule_speech(next, &buried, &heard, NOW).echo);
-	next = rule_spoken(next, &buried, true, NOW + S);
-	CHECK(!rule_speech(next, &buried, &sight, NOW + S).at_ns);
-	next = rule_spoken(first, &alive, false, NOW);
-	CHECK(!rule_speech(next, &buried, &sight, NOW).at_ns);
+	CHECK(!rule_pending(next, &buried, &heard, NOW).echo);
+	next = rule_published(next, &buried, true, NOW + S);
+	CHECK(!rule_pending(next, &buried, &seen, NOW + S).at_ns);
+	next = rule_published(first, &alive, false, NOW);
+	CHECK(!rule_pending(next, &buried, &seen, NOW).at_ns);
 	/* The news has not come back. */
-	CHECK(rule_speech(next, &alive, &sight, NOW).at_ns == NOW + 5 * S);
+	CHECK(rule_pending(next, &alive, &seen, NOW).at_ns == NOW + 5 * S);
 }
 
 TEST(observers_repeat_a_death_that_the_engine_contradicts)
 {
-	struct sight sight = missed(HB_MEMBER_STATE_CONFIRMED);
+	struct observed seen = missed(HB_MEMBER_STATE_CONFIRMED);
 	__u64 at = NOW + 30 * S;
-	struct speech speech = rule_speech(silent, &buried, &sight, at - 1);
+	struct pending pending = rule_pending(silent, &buried, &seen, at - 1);
 
-	CHECK(!speech.at_ns && speech.wake_ns == at);
-	speech = rule_speech(speech, &buried, &sight, at);
-	CHECK(speech.at_ns == at);
-	CHECK(!rule_spoken(speech, &buried, true, at).echo);
+	CHECK(!pending.at_ns && pending.wake_ns == at);
+	pending = rule_pending(pending, &buried, &seen, at);
+	CHECK(pending.at_ns == at);
+	CHECK(!rule_published(pending, &buried, true, at).echo);
 }
 
 TEST(the_file_is_applied_with_pauses_and_never_after_a_leave)
