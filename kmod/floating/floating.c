@@ -2,6 +2,12 @@
 /* The floating addresses of a group: the rules of rules/backing.c with a clock,
  * a lock, a gate and a thread. Whoever brings a fact takes a step at once. The
  * timer sends the heartbeats and events, because that needs other locks.
+ *
+ * An ordinary run: a heartbeat brings the backing that completes a quorum. The
+ * step gives the end of the new lease to the gate, which now lets the packets
+ * of the addresses pass. The thread adds the addresses to their devices, and
+ * they are announced. Each further backing moves the end of the lease. When
+ * none comes, the gate closes by the clock alone, and the thread deletes them.
  */
 #include <linux/netdevice.h>
 #include <linux/random.h>

@@ -1,5 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Carry out the fence when a lease ends, whatever else the machine does. */
+/* Carry out the fence when a lease ends, whatever else the machine does.
+ *
+ * An ordinary run: a lease begins, and each striker sleeps until its end. The
+ * heartbeats have moved the end by then, so the striker sleeps again. When the
+ * node is cut off, the end stays. The first striker that finds it in the past
+ * ends the lease for good, and carries out the fence.
+ */
 #include <linux/math64.h>
 #include <linux/reboot.h>
 #include <linux/timekeeping.h>

@@ -1,6 +1,23 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Who holds the floating addresses of a group. Only the promises and the lease
  * matter for safety. Any choice of a candidate is safe.
+ *
+ * An ordinary run, with the candidates A and B, and the witness W. Each
+ * heartbeat carries a ballot, and hb_backing_step() follows each new fact.
+ *
+ *  1. All three wait after their start, as they may have promised something in
+ *     an earlier life. Then each chooses A, which has the best rank.
+ *  2. A's ballots say that it claims the addresses. B and W answer with a
+ *     backing, and promise to back nobody else for a little more than a lease.
+ *  3. A counts each backing from the time at which it sent the ballot that the
+ *     backing answers. With one, it has a quorum, and so the lease. It holds.
+ *  4. A is cut off. No backing renews its lease, so the lease runs out, and the
+ *     gate closes.
+ *  5. The promises of B and W end just after that. Both choose B, which claims,
+ *     gets W's backing, and holds.
+ *
+ * In a planned move, A closes its gate and stops claiming. That frees B and W
+ * from their promises, so step 5 follows at once.
  */
 #include <linux/bitops.h>
 #include <linux/errno.h>
@@ -109,24 +126,27 @@ int hb_backing_check(const struct hb_backing *b, const struct hb_backing *old,
 		     u64 now)
 {
 	const struct hb_ballot *own = hb_backing_own(old);
-	unsigned int changes = own->n + hb_backing_own(b)->n, settled = 0;
+	unsigned int kept = 0, settled = 0, removed, added;
 	const struct hb_backer *it;
 	u8 i;
 
 	hb_for_each_member(i, old) {
 		it = &old->member[i];
-		changes -= 2 * (hb_backing_find(b, it->id) != HB_NOBODY);
+		if (hb_backing_find(b, it->id) != HB_NOBODY)
+			kept++;
 		if (now >= hb_backing_silent_ns(old, i))
 			continue;
 		settled += it->says.members == hb_backing_sum(b) ||
 			   (it->says.members == own->members &&
 			    now - it->listed_ns >= hb_backing_longest_ns());
 	}
+	removed = own->n - kept;
+	added = hb_backing_own(b)->n - kept;
 	/* Lists that differ by two members can have separate quorums. */
-	if (changes > 1)
+	if (removed + added > 1)
 		return -ERANGE;
 	/* Two members that may hold alone have no quorum to protect. */
-	if (!changes || old->terms.alone)
+	if (removed + added == 0 || old->terms.alone)
 		return 0;
 	/* The list before the present one must no longer have a quorum. */
 	if (2 * settled <= own->n)
@@ -731,7 +751,7 @@ static u8 hb_backing_preempt(struct hb_backing *b, u64 now)
 	return i;
 }
 
-/* The release names the successor, because not all may have heard the wish. */
+/* The release names the successor, as not all may have heard the request. */
 static void hb_backing_step_move(struct hb_backing *b, u64 now)
 {
 	struct hb_ballot *own = hb_backing_own(b);

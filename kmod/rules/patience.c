@@ -1,5 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
-/* More time for a peer whose heartbeats a queue holds back. */
+/* More time for a peer whose heartbeats a queue holds back.
+ *
+ * An ordinary run: a backup fills the link, and heartbeats wait in its queue
+ * for longer than the detection time. That is one false alarm. The next session
+ * shows how long the wait is, so the path gets this much extra time, and the
+ * next burst causes no alarm. The extra time fades when the gaps have ended.
+ */
 #include "rules/patience.h"
 
 static u64 hb_patience_period_ns(const struct hb_arrival *beat)

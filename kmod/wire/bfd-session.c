@@ -1,5 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The states and intervals of a BFD session. Pure: no clock, no lock, no skb.
+ *
+ * An ordinary run: both ends begin in Down, and send at most once a second. The
+ * end that first hears Down goes to Init. The other one hears Init and goes Up,
+ * and its Up takes the first one Up too. Each end then asks for its short
+ * interval with a Poll, which a Final confirms. When the detection time passes
+ * without a packet, the session is Down again.
  */
 #include "wire/bfd-session.h"
 

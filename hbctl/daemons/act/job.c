@@ -2,6 +2,11 @@
 /* Run the actions of a node in the order of the file. An action that waits for
  * another program reports later, and delays nothing else. While it runs, its
  * node may change again: only the last change counts then.
+ *
+ * An ordinary run: a node dies, and each of its jobs gives its action a task.
+ * "track-file" is done at once. "haproxy" reports when HAProxy has answered.
+ * If it reports a failure, its job tries again later. When the node returns,
+ * each job gives its action the task to undo.
  */
 #include <string.h>
 

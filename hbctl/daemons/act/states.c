@@ -1,5 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The states of a node, and what each observation means in them */
+/* The states of a node, and what each observation means in them
+ *
+ * An ordinary run: hb-act starts, and finds no marks, so the node is NODE_NEW.
+ * It is seen up, so STEP_UNDO clears what may be left of its actions, and it is
+ * NODE_ALIVE. Then it is seen down. STEP_JUDGE asks whether this machine is to
+ * blame, and runs the actions if it is not. The node is NODE_DEAD until it is
+ * seen up again, which undoes them. The last three states occur only after a
+ * restart of hb-act in the middle of a step.
+ */
 #include "daemons/act/rules.h"
 
 #define ON(up, down, away, orphan, other) \

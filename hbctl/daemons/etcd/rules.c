@@ -1,6 +1,18 @@
 // SPDX-License-Identifier: GPL-2.0
 /* A takeover removes the key if its revision is the number of the lease. So the
  * fence must stay armed for as long as the key has this revision.
+ *
+ * An ordinary run, with one call of decide() in each pass:
+ *
+ *  1. Patroni writes this node's name into the key. lead() gives the key the
+ *     new revision 42, and requests the lease with this number.
+ *  2. While the key and the lease both have 42, nothing is to do.
+ *  3. The node is cut off. Its lease expires, and the kernel kills PostgreSQL.
+ *     After the takeover of lease 42, another node removes the key.
+ *  4. The network heals. The key no longer names this node, so decide()
+ *     releases the lease, which lets Patroni start again as a replica.
+ *
+ * In a switchover, step 4 follows step 2, and nothing is killed.
  */
 #include "daemons/etcd/rules.h"
 

@@ -53,16 +53,16 @@ bool key_is_provisional(const struct bfd_key *key)
 /* As in "FRRouting 10.2.1 (host)". Returns 0 without a number. */
 static unsigned int version_of(const char *text)
 {
-	const char *at = strchrnul(text, ' ');
-	unsigned int version = 0;
-	char *end;
+	unsigned long major = 0, minor = 0, patch = 0;
+	char *at = strchrnul(text, ' ');
 
-	for (int shift = 16; shift >= 0 && *at == " ."[shift < 16];
-	     shift -= 8) {
-		version |= (strtoul(at + 1, &end, 10) & 0xff) << shift;
-		at = end;
-	}
-	return version;
+	if (*at == ' ')
+		major = strtoul(at + 1, &at, 10);
+	if (*at == '.')
+		minor = strtoul(at + 1, &at, 10);
+	if (*at == '.')
+		patch = strtoul(at + 1, &at, 10);
+	return VERSION(major & 0xff, minor & 0xff, patch & 0xff);
 }
 
 /* bgpd replaces its first request when it has connected, and bfdd reports the

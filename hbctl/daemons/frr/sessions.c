@@ -2,6 +2,11 @@
 /* A session serves all requests for its router, and outlives the last of them
  * by the hold time. So the router notices nothing when FRR replaces a request,
  * or restarts.
+ *
+ * An ordinary run: bfdd requests a session for a BGP neighbour, so hb-frr adds
+ * a peer to the kernel, and reports to bfdd when that is up. FRR restarts, and
+ * its request ends. The session goes on, and the new request finds it up. If no
+ * request comes within the hold time, the router gets Down, and the peer goes.
  */
 #include <errno.h>
 #include <stdlib.h>

@@ -1,4 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
+/* The decisions of hb-kube. An ordinary run of rule_own(), for a worker whose
+ * pods may move:
+ *
+ *  1. It has a quorum and no lease, so it writes a new number to its Node
+ *     (OWN_NUMBER), and then requests the lease with it (OWN_REQUEST).
+ *  2. While the Node and the lease have this number, it rests (OWN_REST).
+ *  3. The operator stops hb-kube. It first takes the number off the Node
+ *     (OWN_WITHDRAW), so that no takeover matches, and only then gives the
+ *     lease back (OWN_RELEASE).
+ */
 #include <string.h>
 #include <sys/param.h>
 

@@ -1,4 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
+/* The decisions of hb-ring. An ordinary run, for a node that loses its power:
+ *
+ *  1. The kernels of its observers confirm the death. rule_pending() gives each
+ *     observer a time at which to publish this, one after the other.
+ *  2. The first observer tells the engine, which carries the news to all nodes.
+ *     rule_news() takes it there, so the other observers have nothing to say.
+ *  3. rule_entry() shows the node as down in the roster. It keeps its seat in
+ *     the ring until the engine has missed it for a while too.
+ *  4. The node returns, and its observers publish that it is up.
+ */
 #include <sys/param.h>
 
 #include "base/clock.h"

@@ -1,5 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The rules of hb-units, which only decide */
+/* The rules of hb-units, which only decide
+ *
+ * An ordinary run: the unit is "active", so the service is up. Its process
+ * crashes, which gives the result "signal", so the service has exited. That
+ * lasts while systemd restarts the unit, until it is "active" again. After
+ * "systemctl stop", no row for a failure fits, and the service is stopped.
+ */
 #include <signal.h>
 #include <string.h>
 

@@ -4,6 +4,16 @@
  * The time for that list grows with HAProxy's configuration. So a new action
  * first takes its servers from the last list, asks whether each still has its
  * address and is up, and sets those down whose backend has another server now.
+ *
+ * An ordinary pass, after the node of the server web/s1 has died:
+ *
+ *  1. Fast path: "show stat" for s1 says that it is up, and that its backend
+ *     has another usable server. So hb-act saves a note, and sends
+ *     "set server web/s1 health down".
+ *  2. HAProxy has answered, so hb-act aborts HAProxy's sockets with s1.
+ *  3. The list of all servers shows s1 down, as wanted. hb-act asks how many
+ *     sessions s1 still has, and ends those that are left.
+ *  4. A list needs no more commands. The pass ends, and reports to the tasks.
  */
 #include <errno.h>
 #include <stdlib.h>

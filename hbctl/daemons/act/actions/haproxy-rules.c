@@ -2,6 +2,13 @@
 /* The health of a server changes, and not its maintenance, because that belongs
  * to the operator. Only a server with "track" has no health of its own. hb-act
  * takes back only what its note says that it has done.
+ *
+ * An ordinary run for a server with a check. Its node dies, so WANT_DOWN meets
+ * a server that is up. That gives CMD_DOWN and CMD_CLOSE, and the note gets
+ * NOTE_DOWN. The next list shows the server down, which needs no command. The
+ * node returns, so the rules get WANT_BACK. That needs no command either,
+ * because HAProxy's own check brings the server up, and the note is cleared.
+ * A server without a check gets CMD_UP instead.
  */
 #include "daemons/act/actions/haproxy-rules.h"
 
