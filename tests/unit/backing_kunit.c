@@ -732,6 +732,23 @@ static void hb_backing_ranks_a_distant_member_last(struct kunit *test)
 		       "the last candidate does not hold");
 }
 
+/* The preferred one would need a backing that never comes in time. */
+static void hb_backing_keeps_them_in_a_distant_pair(struct kunit *test)
+{
+	fl.test = test;
+	hb_float_begin_ranked(0x03, 1000000);
+	fl.node[0].b.terms.alone = true;
+	fl.node[1].b.terms.alone = true;
+	fl.node[0].candidacy = HB_CANDIDACY_SERVICE;
+	hb_float_reaches(1, CALM, "the addresses do not move");
+	fl.node[0].delay = 300 * MS;
+	hb_float_pass(CALM, false);
+	fl.node[0].candidacy = HB_CANDIDACY_CANDIDATE;
+	hb_float_stays(1, CALM, "a distant partner preempts");
+	fl.node[0].delay = 0;
+	hb_float_reaches(0, CALM, "a near partner does not preempt");
+}
+
 /* The distant node has the service that all others lack. */
 static void hb_backing_tries_a_distant_member_once(struct kunit *test)
 {
@@ -811,6 +828,7 @@ static struct kunit_case hb_backing_cases[] = {
 	KUNIT_CASE(hb_backing_stays_if_the_successor_fails),
 	KUNIT_CASE(hb_backing_repeats_no_failed_preemption),
 	KUNIT_CASE(hb_backing_ranks_a_distant_member_last),
+	KUNIT_CASE(hb_backing_keeps_them_in_a_distant_pair),
 	KUNIT_CASE(hb_backing_tries_a_distant_member_once),
 	KUNIT_CASE(hb_backing_finds_the_end_of_a_large_quorum),
 	{}
