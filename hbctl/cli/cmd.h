@@ -28,6 +28,34 @@ struct hb {
  */
 typedef int hb_cmd_fn(struct hb *hb, int argc, char **argv);
 
+/**
+ * struct hb_cmd - a command
+ * @object: first word, NULL for no word at all
+ * @verb: second word, NULL if the object has none
+ * @run: carries it out
+ * @args: what the words behind them are
+ * @help: one line
+ * @opts: options of enum hb_opt that it knows, and the flags of main.c
+ * @least: number of words that it needs
+ * @most: number of words that it takes
+ * @missing: the error without words, and with too few if that is another one
+ */
+struct hb_cmd {
+	const char *object;
+	const char *verb;
+	hb_cmd_fn *run;
+	const char *args;
+	const char *help;
+	unsigned int opts;
+	int least, most;
+	const char *missing[2];
+};
+
+#define HB_USAGE	"usage: hbctl [OPTIONS] [OBJECT [VERB [WORDS]]]\n"
+
+/* summary.c: for --help. The last of the @commands is empty. */
+void hb_summary_print(const struct hb_cmd *commands);
+
 hb_cmd_fn hb_overview, hb_node_show, hb_node_set, hb_node_maintenance,
 	hb_node_del, hb_node_machine, hb_node_yield, hb_leave, hb_ok_to_stop;
 hb_cmd_fn hb_peer_show, hb_peer_add, hb_peer_set, hb_peer_del, hb_peer_enable,

@@ -40,28 +40,7 @@ int hb_top(struct hb *hb, int argc, char **argv)
 }
 #endif
 
-/**
- * struct hb_cmd - a command
- * @object: first word, NULL for no word at all
- * @verb: second word, NULL if the object has none
- * @run: carries it out
- * @args: what the words behind them are
- * @help: one line
- * @opts: options of enum hb_opt that it knows, and SILENT or TEXT
- * @least: number of words that it needs
- * @most: number of words that it takes
- * @missing: the error without words, and with too few if that is another one
- */
-static const struct hb_cmd {
-	const char *object;
-	const char *verb;
-	hb_cmd_fn *run;
-	const char *args;
-	const char *help;
-	unsigned int opts;
-	int least, most;
-	const char *missing[2];
-} commands[] = {
+static const struct hb_cmd commands[] = {
 	{ NULL, NULL, hb_overview, "", "show the node and its peers", SHOWS },
 	{ "status", NULL, hb_overview, "", "the same", SHOWS },
 	{ "node", "show", hb_node_show, "", "show the node in full", SHOWS },
@@ -217,7 +196,7 @@ static void help_print(void)
 {
 	const struct hb_cmd *cmd;
 
-	puts("usage: hbctl [OPTIONS] [OBJECT [VERB [WORDS]]]\n");
+	puts(HB_USAGE);
 	for (cmd = commands; cmd->run; cmd++)
 		command_print(cmd);
 	fprintf(stdout,
@@ -407,6 +386,11 @@ static int command_start(struct hb *hb, struct hb_line *line)
 	int code, took;
 	char *syntax;
 
+	if (hb->opts.help && !hb->opts.version && !line->n) {
+		json_decline(hb);
+		hb_summary_print(commands);
+		return 0;
+	}
 	if (hb->opts.version || is_word(line, 0, "version")) {
 		json_decline(hb);
 		puts("hbctl " HB_VERSION);
