@@ -84,6 +84,12 @@ def start_keepalived(node, conf):
                            "-f", "/etc/keepalived.conf"))
 
 
+def keepalived_priority(process):
+    """By default, the kernel kills this process after 10 ms of work without a break, which an
+    emulated CPU can need."""
+    return f"{process}_rt_priority {REALTIME}\n    {process}_rlimit_rttime 10000000"
+
+
 class Detector:
     """A pair of nodes that watch each other."""
 
@@ -94,13 +100,15 @@ class Detector:
     ethertype = tap.ETH_P_IP
     ready_s = 20            # time to come up
 
-    def __init__(self, number, interval_ms, realtime=False):
+    def __init__(self, number, interval_ms, realtime=False, multiplier=None, place=nodes.pair):
         self.interval_ms = max(interval_ms, self.floor_ms)
+        self.multiplier = multiplier or self.multiplier
         self.priority = REALTIME if realtime else 0
-        self.pair = nodes.pair(self.name, number)
+        self.pair = place(self.name, number)
         try:
             for node, other in zip(self.pair, reversed(self.pair)):
-                self.start(node, other)
+                if node.here:
+                    self.start(node, other)
         except BaseException:
             self.close()
             raise
@@ -265,7 +273,7 @@ class KeepalivedBfd(Detector):
 
     def start(self, node, other):
         interval = int(self.interval_ms)
-        realtime = f"bfd_rt_priority {REALTIME}" if self.priority else ""
+        realtime = keepalived_priority("bfd") if self.priority else ""
         start_keepalived(node, f"""
 global_defs {{
     router_id {node.name}
@@ -304,7 +312,7 @@ class Vrrp(Detector):
         return len(packet) > 20 and packet[9] == 112
 
     def start(self, node, other):
-        realtime = f"vrrp_rt_priority {REALTIME}" if self.priority else ""
+        realtime = keepalived_priority("vrrp") if self.priority else ""
         end = node.name[-1]
         start_keepalived(node, f"""
 global_defs {{

@@ -48,8 +48,9 @@ def within(name):
 class Node:
     """A namespace, a root folder, and processes. All of them end with close()."""
 
-    def __init__(self, name, addr):
-        self.name, self.addr = name, addr
+    def __init__(self, name, addr, here=True):
+        """A node that is not `here` is in another guest."""
+        self.name, self.addr, self.here = name, addr, here
         self.root = f"{PLACE}/{name}/root"
         self.processes, self.logs = [], []
         self.mounted = False
@@ -108,6 +109,8 @@ class Node:
                 "del dev eth0 egress").split()))
 
     def close(self):
+        if not self.here:
+            return
         pids = run("ip", "netns", "pids", self.name).decode().split()
         subprocess.run(("kill", "-9", *pids), check=False, stderr=subprocess.DEVNULL)
         for process in self.processes:

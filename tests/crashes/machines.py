@@ -33,7 +33,8 @@ class Lost(Exception):
 class Guest:
     """A virtual machine with two network cards, and its terminal."""
 
-    def __init__(self, folder, kernel, name, other):
+    def __init__(self, folder, kernel, name, other, memory=MEMORY):
+        self.memory = memory
         self.folder, self.kernel, self.name, self.other = folder, kernel, name, other
         self.home = f"{folder}/{name}"
         self.process = None
@@ -64,7 +65,7 @@ class Guest:
                  self.kernel, self.home + "/job"],
                 cwd=TOP, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log,
                 env=dict(os.environ, TMPDIR=self.home, HB_DEVICES=self.devices(),
-                         HB_MEM=MEMORY,
+                         HB_MEM=self.memory,
                          HB_APPEND="crashkernel=128M panic=1"))
         self.read()
         for i, driver in enumerate(("virtio_pci virtio_net", "e1000")):
