@@ -6,8 +6,8 @@
 %global units %{_prefix}/lib/systemd/system
 %global hb_make -C hbctl O=../build/hbctl PREFIX=%{_prefix} SBINDIR=%{_sbindir} LIBDIR=%{_libdir}
 %global about %{expand:hb sends and checks heartbeats between the nodes of a cluster inside the Linux
-kernel. It can report a dead node after 30 ms, and heavy load causes no false
-alarms.}
+kernel, and reports a dead node to programs. It can move a virtual IP address
+and fence a primary. hb is young, and has run only in virtual machines.}
 # hbctl would get the links for the programs that it excludes.
 %global _build_id_links alldebug
 
