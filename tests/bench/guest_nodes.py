@@ -104,8 +104,8 @@ class Nodes(cluster.Cluster):
         self.read(0.05)
         while not all(map(self.is_up, self.detectors)) and time.monotonic() < end:
             self.read(0.1)
-        # BFD needs a moment to agree on its fast timers.
-        self.count(random.uniform(0.5, 0.7))
+        # A BFD session comes up with an interval of a second, and then agrees on the short one.
+        self.count(random.uniform(1.3, 1.5))
 
     def settle(self):
         """Returns the detectors that are not up even now."""
