@@ -10,6 +10,7 @@ import itertools
 import json
 import os
 import random
+import select
 import shutil
 import sys
 import time
@@ -168,8 +169,11 @@ def main():
     all_nodes = Nodes()
     answer(None)
     with open("/dev/ttyS1", encoding="ascii") as terminal:
-        for line in terminal:
-            method, *arguments = json.loads(line)
+        while True:
+            # A daemon would stand still if nobody read its log.
+            while terminal not in select.select((terminal, all_nodes.selector), (), ())[0]:
+                all_nodes.read(0.01)
+            method, *arguments = json.loads(terminal.readline())
             answer(getattr(all_nodes, method)(*arguments))
 
 

@@ -32,10 +32,11 @@ from loads import SPIN
 sys.path.append(os.path.dirname(os.path.realpath(__file__)) + "/../crashes")
 from machines import Guest, Lost, prepare, tell
 
-# VRRP has three intervals, which are multiples of 10 ms.
-TIMEOUTS_MS = 9, 15, 30, 60, 90, 120, 180, 240, 360, 480, 720, 960, 1500, 3000
-# FRR and keepalived accept no interval below 10 ms.
-SHORTEST_MS = {"hb": 9, "bird": 9, "frr": 30, "kalived": 30, "vrrp": 30}
+TIMEOUTS_MS = 9, 15, 30, 40, 60, 90, 120, 180, 240, 360, 480, 720, 960, 1500, 3000
+# FRR and keepalived accept no interval below 10 ms. VRRP waits for three intervals, which are
+# multiples of 10 ms.
+STEPS = {"hb": TIMEOUTS_MS, "bird": TIMEOUTS_MS, "frr": TIMEOUTS_MS[2:], "kalived": TIMEOUTS_MS[2:],
+         "vrrp": tuple(each for each in TIMEOUTS_MS if each % 30 == 0)}
 
 
 class Guests:
@@ -127,7 +128,7 @@ def survey(guests, args):
     """Returns the shortest timeout of each detector that had no false alarm."""
     clean = {}
     for timeout in (each for each in TIMEOUTS_MS if each >= args.shortest):
-        names = [name for name, shortest in SHORTEST_MS.items() if timeout >= shortest]
+        names = [name for name, steps in STEPS.items() if timeout in steps]
         guests.configure(dict.fromkeys(names, timeout))
         false = guests.false_alarms(args.seconds)
         times = guests.failures(args.survey_failures)
@@ -136,7 +137,7 @@ def survey(guests, args):
                  ms=times[name])
             if not false[name]:
                 clean.setdefault(name, timeout)
-        if len(names) == len(SHORTEST_MS) and not any(false.values()):
+        if len(names) == len(STEPS) and not any(false.values()):
             return clean
     raise Lost("even the longest timeout has false alarms")
 
@@ -159,7 +160,7 @@ def confirm(guests, timeouts, args):
                      false=false)
                 if timeouts[name] == TIMEOUTS_MS[-1]:
                     raise Lost(f"{name} has false alarms even with the longest timeout")
-                timeouts[name] = TIMEOUTS_MS[TIMEOUTS_MS.index(timeouts[name]) + 1]
+                timeouts[name] = STEPS[name][STEPS[name].index(timeouts[name]) + 1]
                 periods[name] = 0
     for name, times in guests.failures(args.failures).items():
         yield name, {"seconds": args.periods * args.seconds, "false": 0, "ms": times,
@@ -175,6 +176,8 @@ def measure(guests, args):
         show("confirmed", name, timeouts[name], args, **figures)
         if name == "hb" and (None in figures["ms"] or not figures["ms"]):
             yield "hb has missed a failure"
+        if 2 * len(figures["ms"]) < args.failures:
+            yield f"{name} was down before most failures, so its times say too little"
     yield from guests.a.trouble() + guests.b.trouble()
 
 
@@ -196,7 +199,8 @@ def main():
     guests = Guests(folder, args.loops)
     print("KTAP version 1\n1..1", flush=True)
     try:
-        return not tell(1, "hb reports each failure", list(measure(guests, args)))
+        return not tell(1, "hb reports each failure, and the others were up",
+                        list(measure(guests, args)))
     except Lost as error:
         print(f"Bail out! {error}")
         return 1
