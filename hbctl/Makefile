@@ -132,7 +132,8 @@ install: all install-lib
 
 # The guides keep their folders, so that their links to each other and to the examples work.
 install-doc:
-	(cd .. && find README.md SECURITY.md Documentation -type f) | while read -r file; do \
+	(cd .. && find README.md CHANGELOG.md SECURITY.md Documentation -type f) | \
+	while read -r file; do \
 		install -D -m 0644 ../$$file $(DESTDIR)$(DOCDIR)/$$file || exit; done
 	install -D -m 0644 -t $(DESTDIR)$(DOCDIR)/examples examples/*
 	chmod 0755 $(DESTDIR)$(DOCDIR)/examples/elect
@@ -147,7 +148,7 @@ uninstall:
 		$(foreach n,5 7 8,$(patsubst man/%,$(MANDIR)/man$(n)/%,$(wildcard man/*.$(n)))) \
 		$(ALL_UNITS:%=$(UNITDIR)/%) $(TMPFILESDIR)/hb.conf $(COMPDIR)/hbctl)
 	rm -rf $(addprefix $(DESTDIR),$(DATADIR) $(DOCDIR)/Documentation $(DOCDIR)/examples) \
-		$(addprefix $(DESTDIR)$(DOCDIR)/,README.md SECURITY.md hbctl)
+		$(addprefix $(DESTDIR)$(DOCDIR)/,README.md CHANGELOG.md SECURITY.md hbctl)
 	[ ! -d $(DESTDIR)$(DOCDIR) ] || rmdir --ignore-fail-on-non-empty $(DESTDIR)$(DOCDIR)
 	[ ! -d $(DESTDIR)/etc/systemd/system ] || find $(DESTDIR)/etc/systemd/system \
 		\( $(ALL_UNITS:%=-lname $(UNITDIR)/% -o) -false \) -delete

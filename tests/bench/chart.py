@@ -1,56 +1,111 @@
 # SPDX-License-Identifier: GPL-2.0
 #
-# Draws Documentation/false-alarms.svg: a small bar chart for each load and priority. It shows
-# every load that ran with both priorities, and the detectors that share the setting 10 ms x 3.
+# Draws Documentation/false-alarms.svg from the figures of guests.py. Each host has a panel. Its
+# curves show the false alarms against the measured detection time. The bars below them show each
+# detector's confirmed timeout on the same axis, and are the legend too.
 
-DETECTORS = {"hb": "hb", "bird": "BIRD", "frr": "FRR", "kalived": "keepalived"}
-LOADS = {"idle": "idle", "cfs": "busy processes", "udp": "UDP traffic",
-         "fifo-all": "real-time loops"}
-PRIORITIES = {False: "Rivals with an ordinary priority",
-              True: "Rivals with a real-time priority above the load"}
-TITLE = "False alarms per minute, at 10 ms x 3"
-WIDTH, MARGIN, LEFT, COLUMN, LONGEST_BAR, TOP, ROW = 800, 24, 124, 165, 110, 52, 26
-PANEL = 70 + ROW * len(DETECTORS)
+import math
+
+import guest_tables
+from figures import NAMES
+
+TITLE = "False alarms and detection time between two guests"
+PANELS = {"quiet": "Quiet host", "overloaded": "Overloaded host"}
+# Colours that people with colour blindness can tell apart, and a dash for print
+STYLES = {"hb": ("#0072b2", ""), "bird": ("#d55e00", "7 3"), "frr": ("#007a59", "2 3"),
+          "kalived": ("#a8528a", "9 3 2 3"), "vrrp": ("#595959", "4 4")}
+# A narrow format keeps the text legible on a phone.
+WIDTH, MARGIN, LEFT, RIGHT, TOP, PLOT, ROW = 480, 12, 134, 462, 32, 120, 20
+PANEL = 112 + PLOT + ROW * len(STYLES)
+TICKS_MS = 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10000
+GREY, END, MIDDLE = 'fill="#595959"', 'text-anchor="end"', 'text-anchor="middle"'
 
 
-def text(x, y, words, style=""):
-    return f'<text x="{x}" y="{y}"{style and " " + style}>{words}</text>'
+def text(x, y, words, *styles):
+    return f'<text x="{x:.0f}" y="{y:.0f}"{"".join(" " + each for each in styles)}>{words}</text>'
 
 
-def bars(x, y, counts, most):
-    yield f'<path d="M{x} {y}v{ROW * len(counts)}" stroke="#595959"/>'
-    for row, count in enumerate(counts):
-        length = max(2, round(LONGEST_BAR * count / most)) if count else 0
-        if length:
-            yield (f'<rect x="{x + 1}" y="{y + ROW * row + 4}" width="{length}" '
-                   f'height="{ROW - 8}" fill="#d55e00"/>')
-        yield text(x + length + 7, y + ROW * row + 19, f"{count:,}",
-                   "" if count else 'fill="#0072b2" font-weight="bold"')
+def line(*points, style):
+    return f'<path d="M{" ".join(f"{x:.0f},{y:.0f}" for x, y in points)}" fill="none" {style}/>'
+
+
+def dot(x, y, radius, colour):
+    return f'<circle cx="{x:.0f}" cy="{y:.0f}" r="{radius}" fill="{colour}"/>'
+
+
+class Axes:
+    """The time is logarithmic, and the same in all panels. The alarms are linear."""
+
+    def __init__(self, times_ms, alarms, top):
+        self.ticks = TICKS_MS[max(sum(tick <= min(times_ms) for tick in TICKS_MS) - 1, 0):
+                              sum(tick < max(times_ms) for tick in TICKS_MS) + 1]
+        self.most = 10 * max(math.ceil(max(alarms) / 10), 1)
+        self.top, self.bottom = top, top + PLOT
+
+    def x(self, time_ms):
+        first, last = self.ticks[0], self.ticks[-1]
+        return LEFT + (RIGHT - LEFT) * math.log(max(time_ms / first, 1)) / math.log(last / first)
+
+    def y(self, alarms):
+        return self.bottom - PLOT * alarms / self.most
+
+    def draw(self):
+        for tick in self.ticks:
+            yield line((self.x(tick), self.top), (self.x(tick), self.bottom),
+                       style='stroke="#e2e2e2"')
+            yield text(self.x(tick), self.bottom + 17, tick, MIDDLE, GREY, 'font-size="13"')
+        for alarms in 0, self.most // 2, self.most:
+            yield line((LEFT, self.y(alarms)), (RIGHT, self.y(alarms)),
+                       style=f'stroke="{"#e2e2e2" if alarms else "#595959"}"')
+            yield text(LEFT - 6, self.y(alarms) + 5, alarms, END, GREY, 'font-size="13"')
+        yield text(MARGIN, self.top + 48, "false alarms", GREY)
+        yield text(MARGIN, self.top + 66, "a minute", GREY)
+        yield text((LEFT + RIGHT) / 2, self.bottom + 35, "measured detection time, ms", MIDDLE, GREY)
+
+
+def bar(axes, y, name, median, longest):
+    colour, words = STYLES[name][0], f"{median} to {longest}"
+    left, right = axes.x(median), axes.x(longest)
+    yield text(MARGIN, y + 5, NAMES[name], f'fill="{colour}"', 'font-weight="bold"')
+    yield line((left, y), (right, y), style=f'stroke="{colour}" stroke-width="3"')
+    yield dot(left, y, 4.5, colour)
+    yield text(right + 8, y + 5, words) if right < RIGHT - 90 else text(left - 9, y + 5, words, END)
+
+
+def panel(top, title, curves, bars, times_ms):
+    axes = Axes(times_ms, [alarms for curve in curves.values() for _, alarms in curve], top + 38)
+    yield text(MARGIN, top + 24, title, 'font-size="16" font-weight="bold"')
+    yield from axes.draw()
+    for name, (colour, dashes) in reversed(STYLES.items()):
+        points = [(axes.x(time_ms), axes.y(alarms)) for time_ms, alarms in curves[name]]
+        yield line(*points, style=f'stroke="{colour}" stroke-width="2"' +
+                   f' stroke-dasharray="{dashes}"' * bool(dashes))
+        yield from (dot(*point, 3, colour) for point in points)
+    yield text(MARGIN, axes.bottom + 58,
+               "Fastest setting without a false alarm in 5 minutes: median to longest, ms", GREY,
+               'font-size="13"')
+    for row, name in enumerate(STYLES):
+        yield from bar(axes, axes.bottom + 76 + ROW * row, name, *bars[name])
 
 
 def draw(figures):
-    counts = {(realtime, load): [figures.false_alarms(name, load, realtime) for name in DETECTORS]
-              for realtime in PRIORITIES for load in LOADS}
-    most = max(map(max, counts.values()))
-    height = TOP + PANEL * len(PRIORITIES) + 10
+    curves = {host: {name: list(guest_tables.curve(figures, host, name)) for name in STYLES}
+              for host in PANELS}
+    bars = {host: {name: guest_tables.median_and_longest(figures, host, name) for name in STYLES}
+            for host in PANELS}
+    times_ms = [time_ms for host in PANELS for name in STYLES
+                for time_ms in (*bars[host][name], *(each for each, _ in curves[host][name]))]
+    height = TOP + PANEL * len(PANELS) + 6
     # An opaque background keeps the text readable in dark mode.
     shapes = [f"<title>{TITLE}</title>",
-              f'<rect x="1" y="1" width="{WIDTH - 2}" height="{height - 2}" rx="10" '
+              f'<rect x="1" y="1" width="{WIDTH - 2}" height="{height - 2}" rx="8" '
               'fill="#ffffff" stroke="#8c8c8c"/>',
-              text(MARGIN, 36, TITLE, 'font-size="21" font-weight="bold"')]
-    for panel, (realtime, title) in enumerate(PRIORITIES.items()):
-        y = TOP + PANEL * panel
-        shapes.append(text(MARGIN, y + 24, title, 'font-weight="bold"'))
-        shapes += [text(LEFT - 10, y + 79 + ROW * row, name, 'text-anchor="end"')
-                   for row, name in enumerate(DETECTORS.values())]
-        for column, (load, name) in enumerate(LOADS.items()):
-            x = LEFT + COLUMN * column
-            shapes += [text(x, y + 51, name, 'fill="#595959"'),
-                       *bars(x, y + 60, counts[realtime, load], most)]
+              text(MARGIN, 26, TITLE, 'font-size="17" font-weight="bold"')]
+    for number, (host, title) in enumerate(PANELS.items()):
+        shapes += panel(TOP + PANEL * number, title, curves[host], bars[host], times_ms)
     return "\n".join((
         "<!-- SPDX-License-Identifier: GPL-2.0 -->",
         "<!-- tests/bench/report.py writes this file. -->",
-        f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {WIDTH} {height}" '
-        f'width="{WIDTH}" height="{height}"',
-        '     font-family="Helvetica, Arial, sans-serif" font-size="17" fill="#1a1a1a">',
+        f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {WIDTH} {height}" width="560"',
+        '     font-family="Helvetica, Arial, sans-serif" font-size="14" fill="#1a1a1a">',
         *(f"  {shape}" for shape in shapes), "</svg>\n"))

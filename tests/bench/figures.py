@@ -65,11 +65,6 @@ class Figures:
             raise Missing(f"{part}: nothing matches {pattern}")
         return found
 
-    def false_alarms(self, detector, load, realtime):
-        """In a minute. All detectors of one load and priority have run side by side."""
-        parts = ("realtime",) if realtime else ("idle", "loads")
-        return per_minute(self.one(*parts, detector=detector, load=load))
-
     def median_ms(self, detector):
         """The detection time without load."""
         return statistics.median(

@@ -7,12 +7,14 @@
 
 import json
 
-import chart
+import guest_tables
 import kube_tables
 import route_tables
 import tables
-from figures import per_minute
+from figures import NAMES
 from layout import paragraph, span
+
+PAGES = "Documentation/benchmarks"
 
 
 def versions(figures):
@@ -21,101 +23,87 @@ def versions(figures):
                                 for header in figures.used.values()}))
 
 
-def deadline(figures):
-    deaths, late_us = tables.lateness(figures)
-    yield paragraph(
-        "A node counts as dead after 1 s of silence, or after a deadline that you set in "
-        f"microseconds. With 30 ms, the kernel reported {deaths:,} deaths a median of "
-        f"{late_us:.1f} µs after the deadline. That is in "
-        "[virtual time](Documentation/benchmarks.rst#method), where the clock counts the "
-        "instructions of an emulated CPU. In real time on emulated CPUs, a program had the report "
-        f"after a median of {figures.median_ms('hb'):.1f} ms of silence.")
-
-
 def trials(seconds):
     """All of them, so that nobody takes one trial for a typical result"""
     scale, unit = (1000, "ms") if max(seconds) < 0.1 else (1, "s")
     times = [each * scale for each in seconds]
-    return (f"**{span(times, 0 if min(times) >= 10 else 1)} {unit}** in {len(times)} "
-            f"trial{'s' * (len(times) > 1)}")
+    return f"{span(times, 0 if min(times) >= 10 else 1).replace(' to ', '&ndash;')}&nbsp;{unit}"
 
 
-def address(figures):
-    def outages(tool, interval_ms=None, short=False):
-        record, = (each for each in route_tables.records(figures, "address-times", "power")
-                   if (each["tool"], each["interval_ms"], each["short"]) ==
-                   (tool, interval_ms, short))
-        return trials([each / 1000 for each in record["ms"]])
-
-    return ("move a [floating address](Documentation/address.rst) after a loss of power",
-            f"keepalived with priority 253, at its default of 1 s x 3: {outages('keepalived')}. "
-            f"At 10 ms x 3: {outages('keepalived', 10)}. It has no quorum against split brain.",
-            f"At the default of 100 ms x 10: {outages('hb')}. "
-            f"At 10 ms x 3 with `LeaseTime=30ms`: {outages('hb', 10, True)}.")
+def row(words, plain, with_hb, show=trials):
+    """The better side is bold, unless the ranges overlap."""
+    cells = [f"**{show(own)}**" if max(own) < min(other) else show(own)
+             for own, other in ((plain, with_hb), (with_hb, plain))]
+    return f"| {words} | {' | '.join(cells)} |"
 
 
-def patroni(figures):
-    def failovers(part):
-        every = map(json.loads, figures.matches(part, r"^# (\{.*)"))
-        return trials([each["seconds"] for each in every])
-
-    return ("[fail over Patroni](Documentation/patroni.rst), until the new primary takes a write. "
-            "In every third trial, etcd's leader fails too.",
-            f"With Patroni's shortest `ttl` of 20 s: {failovers('patroni-real-plain')}.",
-            f"At 20 ms x 5 with `LeaseTime=300ms`: {failovers('patroni-real')}.")
+def faults(figures, tool):
+    """For each kind of fault, how many there were, and in how many two nodes answered"""
+    record, = (each for each in route_tables.records(figures, "address-faults", "faults")
+               if each["tool"] == tool)
+    return record["kinds"]
 
 
-def kubernetes(figures):
-    plain, with_hb = (trials(kube_tables.seconds(figures, "client", hb)) for hb in (False, True))
-    return ("stop one Service's new connections to a dead worker of "
-            "[Kubernetes](Documentation/kubernetes.rst)",
-            f"With a grace period of 20 s instead of 50 s: {plain}.",
-            f"At 100 ms x 10: {with_hb}.")
+def outages(figures, tool, interval_ms=None, short=False):
+    record, = (each for each in route_tables.records(figures, "address-times", "power")
+               if (each["tool"], each["interval_ms"], each["short"]) == (tool, interval_ms, short))
+    return [each / 1000 for each in record["ms"]]
 
 
-def bfd(figures):
-    def resets(kind):
-        found = route_tables.trials_with_hogs(figures, kind)
-        counts = [each["resets"] for each in found]
-        return (f"**{span(counts) if any(counts) else 'no'} BGP resets** in each of {len(found)} "
-                f"trials of {found[0]['seconds']} s")
-
-    return ("keep [BFD](Documentation/bfd.rst) with routers up, while loops at the highest "
-            "real-time priority occupy all CPUs",
-            f"FRR's own BFD at 10 ms x 3, with its package's nice value of -5: {resets('frr')}.",
-            f"[FRR with hb](Documentation/frr.rst) at 10 ms x 3: {resets('hb')}.")
+def failovers(figures, part):
+    return [json.loads(each)["seconds"] for each in figures.matches(part, r"^# (\{.*)")]
 
 
 def uses(figures):
-    rows = (("use hb to", "without hb", "with hb"), ("---",) * 3,
-            *(row(figures) for row in (address, patroni, kubernetes, bfd)))
-    yield paragraph("These are [measurements](Documentation/benchmarks.rst) of hb "
-                    f"{versions(figures)} in virtual machines. \"10 ms x 3\" means a heartbeat "
-                    "every 10 ms, and a death after three missing ones.")
-    yield "\n".join(f"| {' | '.join(row)} |" for row in rows)
-
-
-def false_alarms(figures):
-    def rivals(load, *priorities):
-        return [figures.false_alarms(name, load, realtime) for name in chart.DETECTORS
-                if name != "hb" for realtime in priorities]
-
-    def words(counts):
-        return span(counts) if any(counts) else "none"
-
-    own = figures.records("idle", "loads", detector="hb")
-    false = sum(record["false"] for record in own)
-    busy = [*rivals("cfs", False), per_minute(figures.one("nice", detector="frr-nice", load="cfs"))]
-    prioritised = [*rivals("cfs", True), *rivals("fifo-all", True)]
-    yield ("![False alarms per minute of hb, BIRD, FRR and keepalived, under four loads and with "
-           "two priorities](Documentation/false-alarms.svg)")
+    plain, own = faults(figures, "keepalived"), faults(figures, "hb")
+    total = sum(count for count, _ in own.values())
+    by_daemon = sum(split for kind, (_, split) in plain.items() if kind.endswith("daemon"))
+    yield "\n".join((
+        "| | without hb | with hb |", "|---|---|---|",
+        row(f"[Split brain]({PAGES}/address.rst#do-two-nodes-ever-answer) in {total:,} faults",
+            *([sum(split for _, split in each.values())] for each in (plain, own)), span),
+        row(f"[A virtual IP moves]({PAGES}/address.rst#how-long-the-client-waits)",
+            outages(figures, "keepalived"), outages(figures, "hb")),
+        row("The same, with 10&nbsp;ms heartbeats", outages(figures, "keepalived", 10),
+            outages(figures, "hb", 10, True)),
+        row(f"[Patroni takes writes again]({PAGES}/failover.rst#patroni)",
+            failovers(figures, "patroni-real-plain"), failovers(figures, "patroni-real")),
+        row(f"[Kubernetes stops using a dead node]({PAGES}/kubernetes.rst)",
+            *(kube_tables.seconds(figures, "client", hb) for hb in (False, True)))))
     yield paragraph(
-        "A process that waits for a CPU sends its heartbeats late, so its node looks dead. At 10 "
-        f"ms x 3, hb {versions(figures)} raised {false or 'no'} such false alarms under {len(own)} "
-        "loads of a minute each. In a minute, the BFD of BIRD, FRR and keepalived raised "
-        f"{words(rivals('idle', False, True))} when idle, and {words(busy)} next to busy "
-        f"processes. With a real-time priority they raised at most {max(prioritised)} there "
-        "or next to real-time loops, so try `chrt` first.")
+        f"Each time is the range of at least ten trials with hb {versions(figures)} in virtual "
+        "machines. The first three rows compare hb with keepalived, and a split brain means that "
+        f"two nodes answered for one IP. {by_daemon} of keepalived's came from stopping or killing "
+        "its daemon, which hb does not have. The second row has the default timers. In the first "
+        "and the third row, both have 10 ms heartbeats, and hb has `LeaseTime=30ms`. Patroni has "
+        "its shortest `ttl` of 20 s, and hb a lease of 300 ms. Kubernetes has a grace period of "
+        "20 s instead of 50 s, one Service, and simulated kubelets.")
 
 
-PARTS = {"deadline": deadline, "uses": uses, "false_alarms": false_alarms}
+def against_the_best(figures, host):
+    """The best of the others is the one with the shortest median."""
+    own = guest_tables.median_and_longest(figures, host, "hb")
+    other, name = min((guest_tables.median_and_longest(figures, host, name), NAMES[name])
+                      for name in guest_tables.DETECTORS if name != "hb")
+    return (f"hb needed a median of {own[0]} ms and at most {own[1]} ms, and the best rival, {name}, "
+            f"{other[0]} and {other[1]} ms")
+
+
+def kernel(figures):
+    deaths, late_us = tables.lateness(figures)
+    yield "\n".join(paragraph(text, "  ") for text in (
+        "- **Timers are exact.** The interval can be as short as 100 µs. On an emulated CPU with "
+        f"an exact clock, the kernel reported {deaths:,} deaths a median of [{late_us:.1f}&nbsp;µs]"
+        f"({PAGES}/detectors.rst#from-the-timeout-to-the-report) after their deadline.",
+        "- **hb notices when its own machine has stalled,** and then listens longer before it "
+        "judges. That avoids false alarms, but it is not always faster. Between two guests, each "
+        "detector got its shortest timeout without a false alarm in five minutes, and the rivals a "
+        "real-time priority. To report a real failure on a quiet host, "
+        f"{against_the_best(figures, 'quiet')}. On an overloaded host, "
+        f"{against_the_best(figures, 'overloaded')}."))
+    yield ("[![False alarms against the measured detection time of hb, BIRD, FRR and keepalived, "
+           f"on a quiet and on an overloaded host](Documentation/false-alarms.svg)]({PAGES}/"
+           "guests.rst)")
+
+
+PARTS = {"uses": uses, "kernel": kernel}

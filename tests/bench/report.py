@@ -8,7 +8,8 @@
 #   .. end of figures
 #
 # --check changes nothing, and fails if a page differs from the figures.
-# --release also fails if a figure is not of the version in VERSION, or if its test failed.
+# --due prints the parts that a release has to measure again, and why.
+# --release is --check, but also fails if a part is due, or if its test failed.
 # --figures FOLDER prints the tables for which that folder has figures, and changes nothing.
 
 import argparse
@@ -22,7 +23,9 @@ import address_tables
 import bfd_tables
 import chart
 import cluster_tables
+import due
 import fence_tables
+import guest_tables
 import kube_tables
 import layout
 import readme
@@ -34,7 +37,7 @@ TOP = pathlib.Path(__file__).resolve().parents[2]
 FIGURES = TOP / "tests/bench/figures"
 ALL = {name: function
        for module in (tables, cluster_tables, fence_tables, bfd_tables,
-                      route_tables, kube_tables, address_tables)
+                      route_tables, kube_tables, address_tables, guest_tables)
        for name, function in vars(module).items() if hasattr(function, "in_page")}
 IN_PAGE = re.compile(r"^(\.\. figures (\w+): make bench writes this part\n).*?"
                      r"^(\.\. end of figures)$", re.M | re.S)
@@ -108,16 +111,21 @@ def check():
         str(path.relative_to(TOP)), "the figures", lineterm="")]
     if differences:
         sys.exit("\n".join((*differences, "Run tests/bench/report.py.")))
+    if mistakes := list(due.mistakes(Figures(FIGURES).headers(), due.timed_paths())):
+        sys.exit("\n".join(mistakes))
+
+
+def due_parts():
+    in_readme = Figures(FIGURES)
+    for write in readme.PARTS.values():
+        list(write(in_readme))
+    reasons = due.reasons(Figures(FIGURES).headers(), in_readme.used, due.timed_paths())
+    return [f"{part}: {reason}" for part, reason in reasons.items()]
 
 
 def check_versions():
-    version = (TOP / "VERSION").read_text(encoding="utf-8").strip()
-    old = {part: header["version"] for part, header in Figures(FIGURES).headers().items()
-           if not part.endswith("-rivals") and
-           not re.fullmatch(rf"{re.escape(version)}, commit \w+", header["version"])}
-    if old:
-        sys.exit("\n".join((*(f"{part}: measured with {found}" for part, found in old.items()),
-                            f"Commit version {version}, and run: tests/bench/run {' '.join(old)}")))
+    if parts := due_parts():
+        sys.exit("\n".join((*parts, "Commit the code, and run: make bench DUE=1")))
 
 
 def check_verdicts() -> None:
@@ -142,12 +150,15 @@ def show(folder):
 def main():
     parser = argparse.ArgumentParser()
     parser.add_argument("--check", action="store_true")
+    parser.add_argument("--due", action="store_true")
     parser.add_argument("--release", action="store_true")
     parser.add_argument("--figures", type=pathlib.Path, metavar="FOLDER")
     args = parser.parse_args()
     try:
         if args.figures:
             show(args.figures)
+        elif args.due:
+            print(*due_parts(), sep="\n")
         elif args.check or args.release:
             check()
             if args.release:

@@ -241,10 +241,10 @@ def actions(figures):
     times = {(how, name): f"{float(median):.1f}; {float(most):.1f}"
              for how, name, median, most in figures.matches(
                  "actions", r"^# (\S+), (.*): median (\S+) ms, maximum (\S+) ms")}
-    yield table(("action", "``hb-act``", "last release", "shell script", "systemd alone"),
+    yield table(("action", "``hb-act``", "shell script", "systemd alone"),
                 [(name if " " in name else f"``{name}``",
                   *(times.get((how, name), "")
-                    for how in ("hb-act", "release", "script", "systemd")))
+                    for how in ("hb-act", "script", "systemd")))
                  for how, name in times if how == "hb-act"])
 
 
@@ -256,11 +256,11 @@ def servers(figures):
 
 @in_page
 def requests(figures):
-    names = {"alone": "HAProxy alone", "release": "with the last release", "hb-act": "with hb-act"}
+    names = {"alone": "HAProxy alone", "hb-act": "with hb-act"}
     rows = figures.matches(
         "actions", r"^# requests, (\S+): (\d+) of \d+ fail, (\d+) are slow, .* takes (\S+) s")
     yield table(("balancer", "requests that fail", "that take over 1.5 s", "slowest, s"),
-                [(names[how], *cells) for how, *cells in rows])
+                [(names[how], *cells) for how, *cells in rows if how in names])
 
 
 def by_load_and_name(figures, part):

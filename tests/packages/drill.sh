@@ -93,8 +93,7 @@ all_used()
 # The other nodes have the files of this one.
 scp()
 {
-	[[ $* == "-p /etc/hb/hb.conf /etc/hb/key root@web-"[23]":/etc/hb/" ||
-		$* == "-p $HOME/hb.key root@10.0.0.2:" ]]
+	[[ $* == "-p /etc/hb/hb.conf /etc/hb/key root@web-"[23]":/etc/hb/" ]]
 }
 
 ssh()
@@ -137,27 +136,53 @@ prints()
 	return "$1"
 }
 
+# trial COMMANDS: as on a machine that has no units of hb. The trial leaves no file behind for the
+# packages, whose first start follows.
+trial()
+{
+	mkdir -p {/drill/trial,}/{etc/hb,var/lib/hb,run/hb,run/systemd}
+	# shellcheck disable=SC2016 # for the inner shell
+	unshare --mount bash -ec 'for folder in /etc/hb /var/lib/hb /run/hb /run/systemd; do
+		mount --bind "/drill/trial$folder" "$folder"; done; cd /drill; eval "$0"' "$1"
+}
+
+# shows SAMPLE COMMAND: the command soon prints each line of this sample in the README. Those are
+# shortened, and a silence varies.
+shows()
+{
+	local line
+	while read -r line; do
+		trial "timeout 60 sh -c 'until $2 2>&1 | grep -F \"${line% silent*}\"; do sleep 0.2; done'" ||
+			{ trial "$2"; return 1; }
+	done < <(block README.md "$1" | tail -n +2)
+}
+
 # The three steps. The files of the packages stand in for those of a built checkout.
 readme()
 {
-	local sample
+	local monitor
 	leave_out README.md "make demo" "these are stages of tests/run"
-	leave_out README.md "[Group web]" "address.sh runs the whole guide"
-	leave_out README.md "$ hbctl monitor" "it is output"
-	leave_out README.md "apt build-dep" "DKMS has built the module"
 	ok "the module of the package has replaced that of make install" \
 		sh -c 'modinfo -n hb | grep /updates/dkms/'
 	mkdir /drill/build /drill/kmod
 	ln -s /usr/sbin /drill/build/hbctl
 	xz -dcf "$(modinfo -n hb)" > /drill/kmod/hb.ko
-	run README.md "insmod"
-	run README.md "hbctl key generate"
-	ok "README.md: on web-2" ip netns exec web-2 \
-		bash -ec "$(block README.md "hbctl node set name web-2")"
-	ok "up" wait_up web-2
-	# The sample is shortened, and its numbers vary.
-	sample=$(block README.md DOWN | sed -E 's/ [0-9][^ ]*//g; s/ +/ (.* )?/g')
-	ok "README.md: hbctl monitor" prints "exec $(block README.md "hbctl monitor")" "$sample"
+	# DKMS has built the module.
+	ok "README.md: insmod" trial "$(block README.md "apt update" | sed '/^apt/d; s/^make && //')"
+	block README.md "[Cluster]" > /drill/trial/etc/hb/hb.conf
+	ok "README.md: hbctl apply" trial 'hbctl key generate /etc/hb/key
+		hbctl apply; hbctl -n web-2 apply; hbctl -n web-3 apply'
+	ok "README.md: hbctl group" shows "$ hbctl group" "hbctl group"
+	hbctl -n web-2 monitor > /drill/printed &
+	monitor=$!
+	timeout 60 sh -c "until [ -s /drill/printed ]; do sleep 0.1; done"
+	tc qdisc add dev br0 root netem loss 100%
+	ok "README.md: hbctl monitor" shows "$ hbctl monitor" "cat /drill/printed"
+	ok "web-2 has the address" \
+		timeout 60 sh -c "until ip -n web-2 address | grep 10.0.0.100; do sleep 0.1; done"
+	ok "README.md: hbctl ok-to-stop" shows "$ hbctl ok-to-stop" "hbctl -n web-3 ok-to-stop"
+	tc qdisc del dev br0 root
+	kill $monitor
 	ok "every block of the README was used" all_used README.md
 	ok "rmmod" rmmod hb
 	printf '[Cluster]\nKey=/etc/hb/key\nWatch=ring 8\nMembers=kubernetes\n' > /drill/kube.conf
@@ -316,9 +341,6 @@ operations()
 {
 	leave_out operations.rst "apt update && apt build-dep" \
 		"tests/packages/run built the packages"
-	leave_out operations.rst "dnf install rpm-build" "this machine has no dnf"
-	leave_out operations.rst 'dnf install "kernel-devel' "this machine has no dnf"
-	leave_out operations.rst "apt install mokutil" "this machine has no Secure Boot"
 	leave_out operations.rst "$ hbctl" "it is output"
 	leave_out operations.rst "HB CRITICAL" "it is output"
 	leave_out monitoring.rst "apt install prometheus" "this machine has no network"

@@ -153,7 +153,7 @@ after_insmod()
 		touch /boot/vmlinuz-$(uname -r); PATH=${HBCTL%/*}:\$PATH; $1"
 }
 
-# The steps of the README
+# A node that commands have configured, without a cluster file
 test_insmod_and_commands_are_enough()
 {
 	local C problems

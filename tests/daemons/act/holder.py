@@ -21,8 +21,9 @@ from subnet import (ADDRESS, ADDRESS6, Subnet, batch, candidacies, check_within,
                     reaches, serve)
 
 CONF, UNITS, CALLS = "/etc/hb/hb.conf", "/etc/systemd/system", pathlib.Path("/run/calls")
-FOLLOWS = blocks("address", "Follow a server")[-1]
-HTTP_CHECK, NOTIFY, ROUTE, TWO_NODES = blocks("address", "Recipes")
+FOLLOWS, = blocks("address", "Run a unit on the holder only")
+TWO_NODES, = blocks("address", "Only two machines")
+HTTP_CHECK, NOTIFY, ROUTE = blocks("keepalived", "Recipes")
 RECORD = pathlib.Path("/var/lib/hb/floating.n1")
 ENTER, net = [], None
 

@@ -1,0 +1,74 @@
+# SPDX-License-Identifier: GPL-2.0
+#
+# The tables of Documentation/benchmarks/guests.rst, from guests.py
+
+import statistics
+
+from figures import NAMES
+from layout import in_page, paragraph, table, values
+
+HOSTS = {"quiet": "guests-quiet", "overloaded": "guests-overloaded"}
+DETECTORS = "hb", "bird", "frr", "kalived", "vrrp"
+
+
+def times_ms(record):
+    return [time for time in record["ms"] if time]
+
+
+def confirmed(figures, host, name):
+    return figures.one(HOSTS[host], figure="confirmed", detector=name)
+
+
+def median_and_longest(figures, host, name):
+    times = times_ms(confirmed(figures, host, name))
+    return round(statistics.median(times)), round(max(times))
+
+
+def alarms_a_minute(figures, host, name, timeout_ms):
+    """Over all the time in which the detector has run with this timeout"""
+    runs = figures.records(HOSTS[host], detector=name, timeout_ms=timeout_ms)
+    return 60 * (sum(run["false"] + run.get("later_false", 0) for run in runs) /
+                 sum(run["seconds"] + run.get("later_seconds", 0) for run in runs))
+
+
+def curve(figures, host, name):
+    """Yields the median detection time and the false alarms a minute, for each timeout."""
+    runs = figures.records(HOSTS[host], detector=name)
+    for timeout_ms in sorted(values(runs, "timeout_ms")):
+        if times := [time for run in runs if run["timeout_ms"] == timeout_ms and "ms" in run
+                     for time in times_ms(run)]:
+            yield statistics.median(times), alarms_a_minute(figures, host, name, timeout_ms)
+
+
+@in_page
+def guests_confirmed(figures):
+    rows = []
+    for host in HOSTS:
+        for name in DETECTORS:
+            run = confirmed(figures, host, name)
+            later = f"{run['later_false']} in {run['later_seconds']} s"
+            rows.append((host, NAMES[name], run["timeout_ms"],
+                         *median_and_longest(figures, host, name), len(run["ms"]),
+                         run["ms"].count(None), later if run["later_seconds"] else ""))
+    yield table(("host", "detector", "timeout,\nms", "median,\nms", "longest,\nms", "failures",
+                 "missed", "later false\nalarms"), rows)
+    yield paragraph("The rivals are these packages: " + ", ".join(
+        word.replace("=", " ") for word in figures.used[HOSTS["quiet"]]["rivals"].split()
+        if word.startswith(("bird", "frr", "keepalived"))) + ".")
+
+
+@in_page
+def guests_survey(figures):
+    def cell(part, name, timeout_ms):
+        run = {"detector": name, "timeout_ms": timeout_ms}
+        words = [str(each["false"]) for each in figures.records(part, figure="survey", **run)]
+        words += [f"then {each['false']} after {each['seconds']} s"
+                  for each in figures.records(part, figure="refuted", **run)]
+        return ", ".join(words).removeprefix("then ")
+
+    heads = (NAMES[name].replace(" ", "\n") for name in DETECTORS)
+    yield table(("host", "timeout,\nms", *heads), [
+        (host, timeout_ms, *(cell(part, name, timeout_ms) for name in DETECTORS))
+        for host, part in HOSTS.items()
+        for timeout_ms in sorted(values(figures.records(part, figure="survey") +
+                                        figures.records(part, figure="refuted"), "timeout_ms"))])
