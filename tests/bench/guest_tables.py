@@ -31,7 +31,7 @@ def alarms_a_minute(figures, host, name, timeout_ms):
                  sum(run["seconds"] + run.get("later_seconds", 0) for run in runs))
 
 
-def curve(figures, host, name):
+def points(figures, host, name):
     """Yields the median detection time and the false alarms a minute, for each timeout."""
     runs = figures.records(HOSTS[host], detector=name)
     for timeout_ms in sorted(values(runs, "timeout_ms")):

@@ -15,6 +15,8 @@ from figures import NAMES
 from layout import paragraph, span
 
 PAGES = "Documentation/benchmarks"
+# A phone must not break a figure into two lines.
+DASH, BLANK = "\N{EN DASH}\N{WORD JOINER}", "\N{NO-BREAK SPACE}"
 
 
 def versions(figures):
@@ -27,7 +29,7 @@ def trials(seconds):
     """All of them, so that nobody takes one trial for a typical result"""
     scale, unit = (1000, "ms") if max(seconds) < 0.1 else (1, "s")
     times = [each * scale for each in seconds]
-    return f"{span(times, 0 if min(times) >= 10 else 1).replace(' to ', '&ndash;')}&nbsp;{unit}"
+    return f"{span(times, 0 if min(times) >= 10 else 1).replace(' to ', DASH)}{BLANK}{unit}"
 
 
 def row(words, plain, with_hb, show=trials):
@@ -64,7 +66,7 @@ def uses(figures):
             *([sum(split for _, split in each.values())] for each in (plain, own)), span),
         row(f"[A virtual IP moves]({PAGES}/address.rst#how-long-the-client-waits)",
             outages(figures, "keepalived"), outages(figures, "hb")),
-        row("The same, with 10&nbsp;ms heartbeats", outages(figures, "keepalived", 10),
+        row("The same, with 10 ms heartbeats", outages(figures, "keepalived", 10),
             outages(figures, "hb", 10, True)),
         row(f"[Patroni takes writes again]({PAGES}/failover.rst#patroni)",
             failovers(figures, "patroni-real-plain"), failovers(figures, "patroni-real")),
@@ -85,20 +87,20 @@ def against_the_best(figures, host):
     own = guest_tables.median_and_longest(figures, host, "hb")
     other, name = min((guest_tables.median_and_longest(figures, host, name), NAMES[name])
                       for name in guest_tables.DETECTORS if name != "hb")
-    return (f"hb needed a median of {own[0]} ms and at most {own[1]} ms, and the best rival, {name}, "
-            f"{other[0]} and {other[1]} ms")
+    return (f"hb took {own[0]} ms (at most {own[1]}), and the best rival, {name}, took "
+            f"{other[0]} ms (at most {other[1]})")
 
 
 def kernel(figures):
     deaths, late_us = tables.lateness(figures)
     yield "\n".join(paragraph(text, "  ") for text in (
         "- **Timers are exact.** The interval can be as short as 100 µs. On an emulated CPU with "
-        f"an exact clock, the kernel reported {deaths:,} deaths a median of [{late_us:.1f}&nbsp;µs]"
+        f"an exact clock, the kernel reported {deaths:,} deaths a median of [{late_us:.1f}{BLANK}µs]"
         f"({PAGES}/detectors.rst#from-the-timeout-to-the-report) after their deadline.",
         "- **hb notices when its own machine has stalled,** and then listens longer before it "
         "judges. That avoids false alarms, but it is not always faster. Between two guests, each "
         "detector got its shortest timeout without a false alarm in five minutes, and the rivals a "
-        "real-time priority. To report a real failure on a quiet host, "
+        "real-time priority. These are the medians for a real failure. On a quiet host, "
         f"{against_the_best(figures, 'quiet')}. On an overloaded host, "
         f"{against_the_best(figures, 'overloaded')}."))
     yield ("[![False alarms against the measured detection time of hb, BIRD, FRR and keepalived, "
