@@ -293,7 +293,7 @@ void hb_words_fit(struct hb_words *words, struct hb_conn *conn)
 {
 	struct hb_peer_spec *peer = &words->peer;
 	struct hb_tuning *tuning = &peer->tuning;
-	/* The kernel takes the default of return-within as no wish at all. */
+	/* The kernel takes the default of return-within as no value at all. */
 	bool copy = tuning->return_within.set && !tuning->device_return.set &&
 		    tuning->return_within.val == HB_DEFAULT_RETURN_WITHIN_US;
 	const struct hb_addr *path;

@@ -23,7 +23,7 @@ static int one_read(struct hb *hb, unsigned int cmd, const char *verb,
 	return hb_ask(hb, list, verb, NULL);
 }
 
-/* Histograms are long; without a wish for them they are as good as absent. A
+/* Histograms are long; unless they are asked for, they are as good as absent. A
  * path that is new since the peers were read gets no counters.
  */
 static void path_stats_join(struct hb *hb)

@@ -9,7 +9,7 @@
 #include "health/health.h"
 #include "plan/record.h"
 
-/* For this time, an absence that somebody has ordered needs no maintenance. */
+/* For this time, an absence that somebody has planned needs no maintenance. */
 #define HB_GRACE_NS	(600 * NS_PER_SEC)
 /* Rounded up to seconds */
 #define HB_SECONDS(ns)	HB_DURATION(((ns) / NS_PER_SEC + 1) * NS_PER_SEC)

@@ -33,7 +33,7 @@
  * @argv: its command line
  * @timer: causes the next round
  * @renewal: renews the status
- * @wake_ns: the earliest wish for that round
+ * @wake_ns: the earliest time that was asked for that round
  * @rested_ns: when the pause after the last round ends
  * @progress_ns: when daemon_progress() last told the watchdog
  * @again: rounds in a row that got an incomplete list

@@ -96,7 +96,7 @@ void daemon_exit(struct daemon *daemon, int code);
 /* Execute the program again in this process. Returns only after an error. */
 void daemon_restart(struct daemon *daemon);
 
-/* Ask for a round at this time or earlier. Each round forgets all such wishes,
+/* Ask for a round at this time or earlier. Each round forgets all such times,
  * so it asks again for what it still waits for.
  */
 void daemon_wake_at(struct daemon *daemon, __u64 at_ns);

@@ -34,7 +34,7 @@ static enum hb_move_reason hb_move_why_candidate(const struct hb_backing *b,
 {
 	if (says->holds)
 		return HB_MOVE_REASON_UNKNOWN;
-	if (says->ordered)
+	if (says->by_command)
 		return HB_MOVE_REASON_COMMAND;
 	if (says->yields)
 		return HB_MOVE_REASON_REBOOT;

@@ -117,8 +117,8 @@ static void hb_change_number_paths(const struct hb_peer *peer,
 	}
 }
 
-/* The path that stays for a wish, or NULL. BFD knows a session by its address
- * and its port, so another one needs a new path.
+/* The path that stays for a request, or NULL. BFD knows a session by its
+ * address and its port, so another one needs a new path.
  */
 static struct hb_path *hb_change_find_path(const struct hb_peer *peer,
 					   const struct hb_nl_path *want)

@@ -763,8 +763,8 @@ static void hb_backing_step_move(struct hb_backing *b, u64 now)
 	if (!own->holds)
 		return;
 	successor = hb_backing_successor(b, now);
-	own->ordered = successor != HB_NOBODY;
-	if (!own->ordered)
+	own->by_command = successor != HB_NOBODY;
+	if (!own->by_command)
 		successor = hb_backing_preempt(b, now);
 	if (successor != HB_NOBODY && hb_backing_move(b, successor, now))
 		hb_backing_release(b);

@@ -57,7 +57,7 @@ struct hb_readiness {
  * @detailed: its release knows all that follows
  * @waits: it backs nobody yet, because it has just started
  * @yields: it is about to stop
- * @ordered: as the holder, it has named @successor because of a command
+ * @by_command: as the holder, it names @successor because of a command
  * @paths_down: all its paths on the device of an address are down
  * @reaches: it reaches a member other than the receiver on those devices
  * @readiness: the last one that it has told
@@ -80,7 +80,7 @@ struct hb_ballot {
 	bool detailed;
 	bool waits;
 	bool yields;
-	bool ordered;
+	bool by_command;
 	bool paths_down;
 	bool reaches;
 	struct hb_readiness readiness;

@@ -28,7 +28,7 @@ void hb_ballot_write(u32 key, const struct hb_ballot *ballot,
 			 (ballot->paths_down ? HB_WIRE_B_PATHS_DOWN : 0) |
 			 (ballot->reaches ? HB_WIRE_B_REACHES : 0) |
 			 (ballot->yields ? HB_WIRE_B_YIELDS : 0) |
-			 (ballot->ordered ? HB_WIRE_B_ORDERED : 0),
+			 (ballot->by_command ? HB_WIRE_B_ORDERED : 0),
 	};
 }
 
@@ -55,7 +55,7 @@ static void hb_ballot_read(const struct hb_wire_ballot *wire,
 		.paths_down = wire->flags & HB_WIRE_B_PATHS_DOWN,
 		.reaches = wire->flags & HB_WIRE_B_REACHES,
 		.yields = wire->flags & HB_WIRE_B_YIELDS,
-		.ordered = wire->flags & HB_WIRE_B_ORDERED,
+		.by_command = wire->flags & HB_WIRE_B_ORDERED,
 	};
 }
 

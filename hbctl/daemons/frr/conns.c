@@ -13,6 +13,11 @@
  * States go over the last connection, which has no sessions. On another
  * connection, a state would spoil a request for counters, or stay unread behind
  * the reply.
+ *
+ * An ordinary run: hb-frr connects, and bfdd sends the sessions that were
+ * waiting (CONN_NEW). A connection that has got one is CONN_USED, and the others
+ * are CONN_EMPTY. In a renewal, hb-frr closes a used one for writing
+ * (CONN_CLOSING). bfdd then closes it too, and repeats its sessions elsewhere.
  */
 #include <errno.h>
 #include <libgen.h>

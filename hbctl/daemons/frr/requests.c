@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /* What bfdd asks for. A message only changes the request, and the round acts on
  * it, because bfdd sends a new session first with its default intervals.
+ *
+ * An ordinary run: bfdd adds a session, which makes a REQUEST_NEW. hb-frr asks
+ * bfdd for its VRF (REQUEST_ASKED), and with the answer it is REQUEST_RESOLVED.
+ * When bfdd deletes the session, it is REQUEST_DELETED until the next round.
  */
 #include <search.h>
 #include <stdlib.h>

@@ -15,7 +15,7 @@
 #define DAY_S		(24 * 3600L)
 #define TIMEOUT_MS	5000
 /* After this time, a call goes to the next endpoint. */
-#define HURRY_MS	2000
+#define SHORT_MS	2000
 /* The pause after a start that etcd has refused; it doubles each time. */
 #define PATIENCE_NS	(5 * NS_PER_SEC)
 #define PATIENCE_MAX_NS	(60 * NS_PER_SEC)
@@ -174,7 +174,7 @@ static bool call(struct store *store, const char *path, json_t *request,
 	store->request = request;
 	store->then = then;
 	etcd_call(&store->etcd, path, json_incref(request),
-		  watching ? HURRY_MS : TIMEOUT_MS,
+		  watching ? SHORT_MS : TIMEOUT_MS,
 		  watching ? hurried_take : call_take);
 	return true;
 }
