@@ -52,7 +52,7 @@ def guests_confirmed(figures):
                          run["ms"].count(None), later if run["later_seconds"] else ""))
     yield table(("host", "detector", "timeout,\nms", "median,\nms", "longest,\nms", "failures",
                  "missed", "later false\nalarms"), rows)
-    yield paragraph("The rivals are these packages: " + ", ".join(
+    yield paragraph("The other detectors are these packages: " + ", ".join(
         word.replace("=", " ") for word in figures.used[HOSTS["quiet"]]["rivals"].split()
         if word.startswith(("bird", "frr", "keepalived"))) + ".")
 

@@ -64,7 +64,7 @@ def uses(figures):
         "| | without hb | with hb |", "|---|---|---|",
         row(f"[Split brain]({PAGES}/address.rst#do-two-nodes-ever-answer) in {total:,} faults",
             *([sum(split for _, split in each.values())] for each in (plain, own)), span),
-        row(f"[A virtual IP moves]({PAGES}/address.rst#how-long-the-client-waits)",
+        row(f"[A virtual IP moves]({PAGES}/address.rst#how-long-the-client-waits), by default",
             outages(figures, "keepalived"), outages(figures, "hb")),
         row("The same, with 10 ms heartbeats", outages(figures, "keepalived", 10),
             outages(figures, "hb", 10, True)),
@@ -73,13 +73,12 @@ def uses(figures):
         row(f"[Kubernetes stops using a dead node]({PAGES}/kubernetes.rst)",
             *(kube_tables.seconds(figures, "client", hb) for hb in (False, True)))))
     yield paragraph(
-        f"Each time is the range of at least ten trials with hb {versions(figures)} in virtual "
-        "machines. The first three rows compare hb with keepalived, and a split brain means that "
-        f"two nodes answered for one IP. {by_daemon} of keepalived's came from stopping or killing "
-        "its daemon, which hb does not have. The second row has the default timers. In the first "
-        "and the third row, both have 10 ms heartbeats, and hb has `LeaseTime=30ms`. Patroni has "
-        "its shortest `ttl` of 20 s, and hb a lease of 300 ms. Kubernetes has a grace period of "
-        "20 s instead of 50 s, one Service, and simulated kubelets.")
+        f"Each time is the range of at least ten trials of hb {versions(figures)} in virtual "
+        "machines. The IP is compared with keepalived at the priority 253, and "
+        f"{by_daemon} of its split brains came from stopping or killing its daemon. The faults and "
+        "the third row have 10 ms heartbeats and `LeaseTime=30ms`. Patroni has its shortest `ttl` "
+        "of 20 s against `LeaseTime=300ms`, and etcd's leader fails too in every third trial. "
+        "Kubernetes has a grace period of 20 s instead of 50 s, and simulated kubelets.")
 
 
 def against_the_best(figures, host):
@@ -87,8 +86,8 @@ def against_the_best(figures, host):
     own = guest_tables.median_and_longest(figures, host, "hb")
     other, name = min((guest_tables.median_and_longest(figures, host, name), NAMES[name])
                       for name in guest_tables.DETECTORS if name != "hb")
-    return (f"hb took {own[0]} ms (at most {own[1]}), and the best rival, {name}, took "
-            f"{other[0]} ms (at most {other[1]})")
+    return (f"hb took a median of {own[0]} ms (at most {own[1]}), and {name}, the best of the "
+            f"others, {other[0]} ms ({other[1]})")
 
 
 def kernel(figures):
@@ -97,10 +96,9 @@ def kernel(figures):
         "- **Timers are exact.** The interval can be as short as 100 µs. On an emulated CPU with "
         f"an exact clock, the kernel reported {deaths:,} deaths a median of [{late_us:.1f}{BLANK}µs]"
         f"({PAGES}/detectors.rst#from-the-timeout-to-the-report) after their deadline.",
-        "- **hb notices when its own machine has stalled,** and then listens longer before it "
-        "judges. That avoids false alarms, but it is not always faster. Between two guests, each "
-        "detector got its shortest timeout without a false alarm in five minutes, and the rivals a "
-        "real-time priority. These are the medians for a real failure. On a quiet host, "
+        "- **hb listens longer after its own machine has stalled.** That avoids false alarms, but "
+        "is not always faster. In one run between two emulated guests, each detector got its "
+        "shortest timeout without a false alarm. For a real failure on a quiet host, "
         f"{against_the_best(figures, 'quiet')}. On an overloaded host, "
         f"{against_the_best(figures, 'overloaded')}."))
     yield ("[![False alarms against the measured detection time of hb, BIRD, FRR and keepalived, "
