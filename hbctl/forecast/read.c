@@ -208,7 +208,7 @@ static bool votes(const struct hb_forecast *f, const struct hb_rec *member,
 		       hb_uint(f->group, HB_A_GROUP_LEASE_TIME_US));
 }
 
-static void prospects_read(struct hb_forecast *f, const struct hb_list *peers)
+static void members_read(struct hb_forecast *f, const struct hb_list *peers)
 {
 	__u64 all = f->n < 64 ? HB_MEMBER(f->n) - 1 : ~0ULL;
 	bool leases = uses_leases(f);
@@ -249,5 +249,5 @@ void hb_forecast_read(struct hb_forecast *f, const struct hb_rec *group,
 			f->v[f->n++].rec = members->v[i];
 	f->self = hb_forecast_find(f, self);
 	f->holder = hb_forecast_find(f, hb_str(group, HB_A_GROUP_HOLDER));
-	prospects_read(f, peers);
+	members_read(f, peers);
 }

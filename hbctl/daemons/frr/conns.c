@@ -15,7 +15,7 @@
  * the reply.
  *
  * An ordinary run: hb-frr connects, and bfdd sends the sessions that were
- * waiting (CONN_NEW). A connection that has got one is CONN_USED, and the others
+ * waiting (CONN_NEW). A connection that gets one is CONN_USED, and the others
  * are CONN_EMPTY. In a renewal, hb-frr closes a used one for writing
  * (CONN_CLOSING). bfdd then closes it too, and repeats its sessions elsewhere.
  */

@@ -157,7 +157,7 @@ static void call_take(void *data, const json_t *reply)
 }
 
 /* The watch must not stay at an endpoint that fails. */
-static void hurried_take(void *store, const json_t *reply)
+static void watched_take(void *store, const json_t *reply)
 {
 	if (reply)
 		call_take(store, reply);
@@ -175,7 +175,7 @@ static bool call(struct store *store, const char *path, json_t *request,
 	store->then = then;
 	etcd_call(&store->etcd, path, json_incref(request),
 		  watching ? SHORT_MS : TIMEOUT_MS,
-		  watching ? hurried_take : call_take);
+		  watching ? watched_take : call_take);
 	return true;
 }
 
