@@ -97,21 +97,6 @@ static int choice_of(const struct hb_forecast *f, int member, __u64 electable)
 	return best;
 }
 
-/* With AllowSplitBrain, a new holder still needs a member that it hears. */
-static bool needs_the_other(const struct hb_forecast *f, int candidate,
-			    __u64 lost)
-{
-	const struct hb_forecast_member *it = &f->v[candidate];
-
-	if (!f->alone || it->members != 2 || candidate == f->holder)
-		return false;
-	for (int i = 0; i < f->n; i++)
-		if (i != candidate && it->list & ~lost & HB_MEMBER(i) &&
-		    f->v[i].backs && !(it->backers & HB_MEMBER(i)))
-			return true;
-	return false;
-}
-
 int hb_forecast_holder(const struct hb_forecast *f, __u64 lost)
 {
 	__u64 electable = 0, backers[HB_MEMBERS_MAX] = { };
@@ -126,8 +111,7 @@ int hb_forecast_holder(const struct hb_forecast *f, __u64 lost)
 			backers[choice] |= HB_MEMBER(i) & ~lost;
 	}
 	for (int i = 0; i < f->n; i++)
-		if (backers[i] & HB_MEMBER(i) && is_quorum(f, i, backers[i]) &&
-		    !needs_the_other(f, i, lost))
+		if (backers[i] & HB_MEMBER(i) && is_quorum(f, i, backers[i]))
 			return i;
 	return HB_NO_MEMBER;
 }

@@ -516,11 +516,16 @@ static void hb_backing_release(struct hb_backing *b)
 	}
 }
 
-/* Two members that hear each other never begin to hold at the same time. */
+/* Two members that hear each other never begin to hold at the same time. One
+ * backing for the present claim shows that, however late it comes.
+ */
 static bool hb_backing_is_alone(const struct hb_backing *b, u64 now)
 {
+	const struct hb_backer *other = &b->member[!b->terms.self];
+
 	return b->terms.alone &&
 	       (hb_backing_own(b)->holds ||
+		(other->says.grant_us && other->until_ns[HB_SUPPORT_BACKS]) ||
 		now >= hb_backing_silent_ns(b, !b->terms.self));
 }
 
@@ -865,7 +870,7 @@ static u64 hb_backing_next(const struct hb_backing *b, u64 now)
 /* A holder is never distant, because its own load can be what delays it. The
  * last of all ranks has no room to get worse, and needs none.
  */
-static void hb_backing_step_rank(struct hb_backing *b, u8 near, u64 now)
+static void hb_backing_step_rank(struct hb_backing *b, u8 near)
 {
 	struct hb_ballot *own = hb_backing_own(b);
 
@@ -873,8 +878,7 @@ static void hb_backing_step_rank(struct hb_backing *b, u8 near, u64 now)
 	if (own->rank > HB_RANK_DISTANT)
 		own->rank -= HB_RANK_DISTANT;
 	if (own->candidacy == HB_CANDIDACY_CANDIDATE && near < own->quorum &&
-	    !own->holds && !hb_backing_is_alone(b, now) &&
-	    own->rank < HB_RANK_DISTANT)
+	    !own->holds && !b->terms.alone && own->rank < HB_RANK_DISTANT)
 		own->rank += HB_RANK_DISTANT;
 	if (own->rank && (b->demoted || b->yields || b->was_cut_off))
 		own->rank |= HB_RANK_DEMOTED;
@@ -899,7 +903,7 @@ static void hb_backing_step_own(struct hb_backing *b, u64 now)
 	b->was_cut_off |= own->candidacy == HB_CANDIDACY_CUT_OFF;
 	/* The proof ends with the third member, but the cable is no better. */
 	b->was_cut_off &= own->paths_down;
-	hb_backing_step_rank(b, near, now);
+	hb_backing_step_rank(b, near);
 }
 
 static bool hb_backing_differs(const struct hb_ballot *own,

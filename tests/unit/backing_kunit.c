@@ -732,21 +732,31 @@ static void hb_backing_ranks_a_distant_member_last(struct kunit *test)
 		       "the last candidate does not hold");
 }
 
-/* The preferred one would need a backing that never comes in time. */
-static void hb_backing_keeps_them_in_a_distant_pair(struct kunit *test)
+/* No backing arrives within the lease. hb_float_pass() finds two holders. */
+static void hb_backing_moves_in_a_distant_pair(struct kunit *test)
 {
+	unsigned int n;
+	u8 i;
+
 	fl.test = test;
 	hb_float_begin_ranked(0x03, 1000000);
-	fl.node[0].b.terms.alone = true;
-	fl.node[1].b.terms.alone = true;
-	fl.node[0].candidacy = HB_CANDIDACY_SERVICE;
-	hb_float_reaches(1, CALM, "the addresses do not move");
-	fl.node[0].delay = 300 * MS;
-	hb_float_pass(CALM, false);
+	for (i = 0; i < 2; i++) {
+		fl.node[i].b.terms.alone = true;
+		fl.node[i].delay = 150 * MS;
+	}
+	hb_float_stays(0, CALM, "the distance ends the lease");
+	fl.node[0].candidacy = HB_CANDIDACY_MAINTENANCE;
+	hb_float_reaches(1, CALM, "a maintenance loses the addresses");
 	fl.node[0].candidacy = HB_CANDIDACY_CANDIDATE;
-	hb_float_stays(1, CALM, "a distant partner preempts");
-	fl.node[0].delay = 0;
-	hb_float_reaches(0, CALM, "a near partner does not preempt");
+	hb_float_reaches(0, CALM, "a preemption loses the addresses");
+	hb_float_stays(0, CALM, "the addresses go on moving");
+	/* Backings for earlier claims are still under way. */
+	for (n = 0; n < 2000; n++) {
+		i = hb_float_below(2);
+		fl.node[i].candidacy = hb_float_below(3) ?
+			HB_CANDIDACY_CANDIDATE : HB_CANDIDACY_MAINTENANCE;
+		hb_float_pass(TICK * hb_float_below(200), false);
+	}
 }
 
 /* The distant node has the service that all others lack. */
@@ -828,7 +838,7 @@ static struct kunit_case hb_backing_cases[] = {
 	KUNIT_CASE(hb_backing_stays_if_the_successor_fails),
 	KUNIT_CASE(hb_backing_repeats_no_failed_preemption),
 	KUNIT_CASE(hb_backing_ranks_a_distant_member_last),
-	KUNIT_CASE(hb_backing_keeps_them_in_a_distant_pair),
+	KUNIT_CASE(hb_backing_moves_in_a_distant_pair),
 	KUNIT_CASE(hb_backing_tries_a_distant_member_once),
 	KUNIT_CASE(hb_backing_finds_the_end_of_a_large_quorum),
 	{}
