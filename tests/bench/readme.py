@@ -94,8 +94,9 @@ def kernel(figures):
     deaths, late_us = tables.lateness(figures)
     yield "\n".join(paragraph(text, "  ") for text in (
         "- **Timers are exact.** The interval can be as short as 100 µs. On an emulated CPU with "
-        f"an exact clock, the kernel reported {deaths:,} deaths a median of [{late_us:.1f}{BLANK}µs]"
-        f"({PAGES}/detectors.rst#from-the-timeout-to-the-report) after their deadline.",
+        f"an exact clock, the kernel reported {deaths:,} deaths a median of "
+        f"[{late_us:.1f}{BLANK}µs]({PAGES}/detectors.rst#from-the-timeout-to-the-report) after "
+        "their deadline.",
         "- **hb listens longer after its own machine has stalled.** That avoids false alarms, but "
         "is not always faster. In one run between two emulated guests, each detector got its "
         "shortest timeout without a false alarm. For a real failure on a quiet host, "
