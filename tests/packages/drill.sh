@@ -176,12 +176,13 @@ readme()
 	hbctl -n web-2 monitor > /drill/printed &
 	monitor=$!
 	timeout 60 sh -c "until [ -s /drill/printed ]; do sleep 0.1; done"
-	tc qdisc add dev br0 root netem loss 100%
+	# The packets of web-1 go to a card that does not exist.
+	printf 'neigh replace 10.0.0.%d lladdr 02:00:00:00:00:ff dev br0\n' 2 3 | ip -batch -
 	ok "README.md: hbctl monitor" shows "$ hbctl monitor" "cat /drill/printed"
 	ok "web-2 has the address" \
 		timeout 60 sh -c "until ip -n web-2 address | grep 10.0.0.100; do sleep 0.1; done"
 	ok "README.md: hbctl ok-to-stop" shows "$ hbctl ok-to-stop" "hbctl -n web-3 ok-to-stop"
-	tc qdisc del dev br0 root
+	ip neigh flush dev br0 nud permanent
 	kill $monitor
 	ok "every block of the README was used" all_used README.md
 	ok "rmmod" rmmod hb
