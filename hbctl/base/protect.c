@@ -21,11 +21,11 @@ static bool is_protected;
 
 bool hb_protection_is_wanted(void)
 {
-	const char *value = getenv("HB_PROTECT");
+	const char *word = getenv("HB_PROTECT");
 	bool wanted = true;
 
-	if (value && *value && hb_parse_bool(value, &wanted))
-		hb_warn("HB_PROTECT '%s' is neither yes nor no", HB_TEXT(value));
+	if (word && *word && hb_parse_bool(word, &wanted))
+		hb_warn("HB_PROTECT '%s' is neither yes nor no", HB_TEXT(word));
 	return wanted;
 }
 

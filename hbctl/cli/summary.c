@@ -67,6 +67,6 @@ void hb_summary_print(const struct hb_cmd *commands)
 	verbs_print(commands);
 	puts("\n\nOptions:");
 	hb_opts_help();
-	puts("\n'hbctl help COMMAND' prints its syntax, and 'hbctl help' that of all commands.\n"
-	     "'man hbctl' explains the commands, and 'man hb.conf' the cluster file.");
+	puts("\n'hbctl help COMMAND' prints its syntax, and 'hbctl help' that of all commands.");
+	puts("'man hbctl' explains the commands, and 'man hb.conf' the cluster file.");
 }

@@ -122,7 +122,8 @@ static bool fits_by_file(const struct pairing *p, const struct hb_addr *own,
 
 /* Whether a later route may lead by an own address on another device */
 static bool has_alternative(const struct pairing *p, const struct hb_own *here,
-			    const struct hb_addr *own, const struct hb_addr *far)
+			    const struct hb_addr *own,
+			    const struct hb_addr *far)
 {
 	const struct hb_addr *other;
 
