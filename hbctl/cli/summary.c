@@ -28,6 +28,10 @@ static const char everyday[] =
 	"  hbctl monitor           print events as they happen\n"
 	"  hbctl events            print earlier events\n";
 
+static const char further[] =
+	"'hbctl help COMMAND' prints its syntax, and 'hbctl help' that of all commands.\n"
+	"'man hbctl' explains the commands, and 'man hb.conf' the cluster file.\n";
+
 /* The commands of one object follow each other in the table. */
 static void verbs_print(const struct hb_cmd *cmd)
 {
@@ -67,6 +71,5 @@ void hb_summary_print(const struct hb_cmd *commands)
 	verbs_print(commands);
 	puts("\n\nOptions:");
 	hb_opts_help();
-	puts("\n'hbctl help COMMAND' prints its syntax, and 'hbctl help' that of all commands.");
-	puts("'man hbctl' explains the commands, and 'man hb.conf' the cluster file.");
+	printf("\n%s", further);
 }
