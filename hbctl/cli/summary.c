@@ -30,7 +30,7 @@ static const char everyday[] =
 
 static const char further[] =
 	"'hbctl help COMMAND' prints its syntax, and 'hbctl help' that of all commands.\n"
-	"'man hbctl' explains the commands, and 'man hb.conf' the cluster file.\n";
+	"'man hbctl' explains the commands, 'man hb.conf' the cluster file.\n";
 
 /* The commands of one object follow each other in the table. */
 static void verbs_print(const struct hb_cmd *cmd)
