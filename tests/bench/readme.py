@@ -99,7 +99,8 @@ def kernel(figures):
         "their deadline.",
         "- **hb listens longer after its own machine has stalled.** That avoids false alarms, but "
         "is not always faster. In one run between two emulated guests, each detector got its "
-        "shortest timeout without a false alarm. For a real failure on a quiet host, "
+        "shortest timeout without a false alarm, and the others a real-time priority. For a real "
+        "failure on a quiet host, "
         f"{against_the_best(figures, 'quiet')}. On an overloaded host, "
         f"{against_the_best(figures, 'overloaded')}."))
     yield ("[![False alarms against the measured detection time of hb, BIRD, FRR and keepalived, "
