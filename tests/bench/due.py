@@ -11,9 +11,9 @@ import subprocess
 TOP = pathlib.Path(__file__).resolve().parents[2]
 
 
-def timed_paths(table=TOP / "tests/bench/timed.ini"):
+def timed_paths():
     parser = configparser.ConfigParser(interpolation=None)
-    parser.read_string(table.read_text(encoding="utf-8"))
+    parser.read_string((TOP / "tests/bench/timed.ini").read_text(encoding="utf-8"))
     return [parser[name] for name in parser.sections()]
 
 
