@@ -703,7 +703,9 @@ bool hb_backing_move(struct hb_backing *b, u8 member, u64 now)
 	    hb_backing_is_demoted(b, member))
 		return false;
 	hb_backing_own(b)->successor = member;
-	b->successor_ns = now + hb_backing_lease_ns(b);
+	/* In a pair, the successor's claim can take longer than a lease. */
+	b->successor_ns = now + (b->terms.alone ? hb_backing_longest_ns() :
+						  hb_backing_lease_ns(b));
 	b->send_now = true;
 	return true;
 }

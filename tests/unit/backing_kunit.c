@@ -750,6 +750,10 @@ static void hb_backing_moves_in_a_distant_pair(struct kunit *test)
 	fl.node[0].candidacy = HB_CANDIDACY_CANDIDATE;
 	hb_float_reaches(0, CALM, "a preemption loses the addresses");
 	hb_float_stays(0, CALM, "the addresses go on moving");
+	fl.node[1].b.terms.preempt_us = 0;
+	hb_backing_move(&fl.node[0].b, 1, fl.node[0].clock);
+	fl.node[0].next = 0;
+	hb_float_reaches(1, CALM, "a move to the worse rank fails");
 	/* Backings for earlier claims are still under way. */
 	for (n = 0; n < 2000; n++) {
 		i = hb_float_below(2);
