@@ -123,6 +123,9 @@ static void hb_floating_set_devices(struct hb_installer *in,
 	struct hb_floating *f = container_of(in, struct hb_floating, installer);
 
 	spin_lock_bh(&f->lock);
+	if (f->device_candidacy == HB_CANDIDACY_NO_DEVICE ||
+	    f->device_candidacy == HB_CANDIDACY_NO_LINK)
+		f->b.link_ns = ktime_get_raw_ns();
 	f->device_candidacy = candidacy;
 	hb_floating_step_locked(f);
 	spin_unlock_bh(&f->lock);

@@ -516,6 +516,13 @@ static void hb_backing_release(struct hb_backing *b)
 	}
 }
 
+/* Silence proves nothing while this member has no link, or just after that. */
+static u64 hb_backing_unheard_ns(const struct hb_backing *b)
+{
+	return max(hb_backing_silent_ns(b, !b->terms.self),
+		   b->link_ns + HB_BACKING_RETURN_NS + hb_backing_lease_ns(b));
+}
+
 /* Two members that hear each other never begin to hold at the same time. One
  * backing for the present claim shows that, however late it comes.
  */
@@ -526,7 +533,7 @@ static bool hb_backing_is_alone(const struct hb_backing *b, u64 now)
 	return b->terms.alone &&
 	       (hb_backing_own(b)->holds ||
 		(other->says.grant_us && other->until_ns[HB_SUPPORT_BACKS]) ||
-		now >= hb_backing_silent_ns(b, !b->terms.self));
+		now >= hb_backing_unheard_ns(b));
 }
 
 static void hb_backing_claim(struct hb_backing *b, u64 now)

@@ -176,6 +176,8 @@ struct hb_backing_terms {
  * @successor_ns: this member names a successor until this time
  * @overheard_ns: when another machine last spoke for an address, or 0; the
  *	caller sets this
+ * @link_ns: when the device of an address last got its link back, or 0; the
+ *	caller sets this
  */
 struct hb_backing {
 	struct hb_backing_terms terms;
@@ -201,6 +203,7 @@ struct hb_backing {
 	u64 outsiders_ns;
 	u64 successor_ns;
 	u64 overheard_ns;
+	u64 link_ns;
 };
 
 /**

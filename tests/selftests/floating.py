@@ -355,6 +355,26 @@ def test_two_nodes(net):
         wait_for("a failover", lambda: has(n2) and reaches(net.client))
 
 
+@with_nodes(2)
+def test_the_cable_of_a_standby_returns_in_a_pair(net):
+    """Its port forwards a little later, so it cannot know at once that the other node holds."""
+    def replug():
+        net.switch.ip("link set port1 down")
+        time.sleep(2)
+        with net.unplugged(n1):
+            net.switch.ip("link set port1 up")
+            time.sleep(0.2)
+
+    n1, n2 = net.start(Nodes="n1 n2", AllowSplitBrain="yes")
+    check("the move", n1.hbctl("move", "web"), (0, ""))
+    net.settles_on(n2)
+    replug()
+    net.stays_on(n2, 3)
+    with net.unplugged(n2):
+        replug()
+        wait_for("the last node", lambda: has(n1) and reaches(net.client))
+
+
 def test_follow_the_leader(net):
     n1, n2, n3 = net.nodes
     net.write(Address=None, Holders=None)
