@@ -53,7 +53,7 @@ static void pods_tell(struct job *job)
 	job->names_cut = false;
 }
 
-static void pods_drop(struct job *job)
+void job_drop_pods(struct job *job)
 {
 	free(job->pods);
 	job->pods = NULL;
@@ -70,7 +70,7 @@ static void try_end(struct job *job)
 		kube_cancel(&job->lanes[i].call);
 	}
 	pods_tell(job);
-	pods_drop(job);
+	job_drop_pods(job);
 	json_decref(job->taints);
 	job->taints = NULL;
 	job->step = NULL;
@@ -327,7 +327,7 @@ static enum flow pods_list(struct job *job, bool cached)
 {
 	char path[160];
 
-	pods_drop(job);
+	job_drop_pods(job);
 	job_pods_path(job, path, sizeof(path));
 	return job_ask(job, (struct kube_request){
 		.path = path, .item = on_pod, .cached = cached,

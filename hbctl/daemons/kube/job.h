@@ -109,6 +109,7 @@ enum flow job_read_node(struct job *job);
 enum flow job_read_lease(struct job *job);
 enum flow job_list_pods(struct job *job);
 enum flow job_list_cached_pods(struct job *job);
+void job_drop_pods(struct job *job);
 /* The path of these lists */
 void job_pods_path(const struct job *job, char *path, size_t size);
 enum flow job_ask(struct job *job, struct kube_request request);

@@ -685,14 +685,16 @@ def test_a_pod_outside_the_fence(cluster):
     escaped = moves.replace("-", "_")
     for name in (f"root/kubepods/burstable/pod{moves}/container",
                  f"containerd.service/kubepods-pod{escaped}.slice:cri-containerd:1"):
-        with running_in(name):
-            wait_for("no lease", lambda: not number(cluster) and not lease(cluster) and
-                     "a pod runs outside" in faults(worker, "hb-kube"))
-            cluster.api.log.clear()
-            restart(cluster, worker)
-            hears(cluster, worker, "a pod runs outside")
-            check("a new number", changes(cluster, "nodes"), [])
-        wait_for("the next lease", lambda: lease(cluster))
+        with running_in(f"other/pod{stays}"):
+            with running_in(name):
+                wait_for("no lease", lambda: not number(cluster) and not lease(cluster) and
+                         "a pod runs outside" in faults(worker, "hb-kube"))
+                cluster.api.log.clear()
+                restart(cluster, worker)
+                hears(cluster, worker, "a pod runs outside")
+                check("a new number", changes(cluster, "nodes"), [])
+            wait_for("the next lease", lambda: lease(cluster))
+        check("changes of running pods", changes(cluster), [])
 
 
 def test_the_account_of_the_last_release(cluster):
