@@ -79,9 +79,11 @@ def settled(cluster):
     wait_for("its write", lambda: any(at > now and who == uid
                                       for at, who in cluster.storage.writes[-9:]))
     home = next(node for node in cluster.nodes if node.name == pod["spec"]["nodeName"])
+    # A kubelet waits only for a volume that a container mounts.
     for node in cluster.nodes:
         fill(cluster, node, 110 if node is home else 0,
-             volumes=[{"name": "v", "configMap": {"name": "missing"}}])
+             volumes=[{"name": "v", "configMap": {"name": "missing"}}],
+             container={"volumeMounts": [{"name": "v", "mountPath": "/v"}]})
     return home, uid
 
 
@@ -152,6 +154,8 @@ def failure(cluster, number):
 
 def test_failures(cluster):
     group(cluster, "Fence=cgroup %n/kubepods\nDryRun=no", LEASE_S)
+    settled(cluster)
+    check("pods before the first failure", len({uid for _, uid in cluster.storage.writes}), 1)
     times = [failure(cluster, number) for number in range(FAILURES)]
     for what, column in zip(("endpoints gone", "scheduled elsewhere", "first write"), zip(*times)):
         tell(what, [each for each in column if each])

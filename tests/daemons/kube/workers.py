@@ -45,8 +45,12 @@ for folder in /usr/bin /usr/libexec /usr/lib/gcc /usr/lib/x86_64-linux-gnu; do
 done
 """
 # The kubelet demands a clock speed and the settings of keyrings, which this kernel lacks. Without
-# controllers, it can make the cgroups of its classes of pods, but fails if they exist.
+# controllers, it can make the cgroups of its classes of pods, but fails if they exist. If a fence
+# interrupts the start of a container, runc can leave a process there that waits for that start.
 KUBELET = """
+for pid in $(find "/sys/fs/cgroup/${PWD##*/}" -name cgroup.procs -exec cat {} +); do
+    ! grep -qxF 'runc:[2:INIT]' "/proc/$pid/comm" || kill -KILL "$pid" || :
+done
 find "/sys/fs/cgroup/${PWD##*/}/kubepods" -mindepth 1 -type d -delete || :
 mkdir -p sys/keys sys/random
 echo 0 | tee sys/panic sys/panic_on_oops sys/keys/root_max{keys,bytes} > /dev/null
