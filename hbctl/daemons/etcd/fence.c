@@ -87,8 +87,12 @@ static const char *postmaster_quit(struct fence *fence)
 static void survivor_look(struct fence *fence, const char *cgroup,
 			  struct facts *facts)
 {
+	__u64 now = hb_clock_ns(CLOCK_MONOTONIC);
 	enum database_place place;
 
+	if (fence->noticed != facts->lease)
+		fence->noticed_ns = now;
+	fence->noticed = facts->lease;
 	if (!fence->patroni && fence->watched == facts->lease)
 		return;
 	if (fence->covered != facts->lease) {
@@ -104,7 +108,7 @@ static void survivor_look(struct fence *fence, const char *cgroup,
 		facts->survival = "it has not ended after SIGQUIT";
 		facts->dying = true;
 	}
-	if (hb_clock_ns(CLOCK_MONOTONIC) < fence->acts_ns + START_NS)
+	if (now < fence->noticed_ns + START_NS)
 		facts->dying = true;
 }
 

@@ -16,6 +16,8 @@
  * @covered: the last lease under which the database ran in the cgroup
  * @covered_ns: when it was last seen there
  * @acts_ns: when the last fence began, as far as its event has told
+ * @noticed: the last lease whose fence this process has seen
+ * @noticed_ns: when it first did so; the event can come later, or get lost
  * @survival: why the database may have run on after the last fence, or NULL
  * @quit: the last postmaster that got SIGQUIT
  * @finished: the last lease after whose fence the watchdogs were stopped
@@ -24,8 +26,8 @@ struct fence {
 	const char *key;
 	struct database database;
 	bool patroni;
-	uint64_t watched, covered;
-	__u64 covered_ns, acts_ns;
+	uint64_t watched, covered, noticed;
+	__u64 covered_ns, acts_ns, noticed_ns;
 	const char *survival;
 	pid_t quit;
 	uint64_t finished;
