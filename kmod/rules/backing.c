@@ -516,10 +516,17 @@ static void hb_backing_release(struct hb_backing *b)
 	}
 }
 
-/* Silence proves nothing while this member has no link, or just after that. */
-static u64 hb_backing_unheard_ns(const struct hb_backing *b)
+/* When is the other member of a pair missing? Its silence proves nothing while
+ * this one has no link, or just after that. But if it was missing before, it
+ * has to wait after its start, and so cannot hold yet.
+ */
+static u64 hb_backing_missing_ns(const struct hb_backing *b, u64 now)
 {
-	return max(hb_backing_silent_ns(b, !b->terms.self),
+	u64 silent = hb_backing_silent_ns(b, !b->terms.self);
+
+	if (silent < b->held_ns && now < b->held_ns + hb_backing_longest_ns())
+		return silent;
+	return max(silent,
 		   b->link_ns + HB_BACKING_RETURN_NS + hb_backing_lease_ns(b));
 }
 
@@ -533,7 +540,7 @@ static bool hb_backing_is_alone(const struct hb_backing *b, u64 now)
 	return b->terms.alone &&
 	       (hb_backing_own(b)->holds ||
 		(other->says.grant_us && other->until_ns[HB_SUPPORT_BACKS]) ||
-		now >= hb_backing_unheard_ns(b));
+		now >= hb_backing_missing_ns(b, now));
 }
 
 static void hb_backing_claim(struct hb_backing *b, u64 now)
@@ -905,6 +912,8 @@ static void hb_backing_step_own(struct hb_backing *b, u64 now)
 		b->member[b->terms.self].yields_ns = now;
 	own->yields = b->yields;
 	own->holds = now < b->lease_ns;
+	if (own->holds)
+		b->held_ns = now;
 	own->waits = now < b->started_ns;
 	own->candidacy = hb_backing_own_candidacy(b, now);
 	if (own->holds && own->candidacy == HB_CANDIDACY_CUT_OFF)

@@ -170,6 +170,7 @@ struct hb_backing_terms {
  * @stamp_ns: time in the last stamp
  * @claim_ns: only a backing for this stamp or a later one counts
  * @holds_ns: time since which this member has been the holder
+ * @held_ns: when it last was the holder
  * @started_ns: the wait after the start lasts until this time
  * @outsiders_ns: a former member may count a backing until this time, and any
  *	node may count one of an earlier life
@@ -199,6 +200,7 @@ struct hb_backing {
 	u64 stamp_ns;
 	u64 claim_ns;
 	u64 holds_ns;
+	u64 held_ns;
 	u64 started_ns;
 	u64 outsiders_ns;
 	u64 successor_ns;

@@ -370,9 +370,14 @@ def test_the_cable_of_a_standby_returns_in_a_pair(net):
     net.settles_on(n2)
     replug()
     net.stays_on(n2, 3)
-    with net.unplugged(n2):
-        replug()
-        wait_for("the last node", lambda: has(n1) and reaches(net.client))
+    net.switch.ip("link set port1 down")
+    net.switch.ip("link set port2 down")
+    replug()
+    net.settles_on(n1)
+    net.switch.ip("link set port1 down")
+    wait_for("the release", lambda: not has(n1))
+    net.switch.ip("link set port1 up")
+    check_within("a short loss of the last link", net.settles_on(n1), 1500)
 
 
 def test_follow_the_leader(net):
