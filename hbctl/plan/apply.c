@@ -344,7 +344,7 @@ static bool holders_are_lost(const struct work *w, struct hb_conn *conn)
 	struct hb_held held = { };
 	bool needs_force = false;
 
-	if (!w->plan.spec)
+	if (!w->spec.self || !w->plan.spec)
 		return false;
 	hb_for_each(spec, w->spec.groups, w->spec.n_groups) {
 		group = hb_group_find(&w->now.groups, spec->name);
