@@ -71,12 +71,15 @@ static bool runs_outside(const char *fence, const struct job *job)
 	return found;
 }
 
-/* A healthy worker has no such cgroup, and asks the API nothing. */
+/* A healthy worker has no such cgroup, and asks the API nothing. A stop gives
+ * the lease back anyway, so it must not wait for a list.
+ */
 enum flow strays_list(struct job *job)
 {
 	const struct own *own = job->owner;
 
-	if (*own->cgroup && runs_outside(own->cgroup, NULL))
+	if (*own->cgroup && !own->is.stopping &&
+	    runs_outside(own->cgroup, NULL))
 		return job_list_cached_pods(job);
 	return FLOW_NEXT;
 }

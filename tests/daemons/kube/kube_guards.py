@@ -695,6 +695,11 @@ def test_a_pod_outside_the_fence(cluster):
                 check("a new number", changes(cluster, "nodes"), [])
             wait_for("the next lease", lambda: lease(cluster))
         check("changes of running pods", changes(cluster), [])
+    with running_in(f"other/pod{stays}"):
+        cluster.api.admit = refusal(lambda request: request.kind == "pods")
+        cluster.daemons[worker.name, "hb-kube"].terminate()
+        wait_for("a stop without a list of pods", lambda: not number(cluster))
+        cluster.kill(worker, KUBE)
 
 
 def test_the_account_of_the_last_release(cluster):
