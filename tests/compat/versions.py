@@ -84,7 +84,7 @@ def works(programs, module):
             assert n1.json("peer show n2")[0]["detect"].startswith("unknown-")
         # A removal is no death, also for a program that does not know its event.
         TRACK.write_text("not written again")
-        n1.hbctl("peer del n2 --force")
+        n1.hbctl("peer del n2")
         time.sleep(2)
         assert content(TRACK) != "1\n" and not os.listdir("/run/hb/dead"), content(act.log)
         for program in follow, serve, act:
