@@ -23,6 +23,9 @@ ETCD_ADVERTISE_CLIENT_URLS=http://10.0.0.1:2379' > /etc/default/etcd
 	modprobe softdog && chown postgres /dev/watchdog
 	systemctl start etcd nftables
 	sed -i 's/^\( *\)ttl: 30/&\n\1synchronous_mode: true/' /etc/patroni/config.yml.in
+	# "Let pg_rewind log in"
+	sed -Ei '/^#.*(rewind:|"rewind(-pass)?"|host +all +all +@NETWORK@)/s/^#//' \
+		/etc/patroni/config.yml.in
 	pg_createconfig_patroni --hostip=10.0.0.1 --network=10.0.0.0/24 "$version" main
 	systemctl start "$unit"
 }
@@ -141,6 +144,10 @@ step "the watchdog stops" soon "journalctl -u hb-etcd@pg | grep 'stopped /dev/wa
 # Patroni's watchdog would reset the machine after 25 seconds.
 sleep 60
 hbctl peer enable all
-step "Patroni leads again" soon "hbctl events | grep FENCED && hbctl lease pg"
+step "web-2 leads after the fence" answers 2 primary
+step "web-1 was fenced" soon "hbctl events | grep FENCED"
+step "web-1 returns as the standby" answers 1 sync
+step "switch back again" patronictl switchover --force --candidate web-1
+step "the next lease" soon "hbctl lease pg"
 systemctl stop hb-etcd@pg
 step "check misses hb-etcd" fails 1 "hb-etcd does not run" hbctl check
