@@ -93,6 +93,9 @@ def start_feeder(fleet):
 def reserve_away_from_cpu_0(feeder):
     """CPU 0 cannot go offline. Linux wakes a real-time thread elsewhere while a higher priority
     occupies its CPU. Returns the CPU of the feeder, which has a tiny share then."""
+    # With PREEMPT_RT, this thread runs the timer that wakes the feeder, so it must not starve.
+    for pid in subprocess.getoutput("pgrep -x ktimers/0").split():
+        os.sched_setscheduler(int(pid), os.SCHED_FIFO, os.sched_param(3))
     os.sched_setaffinity(0, {0})
     os.sched_setscheduler(0, os.SCHED_FIFO, os.sched_param(2))
     while not cpu_of(feeder):
