@@ -517,8 +517,8 @@ static void hb_backing_release(struct hb_backing *b)
 }
 
 /* When is the other member of a pair missing? Its silence proves nothing while
- * this one has no link, or just after that. But if it was missing before, it
- * has to wait after its start, and so cannot hold yet.
+ * this member has no link, or just after that. But if this member has just held
+ * alone, the other one cannot hold yet, because it must wait after its start.
  */
 static u64 hb_backing_missing_ns(const struct hb_backing *b, u64 now)
 {

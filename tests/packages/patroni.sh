@@ -23,7 +23,7 @@ ETCD_ADVERTISE_CLIENT_URLS=http://10.0.0.1:2379' > /etc/default/etcd
 	modprobe softdog && chown postgres /dev/watchdog
 	systemctl start etcd nftables
 	sed -i 's/^\( *\)ttl: 30/&\n\1synchronous_mode: true/' /etc/patroni/config.yml.in
-	# "Let pg_rewind log in"
+	# The fenced primary needs pg_rewind to return, as the page says.
 	sed -Ei '/^#.*(rewind:|"rewind(-pass)?"|host +all +all +@NETWORK@)/s/^#//' \
 		/etc/patroni/config.yml.in
 	pg_createconfig_patroni --hostip=10.0.0.1 --network=10.0.0.0/24 "$version" main

@@ -90,7 +90,7 @@ enum flow strays_judge(struct job *job)
 
 	own->is.strays = *own->cgroup && job->n_pods &&
 			 runs_outside(own->cgroup, job);
-	/* Later steps change the listed pods, and list none to spare them. */
+	/* Later steps act on any pods that they find in the job's list. */
 	job_drop_pods(job);
 	return FLOW_NEXT;
 }
