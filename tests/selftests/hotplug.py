@@ -90,19 +90,33 @@ def start_feeder(fleet):
     return holder, feeder
 
 
+@contextlib.contextmanager
+def real_time(pid, priority):
+    before = os.sched_getscheduler(pid), os.sched_getparam(pid)
+    os.sched_setscheduler(pid, os.SCHED_FIFO, os.sched_param(priority))
+    try:
+        yield
+    finally:
+        os.sched_setscheduler(pid, *before)
+
+
 def reserve_away_from_cpu_0(feeder):
     """CPU 0 cannot go offline. Linux wakes a real-time thread elsewhere while a higher priority
     occupies its CPU. Returns the CPU of the feeder, which has a tiny share then."""
-    # With PREEMPT_RT, this thread runs the timer that wakes the feeder, so it must not starve.
-    for pid in subprocess.getoutput("pgrep -x ktimers/0").split():
-        os.sched_setscheduler(int(pid), os.SCHED_FIFO, os.sched_param(3))
     os.sched_setaffinity(0, {0})
-    os.sched_setscheduler(0, os.SCHED_FIFO, os.sched_param(2))
-    while not cpu_of(feeder):
-        pass
-    os.sched_setscheduler(0, os.SCHED_OTHER, os.sched_param(0))
-    run("chrt", "-d", "-T", "100000", "-P", "200000000", "-p", "0", str(feeder))
-    return cpu_of(feeder)
+    with contextlib.ExitStack() as raised:
+        # With PREEMPT_RT, this thread runs the timer that wakes the feeder, so it must not starve.
+        for pid in subprocess.getoutput("pgrep -x ktimers/0").split():
+            raised.enter_context(real_time(int(pid), 3))
+        raised.enter_context(real_time(0, 2))
+        # The feeder can return to CPU 0 while this process waits for chrt. It stays after that.
+        while True:
+            while not cpu_of(feeder):
+                pass
+            run("chrt", "-d", "-T", "100000", "-P", "200000000", "-p", "0", str(feeder))
+            if cpu := cpu_of(feeder):
+                return cpu
+            os.sched_setscheduler(feeder, os.SCHED_FIFO, os.sched_param(1))
 
 
 @contextlib.contextmanager
