@@ -82,12 +82,18 @@ def test_an_isolated_cpu_goes(fleet):
 
 def start_feeder(fleet):
     """The holder of a lease, and the thread that feeds its watchdog, now with SCHED_FIFO"""
-    run("modprobe", "softdog")
+    # With the tiny share of reserve_away_from_cpu_0(), a run of 1 ms costs the feeder two seconds.
+    # The watchdog then fires, as it should.
+    run("modprobe", "softdog", "soft_noboot=1")
     holder = set_group(fleet, 3, "Fence=watchdog", "FenceTime=5s")[0]
     wait_for("a lease", lambda: not holder.hbctl("lease", "db", "request", next(numbers))[0])
     feeder = int(subprocess.check_output(["pgrep", "hb-feed/db"]))
     os.sched_setscheduler(feeder, os.SCHED_FIFO, os.sched_param(1))
     return holder, feeder
+
+
+def sleeps(pid):
+    return pathlib.Path(f"/proc/{pid}/stat").read_text().split()[2] != "R"
 
 
 @contextlib.contextmanager
@@ -109,9 +115,9 @@ def reserve_away_from_cpu_0(feeder):
         for pid in subprocess.getoutput("pgrep -x ktimers/0").split():
             raised.enter_context(real_time(int(pid), 3))
         raised.enter_context(real_time(0, 2))
-        # The feeder can return to CPU 0 while this process waits for chrt. It stays after that.
         while True:
-            while not cpu_of(feeder):
+            # CPU 0 is free during chrt, and would take back a feeder that has not run yet.
+            while not (cpu_of(feeder) and sleeps(feeder)):
                 pass
             run("chrt", "-d", "-T", "100000", "-P", "200000000", "-p", "0", str(feeder))
             if cpu := cpu_of(feeder):
