@@ -95,15 +95,20 @@ def holders_told(node):
             if event["type"].endswith("holder")]
 
 
+def shows(out, text):
+    """An empty text means that the command prints nothing."""
+    return text in out if text else not out
+
+
 def says(node, words, code, text):
     got, out = node.hbctl(*words.split())
-    assert got == code and text in out, (node.name, words, got, out)
+    assert got == code and shows(out, text), (node.name, words, got, out)
 
 
 def will_say(node, words, code, text):
     def does():
         got, out = node.hbctl(*words.split())
-        return got == code and text in out
+        return got == code and shows(out, text)
     with contextlib.suppress(AssertionError):
         return wait_for(text, does)
     return says(node, words, code, text)

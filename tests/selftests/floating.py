@@ -106,7 +106,7 @@ def test_metrics_and_json(net):
     check("JSON", (shown["holder"], shown["address"][0]["addr"], shown["address"][0]["dev"]),
           ("n2", ADDRESS, "eth0"))
     assert " HOLDER   n2 group web" in n1.hbctl("events")[1]
-    check_says(n1, 0, "")
+    check_says(n1, 0, "HB OK")
 
 
 def test_service(net):

@@ -68,7 +68,7 @@ def test_a_spare_path_is_no_failed_one(net):
     shutil.copy(net.file, "/etc/hb/hb.conf")
     try:
         for node in net.nodes:
-            says(node, "check", 0, "")
+            says(node, "check", 0, "HB OK")
         says(n1, "status", 0, "hb sees only the carrier of eth0")
     finally:
         pathlib.Path("/etc/hb/hb.conf").unlink()
@@ -96,7 +96,7 @@ def test_nobody_can_tell_who_is_cut_off(net):
         will_say(n2, "check", 2, "the holder n1 reaches no member in the network of an address")
         net.stays_on(n1, 3)
     net.stays_on(n1, 3)
-    says(n1, "check", 0, "")
+    says(n1, "check", 0, "HB OK")
     says(n3, "leave reboot", 0, "")
     n2.ip("link set eth0 down")
     time.sleep(1)
@@ -111,7 +111,7 @@ def test_no_heartbeat_uses_the_device(net):
     says(net.nodes[0], f"apply {net.file}", 0, words)
     n1, *_ = net.start()
     says(n1, "status", 0, words)
-    will_say(n1, "check", 0, "")
+    will_say(n1, "check", 0, "HB OK")
 
 
 def test_another_machine_answers(net):
@@ -126,7 +126,7 @@ def test_another_machine_answers(net):
         net.stays_on(n1, 5)
         check("events", conflicts(), count * [card(99).hex(":")])
         net.client.ip(f"addr del {address} dev eth0")
-        will_say(n1, "check", 0, "")
+        will_say(n1, "check", 0, "HB OK")
 
 
 def test_a_conflict_outlasts_another_device(net):
@@ -145,7 +145,7 @@ def test_a_second_card_is_no_other_machine(net):
     sysctl(n1, "ipv4/conf/eth0/accept_local", 1)
     net.start()
     time.sleep(9)
-    says(n1, "check", 0, "")
+    says(n1, "check", 0, "HB OK")
 
 
 def test_a_wider_own_prefix_stays_the_source(net):

@@ -19,7 +19,7 @@ NOBODY = f"nobody would hold {ADDRESS}/24"
 def start(net, **changes):
     nodes = net.start(**changes)
     for node in nodes:
-        will_say(node, "check", 0, "")
+        will_say(node, "check", 0, "HB OK")
     return nodes
 
 
@@ -40,12 +40,12 @@ def test_settings_differ(net):
         for key, value, words in (("Holders", "n2 n1", "other Holders"),
                                   ("Service", "www", "another Service"),
                                   ("Preempt", "10m", "another Preempt")):
-            will_say(n3, "check", 0, "")
+            will_say(n3, "check", 0, "HB OK")
             net.write(**{key: value})
             net.apply(n2)
             will_say(n3, "check", 1, f"n2 has {words}")
             net.apply(n1, n3)
-        will_say(n3, "check", 0, "")
+        will_say(n3, "check", 0, "HB OK")
     finally:
         end(*servers)
 
@@ -54,7 +54,7 @@ def test_a_distant_witness(net):
     n1, n2, n3 = start(net)
     with distant(n3, 100):
         time.sleep(2)
-        will_say(n1, "check", 0, "")
+        will_say(n1, "check", 0, "HB OK")
     with distant(n3, 200):
         time.sleep(2)
         for node in net.nodes:
@@ -82,7 +82,7 @@ def test_a_rolling_restart(net):
     for node, waits in (n3, n2), (n2, n1):
         says(node, "ok-to-stop --timeout 10s", 0, "ok to stop")
         says(node, "leave reboot", 0, "")
-        says(waits, "check", 0, "")
+        says(waits, "check", 0, "HB OK")
         says(waits, "ok-to-stop", 3, f"{node.name} is not heard")
         node.do("change", {"groups": {}})
         net.apply(node)
@@ -98,16 +98,16 @@ def test_a_rolling_restart(net):
 
 def test_a_planned_absence_counts(net):
     n1, n2, n3 = start(net)
-    says(n3, "node maintenance for 1h", 0, "")
+    says(n3, "node maintenance for 1h", 0, "a reboot ends this maintenance")
     will_say(n1, "ok-to-stop", 3, "n3 is in maintenance")
-    says(n3, "ok-to-stop", 0, "")
+    says(n3, "ok-to-stop", 0, "ok to stop")
     says(n3, "node maintenance end", 0, "")
     says(n3, "node yield", 0, "")
     will_say(n1, "ok-to-stop", 3, "n3 is about to stop")
     says(n3, "node yield end", 0, "")
-    says(n2, "node maintenance for 1h", 0, "")
+    says(n2, "node maintenance for 1h", 0, "a reboot ends this maintenance")
     will_say(n1, "status", 0, "no other member could take over")
-    says(n1, "check", 0, "")
+    says(n1, "check", 0, "HB OK")
 
 
 def test_commands_warn(net):
@@ -251,7 +251,7 @@ def test_a_longer_list_has_a_distant_member(net):
 @with_nodes(2)
 def test_two_nodes_need_no_quorum(net):
     n1, n2 = start(net, Nodes="n1 n2", AllowSplitBrain="yes")
-    says(n2, "ok-to-stop", 0, "")
+    says(n2, "ok-to-stop", 0, "ok to stop")
     says(n2, "leave reboot", 0, "")
     will_say(n1, "ok-to-stop", 3, NOBODY)
     assert "quorum" not in n1.hbctl("status")[1]
@@ -263,7 +263,7 @@ def test_a_group_with_leases(net):
     net.apply(*net.nodes)
     will_say(n1, "lease web request 1", 0, "")
     says(n1, "ok-to-stop", 3, "this node leads, with lease")
-    will_say(n2, "ok-to-stop", 0, "")
+    will_say(n2, "ok-to-stop", 0, "ok to stop")
     with net.unplugged(n3):
         wait_for("the warning", lambda: "one more death would end the quorum, because n3 is not "
                  "heard" in n1.hbctl("status")[1])
@@ -283,10 +283,10 @@ def test_each_kind_of_missing_vote(net):
     n1, _, n3 = net.nodes
     net.write(Address=None, Holders=None)
     net.apply(*net.nodes)
-    will_say(n1, "ok-to-stop", 0, "")
+    will_say(n1, "ok-to-stop", 0, "ok to stop")
     with net.unplugged(n3):
         loses_a_vote("warning")
-    will_say(n1, "ok-to-stop", 0, "")
+    will_say(n1, "ok-to-stop", 0, "ok to stop")
     says(n3, "leave reboot", 0, "")
     loses_a_vote("note")
     net.write(LeaseTime="2s")
@@ -298,7 +298,7 @@ def test_each_kind_of_missing_vote(net):
 def test_a_group_that_needs_all_members(net):
     net.write(Address=None, Holders=None, Quorum=3)
     net.apply(*net.nodes)
-    will_say(net.nodes[0], "check", 0, "")
+    will_say(net.nodes[0], "check", 0, "HB OK")
     says(net.nodes[0], "ok-to-stop", 3, "the quorum would end, because it needs 3 members")
 
 

@@ -21,7 +21,7 @@ PAGE = "lost-members.rst"
 def start(net, **changes):
     nodes = net.start(**changes)
     for node in nodes:
-        will_say(node, "ok-to-stop", 0, "")
+        will_say(node, "ok-to-stop", 0, "ok to stop")
     return nodes
 
 
@@ -45,7 +45,7 @@ def test_each_move_has_a_reason(net):
     says(n2, "node yield", 0, "")
     moves(net, n1, "reboot", "n2 yielded")
     says(n2, "node yield end", 0, "")
-    says(n1, "node maintenance for 1h", 0, "")
+    says(n1, "node maintenance for 1h", 0, "a reboot ends this maintenance")
     moves(net, n2, "maintenance", "n1 began a maintenance")
     says(n1, "node maintenance end", 0, "")
     with net.unplugged(n2):
@@ -82,7 +82,7 @@ def test_a_lost_link_and_many_moves(net):
         batch(net.switch, f"link set port{former.number} down")
         moves(net, to, "link", f"{former.name} lost its link")
         batch(net.switch, f"link set port{former.number} up")
-        will_say(to, "ok-to-stop", 0, "")
+        will_say(to, "ok-to-stop", 0, "ok to stop")
     says(n3, "doctor", 3, "the reason of the last move is link")
 
 
@@ -93,7 +93,7 @@ def test_a_lasting_loss_that_ends_no_path(net):
         with net.switch.silent("port1", f"loss {loss}%"):
             time.sleep(10)
             will_say(n1, "check", code, "loses more than a tenth" * code)
-    will_say(n1, "check", 0, "")
+    will_say(n1, "check", 0, "HB OK")
 
 
 def test_the_first_line(net):
@@ -126,7 +126,7 @@ def test_a_wrong_key_takes_the_address(net):
             net.settles_on(None)
             net.settings["Key"] = right
             net.write()
-            says(n2, f"apply --assert-holder {net.file}", 0, "")
+            says(n2, f"apply --assert-holder {net.file}", 0, "~ ")
             will_say(n2, "move web n1", 0, "")
             net.settles_on(n1)
         says(n2, "node del", 0, "from now on nobody holds")
@@ -142,7 +142,7 @@ def test_the_way_back_from_a_member_that_is_off(net):
         net.write(Nodes="n1 n2 n3 n4")
         says(n1, f"apply --assert-holder {net.file}", 3, "former file on this node with --force")
         net.write(Nodes="n1 n2 n3")
-        says(n1, f"apply --force {net.file}", 0, "")
+        says(n1, f"apply --force {net.file}", 0, "-member n4")
         net.settles_on(n1)
 
 
@@ -223,10 +223,10 @@ def survivor(net):
         says(n2, "move web n2", 1, PAGE)
         file.write_text(original.split("[Group")[0] + section.replace("web-", "n"))
         says(n2, f"apply {file}", 1, PAGE)
-        says(n2, f"{command.removeprefix('sudo hbctl')} {file}", 0, "")
+        says(n2, f"{command.removeprefix('sudo hbctl')} {file}", 0, "-member n3")
         time.sleep(6)
         assert has(n2)
-        says(n2, "node del", 0, "")
+        says(n2, "node del", 0, "from now on nobody holds")
         net.apply(n2)
         net.settles_on(n2)
     file.write_text(original)

@@ -15,7 +15,7 @@ from subnet import ADDRESS, claims, group, main, says, will_say, with_nodes
 def start(net, **changes):
     nodes = net.start(**changes)
     for node in nodes:
-        will_say(node, "ok-to-stop", 0, "")
+        will_say(node, "ok-to-stop", 0, "ok to stop")
     return nodes
 
 
@@ -51,7 +51,7 @@ def test_a_claim_stops_the_others(net):
     all_are_ok(net.nodes)
     assert 290e6 < n1.do("node-get")["maintenance-us"] <= 300e6 and not group(n1).get("yields")
     says(n1, "node maintenance for 1h", 0, "a reboot ends this maintenance")
-    says(n1, "ok-to-stop --claim", 0, "")
+    says(n1, "ok-to-stop --claim", 0, "ok to stop")
     assert n1.do("node-get")["maintenance-us"] > 3500e6, "the claim has cut a maintenance short"
 
 
@@ -76,7 +76,7 @@ def test_two_claim_without_an_address(net):
     net.write(Address=None, Holders=None)
     net.apply(*net.nodes)
     for delay in 0, 0.2, 0.6:
-        will_say(net.nodes[0], "ok-to-stop", 0, "")
+        will_say(net.nodes[0], "ok-to-stop", 0, "ok to stop")
         winners = claims(net.nodes[:2], delay)
         assert len(winners) < 2 and (winners or not delay), (winners, delay)
         end_claims(net.nodes)
@@ -109,7 +109,7 @@ def test_an_interrupted_claim(net):
 def test_a_claim_while_no_server_runs(net):
     net.more = "[Service www]\nNodes=n1 n2"
     n1, *_ = start(net, Service="www", ServiceOptional="yes")
-    says(n1, "ok-to-stop --claim", 0, "")
+    says(n1, "ok-to-stop --claim", 0, "ok to stop")
 
 
 def reboots_quietly(net, node):
@@ -125,7 +125,7 @@ def reboots_quietly(net, node):
     says(node, "wait up all --timeout 5s", 0, "")
     time.sleep(0.2)
     all_are_ok(net.nodes, 6)
-    says(others[0], "ok-to-stop", 0, "")
+    says(others[0], "ok-to-stop", 0, "ok to stop")
 
 
 def test_a_reboot_is_no_warning(net):
@@ -144,7 +144,7 @@ def test_a_return_after_a_crash_is_a_warning(net):
     n1, n2, _ = start(net)
     says(n2, "leave reboot", 0, "")
     net.apply(n2)
-    will_say(n1, "ok-to-stop", 0, "")
+    will_say(n1, "ok-to-stop", 0, "ok to stop")
     with net.unplugged(n2):
         says(n2, "node del", 0, "")
         will_say(n1, "check", 2, "n2 down")
@@ -154,7 +154,7 @@ def test_a_return_after_a_crash_is_a_warning(net):
 
 def test_work_on_the_network(net):
     n1, n2, _ = start(net)
-    says(n1, "node maintenance for 1h", 0, "")
+    says(n1, "node maintenance for 1h", 0, "a reboot ends this maintenance")
     net.settles_on(n2)
     with net.unplugged(n1):
         time.sleep(1)
@@ -168,12 +168,12 @@ def test_work_on_the_network(net):
 @with_nodes(5)
 def test_a_maintenance_hides_no_other_death(net):
     n1, *_, n4, n5 = start(net, Nodes="n1 n2 n3 n4 n5")
-    says(n5, "node maintenance for 1h", 0, "")
+    says(n5, "node maintenance for 1h", 0, "a reboot ends this maintenance")
     with net.unplugged(n4):
         for node in n1, n5:
             will_say(node, "check", 2, "n4 down")
-        for node in net.nodes[1:3]:
-            says(node, "leave reboot", 0, "")
+        says(net.nodes[1], "leave reboot", 0, "")
+        says(net.nodes[2], "leave reboot", 0, f"from now on nobody holds {ADDRESS}/24")
         will_say(n5, "check", 2, "1 of 4 peers up")
 
 
