@@ -1,0 +1,456 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Which member should hold the floating addresses, and when does a holder let
+ * go? backing.c turns the answers into claims, backings and releases, so no
+ * answer can give two holders. This file writes only its own memory, and those
+ * fields of the ballot that describe a candidate, as tests/lint/choice.sh
+ * checks.
+ *
+ * An ordinary run, with the candidates A and B, and the witness W:
+ *
+ *  1. Each member states its own candidacy and rank. All choose A, because it
+ *     has the best rank. From then on they choose it because it holds.
+ *  2. A loses the clients' network, but its heartbeats pass on another one. B
+ *     still reaches W in the clients' network, so it is A that is cut off.
+ *  3. A is no candidate any more. It lets go, and all choose B.
+ *  4. A returns. B stays, because it holds, or it names A as its successor
+ *     after the time of Preempt.
+ */
+#include <linux/bitops.h>
+#include <linux/limits.h>
+#include <linux/minmax.h>
+#include <linux/time64.h>
+
+#include "rules/choice.h"
+
+/* A member counts as distant only if all its round trips were long so long. */
+#define HB_CHOICE_TIMELY_NS	(1000000ULL * NSEC_PER_USEC)
+/* A cut that follows the addresses moves them only once in this time. */
+#define HB_CHOICE_STAY_NS	(60000000ULL * NSEC_PER_USEC)
+/* A preemption that fails is two moves, so it gets twice the time. */
+#define HB_CHOICE_TRIAL_NS	(2 * HB_CHOICE_STAY_NS)
+
+/* Distance */
+
+/* A backing can wait an interval for its heartbeat, and must then last until
+ * the next one comes. So the lease needs a round trip and two intervals. The
+ * echo gives the round trip, because a path knows only short ones.
+ */
+void hb_backing_time(struct hb_backing *b, u8 member, u32 hold_us,
+		     u32 interval_us, u64 now)
+{
+	u64 ahead_us = 2ULL * interval_us - min(hold_us, interval_us);
+	struct hb_backer *it = &b->member[member];
+
+	it->late = now + ahead_us * NSEC_PER_USEC >
+		   it->until_ns[HB_SUPPORT_HEARS];
+	if (!it->late)
+		it->timely_ns = now;
+}
+
+bool hb_backing_is_urgent(const struct hb_backing *b, u8 member,
+			  u32 interval_us, u8 multiplier)
+{
+	u64 usual_us = (multiplier + 2ULL) * interval_us;
+
+	return b->backs == member && hb_backing_grant_us(b, member) < usual_us;
+}
+
+/* Would the backings of a member follow each other without gaps? */
+static bool hb_choice_is_near(const struct hb_backing *b, u8 member, u64 now)
+{
+	const struct hb_backer *it = &b->member[member];
+	u64 lately = max(HB_CHOICE_TIMELY_NS, hb_backing_lease_ns(b));
+
+	if (member == b->terms.self)
+		return true;
+	return it->shared && now < it->until_ns[HB_SUPPORT_HEARS] &&
+	       (!it->late || now < it->timely_ns + lately);
+}
+
+/* Returns the number of near members. Those that do not wait are @backers. */
+static u8 hb_choice_count_near(const struct hb_backing *b, u64 *backers,
+			       u64 now)
+{
+	u8 i, near = 0;
+
+	*backers = BIT_ULL(b->terms.self);
+	hb_for_each_member(i, b) {
+		if (!hb_choice_is_near(b, i, now))
+			continue;
+		near++;
+		*backers |= (u64)!b->member[i].says.waits << i;
+	}
+	return near;
+}
+
+/* The past of a member */
+
+/* A member that gives the addresses up by a command has not failed. */
+static bool hb_choice_obeys(const struct hb_ballot *ballot)
+{
+	return ballot->yields || ballot->candidacy == HB_CANDIDACY_STOPPED ||
+	       ballot->candidacy == HB_CANDIDACY_MAINTENANCE ||
+	       (ballot->successor != HB_NOBODY &&
+		!(ballot->rank & HB_RANK_DEMOTED));
+}
+
+void hb_choice_hear(struct hb_backing *b, u8 member,
+		    const struct hb_ballot *ballot, u64 now)
+{
+	bool was_silent = now >= hb_backing_silent_ns(b, member);
+	struct hb_backer *it = &b->member[member];
+
+	if (hb_backing_candidacy(b, member, now) != HB_CANDIDACY_CANDIDATE ||
+	    ballot->rank != it->says.rank)
+		it->candidate_ns = now;
+	if (!it->says.reaches || was_silent)
+		it->reaches_ns = now;
+	if (!it->says.yields)
+		it->yields_ns = now;
+	if (!it->says.holds || was_silent)
+		it->seen_to_begin = !was_silent;
+	if (it->says.holds && !ballot->holds && ballot->paths_down &&
+	    !was_silent)
+		it->cut_ns = now;
+	if (hb_choice_obeys(ballot))
+		it->trial_ns = 0;
+	if (hb_choice_obeys(ballot) && it->says.holds)
+		b->member[b->terms.self].cut_ns = 0;
+	/* It has got another chance. */
+	if (ballot->holds)
+		it->cut_ns = 0;
+}
+
+/* Candidates */
+
+static u64 hb_choice_in_use_ns(const struct hb_backing *b)
+{
+	/* The machine that speaks for an address may be the group's holder. */
+	if (b->joined || !b->overheard_ns)
+		return 0;
+	return b->overheard_ns + hb_backing_longest_ns();
+}
+
+void hb_backing_survey(struct hb_backing *b, bool paths_down, u64 reaches,
+		       u64 now)
+{
+	struct hb_ballot *own = hb_backing_own(b);
+
+	if (!own->paths_down)
+		b->paths_down_ns = now;
+	b->send_now |= paths_down != own->paths_down || reaches != b->reaches;
+	own->paths_down = paths_down;
+	b->reaches = reaches;
+}
+
+/* Overload follows the addresses, and looks like a cut. So a holder stays for a
+ * while if the former one has recovered by giving them up, or if they have come
+ * back after it gave them up itself.
+ */
+static u64 hb_choice_stays_ns(const struct hb_backing *b)
+{
+	const struct hb_backer *it;
+	u64 stay, until = 0;
+	u8 i;
+
+	hb_for_each_member(i, b) {
+		it = &b->member[i];
+		if (i == b->terms.self)
+			stay = HB_CHOICE_TRIAL_NS;
+		else
+			stay = it->says.paths_down ? HB_PATHS_RETURN_NS :
+						     HB_CHOICE_STAY_NS;
+		if (it->cut_ns)
+			until = max(until, it->cut_ns + stay);
+	}
+	return hb_backing_own(b)->holds ? until : 0;
+}
+
+/* From when on is it this member that is cut off, and not the whole network?
+ * The others notice a failure of the network up to a lease later.
+ */
+static u64 hb_choice_cut_off_ns(const struct hb_backing *b, u64 now)
+{
+	u64 proven = U64_MAX;
+	u8 i;
+
+	if (!hb_backing_own(b)->paths_down)
+		return U64_MAX;
+	hb_for_each_member(i, b) {
+		if (b->member[i].says.reaches &&
+		    hb_backing_candidacy(b, i, now) == HB_CANDIDACY_CANDIDATE)
+			proven = min(proven, b->member[i].reaches_ns +
+					     HB_PATHS_RETURN_NS);
+	}
+	proven = max(proven, hb_choice_stays_ns(b));
+	return max(proven, b->paths_down_ns + hb_backing_lease_ns(b));
+}
+
+static enum hb_candidacy hb_choice_own_candidacy(const struct hb_backing *b,
+						 u64 now)
+{
+	const struct hb_ballot *own = hb_backing_own(b);
+
+	if (!own->rank)
+		return HB_CANDIDACY_NOT_LISTED;
+	if (b->machine_candidacy != HB_CANDIDACY_CANDIDATE)
+		return b->machine_candidacy;
+	if (now >= hb_choice_cut_off_ns(b, now))
+		return HB_CANDIDACY_CUT_OFF;
+	if (b->terms.follows && !own->leadership)
+		return HB_CANDIDACY_NOT_LEADER;
+	if (now < hb_choice_in_use_ns(b))
+		return HB_CANDIDACY_IN_USE;
+	if (now < b->outsiders_ns)
+		return HB_CANDIDACY_STARTING;
+	if (!b->terms.alone && !hb_backing_has_quorum(b, now))
+		return HB_CANDIDACY_NO_QUORUM;
+	return HB_CANDIDACY_CANDIDATE;
+}
+
+enum hb_candidacy hb_backing_candidacy(const struct hb_backing *b, u8 member,
+				       u64 now)
+{
+	const struct hb_backer *it = &b->member[member];
+
+	if (now >= hb_backing_silent_ns(b, member))
+		return HB_CANDIDACY_UNHEARD;
+	return it->shared ? it->says.candidacy : HB_CANDIDACY_OTHER_MEMBERS;
+}
+
+static bool hb_choice_stands(const struct hb_backing *b, u8 member, u64 now)
+{
+	return member < hb_backing_own(b)->n &&
+	       hb_backing_candidacy(b, member, now) == HB_CANDIDACY_CANDIDATE;
+}
+
+/* The candidate with the best rank among a set, or HB_NOBODY */
+static u8 hb_choice_best(const struct hb_backing *b, u64 set, u64 now)
+{
+	u8 i, best = HB_NOBODY;
+
+	hb_for_each_member(i, b) {
+		if (set & BIT_ULL(i) && hb_choice_stands(b, i, now) &&
+		    (best == HB_NOBODY ||
+		     b->member[i].says.rank < b->member[best].says.rank))
+			best = i;
+	}
+	return best;
+}
+
+/* A candidate that this member or another one has named, or HB_NOBODY */
+static u8 hb_choice_successor(const struct hb_backing *b, u64 now)
+{
+	const struct hb_ballot *says;
+	u8 i;
+
+	hb_for_each_member(i, b) {
+		says = &b->member[i].says;
+		if (now < hb_backing_silent_ns(b, i) &&
+		    says->members == hb_backing_own(b)->members &&
+		    hb_choice_stands(b, says->successor, now) &&
+		    !b->member[says->successor].says.holds)
+			return says->successor;
+	}
+	return HB_NOBODY;
+}
+
+static bool hb_choice_is_demoted(const struct hb_backing *b, u8 member)
+{
+	return b->member[member].says.rank & HB_RANK_DEMOTED;
+}
+
+bool hb_backing_move(struct hb_backing *b, u8 member, u64 now)
+{
+	if (member == HB_NOBODY && b->holder != HB_NOBODY)
+		member = hb_choice_best(b, ~BIT_ULL(b->holder), now);
+	if (!hb_choice_stands(b, member, now))
+		return false;
+	if (b->holder != HB_NOBODY && !hb_choice_is_demoted(b, b->holder) &&
+	    hb_choice_is_demoted(b, member))
+		return false;
+	hb_backing_own(b)->successor = member;
+	/* In a pair, the successor's claim can take longer than a lease. */
+	b->successor_ns = now + (b->terms.alone ? hb_backing_longest_ns() :
+						  hb_backing_lease_ns(b));
+	b->send_now = true;
+	return true;
+}
+
+static bool hb_choice_is_distant(const struct hb_backing *b, u8 member)
+{
+	return (b->member[member].says.rank & ~HB_RANK_DEMOTED) >
+	       HB_RANK_DISTANT;
+}
+
+/* The addresses have come back from there during a trial. Or the member has
+ * recovered from a cut by giving them up, as from an overload.
+ */
+static bool hb_choice_has_failed(const struct hb_backing *b, u8 member)
+{
+	const struct hb_backer *it = &b->member[member];
+
+	return b->holds_ns < it->trial_ns ||
+	       (it->cut_ns &&
+		it->candidate_ns < it->cut_ns + 2 * HB_PATHS_RETURN_NS);
+}
+
+/* When does the holder yield to a member because of its rank? */
+static u64 hb_choice_preempts_ns(const struct hb_backing *b, u8 member)
+{
+	const struct hb_backer *it = &b->member[member];
+	u64 wait = hb_choice_has_failed(b, member) ? HB_CHOICE_TRIAL_NS : 0;
+
+	if (hb_choice_is_demoted(b, b->terms.self) &&
+	    !hb_choice_is_demoted(b, member))
+		return hb_choice_is_distant(b, member) && !b->yields &&
+		       b->began_demoted ? b->holds_ns + wait : 0;
+	if (!b->terms.preempt_us || it->says.rank >= hb_backing_own(b)->rank)
+		return U64_MAX;
+	wait = max(wait, (u64)b->terms.preempt_us * NSEC_PER_USEC);
+	return max(it->candidate_ns, b->holds_ns) + wait;
+}
+
+/* The member to which the holder yields now for its rank, or HB_NOBODY */
+static u8 hb_choice_preempt(struct hb_backing *b, u64 now)
+{
+	u64 better = 0;
+	u8 i;
+
+	hb_for_each_member(i, b)
+		better |= (u64)(now >= hb_choice_preempts_ns(b, i)) << i;
+	i = hb_choice_best(b, better, now);
+	if (i != HB_NOBODY && !b->yields)
+		b->member[i].trial_ns = now + HB_CHOICE_TRIAL_NS;
+	return i;
+}
+
+/* The release names the successor, as not all may have heard the request. */
+bool hb_choice_hands_over(struct hb_backing *b, u64 now)
+{
+	struct hb_ballot *own = hb_backing_own(b);
+	u8 successor;
+
+	if (own->successor != HB_NOBODY &&
+	    (now >= b->successor_ns || b->member[own->successor].says.holds))
+		own->successor = HB_NOBODY;
+	if (!own->holds)
+		return false;
+	successor = hb_choice_successor(b, now);
+	own->by_command = successor != HB_NOBODY;
+	if (!own->by_command)
+		successor = hb_choice_preempt(b, now);
+	return successor != HB_NOBODY && hb_backing_move(b, successor, now);
+}
+
+/* Do the last ballots of a quorum back this member? */
+static bool hb_choice_is_backed(const struct hb_backing *b)
+{
+	u8 i, backers = 1;
+
+	hb_for_each_member(i, b)
+		backers += !!b->member[i].says.grant_us;
+	return backers >= hb_backing_own(b)->quorum;
+}
+
+/* Two members can believe to hold, if one of their clocks has stood still. The
+ * one that is still backed stays. Without a quorum, the rank decides.
+ */
+enum hb_precedence {
+	HB_PRECEDENCE_CANDIDATE,
+	HB_PRECEDENCE_SUCCESSOR,
+	HB_PRECEDENCE_ABANDONED_HOLDER,
+	HB_PRECEDENCE_HOLDER,
+	HB_PRECEDENCE_BACKED_HOLDER,
+};
+
+static enum hb_precedence hb_choice_precedence(const struct hb_backing *b,
+					       u8 member, u8 successor,
+					       u64 now)
+{
+	if (!b->member[member].says.holds)
+		return member == successor ? HB_PRECEDENCE_SUCCESSOR :
+					     HB_PRECEDENCE_CANDIDATE;
+	if (b->terms.alone)
+		return HB_PRECEDENCE_HOLDER;
+	if (member == b->terms.self)
+		return hb_choice_is_backed(b) ? HB_PRECEDENCE_BACKED_HOLDER :
+						 HB_PRECEDENCE_ABANDONED_HOLDER;
+	return now < b->member[member].promised_ns ?
+	       HB_PRECEDENCE_BACKED_HOLDER : HB_PRECEDENCE_HOLDER;
+}
+
+/* A holder with a very different list can't be backed, but is not displaced. */
+u8 hb_choice_choose(const struct hb_backing *b, u64 now)
+{
+	u8 i, best = HB_NOBODY, successor = hb_choice_successor(b, now);
+	const struct hb_ballot *says;
+	unsigned int score, most = 0;
+	u64 newest = 0;
+
+	hb_for_each_member(i, b) {
+		says = &b->member[i].says;
+		if (now >= hb_backing_silent_ns(b, i) ||
+		    says->candidacy != HB_CANDIDACY_CANDIDATE ||
+		    !(b->member[i].shared || says->holds))
+			continue;
+		score = (hb_choice_precedence(b, i, successor, now) + 1) *
+			(U8_MAX + 1) - says->rank;
+		if (says->leadership > newest ||
+		    (says->leadership == newest && score > most)) {
+			newest = says->leadership;
+			most = score;
+			best = i;
+		}
+	}
+	return best;
+}
+
+/* A holder is never distant, because its own load can be what delays it. The
+ * last of all ranks has no room to get worse, and needs none.
+ */
+static void hb_choice_step_rank(struct hb_backing *b, u8 near)
+{
+	struct hb_ballot *own = hb_backing_own(b);
+
+	own->rank &= ~HB_RANK_DEMOTED;
+	if (own->rank > HB_RANK_DISTANT)
+		own->rank -= HB_RANK_DISTANT;
+	if (own->candidacy == HB_CANDIDACY_CANDIDATE && near < own->quorum &&
+	    !own->holds && !b->terms.alone && own->rank < HB_RANK_DISTANT)
+		own->rank += HB_RANK_DISTANT;
+	if (own->rank && (b->demoted || b->yields || b->was_cut_off))
+		own->rank |= HB_RANK_DEMOTED;
+	b->began_demoted = (b->began_demoted || !own->holds) &&
+			   own->rank & HB_RANK_DEMOTED;
+}
+
+void hb_choice_step_own(struct hb_backing *b, u64 now)
+{
+	struct hb_ballot *own = hb_backing_own(b);
+	u8 near = hb_choice_count_near(b, &own->readiness.backers, now);
+
+	if (!own->yields)
+		b->member[b->terms.self].yields_ns = now;
+	own->yields = b->yields;
+	own->candidacy = hb_choice_own_candidacy(b, now);
+	if (own->holds && own->candidacy == HB_CANDIDACY_CUT_OFF)
+		b->member[b->terms.self].cut_ns = now;
+	b->was_cut_off |= own->candidacy == HB_CANDIDACY_CUT_OFF;
+	/* The proof ends with the third member, but the cable is no better. */
+	b->was_cut_off &= own->paths_down;
+	hb_choice_step_rank(b, near);
+}
+
+u64 hb_choice_next(const struct hb_backing *b, u64 now)
+{
+	u64 next = hb_backing_sooner(U64_MAX, b->successor_ns, now);
+	u8 i;
+
+	next = hb_backing_sooner(next, hb_choice_in_use_ns(b), now);
+	next = hb_backing_sooner(next, hb_choice_cut_off_ns(b, now), now);
+	hb_for_each_member(i, b)
+		next = hb_backing_sooner(next, hb_choice_preempts_ns(b, i),
+					 now);
+	return next;
+}
