@@ -1,0 +1,272 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The choice of a holder: who gets the addresses, and when a holder lets go */
+#include "floats.h"
+
+static void hb_float_demote(u8 i, bool demoted)
+{
+	fl.node[i].b.demoted = demoted;
+	fl.node[i].next = 0;
+}
+
+static void hb_choice_prefers_whoever_is_not_demoted(struct kunit *test)
+{
+	struct hb_float_node *last = &fl.node[2];
+
+	fl.test = test;
+	hb_float_begin(0x07);
+	hb_float_move(0);
+	hb_float_demote(1, true);
+	hb_float_expect(0, "a demoted standby disturbs");
+	hb_float_demote(0, true);
+	hb_float_expect(6 * TICK, "a demoted holder is slow");
+	KUNIT_EXPECT_EQ(test, fl.holder, 2U);
+	KUNIT_EXPECT_FALSE(test, hb_backing_move(&last->b, 0, last->clock));
+	hb_float_demote(2, true);
+	hb_float_expect(0, "the addresses move among the demoted");
+	KUNIT_EXPECT_EQ(test, fl.holder, 2U);
+	hb_float_demote(1, false);
+	hb_float_expect(6 * TICK, "a recovery is slow");
+	KUNIT_EXPECT_EQ(test, fl.holder, 1U);
+}
+
+static void hb_float_survey(u8 i, bool paths_down, u64 reaches)
+{
+	hb_backing_survey(&fl.node[i].b, paths_down, reaches, fl.node[i].clock);
+	fl.node[i].next = 0;
+}
+
+/* When a whole network fails or returns, its paths do so one by one. */
+static void hb_choice_yields_only_if_cut_off(struct kunit *test)
+{
+	fl.test = test;
+	hb_float_begin(0x07);
+	hb_float_move(0);
+	hb_float_survey(1, false, U64_MAX);
+	hb_float_pass(CALM, false);
+	hb_float_survey(0, true, 0);
+	hb_float_pass(100 * MS, false);
+	hb_float_survey(1, true, 0);
+	hb_float_pass(CALM, false);
+	hb_float_survey(1, false, U64_MAX);
+	hb_float_pass(1000 * MS, false);
+	KUNIT_EXPECT_EQ(test, fl.holder, 0U);
+	hb_float_expect(6 * TICK, "a holder that is cut off is slow");
+	KUNIT_EXPECT_NE(test, fl.holder, 0U);
+	hb_float_survey(1, false, 0);
+	hb_float_pass(1000 * MS, false);
+	KUNIT_EXPECT_FALSE(test, hb_backing_move(&fl.node[1].b, 0,
+						 fl.node[1].clock));
+}
+
+/* The first nodes, in the order of their ranks. Node 0 holds. */
+static void hb_float_begin_ranked(u8 members, u32 preempt_us)
+{
+	u8 i;
+
+	hb_float_begin(members);
+	hb_float_move(0);
+	for (i = 0; members & BIT(i); i++) {
+		hb_backing_own(&fl.node[i].b)->rank = i + 1;
+		hb_backing_own(&fl.node[i].b)->lease_us = 250000;
+		fl.node[i].b.terms.preempt_us = preempt_us;
+	}
+	hb_float_pass(CALM, false);
+}
+
+/* This node holds all the time. */
+static void hb_float_stays(u8 holder, u64 time, const char *what)
+{
+	fl.tenures = 0;
+	fl.vacant = 0;
+	hb_float_pass(time, false);
+	HB_FLOAT_CHECK(fl.holder == holder && !fl.tenures && !fl.vacant, what);
+}
+
+static void hb_float_reaches(u8 holder, u64 time, const char *what)
+{
+	hb_float_pass(time, false);
+	HB_FLOAT_CHECK(fl.holder == holder, what);
+}
+
+/* The paths of node 0 go down, and it yields to node 1. */
+static void hb_float_begin_cut_off(void)
+{
+	u8 i;
+
+	hb_float_begin_ranked(0x1f, 0);
+	for (i = 1; i < 5; i++)
+		hb_float_survey(i, false, U64_MAX);
+	hb_float_survey(0, true, 0);
+	hb_float_reaches(1, 2000 * MS, "the first cut waits");
+}
+
+static void hb_choice_stays_if_the_cut_follows(struct kunit *test)
+{
+	fl.test = test;
+	hb_float_begin_cut_off();
+	hb_float_survey(0, false, U64_MAX);
+	hb_float_survey(1, true, 0);
+	hb_float_stays(1, 58000 * MS, "a move is repeated");
+	hb_float_reaches(0, 3000 * MS, "a holder stays for good");
+	hb_float_survey(0, true, 0);
+	hb_float_survey(1, false, U64_MAX);
+	hb_float_stays(0, CALM, "a move is repeated twice");
+	fl.node[0].candidacy = HB_CANDIDACY_NO_LINK;
+	hb_float_expect(6 * TICK, "a lost carrier waits");
+	hb_float_begin_cut_off();
+	hb_float_survey(1, true, 0);
+	hb_float_reaches(2, 2000 * MS, "a second cut cable waits");
+}
+
+/* Node 0 is well again as soon as the load has moved. */
+static void hb_choice_preempts_no_overload(struct kunit *test)
+{
+	fl.test = test;
+	hb_float_begin_cut_off();
+	fl.node[1].b.terms.preempt_us = 1000000;
+	hb_float_survey(0, false, U64_MAX);
+	hb_float_stays(1, 114000 * MS, "Preempt brings the load back");
+	hb_float_reaches(0, 10000 * MS, "Preempt has ended for good");
+
+	hb_float_begin_cut_off();
+	fl.node[1].b.terms.preempt_us = 1000000;
+	hb_float_stays(1, 5000 * MS, "a cut member preempts");
+	hb_float_survey(0, false, U64_MAX);
+	hb_float_reaches(0, 1500 * MS, "a mended cable waits");
+}
+
+static void hb_choice_stays_if_the_successor_fails(struct kunit *test)
+{
+	fl.test = test;
+	hb_float_begin_cut_off();
+	hb_float_survey(0, false, U64_MAX);
+	hb_float_pass(100 * MS, false);
+	fl.node[1].cut = U8_MAX;
+	hb_float_reaches(0, 500 * MS, "a failover is slow");
+	fl.node[1].cut = 0;
+	hb_float_survey(0, true, 0);
+	hb_float_stays(0, 114000 * MS, "a move is repeated");
+	hb_float_reaches(1, 8000 * MS, "a holder stays for good");
+}
+
+/* Node 0 loses its lease, and is heard again. */
+static void hb_float_lapse(void)
+{
+	fl.node[0].cut = U8_MAX;
+	hb_float_reaches(1, 500 * MS, "a failover is slow");
+	fl.node[0].cut = 0;
+}
+
+static void hb_choice_repeats_no_failed_preemption(struct kunit *test)
+{
+	fl.test = test;
+	hb_float_begin_ranked(0x07, 1000000);
+	hb_float_lapse();
+	hb_float_reaches(0, 1500 * MS, "the first preemption waits");
+	hb_backing_move(&fl.node[2].b, 1, fl.node[2].clock);
+	fl.node[2].next = 0;
+	hb_float_reaches(1, 500 * MS, "a move is slow");
+	hb_float_reaches(0, 1000 * MS, "a command counts as a failure");
+	hb_float_lapse();
+	hb_float_stays(1, 117000 * MS, "a preemption is repeated");
+	hb_float_reaches(0, 4000 * MS, "Preempt has ended for good");
+	hb_float_stays(0, 125000 * MS, "a preemption does not last");
+	hb_float_lapse();
+	hb_float_reaches(0, 1500 * MS, "a preemption that has helped counts");
+}
+
+static void hb_choice_ranks_a_distant_member_last(struct kunit *test)
+{
+	fl.test = test;
+	hb_float_begin_ranked(0x1f, 1000000);
+	fl.node[0].delay = 180 * MS;
+	hb_float_reaches(1, CALM, "a distant member keeps the addresses");
+	hb_float_stays(1, 130000 * MS, "a distant member preempts");
+	fl.node[1].cut = U8_MAX;
+	hb_float_expect(270 * MS, "a distant member disturbs a failover");
+	KUNIT_EXPECT_EQ(test, fl.holder, 2U);
+	fl.node[2].candidacy = HB_CANDIDACY_SERVICE;
+	fl.node[3].candidacy = HB_CANDIDACY_SERVICE;
+	fl.node[4].candidacy = HB_CANDIDACY_SERVICE;
+	fl.vacant = 0;
+	hb_float_pass(CALM, false);
+	HB_FLOAT_CHECK(fl.vacant * TICK < CALM - 500 * MS,
+		       "the last candidate does not hold");
+}
+
+/* No backing arrives within the lease. hb_float_pass() finds two holders. */
+static void hb_choice_moves_in_a_distant_pair(struct kunit *test)
+{
+	unsigned int n;
+	u8 i;
+
+	fl.test = test;
+	hb_float_begin_ranked(0x03, 1000000);
+	for (i = 0; i < 2; i++) {
+		fl.node[i].b.terms.alone = true;
+		fl.node[i].delay = 150 * MS;
+	}
+	hb_float_stays(0, CALM, "the distance ends the lease");
+	fl.node[0].candidacy = HB_CANDIDACY_MAINTENANCE;
+	hb_float_reaches(1, CALM, "a maintenance loses the addresses");
+	fl.node[0].candidacy = HB_CANDIDACY_CANDIDATE;
+	hb_float_reaches(0, CALM, "a preemption loses the addresses");
+	hb_float_stays(0, CALM, "the addresses go on moving");
+	fl.node[1].b.terms.preempt_us = 0;
+	hb_backing_move(&fl.node[0].b, 1, fl.node[0].clock);
+	fl.node[0].next = 0;
+	hb_float_reaches(1, CALM, "a move to the worse rank fails");
+	/* Backings for earlier claims are still under way. */
+	for (n = 0; n < 2000; n++) {
+		i = hb_float_below(2);
+		fl.node[i].candidacy = hb_float_below(3) ?
+			HB_CANDIDACY_CANDIDATE : HB_CANDIDACY_MAINTENANCE;
+		hb_float_pass(TICK * hb_float_below(200), false);
+	}
+}
+
+/* The distant node has the service that all others lack. */
+static void hb_choice_tries_a_distant_member_once(struct kunit *test)
+{
+	fl.test = test;
+	hb_float_begin_ranked(0x07, 0);
+	fl.node[1].delay = 230 * MS;
+	hb_float_pass(CALM, false);
+	hb_float_demote(2, true);
+	hb_float_pass(100 * MS, false);
+	hb_float_demote(0, true);
+	fl.tenures = 0;
+	hb_float_reaches(0, CALM, "the addresses do not come back");
+	KUNIT_EXPECT_EQ(test, fl.tenures, 1U);
+	hb_float_stays(0, 60000 * MS, "a move is repeated");
+	hb_float_demote(0, false);
+	hb_float_pass(100 * MS, false);
+	hb_float_demote(0, true);
+	fl.tenures = 0;
+	hb_float_reaches(0, CALM, "the addresses do not come back");
+	HB_FLOAT_CHECK(fl.tenures, "a service that has just failed waits");
+	fl.node[0].b.yields = true;
+	fl.vacant = 0;
+	hb_float_pass(500 * MS, false);
+	HB_FLOAT_CHECK(fl.vacant, "a command waits");
+}
+
+static struct kunit_case hb_choice_cases[] = {
+	KUNIT_CASE(hb_choice_prefers_whoever_is_not_demoted),
+	KUNIT_CASE(hb_choice_yields_only_if_cut_off),
+	KUNIT_CASE(hb_choice_stays_if_the_cut_follows),
+	KUNIT_CASE(hb_choice_preempts_no_overload),
+	KUNIT_CASE(hb_choice_stays_if_the_successor_fails),
+	KUNIT_CASE(hb_choice_repeats_no_failed_preemption),
+	KUNIT_CASE(hb_choice_ranks_a_distant_member_last),
+	KUNIT_CASE(hb_choice_moves_in_a_distant_pair),
+	KUNIT_CASE(hb_choice_tries_a_distant_member_once),
+	{}
+};
+
+static struct kunit_suite hb_choice_suite = {
+	.name = "hb_choice",
+	.test_cases = hb_choice_cases,
+};
+
+kunit_test_suite(hb_choice_suite);
