@@ -24,6 +24,8 @@
 
 /* A member counts as distant only if all its round trips were long so long. */
 #define HB_CHOICE_TIMELY_NS	(1000000ULL * NSEC_PER_USEC)
+/* A cut that ends so soon after the release may have been an overload. */
+#define HB_CHOICE_RECOVERY_NS	(2 * HB_PATHS_RETURN_NS)
 /* A cut that follows the addresses moves them only once in this time. */
 #define HB_CHOICE_STAY_NS	(60000000ULL * NSEC_PER_USEC)
 /* A preemption that fails is two moves, so it gets twice the time. */
@@ -94,6 +96,21 @@ static bool hb_choice_obeys(const struct hb_ballot *ballot)
 		!(ballot->rank & HB_RANK_DEMOTED));
 }
 
+/* Call this while a member has trouble that the load cannot explain. If that
+ * outlasts the time of a recovery, the cut was real, and nobody waits for it.
+ */
+static void hb_choice_forget_lasting_cut(struct hb_backer *it, u64 now)
+{
+	if (now > it->cut_ns + HB_CHOICE_RECOVERY_NS)
+		it->cut_ns = 0;
+}
+
+/* Did its cut end as soon as it let go, as an overload does? */
+static bool hb_choice_has_recovered(const struct hb_backer *it)
+{
+	return it->cut_ns && !it->says.paths_down;
+}
+
 void hb_choice_hear(struct hb_backing *b, u8 member,
 		    const struct hb_ballot *ballot, u64 now)
 {
@@ -109,6 +126,8 @@ void hb_choice_hear(struct hb_backing *b, u8 member,
 		it->yields_ns = now;
 	if (!it->says.holds || was_silent)
 		it->seen_to_begin = !was_silent;
+	if (it->says.paths_down || ballot->paths_down || was_silent)
+		hb_choice_forget_lasting_cut(it, now);
 	if (it->says.holds && !ballot->holds && ballot->paths_down &&
 	    !was_silent)
 		it->cut_ns = now;
@@ -157,9 +176,10 @@ static u64 hb_choice_stays_ns(const struct hb_backing *b)
 		it = &b->member[i];
 		if (i == b->terms.self)
 			stay = HB_CHOICE_TRIAL_NS;
+		else if (hb_choice_has_recovered(it))
+			stay = HB_CHOICE_STAY_NS;
 		else
-			stay = it->says.paths_down ? HB_PATHS_RETURN_NS :
-						     HB_CHOICE_STAY_NS;
+			stay = HB_PATHS_RETURN_NS;
 		if (it->cut_ns)
 			until = max(until, it->cut_ns + stay);
 	}
@@ -290,9 +310,7 @@ static bool hb_choice_has_failed(const struct hb_backing *b, u8 member)
 {
 	const struct hb_backer *it = &b->member[member];
 
-	return b->holds_ns < it->trial_ns ||
-	       (it->cut_ns &&
-		it->candidate_ns < it->cut_ns + 2 * HB_PATHS_RETURN_NS);
+	return b->holds_ns < it->trial_ns || hb_choice_has_recovered(it);
 }
 
 /* When does the holder yield to a member because of its rank? */
@@ -425,6 +443,21 @@ static void hb_choice_step_rank(struct hb_backing *b, u8 near)
 			   own->rank & HB_RANK_DEMOTED;
 }
 
+static void hb_choice_step_cut(struct hb_backing *b, u64 now)
+{
+	struct hb_backer *self = &b->member[b->terms.self];
+	const struct hb_ballot *own = &self->says;
+
+	/* The addresses may be back, and their load may keep the paths down. */
+	if (b->was_cut_off && !(own->holds && own->paths_down))
+		hb_choice_forget_lasting_cut(self, now);
+	if (own->holds && own->candidacy == HB_CANDIDACY_CUT_OFF)
+		self->cut_ns = now;
+	b->was_cut_off |= own->candidacy == HB_CANDIDACY_CUT_OFF;
+	/* The proof ends with the third member, but the cable is no better. */
+	b->was_cut_off &= own->paths_down;
+}
+
 void hb_choice_step_own(struct hb_backing *b, u64 now)
 {
 	struct hb_ballot *own = hb_backing_own(b);
@@ -434,11 +467,7 @@ void hb_choice_step_own(struct hb_backing *b, u64 now)
 		b->member[b->terms.self].yields_ns = now;
 	own->yields = b->yields;
 	own->candidacy = hb_choice_own_candidacy(b, now);
-	if (own->holds && own->candidacy == HB_CANDIDACY_CUT_OFF)
-		b->member[b->terms.self].cut_ns = now;
-	b->was_cut_off |= own->candidacy == HB_CANDIDACY_CUT_OFF;
-	/* The proof ends with the third member, but the cable is no better. */
-	b->was_cut_off &= own->paths_down;
+	hb_choice_step_cut(b, now);
 	hb_choice_step_rank(b, near);
 }
 

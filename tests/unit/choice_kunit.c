@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The choice of a holder: who gets the addresses, and when a holder lets go */
+#include <linux/math64.h>
+
 #include "floats.h"
 
 static void hb_float_demote(u8 i, bool demoted)
@@ -88,6 +90,17 @@ static void hb_float_reaches(u8 holder, u64 time, const char *what)
 	HB_FLOAT_CHECK(fl.holder == holder, what);
 }
 
+/* The same with a second network, so that a member can be cut off */
+static void hb_float_begin_reaching(u8 members, u32 preempt_us)
+{
+	u8 i;
+
+	hb_float_begin_ranked(members, preempt_us);
+	for (i = 0; members & BIT(i); i++)
+		hb_float_survey(i, false, U64_MAX);
+	hb_float_pass(2000 * MS, false);
+}
+
 /* The paths of node 0 go down, and it yields to node 1. */
 static void hb_float_begin_cut_off(void)
 {
@@ -116,6 +129,86 @@ static void hb_choice_stays_if_the_cut_follows(struct kunit *test)
 	hb_float_begin_cut_off();
 	hb_float_survey(1, true, 0);
 	hb_float_reaches(2, 2000 * MS, "a second cut cable waits");
+}
+
+/* The holder loses the clients' network. Returns the ms until it lets go. */
+static u64 hb_float_cut_holder(void)
+{
+	u64 began = fl.now;
+	u8 holder = fl.holder;
+
+	hb_float_survey(holder, true, 0);
+	while (fl.holder == holder && fl.now - began < 130000 * MS)
+		hb_float_pass(TICK, false);
+	return div_u64(fl.now - began, MS);
+}
+
+static void hb_choice_waits_only_after_a_recovery(struct kunit *test)
+{
+	unsigned int lasts_ms;
+	u64 took_ms;
+
+	fl.test = test;
+	for (lasts_ms = 2990; lasts_ms <= 3010; lasts_ms += 20) {
+		hb_float_begin_reaching(0x07, 0);
+		fl.node[1].speed = TICK;
+		hb_float_cut_holder();
+		hb_float_pass(lasts_ms * MS, false);
+		hb_float_survey(0, false, U64_MAX);
+		hb_float_pass(2000 * MS, false);
+		took_ms = hb_float_cut_holder();
+		if (lasts_ms < 3000)
+			KUNIT_EXPECT_GT(test, took_ms, 54000ULL);
+		else
+			KUNIT_EXPECT_LE(test, took_ms, 260ULL);
+	}
+}
+
+/* What happens to a holder that has let go, before its cut ends */
+enum hb_float_sequel {
+	HB_SEQUEL_NONE,
+	HB_SEQUEL_IS_SILENT,
+	HB_SEQUEL_RESTARTS,
+	HB_SEQUEL_SUCCESSOR_DIES_AT_ONCE,
+	HB_SEQUEL_SUCCESSOR_DIES_LATER,
+	HB_SEQUELS,
+};
+
+/* Node 2 is a witness, so the addresses can only be on the two others. */
+static void hb_float_lasting_cut(enum hb_float_sequel sequel)
+{
+	u8 former = fl.holder, successor = !former;
+
+	HB_FLOAT_CHECK(hb_float_cut_holder() <= 260, "a real cut waits");
+	hb_float_reaches(successor, 100 * MS, "the standby does not hold");
+	if (sequel == HB_SEQUEL_IS_SILENT)
+		fl.node[former].cut = U8_MAX;
+	if (sequel == HB_SEQUEL_RESTARTS)
+		hb_backing_start(&fl.node[former].b, fl.now << 20,
+				 fl.node[former].clock);
+	if (sequel == HB_SEQUEL_SUCCESSOR_DIES_AT_ONCE)
+		fl.node[successor].cut = U8_MAX;
+	hb_float_pass(4000 * MS, false);
+	hb_float_survey(former, false, U64_MAX);
+	fl.node[former].cut = 0;
+	if (sequel == HB_SEQUEL_SUCCESSOR_DIES_LATER)
+		fl.node[successor].cut = U8_MAX;
+	hb_float_pass(1000 * MS, false);
+	fl.node[successor].cut = 0;
+	hb_float_pass(2000 * MS, false);
+}
+
+/* A rule with a memory has to pass here: each three faults in a row */
+static void hb_choice_forgets_cuts_that_last(struct kunit *test)
+{
+	fl.test = test;
+	for (fl.seed = 0; fl.seed < 2 * HB_SEQUELS * HB_SEQUELS; fl.seed++) {
+		hb_float_begin_reaching(0x07, fl.seed & 1 ? 500000 : 0);
+		hb_backing_own(&fl.node[2].b)->rank = 0;
+		hb_float_lasting_cut(fl.seed / 2 % HB_SEQUELS);
+		hb_float_lasting_cut(fl.seed / 2 / HB_SEQUELS);
+		hb_float_lasting_cut(HB_SEQUEL_NONE);
+	}
 }
 
 /* Node 0 is well again as soon as the load has moved. */
@@ -255,6 +348,8 @@ static struct kunit_case hb_choice_cases[] = {
 	KUNIT_CASE(hb_choice_prefers_whoever_is_not_demoted),
 	KUNIT_CASE(hb_choice_yields_only_if_cut_off),
 	KUNIT_CASE(hb_choice_stays_if_the_cut_follows),
+	KUNIT_CASE(hb_choice_waits_only_after_a_recovery),
+	KUNIT_CASE(hb_choice_forgets_cuts_that_last),
 	KUNIT_CASE(hb_choice_preempts_no_overload),
 	KUNIT_CASE(hb_choice_stays_if_the_successor_fails),
 	KUNIT_CASE(hb_choice_repeats_no_failed_preemption),
