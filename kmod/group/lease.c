@@ -106,6 +106,7 @@ static int hb_lease_arm(struct hb_group *group, int fd,
  */
 static void hb_lease_disarm(struct hb_group *group)
 {
+	hb_watchdog_wind_down(&group->watchdog);
 	hb_fence_disarm(&group->fencer);
 	hb_watchdog_drop(&group->watchdog);
 	if (group->armed)

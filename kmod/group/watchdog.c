@@ -59,12 +59,22 @@ static int hb_watchdog_feed(void *data)
 	return 0;
 }
 
+static void hb_watchdog_relieve(struct work_struct *work)
+{
+	struct hb_watchdog *dog;
+
+	dog = container_of(to_delayed_work(work), struct hb_watchdog, relief);
+	hb_watchdog_ask(dog->file, WDIOC_KEEPALIVE, 0);
+	queue_delayed_work(system_highpri_wq, &dog->relief, HB_WATCHDOG_FEED);
+}
+
 int hb_watchdog_take(struct hb_watchdog *dog, const struct hb_fencer *fencer,
 		     int fd, struct netlink_ext_ack *extack)
 {
 	int seconds, err;
 
 	dog->fencer = fencer;
+	INIT_DELAYED_WORK(&dog->relief, hb_watchdog_relieve);
 	dog->file = fget(fd);
 	if (!dog->file || !hb_watchdog_ask(dog->file, WDIOC_KEEPALIVE, 0)) {
 		NL_SET_ERR_MSG(extack, "the fence needs an open watchdog");
@@ -90,10 +100,24 @@ int hb_watchdog_take(struct hb_watchdog *dog, const struct hb_fencer *fencer,
 	return 0;
 }
 
+/* After a pause of its CPU, a thread of SCHED_DEADLINE needs up to a hundred
+ * times as long to end. Neither the feeder nor the caller, which waits for it,
+ * can feed in that time, so a work item does.
+ *
+ * A lease that has expired keeps its end, and its watchdog must fire.
+ */
+void hb_watchdog_wind_down(struct hb_watchdog *dog)
+{
+	if (dog->feeder.task && !atomic64_read(&dog->fencer->end_ns))
+		queue_delayed_work(system_highpri_wq, &dog->relief, 0);
+}
+
 void hb_watchdog_drop(struct hb_watchdog *dog)
 {
 	hb_thread_stop(&dog->feeder);
-	if (dog->file)
+	if (dog->file) {
+		cancel_delayed_work_sync(&dog->relief);
 		fput(dog->file);
+	}
 	*dog = (struct hb_watchdog) {};
 }

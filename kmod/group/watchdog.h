@@ -5,6 +5,8 @@
 #ifndef _HB_WATCHDOG_H
 #define _HB_WATCHDOG_H
 
+#include <linux/workqueue.h>
+
 #include "group/fence.h"
 
 struct file;
@@ -15,11 +17,13 @@ struct netlink_ext_ack;
  * @fencer: the fence
  * @file: the open watchdog, or NULL
  * @feeder: thread that feeds it
+ * @relief: feeds it from a release until it is closed
  */
 struct hb_watchdog {
 	const struct hb_fencer *fencer;
 	struct file *file;
 	struct hb_thread feeder;
+	struct delayed_work relief;
 };
 
 /**
@@ -34,6 +38,12 @@ struct hb_watchdog {
  */
 int hb_watchdog_take(struct hb_watchdog *dog, const struct hb_fencer *fencer,
 		     int fd, struct netlink_ext_ack *extack);
+
+/**
+ * hb_watchdog_wind_down() - feed until hb_watchdog_drop(), after a release
+ * @dog: the watchdog, if there is one; it gets nothing if the lease has expired
+ */
+void hb_watchdog_wind_down(struct hb_watchdog *dog);
 
 /**
  * hb_watchdog_drop() - stop feeding and close the watchdog, if there is one

@@ -172,7 +172,7 @@ def test_nobody_moves_the_feeder(fleet):
 
 
 def test_thread_with_another_policy(fleet):
-    """Nobody feeds the watchdog between the end of the thread and the reply."""
+    """Only SCHED_DEADLINE has a timer for which the release must wait."""
     holder, _ = start_feeder(fleet)
     start = time.monotonic()
     holder.do("lease-del", {"name": "db"})

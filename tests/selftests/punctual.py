@@ -17,7 +17,7 @@ import time
 
 from cgroups import expire, start
 from leases import FENCE, group, main, news, numbers, set_group, take_lease
-from nodes import Skip, check, kernel_lacks, run, skip, stalls, wait_for
+from nodes import Skip, check, kernel_lacks, run, skip, stalls, trap, wait_for
 
 MS = 10 ** 6
 WDIOC_SETTIMEOUT = 0xc0045706
@@ -143,6 +143,20 @@ def test_the_watchdog_is_fed_under_load(fleet):
         throttle.seek(0)
         throttle.write(usual)
     holder.do("lease-del", {"name": "db"})
+    check("resets", bites(), before)
+
+
+def test_the_watchdog_is_fed_during_a_release(fleet):
+    """SCHED_DEADLINE charges the feeder for a pause of its CPU, and so its end takes seconds."""
+    holder = set_group(fleet, 3, "Fence=watchdog", "FenceTime=2500ms", "LeaseTime=3s")[0]
+    time.sleep(3)
+    with watchdog(1) as dog:
+        holder.do("lease-new", {"name": "db", "lease": next(numbers), "watchdog-fd": dog.fileno()})
+    before = bites()
+    with trap(0, "softdog_ping 300"):
+        time.sleep(0.4)
+        holder.do("lease-del", {"name": "db"})
+    time.sleep(1.5)
     check("resets", bites(), before)
 
 
