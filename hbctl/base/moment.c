@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
-/* A moment as people write it, in local time */
+/* A moment as people write it, or as hbctl prints it */
+#include <ctype.h>
 #include <string.h>
 
+#include "base/clock.h"
 #include "base/moment.h"
 
 /* Returns what follows the day, or NULL if @text begins with none. */
@@ -28,11 +30,28 @@ static const char *day_parse(const char *text, struct tm *tm)
 	return rest;
 }
 
-static bool time_parse(const char *text, struct tm *tm)
+/* Digits beyond the nanosecond do not count. Returns what follows them. */
+static const char *fraction_parse(const char *text, long *ns)
 {
-	const char *rest = strptime(text, "%T", tm) ?: strptime(text, "%R", tm);
+	long unit = NS_PER_SEC;
 
-	return rest && !*rest;
+	if (*text != '.' || !isdigit((unsigned char)text[1]))
+		return text;
+	for (text++; isdigit((unsigned char)*text); text++) {
+		unit /= 10;
+		*ns += (*text - '0') * unit;
+	}
+	return text;
+}
+
+/* Returns what follows the time of day, or NULL if @text begins with none. */
+static const char *time_parse(const char *text, struct tm *tm, long *ns)
+{
+	const char *rest = strptime(text, "%T", tm);
+
+	if (rest)
+		return fraction_parse(rest, ns);
+	return strptime(text, "%R", tm);
 }
 
 /* mktime() finds out whether that day had summer time. */
@@ -42,7 +61,36 @@ static time_t moment_of(struct tm tm)
 	return mktime(&tm);
 }
 
-bool hb_moment_parse(const char *text, time_t now, time_t *moment)
+/* @zone is empty for local time, or as in "Z" and "+01:00". */
+static bool zone_apply(const char *zone, struct tm tm, time_t *sec)
+{
+	struct tm offset = { };
+	const char *rest;
+
+	if (!*zone) {
+		*sec = moment_of(tm);
+		return true;
+	}
+	rest = strptime(zone, "%z", &offset);
+	*sec = timegm(&tm) - offset.tm_gmtoff;
+	return rest && !*rest;
+}
+
+/* @today is the midnight before @now. */
+static bool last_time_parse(const char *text, struct tm today, time_t now,
+			    struct timespec *moment)
+{
+	const char *rest = time_parse(text, &today, &moment->tv_nsec);
+
+	if (!rest || *rest)
+		return false;
+	if (moment_of(today) > now)
+		today.tm_mday--;
+	moment->tv_sec = moment_of(today);
+	return true;
+}
+
+bool hb_moment_parse(const char *text, time_t now, struct timespec *moment)
 {
 	const char *rest;
 	struct tm tm;
@@ -52,14 +100,13 @@ bool hb_moment_parse(const char *text, time_t now, time_t *moment)
 	tm.tm_hour = 0;
 	tm.tm_min = 0;
 	tm.tm_sec = 0;
+	moment->tv_nsec = 0;
 	rest = day_parse(text, &tm);
-	if (!rest && !time_parse(text, &tm))
+	if (!rest)
+		return last_time_parse(text, tm, now, moment);
+	if (*rest && !strchr(" T", *rest))
 		return false;
-	if (rest && *rest &&
-	    (!strchr(" T", *rest) || !time_parse(rest + 1, &tm)))
-		return false;
-	if (!rest && moment_of(tm) > now)
-		tm.tm_mday--;
-	*moment = moment_of(tm);
-	return true;
+	if (*rest)
+		rest = time_parse(rest + 1, &tm, &moment->tv_nsec);
+	return rest && zone_apply(rest, tm, &moment->tv_sec);
 }

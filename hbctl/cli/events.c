@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* hbctl events: the events that the kernel has kept */
+#include <stdint.h>
 #include <string.h>
 #include <sys/param.h>
 
@@ -9,6 +10,12 @@
 #include "base/text.h"
 #include "cli/cmd.h"
 #include "print/event.h"
+
+/* A number from here on is a realtime_ns of JSON, because no node has so many
+ * events. The kernel's times are signed.
+ */
+#define REALTIME_MIN_NS	1000000000000000ULL
+#define REALTIME_MAX_NS	((__u64)INT64_MAX)
 
 static void events_print(struct hb *hb, const struct hb_list *pages,
 			 __u64 first)
@@ -53,19 +60,33 @@ static __u64 first_from(const struct hb_list *pages, __u64 begin)
 	return end_of(pages);
 }
 
+/* An event has its time in brackets, and people paste these too. */
+static bool time_parse(const char *text, __u64 now, __u64 *begin)
+{
+	int len = (int)strlen(text);
+	struct timespec moment;
+	char bare[HB_FMT_SIZE];
+
+	if (*text == '[' && text[len - 1] == ']') {
+		snprintf(bare, sizeof(bare), "%.*s", len - 2, text + 1);
+		text = bare;
+	}
+	if (!hb_moment_parse(text, (time_t)(now / NS_PER_SEC), &moment))
+		return false;
+	*begin = MIN((__u64)MAX(moment.tv_sec, 0), REALTIME_MAX_NS / NS_PER_SEC);
+	*begin = *begin * NS_PER_SEC + moment.tv_nsec;
+	return true;
+}
+
 /* DUR or TIME. journalctl needs the word "ago", so people write it. */
 static bool begin_parse(const char *text, __u64 *begin)
 {
 	__u64 now = hb_clock_ns(CLOCK_REALTIME), ns;
 	size_t len = strlen(text);
 	char age[HB_FMT_SIZE];
-	time_t moment;
 
-	if (hb_moment_parse(text, (time_t)(now / NS_PER_SEC), &moment)) {
-		*begin = MIN((__u64)MAX(moment, 0), ~0ULL / NS_PER_SEC) *
-			 NS_PER_SEC;
+	if (time_parse(text, now, begin))
 		return true;
-	}
 	if (len > 4 && !strcasecmp(text + len - 4, " ago"))
 		len -= 4;
 	snprintf(age, sizeof(age), "%.*s", (int)len, text + (*text == '-'));
@@ -81,11 +102,14 @@ static int since_parse(struct hb *hb, const char *text, __u64 *seq)
 	__u64 begin;
 	int code;
 
-	if (!hb_parse_uint(text, seq))
-		return 0;
-	if (!begin_parse(text, &begin))
+	if (!hb_parse_uint(text, seq)) {
+		if (*seq < REALTIME_MIN_NS || *seq > REALTIME_MAX_NS)
+			return 0;
+		begin = *seq;
+	} else if (!begin_parse(text, &begin)) {
 		return hb_value_fail("since", text,
 				     "is neither the number of an event, nor a duration such as 1h, nor a time such as 03:00 or yesterday");
+	}
 	code = hb_events_read(hb, 0, &pages);
 	*seq = first_from(&pages, begin);
 	if (pages.n && *seq > 1 &&
@@ -96,19 +120,35 @@ static int since_parse(struct hb *hb, const char *text, __u64 *seq)
 	return code;
 }
 
+/* As in "yesterday 03:00" without quotes. Returns whether @both is valid. */
+static bool words_join(const char *first, const char *second, char *both,
+		       size_t size)
+{
+	__u64 begin;
+
+	snprintf(both, size, "%s %s", first, second);
+	return begin_parse(both, &begin);
+}
+
 int hb_since_find(struct hb *hb, int argc, char **argv, __u64 *seq)
 {
 	static const struct hb_param words[] = {
 		{ "since", hb_param_text }, { }
 	};
 	const char *text = hb->opts.since;
-	int code = hb_params_parse(words, argc, argv, &text, NULL);
+	char both[HB_FMT_SIZE];
+	int code;
 
+	if (text && argc == 1 && words_join(text, *argv, both, sizeof(both)))
+		return since_parse(hb, both, seq);
+	if (argc == 3 && !words_join(argv[1], argv[2], both, sizeof(both)))
+		return hb_extra_word(argv[2]);
+	code = hb_params_parse(words, MIN(argc, 2), argv, &text, NULL);
 	if (code || !text)
 		return code;
 	if (argc && hb->opts.since)
 		return hb_fail(HB_EXIT_USAGE, "say either since or --since");
-	return since_parse(hb, text, seq);
+	return since_parse(hb, argc == 3 ? both : text, seq);
 }
 
 int hb_events(struct hb *hb, int argc, char **argv)
