@@ -24,5 +24,7 @@ unsigned int hb_fmt_utf8(const char *s);
 	format(__VA_ARGS__, (char[HB_FMT_SIZE]) { }, HB_FMT_SIZE)
 #define HB_TEXT(s)	HB_FMT(hb_fmt_text, s)
 #define HB_DURATION(ns)	HB_FMT(hb_fmt_duration, ns)
+/* Rounded up to seconds; needs base/clock.h */
+#define HB_SECONDS(ns)	HB_DURATION(((ns) / NS_PER_SEC + 1) * NS_PER_SEC)
 
 #endif

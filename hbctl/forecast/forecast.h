@@ -156,7 +156,11 @@ const char *hb_standby_text(const struct hb_forecast *f, char *buf,
 
 /* moves.c: as in "since 03:12:05, because web-1 lost its link"; or NULL */
 const char *hb_move_text(const struct hb_rec *group, char *buf, size_t size);
-/* Whether an operator has caused it */
+/* What the holder waits for, as in "hands over to web-1 in 5s, because of
+ * Preempt"; or NULL. Only the holder itself knows that.
+ */
+const char *hb_release_text(const struct hb_rec *group, char *buf, size_t size);
+/* Whether an operator has caused a move */
 bool hb_move_is_planned(enum hb_move_reason reason);
 
 #endif

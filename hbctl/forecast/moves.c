@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The last move of the addresses of a group, in words */
+/* The last move of the addresses of a group and the next one, in words */
 #include "base/clock.h"
 #include "base/parse.h"
 #include "forecast/forecast.h"
@@ -64,4 +64,34 @@ const char *hb_move_text(const struct hb_rec *group, char *buf, size_t size)
 			     back ? "after" : "because",
 			     HB_ATTR(group, HB_A_GROUP_FORMER_HOLDER),
 			     reasons[reason]);
+}
+
+const char *hb_release_text(const struct hb_rec *group, char *buf, size_t size)
+{
+	__u64 ns = hb_uint(group, HB_A_GROUP_RELEASE_IN_NS);
+	const char *to = HB_ATTR(group, HB_A_GROUP_RELEASE_TO);
+	const char *in = HB_SECONDS(ns);
+
+	switch (hb_uint(group, HB_A_GROUP_RELEASE_REASON)) {
+	case HB_RELEASE_REASON_NONE:
+		return NULL;
+	case HB_RELEASE_REASON_PREEMPT:
+		return hb_fmt_printf(buf, size,
+				     "hands over to %s in %s, because of Preempt",
+				     to, in);
+	case HB_RELEASE_REASON_FAILED_MOVE:
+		return hb_fmt_printf(buf, size,
+				     "hands over to %s only in %s, because that node failed when it last held",
+				     to, in);
+	case HB_RELEASE_REASON_CUT_OFF:
+		return hb_fmt_printf(buf, size,
+				     "is cut off from the network of an address, and lets go in %s",
+				     in);
+	case HB_RELEASE_REASON_OVERLOAD:
+		return hb_fmt_printf(buf, size,
+				     "is cut off or overloaded, and lets go only in %s, because the last move for a cut did not help",
+				     in);
+	default:
+		return hb_fmt_printf(buf, size, "lets go in %s", in);
+	}
 }

@@ -22,6 +22,7 @@
 
 void hb_holder_print(FILE *fp, const char *indent, const struct hb_forecast *f)
 {
+	const char *release = HB_FMT(hb_release_text, f->group);
 	const char *move = HB_FMT(hb_move_text, f->group);
 	struct hb_addr addr;
 
@@ -34,6 +35,9 @@ void hb_holder_print(FILE *fp, const char *indent, const struct hb_forecast *f)
 		fprintf(fp, "%sgroup %s has been on %s %s\n", indent,
 			HB_ATTR(f->group, HB_A_GROUP_NAME),
 			HB_ATTR(f->group, HB_A_GROUP_HOLDER), move);
+	if (release)
+		fprintf(fp, "%s%s %s\n", indent,
+			HB_ATTR(f->group, HB_A_GROUP_HOLDER), release);
 }
 
 static void vacancy_add(struct hb_health *health, const struct hb_rec *group)
@@ -148,21 +152,57 @@ static bool misses_a_member(const struct hb_health *health,
 	return false;
 }
 
-/* If another candidate reached a third member there, the holder would yield. */
+static bool waits_for_a_cut(const struct hb_rec *group)
+{
+	__u64 reason = hb_uint(group, HB_A_GROUP_RELEASE_REASON);
+
+	return reason == HB_RELEASE_REASON_CUT_OFF ||
+	       reason == HB_RELEASE_REASON_OVERLOAD;
+}
+
+/* A holder that waits for a better rank still serves, so that is a note. */
+static void release_examine(struct hb_health *health,
+			    const struct hb_rec *group)
+{
+	const char *release = HB_FMT(hb_release_text, group);
+	const char *holder = HB_ATTR(group, HB_A_GROUP_HOLDER);
+	const char *name = HB_ATTR(group, HB_A_GROUP_NAME);
+
+	if (!release || !hb_group_floats(group))
+		return;
+	if (waits_for_a_cut(group))
+		hb_symptom_add(health, HB_CRITICAL, HB_PROBLEM_UNREACHABLE,
+			       name,
+			       "Check its switch port, its VLAN and its load. 'hbctl move' does not wait.",
+			       "group %s: the holder %s %s", name, holder,
+			       release);
+	else
+		hb_symptom_add(health, HB_NOTE, HB_PROBLEM_FLOATING, name,
+			       "'hbctl move' does not wait.",
+			       "group %s: the holder %s %s", name, holder,
+			       release);
+}
+
+/* If another candidate reaches a third member there, the holder lets go. Only
+ * the holder knows whether one does.
+ */
 static void reach_examine(struct hb_health *health, const struct hb_rec *group,
 			  const struct hb_rec *member)
 {
 	const char *name = HB_ATTR(group, HB_A_GROUP_NAME);
+	const char *why = "and its own check says whether it lets go";
 
-	if (hb_group_floats(group) &&
+	if (hb_uint(group, HB_A_GROUP_HOLDS))
+		why = "and hb cannot tell who is cut off";
+	if (hb_group_floats(group) && !waits_for_a_cut(group) &&
 	    !strcmp(hb_str(group, HB_A_GROUP_HOLDER),
 		    hb_str(member, HB_A_MEMBER_NAME)) &&
 	    misses_a_member(health, member))
 		hb_symptom_add(health, HB_CRITICAL, HB_PROBLEM_UNREACHABLE,
 			       name,
 			       "Check the switch ports and the VLAN. If it is the holder that is cut off, run 'hbctl move'.",
-			       "group %s: the holder %s reaches no member in the network of an address, and hb cannot tell who is cut off",
-			       name, HB_ATTR(member, HB_A_MEMBER_NAME));
+			       "group %s: the holder %s reaches no member in the network of an address, %s",
+			       name, HB_ATTR(member, HB_A_MEMBER_NAME), why);
 }
 
 static void member_examine(struct hb_health *health, const struct hb_rec *group,
@@ -312,6 +352,7 @@ static void group_examine(struct hb_health *health, const struct hb_rec *group)
 
 	if (!group->tb[HB_A_GROUP_HOLDER])
 		vacancy_add(health, group);
+	release_examine(health, group);
 	addresses_examine(health, group);
 	devices_examine(health, group);
 	hb_for_each(member, members->v, members->n)

@@ -11,8 +11,6 @@
 
 /* For this time, an absence that somebody has planned needs no maintenance. */
 #define HB_GRACE_NS	(600 * NS_PER_SEC)
-/* Rounded up to seconds */
-#define HB_SECONDS(ns)	HB_DURATION(((ns) / NS_PER_SEC + 1) * NS_PER_SEC)
 
 #define hb_symptom_add(health, ...) \
 	hb_symptoms_add(&(health)->found, __VA_ARGS__)

@@ -179,6 +179,12 @@ static const struct hb_names move_reason_names = {
 	"maintenance", "stop", "quorum", "leader", "settings"
 } };
 
+static const struct hb_names release_reason_names = {
+	"release-reason", 7, (const char *const[]){
+	"none", "command", "demoted", "preempt", "failed-move", "cut-off",
+	"overload"
+} };
+
 static const struct hb_names feature_names = {
 	"feature", 12, (const char *const[]){
 	"base", "networks", "fences", "peer-keys", "bfd", "extra-since",
@@ -491,7 +497,7 @@ static const struct hb_set address_set = {
 } };
 
 static const struct hb_set group_set = {
-	"group", 36, (const struct hb_attr[]){
+	"group", 39, (const struct hb_attr[]){
 	{ },
 	{ "name", HB_KIND_STRING },
 	{ "member", HB_KIND_LIST, .nest = &member_set },
@@ -548,6 +554,9 @@ static const struct hb_set group_set = {
 	{ "move-missed", HB_KIND_BOOL, 4 },
 	{ "former-holder", HB_KIND_STRING },
 	{ "move-reason", HB_KIND_ENUM, 4, .names = &move_reason_names },
+	{ "release-reason", HB_KIND_ENUM, 4, .names = &release_reason_names },
+	{ "release-in-ns", HB_KIND_NS },
+	{ "release-to", HB_KIND_STRING },
 } };
 
 static const struct hb_set groups_set = {

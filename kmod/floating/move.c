@@ -20,14 +20,6 @@ static bool hb_move_has_died(const struct hb_backing *b, u8 member)
 	return b->terms.alone || heard >= own->quorum;
 }
 
-/* An older module does not tell of a command, so the ranks have to. */
-static bool hb_move_was_preempted(const struct hb_backing *b,
-				  const struct hb_ballot *says)
-{
-	return b->terms.preempt_us && says->successor < hb_backing_own(b)->n &&
-	       b->member[says->successor].says.rank < says->rank;
-}
-
 /* Why has a member given the addresses up that is still a candidate? */
 static enum hb_move_reason hb_move_why_candidate(const struct hb_backing *b,
 						 const struct hb_ballot *says)
@@ -38,13 +30,14 @@ static enum hb_move_reason hb_move_why_candidate(const struct hb_backing *b,
 		return HB_MOVE_REASON_COMMAND;
 	if (says->yields)
 		return HB_MOVE_REASON_REBOOT;
+	if (hb_backing_is_by_command(b, says))
+		return HB_MOVE_REASON_COMMAND;
 	if (says->rank & HB_RANK_DEMOTED)
 		return says->paths_down ? HB_MOVE_REASON_LINK :
 					  HB_MOVE_REASON_SERVICE;
 	if (says->successor == HB_NOBODY)
 		return HB_MOVE_REASON_QUORUM;
-	return hb_move_was_preempted(b, says) ? HB_MOVE_REASON_PREEMPT :
-						HB_MOVE_REASON_COMMAND;
+	return HB_MOVE_REASON_PREEMPT;
 }
 
 static enum hb_move_reason hb_move_why(const struct hb_backing *b, u8 member,

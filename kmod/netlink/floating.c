@@ -56,6 +56,22 @@ static bool hb_nl_put_move_locked(struct sk_buff *skb,
 		 nla_put_string(skb, HB_A_GROUP_FORMER_HOLDER, move->former)));
 }
 
+static bool hb_nl_put_release_locked(struct sk_buff *skb,
+				     const struct hb_floating *f)
+{
+	u64 now = ktime_get_raw_ns();
+	struct hb_release next = hb_backing_lets_go(&f->b, now);
+
+	if (next.reason == HB_RELEASE_REASON_NONE)
+		return false;
+	return nla_put_u32(skb, HB_A_GROUP_RELEASE_REASON, next.reason) ||
+	       nla_put_uint(skb, HB_A_GROUP_RELEASE_IN_NS,
+			    max(next.at_ns, now) - now) ||
+	       (next.successor != HB_NOBODY &&
+		nla_put_string(skb, HB_A_GROUP_RELEASE_TO,
+			       f->member[next.successor].name));
+}
+
 static bool hb_nl_put_holder_locked(struct sk_buff *skb,
 				    const struct hb_floating *f)
 {
@@ -67,6 +83,7 @@ static bool hb_nl_put_holder_locked(struct sk_buff *skb,
 		(nla_put_string(skb, HB_A_GROUP_HOLDER,
 				f->member[b->holder].name) ||
 		 hb_nl_put_move_locked(skb, &f->move))) ||
+	       hb_nl_put_release_locked(skb, f) ||
 	       nla_put_u32(skb, HB_A_GROUP_HOLDS, hb_gate_is_open(&f->gate)) ||
 	       nla_put_uint(skb, HB_A_GROUP_HOLDER_CHANGES, f->move.count) ||
 	       hb_nl_put_unless_0(skb, HB_A_GROUP_YIELDS, b->yields) ||

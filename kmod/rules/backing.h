@@ -210,6 +210,18 @@ struct hb_backing {
 };
 
 /**
+ * struct hb_release - when and why a holder lets go, unless something changes
+ * @at_ns: the time, which may have passed; or U64_MAX if it stays
+ * @reason: why, and what it waits for
+ * @successor: the member that it will name, or HB_NOBODY
+ */
+struct hb_release {
+	u64 at_ns;
+	enum hb_release_reason reason;
+	u8 successor;
+};
+
+/**
  * hb_backing_own() - the settings and decisions of this member
  * @b: the group
  *
@@ -346,5 +358,28 @@ enum hb_candidacy hb_backing_candidacy(const struct hb_backing *b, u8 member,
  * because it is demoted.
  */
 bool hb_backing_move(struct hb_backing *b, u8 member, u64 now);
+
+/**
+ * hb_backing_lets_go() - when and why will this member let go?
+ * @b: the group
+ * @now: the time
+ *
+ * The step, its timer and the operator all get this answer. It does not cover a
+ * lease that runs out, or a fault that the machine reports.
+ *
+ * Return: the next release. A member that does not hold has none.
+ */
+struct hb_release hb_backing_lets_go(const struct hb_backing *b, u64 now);
+
+/**
+ * hb_backing_is_by_command() - has an operator caused what a ballot says?
+ * @b: the group
+ * @says: the ballot of any member
+ *
+ * Return: true for a requested move, a yield, a maintenance and a stop. A move
+ * for the rank, as with Preempt, is no command.
+ */
+bool hb_backing_is_by_command(const struct hb_backing *b,
+			      const struct hb_ballot *says);
 
 #endif /* _HB_BACKING_H */

@@ -87,13 +87,26 @@ static u8 hb_choice_count_near(const struct hb_backing *b, u64 *backers,
 
 /* The past of a member */
 
-/* A member that gives the addresses up by a command has not failed. */
-static bool hb_choice_obeys(const struct hb_ballot *ballot)
+/* An older module does not tell of a command, so the ranks have to. */
+static bool hb_choice_names_for_rank(const struct hb_backing *b,
+				     const struct hb_ballot *says)
 {
-	return ballot->yields || ballot->candidacy == HB_CANDIDACY_STOPPED ||
-	       ballot->candidacy == HB_CANDIDACY_MAINTENANCE ||
-	       (ballot->successor != HB_NOBODY &&
-		!(ballot->rank & HB_RANK_DEMOTED));
+	if (says->by_command)
+		return false;
+	if (says->rank & HB_RANK_DEMOTED)
+		return true;
+	return b->terms.preempt_us && says->successor < hb_backing_own(b)->n &&
+	       b->member[says->successor].says.rank < says->rank;
+}
+
+bool hb_backing_is_by_command(const struct hb_backing *b,
+			      const struct hb_ballot *says)
+{
+	if (says->yields || says->candidacy == HB_CANDIDACY_STOPPED ||
+	    says->candidacy == HB_CANDIDACY_MAINTENANCE)
+		return true;
+	return says->successor != HB_NOBODY &&
+	       !hb_choice_names_for_rank(b, says);
 }
 
 /* Call this while a member has trouble that the load cannot explain. If that
@@ -131,10 +144,12 @@ void hb_choice_hear(struct hb_backing *b, u8 member,
 	if (it->says.holds && !ballot->holds && ballot->paths_down &&
 	    !was_silent)
 		it->cut_ns = now;
-	if (hb_choice_obeys(ballot))
+	/* A member that lets go by command has not failed. */
+	if (hb_backing_is_by_command(b, ballot)) {
 		it->trial_ns = 0;
-	if (hb_choice_obeys(ballot) && it->says.holds)
-		b->member[b->terms.self].cut_ns = 0;
+		if (it->says.holds)
+			b->member[b->terms.self].cut_ns = 0;
+	}
 	/* It has got another chance. */
 	if (ballot->holds)
 		it->cut_ns = 0;
@@ -166,30 +181,26 @@ void hb_backing_survey(struct hb_backing *b, bool paths_down, u64 reaches,
  * while if the former one has recovered by giving them up, or if they have come
  * back after it gave them up itself.
  */
-static u64 hb_choice_stays_ns(const struct hb_backing *b)
+static u64 hb_choice_overload_ns(const struct hb_backing *b)
 {
 	const struct hb_backer *it;
-	u64 stay, until = 0;
+	u64 until = 0;
 	u8 i;
 
 	hb_for_each_member(i, b) {
 		it = &b->member[i];
-		if (i == b->terms.self)
-			stay = HB_CHOICE_TRIAL_NS;
+		if (i == b->terms.self && it->cut_ns)
+			until = max(until, it->cut_ns + HB_CHOICE_TRIAL_NS);
 		else if (hb_choice_has_recovered(it))
-			stay = HB_CHOICE_STAY_NS;
-		else
-			stay = HB_PATHS_RETURN_NS;
-		if (it->cut_ns)
-			until = max(until, it->cut_ns + stay);
+			until = max(until, it->cut_ns + HB_CHOICE_STAY_NS);
 	}
-	return hb_backing_own(b)->holds ? until : 0;
+	return until;
 }
 
 /* From when on is it this member that is cut off, and not the whole network?
  * The others notice a failure of the network up to a lease later.
  */
-static u64 hb_choice_cut_off_ns(const struct hb_backing *b, u64 now)
+static u64 hb_choice_cut_proven_ns(const struct hb_backing *b, u64 now)
 {
 	u64 proven = U64_MAX;
 	u8 i;
@@ -202,8 +213,41 @@ static u64 hb_choice_cut_off_ns(const struct hb_backing *b, u64 now)
 			proven = min(proven, b->member[i].reaches_ns +
 					     HB_PATHS_RETURN_NS);
 	}
-	proven = max(proven, hb_choice_stays_ns(b));
 	return max(proven, b->paths_down_ns + hb_backing_lease_ns(b));
+}
+
+static struct hb_release hb_choice_release(u64 at_ns,
+					   enum hb_release_reason reason,
+					   u8 successor)
+{
+	return (struct hb_release) { at_ns, reason, successor };
+}
+
+static struct hb_release hb_choice_never(void)
+{
+	return hb_choice_release(U64_MAX, HB_RELEASE_REASON_NONE, HB_NOBODY);
+}
+
+/* When does this member stop being a candidate, because it is cut off? */
+static struct hb_release hb_choice_for_cut(const struct hb_backing *b, u64 now)
+{
+	u64 at = hb_choice_cut_proven_ns(b, now);
+	u8 i;
+
+	if (at == U64_MAX)
+		return hb_choice_never();
+	if (!hb_backing_own(b)->holds)
+		return hb_choice_release(at, HB_RELEASE_REASON_CUT_OFF,
+					 HB_NOBODY);
+	/* The paths of the former holder get their time to recover. */
+	hb_for_each_member(i, b) {
+		if (b->member[i].cut_ns)
+			at = max(at, b->member[i].cut_ns + HB_PATHS_RETURN_NS);
+	}
+	if (at < hb_choice_overload_ns(b))
+		return hb_choice_release(hb_choice_overload_ns(b),
+					 HB_RELEASE_REASON_OVERLOAD, HB_NOBODY);
+	return hb_choice_release(at, HB_RELEASE_REASON_CUT_OFF, HB_NOBODY);
 }
 
 static enum hb_candidacy hb_choice_own_candidacy(const struct hb_backing *b,
@@ -215,7 +259,7 @@ static enum hb_candidacy hb_choice_own_candidacy(const struct hb_backing *b,
 		return HB_CANDIDACY_NOT_LISTED;
 	if (b->machine_candidacy != HB_CANDIDACY_CANDIDATE)
 		return b->machine_candidacy;
-	if (now >= hb_choice_cut_off_ns(b, now))
+	if (now >= hb_choice_for_cut(b, now).at_ns)
 		return HB_CANDIDACY_CUT_OFF;
 	if (b->terms.follows && !own->leadership)
 		return HB_CANDIDACY_NOT_LEADER;
@@ -297,6 +341,8 @@ bool hb_backing_move(struct hb_backing *b, u8 member, u64 now)
 	return true;
 }
 
+/* When a holder lets go */
+
 static bool hb_choice_is_distant(const struct hb_backing *b, u8 member)
 {
 	return (b->member[member].says.rank & ~HB_RANK_DEMOTED) >
@@ -313,53 +359,94 @@ static bool hb_choice_has_failed(const struct hb_backing *b, u8 member)
 	return b->holds_ns < it->trial_ns || hb_choice_has_recovered(it);
 }
 
-/* When does the holder yield to a member because of its rank? */
-static u64 hb_choice_preempts_ns(const struct hb_backing *b, u8 member)
+/* A holder that was demoted from the beginning is the last resort. So it does
+ * not try again at once with a distant candidate that has failed.
+ */
+static struct hb_release hb_choice_for_demotion(const struct hb_backing *b,
+						u8 member)
+{
+	if (b->began_demoted && !b->yields && hb_choice_is_distant(b, member) &&
+	    hb_choice_has_failed(b, member))
+		return hb_choice_release(b->holds_ns + HB_CHOICE_TRIAL_NS,
+					 HB_RELEASE_REASON_FAILED_MOVE, member);
+	return hb_choice_release(0, HB_RELEASE_REASON_DEMOTED, member);
+}
+
+/* When does the holder let go for this candidate, because of their ranks? */
+static struct hb_release hb_choice_for_rank(const struct hb_backing *b,
+					    u8 member)
 {
 	const struct hb_backer *it = &b->member[member];
-	u64 wait = hb_choice_has_failed(b, member) ? HB_CHOICE_TRIAL_NS : 0;
+	u64 wait = (u64)b->terms.preempt_us * NSEC_PER_USEC;
+	u64 since = max(it->candidate_ns, b->holds_ns);
 
 	if (hb_choice_is_demoted(b, b->terms.self) &&
 	    !hb_choice_is_demoted(b, member))
-		return hb_choice_is_distant(b, member) && !b->yields &&
-		       b->began_demoted ? b->holds_ns + wait : 0;
-	if (!b->terms.preempt_us || it->says.rank >= hb_backing_own(b)->rank)
-		return U64_MAX;
-	wait = max(wait, (u64)b->terms.preempt_us * NSEC_PER_USEC);
-	return max(it->candidate_ns, b->holds_ns) + wait;
+		return hb_choice_for_demotion(b, member);
+	if (!wait || it->says.rank >= hb_backing_own(b)->rank)
+		return hb_choice_never();
+	if (wait < HB_CHOICE_TRIAL_NS && hb_choice_has_failed(b, member))
+		return hb_choice_release(since + HB_CHOICE_TRIAL_NS,
+					 HB_RELEASE_REASON_FAILED_MOVE, member);
+	return hb_choice_release(since + wait, HB_RELEASE_REASON_PREEMPT,
+				 member);
 }
 
-/* The member to which the holder yields now for its rank, or HB_NOBODY */
-static u8 hb_choice_preempt(struct hb_backing *b, u64 now)
+/* Among releases that are due, the one for the best successor comes first. */
+static bool hb_choice_comes_first(const struct hb_backing *b,
+				  const struct hb_release *it,
+				  const struct hb_release *other, u64 now)
 {
-	u64 better = 0;
+	if (it->at_ns > now || other->at_ns > now)
+		return it->at_ns < other->at_ns;
+	return other->successor == HB_NOBODY ||
+	       b->member[it->successor].says.rank <
+	       b->member[other->successor].says.rank;
+}
+
+struct hb_release hb_backing_lets_go(const struct hb_backing *b, u64 now)
+{
+	struct hb_release its, first;
 	u8 i;
 
-	hb_for_each_member(i, b)
-		better |= (u64)(now >= hb_choice_preempts_ns(b, i)) << i;
-	i = hb_choice_best(b, better, now);
-	if (i != HB_NOBODY && !b->yields)
-		b->member[i].trial_ns = now + HB_CHOICE_TRIAL_NS;
-	return i;
+	if (!hb_backing_own(b)->holds)
+		return hb_choice_never();
+	i = hb_choice_successor(b, now);
+	if (i != HB_NOBODY)
+		return hb_choice_release(0, HB_RELEASE_REASON_COMMAND, i);
+	first = hb_choice_for_cut(b, now);
+	hb_for_each_member(i, b) {
+		its = hb_choice_for_rank(b, i);
+		if (hb_choice_comes_first(b, &its, &first, now) &&
+		    hb_choice_stands(b, i, now))
+			first = its;
+	}
+	return first;
 }
 
-/* The release names the successor, as not all may have heard the request. */
+/* The release names the successor, as not all may have heard the request. A
+ * holder that is cut off names nobody: it lets go by being no candidate.
+ */
 bool hb_choice_hands_over(struct hb_backing *b, u64 now)
 {
 	struct hb_ballot *own = hb_backing_own(b);
-	u8 successor;
+	struct hb_release next;
 
 	if (own->successor != HB_NOBODY &&
 	    (now >= b->successor_ns || b->member[own->successor].says.holds))
 		own->successor = HB_NOBODY;
 	if (!own->holds)
 		return false;
-	successor = hb_choice_successor(b, now);
-	own->by_command = successor != HB_NOBODY;
-	if (!own->by_command)
-		successor = hb_choice_preempt(b, now);
-	return successor != HB_NOBODY && hb_backing_move(b, successor, now);
+	next = hb_backing_lets_go(b, now);
+	own->by_command = next.reason == HB_RELEASE_REASON_COMMAND;
+	if (now < next.at_ns || next.successor == HB_NOBODY)
+		return false;
+	if (!own->by_command && !b->yields)
+		b->member[next.successor].trial_ns = now + HB_CHOICE_TRIAL_NS;
+	return hb_backing_move(b, next.successor, now);
 }
+
+/* Who should hold */
 
 /* Do the last ballots of a quorum back this member? */
 static bool hb_choice_is_backed(const struct hb_backing *b)
@@ -424,6 +511,8 @@ u8 hb_choice_choose(const struct hb_backing *b, u64 now)
 	return best;
 }
 
+/* What this member says about itself */
+
 /* A holder is never distant, because its own load can be what delays it. The
  * last of all ranks has no room to get worse, and needs none.
  */
@@ -474,12 +563,10 @@ void hb_choice_step_own(struct hb_backing *b, u64 now)
 u64 hb_choice_next(const struct hb_backing *b, u64 now)
 {
 	u64 next = hb_backing_sooner(U64_MAX, b->successor_ns, now);
-	u8 i;
 
 	next = hb_backing_sooner(next, hb_choice_in_use_ns(b), now);
-	next = hb_backing_sooner(next, hb_choice_cut_off_ns(b, now), now);
-	hb_for_each_member(i, b)
-		next = hb_backing_sooner(next, hb_choice_preempts_ns(b, i),
+	if (hb_backing_own(b)->holds)
+		return hb_backing_sooner(next, hb_backing_lets_go(b, now).at_ns,
 					 now);
-	return next;
+	return hb_backing_sooner(next, hb_choice_for_cut(b, now).at_ns, now);
 }

@@ -11,13 +11,12 @@ cd "$(dirname "$0")/../.."
 ballot='candidacy|rank|successor|by_command|yields|paths_down|backers'
 member='late|timely_ns|candidate_ns|reaches_ns|yields_ns|seen_to_begin|cut_ns|trial_ns'
 group='reaches|paths_down_ns|was_cut_off|began_demoted|successor_ns|joined|send_now'
-release='at_ns|reason'
 field='(->|\.)\w+(\[[^]]*\])*'
 assignment=' ?(([-+|&^]|<<|>>)?=( |$)|\+\+|--)'
 
 ! {
 	grep -noE "$field$assignment" kmod/rules/choice.c |
-		grep -vE "(>|\.)($ballot|$member|$group|$release)\W"
+		grep -vE "(>|\.)($ballot|$member|$group)\W"
 	grep -nE '&[][a-z_.>-]*(_ns|claims|holds|grant_us|shared)\b|\*(b|it|own) = \(' kmod/rules/choice.c
 	grep -nE 'hb_backing_(start|inherit|tell|hear|step)\(|mem(set|cpy)' kmod/rules/choice.c
 } | sed 's|^|kmod/rules/choice.c:|' | grep .

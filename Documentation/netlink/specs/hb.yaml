@@ -851,6 +851,36 @@ definitions:
         name: settings
         doc: It got settings with which it cannot hold.
   -
+    type: enum
+    name: release-reason
+    doc: Why a holder will let go of the addresses, and what it waits for.
+    entries:
+      -
+        name: none
+        doc: It keeps them.
+      -
+        name: command
+        doc: Somebody has asked for the move.
+      -
+        name: demoted
+        doc: It is demoted, and another candidate is not.
+      -
+        name: preempt
+        doc: A candidate has a better rank, and preempt-us has to pass.
+      -
+        name: failed-move
+        doc: |
+          A candidate has a better rank, but could not keep the addresses when
+          it last had them.
+      -
+        name: cut-off
+        doc: It is cut off, and waits until that is certain.
+      -
+        name: overload
+        doc: |
+          It looks cut off, but the last move for a cut has not helped, as if
+          the load of the addresses caused it.
+  -
     type: flags
     name: feature
     render-max: true
@@ -2560,6 +2590,21 @@ attribute-sets:
         type: u32
         enum: move-reason
         doc: Why that member has lost the addresses. Omitted if that is unknown.
+      -
+        name: release-reason
+        type: u32
+        enum: release-reason
+        doc: |
+          Why this node will let go of the addresses, unless something changes.
+          Only on the holder, and omitted if it keeps them.
+      -
+        name: release-in-ns
+        type: uint
+        doc: Time until then, in nanoseconds.
+      -
+        name: release-to
+        type: string
+        doc: The member that it will name as its successor, if it names one.
   -
     name: group-change
     subset-of: group
@@ -3332,6 +3377,9 @@ operations:
             - move-missed
             - former-holder
             - move-reason
+            - release-reason
+            - release-in-ns
+            - release-to
     -
       name: member-get
       doc: Read the members of all groups.

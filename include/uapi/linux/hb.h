@@ -591,6 +591,30 @@ enum hb_move_reason {
 };
 
 /**
+ * enum hb_release_reason - Why a holder will let go of the addresses, and what
+ *   it waits for.
+ * @HB_RELEASE_REASON_NONE: It keeps them.
+ * @HB_RELEASE_REASON_COMMAND: Somebody has asked for the move.
+ * @HB_RELEASE_REASON_DEMOTED: It is demoted, and another candidate is not.
+ * @HB_RELEASE_REASON_PREEMPT: A candidate has a better rank, and preempt-us
+ *   has to pass.
+ * @HB_RELEASE_REASON_FAILED_MOVE: A candidate has a better rank, but could not
+ *   keep the addresses when it last had them.
+ * @HB_RELEASE_REASON_CUT_OFF: It is cut off, and waits until that is certain.
+ * @HB_RELEASE_REASON_OVERLOAD: It looks cut off, but the last move for a cut
+ *   has not helped, as if the load of the addresses caused it.
+ */
+enum hb_release_reason {
+	HB_RELEASE_REASON_NONE,
+	HB_RELEASE_REASON_COMMAND,
+	HB_RELEASE_REASON_DEMOTED,
+	HB_RELEASE_REASON_PREEMPT,
+	HB_RELEASE_REASON_FAILED_MOVE,
+	HB_RELEASE_REASON_CUT_OFF,
+	HB_RELEASE_REASON_OVERLOAD,
+};
+
+/**
  * enum hb_feature - What a module can do. If an operation, an attribute or a
  *   value of a request needs a feature other than base, its description names
  *   it.
@@ -987,6 +1011,9 @@ enum {
 	HB_A_GROUP_MOVE_MISSED,
 	HB_A_GROUP_FORMER_HOLDER,
 	HB_A_GROUP_MOVE_REASON,
+	HB_A_GROUP_RELEASE_REASON,
+	HB_A_GROUP_RELEASE_IN_NS,
+	HB_A_GROUP_RELEASE_TO,
 
 	__HB_A_GROUP_MAX,
 	HB_A_GROUP_MAX = (__HB_A_GROUP_MAX - 1)

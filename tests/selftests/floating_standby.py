@@ -1,0 +1,57 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: GPL-2.0
+#
+# A healthy standby takes over, whatever has happened before. If hb waits, it says why.
+
+import sys
+import time
+
+from nodes import check, wait_for
+from subnet import check_within, group, main, says, will_say
+
+
+def test_each_real_cut_moves_the_address(net):
+    net.add_network()
+    n1, n2, _ = net.start()
+    for holder, standby in (n1, n2), (n2, n1), (n1, n2):
+        time.sleep(3)
+        with net.unplugged(holder):
+            check_within("the move", net.settles_on(standby), 500)
+            time.sleep(4)
+
+
+def test_a_holder_says_why_it_keeps_the_address(net):
+    """The first cut ends as soon as the holder lets go, as an overload does."""
+    net.add_network()
+    n1, n2, n3 = net.start()
+    time.sleep(2)
+    with net.unplugged(n1):
+        net.settles_on(n2)
+    time.sleep(3)
+    with net.unplugged(n2):
+        for words, code in ("check", 2), ("group", 0):
+            will_say(n2, words, code, "n2 is cut off or overloaded, and lets go only in ")
+        says(n3, "check", 2, "its own check says whether it lets go")
+        time.sleep(3)
+        told = group(n2)
+        check("the reason", (told["release-reason"], told.get("release-to")), ("overload", None))
+        assert 40e9 < told["release-in-ns"] < 60e9, told
+        says(n3, "move web n1", 0, "")
+        net.settles_on(n1)
+    assert "release-reason" not in group(n1)
+
+
+def test_a_holder_says_when_it_hands_over(net):
+    n1, n2, n3 = net.start(Preempt="3s")
+    for words in "because of Preempt", "because that node failed when it last held":
+        with net.unplugged(n1):
+            net.settles_on(n2)
+        wait_for("the return", lambda: group(n2).get("release-to") == "n1")
+        says(n2, "group", 0, words)
+        will_say(n2, "check", 0, "the holder n2 hands over to n1 ")
+        if "Preempt" in words:
+            net.settles_on(n1)
+    says(n3, "move web n1", 0, "")
+
+
+sys.exit(main(globals()))
