@@ -311,7 +311,8 @@ void hb_backing_time(struct hb_backing *b, u8 member, u32 hold_us,
  * @interval_us: interval of the heartbeats
  * @multiplier: a lease is to survive one lost heartbeat less than this
  *
- * Return: true if this member backs that one, with too short a lease to wait.
+ * Return: true if this member backs that one, and the lease is too short to
+ * wait. It can be short for the settings, or for the measured round trip.
  */
 bool hb_backing_is_urgent(const struct hb_backing *b, u8 member,
 			  u32 interval_us, u8 multiplier);

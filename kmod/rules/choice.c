@@ -54,7 +54,10 @@ bool hb_backing_is_urgent(const struct hb_backing *b, u8 member,
 {
 	u64 usual_us = (multiplier + 2ULL) * interval_us;
 
-	return b->backs == member && hb_backing_grant_us(b, member) < usual_us;
+	if (b->backs != member)
+		return false;
+	return b->member[member].late ||
+	       hb_backing_grant_us(b, member) < usual_us;
 }
 
 /* Would the backings of a member follow each other without gaps? */

@@ -7,7 +7,7 @@ import sys
 import time
 
 from nodes import check, wait_for
-from subnet import check_within, group, main, says, will_say
+from subnet import check_within, distant, group, main, says, will_say
 
 
 def test_each_real_cut_moves_the_address(net):
@@ -52,6 +52,19 @@ def test_a_holder_says_when_it_hands_over(net):
         if "Preempt" in words:
             net.settles_on(n1)
     says(n3, "move web n1", 0, "")
+
+
+def test_a_distant_standby_keeps_its_lease(net):
+    """The round trip and one interval fit into the lease of 250 ms, but two intervals do not."""
+    n1, n2, _ = net.start()
+    with distant(n2, 185):
+        time.sleep(2)
+        with net.unplugged(n1):
+            net.settles_on(n2)
+            time.sleep(2)
+            net.tally()
+            time.sleep(5)
+            check_within("the longest gap", net.tally().outage_ms, 0)
 
 
 sys.exit(main(globals()))
