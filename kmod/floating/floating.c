@@ -246,6 +246,20 @@ void hb_floating_free(struct hb_floating *f)
 	kvfree_rcu(f, rcu);
 }
 
+/* Nothing has checked the new members of a node whose gate is lifted. So it
+ * waits as after a boot, until the leases of the old list have ended.
+ */
+static void hb_floating_inherit_rules(struct hb_floating *f,
+				      const struct hb_floating *old)
+{
+	u64 now = ktime_get_raw_ns();
+
+	hb_backing_inherit(&f->b, &old->b, now);
+	if (hb_gate_is_lifted(&old->gate) &&
+	    hb_backing_own(&f->b)->members != hb_backing_own(&old->b)->members)
+		hb_backing_start(&f->b, get_random_u64(), now);
+}
+
 /* ORDER: no address is without a gate, and the old gate is closed before the
  * new settings can release the lease.
  */
@@ -261,7 +275,7 @@ static void hb_floating_inherit(struct hb_floating *f, struct hb_floating *old)
 	atomic64_set(&f->gate.lifted_ns, atomic64_read(&old->gate.lifted_ns));
 	f->device_candidacy = old->device_candidacy;
 	atomic64_add(atomic64_read(&old->gate.drops), &f->gate.drops);
-	hb_backing_inherit(&f->b, &old->b, ktime_get_raw_ns());
+	hb_floating_inherit_rules(f, old);
 	atomic64_xchg(&f->gate.until_ns, f->b.lease_ns);
 	if (f->b.holder == HB_NOBODY)
 		hb_move_forget(old);

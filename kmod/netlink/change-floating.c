@@ -196,6 +196,9 @@ static int hb_change_check_step(const struct hb_change *c,
 
 	if (!old || old->installer.dry_run || c->force)
 		return 0;
+	/* Its promises have ended, so it starts anew, as at a boot. */
+	if (hb_gate_is_lifted(&old->gate))
+		return 0;
 	spin_lock_bh(&old->lock);
 	err = hb_backing_check(&f->b, &old->b, ktime_get_raw_ns());
 	spin_unlock_bh(&old->lock);

@@ -7,7 +7,7 @@ import sys
 import time
 
 from nodes import check, wait_for
-from subnet import check_within, distant, group, main, says, will_say
+from subnet import check_within, distant, group, main, says, will_say, with_nodes
 
 
 def test_each_real_cut_moves_the_address(net):
@@ -65,6 +65,45 @@ def test_a_distant_standby_keeps_its_lease(net):
             net.tally()
             time.sleep(5)
             check_within("the longest gap", net.tally().outage_ms, 0)
+
+
+def stop(*nodes):
+    for node in nodes:
+        check(f"the stop of {node.name}", node.hbctl("leave")[0], 0)
+
+
+def waits(node):
+    return next(member["waits"] for member in node.ynl.dump("member-get", {})
+                if member["name"] == node.name)
+
+
+@with_nodes(5)
+def test_stopped_nodes_start_with_any_members(net):
+    n1, n2, n3, n4, n5 = net.start()
+    for members in (n1, n2, n3, n4), (n1, n2, n3), (n1, n2, n3, n4, n5), (n1, n2, n5):
+        stop(*reversed(net.nodes))
+        time.sleep(6.5)
+        net.write(Nodes=" ".join(node.name for node in members))
+        net.apply(n1)
+        assert waits(n1), "it does not wait as after a boot"
+        net.apply(*members[1:])
+        net.settles_on(n1)
+
+
+@with_nodes(4)
+def test_a_stopped_node_has_missed_a_new_member(net):
+    n1, n2, n3, n4 = net.start()
+    stop(n2)
+    net.write(Nodes="n1 n2 n3 n4")
+    says(n2, f"apply {net.file}", 1, "the members cannot change")
+    net.apply(n4)
+    time.sleep(6.5)
+    net.apply(n1, n3, n2)
+    will_say(n1, "ok-to-stop", 0, "ok to stop")
+    stop(n2)
+    time.sleep(6.5)
+    net.apply(n2)
+    assert not waits(n2), "it waits, although the members are the same"
 
 
 sys.exit(main(globals()))
