@@ -24,6 +24,12 @@ static int refusal_explain(struct hb *hb, const struct hb_rec *group,
 			       HB_TEXT(name), HB_TEXT(node));
 	if (hb_error(hb->conn)->code != EAGAIN)
 		return hb_request_fail(hb->conn, "move", name);
+	if (member &&
+	    hb_uint(member, HB_A_MEMBER_CANDIDACY) == HB_CANDIDACY_IN_USE)
+		return hb_fail(HB_EXIT_KERNEL,
+			       "the addresses stay, because %s %s. %s",
+			       HB_TEXT(node), HB_CANDIDACY(group, member),
+			       HB_FMT(hb_in_use_text, member));
 	if (member)
 		return hb_fail(HB_EXIT_KERNEL,
 			       "the addresses stay, because %s %s",
@@ -69,7 +75,34 @@ static int holder_await(struct hb *hb, const struct hb_rec *group,
 	return 0;
 }
 
-/* GROUP [NODE] */
+/* Only the node itself can ignore what it hears on its network. */
+static int force_check(struct hb *hb, const char *node)
+{
+	int code;
+
+	if (!node)
+		return hb_fail(HB_EXIT_USAGE,
+			       "--force needs the name of this node as the new holder");
+	code = hb_read(hb, HB_NODE, "move", NULL);
+	if (!code && strcmp(node, hb_str(hb->node.v[0], HB_A_NODE_NAME)) != 0)
+		return hb_fail(HB_EXIT_USAGE,
+			       "--force works only on the new holder, so run this command on %s",
+			       HB_TEXT(node));
+	return code;
+}
+
+static int move_send(struct hb *hb, const char *group, const char *node)
+{
+	if (!(hb->opts.given & HB_OPT_FORCE))
+		return hb_move_addresses(hb->conn, group, node);
+	hb_request(hb->conn, HB_CMD_ADDRESS_MOVE);
+	hb_put_str(hb->conn, HB_A_GROUP_NAME, group);
+	hb_put_str(hb->conn, HB_A_GROUP_HOLDER, node);
+	hb_put_flag(hb->conn, HB_A_GROUP_FORCE);
+	return hb_send(hb->conn, NULL);
+}
+
+/* GROUP [NODE [--force]] */
 int hb_move(struct hb *hb, int argc, char **argv)
 {
 	int code = hb_read(hb, HB_GROUPS, "move", NULL);
@@ -84,9 +117,13 @@ int hb_move(struct hb *hb, int argc, char **argv)
 	if (!group->tb[HB_A_GROUP_ADDRESS])
 		return hb_fail(HB_EXIT_NOSUCH, "group %s has no Address",
 			       HB_TEXT(argv[0]));
+	if (hb->opts.given & HB_OPT_FORCE)
+		code = force_check(hb, node);
+	if (code)
+		return code;
 	if (hb_subscribe(hb->conn, HB_NOW))
 		return hb_request_fail(hb->conn, "move", NULL);
-	if (hb_move_addresses(hb->conn, argv[0], node))
+	if (move_send(hb, argv[0], node))
 		return hb_lost_members_hint(hb,
 					    refusal_explain(hb, group, node));
 	return holder_await(hb, group, node);

@@ -122,6 +122,8 @@ const char *hb_candidacy_text(const struct hb_rec *group,
 			      const struct hb_rec *member, char *buf,
 			      size_t size);
 #define HB_CANDIDACY(group, member)	HB_FMT(hb_candidacy_text, group, member)
+/* What to do about a member that finds an address on another machine */
+const char *hb_in_use_text(const struct hb_rec *member, char *buf, size_t size);
 /* The name of the service of the group */
 const char *hb_service_text(const struct hb_rec *group, char *buf, size_t size);
 /* As in "only 1 of 3 members of group web is heard" */

@@ -61,6 +61,11 @@ const char *hb_candidacy_text(const struct hb_rec *group,
 	if (!strcmp(hb_str(group, HB_A_GROUP_HOLDER),
 		    hb_str(member, HB_A_MEMBER_NAME)))
 		return "is the holder";
+	if (member->tb[HB_A_MEMBER_IN_USE_BY] &&
+	    !hb_uint(member, HB_A_MEMBER_WAITS))
+		return hb_fmt_printf(buf, size, "%s, with the MAC address %s",
+				     candidacy_words(member),
+				     HB_ATTR(member, HB_A_MEMBER_IN_USE_BY));
 	if (hb_uint(member, HB_A_MEMBER_CANDIDACY) != HB_CANDIDACY_CANDIDATE)
 		return candidacy_words(member);
 	switch (hb_demotion_of(member)) {
@@ -74,6 +79,15 @@ const char *hb_candidacy_text(const struct hb_rec *group,
 	default:
 		return candidacy_words(member);
 	}
+}
+
+const char *hb_in_use_text(const struct hb_rec *member, char *buf, size_t size)
+{
+	const char *node = HB_ATTR(member, HB_A_MEMBER_NAME);
+
+	return hb_fmt_printf(buf, size,
+			     "Remove the address from that machine. If only a switch answers from its cache, run 'hbctl move %s %s --force' on %s.",
+			     HB_ATTR(member, HB_A_MEMBER_GROUP), node, node);
 }
 
 /* Only the file of another member may name one. */

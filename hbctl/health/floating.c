@@ -40,6 +40,27 @@ void hb_holder_print(FILE *fp, const char *indent, const struct hb_forecast *f)
 			HB_ATTR(f->group, HB_A_GROUP_HOLDER), release);
 }
 
+static const char *vacancy_remedy(const struct hb_groups *groups,
+				  const struct hb_rec *group, char *buf,
+				  size_t size)
+{
+	struct hb_rec **member;
+
+	if (hb_group_lacks_most(group, groups))
+		return LOST;
+	/* A node that hears no quorum may only have found the real holder. */
+	if (hb_group_heard(group, groups) < hb_uint(group, HB_A_GROUP_QUORUM) &&
+	    !hb_uint(group, HB_A_GROUP_ALLOW_SPLIT_BRAIN))
+		return SEE;
+	hb_for_each(member, groups->members.v, groups->members.n)
+		if (hb_member_is_in(*member, hb_str(group, HB_A_GROUP_NAME)) &&
+		    hb_uint(*member, HB_A_MEMBER_CANDIDACY) ==
+		    HB_CANDIDACY_IN_USE &&
+		    !hb_uint(*member, HB_A_MEMBER_WAITS))
+			return hb_in_use_text(*member, buf, size);
+	return SEE;
+}
+
 static void vacancy_add(struct hb_health *health, const struct hb_rec *group)
 {
 	const struct hb_rec *first = hb_nested(group, HB_A_GROUP_ADDRESS, NULL);
@@ -64,7 +85,7 @@ static void vacancy_add(struct hb_health *health, const struct hb_rec *group)
 	fclose(fp);
 	hb_symptom_add(health, hb_uint(group, HB_A_GROUP_ADDRESS_DRY_RUN) ?
 		       HB_WARNING : HB_CRITICAL, HB_PROBLEM_FLOATING, name,
-		       hb_group_lacks_most(group, health->groups) ? LOST : SEE,
+		       HB_FMT(vacancy_remedy, health->groups, group),
 		       "nobody holds %s of group %s, as far as this node knows%s",
 		       HB_FLOATING(&addr), name, (char *)hb_need(text));
 	free(text);

@@ -186,10 +186,10 @@ static const struct hb_names release_reason_names = {
 } };
 
 static const struct hb_names feature_names = {
-	"feature", 12, (const char *const[]){
+	"feature", 13, (const char *const[]){
 	"base", "networks", "fences", "peer-keys", "bfd", "extra-since",
 	"addresses", "removal", "forecast", "removal-events", "reclaim",
-	"lossy"
+	"lossy", "override"
 } };
 
 static const struct hb_set key_set = {
@@ -446,7 +446,7 @@ static const struct hb_set witness_set = {
 } };
 
 static const struct hb_set member_set = {
-	"member", 29, (const struct hb_attr[]){
+	"member", 30, (const struct hb_attr[]){
 	{ },
 	{ "name", HB_KIND_STRING },
 	{ "group", HB_KIND_STRING },
@@ -480,6 +480,7 @@ static const struct hb_set member_set = {
 	{ "yields", HB_KIND_BOOL, 4 },
 	{ "omits", HB_KIND_UINT },
 	{ "yields-since-ns", HB_KIND_NS },
+	{ "in-use-by", HB_KIND_MAC },
 } };
 
 static const struct hb_set address_set = {
@@ -497,7 +498,7 @@ static const struct hb_set address_set = {
 } };
 
 static const struct hb_set group_set = {
-	"group", 39, (const struct hb_attr[]){
+	"group", 40, (const struct hb_attr[]){
 	{ },
 	{ "name", HB_KIND_STRING },
 	{ "member", HB_KIND_LIST, .nest = &member_set },
@@ -557,6 +558,8 @@ static const struct hb_set group_set = {
 	{ "release-reason", HB_KIND_ENUM, 4, .names = &release_reason_names },
 	{ "release-in-ns", HB_KIND_NS },
 	{ "release-to", HB_KIND_STRING },
+	{ "force", HB_KIND_NONE,
+	  .needs = HB_FEATURE_OVERRIDE },
 } };
 
 static const struct hb_set groups_set = {

@@ -173,6 +173,21 @@ static bool hb_nl_put_ballot(struct sk_buff *skb, const struct hb_backer *it,
 	       hb_nl_put_readiness(skb, says, own, omits);
 }
 
+static bool hb_nl_put_in_use_by(struct sk_buff *skb, const struct hb_gate *gate)
+{
+	const struct hb_gate_address *each, *last = gate->address;
+	u8 mac[ETH_ALEN];
+
+	hb_for_each_address(each, gate) {
+		if (atomic64_read(&each->overheard_ns) >
+		    atomic64_read(&last->overheard_ns))
+			last = each;
+	}
+	u64_to_ether_addr(atomic64_read(&last->rival), mac);
+	return !is_zero_ether_addr(mac) &&
+	       nla_put(skb, HB_A_MEMBER_IN_USE_BY, sizeof(mac), mac);
+}
+
 bool hb_nl_put_backer(struct sk_buff *skb, struct hb_floating *f, u8 member)
 {
 	enum hb_candidacy candidacy;
@@ -184,6 +199,8 @@ bool hb_nl_put_backer(struct sk_buff *skb, struct hb_floating *f, u8 member)
 	       hb_nl_put_ballot(skb, &f->b.member[member],
 				hb_backing_own(&f->b));
 	spin_unlock_bh(&f->lock);
+	if (member == f->b.terms.self && candidacy == HB_CANDIDACY_IN_USE)
+		full |= hb_nl_put_in_use_by(skb, &f->gate);
 	return full ||
 	       hb_nl_put_unless_0(skb, HB_A_MEMBER_RANK,
 				  f->member[member].rank) ||
@@ -200,12 +217,37 @@ static int hb_nl_yield_locked(struct genl_info *info, struct hb_floating *f)
 	return 0;
 }
 
+/* A switch can answer from its cache, for a holder that has long stopped. */
+static int hb_nl_override_locked(struct genl_info *info, struct hb_floating *f)
+{
+	const struct nlattr *force = info->attrs[HB_A_GROUP_FORCE];
+	const struct nlattr *to = info->attrs[HB_A_GROUP_HOLDER];
+
+	if (!to || !hb_nl_is_name(to, f->member[f->b.terms.self].name) ||
+	    info->attrs[HB_A_GROUP_YIELDS])
+		return hb_nl_refuse(info->extack, force, -EINVAL,
+				    "only a move to this node can be forced");
+	if (!hb_backing_override(&f->b, ktime_get_raw_ns()))
+		return hb_nl_refuse(info->extack, force, -ENOTCONN,
+				    "this node could not hold anyway, because it is starting or has no quorum");
+	hb_floating_step_locked(f);
+	return 0;
+}
+
 static int hb_nl_move_locked(struct genl_info *info, struct hb_floating *f)
 {
 	const struct nlattr *name = info->attrs[HB_A_GROUP_NAME];
 	const struct nlattr *to = info->attrs[HB_A_GROUP_HOLDER];
+	bool vetoed = hb_backing_own(&f->b)->candidacy == HB_CANDIDACY_IN_USE;
 	u8 member = HB_NOBODY;
+	int err;
 
+	if (info->attrs[HB_A_GROUP_FORCE]) {
+		err = hb_nl_override_locked(info, f);
+		/* The leader is the only candidate, so it needs no move. */
+		if (err || (vetoed && f->b.terms.follows))
+			return err;
+	}
 	if (info->attrs[HB_A_GROUP_YIELDS])
 		return hb_nl_yield_locked(info, f);
 	if (f->b.terms.follows)

@@ -438,10 +438,11 @@ static const struct nla_policy hb_lease_recall_nl_policy[HB_A_GROUP_NAME + 1] = 
 };
 
 /* HB_CMD_ADDRESS_MOVE - do */
-static const struct nla_policy hb_address_move_nl_policy[HB_A_GROUP_YIELDS + 1] = {
+static const struct nla_policy hb_address_move_nl_policy[HB_A_GROUP_FORCE + 1] = {
 	[HB_A_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
 	[HB_A_GROUP_HOLDER] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
 	[HB_A_GROUP_YIELDS] = NLA_POLICY_MAX(NLA_U32, 1),
+	[HB_A_GROUP_FORCE] = { .type = NLA_FLAG, },
 };
 
 /* HB_CMD_LEADERSHIP_SET - do */
@@ -640,7 +641,7 @@ static const struct genl_split_ops hb_nl_ops[] = {
 		.cmd		= HB_CMD_ADDRESS_MOVE,
 		.doit		= hb_nl_address_move_doit,
 		.policy		= hb_address_move_nl_policy,
-		.maxattr	= HB_A_GROUP_YIELDS,
+		.maxattr	= HB_A_GROUP_FORCE,
 		.flags		= GENL_UNS_ADMIN_PERM | GENL_CMD_CAP_DO,
 	},
 	{

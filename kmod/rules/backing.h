@@ -163,7 +163,8 @@ struct hb_backing_terms {
  * @lease_ns: this node may answer for the addresses until this time
  * @holder: the holder as far as this member knows, or HB_NOBODY
  * @backs: the other member that gets backings, or HB_NOBODY
- * @joined: this member has known a holder, so the addresses are the group's
+ * @joined: the addresses are the group's, because this member has known a
+ *	holder, or because the operator says so
  * @send_now: the members should get a ballot at once; the caller clears this
  * @contested: another member may have held at the same time as this one; the
  *	caller clears this
@@ -359,6 +360,16 @@ enum hb_candidacy hb_backing_candidacy(const struct hb_backing *b, u8 member,
  * because it is demoted.
  */
 bool hb_backing_move(struct hb_backing *b, u8 member, u64 now);
+
+/**
+ * hb_backing_override() - ignore other machines that answer for an address
+ * @b: the group; hb_backing_step() must follow
+ * @now: the time
+ *
+ * Return: false if such a machine is not all that keeps this member from being
+ * a candidate. Nothing has changed then.
+ */
+bool hb_backing_override(struct hb_backing *b, u64 now);
 
 /**
  * hb_backing_lets_go() - when and why will this member let go?

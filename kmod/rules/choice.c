@@ -275,6 +275,16 @@ static enum hb_candidacy hb_choice_own_candidacy(const struct hb_backing *b,
 	return HB_CANDIDACY_CANDIDATE;
 }
 
+bool hb_backing_override(struct hb_backing *b, u64 now)
+{
+	if (hb_backing_own(b)->candidacy != HB_CANDIDACY_IN_USE)
+		return true;
+	b->joined = true;
+	if (hb_choice_own_candidacy(b, now) != HB_CANDIDACY_CANDIDATE)
+		b->joined = false;
+	return b->joined;
+}
+
 enum hb_candidacy hb_backing_candidacy(const struct hb_backing *b, u8 member,
 				       u64 now)
 {

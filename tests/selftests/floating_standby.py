@@ -7,7 +7,8 @@ import sys
 import time
 
 from nodes import check, wait_for
-from subnet import check_within, distant, group, main, says, will_say, with_nodes
+from subnet import (ADDRESS, candidacies, card, check_within, distant, group, has, inside, main,
+                    says, will_say, with_nodes)
 
 
 def test_each_real_cut_moves_the_address(net):
@@ -104,6 +105,31 @@ def test_a_stopped_node_has_missed_a_new_member(net):
     time.sleep(6.5)
     net.apply(n2)
     assert not waits(n2), "it waits, although the members are the same"
+
+
+def test_an_answer_from_a_cache_can_be_overridden(net):
+    """The switch suppresses ARP, and has the entry that EVPN would give it."""
+    n1, n2, n3 = net.start()
+    stale = card(1).hex(":")
+    net.switch.ip("link set port1 type bridge_slave neigh_suppress on")
+    inside(net.switch, "bridge", "fdb", "replace", stale, "dev", "port1", "master", "static")
+    net.switch.ip(f"neigh replace {ADDRESS} lladdr {stale} dev br0 nud noarp extern_learn")
+    stop(n2, n1, n3)
+    time.sleep(6.5)
+    net.apply(n2)
+    wait_for("the veto", lambda: candidacies(n2)["n2"] == "in-use")
+    says(n2, "move web n2 --force", 1, "because it is starting or has no quorum")
+    net.apply(n3)
+    time.sleep(15)
+    says(n2, "check", 2, f"n2 finds an address on another machine, with the MAC address {stale}")
+    for node in n2, n3:
+        says(node, "move web n2", 1, "run 'hbctl move web n2 --force' on n2")
+        says(node, "-j check", 2, "run 'hbctl move web n2 --force' on n2")
+    says(n3, "move web n2 --force", 2, "run this command on n2")
+    says(n2, "move web --force", 2, "--force needs the name of this node")
+    assert not has(n2)
+    says(n2, "move web n2 --force", 0, "")
+    net.settles_on(n2)
 
 
 sys.exit(main(globals()))

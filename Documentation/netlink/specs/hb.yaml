@@ -939,6 +939,9 @@ definitions:
       -
         name: lossy
         doc: A path says whether it loses many heartbeats.
+      -
+        name: override
+        doc: A move can be forced on a node that finds an address in use.
 
 attribute-sets:
   -
@@ -2303,6 +2306,15 @@ attribute-sets:
         name: yields-since-ns
         type: uint
         doc: Time for which this node has known it to yield, in nanoseconds.
+      -
+        name: in-use-by
+        type: binary
+        display-hint: mac
+        doc: |
+          The card that has last answered for an address. Only for this node,
+          and only with the candidacy in-use.
+        checks:
+          exact-len: 6
   -
     name: member-change
     subset-of: member
@@ -2605,6 +2617,12 @@ attribute-sets:
         name: release-to
         type: string
         doc: The member that it will name as its successor, if it names one.
+      -
+        name: force
+        type: flag
+        doc: |
+          This node is the new holder, and ignores another machine that answers
+          for an address. Needs the feature override.
   -
     name: group-change
     subset-of: group
@@ -3416,6 +3434,7 @@ operations:
             - yields
             - omits
             - yields-since-ns
+            - in-use-by
     -
       name: lease-new
       doc: |
@@ -3528,6 +3547,7 @@ operations:
             - name
             - holder
             - yields
+            - force
     -
       name: leadership-set
       doc: |

@@ -640,6 +640,8 @@ enum hb_release_reason {
  *   has already, and a node that has left neither silences nor deletes its
  *   addresses.
  * @HB_FEATURE_LOSSY: A path says whether it loses many heartbeats.
+ * @HB_FEATURE_OVERRIDE: A move can be forced on a node that finds an address
+ *   in use.
  */
 enum hb_feature {
 	HB_FEATURE_BASE = 1,
@@ -654,9 +656,10 @@ enum hb_feature {
 	HB_FEATURE_REMOVAL_EVENTS = 512,
 	HB_FEATURE_RECLAIM = 1024,
 	HB_FEATURE_LOSSY = 2048,
+	HB_FEATURE_OVERRIDE = 4096,
 
 	/* private: */
-	HB_FEATURE_MASK = 4095,
+	HB_FEATURE_MASK = 8191,
 };
 
 enum {
@@ -956,6 +959,7 @@ enum {
 	HB_A_MEMBER_YIELDS,
 	HB_A_MEMBER_OMITS,
 	HB_A_MEMBER_YIELDS_SINCE_NS,
+	HB_A_MEMBER_IN_USE_BY,
 
 	__HB_A_MEMBER_MAX,
 	HB_A_MEMBER_MAX = (__HB_A_MEMBER_MAX - 1)
@@ -1014,6 +1018,7 @@ enum {
 	HB_A_GROUP_RELEASE_REASON,
 	HB_A_GROUP_RELEASE_IN_NS,
 	HB_A_GROUP_RELEASE_TO,
+	HB_A_GROUP_FORCE,
 
 	__HB_A_GROUP_MAX,
 	HB_A_GROUP_MAX = (__HB_A_GROUP_MAX - 1)
