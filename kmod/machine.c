@@ -22,6 +22,7 @@
 #include "peer/peer.h"
 #include "path/index.h"
 #include "path/tx.h"
+#include "peer/maintenance.h"
 
 /* How long a reboot waits for the goodbyes */
 #define HB_MACHINE_GOODBYE_WAIT	(5 * HZ)
@@ -42,6 +43,7 @@ static void hb_machine_switch(struct hb_net *hn, bool asleep, u8 reason)
 static void hb_machine_sleep(struct hb_net *hn, unsigned long reason)
 {
 	hb_floating_stop_all(hn);
+	hb_maintenance_claim(hn, 0);
 	hb_machine_switch(hn, true, reason);
 }
 

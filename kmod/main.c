@@ -24,6 +24,7 @@
 #include "peer/vrf.h"
 #include "service/device.h"
 #include "cpu/timer.h"
+#include "peer/maintenance.h"
 
 unsigned int hb_net_id __read_mostly;
 
@@ -78,6 +79,7 @@ static void __net_exit hb_net_pre_exit(struct net *net)
 	mutex_lock(&hn->lock);
 	had_peers = !xa_empty(&hn->index);
 	hb_floating_stop_all(hn);
+	hb_maintenance_claim(hn, 0);
 	list_for_each_entry_safe(group, safe, &hn->groups, list) {
 		hb_lease_abandon(group);
 		hb_group_del(group, HB_EVENT_TYPE_REMOVED);

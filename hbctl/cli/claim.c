@@ -5,11 +5,13 @@
  * node gives such a sign, waits until the others have answered it, and asks
  * again. Of two nodes that do this at once, at least one sees the other's sign.
  *
- * The claim that stays is a maintenance, because that ends by itself, and also
- * counts in a group without addresses. But two candidates in maintenance would
- * leave their addresses without a holder. So the node first only yields.
+ * The claim that stays is a maintenance, because that ends by itself, drains
+ * the node, and also counts in a group without addresses. A claim that is
+ * refused should drain nothing, so the node first only yields.
+ *
+ * A module with the feature claims keeps the node a candidate meanwhile, and
+ * ends the claim with the goodbye. An older one gets an ordinary maintenance.
  */
-#include <poll.h>
 #include <signal.h>
 #include <string.h>
 #include <sys/param.h>
@@ -27,6 +29,8 @@
  * @hb: the command
  * @find: the question
  * @losses: its last answer
+ * @features: those of the module
+ * @signals: the signals that interrupt it
  * @yielded: the groups in which it has begun to yield
  * @n_yielded: their number
  */
@@ -34,6 +38,8 @@ struct claim {
 	struct hb *hb;
 	hb_losses_fn *find;
 	struct hb_symptoms *losses;
+	uint64_t features;
+	sigset_t signals;
 	char yielded[HB_GROUP_SPECS_MAX][HB_NAME_MAX + 1];
 	size_t n_yielded;
 };
@@ -67,14 +73,38 @@ static __u64 answer_ns(const struct hb *hb)
 	return 2 * ns;
 }
 
-/* Such a signal ends hbctl as soon as the claim has been taken back. */
-static bool is_interrupted(void)
+/* A signal that is blocked arrives even if it is ignored, as under nohup. */
+static void signals_find(sigset_t *set)
 {
-	sigset_t pending;
+	static const int signals[] = { SIGHUP, SIGINT, SIGQUIT, SIGTERM };
+	struct sigaction action;
 
-	return !sigpending(&pending) && (sigismember(&pending, SIGINT) ||
-					 sigismember(&pending, SIGTERM) ||
-					 sigismember(&pending, SIGHUP));
+	sigemptyset(set);
+	for (size_t i = 0; i < ARRAY_SIZE(signals); i++)
+		if (!sigaction(signals[i], NULL, &action) &&
+		    action.sa_handler != SIG_IGN)
+			sigaddset(set, signals[i]);
+}
+
+/* Returns false after a signal. That signal stays pending, and ends hbctl as
+ * soon as the claim has been taken back.
+ */
+static bool answers_await(const struct claim *c, __u64 ns)
+{
+	__u64 deadline = hb_deadline(ns);
+	struct timespec left;
+	int ms, number;
+
+	do {
+		ms = hb_time_left(deadline);
+		left = (struct timespec){ ms / 1000, ms % 1000 * 1000000L };
+		number = sigtimedwait(&c->signals, NULL, &left);
+		if (number > 0) {
+			raise(number);
+			return false;
+		}
+	} while (ms);
+	return true;
 }
 
 /* The question counts on no member that is not up. */
@@ -85,8 +115,7 @@ static int sign_confirm(struct claim *c)
 	struct hb_rec **member;
 	int code;
 
-	poll(NULL, 0, (int)(ns / NS_PER_MS + 1));
-	if (is_interrupted())
+	if (!answers_await(c, ns + NS_PER_MS))
 		return hb_fail(HB_EXIT_KERNEL, "ok-to-stop was interrupted");
 	code = c->find(c->hb, c->losses);
 	hb_for_each(member, c->hb->groups.members.v, c->hb->groups.members.n) {
@@ -106,14 +135,12 @@ static int sign_confirm(struct claim *c)
 static int yields_begin(struct claim *c)
 {
 	const struct hb_list *groups = &c->hb->groups.list;
-	struct hb_module module;
 	struct hb_rec **group;
 	bool signs = false;
 	const char *name;
 	int code;
 
-	if (hb_module_read(c->hb->conn, &module) ||
-	    !(module.features & HB_FEATURE_FORECAST))
+	if (!(c->features & HB_FEATURE_FORECAST))
 		return 0;
 	hb_for_each(group, groups->v, groups->n) {
 		name = hb_str(*group, HB_A_GROUP_NAME);
@@ -131,27 +158,32 @@ static int yields_begin(struct claim *c)
 	return signs ? sign_confirm(c) : 0;
 }
 
-static int maintenance_set(struct hb *hb, __u64 us)
+static int maintenance_set(struct hb *hb, unsigned int attr, __u64 us)
 {
 	hb_request(hb->conn, HB_CMD_NODE_SET);
-	hb_put_uint(hb->conn, HB_A_NODE_MAINTENANCE_US, us);
+	hb_put_uint(hb->conn, attr, us);
 	return hb_ask(hb, NULL, "ok-to-stop", NULL);
 }
 
 /* A maintenance of the operator never gets shorter. */
 static int maintenance_begin(struct claim *c)
 {
-	__u64 had_us = hb_uint(c->hb->node.v[0], HB_A_NODE_MAINTENANCE_US);
+	const struct hb_rec *node = c->hb->node.v[0];
+	unsigned int attr = HB_A_NODE_MAINTENANCE_US;
+	__u64 had_us;
 	int code;
 
-	if (had_us >= CLAIM_US)
+	if (hb_uint(node, HB_A_NODE_MAINTENANCE_US) >= CLAIM_US)
 		return sign_confirm(c);
-	code = maintenance_set(c->hb, CLAIM_US);
+	if (c->features & HB_FEATURE_CLAIMS)
+		attr = HB_A_NODE_CLAIM_US;
+	had_us = hb_uint(node, attr);
+	code = maintenance_set(c->hb, attr, CLAIM_US);
 	if (code)
 		return code;
 	code = sign_confirm(c);
 	if (code || c->losses->n)
-		maintenance_set(c->hb, had_us);
+		maintenance_set(c->hb, attr, had_us);
 	return code;
 }
 
@@ -162,6 +194,9 @@ int hb_claim(struct hb *hb, hb_losses_fn *find, struct hb_symptoms *losses)
 	sigset_t all, before;
 	int code;
 
+	if (hb_get_features(hb->conn, &c.features))
+		return hb_request_fail(hb->conn, "ok-to-stop", NULL);
+	signals_find(&c.signals);
 	sigfillset(&all);
 	sigprocmask(SIG_BLOCK, &all, &before);
 	code = yields_begin(&c);

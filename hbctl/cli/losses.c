@@ -60,6 +60,19 @@ static void useless_move_foresee(struct hb_symptoms *losses,
 			HB_FMT(hb_service_text, f->group));
 }
 
+/* People begin a maintenance to silence alerts, and then lack a standby. */
+static void abstention_foresee(struct hb_symptoms *losses,
+			       const struct hb_forecast *f)
+{
+	if (f->self == HB_NO_MEMBER ||
+	    !hb_uint(f->v[f->self].rec, HB_A_MEMBER_RANK))
+		return;
+	hb_symptoms_add(losses, HB_WARNING, HB_PROBLEM_FLOATING, "", "",
+			"during the maintenance, this node will not take over %s of group %s, even if no other node can",
+			HB_FMT(hb_addresses_text, f->group),
+			HB_ATTR(f->group, HB_A_GROUP_NAME));
+}
+
 static void group_foresee(struct hb_symptoms *losses, struct hb_forecast *f,
 			  enum hb_step step, const char *name)
 {
@@ -110,6 +123,8 @@ struct hb_symptoms hb_losses_foresee(struct hb *hb, enum hb_step step,
 			continue;
 		hb_forecast_of(hb, *group, &f);
 		group_foresee(&losses, &f, step, name);
+		if (step == HB_STEP_MAINTENANCE)
+			abstention_foresee(&losses, &f);
 	}
 	hb_forget(hb);
 	return losses;

@@ -20,8 +20,6 @@
 #define POLL_MS	200
 /* Two nodes that have spoilt each other's claim try again at other times. */
 #define BACK_OFF_MS	2000
-#define CLAIM_ENDS \
-	"A reboot or 'hbctl node maintenance end' ends it sooner."
 #define NOT_COVERED \
 	"This answer covers neither the replication of a database nor etcd's own quorum."
 
@@ -46,13 +44,17 @@ static __u64 may_stop(const struct hb *hb, const struct hb_forecast *f)
 }
 
 /* The caller frees the result. */
-static char *why_stopping(const struct hb_forecast *f, __u64 away)
+static char *why_stopping(const struct hb *hb, const struct hb_forecast *f,
+			  __u64 away)
 {
 	int i = __builtin_ctzll(away);
+	const struct hb_rec *peer;
 
+	peer = hb_list_find(&hb->peers, HB_A_PEER_NAME,
+			    hb_str(f->v[i].rec, HB_A_MEMBER_NAME));
 	return hb_printed("%s is %s", HB_NAME_OF(f, i),
-			  hb_uint(f->v[i].rec, HB_A_MEMBER_YIELDS) ?
-			  "about to stop" : "in maintenance");
+			  hb_maintenance_covers(peer) ? "in maintenance" :
+							"about to stop");
 }
 
 /* In the ballot, a yield hides whether an optional service is up. */
@@ -86,7 +88,7 @@ static void addresses_foresee(const struct hb *hb, struct hb_symptoms *losses,
 	if (next != HB_NO_MEMBER)
 		return;
 	if (hb_forecast_holder(f, self) != HB_NO_MEMBER)
-		why = why_stopping(f, away);
+		why = why_stopping(hb, f, away);
 	else
 		why = hb_forecast_why(f, self, NULL);
 	loss_add(losses, f, "nobody would hold %s, because %s",
@@ -94,7 +96,7 @@ static void addresses_foresee(const struct hb *hb, struct hb_symptoms *losses,
 	free(why);
 }
 
-static void quorum_foresee(struct hb_symptoms *losses,
+static void quorum_foresee(const struct hb *hb, struct hb_symptoms *losses,
 			   const struct hb_forecast *f, __u64 away)
 {
 	__u64 self = HB_MEMBER(f->self);
@@ -103,7 +105,7 @@ static void quorum_foresee(struct hb_symptoms *losses,
 	if (hb_forecast_votes(f, self | away) >= f->quorum)
 		return;
 	if (hb_forecast_votes(f, self) >= f->quorum)
-		why = why_stopping(f, away);
+		why = why_stopping(hb, f, away);
 	else
 		why = hb_forecast_why_no_votes(f, self);
 	loss_add(losses, f, "the quorum would end, because %s", why);
@@ -200,7 +202,7 @@ static int losses_find(struct hb *hb, struct hb_symptoms *losses)
 		if (hb_group_floats(*group))
 			addresses_foresee(hb, losses, &f, may_stop(hb, &f));
 		if (hb_group_needs_votes(&f))
-			quorum_foresee(losses, &f, may_stop(hb, &f));
+			quorum_foresee(hb, losses, &f, may_stop(hb, &f));
 		leases_foresee(losses, &f);
 		unknown_leader_foresee(losses, &f);
 	}
@@ -239,6 +241,16 @@ static bool has_fence(const struct hb *hb)
 	return false;
 }
 
+static void claim_print(const struct hb_rec *node)
+{
+	printf("The claim is a maintenance, which lasts for %s. A crash meanwhile counts as planned, and raises no alarm.\n",
+	       HB_ATTR(node, HB_A_NODE_MAINTENANCE_US));
+	if (node->tb[HB_A_NODE_CLAIM_US])
+		puts("A reboot, a stop of hb or 'hbctl node maintenance end' ends it sooner.");
+	else
+		puts("This node will take over no floating address until then. A reboot or 'hbctl node maintenance end' ends it sooner.");
+}
+
 static void text_print(const struct hb *hb, const struct hb_symptoms *losses,
 		       bool claimed)
 {
@@ -248,9 +260,7 @@ static void text_print(const struct hb *hb, const struct hb_symptoms *losses,
 	hb_for_each_symptom(loss, losses)
 		printf("  group %s: %s\n", loss->subject, loss->what);
 	if (claimed)
-		printf("The claim is a maintenance, which lasts for %s. %s\n",
-		       HB_ATTR(hb->node.v[0], HB_A_NODE_MAINTENANCE_US),
-		       CLAIM_ENDS);
+		claim_print(hb->node.v[0]);
 	if (has_fence(hb))
 		puts(NOT_COVERED);
 }

@@ -136,6 +136,17 @@ static bool has_yield_symptom(const struct hb_health *health, const char *name)
 	return false;
 }
 
+/* A claim to stop is a maintenance with a yield, and both end together. */
+static bool has_maintenance(const struct hb_health *health,
+			    const struct hb_rec *member)
+{
+	const struct hb_rec *peer = peer_of(health, member);
+
+	if (is_self(health, member))
+		return is_in_maintenance(health);
+	return peer && hb_maintenance_covers(peer);
+}
+
 /* A yield has no end, but it blocks ok-to-stop on the others, and Preempt. */
 void hb_yields_examine(struct hb_health *health)
 {
@@ -148,6 +159,7 @@ void hb_yields_examine(struct hb_health *health)
 		__u64 ns = hb_uint(*member, HB_A_MEMBER_YIELDS_SINCE_NS);
 
 		if (!hb_uint(*member, HB_A_MEMBER_YIELDS) ||
+		    has_maintenance(health, *member) ||
 		    has_yield_symptom(health, name))
 			continue;
 		snprintf(how, sizeof(how),

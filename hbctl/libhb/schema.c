@@ -186,10 +186,10 @@ static const struct hb_names release_reason_names = {
 } };
 
 static const struct hb_names feature_names = {
-	"feature", 13, (const char *const[]){
+	"feature", 14, (const char *const[]){
 	"base", "networks", "fences", "peer-keys", "bfd", "extra-since",
 	"addresses", "removal", "forecast", "removal-events", "reclaim",
-	"lossy", "override"
+	"lossy", "override", "claims"
 } };
 
 static const struct hb_set key_set = {
@@ -225,7 +225,7 @@ static const struct hb_set bfd_key_set = {
 } };
 
 static const struct hb_set node_set = {
-	"node", 15, (const struct hb_attr[]){
+	"node", 16, (const struct hb_attr[]){
 	{ },
 	{ "name", HB_KIND_STRING },
 	{ "port", HB_KIND_UINT, 2 },
@@ -245,6 +245,8 @@ static const struct hb_set node_set = {
 	  .needs = HB_FEATURE_PEER_KEYS },
 	{ "bfd-key", HB_KIND_NEST,
 	  .needs = HB_FEATURE_BFD, .nest = &bfd_key_set },
+	{ "claim-us", HB_KIND_US,
+	  .needs = HB_FEATURE_CLAIMS },
 } };
 
 static const struct hb_set lateness_set = {

@@ -74,6 +74,7 @@ static void hb_floating_tell_installer(struct hb_floating *f, bool moved)
 void hb_floating_step_locked(struct hb_floating *f)
 {
 	u64 maintenance = atomic64_read(&f->hn->maintenance_ns);
+	u64 abstains = atomic64_read(&f->hn->abstains_ns);
 	u64 now = ktime_get_raw_ns(), mono = ktime_get_ns(), next;
 	bool moved, serves, was_open = now < f->b.lease_ns;
 	u8 was = f->b.holder;
@@ -82,8 +83,11 @@ void hb_floating_step_locked(struct hb_floating *f)
 	if (f->dead)
 		return;
 	serves = hb_floating_serves(f);
-	f->b.machine_candidacy = hb_floating_candidacy(f, mono < maintenance,
+	f->b.machine_candidacy = hb_floating_candidacy(f, mono < abstains,
 						       serves);
+	/* A claim only puts this node last, so it holds if nobody else can. */
+	f->b.yields = f->yields ||
+		      (abstains < maintenance && mono < maintenance);
 	f->b.demoted = !serves && f->service_optional;
 	f->b.overheard_ns = atomic64_read(&f->gate.overheard_ns);
 	next = hb_backing_step(&f->b, now);
@@ -96,6 +100,8 @@ void hb_floating_step_locked(struct hb_floating *f)
 	hb_floating_tell_installer(f, moved);
 	if (next != U64_MAX)
 		next = hb_fence_alarm_ns(next);
+	if (mono < abstains)
+		next = min(next, abstains);
 	if (mono < maintenance)
 		next = min(next, maintenance);
 	hb_floating_arm(f, f->b.send_now ? mono : next);
@@ -271,6 +277,7 @@ static void hb_floating_inherit(struct hb_floating *f, struct hb_floating *old)
 	spin_lock_bh(&old->lock);
 	old->dead = true;
 	f->stopped = old->stopped;
+	f->yields = old->yields;
 	f->installer.left = old->installer.left;
 	atomic64_set(&f->gate.lifted_ns, atomic64_read(&old->gate.lifted_ns));
 	f->device_candidacy = old->device_candidacy;
@@ -341,7 +348,7 @@ void hb_floating_stop(struct hb_floating *f, bool stopped)
 	spin_lock_bh(&f->lock);
 	f->stopped = stopped;
 	if (stopped)
-		f->b.yields = false;
+		f->yields = false;
 	hb_floating_step_locked(f);
 	spin_unlock_bh(&f->lock);
 }

@@ -165,6 +165,7 @@ int hb_change_node(struct hb_change *c, const struct hb_nl_attrs *attrs)
 		c->id = hb_auth_node_id(c->name);
 	}
 	c->maintenance = attrs->tb[HB_A_NODE_MAINTENANCE_US];
+	c->claim = attrs->tb[HB_A_NODE_CLAIM_US];
 	err = hb_nl_parse_keys(attrs, HB_A_NODE_KEY,
 			       attrs->tb[HB_A_NODE_KEY_SEND], &change) ?:
 	      hb_change_secrets(c, attrs, &change) ?:
@@ -222,8 +223,8 @@ void hb_change_use_node(struct hb_change *c)
 	else if (c->rename)
 		hb_change_use_name(c);
 	if (c->maintenance)
-		atomic64_set(&hn->maintenance_ns,
-			     hb_maintenance_until(nla_get_uint(c->maintenance),
-						  ktime_get_ns()));
+		hb_maintenance_set_own(hn, nla_get_uint(c->maintenance));
+	if (c->claim)
+		hb_maintenance_claim(hn, nla_get_uint(c->claim));
 	hn->secrets = c->secrets;
 }

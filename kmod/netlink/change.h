@@ -73,6 +73,7 @@ struct hb_peer_next {
  * @keys: where the request names a key of the node, or NULL
  * @socks: open if the port changes
  * @maintenance: of the node, or NULL
+ * @claim: its claim to stop, or NULL
  * @services: the new list of services, or NULL
  * @has_groups: @groups replaces the groups of the node
  * @group: name of the only group that @groups replaces, or NULL
@@ -94,6 +95,7 @@ struct hb_change {
 	const struct nlattr *keys;
 	struct hb_socks socks;
 	const struct nlattr *maintenance;
+	const struct nlattr *claim;
 	struct hb_services_next *services;
 	bool has_groups;
 	const char *group;

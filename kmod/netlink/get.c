@@ -4,6 +4,7 @@
 
 #include "netlink/netlink.h"
 #include "node/family.h"
+#include "peer/maintenance.h"
 
 static int hb_nl_put_node_qos(struct sk_buff *skb, struct hb_net *hn)
 {
@@ -127,6 +128,8 @@ static int hb_nl_put_node(struct sk_buff *skb, struct hb_net *hn,
 		return 0;
 	if (hb_nl_put_maintenance(skb, HB_A_NODE_MAINTENANCE_US,
 				  atomic64_read(&hn->maintenance_ns)) ||
+	    hb_nl_put_maintenance(skb, HB_A_NODE_CLAIM_US,
+				  hb_maintenance_claim_ns(hn)) ||
 	    nla_put_string(skb, HB_A_NODE_NAME, hn->name) ||
 	    nla_put_u16(skb, HB_A_NODE_PORT, hn->port) ||
 	    nla_put_uint(skb, HB_A_NODE_KEYS_SET, hn->secrets.set) ||

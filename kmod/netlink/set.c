@@ -10,6 +10,7 @@
 #include "node/family.h"
 #include "node/services.h"
 #include "peer/engine.h"
+#include "peer/maintenance.h"
 #include "peer/native.h"
 #include "peer/vrf.h"
 
@@ -63,8 +64,10 @@ static void hb_nl_switch_all(struct hb_net *hn, bool enabled, u8 reason,
 	if (!enabled && hb_leases_need_node(hn))
 		NL_SET_ERR_MSG(extack,
 			       "a lease needs this node, so its holder will be fenced");
-	if (!enabled)
+	if (!enabled) {
 		hb_floating_stop_all(hn);
+		hb_maintenance_claim(hn, 0);
+	}
 	xa_for_each(&hn->index, i, peer) {
 		/* The peers of another program are no part of the cluster. */
 		if (reason == HB_REASON_LEAVE && peer->cfg.owner)
@@ -239,7 +242,7 @@ static void hb_nl_node_forget(struct hb_net *hn)
 	hn->port = 0;
 	memset(hn->name, 0, sizeof(hn->name));
 	WRITE_ONCE(hn->id, 0);
-	atomic64_set(&hn->maintenance_ns, 0);
+	hb_maintenance_set_own(hn, 0);
 	memzero_explicit(&hn->secrets, sizeof(hn->secrets));
 	hn->generation++;
 }

@@ -219,7 +219,7 @@ static const struct nla_policy hb_node_get_nl_policy[HB_A_NODE_BFD_KEY + 1] = {
 };
 
 /* HB_CMD_NODE_SET - do */
-static const struct nla_policy hb_node_set_nl_policy[HB_A_NODE_LEAVE_REASON + 1] = {
+static const struct nla_policy hb_node_set_nl_policy[HB_A_NODE_CLAIM_US + 1] = {
 	[HB_A_NODE_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
 	[HB_A_NODE_PORT] = NLA_POLICY_MIN(NLA_U16, 1),
 	[HB_A_NODE_KEY] = NLA_POLICY_NESTED(hb_key_nl_policy),
@@ -227,6 +227,7 @@ static const struct nla_policy hb_node_set_nl_policy[HB_A_NODE_LEAVE_REASON + 1]
 	[HB_A_NODE_MAINTENANCE_US] = { .type = NLA_UINT, },
 	[HB_A_NODE_LEAVE] = { .type = NLA_FLAG, },
 	[HB_A_NODE_LEAVE_REASON] = NLA_POLICY_MAX(NLA_U32, 21),
+	[HB_A_NODE_CLAIM_US] = { .type = NLA_UINT, },
 };
 
 /* HB_CMD_PEER_NEW - do */
@@ -469,7 +470,7 @@ static const struct genl_split_ops hb_nl_ops[] = {
 		.cmd		= HB_CMD_NODE_SET,
 		.doit		= hb_nl_node_set_doit,
 		.policy		= hb_node_set_nl_policy,
-		.maxattr	= HB_A_NODE_LEAVE_REASON,
+		.maxattr	= HB_A_NODE_CLAIM_US,
 		.flags		= GENL_UNS_ADMIN_PERM | GENL_CMD_CAP_DO,
 	},
 	{

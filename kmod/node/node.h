@@ -182,6 +182,8 @@ struct hb_path_index {
  * @generation: counts changes, so that a dump can tell it was disturbed
  * @maintenance_ns: until when the node is in maintenance, or 0; written under
  *	@lock, read without one
+ * @abstains_ns: until when that is an ordinary maintenance, in which the node
+ *	holds no address. The rest of it is a claim to stop. As @maintenance_ns.
  * @stall_told_ns: end of the last stall that was reported, CLOCK_MONOTONIC
  * @refusals: why packets were refused lately
  * @counters: counters on each CPU; this CPU's, without a lock
@@ -218,6 +220,7 @@ struct hb_net {
 	u64 woke_ns;
 	u32 generation;
 	atomic64_t maintenance_ns;
+	atomic64_t abstains_ns;
 	atomic64_t stall_told_ns;
 	struct hb_refusals refusals;
 	struct hb_counters __percpu *counters;

@@ -293,6 +293,12 @@ static void hb_hear_goodbye(struct hb_path *path, struct hb_effects *fx,
 
 	hb_stats_add(path->hn->counters, HB_A_STATS_RX_GOODBYES);
 	hb_floating_hear(path->hn, pdu);
+	/* A claim ends with the goodbye. A gasp is made in advance, so it
+	 * knows of no maintenance.
+	 */
+	if (!hb_hear_is_of_path(pdu) && fact.event != HB_FSM_PANIC)
+		path->peer->remote_maintenance_ns =
+			hb_maintenance_told(pdu, now);
 	if (!hb_hear_is_of_path(pdu))
 		hb_step(path->peer, fx, &fact);
 	else if (live && pdu->flags & HB_WIRE_F_DETOUR)

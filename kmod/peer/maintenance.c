@@ -20,6 +20,29 @@ u64 hb_maintenance_until(u64 us, u64 now)
 	return us ? now + us * NSEC_PER_USEC : 0;
 }
 
+void hb_maintenance_set_own(struct hb_net *hn, u64 us)
+{
+	u64 until = hb_maintenance_until(us, ktime_get_ns());
+
+	atomic64_set(&hn->abstains_ns, until);
+	atomic64_set(&hn->maintenance_ns, until);
+}
+
+void hb_maintenance_claim(struct hb_net *hn, u64 us)
+{
+	u64 until = hb_maintenance_until(us, ktime_get_ns());
+
+	atomic64_set(&hn->maintenance_ns,
+		     max_t(u64, until, atomic64_read(&hn->abstains_ns)));
+}
+
+u64 hb_maintenance_claim_ns(const struct hb_net *hn)
+{
+	u64 until = atomic64_read(&hn->maintenance_ns);
+
+	return until > (u64)atomic64_read(&hn->abstains_ns) ? until : 0;
+}
+
 u64 hb_maintenance_told(const struct hb_pdu *pdu, u64 now)
 {
 	if (!(pdu->flags & HB_WIRE_F_MAINTENANCE))

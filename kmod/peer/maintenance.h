@@ -18,6 +18,36 @@
 u64 hb_maintenance_until(u64 us, u64 now);
 
 /**
+ * hb_maintenance_set_own() - begin or end an ordinary maintenance of this node
+ * @hn: the namespace
+ * @us: its length, or 0; it replaces a claim too
+ *
+ * Context: process, under the namespace's lock.
+ */
+void hb_maintenance_set_own(struct hb_net *hn, u64 us);
+
+/**
+ * hb_maintenance_claim() - begin or end this node's claim to stop
+ * @hn: the namespace
+ * @us: its length, or 0
+ *
+ * End the claim before the node says goodbye, so that its peers wait for its
+ * return only as long as without a claim.
+ *
+ * Context: process, under the namespace's lock.
+ */
+void hb_maintenance_claim(struct hb_net *hn, u64 us);
+
+/**
+ * hb_maintenance_claim_ns() - when does this node's claim end?
+ * @hn: the namespace
+ *
+ * Context: process, under the namespace's lock.
+ * Return: the time, or 0 if no claim outlasts the ordinary maintenance.
+ */
+u64 hb_maintenance_claim_ns(const struct hb_net *hn);
+
+/**
  * hb_maintenance_told() - what a packet tells of the maintenance of its sender
  * @pdu: the packet
  * @now: CLOCK_MONOTONIC in ns

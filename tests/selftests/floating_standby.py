@@ -3,10 +3,12 @@
 #
 # A healthy standby takes over, whatever has happened before. If hb waits, it says why.
 
+import signal
+import subprocess
 import sys
 import time
 
-from nodes import check, wait_for
+from nodes import HBCTL, check, wait_for
 from subnet import (ADDRESS, candidacies, card, check_within, distant, group, has, inside, main,
                     says, will_say, with_nodes)
 
@@ -95,6 +97,7 @@ def test_stopped_nodes_start_with_any_members(net):
 def test_a_stopped_node_has_missed_a_new_member(net):
     n1, n2, n3, n4 = net.start()
     stop(n2)
+    time.sleep(1)
     net.write(Nodes="n1 n2 n3 n4")
     says(n2, f"apply {net.file}", 1, "the members cannot change")
     net.apply(n4)
@@ -130,6 +133,75 @@ def test_an_answer_from_a_cache_can_be_overridden(net):
     assert not has(n2)
     says(n2, "move web n2 --force", 0, "")
     net.settles_on(n2)
+
+
+def claim(node):
+    will_say(node, "ok-to-stop", 0, "ok to stop")
+    says(node, "ok-to-stop --claim", 0, "A crash meanwhile counts as planned")
+
+
+def test_a_node_with_a_claim_takes_over(net):
+    n1, n2, n3 = net.start()
+    for claimant, holder in (n2, n1), (n1, n2):
+        says(n3, f"move web {claimant.name}", 0, "")
+        claim(claimant)
+        net.settles_on(holder)
+        assert n3.peer(claimant.name)["remote-maintenance"], "nothing drains"
+        says(n3, "ok-to-stop --claim", 3, f"{claimant.name} is in maintenance")
+        assert "yield" not in n3.hbctl("check")[1]
+        with net.unplugged(holder):
+            check_within("the failover", net.settles_on(claimant), 300)
+        net.settles_on(holder)
+        says(claimant, "node maintenance end", 0, "")
+        will_say(n3, "group", 0, f"{claimant.name}  up; is a candidate")
+
+
+def test_an_ordinary_maintenance_outweighs_a_claim(net):
+    n1, n2, _ = net.start()
+    will_say(n2, "ok-to-stop", 0, "ok to stop")
+    says(n2, "node maintenance for 6s", 0, f"this node will not take over {ADDRESS}/24")
+    claim(n2)
+    with net.unplugged(n1):
+        wait_for("the death", lambda: candidacies(n2)["n1"] == "unheard")
+        check("its candidacy", candidacies(n2)["n2"], "maintenance")
+        net.settles_on(n2)
+    n2.do("node-set", {"claim-us": 1000000})
+    will_say(n1, "group", 0, "n2  up; is a candidate")
+
+
+def test_a_claim_ends_with_the_goodbye(net):
+    net.settings["ReturnWithin"] = "2s"
+    n1, n2, _ = net.start()
+    claim(n2)
+    says(n2, "leave reboot", 0, "")
+    assert "maintenance-us" not in n2.do("node-get")
+    says(n1, "wait down n2 --timeout 10s", 0, "")
+    net.apply(n2)
+    says(n2, "node maintenance for 1min", 0, "will not take over")
+    claim(n2)
+    says(n2, "leave reboot", 0, "")
+    says(n1, "wait down n2 --timeout 4s", 124, "n2 is still in the state left")
+    assert n1.peer("n2")["remote-maintenance-us"] <= 60e6
+
+
+def test_a_claim_and_its_signals(net):
+    """Each wait of the claim takes 8 s."""
+    net.settings["Interval"] = "1s"
+    _, n2, _ = net.start()
+    will_say(n2, "ok-to-stop", 0, "ok to stop")
+    words = HBCTL, "-n", n2.space, "ok-to-stop", "--claim"
+    with subprocess.Popen(words, preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL)) \
+            as process:
+        wait_for("the yield", lambda: group(n2).get("yields"))
+        began = time.monotonic()
+        process.send_signal(signal.SIGINT)
+    check_within("Ctrl-C", 1000 * (time.monotonic() - began), 500)
+    check("its end", (process.returncode, group(n2).get("yields")), (-signal.SIGINT, None))
+    with subprocess.Popen(words, preexec_fn=lambda: signal.signal(signal.SIGHUP, signal.SIG_IGN)) \
+            as process:
+        wait_for("the yield", lambda: group(n2).get("yields"))
+        process.send_signal(signal.SIGHUP)
+    check("its end under nohup", process.returncode, 0)
 
 
 sys.exit(main(globals()))

@@ -942,6 +942,9 @@ definitions:
       -
         name: override
         doc: A move can be forced on a node that finds an address in use.
+      -
+        name: claims
+        doc: A node that has claimed the right to stop stays a candidate.
 
 attribute-sets:
   -
@@ -1073,6 +1076,15 @@ attribute-sets:
         doc: |
           Key to look for, instead of key. key-found is 1 if the BFD peer
           key-peer has this secret under this id. Needs the feature bfd.
+      -
+        name: claim-us
+        type: uint
+        doc: |
+          Time for which this node claims the right to stop; 0 ends the claim.
+          A claim is a maintenance that only demotes the node, and that ends
+          with its goodbye. It shortens no other maintenance, and setting
+          maintenance-us ends it. In a reply the time that is left, which
+          maintenance-us has too. Needs the feature claims.
   -
     name: qos
     doc: |
@@ -2989,6 +3001,7 @@ operations:
             - maintenance-us
             - qos
             - key-found
+            - claim-us
     -
       name: node-set
       doc: |
@@ -3006,6 +3019,7 @@ operations:
             - maintenance-us
             - leave
             - leave-reason
+            - claim-us
     -
       name: peer-new
       doc: Add a peer and start to beat to it.

@@ -642,6 +642,8 @@ enum hb_release_reason {
  * @HB_FEATURE_LOSSY: A path says whether it loses many heartbeats.
  * @HB_FEATURE_OVERRIDE: A move can be forced on a node that finds an address
  *   in use.
+ * @HB_FEATURE_CLAIMS: A node that has claimed the right to stop stays a
+ *   candidate.
  */
 enum hb_feature {
 	HB_FEATURE_BASE = 1,
@@ -657,9 +659,10 @@ enum hb_feature {
 	HB_FEATURE_RECLAIM = 1024,
 	HB_FEATURE_LOSSY = 2048,
 	HB_FEATURE_OVERRIDE = 4096,
+	HB_FEATURE_CLAIMS = 8192,
 
 	/* private: */
-	HB_FEATURE_MASK = 8191,
+	HB_FEATURE_MASK = 16383,
 };
 
 enum {
@@ -694,6 +697,7 @@ enum {
 	HB_A_NODE_LEAVE_REASON,
 	HB_A_NODE_KEY_PEER,
 	HB_A_NODE_BFD_KEY,
+	HB_A_NODE_CLAIM_US,
 
 	__HB_A_NODE_MAX,
 	HB_A_NODE_MAX = (__HB_A_NODE_MAX - 1)
