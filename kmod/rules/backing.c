@@ -285,7 +285,9 @@ static void hb_backing_take_support(struct hb_backing *b, u8 member, u64 sent)
 		return;
 	until[HB_SUPPORT_HEARS] =
 		sent + (u64)hb_backing_grant_us(b, member) * NSEC_PER_USEC;
-	if (hb_backing_own(b)->claims && sent >= b->claim_ns)
+	/* A stamp can be ahead of a coarse clock, so even 0 us would count. */
+	if (it->says.grant_us && hb_backing_own(b)->claims &&
+	    sent >= b->claim_ns)
 		until[HB_SUPPORT_BACKS] =
 			max(until[HB_SUPPORT_BACKS],
 			    sent + (u64)it->says.grant_us * NSEC_PER_USEC);
