@@ -127,6 +127,9 @@ def address():
         is_on(old)
         if " 0.3." not in old.hbctl("-V"):
             check("after a claim", old.call("hbctl", "ok-to-stop")[0], 3)
+        with old.cut_off():
+            is_on(new)
+        is_on(old)
         new.hbctl("node maintenance end")
         wait_for("the move", lambda: not new.call("hbctl", "move", "web", new.name)[0])
         new.hbctl("node yield")

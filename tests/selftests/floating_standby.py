@@ -135,6 +135,25 @@ def test_an_answer_from_a_cache_can_be_overridden(net):
     net.settles_on(n2)
 
 
+def test_a_leader_can_override_too(net):
+    """The client plays the switch. Such addresses refuse each other move."""
+    n1, *_ = net.nodes
+    net.client.ip(f"addr add {ADDRESS}/24 dev eth0")
+    net.write(Address=None, Holders=None)
+    net.apply(*net.nodes)
+    for node in net.nodes:
+        node.do("group-set", {
+            "name": "web", "lease-time-us": 250000, "follow-leader": 1,
+            "address": [{"addr4": ADDRESS}],
+            "member": [{"name": each.name, "rank": 1} for each in net.nodes]})
+    n1.do("leadership-set", {"name": "web", "leadership": 5})
+    will_say(n1, "check", 2, f"with the MAC address {card(99).hex(':')}")
+    will_say(n1, "move web n1 --force", 0, "")
+    wait_for("the address", lambda: has(n1))
+    will_say(n1, "check", 2, "also answers")
+    says(n1, "move web n1 --force", 1, "these addresses follow the leader")
+
+
 def claim(node):
     will_say(node, "ok-to-stop", 0, "ok to stop")
     says(node, "ok-to-stop --claim", 0, "A crash meanwhile counts as planned")

@@ -344,6 +344,69 @@ static void hb_choice_tries_a_distant_member_once(struct kunit *test)
 	HB_FLOAT_CHECK(fl.vacant, "a command waits");
 }
 
+/* The holder says why it will let go, and does so at the time that it names. */
+static void hb_float_foretells(enum hb_release_reason reason, u8 successor)
+{
+	struct hb_float_node *node = &fl.node[fl.holder];
+	struct hb_release next = hb_backing_lets_go(&node->b, node->clock);
+
+	KUNIT_ASSERT_TRUE(fl.test, next.reason == reason);
+	KUNIT_EXPECT_EQ(fl.test, next.successor, successor);
+	while (node->clock < next.at_ns) {
+		HB_FLOAT_CHECK(node->b.lease_ns, "it lets go too soon");
+		hb_float_pass(TICK, false);
+	}
+	HB_FLOAT_CHECK(!node->b.lease_ns, "it lets go too late");
+	hb_float_pass(100 * MS, false);
+}
+
+static void hb_choice_says_when_and_why(struct kunit *test)
+{
+	struct hb_release next;
+
+	fl.test = test;
+	hb_float_begin_reaching(0x07, 0);
+	next = hb_backing_lets_go(&fl.node[0].b, fl.node[0].clock);
+	KUNIT_EXPECT_EQ(test, next.at_ns, U64_MAX);
+	hb_float_survey(0, true, 0);
+	hb_float_foretells(HB_RELEASE_REASON_CUT_OFF, HB_NOBODY);
+	hb_float_survey(0, false, U64_MAX);
+	hb_float_pass(100 * MS, false);
+	hb_float_survey(1, true, 0);
+	hb_float_foretells(HB_RELEASE_REASON_OVERLOAD, HB_NOBODY);
+
+	hb_float_begin_ranked(0x07, 1000000);
+	hb_float_lapse();
+	hb_float_pass(500 * MS, false);
+	hb_float_foretells(HB_RELEASE_REASON_PREEMPT, 0);
+	hb_float_lapse();
+	hb_float_pass(500 * MS, false);
+	hb_float_foretells(HB_RELEASE_REASON_FAILED_MOVE, 0);
+}
+
+/* Node 1 names a successor. An older module never sets the flag. */
+static void hb_choice_knows_a_command(struct kunit *test)
+{
+	const struct hb_backing *b = &fl.node[2].b;
+	struct hb_ballot says;
+
+	fl.test = test;
+	hb_float_begin_ranked(0x07, 1000000);
+	says = b->member[1].says;
+	says.by_command = true;
+	KUNIT_EXPECT_FALSE(test, hb_backing_is_by_command(b, &says));
+	says.successor = 0;
+	KUNIT_EXPECT_TRUE(test, hb_backing_is_by_command(b, &says));
+	says.by_command = false;
+	KUNIT_EXPECT_FALSE(test, hb_backing_is_by_command(b, &says));
+	says.successor = 2;
+	KUNIT_EXPECT_TRUE(test, hb_backing_is_by_command(b, &says));
+	says.rank |= HB_RANK_DEMOTED;
+	KUNIT_EXPECT_FALSE(test, hb_backing_is_by_command(b, &says));
+	says.yields = true;
+	KUNIT_EXPECT_TRUE(test, hb_backing_is_by_command(b, &says));
+}
+
 static struct kunit_case hb_choice_cases[] = {
 	KUNIT_CASE(hb_choice_prefers_whoever_is_not_demoted),
 	KUNIT_CASE(hb_choice_yields_only_if_cut_off),
@@ -356,6 +419,8 @@ static struct kunit_case hb_choice_cases[] = {
 	KUNIT_CASE(hb_choice_ranks_a_distant_member_last),
 	KUNIT_CASE(hb_choice_moves_in_a_distant_pair),
 	KUNIT_CASE(hb_choice_tries_a_distant_member_once),
+	KUNIT_CASE(hb_choice_says_when_and_why),
+	KUNIT_CASE(hb_choice_knows_a_command),
 	{}
 };
 
