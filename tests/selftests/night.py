@@ -89,10 +89,10 @@ def test_a_lost_link_and_many_moves(net):
 def test_a_lasting_loss_that_ends_no_path(net):
     net.settings["Multiplier"] = 20
     n1, *_ = start(net)
-    for loss, code in (2, 0), (30, 1):
+    for loss, code, text in (2, 0, "HB OK"), (30, 1, "loses more than a tenth"):
         with net.switch.silent("port1", f"loss {loss}%"):
             time.sleep(10)
-            will_say(n1, "check", code, "loses more than a tenth" * code)
+            will_say(n1, "check", code, text)
     will_say(n1, "check", 0, "HB OK")
 
 
@@ -252,7 +252,7 @@ def test_lost_machines_come_back(net):
                 net.stays_on(n2, 7)
             net.stays_on(n2, 3)
             says(n2, "ok-to-stop", 3, "nobody would hold")
-            says(node, "node del", 0, "")
+            says(node, "node del", 0, "from now on nobody holds")
         with net.unplugged(n2):
             net.apply(n1, n3)
             wait_for("a second holder", lambda: has(n1))
