@@ -106,7 +106,7 @@ TEST_PROGS += ../daemons/act/prompt_act.py
 
 TEST_FILES := files.sh isolate.sh lib.sh $(wildcard ../lib/*.py)
 TEST_GEN_FILES := disturb.so fakepeer flood genl mortal replay follow follow++ serve failover
-TEST_GEN_FILES += asker follow-netlink resident.so
+TEST_GEN_FILES += asker echoer follow-netlink resident.so
 TEST_GEN_MODS_DIR := modules
 
 BUILD	:= $(CURDIR)/../../build

@@ -1,0 +1,154 @@
+# SPDX-License-Identifier: GPL-2.0
+#
+# After each step, hb's client has waited at most 2 s longer than keepalived's, and has lost no more
+# connections. The exceptions are those of "When keepalived does better" in address.rst. The judge
+# knows them only from what the history has done, and from who has answered the client. It never
+# asks hb. An exception for waiting covers single rounds of the client, and not the whole step.
+
+import bisect
+import itertools
+
+from client import ROUND_S
+from programs import START_S
+from sites import SERVERS, other_than
+
+MORE_S = 2
+MAJORITY, START, MAINTENANCE = "lost majority", "wait after a start", "maintenance"
+RESTART, OVERLOAD, PREEMPTION = "restart with Unit=", "wait after an overload", "failed preemption"
+NO_THIRD = "lost majority in the clients' network"
+# This is no exception, because hb's client has lost no more connections up to that step.
+LATER = "the same move back, in a later step"
+# The times of hb-leases.rst, "Lasting faults"
+RECOVERY_S, STAY_S, TRIAL_S = 3, 60, 120
+# These part a machine from the clients, and leave it its carrier.
+CUTS = "cut", "loss inwards", "loss outwards"
+
+
+def could_serve(facts, number):
+    return facts[number].fault in ("", "deaf to all", "deaf to servers")
+
+
+def talk(facts, one, other, networks):
+    """Whether heartbeats pass both ways, in one of the first `networks`"""
+    return not any(facts[this].fault in ("power", "stop", "deaf to all") or
+                   facts[this].fault == "deaf to servers" and that in SERVERS or
+                   facts[this].fault in ("cable", *CUTS) and networks == 1
+                   for this, that in ((one, other), (other, one)))
+
+
+class Judge:
+    """Of one history. `moves` has the time, the old and the new machine of each move of hb.
+    `releases` also has those from a holder that the client has never reached."""
+
+    def __init__(self, setup, timeline, steps):
+        self.setup, self.timeline, self.steps = setup, timeline, steps
+        answers = [(0, 1), *(each for step in steps for each in step.seen[0].rounds if each[1])]
+        self.moves = [(when, old, new) for (_, old), (when, new) in itertools.pairwise(answers)
+                      if old != new]
+        self.releases = self.moves + [
+            (when, other_than(new), new) for (last, _), (when, new) in itertools.pairwise(answers)
+            if last and when - last > 2 * ROUND_S and self.was_last_resort(other_than(new), when)]
+
+    def facts(self, when):
+        return self.timeline[bisect.bisect(self.timeline, when, key=lambda each: each[0]) - 1][1]
+
+    def holder(self, when):
+        return next((new for moved, _, new in reversed(self.moves) if moved <= when), 1)
+
+    def move_before(self, move):
+        return self.moves[self.moves.index(move) - 1]
+
+    def has_majority(self, facts, number, voters):
+        return 2 * sum(other == number or talk(facts, number, other, self.setup.networks)
+                       for other in voters) > len(facts)
+
+    def was_last_resort(self, number, when):
+        """It is cut off, but the other server was no candidate until just before this time."""
+        facts = self.facts(when - MORE_S)
+        other = facts[other_than(number)]
+        return facts[number].fault in CUTS and \
+            (other.fault or other.mark or when - MORE_S < other.started + START_S)
+
+    def recovered_from(self, move):
+        """The old holder's paths were down, and that ended as soon as it had let go."""
+        when, old, _ = move
+        return self.setup.networks == 2 and self.facts(when)[old].fault in ("cable", *CUTS) and \
+            self.facts(when + RECOVERY_S)[old].fault not in ("cable", *CUTS)
+
+    def stays_after_overload(self, when):
+        holder = self.holder(when)
+        return self.facts(when)[holder].fault in CUTS and any(
+            0 < when - move[0] < (TRIAL_S if move[1] == holder else STAY_S) and
+            self.recovered_from(move) for move in self.releases)
+
+    def why_nobody_serves(self, when):
+        """The exception that covers this moment, or None"""
+        facts = self.facts(when)
+        able = [number for number in SERVERS if could_serve(facts, number)]
+        voters = [number for number in facts if when > facts[number].started + START_S]
+        if not able:
+            return None
+        if not (able := [each for each in able if self.has_majority(facts, each, facts)]):
+            return MAJORITY
+        if not (able := [each for each in able if facts[each].mark != "maintenance"]):
+            return MAINTENANCE
+        if not any(each in voters and self.has_majority(facts, each, voters) for each in able):
+            return START
+        if facts[self.holder(when)].fault in CUTS and not any(
+                talk(facts, each, third, 1) for each in able for third in facts.keys() - SERVERS):
+            return NO_THIRD
+        return OVERLOAD if self.stays_after_overload(when) else None
+
+    def is_preemption(self, move):
+        return self.setup.preempt and move[2] == 1 and not self.facts(move[0])[2].fault
+
+    def has_failed_preemption(self, move):
+        """n1 has lost the address soon after it had got it for its rank."""
+        return self.recovered_from(move) or any(
+            self.is_preemption(each) and 0 < move[0] - each[0] < TRIAL_S for each in self.moves)
+
+    def why_it_moves(self, move):
+        """The exception that covers this move, or None. A move back has that of the move away."""
+        when, old, _ = move
+        facts = self.facts(when)
+        if could_serve(facts, old) and not self.has_majority(facts, old, facts):
+            return MAJORITY
+        if self.setup.service == "unit" and any(
+                step.action == "restart" and step.machine == old and 0 < when - step.began < 1
+                for step in self.steps):
+            return RESTART
+        return self.why_it_moves(self.move_before(move)) if self.is_preemption(move) else None
+
+    def why_it_returns_late(self, move, step):
+        """keepalived has moved back to n1 in an earlier step, and has paid for it there."""
+        so_far = self.steps[:self.steps.index(step) + 1]
+        if not self.is_preemption(move) or step.seen[1].rounds[0][1] != 1:
+            return None
+        if self.has_failed_preemption(self.move_before(move)):
+            return PREEMPTION
+        return LATER if sum(each.seen[0].lost - each.seen[1].lost for each in so_far) <= 0 else None
+
+    def judge(self, step):
+        """Returns the figures of the step, the exceptions that it needs, and what is wrong."""
+        hb, control = step.seen
+        waits = [[self.why_nobody_serves(when + ROUND_S / 2) for when, number in seen.rounds
+                  if not number] for seen in step.seen]
+        longer = round((waits[0].count(None) - waits[1].count(None)) * ROUND_S, 1)
+        outages = list(filter(None, dict.fromkeys(waits[0])))
+        needed = outages * (len(waits[0]) - len(waits[1]) > round(MORE_S / ROUND_S))
+
+        # An excused outage or move can cost both connections.
+        causes = [*outages[:1], *filter(None, (
+            self.why_it_moves(move) or self.why_it_returns_late(move, step) for move in self.moves
+            if hb.rounds[0][0] <= move[0] <= hb.rounds[-1][0]))]
+        more = hb.lost - control.lost - control.lacked
+        # A server that ends on the holder can still tell its clients.
+        strands = step.action in ("crash", "restart") and hb.stranded and \
+            not control.stranded and not control.lacked
+        needed += causes * (more > 0 or strands)
+        wrong = {"waits longer": longer > MORE_S, "loses more connections": more > 2 * len(causes),
+                 "strands the idle connection": strands and not causes}
+        return {"waited_s": [round(len(each) * ROUND_S, 1) for each in waits], "longer_s": longer,
+                "lost": [hb.lost, control.lost], "stranded": [+hb.stranded, +control.stranded],
+                "exceptions": sorted(set(needed)),
+                "wrong": [*step.refusals, *filter(wrong.get, wrong)]}

@@ -1,0 +1,228 @@
+# SPDX-License-Identifier: GPL-2.0
+#
+# The set-up that both programs get, each on its own switches: machines, their servers, and the
+# faults of their cables. Machine N has 10.0.0.N or fd00::N on eth0, in the clients' network, and
+# may have eth1 in a second network. n1 and n2 are the servers. A site also writes down the facts
+# for the judge. programs.py adds what differs between hb and keepalived.
+
+import dataclasses
+import subprocess
+import time
+
+from client import REPEAT_S, Client
+from nodes import HELPERS, Node
+from subnet import CLIENT, batch, card, inside, sysctl
+
+SERVERS, WITNESS, NEWCOMER = (1, 2), 3, 4
+
+
+def other_than(server):
+    return sum(SERVERS) - server
+
+
+@dataclasses.dataclass(frozen=True)
+class Setup:
+    """The timeout is hb's default or keepalived's. With `service`, the address follows the server,
+    which hb knows as a "process" or as a "unit"."""
+
+    networks: int
+    ipv6: bool
+    timeout_s: float
+    preempt: bool
+    service: str
+
+    @classmethod
+    def draw(cls, dice):
+        return cls(networks=dice.choice((1, 2, 2)), ipv6=dice.random() < 0.5,
+                   timeout_s=dice.choice((1.2, 1.2, 3.6)), preempt=dice.random() < 0.3,
+                   service=dice.choice(("", "", "process", "unit")))
+
+    def address(self, number, network=0):
+        return f"fd0{network}::{number}" if self.ipv6 else f"10.{network}.0.{number}"
+
+    def prefix(self, number, network=0):
+        return f"{self.address(number, network)}/{64 if self.ipv6 else 24}"
+
+
+@dataclasses.dataclass(frozen=True)
+class Facts:
+    """What the history has done to one machine, and not what a program makes of it. `fault` is
+    "power", "stop", "crash", or a key of Machine.faults(). `mark` is "claim" or "maintenance"."""
+
+    fault: str = ""
+    mark: str = ""
+    started: float = 0
+
+
+class Machine:
+    """It gets a new namespace at each boot, so nothing outlasts a loss of power."""
+
+    def __init__(self, site, number):
+        self.site, self.setup, self.number = site, site.setup, number
+        self.name, self.port = f"n{number}", f"port{number}"
+        self.node = self.server = None
+        self.facts, self.boots = Facts("power"), 0
+
+    def note(self, **facts):
+        self.facts = dataclasses.replace(self.facts, **facts)
+        self.site.timeline.append((time.monotonic(), {
+            number: machine.facts for number, machine in self.site.machines.items()}))
+
+    def ports(self):
+        return [self.port, f"back{self.number}"][:self.setup.networks]
+
+    def plug_in(self):
+        self.boots += 1
+        self.node = Node(f"{self.site.name}-{self.name}-{self.boots}")
+        for name, value in (("ipv6/conf/default/accept_dad", 0), ("ipv4/tcp_retries2", 255),
+                            ("ipv4/tcp_rto_max_ms", 1000 * REPEAT_S)):
+            sysctl(self.node, name, value)
+        ports = self.ports()[:1 if self.number == CLIENT else None]
+        batch(self.site.switch, *(
+            f"link add {port} up master br{each} type veth peer name eth{each} "
+            f"netns {self.node.space} address {card(self.number + 100 * each).hex(':')}"
+            for each, port in enumerate(ports)))
+        batch(self.node, "link set lo up", *(line for each in range(len(ports)) for line in (
+            f"link set eth{each} up",
+            f"addr add {self.setup.prefix(self.number, each)} dev eth{each}")))
+
+    def boot(self):
+        self.plug_in()
+        self.note(fault="", mark="")
+        self.start(boots=True)
+        if self.number in SERVERS:
+            self.start_server()
+
+    def lose_power(self):
+        """All ports fall silent first, or it could tell of a lost carrier in the other network."""
+        batch(self.site.switch, *(f"link set {port} nomaster" for port in self.ports()),
+              *(f"link del {port}" for port in self.ports()))
+        self.note(fault="power")
+        self.kill()
+        if self.server:
+            self.kill_server()
+        remove(self.node)
+        self.node = None
+
+    def shut_down(self):
+        """The order of the units at a reboot"""
+        self.hand_over()
+        if self.server:
+            self.stop_server()
+        self.say_goodbye()
+        self.lose_power()
+
+    def spawn(self, *words, **options):
+        return subprocess.Popen(("nsenter", f"--net=/run/netns/{self.node.space}", *words),
+                                **options)
+
+    def server_words(self):
+        return f"{HELPERS}/echoer", str(self.number)
+
+    def start_server(self):
+        self.server = self.spawn(*self.server_words())
+
+    def stop_server(self):
+        self.server.terminate()
+        self.server.wait()
+        self.server = None
+
+    def kill_server(self):
+        self.server.kill()
+        self.server.wait()
+        self.server = None
+
+    def restart_server(self):
+        self.stop_server()
+        self.start_server()
+
+    def drop_heartbeats(self, senders):
+        """Its firewall drops them and VRRP, in all networks."""
+        cards = ", ".join(card(number + 100 * each).hex(":") for number in senders
+                          for each in range(2))
+        inside(self.node, "nft", "table inet deaf { chain c { type filter hook input priority 0; "
+               f"ether saddr {{ {cards} }} meta l4proto {{ udp, 112 }} drop; }}; }}")
+
+    def faults(self):
+        """How each fault of the network begins and ends. The first four hit only eth0."""
+        def link(words):
+            return lambda: batch(self.site.switch, f"link set {self.port} {words}")
+
+        def loss(node, device):
+            return [lambda verb=verb: inside(node, "tc", "qdisc", verb, "dev", device, "root",
+                                             "netem", "loss", "100%") for verb in ("add", "del")]
+
+        def firewall(senders):
+            return (lambda: self.drop_heartbeats(senders),
+                    lambda: inside(self.node, "nft", "delete table inet deaf"))
+        return {"cable": (link("down"), link("up")),
+                "cut": (link("nomaster"), link("master br0")),
+                "loss inwards": loss(self.site.switch, self.port),
+                "loss outwards": loss(self.node, "eth0"),
+                "deaf to all": firewall((*SERVERS, WITNESS, NEWCOMER)),
+                "deaf to servers": firewall(SERVERS)}
+
+    def suffer(self, fault):
+        if fault == "power":
+            return self.lose_power()
+        self.note(fault=fault)
+        return {"stop": self.stop, "crash": self.kill_server}.get(
+            fault, lambda: self.faults()[fault][0]())()
+
+    def mend(self):
+        fault = self.facts.fault
+        {"power": self.boot, "stop": self.start, "crash": self.start_server}.get(
+            fault, lambda: self.faults()[fault][1]())()
+        self.note(fault="")
+
+
+def remove(node):
+    node.ynl.sock.close()
+    node.close()
+
+
+class Site:
+    """`timeline` has the facts of all machines after each change. `refusals` has the commands that
+    have failed. `extra` and `order` are what an operator changes in the file."""
+
+    name, machine, numbers = None, Machine, SERVERS
+
+    def __init__(self, setup):
+        self.setup, self.timeline, self.refusals = setup, [], []
+        self.extra, self.order = False, SERVERS
+        self.switch = Node(f"{self.name}-switch")
+        batch(self.switch, *(f"link add br{each} up type bridge mcast_snooping 0"
+                             for each in range(setup.networks)))
+        self.machines = {number: self.machine(self, number) for number in self.numbers}
+        self.visitor = Machine(self, CLIENT)
+        self.visitor.plug_in()
+        self.client = None
+
+    def boot(self):
+        for machine in self.machines.values():
+            machine.boot()
+
+    def watch(self):
+        self.client = Client(self.visitor.node, self.setup.address(100))
+
+    def addresses(self):
+        return [self.setup.prefix(100 + each) for each in range(1 + self.extra)]
+
+    def playing(self, role):
+        """The holder is the server that has answered the client last."""
+        holder = self.client.answerer
+        return self.machines.get({"holder": holder, "standby": other_than(holder),
+                                  "witness": WITNESS}[role])
+
+    def running(self):
+        return [machine for machine in self.machines.values()
+                if machine.facts.fault not in ("power", "stop")]
+
+    def close(self):
+        if self.client:
+            self.client.close()
+        for machine in self.machines.values():
+            if machine.node:
+                machine.lose_power()
+        remove(self.visitor.node)
+        remove(self.switch)

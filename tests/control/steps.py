@@ -1,0 +1,220 @@
+# SPDX-License-Identifier: GPL-2.0
+#
+# A history is a set-up and at least six steps, which all follow from its number. A step is an
+# action and a role. Each site resolves the role for itself, because the two programs need not
+# choose the same holder. A step is left out unless it finds both machines in the same state.
+
+import dataclasses
+import itertools
+import random
+import time
+
+from client import REPEAT_S, ROUND_S
+from programs import START_S
+from sites import NEWCOMER, SERVERS
+
+FAULTS = ("power", "cable", "cut", "loss inwards", "loss outwards", "deaf to all",
+          "deaf to servers", "stop", "crash")
+MARKS = "claim", "maintenance"
+CHANGES = "change addresses", "change the order", "add a member"
+WORK = "reboot", "restart", "blip", "move", *CHANGES
+ROLES = "holder", "holder", "holder", "standby", "standby", "witness"
+MEND = "mend", ""
+# Steps that belong together, and that chance would seldom bring together
+PLOTS = (
+    (("crash", "holder"), MEND, ("restart", "holder")),
+    (("power", "holder"), MEND, ("power", "holder"), MEND, ("power", "holder")),
+    (("claim", "standby"), ("power", "holder")),
+    (("stop", "standby"), ("add a member", "holder"), MEND, ("power", "holder")),
+    (("cut", "holder"), MEND, ("cut", "holder")),
+    (("claim", "holder"), ("reboot", "standby"), ("power", "holder")),
+    (("maintenance", "standby"), ("cable", "holder")),
+    (("blip", "holder"), ("cut", "holder")),
+    (("cut", "holder"), ("power", "holder"), MEND, MEND, ("cut", "holder")),
+)
+# This is longer than each wait of hb.
+LONG_S = 130
+
+
+@dataclasses.dataclass
+class Step:
+    """`machine` is the one that had the role for hb. `seen` has what each client has seen."""
+
+    action: str
+    role: str
+    machine: int
+    began: float
+    seen: list = None
+    refusals: list = None
+
+    def __str__(self):
+        return f"{self.action} ({self.role})" if self.role and self.action not in CHANGES else \
+            self.action
+
+
+class History:
+    """`open` has the faults and marks that last, each with its machine in each site."""
+
+    def __init__(self, number, setup, sites):
+        self.number, self.setup, self.sites = number, setup, sites
+        self.dice, self.open, self.waited_long = random.Random(f"steps {number}"), [], False
+
+    def wishes(self):
+        yield from PLOTS[self.number % len(PLOTS)]
+        while True:
+            if self.dice.random() < (0, 0.5, 0.85, 1)[len(self.open)]:
+                yield MEND
+            elif self.dice.random() < 0.1:
+                yield from self.dice.choice(PLOTS)
+            else:
+                yield (self.dice.choice((*FAULTS, "power", "cut", *MARKS, *WORK, "reboot")),
+                       self.dice.choice(ROLES))
+
+    def playing(self, role):
+        return [machine for site in self.sites if (machine := site.playing(role))]
+
+    def is_calm(self, but=()):
+        """An operator begins planned work only then."""
+        return all(action in but and machines[0] is not self.sites[0].playing("holder") and
+                   machines[0].number in SERVERS for action, machines in self.open) and \
+            all(time.monotonic() > machine.facts.started + START_S + 1
+                for machine in self.sites[0].machines.values())
+
+    def is_possible(self, action, role):
+        if action == "mend":
+            return bool(self.open)
+        facts = [machine.facts for machine in self.playing(role)]
+        if any(each.fault or each.mark != facts[0].mark for each in facts):
+            return False
+        if action in ("crash", "restart") and (not self.setup.service or role == "witness"):
+            return False
+        if action in FAULTS:
+            return len(self.open) < 3 and not (action == "stop" and facts[0].mark)
+        if action in MARKS:
+            return self.is_calm()
+        if action in ("reboot", "restart", "blip"):
+            return True
+        if action in ("move", "change the order"):
+            return role == "holder" and self.is_calm() and not self.setup.preempt
+        return role == "holder" and self.is_calm(but=("power", "stop")) and \
+            (action != "add a member" or NEWCOMER not in self.sites[0].machines)
+
+    def forget_marks(self, machines):
+        self.open = [each for each in self.open if each[0] not in MARKS or each[1] != machines]
+
+    def begin(self, action, machines):
+        if action == "power":
+            self.forget_marks(machines)
+        self.open.append((action, machines))
+        for machine in machines:
+            (machine.mark if action in MARKS else machine.suffer)(action)
+
+    def mend(self, action, machines):
+        self.open.remove((action, machines))
+        for machine in machines:
+            if action in MARKS:
+                machine.mark("")
+            else:
+                machine.mend()
+        self.await_return()
+
+    def await_return(self):
+        """A move that follows the return of a machine belongs to this step."""
+        marked = [machine for action, machines in self.open if action in MARKS
+                  for machine in machines]
+        if marked or self.setup.preempt:
+            time.sleep(START_S + 1)
+        for machine in marked:
+            machine.drain()
+
+    def reboot(self, machines):
+        self.forget_marks(machines)
+        for machine in machines:
+            machine.shut_down()
+        time.sleep(self.dice.choice((2, 8)))
+        for machine in machines:
+            machine.boot()
+        self.await_return()
+
+    def restart(self, machines):
+        for machine in machines:
+            machine.restart_server()
+
+    def blip(self, machines):
+        fault = self.dice.choice(("cable", "cut"))
+        for machine in machines:
+            machine.suffer(fault)
+        time.sleep(self.setup.timeout_s / 4)
+        for machine in machines:
+            machine.mend()
+
+    def move(self, machines):
+        for machine in machines:
+            machine.move_away()
+
+    def change(self, name, value):
+        for site in self.sites:
+            setattr(site, name, value)
+            for machine in site.running():
+                machine.apply()
+
+    def change_addresses(self, _):
+        self.change("extra", not self.sites[0].extra)
+
+    def change_the_order(self, _):
+        self.change("order", self.sites[0].order[::-1])
+
+    def add_a_member(self, _):
+        for site in self.sites:
+            site.add_member()
+
+    def rest(self):
+        """Only one step is long, and none during a claim, which would expire."""
+        seconds = self.dice.choice((3, 3, 7, 7, 12)) + self.dice.random()
+        if self.dice.random() < 0.02 + 0.05 * self.setup.preempt and not self.waited_long and \
+                all(action != "claim" for action, _ in self.open):
+            seconds, self.waited_long = LONG_S, True
+        time.sleep(self.setup.timeout_s + seconds)
+
+    def look(self):
+        """Ends a step. Returns what each client has seen."""
+        for site in self.sites:
+            site.client.doubt()
+        time.sleep(REPEAT_S + 2 * ROUND_S)
+        seen = [site.client.end_step() for site in self.sites]
+        time.sleep(3 * ROUND_S)
+        for site in self.sites:
+            site.client.begin_step()
+        return seen
+
+    def take(self, action, role):
+        began = time.monotonic()
+        if action == "mend":
+            what, machines = self.dice.choice(self.open)
+            action = f"end of {what}"
+            self.mend(what, machines)
+        elif action in WORK:
+            getattr(self, action.replace(" ", "_"))(machines := self.playing(role))
+        else:
+            self.begin(action, machines := self.playing(role))
+        self.rest()
+        step = Step(action, role, machines[0].number, began, self.look(), self.sites[0].refusals)
+        self.sites[0].refusals = []
+        return step
+
+    def start(self):
+        """Both clients are served by n1, and have their connections."""
+        for site in self.sites:
+            site.boot()
+        time.sleep(START_S + 2)
+        for site in self.sites:
+            site.watch()
+        time.sleep(4 * ROUND_S)
+        for site, seen in zip(self.sites, self.look()):
+            assert {number for _, number in seen.rounds} == {1} and not seen.lost and \
+                not site.refusals, f"{site.name} does not start: {seen} {site.refusals}"
+
+    def play(self):
+        self.start()
+        possible = (wish for wish in self.wishes() if self.is_possible(*wish))
+        return [self.take(*wish) for wish in itertools.islice(possible, self.dice.randint(6, 9))]
