@@ -112,6 +112,30 @@ TEST(an_earlier_death_or_a_wrong_clock_hides_no_death)
 	CHECK(PROGRESS(.back_ms = NOW + 3600000) == DEATH_NEW);
 }
 
+TEST(a_mark_belongs_to_this_death_from_the_last_heartbeat_on)
+{
+	const __u64 heard = silence.heard_ms;
+
+	CHECK(PROGRESS(.mark = KUBE_MARKED, .down_ms = heard - 1) == DEATH_NEW);
+	CHECK(PROGRESS(.mark = KUBE_MARKED, .down_ms = heard) == DEATH_OVER);
+}
+
+TEST(a_return_counts_from_half_a_detection_time_until_five_seconds_ahead)
+{
+	const __u64 half = silence.heard_ms + silence.detect_ms / 2;
+
+	CHECK(PROGRESS(.back_ms = half) == DEATH_NEW);
+	CHECK(PROGRESS(.back_ms = half + 1) == DEATH_OVER);
+	CHECK(PROGRESS(.back_ms = NOW + 4999) == DEATH_OVER);
+	CHECK(PROGRESS(.back_ms = NOW + 5000) == DEATH_NEW);
+}
+
+TEST(a_mark_is_late_two_seconds_after_the_detection)
+{
+	CHECK(!rule_is_late(&(struct silence){ NOW, 1000, NOW + 3000 }));
+	CHECK(rule_is_late(&(struct silence){ NOW, 1000, NOW + 3001 }));
+}
+
 TEST(a_node_with_a_late_clock_is_not_marked_again)
 {
 	struct kube_node node = { };
@@ -268,8 +292,21 @@ TEST(any_container_of_any_pod_is_a_sign_of_life)
 		pods[i].alive_ms++;
 		CHECK(rule_life(&kill, &node, 0, pods, 3));
 	}
+	CHECK(!rule_life(&reset, &node, NOW + 1000, NULL, 0));
 	CHECK(rule_life(&reset, &node, NOW + 1001, NULL, 0));
 	CHECK(!rule_life(&kill, &node, NOW + 1001, NULL, 0));
+}
+
+/* One id begins with the other one. */
+TEST(only_another_boot_is_a_sign_of_life)
+{
+	const struct fence kill = { NOW };
+	struct kube_node node = { .boot = "b-1" };
+
+	node = node_fenced(node, "w", NOW);
+	CHECK(!rule_life(&kill, &node, 0, NULL, 0));
+	strcpy(node.boot, "b-10");
+	CHECK(rule_life(&kill, &node, 0, NULL, 0));
 }
 
 TEST(each_write_has_a_precondition)

@@ -68,6 +68,15 @@ TEST(news_give_one_result_in_any_order)
 	}
 }
 
+TEST(a_copy_of_news_does_not_make_them_younger)
+{
+	struct reported said = alive;
+
+	CHECK(rule_news(&said, DOWN, 5, NOW));
+	CHECK(!rule_news(&said, DOWN, 5, NOW + S) && said.news_ns == NOW);
+	CHECK(rule_news(&said, DOWN, 6, NOW + S) && said.news_ns == NOW + S);
+}
+
 TEST(a_missed_node_keeps_its_seat_for_a_minute_and_its_line_for_a_day)
 {
 	struct reported said = alive;
@@ -134,6 +143,16 @@ TEST(old_votes_wait_for_an_answer_of_the_subject)
 	CHECK(rule_pending(pending, &alive, &seen, NOW + S).at_ns ==
 	      pending.at_ns);
 	CHECK(!rule_pending(pending, &alive, &heard, NOW + S).at_ns);
+}
+
+TEST(votes_are_old_after_two_intervals_and_a_turn)
+{
+	struct observed seen = missed(HB_MEMBER_STATE_CONFIRMED);
+
+	seen.age_ns = 2 * seen.interval_ns + S / 2;
+	CHECK(rule_pending(silent, &alive, &seen, NOW).at_ns == NOW);
+	seen.age_ns++;
+	CHECK(rule_pending(silent, &alive, &seen, NOW).at_ns > NOW + S);
 }
 
 TEST(a_return_needs_so_many_witnesses_that_no_quorum_remains)
@@ -204,6 +223,15 @@ TEST(a_lossy_engine_gets_a_death_twice)
 	CHECK(rule_pending(next, &alive, &seen, NOW).at_ns == NOW + 5 * S);
 }
 
+TEST(only_a_death_and_a_suspicion_get_an_echo)
+{
+	const struct reported said = { UP, NOW, NO_NEWS };
+
+	for (struct pending told = { }; told.state < NO_NEWS; told.state++)
+		CHECK(rule_published(told, &said, true, NOW).echo ==
+		      (told.state == DOWN || told.state == SUSPECT));
+}
+
 TEST(observers_repeat_a_death_that_the_engine_contradicts)
 {
 	struct observed seen = missed(HB_MEMBER_STATE_CONFIRMED);
@@ -212,7 +240,8 @@ TEST(observers_repeat_a_death_that_the_engine_contradicts)
 
 	CHECK(!pending.at_ns && pending.wake_ns == at);
 	pending = rule_pending(pending, &buried, &seen, at);
-	CHECK(pending.at_ns == at);
+	/* A time to wake that has come already would make the loop spin. */
+	CHECK(pending.at_ns == at && pending.wake_ns > at);
 	CHECK(!rule_published(pending, &buried, true, at).echo);
 }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 // Links: daemons/units/rules.c
 /* The states of hb-units(8), including those that are hard to cause */
+#include <signal.h>
+
 #include "daemons/units/rules.h"
 #include "tests/daemons/check.h"
 
@@ -40,4 +42,40 @@ TEST(a_failure_lasts_while_the_unit_starts)
 	unit.down = false;
 	waits.job = 0;
 	CHECK(rules_report(&unit) && rules_report(&waits));
+}
+
+/* It has ended with an exit code, a microsecond after it ceased to be active. */
+static const struct unit_facts failed = {
+	{ "loaded", "failed", "failed", "exit-code" },
+	.status = 1, .began_us = 100, .left_us = 200, .exited_us = 201,
+};
+
+static bool has_stopped(struct unit_facts unit)
+{
+	if (tells(unit, (struct report)IS(STOPPED, NONE)))
+		return true;
+	CHECK(tells(unit, (struct report)IS(EXITED, ERROR)));
+	return false;
+}
+
+TEST(a_job_excuses_only_its_own_stop_and_no_later_start)
+{
+	struct unit_facts unit = failed;
+
+	for (unit.asked_us = 199; unit.asked_us <= 201; unit.asked_us++)
+		CHECK(has_stopped(unit) == (unit.asked_us == 200));
+	unit.asked_us = 200;
+	for (unit.began_us = 199; unit.began_us <= 201; unit.began_us++)
+		CHECK(has_stopped(unit) == (unit.began_us <= 200));
+}
+
+TEST(without_a_job_only_a_later_exit_for_sigterm_is_a_stop)
+{
+	struct unit_facts unit = failed;
+
+	for (unit.status = 0; unit.status < 256; unit.status++)
+		CHECK(has_stopped(unit) == (unit.status == 128 + SIGTERM));
+	unit.status = 128 + SIGTERM;
+	for (unit.exited_us = 199; unit.exited_us <= 201; unit.exited_us++)
+		CHECK(has_stopped(unit) == (unit.exited_us > 200));
 }
