@@ -1,20 +1,24 @@
 # SPDX-License-Identifier: GPL-2.0
-# Builds the forecast of hbctl and the rules of the module into one program; run starts it.
+# Builds the forecast of hbctl and the rules of the module into programs; run starts them.
 
 ROOT	:= $(CURDIR)/../..
 O	:= $(ROOT)/build/forecast
 CHECKS	:= -fsanitize=address,undefined -fno-sanitize-recover=all
 FLAGS	:= -g -O2 -std=gnu11 -Wall -MMD -MP -ffunction-sections -fdata-sections
-TOOL	:= forecast/forecast.c forecast/read.c libhb/rec.c libhb/list.c state/groups.c
+TOOL	:= forecast/forecast.c forecast/read.c libhb/rec.c libhb/list.c libhb/schema.c \
+	state/groups.c
+WORDS	:= forecast/words.c forecast/moves.c print/fmt.c base/address.c base/array.c \
+	base/clock.c base/message.c base/text.c base/typed.c
 TOOL_FLAGS := -I$(ROOT)/hbctl -I$(ROOT)/hbctl/libhb -I$(ROOT)/include/uapi -D_GNU_SOURCE \
 	-D__SANE_USERSPACE_TYPES__ $(shell pkg-config --cflags libnl-3.0)
 
-all: $(O)/compare
+all: $(O)/compare $(O)/limits
 .PHONY: all
 
 include ../unit/kernel.mk
 
-$(O)/compare: $(O)/compare.o $(O)/cluster.o $(TOOL:%.c=$(O)/%.o)
+$(O)/limits: $(WORDS:%.c=$(O)/%.o)
+$(O)/compare $(O)/limits: %: %.o $(O)/answers.o $(O)/cluster.o $(TOOL:%.c=$(O)/%.o)
 	@$(CC) $(CHECKS) -Wl,--gc-sections -o $@ $^ $(shell pkg-config --libs libnl-3.0)
 
 $(O)/cluster.o: cluster.c Makefile | $(KERNEL_HEADERS)

@@ -4,26 +4,12 @@
  * all others then foresees the holder without some members. These die, or begin
  * a maintenance.
  */
-#include <linux/netlink.h>
 #include <stdlib.h>
 
-#include "forecast/forecast.h"
+#include "answers.h"
 
-#include "cluster.h"
-
-#define BIT(node)	(1U << (node))
 #define SETTLE_MS	1500
 #define WATCH_MS	(2 * LEASE_MS)
-
-static const char *const names[] = { "a", "b", "c", "d", "e", "f" };
-
-/* What the kernel would answer. It all lives until the next seed. */
-static struct hb_rec *recs[1 + NODES], *rec;
-static struct {
-	struct nlattr head;
-	char data[8];
-} attrs[(1 + NODES) * 20];
-static unsigned int n_recs, n_attrs;
 
 static struct {
 	unsigned int same, other, nobody;
@@ -32,64 +18,6 @@ static struct {
 static unsigned int below(unsigned int n)
 {
 	return (unsigned int)random() % n;
-}
-
-static void put_data(unsigned int attr, const void *data, size_t len)
-{
-	attrs[n_attrs].head.nla_len = NLA_HDRLEN + len;
-	memcpy(attrs[n_attrs].data, data, len);
-	rec->tb[attr] = &attrs[n_attrs++].head;
-}
-
-static void put(unsigned int attr, unsigned long long value)
-{
-	put_data(attr, &value, sizeof(value));
-}
-
-static void put_name(unsigned int attr, const char *name)
-{
-	put_data(attr, name, strlen(name) + 1);
-}
-
-static void rec_begin(unsigned int last_attr)
-{
-	rec = calloc(1, sizeof(*rec) + (last_attr + 1) * sizeof(void *));
-	recs[n_recs++] = rec;
-}
-
-static void recs_free(void)
-{
-	while (n_recs)
-		free(recs[--n_recs]);
-	n_attrs = 0;
-}
-
-static void forecast_read(struct hb_forecast *f, int node)
-{
-	const struct machine *m = &machines[node];
-	int holder = cluster_holder(node);
-	struct hb_groups groups = { };
-	struct hb_list peers = { };
-
-	rec_begin(HB_A_GROUP_MAX);
-	put_name(HB_A_GROUP_NAME, "web");
-	put(HB_A_GROUP_ADDRESS, 0);
-	put(HB_A_GROUP_QUORUM, __builtin_popcount(m->list) / 2 + 1);
-	put(HB_A_GROUP_ALLOW_SPLIT_BRAIN, m->alone);
-	if (holder != NO_NODE)
-		put_name(HB_A_GROUP_HOLDER, names[holder]);
-	for (int i = 0; i < NODES; i++) {
-		if (!(m->list & BIT(i)))
-			continue;
-		rec_begin(HB_A_MEMBER_MAX);
-		put_name(HB_A_MEMBER_NAME, names[i]);
-		put_name(HB_A_MEMBER_GROUP, "web");
-		put(HB_A_MEMBER_STATE, machines[i].list ? HB_MEMBER_STATE_UP :
-						HB_MEMBER_STATE_CONFIRMED);
-		cluster_describe(node, i, put);
-	}
-	groups.members = (struct hb_list){ recs + 1, n_recs - 1 };
-	hb_forecast_read(f, recs[0], &groups, &peers, names[node]);
 }
 
 static void machine_draw(struct machine *m, unsigned int list, int rank)
@@ -186,7 +114,7 @@ static bool agree(unsigned int seed)
 		}
 	}
 	foreseen = hb_forecast_holder(&f, dies ? lost : 0);
-	recs_free();
+	answers_free();
 	elected = settle();
 	outcomes.nobody += elected == NO_NODE;
 	outcomes.same += elected != NO_NODE && elected == before;
@@ -209,12 +137,11 @@ int main(int argc, char **argv)
 	unsigned int first = argc > 2 ? strtoul(argv[2], NULL, 10) : 1;
 	unsigned int wrong = 0;
 
-	puts("1..1");
 	for (unsigned int seed = first; seed < first + seeds; seed++)
 		wrong += !agree(seed);
 	printf("# %u groups: %u keep their holder, %u get another one, %u none; %u wrong forecasts\n",
 	       seeds, outcomes.same, outcomes.other, outcomes.nobody, wrong);
-	printf("%sok 1 the forecast agrees with the rules\n",
+	printf("%sok - the forecast agrees with the rules\n",
 	       wrong ? "not " : "");
 	return !!wrong;
 }
