@@ -117,6 +117,42 @@ static void hb_choice_waits_m_after_another_machine(struct kunit *test)
 	HB_MOVES_AT(BOOT + SECOND + M, 0, BIT(0));
 }
 
+/* All nodes find the address on another machine. The override works only on a
+ * node that nothing else keeps from holding, and a refusal leaves no trace.
+ */
+static void hb_choice_overrides_from_the_end_of_the_start(struct kunit *test)
+{
+	u64 late;
+	u8 i;
+
+	for (late = M - 1; late <= M; late++) {
+		hb_rounds_begin(test, 0x07);
+		hb_for_each_in(i, 0x07)
+			RULES(i)->overheard_ns = BOOT + SECOND;
+		hb_rounds_run(BOOT + late);
+		HB_LIMIT_IS(hb_backing_override(RULES(2), NOW), late == M);
+		hb_rounds_step(2);
+		HB_LIMIT_IS(hb_holders_after(NOW + MS), late == M ? BIT(2) : 0);
+	}
+}
+
+/* Node 1 reaches the others, which proves a cut only while node 0 hears it. */
+static void hb_choice_begins_a_proof_again_after_s(struct kunit *test)
+{
+	u64 silent;
+
+	for (silent = S - 1; silent <= S; silent++) {
+		hb_rounds_settle(test, 0x07);
+		hb_limit_survey(1, false);
+		hb_rounds_split(BIT(1));
+		hb_rounds_run(BOOT + M + silent);
+		hb_rounds_split(0x07);
+		hb_rounds_talk(NOW);
+		HB_LIMIT_IS(RULES(0)->member[1].reaches_ns,
+			    silent < S ? BOOT + M : NOW);
+	}
+}
+
 static void hb_limit_preempt(struct kunit *test, u64 after)
 {
 	u8 i;
@@ -385,6 +421,8 @@ static struct kunit_case hb_limits_choice_cases[] = {
 	KUNIT_CASE(hb_choice_names_a_successor_for_l),
 	KUNIT_CASE(hb_choice_listens_to_a_member_for_s),
 	KUNIT_CASE(hb_choice_waits_m_after_another_machine),
+	KUNIT_CASE(hb_choice_overrides_from_the_end_of_the_start),
+	KUNIT_CASE(hb_choice_begins_a_proof_again_after_s),
 	KUNIT_CASE(hb_choice_preempts_in_time_for_a_better_rank),
 	KUNIT_CASE(hb_choice_preempts_for_the_best_rank),
 	KUNIT_CASE(hb_choice_knows_a_command_by_the_ranks),
