@@ -144,6 +144,7 @@ static void hb_hear_set_one_way(struct hb_path *path, struct hb_effects *fx,
 
 	path->one_way = one_way;
 	hb_report_one_way(path->peer, &fact);
+	hb_floating_path_changed(path->hn, path->peer->id);
 	fx->flush = true;
 }
 

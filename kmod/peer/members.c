@@ -57,7 +57,8 @@ static enum hb_reach hb_member_reach_locked(struct hb_peer *peer, int ifindex)
 	hb_for_each_path(path, peer) {
 		if (hb_tx_link(path) != ifindex)
 			continue;
-		if (path->state == HB_STATE_UP)
+		/* A path that is one-way stays up for a detection time. */
+		if (path->state == HB_STATE_UP && !path->one_way)
 			return HB_REACH_UP;
 		if (!hb_member_is_spare(peer, path))
 			reach = HB_REACH_DOWN;

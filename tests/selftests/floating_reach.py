@@ -32,6 +32,17 @@ def test_a_holder_that_is_cut_off_yields(net):
     net.stays_on(n2)
 
 
+def test_a_holder_that_only_hears_yields(net):
+    """The others need a detection time to miss it. It learns that from their third question, and
+    then waits for a lease. It must not wait until its own paths have timed out as well."""
+    net.add_network()
+    net.settings["Multiplier"] = 10
+    n1, n2, _ = net.start()
+    net.stays_on(n1, 2)
+    with n1.silent():
+        check_within("the move", net.settles_on(n2), 500 + 3 * 50 + 600 + RELEASE_MS)
+
+
 def omit(net, *addresses):
     """Every node gets the file without these addresses. Returns what the first node says."""
     file = pathlib.Path(net.file)
