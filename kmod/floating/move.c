@@ -55,6 +55,9 @@ static enum hb_move_reason hb_move_why(const struct hb_backing *b, u8 member,
 	case HB_CANDIDACY_CUT_OFF:
 		return HB_MOVE_REASON_LINK;
 	case HB_CANDIDACY_SERVICE:
+		/* If nobody could follow the yield, the servers stop first. */
+		if (b->member[member].says.yields)
+			return HB_MOVE_REASON_REBOOT;
 		return HB_MOVE_REASON_SERVICE;
 	case HB_CANDIDACY_MAINTENANCE:
 		return HB_MOVE_REASON_MAINTENANCE;

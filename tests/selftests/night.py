@@ -65,6 +65,26 @@ def test_each_move_has_a_reason(net):
         end(*servers)
     moves(net, n1, "preempt", "n2 made way for Preempt")
     says(n3, "events since yesterday", 0, "group web reason preempt")
+    last = n3.hbctl("events")[1].splitlines()[-1]
+    for stamp in last.split()[0], n3.json("events")[-1]["realtime_ns"]:
+        says(n3, f"events since {stamp}", 0, last)
+
+
+def test_the_server_stops_before_anybody_follows_a_yield(net):
+    net.more = "[Service www]\nNodes=n1 n2"
+    n1, n2, _ = net.nodes
+    net.write(Service="www")
+    net.apply(n1)
+    servers = [serve(n1)]
+    try:
+        net.start()
+        says(n1, "node yield", 0, "")
+        end(servers.pop())
+        net.settles_on(None)
+        servers.append(serve(n2))
+        moves(net, n2, "reboot", "n1 yielded")
+    finally:
+        end(*servers)
 
 
 def test_a_command_is_no_preemption(net):

@@ -17,8 +17,8 @@ import time
 from manager import Manager, install_hb
 from nodes import HBCTL, ROOT, check, run_tests, sets_up, skip, wait_for
 from pages import blocks
-from subnet import (ADDRESS, ADDRESS6, Subnet, batch, candidacies, check_within, end, has, inside,
-                    reaches, serve)
+from subnet import (ADDRESS, ADDRESS6, Subnet, batch, candidacies, check_within, end, group, has,
+                    inside, reaches, serve)
 
 CONF, UNITS, CALLS = "/etc/hb/hb.conf", "/etc/systemd/system", pathlib.Path("/run/calls")
 FOLLOWS, = blocks("address", "Run a unit on the holder only")
@@ -286,12 +286,23 @@ def the_address_moves_before_the_server_stops(*_):
            f"ExecStop=/bin/sh -c 'ip -o addr > {CALLS}; sleep 2'\n"
            "[Install]\nWantedBy=multi-user.target\n")
     do("systemctl", "start", "www")
+    net.more = "[Service www]\nNodes=n1 n2\nUnit=www.service"
+    do("systemctl", "enable", "hb-units")
+    apply(Service="www", ServiceOptional="yes")
+    do("systemctl", "start", "hb-units")
+    # The standby has no systemd, so a process is its service.
+    net.more = "[Service www]\nNodes=n1 n2"
+    net.write()
+    net.apply(n2)
+    server = serve(n2)
     net.asker.communicate()
     net.watch()
     move_to(n1)
     do("hbctl", "ok-to-stop", "--timeout", "10s")
     do("systemctl", "start", "reboot.target")
     check_within("a reboot", net.settles_on(n2), 20)
+    check("the reason", group(n2).get("move-reason"), "reboot")
+    end(server)
     shown = CALLS.read_text()
     check("when the server stops", ("10.0.0.1/" in shown, ADDRESS in shown, has(n1)),
           (True, False, False))
