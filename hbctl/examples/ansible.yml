@@ -27,6 +27,8 @@
           ansible.builtin.command: hbctl apply --assert-holder
           register: applied
           changed_when: applied.stdout != ""
+          # If an address had no holder before, this file may be the repair, which all hosts need.
+          failed_when: applied.rc not in [0, 3] or 'since this change' in applied.stderr
 
         - name: Show its warnings
           ansible.builtin.debug:

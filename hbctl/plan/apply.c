@@ -337,8 +337,10 @@ static bool is_running(struct hb_conn *conn)
 #define WAY_BACK	"to go back, apply the former file on this node"
 
 /* A node that boots had no group, so it never waits. */
-static bool holders_are_lost(const struct work *w, struct hb_conn *conn)
+static bool holders_are_lost(const struct work *w, struct hb_conn *conn,
+			     unsigned int flags)
 {
+	const struct hb_groups *groups = &w->now.groups;
 	const struct hb_group_spec *spec;
 	const struct hb_rec *group;
 	struct hb_held held = { };
@@ -347,12 +349,15 @@ static bool holders_are_lost(const struct work *w, struct hb_conn *conn)
 	if (!w->spec.self || !w->plan.spec)
 		return false;
 	hb_for_each(spec, w->spec.groups, w->spec.n_groups) {
-		group = hb_group_find(&w->now.groups, spec->name);
+		group = hb_group_find(groups, spec->name);
 		if (!group || !spec->floats ||
-		    spec->val[HB_A_GROUP_ADDRESS_DRY_RUN] ||
-		    !hb_plan_touches(&w->plan, spec))
+		    spec->val[HB_A_GROUP_ADDRESS_DRY_RUN])
 			continue;
-		hb_held_add(&held, group, &w->now.groups, w->spec.self->name);
+		if (hb_plan_touches(&w->plan, spec))
+			hb_held_add(&held, group, groups, w->spec.self->name);
+		if (flags & HB_APPLY_ASSERT)
+			hb_held_expect(&held, conn, group, groups,
+				       w->spec.self->name);
 		/* Without a quorum, the kernel refuses any other members. */
 		needs_force |= hb_uint(group, HB_A_GROUP_MEMBERS) != spec->n;
 	}
@@ -383,8 +388,8 @@ int hb_plan_apply(struct hb_conn *conn, const char *file,
 		hb_record_write(conn, &w.cluster, &w.needs, begin_ns);
 	applied = !code;
 	code = daemons_apply(&w.cluster, flags, code);
-	if (applied && flags & HB_APPLY_LOOK && holders_are_lost(&w, conn) &&
-	    flags & HB_APPLY_ASSERT)
+	if (applied && flags & HB_APPLY_LOOK &&
+	    holders_are_lost(&w, conn, flags) && flags & HB_APPLY_ASSERT)
 		code = code ?: HB_EXIT_FOUND;
 	work_free(&w);
 	return code;

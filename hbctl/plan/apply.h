@@ -21,7 +21,7 @@ enum hb_apply_flag {
 	HB_APPLY_UNITS = 0x200,
 	/* Wait, and warn if floating addresses have lost their holder. */
 	HB_APPLY_LOOK = 0x400,
-	/* Return HB_EXIT_FOUND after that warning. */
+	/* Also warn of an earlier loss, and then return HB_EXIT_FOUND. */
 	HB_APPLY_ASSERT = 0x800,
 };
 

@@ -12,6 +12,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "base/text.h"
 #include "forecast/forecast.h"
 #include "plan/result.h"
 
@@ -19,23 +20,82 @@
 /* For the handshakes of new paths, if the lease is very short */
 #define LOOK_MIN_US	100000
 
-void hb_held_add(struct hb_held *held, const struct hb_rec *group,
-		 const struct hb_groups *groups, const char *self)
+static void group_add(struct hb_held *held, const struct hb_rec *group,
+		      const struct hb_groups *groups, const char *self,
+		      bool blames)
 {
 	const char *name = hb_str(group, HB_A_GROUP_NAME);
 	const struct hb_rec *own = hb_member_find(&groups->members, name, self);
 	struct hb_held_group *it = &held->v[held->n];
 
-	if (!hb_group_floats(group) || !group->tb[HB_A_GROUP_HOLDER] || !own ||
+	if (!hb_group_floats(group) || !own ||
 	    hb_uint(own, HB_A_MEMBER_CANDIDACY) == HB_CANDIDACY_STOPPED ||
 	    held->n == ARRAY_SIZE(held->v))
 		return;
 	*it = (struct hb_held_group){
 		.lease_us = hb_uint(group, HB_A_GROUP_LEASE_TIME_US),
 		.holders = hb_uint(group, HB_A_GROUP_HOLDER_CHANGES),
+		.blames = blames,
 	};
 	snprintf(it->name, sizeof(it->name), "%s", name);
 	held->n++;
+}
+
+void hb_held_add(struct hb_held *held, const struct hb_rec *group,
+		 const struct hb_groups *groups, const char *self)
+{
+	if (group->tb[HB_A_GROUP_HOLDER])
+		group_add(held, group, groups, self, true);
+}
+
+static bool is_own_goodbye(const struct hb_rec *event)
+{
+	enum hb_reason reason = hb_uint(event, HB_A_EVENT_REASON);
+
+	return hb_uint(event, HB_A_EVENT_TYPE) == HB_EVENT_TYPE_STATE &&
+	       hb_uint(event, HB_A_EVENT_TO) == HB_STATE_ADMIN_DOWN &&
+	       (reason == HB_REASON_LEAVE || reason == HB_REASON_REBOOT ||
+		reason == HB_REASON_SHUTDOWN);
+}
+
+/* The number of holders outlasts a stop of hb, so the events have to tell
+ * whether all of them came before it.
+ */
+static bool had_holder_since_start(struct hb_conn *conn,
+				   const struct hb_rec *group)
+{
+	const char *name = hb_str(group, HB_A_GROUP_NAME);
+	struct hb_list pages = { };
+	bool had = true;
+
+	if (!hb_uint(group, HB_A_GROUP_HOLDER_CHANGES))
+		return false;
+	hb_request(conn, HB_CMD_EVENT_GET);
+	hb_put_uint(conn, HB_A_EVENTS_SINCE, 0);
+	hb_send(conn, &pages);
+	for (size_t i = 0; i < pages.n; i++) {
+		hb_for_each_nested(event, pages.v[i], HB_A_EVENTS_EVENT) {
+			if (is_own_goodbye(event))
+				had = false;
+			if (hb_uint(event, HB_A_EVENT_TYPE) ==
+			    HB_EVENT_TYPE_HOLDER &&
+			    !strcmp(hb_str(event, HB_A_EVENT_GROUP), name))
+				had = true;
+		}
+	}
+	hb_list_free(&pages);
+	return had;
+}
+
+void hb_held_expect(struct hb_held *held, struct hb_conn *conn,
+		    const struct hb_rec *group, const struct hb_groups *groups,
+		    const char *self)
+{
+	for (size_t i = 0; i < held->n; i++)
+		if (!strcmp(held->v[i].name, hb_str(group, HB_A_GROUP_NAME)))
+			return;
+	if (group->tb[HB_A_GROUP_HOLDER] || had_holder_since_start(conn, group))
+		group_add(held, group, groups, self, false);
 }
 
 /* Of two members, the longer lease time counts. That of another is unknown. */
@@ -68,14 +128,21 @@ static void lease_await(const struct hb_held *held,
 	poll(NULL, 0, (int)((us + us / 16) / 1000));
 }
 
-static void loss_warn(const struct hb_forecast *f, const char *way_back)
+/* The Ansible playbook knows a loss by this change from the first words. */
+static void loss_warn(const struct hb_held_group *it,
+		      const struct hb_forecast *f, const char *way_back)
 {
 	char *why = hb_forecast_why(f, 0, NULL);
+	char *loss = hb_printed("nobody %s %s of group %s, as far as this node knows, because %s",
+				f->holder == HB_NO_MEMBER ? "holds" : "keeps",
+				HB_FMT(hb_addresses_text, f->group),
+				HB_ATTR(f->group, HB_A_GROUP_NAME), why);
 
-	hb_warn("since this change, nobody %s %s of group %s, as far as this node knows, because %s; %s",
-		f->holder == HB_NO_MEMBER ? "holds" : "keeps",
-		HB_FMT(hb_addresses_text, f->group),
-		HB_ATTR(f->group, HB_A_GROUP_NAME), why, way_back);
+	if (it->blames)
+		hb_warn("since this change, %s; %s", loss, way_back);
+	else
+		hb_warn("%s", loss);
+	free(loss);
 	free(why);
 }
 
@@ -112,7 +179,7 @@ static void look(struct hb_held *held, const struct hb_groups *groups,
 		if (!is_open(&held->v[i], &f, way_back))
 			continue;
 		if (way_back)
-			loss_warn(&f, way_back);
+			loss_warn(&held->v[i], &f, way_back);
 		held->v[open++] = held->v[i];
 	}
 	held->n = open;

@@ -152,6 +152,40 @@ def test_a_wrong_key_takes_the_address(net):
         says(n2, "node del", 0, "from now on nobody holds")
 
 
+def test_an_assertion_fails_until_somebody_holds(net):
+    n1, n2, n3 = start(net)
+    words, right = f"apply --assert-holder {net.file}", net.settings["Key"]
+    says(n2, words, 0, "")
+    run(HBCTL, "key", "generate", wrong := f"{right}2")
+    with net.unplugged(n3):
+        net.settings["Key"] = wrong
+        net.write()
+        says(n2, words, 3, LOST)
+        says(n2, words, 3, f"hbctl: nobody holds {ADDRESS}/24")
+        says(n2, f"apply {net.file}", 0, "")
+        # The playbook goes on after such an answer, because a later host may bring the repair.
+        net.settings["Key"] = right
+        net.write()
+        says(n1, words, 3, f"hbctl: nobody holds {ADDRESS}/24")
+        says(n2, words, 0, "~ node n2")
+        says(n1, words, 0, "")
+
+
+def test_an_assertion_passes_before_the_first_holder(net):
+    """The first node waits for the others, also after hb was stopped on all of them."""
+    n1 = net.nodes[0]
+    net.write()
+    for _ in range(2):
+        for _ in range(2):
+            code, out = n1.hbctl("apply", "--assert-holder", net.file)
+            assert not code and "nobody" not in out, out
+        net.apply(*net.nodes)
+        wait_for("a holder", lambda: group(n1).get("holder"))
+        for node in net.nodes:
+            check("leave", node.hbctl("leave")[0], 0)
+        wait_for("no holder", lambda: not group(n1).get("holder"))
+
+
 @with_nodes(4)
 def test_the_way_back_from_a_member_that_is_off(net):
     net.nodes, machines = net.nodes[:3], net.nodes
