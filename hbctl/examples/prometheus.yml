@@ -319,7 +319,7 @@ groups:
           description: There is no fast failover. hbctl on a member says who lacks the file.
 
       # The exporter of the holder may be missing, and a node that is cut off knows no holder. In its
-      # maintenance, the symptom of that node is a note.
+      # maintenance, the symptom of that node can be a note.
       - alert: HbNoHolder
         expr: >-
           max by (job, cluster, group) (
@@ -353,8 +353,14 @@ groups:
           summary: Clients may not reach the floating addresses of group {{ $labels.subject }}
           description: The holder hears no member in their network. Run hbctl on a member.
 
+      # One of a pair that is cut off in its maintenance knows no holder. HbNoHolder asks both.
       - alert: HbAddressProblem
-        expr: count by (job, cluster, subject) (hb_symptoms{problem="floating", level!="note"})
+        expr: >-
+          count by (job, cluster, subject) (
+            hb_symptoms{problem="floating", level="warning"}
+            or hb_symptoms{problem="floating", level="critical"}
+            unless on (instance) instance:hb:maintenance
+          )
         for: 10m
         labels:
           severity: warning

@@ -50,12 +50,13 @@ void hb_health_examine(struct hb_health *health)
 		hb_services_examine(health);
 	}
 	if (whole && health->groups->list.n) {
-		hb_returns_read(health);
+		hb_starts_read(health);
 		hb_groups_examine(health);
 		hb_overrun_examine(health);
 		if (!health->idle) {
 			hb_ring_examine(health, &machine);
 			hb_floating_examine(health);
+			hb_starts_examine(health);
 			hb_yields_examine(health);
 			hb_forecast_examine(health);
 			hb_fences_examine(health);

@@ -4,7 +4,7 @@
  *
  * A reboot has three parts, and each has its own sign: the node yields while
  * its servers stop, it has left with the reason reboot, and it is back but does
- * not vote yet.
+ * not vote yet. starts.c knows the third one.
  */
 #include <string.h>
 #include <sys/param.h>
@@ -12,10 +12,8 @@
 #include "health/symptom.h"
 #include "state/services.h"
 
-/* For the sessions of a node that has just come back */
-#define RETURN_SLACK_NS	NS_PER_SEC
-
-static bool is_self(const struct hb_health *health, const struct hb_rec *member)
+bool hb_member_is_self(const struct hb_health *health,
+		       const struct hb_rec *member)
 {
 	return health->node && !strcmp(hb_str(member, HB_A_MEMBER_NAME),
 				       hb_str(health->node, HB_A_NODE_NAME));
@@ -26,60 +24,11 @@ static bool is_in_maintenance(const struct hb_health *health)
 	return health->node && hb_uint(health->node, HB_A_NODE_MAINTENANCE_US);
 }
 
-static const struct hb_rec *peer_of(const struct hb_health *health,
+const struct hb_rec *hb_member_peer(const struct hb_health *health,
 				    const struct hb_rec *member)
 {
 	return hb_list_find(health->peers, HB_A_PEER_NAME,
 			    hb_str(member, HB_A_MEMBER_NAME));
-}
-
-static bool waits(const struct hb_rec *member)
-{
-	return hb_uint(member, HB_A_MEMBER_WAITS) ||
-	       hb_uint(member, HB_A_MEMBER_CANDIDACY) == HB_CANDIDACY_STARTING;
-}
-
-/* Whether it has just come, and does not vote yet */
-static bool is_starting(const struct hb_health *health,
-			const struct hb_rec *member)
-{
-	const struct hb_rec *peer = peer_of(health, member), *group;
-	__u64 us = HB_ADDRESS_LEASE_MAX_US;
-
-	group = hb_group_find(health->groups,
-			      hb_str(member, HB_A_MEMBER_GROUP));
-	if (group)
-		us = MAX(us, hb_uint(group, HB_A_GROUP_LEASE_TIME_US));
-	return (waits(member) || hb_uint(member, HB_A_MEMBER_UNCONFIRMED)) &&
-	       peer && hb_uint(peer, HB_A_PEER_STATE) == HB_STATE_UP &&
-	       hb_uint(peer, HB_A_PEER_SINCE_NS) <
-	       (us + us / 50) * NS_PER_US + RETURN_SLACK_NS;
-}
-
-/* A peer that is up no longer tells how it had gone. */
-void hb_returns_read(struct hb_health *health)
-{
-	const struct hb_list *members = &health->groups->members;
-	struct hb_rec **member;
-
-	hb_for_each(member, members->v, members->n)
-		if (is_starting(health, *member))
-			hb_health_events(health);
-}
-
-static bool had_left(const struct hb_health *health, const char *name)
-{
-	bool left = false;
-
-	for (size_t i = 0; i < health->events.n; i++)
-		hb_for_each_nested(event, health->events.v[i],
-				   HB_A_EVENTS_EVENT)
-			if (hb_uint(event, HB_A_EVENT_TYPE) ==
-			    HB_EVENT_TYPE_STATE &&
-			    !strcmp(hb_str(event, HB_A_EVENT_PEER), name))
-				left = hb_uint(event, HB_A_EVENT_FROM) ==
-				       HB_STATE_LEFT;
-	return left;
 }
 
 static bool has_forgotten_yield(const struct hb_rec *member)
@@ -92,20 +41,20 @@ bool hb_peer_is_away_on_purpose(const struct hb_rec *peer)
 	return hb_maintenance_covers(peer) || hb_peer_reboots(peer);
 }
 
-/* A node that starts cannot know why. If it had crashed, the others warn. */
+/* The start of this node has a symptom of its own, so nothing else warns. */
 bool hb_member_is_excused(const struct hb_health *health,
 			  const struct hb_rec *member)
 {
-	const struct hb_rec *peer = peer_of(health, member);
+	const struct hb_rec *peer = hb_member_peer(health, member);
 
 	if (hb_uint(member, HB_A_MEMBER_YIELDS) && !has_forgotten_yield(member))
 		return true;
-	if (is_self(health, member))
-		return is_in_maintenance(health) || waits(member) ||
-		       hb_uint(member, HB_A_MEMBER_UNCONFIRMED);
-	return peer && (hb_peer_is_away_on_purpose(peer) ||
-			(is_starting(health, member) &&
-			 had_left(health, hb_str(peer, HB_A_PEER_NAME))));
+	if (hb_member_is_self(health, member))
+		return is_in_maintenance(health) || hb_member_waits(member);
+	if (!peer || hb_member_restarts_too_often(health, member))
+		return false;
+	return hb_peer_is_away_on_purpose(peer) ||
+	       hb_member_has_returned(health, member);
 }
 
 bool hb_member_is_serviced(const struct hb_health *health,
@@ -140,9 +89,9 @@ static bool has_yield_symptom(const struct hb_health *health, const char *name)
 static bool has_maintenance(const struct hb_health *health,
 			    const struct hb_rec *member)
 {
-	const struct hb_rec *peer = peer_of(health, member);
+	const struct hb_rec *peer = hb_member_peer(health, member);
 
-	if (is_self(health, member))
+	if (hb_member_is_self(health, member))
 		return is_in_maintenance(health);
 	return peer && hb_maintenance_covers(peer);
 }
@@ -195,7 +144,21 @@ static bool is_harmlessly_isolated(const struct hb_health *health)
 	return !nodes || 2 * missed > nodes;
 }
 
-static bool follows_from_maintenance(const struct hb_symptom *symptom,
+/* A node with a quorum would hear of a holder. One of a pair needs none, and
+ * would hold by itself if it were not in maintenance.
+ */
+static bool is_surely_vacant(const struct hb_health *health, const char *name)
+{
+	const struct hb_rec *group = hb_group_find(health->groups, name);
+
+	if (!group || group->tb[HB_A_GROUP_HOLDER])
+		return false;
+	return hb_uint(group, HB_A_GROUP_STATE) == HB_GROUP_STATE_QUORUM ||
+	       hb_uint(group, HB_A_GROUP_ALLOW_SPLIT_BRAIN);
+}
+
+static bool follows_from_maintenance(const struct hb_health *health,
+				     const struct hb_symptom *symptom,
 				     bool isolated)
 {
 	switch (symptom->problem) {
@@ -203,8 +166,9 @@ static bool follows_from_maintenance(const struct hb_symptom *symptom,
 		return strcmp(symptom->subject, hb_cause_words[HB_CAUSE_TWIN]);
 	case HB_PROBLEM_PEER_SILENT:
 		return true;
-	case HB_PROBLEM_ALONE:
 	case HB_PROBLEM_FLOATING:
+		return isolated && !is_surely_vacant(health, symptom->subject);
+	case HB_PROBLEM_ALONE:
 	case HB_PROBLEM_GROUP:
 	case HB_PROBLEM_NO_FAILOVER:
 	case HB_PROBLEM_PEER_AWAY:
@@ -225,6 +189,6 @@ void hb_maintenance_excuse(struct hb_health *health)
 		return;
 	isolated = is_harmlessly_isolated(health);
 	hb_for_each_symptom(symptom, &health->found)
-		if (follows_from_maintenance(symptom, isolated))
+		if (follows_from_maintenance(health, symptom, isolated))
 			symptom->level = MIN(symptom->level, HB_NOTE);
 }

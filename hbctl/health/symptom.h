@@ -67,6 +67,7 @@ void hb_groups_examine(struct hb_health *health);
 void hb_ring_examine(struct hb_health *health,
 		     const struct hb_machine *machine);
 void hb_floating_examine(struct hb_health *health);
+void hb_starts_examine(struct hb_health *health);
 void hb_yields_examine(struct hb_health *health);
 void hb_forecast_examine(struct hb_health *health);
 void hb_fences_examine(struct hb_health *health);
@@ -80,8 +81,23 @@ void hb_lossy_examine(struct hb_health *health, const struct hb_rec *group,
 void hb_health_forecast(const struct hb_health *health,
 			const struct hb_rec *group, struct hb_forecast *f);
 
-/* planned.c: fill @health->events before anything is excused. */
-void hb_returns_read(struct hb_health *health);
+/* starts.c: fill @health->events before anything is excused. */
+void hb_starts_read(struct hb_health *health);
+/* Whether a member backs nobody yet */
+bool hb_member_waits(const struct hb_rec *member);
+/* Whether another member is back after a goodbye, and does not vote yet */
+bool hb_member_has_returned(const struct hb_health *health,
+			    const struct hb_rec *member);
+/* Whether it restarts, and has not voted since its previous start */
+bool hb_member_restarts_too_often(const struct hb_health *health,
+				  const struct hb_rec *member);
+
+/* planned.c */
+bool hb_member_is_self(const struct hb_health *health,
+		       const struct hb_rec *member);
+/* NULL for this node */
+const struct hb_rec *hb_member_peer(const struct hb_health *health,
+				    const struct hb_rec *member);
 /* Make notes of the symptoms that this node's own maintenance explains. */
 void hb_maintenance_excuse(struct hb_health *health);
 bool hb_peer_is_away_on_purpose(const struct hb_rec *peer);

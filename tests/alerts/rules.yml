@@ -58,12 +58,39 @@ tests:
         exp_samples:
           - { labels: '{alertname="HbMaintenance", instance="a"}', value: 1 }
 
+  - name: a lost its network in its maintenance, and b of their pair holds
+    interval: 15s
+    input_series:
+      - { series: 'hb_symptoms{instance="a", problem="alone", level="note"}', values: 1x120 }
+      - { series: 'hb_peer_state{instance="a", peer="b", state="down"}', values: 1x120 }
+      - { series: 'hb_symptoms{instance="a", problem="maintenance", level="note"}', values: 1x120 }
+      - { series: 'hb_symptoms{instance="a", problem="floating", level="critical", subject="web"}', values: 1x120 }
+      - { series: 'hb_address_held{instance="a", group="web"}', values: 0x120 }
+      - { series: 'hb_address_held{instance="b", group="web"}', values: 1x120 }
+    promql_expr_test:
+      - eval_time: 30m
+        expr: count by (alertname, instance, peer) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="HbMaintenance", instance="a"}', value: 1 }
+
+  - name: two scrapes see the start of a, and b sees c restart again and again
+    interval: 15s
+    input_series:
+      - { series: 'hb_symptoms{instance="a", problem="group", level="warning", subject="web"}', values: 1 1 stale }
+      - { series: 'hb_health_status{instance="a"}', values: 1 1 0x118 }
+      - { series: 'hb_symptoms{instance="b", problem="group", level="warning", subject="web"}', values: 1x120 }
+    promql_expr_test:
+      - eval_time: 30m
+        expr: count by (alertname, instance) (last_over_time(ALERTS{alertstate="firing"}[30m]))
+        exp_samples:
+          - { labels: '{alertname="HbUnhealthy", instance="b"}', value: 1 }
+
   - name: a is in maintenance, and the holder of their pair crashed
     interval: 15s
     input_series:
       - { series: 'hb_symptoms{instance="a", problem="maintenance", level="note"}', values: 1x120 }
       - { series: 'hb_symptoms{instance="a", problem="alone", level="note"}', values: 1x120 }
-      - { series: 'hb_symptoms{instance="a", problem="floating", level="note", subject="web"}', values: 1x120 }
+      - { series: 'hb_symptoms{instance="a", problem="floating", level="critical", subject="web"}', values: 1x120 }
       - { series: 'hb_peer_state{instance="a", peer="b", state="down"}', values: 1x120 }
       - { series: 'hb_address_held{instance="a", group="web"}', values: 0x120 }
     promql_expr_test:

@@ -11,6 +11,9 @@ import time
 from nodes import HBCTL, check, wait_for
 from subnet import ADDRESS, claims, group, main, says, will_say, with_nodes
 
+STARTING = "this node is starting, and does not vote yet"
+LOOP = "n3 restarts too often to vote"
+
 
 def start(net, **changes):
     nodes = net.start(**changes)
@@ -122,10 +125,18 @@ def reboots_quietly(net, node):
     says(node, "node del", 0, "")
     all_are_ok(others, 2)
     net.apply(node)
+    started = time.monotonic()
     says(node, "wait up all --timeout 5s", 0, "")
     time.sleep(0.2)
-    all_are_ok(net.nodes, 6)
-    says(others[0], "ok-to-stop", 0, "ok to stop")
+    says(node, "check", 1, STARTING)
+    # A script may stop the next node as soon as this one is OK.
+    while node.hbctl("check")[0]:
+        all_are_ok(others)
+        assert time.monotonic() < started + 10, "the node warns for ever"
+        time.sleep(0.1)
+    all_are_ok(net.nodes)
+    assert not any(each.get("waits") for each in node.ynl.dump("member-get", {})), "OK too early"
+    will_say(others[0], "ok-to-stop", 0, "ok to stop")
 
 
 def test_a_reboot_is_no_warning(net):
@@ -137,6 +148,48 @@ def test_a_reboot_is_no_warning(net):
 @with_nodes(2)
 def test_a_reboot_in_a_pair_is_no_warning(net):
     reboots_quietly(net, start(net, Nodes="n1 n2", AllowSplitBrain="yes")[0])
+
+
+@with_nodes(5)
+def test_a_start_warns_although_others_suffice(net):
+    reboots_quietly(net, start(net, Nodes="n1 n2 n3 n4 n5")[4])
+
+
+def restart(net, node):
+    says(node, "leave reboot", 0, "")
+    says(node, "node del", 0, "")
+    net.apply(node)
+    says(node, "wait up all --timeout 5s", 0, "")
+
+
+def test_a_start_warns_until_it_confirms_leases(net):
+    n1, n2, n3 = net.nodes
+    net.write(Address=None, Holders=None, LeaseTime="3s")
+    net.apply(*net.nodes)
+    will_say(n1, "lease web request 1", 0, "")
+    will_say(n3, "ok-to-stop", 0, "ok to stop")
+    restart(net, n3)
+    will_say(n3, "check", 1, STARTING)
+    all_are_ok((n1, n2))
+    will_say(n3, "check", 0, "HB OK")
+    time.sleep(0.2)
+    says(n2, "ok-to-stop", 0, "ok to stop")
+
+
+def test_a_loop_of_restarts_is_a_warning(net):
+    """Only a start after a life with a vote is planned work."""
+    n1, n2, n3 = start(net)
+    restart(net, n3)
+    time.sleep(4)
+    all_are_ok((n1, n2))
+    for _ in range(2):
+        says(n3, "leave reboot", 0, "")
+        will_say(n1, "check", 1, LOOP)
+        restart(net, n3)
+        for node in n1, n2:
+            will_say(node, "check", 1, LOOP)
+    will_say(n1, "check", 0, "HB OK")
+    reboots_quietly(net, n3)
 
 
 def test_a_return_after_a_crash_is_a_warning(net):
@@ -163,6 +216,24 @@ def test_work_on_the_network(net):
         assert {"peer-down", "floating"} <= {each["problem"] for each in symptoms}, symptoms
         says(n1, "node maintenance end", 0, "")
         says(n1, "check", 2, f"{ADDRESS}/24 is on no node that this one hears")
+
+
+@with_nodes(2)
+def test_the_survivor_of_a_pair_is_in_maintenance(net):
+    n1, n2 = start(net, Nodes="n1 n2", AllowSplitBrain="yes")
+    says(n2, "node maintenance for 1h", 0, "a reboot ends this maintenance")
+    with net.unplugged(n1):
+        will_say(n2, "check", 2, f"nobody holds {ADDRESS}/24")
+
+
+@with_nodes(5)
+def test_a_quorum_in_maintenance_knows_of_no_holder(net):
+    """Most of its peers are down, but not most members of its group."""
+    n1, n2, _, n4, n5 = net.start()
+    says(n2, "node maintenance for 1h", 0, "a reboot ends this maintenance")
+    with net.unplugged(n1, n4, n5):
+        will_say(n2, "check", 2, "1 of 4 peers up")
+        will_say(n2, "check", 2, f"nobody holds {ADDRESS}/24")
 
 
 @with_nodes(5)
