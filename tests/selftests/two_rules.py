@@ -8,13 +8,14 @@
 # 2. No command takes the address from all nodes without saying so.
 #
 # The converse holds too: a healthy cluster is OK within ten seconds, and stays so during a planned
-# reboot. SEQUENCES is the number of clusters, and FROM the number of the first one, which is its
-# seed.
+# reboot. Only the node that is back warns, until it votes. SEQUENCES is the number of clusters, and
+# FROM the number of the first one, which is its seed.
 
 import collections
 import contextlib
 import os
 import random
+import re
 import signal
 import sys
 import time
@@ -32,6 +33,9 @@ NEAR_MS, FAR_MS = 40, 450
 FAILOVER_MS = LEASE_MS * 1.02 + 4 * NEAR_MS + 40
 # hb judges a round trip for a second, and needs two probes to be sure of a rival.
 NOTICE_S, RIVAL_S = 2.5, 4.5
+# The warnings that announce a loss, after a step and before it
+LOSS = re.compile(r"^hbctl: (?:(?:since this change,|from now on) nobody (?:holds|keeps) \S+.* of "
+                  r"group web|.* of group web.*, so (?:perhaps )?nobody holds it)", re.MULTILINE)
 
 
 class Operator:
@@ -100,12 +104,13 @@ class Operator:
         code, out = node.hbctl(*words)
         self.log.append(f"{node.name}: {' '.join(words)}: {code} {out.strip()}")
         self.counts["refusals"] += code == 1
+        announced = bool(LOSS.search(out))
         # After an announced loss, the holder still has the rest of its lease.
-        time.sleep(self.dice.choice((0.3, 1)) + FAILOVER_MS / 1000 * ("nobody" in out))
+        time.sleep(self.dice.choice((0.3, 1)) + FAILOVER_MS / 1000 * announced)
         self.misplaced |= "may not reach" in out
         if served and not code and not self.is_served_soon():
             self.counts["announced losses"] += 1
-            assert "nobody" in out or self.misplaced, "a command has taken the address silently"
+            assert announced or self.misplaced, "a command has taken the address silently"
         return not code
 
     def apply(self, nodes):
@@ -251,8 +256,8 @@ class Operator:
             assert not (said := self.complaint(but)), f"planned work warns {step}: {said}"
 
         self.log.append(f"{node.name} reboots as planned")
-        if node.hbctl("ok-to-stop", "--claim")[0]:
-            return
+        code, out = node.hbctl("ok-to-stop", "--claim")
+        assert not code, f"all is OK, but a claim is refused: {out}"
         self.counts["quiet reboots"] += 1
         for words in ("node", "yield"), ("leave", "reboot"):
             node.hbctl(*words)
@@ -261,9 +266,12 @@ class Operator:
         time.sleep(1)
         is_quiet("during the absence", but=node)
         self.boot(node)
-        for _ in range(3):
+        for _ in range(2):
             time.sleep(1.9)
-            is_quiet("after the return")
+            is_quiet("after the return", but=node)
+            assert node.hbctl("check")[0], "a node is OK before it votes"
+        time.sleep(1.9)
+        is_quiet("after the start")
 
     def may_stop(self):
         """One operator asks, or two claim at about the same time."""
@@ -290,10 +298,12 @@ class Operator:
             self.survives(nodes, planned=True)
             time.sleep(self.dice.choice((0.3, 6)))
 
-    def work(self):
+    def work(self, begins_with_reboot):
         for node in self.net.nodes:
             self.boot(node)
         self.becomes_ok()
+        if begins_with_reboot:
+            self.reboots_quietly(self.one())
         for _ in range(2):
             for step in self.dice.choices(self.STEPS, k=self.dice.randint(1, 3)):
                 step(self)
@@ -316,7 +326,8 @@ def test_sequences(net):
         for seed in range(FIRST, FIRST + SEQUENCES):
             with contextlib.closing(Operator(site, rival, seed, counts)) as operator:
                 try:
-                    operator.work()
+                    # Few sequences are healthy enough for a planned reboot later on.
+                    operator.work(begins_with_reboot=seed % 4 == 0)
                 except AssertionError as error:
                     failed.append(seed)
                     print(f"# sequence {seed}: {error}", *operator.log,
@@ -328,7 +339,8 @@ def test_sequences(net):
         site.close()
     print("#", SEQUENCES, "sequences:", dict(counts))
     check("failed sequences", failed, [])
-    assert counts["deaths after OK"] and counts["stops after ok-to-stop"], counts
+    for kind in "deaths after OK", "stops after ok-to-stop", "quiet reboots":
+        assert counts[kind], f"no {kind}: {counts}"
 
 
 sys.exit(main(globals()))
