@@ -306,7 +306,7 @@ def test_lost_machines_come_back(net):
                 net.stays_on(n2, 7)
             net.stays_on(n2, 3)
             says(n2, "ok-to-stop", 3, "nobody would hold")
-            says(node, "node del", 0, "from now on nobody holds")
+            says(node, "node del", 0, "from now on nobody holds" if node is n1 else "")
         with net.unplugged(n2):
             net.apply(n1, n3)
             wait_for("a second holder", lambda: has(n1))
