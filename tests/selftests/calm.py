@@ -6,7 +6,8 @@
 # 1. The address moves at most once a minute, if some candidate can keep a lease. Without one, each
 #    move follows a lost lease, which hb must not delay.
 # 2. No node sends more than three times its quiet rate, or announces more than twice a second.
-# 3. The client is served, or check says on some member that it may not be.
+# 3. If some candidate could serve the client, three of four pings get an answer; see Draw.floor().
+#    Whenever fewer do, check says on some member that the client may not be served.
 #
 # After the fault, each node can do what it could before. DRAWS is the number of draws, and FROM the
 # number of the first one, which is its seed. Each draw prints its figures as JSON.
@@ -17,6 +18,7 @@ import ctypes
 import dataclasses
 import itertools
 import json
+import math
 import os
 import random
 import socket
@@ -93,6 +95,40 @@ class Draw:
         numbers = range(1, self.members + 1)
         return any(2 * sum(have_a_way(one, other) for other in numbers) > self.members
                    for one in numbers[:self.holders])
+
+    def round_trip_ms(self, one, other):
+        """Over the best network that loses nothing, or infinite"""
+        ms = self.distance * self.lease_ms * (self.distant in (one, other))
+        hit = len({one, other} & set(self.victims))
+        if not hit or self.only_lan and 1 in self.networks(one) and 1 in self.networks(other):
+            return ms
+        if self.fault == "delay":
+            return ms + hit * self.strength * self.lease_ms / min(len(self.victims), 2)
+        return math.inf
+
+    def could_serve(self):
+        """Whether the client reaches a candidate that a quorum can back without gaps. For that, a
+        round trip and one interval must fit the lease. An overload hits whoever holds."""
+        def backers(one):
+            return sum(one == other or self.round_trip_ms(one, other) + spare_ms < self.lease_ms
+                       for other in range(1, self.members + 1))
+
+        if self.fault == "overload":
+            return False
+        # A candidate that lacks the second interval is distant. So it comes after one that has a
+        # lease now and then.
+        spare_ms = self.interval_ms * (2 if self.fault in ("loss", "jitter") else 1)
+        return any(2 * backers(one) > self.members for one in range(1, self.holders + 1)
+                   if one not in self.victims or self.fault == "delay")
+
+    def floor(self):
+        """The part of the pings that must get an answer. A holder whose port loses packets stays
+        while it keeps its lease, so the floor is a part of what that port lets through."""
+        if not self.could_serve():
+            return 0
+        if self.fault == "loss" and 1 in self.victims:
+            return 0.75 * (1 - self.strength)
+        return 0.75
 
 
 class Client:
@@ -307,6 +343,8 @@ class Trial:
         self.figures.update(served=round((first + sum(served[:6])) / 7, 3), minutes=minutes,
                             moves=moves, packets=round(packets, 2),
                             announcements=round(announced / 60 / minutes, 2))
+        self.demand("a candidate could serve, but the client is not served",
+                    sum(served) / len(served) >= self.draw.floor())
         self.demand("too many moves", moves <= minutes or not self.draw.can_keep_a_lease())
         self.demand("too many packets", packets <= 3)
         self.demand("too many announcements", announced <= 2 * 60 * minutes)
@@ -368,6 +406,7 @@ def test_draws(net):
             failed += [seed] * bool(trial.complaints)
             print("#", json.dumps({"seed": seed, **dataclasses.asdict(trial.draw), **trial.figures,
                                    "can_keep_a_lease": trial.draw.can_keep_a_lease(),
+                                   "floor": trial.draw.floor(),
                                    "complaints": sorted(set(trial.complaints))}), flush=True)
     finally:
         crowd.close()
