@@ -106,7 +106,7 @@ enum hb_support {
  * @seen_to_begin: this node has heard it ever since before it began to hold
  * @timely_ns: when a ballot last came over a path that is short enough, or 0
  * @late: the last ballot came over a longer one
- * @cut_ns: when it last gave the addresses up while its paths were down; 0 if
+ * @cut_ns: when it last gave the addresses up because its paths were down; 0 if
  *	that cut has lasted, so that no overload can have caused it
  * @trial_ns: this node has yielded to it for its rank, which has not helped if
  *	the addresses come back before this time; or 0

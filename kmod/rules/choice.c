@@ -112,6 +112,18 @@ bool hb_backing_is_by_command(const struct hb_backing *b,
 	       !hb_choice_names_for_rank(b, says);
 }
 
+/* Could an overload explain this release? It cannot take a carrier or a service
+ * away. And a member that names a successor has let go for another reason.
+ */
+static bool hb_choice_looks_cut(const struct hb_ballot *release)
+{
+	if (!release->paths_down || release->successor != HB_NOBODY)
+		return false;
+	return release->candidacy == HB_CANDIDACY_CUT_OFF ||
+	       release->candidacy == HB_CANDIDACY_NO_QUORUM ||
+	       release->candidacy == HB_CANDIDACY_CANDIDATE;
+}
+
 /* Call this while a member has trouble that the load cannot explain. If that
  * outlasts the time of a recovery, the cut was real, and nobody waits for it.
  */
@@ -144,8 +156,8 @@ void hb_choice_hear(struct hb_backing *b, u8 member,
 		it->seen_to_begin = !was_silent;
 	if (it->says.paths_down || ballot->paths_down || was_silent)
 		hb_choice_forget_lasting_cut(it, now);
-	if (it->says.holds && !ballot->holds && ballot->paths_down &&
-	    !was_silent)
+	if (it->says.holds && !ballot->holds && !was_silent &&
+	    hb_choice_looks_cut(ballot))
 		it->cut_ns = now;
 	/* A member that lets go by command has not failed. */
 	if (hb_backing_is_by_command(b, ballot)) {

@@ -211,6 +211,32 @@ static void hb_choice_forgets_cuts_that_last(struct kunit *test)
 	}
 }
 
+/* Each of these ends at once, but no load can have caused it. */
+static void hb_choice_suspects_only_cuts(struct kunit *test)
+{
+	fl.test = test;
+	hb_float_begin_reaching(0x07, 0);
+	fl.node[0].candidacy = HB_CANDIDACY_NO_LINK;
+	hb_float_survey(0, true, 0);
+	hb_float_reaches(1, 300 * MS, "a lost carrier waits");
+	fl.node[0].candidacy = HB_CANDIDACY_CANDIDATE;
+	hb_float_survey(0, false, U64_MAX);
+	hb_float_pass(2000 * MS, false);
+	HB_FLOAT_CHECK(hb_float_cut_holder() <= 260, "a cable counts");
+
+	hb_float_begin_reaching(0x07, 0);
+	hb_backing_own(&fl.node[2].b)->rank = 0;
+	hb_float_cut_holder();
+	hb_float_pass(4000 * MS, false);
+	fl.node[1].candidacy = HB_CANDIDACY_SERVICE;
+	hb_float_reaches(0, 300 * MS, "the last resort does not hold");
+	fl.node[1].candidacy = HB_CANDIDACY_CANDIDATE;
+	hb_float_reaches(1, 300 * MS, "the last resort stays");
+	hb_float_survey(0, false, U64_MAX);
+	hb_float_pass(2000 * MS, false);
+	HB_FLOAT_CHECK(hb_float_cut_holder() <= 260, "a last resort counts");
+}
+
 /* Node 0 is well again as soon as the load has moved. */
 static void hb_choice_preempts_no_overload(struct kunit *test)
 {
@@ -413,6 +439,7 @@ static struct kunit_case hb_choice_cases[] = {
 	KUNIT_CASE(hb_choice_stays_if_the_cut_follows),
 	KUNIT_CASE(hb_choice_waits_only_after_a_recovery),
 	KUNIT_CASE(hb_choice_forgets_cuts_that_last),
+	KUNIT_CASE(hb_choice_suspects_only_cuts),
 	KUNIT_CASE(hb_choice_preempts_no_overload),
 	KUNIT_CASE(hb_choice_stays_if_the_successor_fails),
 	KUNIT_CASE(hb_choice_repeats_no_failed_preemption),
