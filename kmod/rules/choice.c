@@ -417,13 +417,15 @@ static struct hb_release hb_choice_for_rank(const struct hb_backing *b,
 				 member);
 }
 
-/* Among releases that are due, the one for the best successor comes first. */
+/* Of two releases at the same time, that for the better successor is first. */
 static bool hb_choice_comes_first(const struct hb_backing *b,
 				  const struct hb_release *it,
 				  const struct hb_release *other, u64 now)
 {
-	if (it->at_ns > now || other->at_ns > now)
+	if (max(it->at_ns, now) != max(other->at_ns, now))
 		return it->at_ns < other->at_ns;
+	if (it->successor == HB_NOBODY)
+		return false;
 	return other->successor == HB_NOBODY ||
 	       b->member[it->successor].says.rank <
 	       b->member[other->successor].says.rank;

@@ -190,6 +190,7 @@ static void hb_choice_preempts_for_the_best_rank(struct kunit *test)
 		hb_rounds_talk(NOW + MS);
 		told = hb_backing_lets_go(RULES(2), NOW);
 		HB_MOVES_AT(told.at_ns, BIT(2), BIT(best));
+		HB_LIMIT_IS(told.successor, best);
 	}
 }
 
