@@ -112,12 +112,12 @@ bool hb_backing_is_by_command(const struct hb_backing *b,
 	       !hb_choice_names_for_rank(b, says);
 }
 
-/* Could an overload explain this release? It cannot take a carrier or a service
- * away. And a member that names a successor has let go for another reason.
+/* Could an overload explain this release? It can make paths fail and end the
+ * lease, but it cannot take a carrier or a service away.
  */
 static bool hb_choice_looks_cut(const struct hb_ballot *release)
 {
-	if (!release->paths_down || release->successor != HB_NOBODY)
+	if (!release->paths_down)
 		return false;
 	return release->candidacy == HB_CANDIDACY_CUT_OFF ||
 	       release->candidacy == HB_CANDIDACY_NO_QUORUM ||
@@ -452,7 +452,7 @@ struct hb_release hb_backing_lets_go(const struct hb_backing *b, u64 now)
 }
 
 /* The release names the successor, as not all may have heard the request. A
- * holder that is cut off names nobody: it lets go by being no candidate.
+ * holder that is cut off lets go even without one, as it is no candidate.
  */
 bool hb_choice_hands_over(struct hb_backing *b, u64 now)
 {

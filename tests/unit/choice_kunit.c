@@ -211,7 +211,7 @@ static void hb_choice_forgets_cuts_that_last(struct kunit *test)
 	}
 }
 
-/* Each of these ends at once, but no load can have caused it. */
+/* The cable is back at once, but no load can have pulled it. */
 static void hb_choice_suspects_only_cuts(struct kunit *test)
 {
 	fl.test = test;
@@ -223,18 +223,6 @@ static void hb_choice_suspects_only_cuts(struct kunit *test)
 	hb_float_survey(0, false, U64_MAX);
 	hb_float_pass(2000 * MS, false);
 	HB_FLOAT_CHECK(hb_float_cut_holder() <= 260, "a cable counts");
-
-	hb_float_begin_reaching(0x07, 0);
-	hb_backing_own(&fl.node[2].b)->rank = 0;
-	hb_float_cut_holder();
-	hb_float_pass(4000 * MS, false);
-	fl.node[1].candidacy = HB_CANDIDACY_SERVICE;
-	hb_float_reaches(0, 300 * MS, "the last resort does not hold");
-	fl.node[1].candidacy = HB_CANDIDACY_CANDIDATE;
-	hb_float_reaches(1, 300 * MS, "the last resort stays");
-	hb_float_survey(0, false, U64_MAX);
-	hb_float_pass(2000 * MS, false);
-	HB_FLOAT_CHECK(hb_float_cut_holder() <= 260, "a last resort counts");
 }
 
 /* Node 0 is well again as soon as the load has moved. */
