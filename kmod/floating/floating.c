@@ -272,6 +272,7 @@ static void hb_floating_inherit_rules(struct hb_floating *f,
 static void hb_floating_inherit(struct hb_floating *f, struct hb_floating *old)
 {
 	struct hb_gate_address *each, *new;
+	s64 overheard = 0;
 
 	mutex_lock(&old->installer.lock);
 	spin_lock_bh(&old->lock);
@@ -292,10 +293,14 @@ static void hb_floating_inherit(struct hb_floating *f, struct hb_floating *old)
 		if (!new)
 			continue;
 		hb_conflict_inherit(new, each);
+		overheard = max(overheard, atomic64_read(&new->overheard_ns));
 		if (new->prefix_len == each->prefix_len &&
 		    !strcmp(new->dev, each->dev))
 			WRITE_ONCE(each->handed_over, true);
 	}
+	/* New settings must not end the veto of a machine that answers. */
+	if (overheard)
+		atomic64_set(&f->gate.overheard_ns, overheard);
 	atomic64_xchg(&old->gate.until_ns, 0);
 	list_replace_rcu(&old->list, &f->list);
 	spin_unlock_bh(&old->lock);

@@ -135,6 +135,20 @@ def test_an_answer_from_a_cache_can_be_overridden(net):
     net.settles_on(n2)
 
 
+@with_nodes(2)
+def test_new_settings_do_not_override(net):
+    """The client plays keepalived. Without its partner, this node would hold at once."""
+    n1, _ = net.nodes
+    net.client.ip(f"addr add {ADDRESS}/24 dev eth0")
+    net.write(Nodes="n1 n2", AllowSplitBrain="yes")
+    net.apply(n1)
+    time.sleep(7)
+    net.write(Preempt="1s")
+    net.apply(n1)
+    time.sleep(0.5)
+    check("its candidacy", (candidacies(n1)["n1"], has(n1)), ("in-use", False))
+
+
 def test_a_leader_can_override_too(net):
     """The client plays the switch. Such addresses refuse each other move."""
     n1, *_ = net.nodes
