@@ -79,6 +79,23 @@ static bool hb_change_floats_elsewhere(struct list_head *list, const char *name,
 	return false;
 }
 
+/* A node whose gates are lifted may have missed both steps. As at a boot, it
+ * probes for the address before it holds.
+ */
+static bool hb_change_takes_from_group(const struct hb_change *c,
+				       const char *name,
+				       const struct in6_addr *addr)
+{
+	struct hb_floating *f;
+	bool lifted = true;
+
+	list_for_each_entry(f, &c->hn->floating, list)
+		lifted &= hb_gate_is_lifted(&f->gate) &&
+			  hb_change_concerns(c, f->name);
+	return !lifted &&
+	       hb_change_floats_elsewhere(&c->hn->floating, name, addr);
+}
+
 static int hb_change_add_address(struct hb_change *c, const struct nlattr *nest,
 				 struct netlink_ext_ack *extack,
 				 struct hb_floating *f)
@@ -95,7 +112,7 @@ static int hb_change_add_address(struct hb_change *c, const struct nlattr *nest,
 		return err;
 	if (hb_gate_find(&f->gate, addr) ||
 	    hb_change_floats_elsewhere(&c->floating, f->name, addr) ||
-	    hb_change_floats_elsewhere(&c->hn->floating, f->name, addr))
+	    hb_change_takes_from_group(c, f->name, addr))
 		return hb_nl_refuse(extack, nest, -EEXIST,
 				    "a group has this address already: to give it another group, first remove it on all members");
 	if (!f->installer.dry_run && !hb_floating_has(c->hn, addr) &&

@@ -3,6 +3,7 @@
 #
 # A healthy standby takes over, whatever has happened before. If hb waits, it says why.
 
+import pathlib
 import signal
 import subprocess
 import sys
@@ -108,6 +109,17 @@ def test_a_stopped_node_has_missed_a_new_member(net):
     time.sleep(6.5)
     net.apply(n2)
     assert not waits(n2), "it waits, although the members are the same"
+
+
+def test_stopped_nodes_start_with_another_group(net):
+    n1, n2, n3 = net.start()
+    file = pathlib.Path(net.file)
+    file.write_text(file.read_text().replace("[Group web]", "[Group www]"))
+    stop(n3, n2, n1)
+    assert n1.hbctl("apply", net.file)[0], "a quick restart takes the address from its group"
+    time.sleep(6.5)
+    net.apply(n1, n2, n3)
+    net.settles_on(n1)
 
 
 def test_an_answer_from_a_cache_can_be_overridden(net):
