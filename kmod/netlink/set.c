@@ -151,8 +151,10 @@ int hb_nl_peer_del_doit(struct sk_buff *skb, struct genl_info *info)
 		err = hb_nl_refuse(info->extack, info->attrs[HB_A_PEER_ALL],
 				   -EBUSY,
 				   "a lease needs this node, so a healthy leader would be fenced: release the lease, or force the change");
-	else
+	if (!err) {
+		hb_maintenance_claim(hn, 0);
 		hb_engine_del_all(hn, HB_REASON_GOODBYE);
+	}
 	hb_change_follow_peers(hn);
 	hb_bfd_close_ports(hn);
 	mutex_unlock(&hn->lock);

@@ -222,6 +222,11 @@ def test_a_claim_ends_with_the_goodbye(net):
     assert "maintenance-us" not in n2.do("node-get")
     says(n1, "wait down n2 --timeout 10s", 0, "")
     net.apply(n2)
+    claim(n2)
+    says(n2, "peer del all", 0, "")
+    wait_for("the goodbye", lambda: n1.peer("n2")["state"] == "left")
+    assert not n1.peer("n2").get("remote-maintenance"), "the claim outlasts all peers"
+    net.apply(n2)
     says(n2, "node maintenance for 1min", 0, "will not take over")
     claim(n2)
     says(n2, "leave reboot", 0, "")
