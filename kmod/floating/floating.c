@@ -85,9 +85,7 @@ void hb_floating_step_locked(struct hb_floating *f)
 	serves = hb_floating_serves(f);
 	f->b.machine_candidacy = hb_floating_candidacy(f, mono < abstains,
 						       serves);
-	/* A claim only puts this node last, so it holds if nobody else can. */
-	f->b.yields = f->yields ||
-		      (abstains < maintenance && mono < maintenance);
+	f->b.may_stop = abstains < maintenance && mono < maintenance;
 	f->b.demoted = !serves && f->service_optional;
 	f->b.overheard_ns = atomic64_read(&f->gate.overheard_ns);
 	next = hb_backing_step(&f->b, now);
@@ -278,7 +276,6 @@ static void hb_floating_inherit(struct hb_floating *f, struct hb_floating *old)
 	spin_lock_bh(&old->lock);
 	old->dead = true;
 	f->stopped = old->stopped;
-	f->yields = old->yields;
 	f->installer.left = old->installer.left;
 	atomic64_set(&f->gate.lifted_ns, atomic64_read(&old->gate.lifted_ns));
 	f->device_candidacy = old->device_candidacy;
@@ -353,7 +350,7 @@ void hb_floating_stop(struct hb_floating *f, bool stopped)
 	spin_lock_bh(&f->lock);
 	f->stopped = stopped;
 	if (stopped)
-		f->yields = false;
+		f->b.yields = false;
 	hb_floating_step_locked(f);
 	spin_unlock_bh(&f->lock);
 }

@@ -53,7 +53,6 @@ struct hb_floating_peers {
  *	events.
  * @dead: removed or replaced; it says nothing, and arms no timer
  * @stopped: this node has left, or is about to
- * @yields: the operator has asked it to yield
  * @device_candidacy: what the installer has last found on the devices
  * @move: the last move
  * @timer: takes the next step, and sends what a step has noted
@@ -74,7 +73,6 @@ struct hb_floating {
 	spinlock_t lock;	/* protects all that follows but settings */
 	bool dead;
 	bool stopped;
-	bool yields;
 	enum hb_candidacy device_candidacy;
 	struct hb_move move;
 	struct hb_timer timer;

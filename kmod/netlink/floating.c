@@ -86,7 +86,7 @@ static bool hb_nl_put_holder_locked(struct sk_buff *skb,
 	       hb_nl_put_release_locked(skb, f) ||
 	       nla_put_u32(skb, HB_A_GROUP_HOLDS, hb_gate_is_open(&f->gate)) ||
 	       nla_put_uint(skb, HB_A_GROUP_HOLDER_CHANGES, f->move.count) ||
-	       hb_nl_put_unless_0(skb, HB_A_GROUP_YIELDS, f->yields) ||
+	       hb_nl_put_unless_0(skb, HB_A_GROUP_YIELDS, b->yields) ||
 	       nla_put_uint(skb, HB_A_GROUP_GATE_DROPS,
 			    atomic64_read(&f->gate.drops));
 }
@@ -213,7 +213,7 @@ static int hb_nl_yield_locked(struct genl_info *info, struct hb_floating *f)
 		return hb_nl_refuse(info->extack,
 				    info->attrs[HB_A_GROUP_HOLDER], -EINVAL,
 				    "say either holder or yields");
-	f->yields = nla_get_u32(info->attrs[HB_A_GROUP_YIELDS]);
+	f->b.yields = nla_get_u32(info->attrs[HB_A_GROUP_YIELDS]);
 	return 0;
 }
 

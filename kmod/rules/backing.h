@@ -56,7 +56,7 @@ struct hb_readiness {
  * @holds: it has a lease
  * @detailed: its release knows all that follows
  * @waits: it backs nobody yet, because it has just started
- * @yields: it is about to stop
+ * @yields: it is about to stop, or has claimed the right to
  * @by_command: as the holder, it names @successor because of a command
  * @paths_down: all its paths on the device of an address are down
  * @reaches: it reaches a member other than the receiver on those devices
@@ -156,7 +156,9 @@ struct hb_backing_terms {
  * @machine_candidacy: the caller sets what it knows of this machine
  * @demoted: all other candidates come first; the caller sets this
  * @yields: the same, because it is about to stop; the caller sets this
- * @was_cut_off: the same, because its paths have not returned since then
+ * @may_stop: the same, because it has claimed the right to stop; but it comes
+ *	before candidates that cannot serve. The caller sets this.
+ * @was_cut_off: all others come first, as its paths have not returned since
  * @began_demoted: it has been demoted since before it became the holder
  * @reaches: the members whose ballots get &hb_ballot.reaches
  * @paths_down_ns: time since which this member has had &hb_ballot.paths_down
@@ -188,6 +190,7 @@ struct hb_backing {
 	enum hb_candidacy machine_candidacy;
 	bool demoted;
 	bool yields;
+	bool may_stop;
 	bool was_cut_off;
 	bool began_demoted;
 	u64 reaches;

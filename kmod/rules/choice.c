@@ -540,10 +540,31 @@ u8 hb_choice_choose(const struct hb_backing *b, u64 now)
 
 /* What this member says about itself */
 
+/* A member that may stop comes last, unless all other candidates are demoted
+ * because they cannot serve. Two members that may stop both stay demoted, so
+ * neither rank depends on the other one.
+ */
+static bool hb_choice_makes_way(const struct hb_backing *b, u64 now)
+{
+	bool others = false;
+	u8 i;
+
+	if (!b->may_stop)
+		return false;
+	hb_for_each_member(i, b) {
+		if (i == b->terms.self || !hb_choice_stands(b, i, now))
+			continue;
+		if (!hb_choice_is_demoted(b, i) || b->member[i].says.yields)
+			return true;
+		others = true;
+	}
+	return !others;
+}
+
 /* A holder is never distant, because its own load can be what delays it. The
  * last of all ranks has no room to get worse, and needs none.
  */
-static void hb_choice_step_rank(struct hb_backing *b, u8 near)
+static void hb_choice_step_rank(struct hb_backing *b, u8 near, u64 now)
 {
 	struct hb_ballot *own = hb_backing_own(b);
 
@@ -553,7 +574,8 @@ static void hb_choice_step_rank(struct hb_backing *b, u8 near)
 	if (own->candidacy == HB_CANDIDACY_CANDIDATE && near < own->quorum &&
 	    !own->holds && !b->terms.alone && own->rank < HB_RANK_DISTANT)
 		own->rank += HB_RANK_DISTANT;
-	if (own->rank && (b->demoted || b->yields || b->was_cut_off))
+	if (own->rank && (b->demoted || b->yields || b->was_cut_off ||
+			  hb_choice_makes_way(b, now)))
 		own->rank |= HB_RANK_DEMOTED;
 	b->began_demoted = (b->began_demoted || !own->holds) &&
 			   own->rank & HB_RANK_DEMOTED;
@@ -581,10 +603,10 @@ void hb_choice_step_own(struct hb_backing *b, u64 now)
 
 	if (!own->yields)
 		b->member[b->terms.self].yields_ns = now;
-	own->yields = b->yields;
+	own->yields = b->yields || b->may_stop;
 	own->candidacy = hb_choice_own_candidacy(b, now);
 	hb_choice_step_cut(b, now);
-	hb_choice_step_rank(b, near);
+	hb_choice_step_rank(b, near, now);
 }
 
 u64 hb_choice_next(const struct hb_backing *b, u64 now)

@@ -358,6 +358,42 @@ static void hb_choice_tries_a_distant_member_once(struct kunit *test)
 	HB_FLOAT_CHECK(fl.vacant, "a command waits");
 }
 
+static void hb_float_claim(u8 i)
+{
+	fl.node[i].b.may_stop = true;
+	fl.node[i].next = 0;
+}
+
+/* Node 2 is a witness. */
+static void hb_choice_ranks_a_claim_before_a_dead_service(struct kunit *test)
+{
+	fl.test = test;
+	hb_float_begin_ranked(0x07, 0);
+	hb_backing_own(&fl.node[2].b)->rank = 0;
+	hb_float_claim(0);
+	hb_float_reaches(1, 100 * MS, "a claim keeps the addresses");
+	hb_float_demote(1, true);
+	hb_float_reaches(0, 100 * MS, "the addresses stay without a service");
+	hb_float_stays(0, CALM, "the addresses go on moving");
+	hb_float_demote(1, false);
+	hb_float_reaches(1, 100 * MS, "the claim does not hand over");
+	hb_float_claim(1);
+	hb_float_stays(1, CALM, "two claims move the addresses");
+}
+
+/* Unlike a yield, a claim lasts for minutes. */
+static void hb_choice_stays_calm_during_a_claim(struct kunit *test)
+{
+	fl.test = test;
+	hb_float_begin_ranked(0x07, 0);
+	hb_backing_own(&fl.node[2].b)->rank = 0;
+	fl.node[1].delay = 230 * MS;
+	hb_float_pass(CALM, false);
+	hb_float_claim(0);
+	hb_float_reaches(0, CALM, "the addresses do not come back");
+	hb_float_stays(0, 60000 * MS, "a move is repeated");
+}
+
 /* The holder says why it will let go, and does so at the time that it names. */
 static void hb_float_foretells(enum hb_release_reason reason, u8 successor)
 {
@@ -434,6 +470,8 @@ static struct kunit_case hb_choice_cases[] = {
 	KUNIT_CASE(hb_choice_ranks_a_distant_member_last),
 	KUNIT_CASE(hb_choice_moves_in_a_distant_pair),
 	KUNIT_CASE(hb_choice_tries_a_distant_member_once),
+	KUNIT_CASE(hb_choice_ranks_a_claim_before_a_dead_service),
+	KUNIT_CASE(hb_choice_stays_calm_during_a_claim),
 	KUNIT_CASE(hb_choice_says_when_and_why),
 	KUNIT_CASE(hb_choice_knows_a_command),
 	{}
