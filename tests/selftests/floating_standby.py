@@ -234,22 +234,27 @@ def test_a_claim_ends_with_the_goodbye(net):
     assert n1.peer("n2")["remote-maintenance-us"] <= 60e6
 
 
+def begin_claim(node, number, handler):
+    """The command inherits this handler for the signal."""
+    before = signal.signal(number, handler)
+    process = subprocess.Popen((HBCTL, "-n", node.space, "ok-to-stop", "--claim"),
+                               stdout=subprocess.DEVNULL)
+    signal.signal(number, before)
+    wait_for("the yield", lambda: group(node).get("yields"))
+    return process
+
+
 def test_a_claim_and_its_signals(net):
     """Each wait of the claim takes 8 s."""
     net.settings["Interval"] = "1s"
     _, n2, _ = net.start()
     will_say(n2, "ok-to-stop", 0, "ok to stop")
-    words = HBCTL, "-n", n2.space, "ok-to-stop", "--claim"
-    with subprocess.Popen(words, preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL)) \
-            as process:
-        wait_for("the yield", lambda: group(n2).get("yields"))
+    with begin_claim(n2, signal.SIGINT, signal.SIG_DFL) as process:
         began = time.monotonic()
         process.send_signal(signal.SIGINT)
     check_within("Ctrl-C", 1000 * (time.monotonic() - began), 500)
     check("its end", (process.returncode, group(n2).get("yields")), (-signal.SIGINT, None))
-    with subprocess.Popen(words, preexec_fn=lambda: signal.signal(signal.SIGHUP, signal.SIG_IGN)) \
-            as process:
-        wait_for("the yield", lambda: group(n2).get("yields"))
+    with begin_claim(n2, signal.SIGHUP, signal.SIG_IGN) as process:
         process.send_signal(signal.SIGHUP)
     check("its end under nohup", process.returncode, 0)
 
