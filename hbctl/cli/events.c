@@ -73,7 +73,8 @@ static bool time_parse(const char *text, __u64 now, __u64 *begin)
 	}
 	if (!hb_moment_parse(text, (time_t)(now / NS_PER_SEC), &moment))
 		return false;
-	*begin = MIN((__u64)MAX(moment.tv_sec, 0), REALTIME_MAX_NS / NS_PER_SEC);
+	*begin = MIN((__u64)MAX(moment.tv_sec, 0),
+		     REALTIME_MAX_NS / NS_PER_SEC);
 	*begin = *begin * NS_PER_SEC + moment.tv_nsec;
 	return true;
 }

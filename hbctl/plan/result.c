@@ -128,12 +128,15 @@ static void lease_await(const struct hb_held *held,
 	poll(NULL, 0, (int)((us + us / 16) / 1000));
 }
 
+#define LOSS \
+	"nobody %s %s of group %s, as far as this node knows, because %s"
+
 /* The Ansible playbook knows a loss by this change from the first words. */
 static void loss_warn(const struct hb_held_group *it,
 		      const struct hb_forecast *f, const char *way_back)
 {
 	char *why = hb_forecast_why(f, 0, NULL);
-	char *loss = hb_printed("nobody %s %s of group %s, as far as this node knows, because %s",
+	char *loss = hb_printed(LOSS,
 				f->holder == HB_NO_MEMBER ? "holds" : "keeps",
 				HB_FMT(hb_addresses_text, f->group),
 				HB_ATTR(f->group, HB_A_GROUP_NAME), why);
