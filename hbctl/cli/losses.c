@@ -170,6 +170,28 @@ int hb_holders_check(struct hb *hb, struct hb_held *held, int code)
 	return 0;
 }
 
+static bool is_stopped(const struct hb *hb, const struct hb_rec *group)
+{
+	struct hb_forecast f;
+
+	hb_forecast_of(hb, group, &f);
+	return f.self != HB_NO_MEMBER &&
+	       hb_uint(f.v[f.self].rec, HB_A_MEMBER_CANDIDACY) ==
+	       HB_CANDIDACY_STOPPED;
+}
+
+/* A stopped node hears nobody, whether the others live or not. */
+static void lost_members_hint(const struct hb *hb, const struct hb_rec *group)
+{
+	if (is_stopped(hb, group))
+		hb_warn("hb is stopped on this node; six seconds after a stop, it can start with any members of group %s",
+			HB_ATTR(group, HB_A_GROUP_NAME));
+	else
+		hb_warn("%s; if the others are off for good, %s says how 'hbctl apply --force' brings %s up",
+			HB_FMT(hb_heard_text, group, &hb->groups),
+			HB_LOST_MEMBERS, HB_FMT(hb_addresses_text, group));
+}
+
 /* A request would load the module. */
 int hb_lost_members_hint(struct hb *hb, int code)
 {
@@ -183,9 +205,6 @@ int hb_lost_members_hint(struct hb *hb, int code)
 	n = groups_peek(hb);
 	hb_for_each(group, hb->groups.list.v, n)
 		if (hb_group_lacks_most(*group, &hb->groups))
-			hb_warn("%s; if the others are off for good, %s says how 'hbctl apply --force' brings %s up",
-				HB_FMT(hb_heard_text, *group, &hb->groups),
-				HB_LOST_MEMBERS,
-				HB_FMT(hb_addresses_text, *group));
+			lost_members_hint(hb, *group);
 	return code;
 }

@@ -20,6 +20,10 @@
 #define POLL_MS	200
 /* Two nodes that have spoilt each other's claim try again at other times. */
 #define BACK_OFF_MS	2000
+#define CLAIM_ENDS \
+	"A reboot or 'hbctl node maintenance end' ends it sooner."
+#define NO_TAKEOVER \
+	"During its ordinary maintenance, this node will not take over a floating address."
 #define NOT_COVERED \
 	"This answer covers neither the replication of a database nor etcd's own quorum."
 
@@ -52,9 +56,10 @@ static char *why_stopping(const struct hb *hb, const struct hb_forecast *f,
 
 	peer = hb_list_find(&hb->peers, HB_A_PEER_NAME,
 			    hb_str(f->v[i].rec, HB_A_MEMBER_NAME));
-	return hb_printed("%s is %s", HB_NAME_OF(f, i),
-			  hb_maintenance_covers(peer) ? "in maintenance" :
-							"about to stop");
+	if (hb_maintenance_covers(peer))
+		return hb_printed("%s is in maintenance, and may stop",
+				  HB_NAME_OF(f, i));
+	return hb_printed("%s is about to stop", HB_NAME_OF(f, i));
 }
 
 /* In the ballot, a yield hides whether an optional service is up. */
@@ -241,14 +246,27 @@ static bool has_fence(const struct hb *hb)
 	return false;
 }
 
-static void claim_print(const struct hb_rec *node)
+/* An older module makes the claim one, and the operator may have begun one. */
+static bool is_in_ordinary_maintenance(const struct hb *hb)
 {
-	printf("The claim is a maintenance, which lasts for %s. A crash meanwhile counts as planned, and raises no alarm.\n",
-	       HB_ATTR(node, HB_A_NODE_MAINTENANCE_US));
-	if (node->tb[HB_A_NODE_CLAIM_US])
-		puts("A reboot, a stop of hb or 'hbctl node maintenance end' ends it sooner.");
-	else
-		puts("This node will take over no floating address until then. A reboot or 'hbctl node maintenance end' ends it sooner.");
+	const char *self = hb_str(hb->node.v[0], HB_A_NODE_NAME);
+	struct hb_rec **member;
+
+	hb_for_each(member, hb->groups.members.v, hb->groups.members.n)
+		if (!strcmp(hb_str(*member, HB_A_MEMBER_NAME), self) &&
+		    hb_uint(*member, HB_A_MEMBER_CANDIDACY) ==
+		    HB_CANDIDACY_MAINTENANCE)
+			return true;
+	return false;
+}
+
+static void claim_print(const struct hb *hb)
+{
+	printf("The claim is a maintenance, which lasts for %s. %s\n",
+	       HB_ATTR(hb->node.v[0], HB_A_NODE_MAINTENANCE_US), CLAIM_ENDS);
+	puts("A crash meanwhile counts as planned, and raises no alarm.");
+	if (is_in_ordinary_maintenance(hb))
+		puts(NO_TAKEOVER);
 }
 
 static void text_print(const struct hb *hb, const struct hb_symptoms *losses,
@@ -260,7 +278,7 @@ static void text_print(const struct hb *hb, const struct hb_symptoms *losses,
 	hb_for_each_symptom(loss, losses)
 		printf("  group %s: %s\n", loss->subject, loss->what);
 	if (claimed)
-		claim_print(hb->node.v[0]);
+		claim_print(hb);
 	if (has_fence(hb))
 		puts(NOT_COVERED);
 }

@@ -70,7 +70,7 @@ const char *hb_candidacy_text(const struct hb_rec *group,
 		return candidacy_words(member);
 	switch (hb_demotion_of(member)) {
 	case HB_DEMOTION_YIELDS:
-		return LAST "it yields";
+		return LAST "it yields, or has claimed the right to stop";
 	case HB_DEMOTION_CUT_OFF:
 		return LAST "it was cut off from the network of an address";
 	case HB_DEMOTION_SERVICE:

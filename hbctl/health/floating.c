@@ -44,6 +44,7 @@ static const char *vacancy_remedy(const struct hb_groups *groups,
 				  const struct hb_rec *group, char *buf,
 				  size_t size)
 {
+	const struct hb_rec *vetoed = NULL;
 	struct hb_rec **member;
 
 	if (hb_group_lacks_most(group, groups))
@@ -52,13 +53,16 @@ static const char *vacancy_remedy(const struct hb_groups *groups,
 	if (hb_group_heard(group, groups) < hb_uint(group, HB_A_GROUP_QUORUM) &&
 	    !hb_uint(group, HB_A_GROUP_ALLOW_SPLIT_BRAIN))
 		return SEE;
-	hb_for_each(member, groups->members.v, groups->members.n)
-		if (hb_member_is_in(*member, hb_str(group, HB_A_GROUP_NAME)) &&
-		    hb_uint(*member, HB_A_MEMBER_CANDIDACY) ==
-		    HB_CANDIDACY_IN_USE &&
-		    !hb_uint(*member, HB_A_MEMBER_WAITS))
-			return hb_in_use_text(*member, buf, size);
-	return SEE;
+	hb_for_each(member, groups->members.v, groups->members.n) {
+		if (!hb_member_is_in(*member, hb_str(group, HB_A_GROUP_NAME)) ||
+		    hb_uint(*member, HB_A_MEMBER_CANDIDACY) !=
+		    HB_CANDIDACY_IN_USE || hb_uint(*member, HB_A_MEMBER_WAITS))
+			continue;
+		/* This node comes first, because it can name the card. */
+		if (!vetoed || (*member)->tb[HB_A_MEMBER_IN_USE_BY])
+			vetoed = *member;
+	}
+	return vetoed ? hb_in_use_text(vetoed, buf, size) : SEE;
 }
 
 static void vacancy_add(struct hb_health *health, const struct hb_rec *group)

@@ -100,7 +100,7 @@ def test_a_stopped_node_has_missed_a_new_member(net):
     stop(n2)
     time.sleep(1)
     net.write(Nodes="n1 n2 n3 n4")
-    says(n2, f"apply {net.file}", 1, "the members cannot change")
+    says(n2, f"apply {net.file}", 1, "six seconds after a stop, it can start with any members")
     net.apply(n4)
     time.sleep(6.5)
     net.apply(n1, n3, n2)
@@ -205,7 +205,7 @@ def test_an_ordinary_maintenance_outweighs_a_claim(net):
     n1, n2, _ = net.start()
     will_say(n2, "ok-to-stop", 0, "ok to stop")
     says(n2, "node maintenance for 6s", 0, f"this node will not take over {ADDRESS}/24")
-    claim(n2)
+    says(n2, "ok-to-stop --claim", 0, "During its ordinary maintenance, this node will not take")
     with net.unplugged(n1):
         wait_for("the death", lambda: candidacies(n2)["n1"] == "unheard")
         check("its candidacy", candidacies(n2)["n2"], "maintenance")
