@@ -52,7 +52,11 @@ static enum hb_move_reason hb_move_why(const struct hb_backing *b, u8 member,
 	case HB_CANDIDACY_NO_DEVICE:
 	case HB_CANDIDACY_NO_LINK:
 	case HB_CANDIDACY_CANNOT_INSTALL:
+		return HB_MOVE_REASON_LINK;
 	case HB_CANDIDACY_CUT_OFF:
+		/* A holder that waits is cut off as soon as it has let go. */
+		if (b->member[member].says.by_command)
+			return HB_MOVE_REASON_COMMAND;
 		return HB_MOVE_REASON_LINK;
 	case HB_CANDIDACY_SERVICE:
 		/* If nobody could follow the yield, the servers stop first. */

@@ -42,6 +42,7 @@ def test_a_holder_says_why_it_keeps_the_address(net):
         assert 40e9 < told["release-in-ns"] < 60e9, told
         says(n3, "move web n1", 0, "")
         net.settles_on(n1)
+        check("the reason of the move", group(n3)["move-reason"], "command")
     assert "release-reason" not in group(n1)
 
 
