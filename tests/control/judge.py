@@ -70,10 +70,10 @@ class Judge:
             (other.fault or other.mark or when - MORE_S < other.started + START_S)
 
     def recovered_from(self, move):
-        """The old holder's paths were down, and that ended as soon as it had let go."""
+        """The old holder was cut off, and that ended as soon as it had let go."""
         when, old, _ = move
-        return self.setup.networks == 2 and self.facts(when)[old].fault in ("cable", *CUTS) and \
-            self.facts(when + RECOVERY_S)[old].fault not in ("cable", *CUTS)
+        return self.setup.networks == 2 and self.facts(when)[old].fault in CUTS and \
+            self.facts(when + RECOVERY_S)[old].fault not in CUTS
 
     def stays_after_overload(self, when):
         holder = self.holder(when)
