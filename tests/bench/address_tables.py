@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: GPL-2.0
 #
-# The tables about a floating address. address.py measures.
+# The tables about a floating address. address.py, reboot.py and tests/control measure.
 
+import collections
 import statistics
 
-from layout import in_page, ms, table
+from layout import in_page, ms, paragraph, table
 from route_tables import records
 
 EVENTS = {"power": "loss of power", "crash": "crash of the server", "move": "planned move"}
@@ -23,6 +24,25 @@ def address_faults(figures):
         (kind.replace("_", " "), *(f"{each[kind][1]} of {each[kind][0]:,}" if kind in each else ""
                                    for each in counts.values()))
         for kind in sorted(counts["keepalived"])])
+
+
+@in_page
+def address_control(figures):
+    histories = records(figures, "address-control", "history")
+    steps = [step for history in histories for step in history["steps"]]
+    usual = [step for step in steps if "exceptions" not in step]
+    yield paragraph(
+        f"{len(histories)} histories had {len(steps):,} steps, of which "
+        f"{sum('wrong' in step for step in steps)} failed. Outside the exceptions, hb's client "
+        f"waited at most {max(step.get('longer_s', 0) for step in steps):.1f} s longer in a step.")
+    yield table(("in total", "all steps,\nhb", "all steps,\nkeepalived", "no exception,\nhb",
+                 "no exception,\nkeepalived"), [
+        (words, *(round(sum(step[key][program] for step in some if key in step))
+                  for some in (steps, usual) for program in (0, 1)))
+        for key, words in (("waited_s", "seconds without service"), ("lost", "lost connections"),
+                           ("stranded", "of these, idle and not told"))])
+    yield table(("steps that pass only because of", "steps"), collections.Counter(
+        why for step in steps for why in step.get("exceptions", ())).most_common())
 
 
 @in_page
