@@ -394,6 +394,8 @@ def no_holder():
     PEERS["web-3"].ip("addr add 10.9.0.100/24 dev eth0")
     apply(more=group)
     apply_on_peers(f"{group}AddressDryRun=yes")
+    # The alerts see these metrics for half an hour, so the wait after the start has to be over.
+    time.sleep(5.2)
     yield
     PEERS["web-3"].ip("addr del 10.9.0.100/24 dev eth0")
     apply()

@@ -38,7 +38,7 @@ OF_A_PATH = ("index", "addr4", "addr6", "port", "ifindex")
 # These are no settings: they name the peers that a request is for, or are a command.
 # A key is never read back, see settings.py.
 OTHERS = {"peer-set": ("name", "all", "key", "bfd-key", "force"), "peer-new": ("key", "bfd-key"),
-          "node-set": ("key", "leave", "leave-reason")}
+          "node-set": ("key", "leave", "leave-reason", "claim-us")}
 
 
 def key(slot, byte=1):

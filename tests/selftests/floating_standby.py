@@ -134,7 +134,8 @@ def test_an_answer_from_a_cache_can_be_overridden(net):
     time.sleep(6.5)
     net.apply(n2)
     wait_for("the veto", lambda: candidacies(n2)["n2"] == "in-use")
-    says(n2, "move web n2 --force", 1, "because it is starting or has no quorum")
+    says(n2, "move web n2 --force", 1,
+         "this node could not hold anyway, because it is starting or has no quorum")
     net.apply(n3)
     time.sleep(15)
     says(n2, "check", 2, f"n2 finds an address on another machine, with the MAC address {stale}")

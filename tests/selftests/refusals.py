@@ -560,6 +560,9 @@ def floating_addresses(a, _b):
     no(a, "ENOENT", "holder", "the group has no such member", "address-move", name="g", holder="y")
     no(a, "EINVAL", "holder", "say either holder or yields", "address-move", name="g", holder="x",
        yields=1)
+    for more in {}, {"holder": "x"}, {"holder": "a", "yields": 1}:
+        no(a, "EINVAL", "force", "only a move to this node can be forced", "address-move", name="g",
+           force=True, **more)
     no(a, "EAGAIN", "holder", "the addresses can only move to a member that is a candidate now",
        "address-move", name="g", holder="x")
     yes(a, "change", groups={})
@@ -785,7 +788,8 @@ def every_text_has_a_test(_a, _b):
                                     source.read()))
     assert len(texts) > 20, texts
     # These files have the texts that need three nodes, or another kernel.
-    for name in "healthy.py", "punctual.py", "coarse.py", "floating_changes.py":
+    for name in "healthy.py", "punctual.py", "coarse.py", "floating_changes.py", \
+            "floating_standby.py":
         with open(os.path.join(os.path.dirname(__file__), name), encoding="utf-8") as source:
             joined = re.sub(r'"\s*\\?\s*"', "", source.read())
         tested.update(text for text in texts if text in joined)
