@@ -34,6 +34,8 @@ case $(gcc -dM -E - < /dev/null) in
 *__SSE4_2__*) plain_cpu=qemu64,+rdrand,+ssse3,+sse4.1,+sse4.2,+popcnt full_cpu=max ;;
 *) plain_cpu=qemu64,+rdrand full_cpu=max,-cx16 ;;
 esac
+# Several CPUs that run by turns meet the same fault of cmpxchg16b.
+[[ $plain_cpu != qemu64,* || ${HB_SMP:-1} -eq 1 ]] || plain_cpu+=,-cx16
 
 # Tests of cryptography and keys of modules take four tenths of the boot's time. FIPS mode
 # panics without the keys.
