@@ -17,11 +17,10 @@ static u64 hb_verdict_deadline(const struct hb_path *path)
 	return path->silence.observed_ns + hb_detect_allowed_ns(path);
 }
 
-/* The last stall of the CPU that hears the path, or of this CPU */
-static bool hb_verdict_stalled(const struct hb_path *path, u64 since,
-			       struct hb_stall *stall)
+/* The last stall above @guard of the CPU that hears the path, or of this CPU */
+static bool hb_verdict_stalled_for(const struct hb_path *path, u64 since,
+				   u64 guard, struct hb_stall *stall)
 {
-	u64 guard = hb_detect_guard_ns(path);
 	int self = smp_processor_id();
 	struct hb_stall other;
 
@@ -33,12 +32,35 @@ static bool hb_verdict_stalled(const struct hb_path *path, u64 since,
 	return stall->end_ns;
 }
 
+static bool hb_verdict_stalled(const struct hb_path *path, u64 since,
+			       struct hb_stall *stall)
+{
+	return hb_verdict_stalled_for(path, since, hb_detect_guard_ns(path),
+				      stall);
+}
+
 static bool hb_verdict_new_stall(const struct hb_path *path,
 				 struct hb_stall *stall)
 {
 	u64 since = hb_silence_since_ns(&path->silence, path->rx_ns);
 
 	return hb_verdict_stalled(path, since, stall);
+}
+
+/* Once the @last stall is counted, no earlier one is news. So the longest of
+ * those has to count first.
+ */
+static void hb_verdict_count_longest(struct hb_path *path,
+				     const struct hb_silence_terms *terms,
+				     const struct hb_stall *last)
+{
+	u64 since = hb_silence_since_ns(&path->silence, path->rx_ns);
+	struct hb_stall longest = *last, longer;
+
+	while (hb_verdict_stalled_for(path, since, longest.len_ns, &longer))
+		longest = longer;
+	if (longest.end_ns < last->end_ns)
+		hb_silence_count(&path->silence, terms, &longest);
 }
 
 /* A CPU knows only its last stall, so a silent path counts each one in time. */
@@ -50,6 +72,7 @@ static noinline void hb_verdict_count_stall(struct hb_path *path)
 	if (!hb_verdict_new_stall(path, &stall))
 		return;
 	terms = hb_detect_terms(path);
+	hb_verdict_count_longest(path, &terms, &stall);
 	hb_silence_count(&path->silence, &terms, &stall);
 }
 
@@ -105,6 +128,8 @@ static bool hb_verdict_excused(struct hb_path *path, u64 now,
 	    path->silence.listening_ns <= path->rx_ns)
 		return false;
 	terms = hb_detect_terms(path);
+	if (stall.end_ns)
+		hb_verdict_count_longest(path, &terms, &stall);
 	if (!hb_silence_excuse(&path->silence, &terms, &stall, now))
 		return false;
 	/* The stall may have been counted before the deadline. */

@@ -142,7 +142,8 @@ void hb_silence_count(struct hb_silence *s,
 		      const struct hb_silence_terms *terms,
 		      const struct hb_stall *stall)
 {
-	u64 since = hb_silence_since_ns(s, terms->heard_ns), len, from, until;
+	u64 since = hb_silence_since_ns(s, terms->heard_ns);
+	u64 len, from, until;
 
 	if (!hb_silence_listens(s, terms) || !stall->end_ns)
 		return;
@@ -150,12 +151,15 @@ void hb_silence_count(struct hb_silence *s,
 	/* A stall shows only when a timer is due, so it has begun earlier. */
 	if (terms->heard_ns >= s->harmless_ns)
 		len += terms->interval_ns / 2;
-	len = min(len, stall->end_ns - since);
+	len = min(len, stall->end_ns - terms->heard_ns);
 	s->excused_ns = stall->end_ns;
 	/* A CPU reads its queue before its timers, so this stall was over. */
 	if (len <= terms->interval_ns / 8)
 		return;
-	from = min(max(s->listening_ns, s->observed_ns) + len, stall->end_ns);
+	/* The stalls of two CPUs can overlap, and a moment counts only once. */
+	from = max(s->listening_ns, s->observed_ns) +
+	       min(len, stall->end_ns - since);
+	from = clamp(from, terms->heard_ns + len, stall->end_ns);
 	until = max(from + terms->detect_ns,
 		    stall->end_ns + hb_silence_fresh_ns(s, terms, len));
 	s->listening_ns = until - terms->detect_ns;

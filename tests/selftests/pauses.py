@@ -104,6 +104,18 @@ def test_second_pause_among_late_timers(a, b):
     assert waited >= 560 + 400 + 100, f"down {waited} ms after the first pause began"
 
 
+def test_short_pause_right_after_a_long_one(a, b):
+    """Both are over when the timer of the path runs. The node must still listen for its second."""
+    with no_standby():
+        meet(a, b, 100, 10)
+        ask_nobody(a, "fast", 2)
+        with b.silent():
+            heard = time.monotonic_ns() - a.peer("b")["silence-ns"]
+            with trap(0, "hb_runner_tasklet 560 hb_tick_send 120", heard + 210 * MS):
+                waited = (death_ns(a) - heard) // MS
+    assert waited >= 560 + 120 + 990, f"down {waited} ms after the last heartbeat"
+
+
 def test_pause_at_the_start_of_a_heartbeat(a, b):
     """The timer of b moves to CPU 1, which takes it out of the queue. So no standby finds it."""
     meet(a, b)

@@ -126,6 +126,19 @@ static void hb_silence_listens_after_a_stall(struct kunit *test)
 	EXPECT_NS(hb_watch_after_stall(w, 99 * MS, 900 * MS), 1099 * MS);
 }
 
+/* One CPU stands still for 80 ms, and the other one for a part of that time. */
+static void hb_silence_counts_a_stall_around_another(struct kunit *test)
+{
+	struct hb_watch w = hb_watch_harmless();
+	u64 heard = w.terms.heard_ns;
+	const struct hb_stall inner = { heard + 80 * MS, 8 * MS };
+	const struct hb_stall outer = { heard + 90 * MS, 80 * MS };
+
+	hb_silence_count(&w.s, &w.terms, &inner);
+	hb_silence_count(&w.s, &w.terms, &outer);
+	EXPECT_NS(hb_watch_verdict(w, 0, 0, 0, 0), DETECT + 80 * MS);
+}
+
 static void hb_silence_ignores_a_stall_that_was_over(struct kunit *test)
 {
 	struct hb_watch w = hb_watch_new(true);
@@ -305,6 +318,7 @@ static struct kunit_case hb_silence_cases[] = {
 	KUNIT_CASE(hb_silence_without_stalls_is_exact),
 	KUNIT_CASE(hb_silence_short_stall_adds_its_length),
 	KUNIT_CASE(hb_silence_listens_after_a_stall),
+	KUNIT_CASE(hb_silence_counts_a_stall_around_another),
 	KUNIT_CASE(hb_silence_ignores_a_stall_that_was_over),
 	KUNIT_CASE(hb_silence_takes_the_longer_wait),
 	KUNIT_CASE(hb_silence_wait_has_a_limit),
