@@ -13,6 +13,7 @@ import os
 import random
 import select
 import shutil
+import subprocess
 import sys
 import time
 import traceback
@@ -26,7 +27,6 @@ import tap
 END = sys.argv[1]
 INTERVAL_MS = 10
 PATIENCE_S = 10
-WATCH_S = 30        # an overloaded guest can need more than 10 s to fall silent
 
 
 class Vrrp(detectors.Vrrp):
@@ -81,8 +81,8 @@ class Nodes(cluster.Cluster):
         nodes.run("modprobe", "macvlan")
         nodes.run("ip", "link", "set", "eth0", "name", "card", "up")
         nodes.run("tc", "qdisc", "add", "dev", "card", "clsact")
-        self.silence(True)      # loads the modules of the filter
-        self.silence(False)
+        nodes.run("tc", *"filter add dev card egress matchall action pass index 1".split())
+        self.tc = subprocess.Popen(("tc", "-batch", "-"), stdin=subprocess.PIPE, bufsize=0)
 
     def is_up(self, name):
         return all(node.name in self.up for node in self.detectors[name].watchers() if node.here)
@@ -145,10 +145,9 @@ class Nodes(cluster.Cluster):
         reports.update(down)
         return reports
 
-    @staticmethod
-    def silence(on):
-        nodes.run("tc", "filter", *("add dev card egress matchall action drop" if on else
-                                    "del dev card egress").split())
+    def silence(self, on):
+        """The start of a program would stall the guest, which no real failure announces."""
+        self.tc.stdin.write(f"actions replace action {'drop' if on else 'pass'} index 1\n".encode())
 
     def capture(self, on):
         for capture in self.captures.values():
@@ -162,7 +161,7 @@ class Nodes(cluster.Cluster):
         names, last_report = set(filter(self.is_up, self.detectors)), {}
         answer(None)
         set_priority(cluster.PRIORITY)
-        end = time.monotonic() + WATCH_S
+        end = time.monotonic() + PATIENCE_S
         while any(map(self.is_up, self.detectors)) and time.monotonic() < end:
             last_report |= {report.name: report.ns for report in self.read(0.1)}
         set_priority(0)
