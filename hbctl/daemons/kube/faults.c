@@ -15,7 +15,7 @@
 	"Kubernetes has no Node with the name of this node; a section [Node] must have exactly the name of its Node"
 
 #define FENCED \
-	"hb-kube keeps the Node %s out with its taints, because it was fenced (start hb there, or see 'A worker must run without hb now' in the guide kubernetes-stateful)"
+	"hb-kube keeps the Node %s out with its taints, because it was fenced (start hb there, or see 'A worker must run without hb now' in 'man hb-kube')"
 
 static const char *api_fault(const struct controller *ctrl)
 {
