@@ -206,9 +206,11 @@ bool hb_silence_excuse(struct hb_silence *s,
 		       const struct hb_silence_terms *terms,
 		       const struct hb_stall *stall, u64 now)
 {
-	if (s->excuses == HB_SILENCE_EXCUSES)
+	if (s->excuses >= HB_SILENCE_EXCUSES)
 		return false;
-	if (hb_silence_listens(s, terms))
-		return hb_silence_listen_on(s, terms, stall, now);
-	return hb_silence_wait_again(s, terms, stall, now);
+	if (!hb_silence_listens(s, terms) &&
+	    hb_silence_wait_again(s, terms, stall, now))
+		return true;
+	/* What was counted still holds if the peer has joined a group since. */
+	return hb_silence_listen_on(s, terms, stall, now);
 }

@@ -116,6 +116,20 @@ def test_short_pause_right_after_a_long_one(a, b):
     assert waited >= 560 + 120 + 990, f"down {waited} ms after the last heartbeat"
 
 
+def test_short_pause_after_a_long_one_of_the_other_cpu(a, b):
+    """CPU 1 hears the path. CPU 0 runs the timer meanwhile, so that is not late by much."""
+    meet(a, b, 100, 10)
+    steer_to_cpu1(a)
+    time.sleep(0.5)
+    with stalls() as stall, b.silent():
+        heard = time.monotonic_ns() - a.peer("b")["silence-ns"]
+        time.sleep(0.2)
+        stall(1, 560)
+        stall("all", 160)
+        waited = (death_ns(a) - heard) // MS
+    assert waited >= 560 + 950, f"down {waited} ms after the last heartbeat"
+
+
 def test_pause_at_the_start_of_a_heartbeat(a, b):
     """The timer of b moves to CPU 1, which takes it out of the queue. So no standby finds it."""
     meet(a, b)

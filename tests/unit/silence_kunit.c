@@ -139,6 +139,16 @@ static void hb_silence_counts_a_stall_around_another(struct kunit *test)
 	EXPECT_NS(hb_watch_verdict(w, 0, 0, 0, 0), DETECT + 80 * MS);
 }
 
+static void hb_silence_keeps_a_stall_if_the_rule_changes(struct kunit *test)
+{
+	struct hb_watch w = hb_watch_harmless();
+	const struct hb_stall stall = { w.terms.heard_ns + 90 * MS, 80 * MS };
+
+	hb_silence_count(&w.s, &w.terms, &stall);
+	w.terms.learns = false;
+	EXPECT_NS(hb_watch_verdict(w, 0, 0, 0, 0), DETECT + 80 * MS);
+}
+
 static void hb_silence_ignores_a_stall_that_was_over(struct kunit *test)
 {
 	struct hb_watch w = hb_watch_new(true);
@@ -319,6 +329,7 @@ static struct kunit_case hb_silence_cases[] = {
 	KUNIT_CASE(hb_silence_short_stall_adds_its_length),
 	KUNIT_CASE(hb_silence_listens_after_a_stall),
 	KUNIT_CASE(hb_silence_counts_a_stall_around_another),
+	KUNIT_CASE(hb_silence_keeps_a_stall_if_the_rule_changes),
 	KUNIT_CASE(hb_silence_ignores_a_stall_that_was_over),
 	KUNIT_CASE(hb_silence_takes_the_longer_wait),
 	KUNIT_CASE(hb_silence_wait_has_a_limit),
