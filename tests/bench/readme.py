@@ -20,10 +20,10 @@ DASH, BLANK = "\N{EN DASH}\N{WORD JOINER}", "\N{NO-BREAK SPACE}"
 
 
 def versions(figures):
-    """Of the parts that have been read"""
+    """Of the parts that have been read, and in which hb has run"""
     return " and ".join(sorted({header["version"].partition(",")[0]
                                 for part, header in figures.used.items()
-                                if not part.endswith("-rivals")}))
+                                if not part.endswith(("-rivals", "-plain"))}))
 
 
 def trials(seconds):
@@ -102,11 +102,8 @@ def addresses(figures):
 
 
 def applications(figures):
-    first, recipe = failovers(figures, "patroni-first"), "with the guide's first recipe"
-    # The recipe of that version had the action.
-    if figures.used["patroni-first"]["version"].startswith("0.5.0"):
-        recipe += f" and its optional `Action`, which saves 2{BLANK}s"
-    yield race(f"[Patroni takes writes again]({PAGES}/failover.rst#patroni) (alpha)", first, recipe,
+    yield race(f"[Patroni takes writes again]({PAGES}/failover.rst#patroni) (alpha)",
+               failovers(figures, "patroni-first"), "with the guide's first recipe",
                failovers(figures, "patroni-plain"), "Patroni with its defaults")
     yield race("The same at their fastest, and etcd's leader fails too in every third trial",
                failovers(figures, "patroni-real"), "with `LeaseTime=300ms`",
