@@ -95,16 +95,19 @@ static struct hb_late_beat hb_hear_late_beat(const struct hb_path *path,
 					     const struct hb_pdu *pdu, u64 now)
 {
 	u64 local = hb_hear_local_ns(path, now), lost = 0;
+	/* Until the peer has our answer, its questions take numbers too. */
+	u64 last = max(path->rx_seq, path->ask_seq);
 	struct hb_late_beat beat = {
 		.now = now,
+		.interval_ns = (u64)pdu->interval_us * NSEC_PER_USEC,
 		.told_ns = (u64)pdu->stalled_us * NSEC_PER_USEC,
 	};
 
 	if (hb_stall_is_guarded() && local > hb_detect_guard_ns(path))
 		beat.local_ns = local;
-	if (pdu->seq > path->rx_seq)
-		lost = min_t(u64, pdu->seq - path->rx_seq - 1, U16_MAX);
-	beat.lost_ns = lost * pdu->interval_us * NSEC_PER_USEC;
+	if (pdu->seq > last)
+		lost = min_t(u64, pdu->seq - last - 1, U16_MAX);
+	beat.lost_ns = lost * beat.interval_ns;
 	return beat;
 }
 
@@ -113,8 +116,7 @@ static void hb_hear_note_pause(struct hb_path *path, const struct hb_pdu *pdu,
 {
 	struct hb_late_beat beat = hb_hear_late_beat(path, pdu, now);
 
-	beat.late_ns = now - path->rx_ns -
-		       (u64)pdu->interval_us * NSEC_PER_USEC;
+	beat.late_ns = now - path->rx_ns - beat.interval_ns;
 	hb_silence_learn(&path->silence, &beat, hb_detect_fixed_ns(path));
 }
 

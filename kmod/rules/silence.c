@@ -64,7 +64,10 @@ void hb_own_stalls_note(struct hb_own_stalls *own, u64 late_ns, u64 memory_ns,
 	own->until_ns = now + HB_SILENCE_TOLD_NS;
 }
 
-/* A new session can follow an outage, whose losses no stall explains. */
+/* A new session can follow an outage, whose losses no stall explains. A single
+ * heartbeat is often missing on a busy host, because the peer's next one has
+ * overtaken it on another CPU.
+ */
 static void hb_silence_learn_losses(struct hb_silence *s,
 				    const struct hb_late_beat *beat)
 {
@@ -73,8 +76,10 @@ static void hb_silence_learn_losses(struct hb_silence *s,
 	if (!beat->local_ns ||
 	    (beat->first && beat->lost_ns > 2 * beat->local_ns))
 		return;
-	if (beat->lost_ns)
+	if (beat->lost_ns > beat->interval_ns)
 		s->lossy_ns = beat->now + HB_SILENCE_LONG_NS;
+	else if (beat->lost_ns)
+		s->harmless_ns = 0;
 	else if (!beat->first)
 		s->harmless_ns = beat->now + HB_SILENCE_MEMORY_NS;
 }
@@ -143,7 +148,7 @@ void hb_silence_count(struct hb_silence *s,
 		      const struct hb_stall *stall)
 {
 	u64 since = hb_silence_since_ns(s, terms->heard_ns);
-	u64 len, from, until;
+	u64 len, more, from, until;
 
 	if (!hb_silence_listens(s, terms) || !stall->end_ns)
 		return;
@@ -157,11 +162,11 @@ void hb_silence_count(struct hb_silence *s,
 	if (len <= terms->interval_ns / 8)
 		return;
 	/* The stalls of two CPUs can overlap, and a moment counts only once. */
-	from = max(s->listening_ns, s->observed_ns) +
-	       min(len, stall->end_ns - since);
-	from = clamp(from, terms->heard_ns + len, stall->end_ns);
+	more = min(len, stall->end_ns - since);
+	from = clamp(max(s->listening_ns, s->observed_ns) + more,
+		     terms->heard_ns + len, stall->end_ns);
 	until = max(from + terms->detect_ns,
-		    stall->end_ns + hb_silence_fresh_ns(s, terms, len));
+		    stall->end_ns + hb_silence_fresh_ns(s, terms, more));
 	s->listening_ns = until - terms->detect_ns;
 }
 

@@ -109,6 +109,7 @@ struct hb_silence_terms {
  * struct hb_late_beat - a heartbeat that has come late
  * @now: when it came
  * @late_ns: by how much
+ * @interval_ns: the interval that it tells of
  * @told_ns: the stall that it tells of
  * @local_ns: the last stall of this node since the heartbeat before, or 0
  * @lost_ns: the intervals of the heartbeats that are missing between the two
@@ -117,6 +118,7 @@ struct hb_silence_terms {
 struct hb_late_beat {
 	u64 now;
 	u64 late_ns;
+	u64 interval_ns;
 	u64 told_ns;
 	u64 local_ns;
 	u64 lost_ns;

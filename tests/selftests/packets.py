@@ -297,6 +297,21 @@ def test_an_own_stall_that_loses_heartbeats(_a, b):
     near("death", b.events()[-1]["monotonic-ns"], end + 500 * MS, 5 * MS)
 
 
+def test_questions_in_an_own_stall_are_no_losses(_a, b):
+    """The peer goes on asking if this node stalls before its first heartbeat."""
+    b.set(interval_us=10000, multiplier=50)
+    with stalls() as stall:
+        b.meet(interval_us=10000, flags=PAUSES)
+        stall("all", 40)
+        b.say(echo=0)
+        b.say(echo=0)
+        b.say()
+        time.sleep(0.4)
+        stall("all", 40)
+        time.sleep(0.6)
+    near("silence", b.events()[-1]["silence-ns"], 535 * MS, 6 * MS)
+
+
 def test_hiccups_keep_a_pause_alive_only_for_older_peers(_a, b):
     b.set(interval_us=5000, multiplier=255)
     with stalls() as stall:

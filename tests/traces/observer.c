@@ -92,6 +92,7 @@ static void learn_pause(struct observer *o, const struct beat *beat, bool wrong)
 	};
 	struct hb_late_beat late = {
 		.now = beat->at,
+		.interval_ns = gap.interval_ns,
 		.told_ns = o->terms.told_ns,
 		.local_ns = gap.local_ns,
 		.lost_ns = gap.lost * gap.interval_ns,

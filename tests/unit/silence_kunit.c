@@ -51,11 +51,12 @@ static u64 hb_watch_wait(const struct hb_watch *w)
 
 /* Returns the wait after this heartbeat. */
 static u64 hb_watch_late(struct hb_watch *w, u64 late, u64 told, u64 local,
-			 bool lost)
+			 unsigned int lost)
 {
 	const struct hb_late_beat beat = {
 		.now = w->terms.heard_ns + INTERVAL + late,
 		.late_ns = late,
+		.interval_ns = INTERVAL,
 		.told_ns = told,
 		.local_ns = local,
 		.lost_ns = lost * INTERVAL,
@@ -98,7 +99,7 @@ static void hb_silence_without_stalls_is_exact(struct kunit *test)
 
 	EXPECT_NS(hb_watch_verdict(w, 0, 0, 0, 0), DETECT);
 	/* Delays and losses of the network are no pauses. */
-	EXPECT_NS(hb_watch_late(&w, 80 * MS, 0, 0, true), DETECT);
+	EXPECT_NS(hb_watch_late(&w, 80 * MS, 0, 0, 8), DETECT);
 	KUNIT_EXPECT_FALSE(test, hb_silence_is_wary(&w.s, w.terms.heard_ns));
 }
 
@@ -163,7 +164,7 @@ static void hb_silence_takes_the_longer_wait(struct kunit *test)
 {
 	struct hb_watch w = hb_watch_harmless();
 
-	EXPECT_NS(hb_watch_late(&w, 300 * MS, 300 * MS, 0, false), 400 * MS);
+	EXPECT_NS(hb_watch_late(&w, 300 * MS, 300 * MS, 0, 0), 400 * MS);
 	EXPECT_NS(hb_watch_after_stall(w, 50 * MS, 200 * MS), 400 * MS);
 	EXPECT_NS(hb_watch_after_stall(w, 50 * MS, 320 * MS), 450 * MS);
 	w.terms.queue_ns = 250 * MS;
@@ -183,11 +184,11 @@ static void hb_silence_wait_has_a_limit(struct kunit *test)
 	struct hb_watch w = hb_watch_new(true);
 
 	/* A calm peer is on another host, and a hiccup explains no outage. */
-	EXPECT_NS(hb_watch_late(&w, 900 * MS, 0, 900 * MS, false), DETECT);
-	EXPECT_NS(hb_watch_late(&w, 900 * MS, 6 * MS, 4 * MS, false), 140 * MS);
-	EXPECT_NS(hb_watch_late(&w, 10 * DETECT + 1, 9000 * MS, 0, false),
+	EXPECT_NS(hb_watch_late(&w, 900 * MS, 0, 900 * MS, 0), DETECT);
+	EXPECT_NS(hb_watch_late(&w, 900 * MS, 6 * MS, 4 * MS, 0), 140 * MS);
+	EXPECT_NS(hb_watch_late(&w, 10 * DETECT + 1, 9000 * MS, 0, 0),
 		  2 * DETECT);
-	EXPECT_NS(hb_watch_late(&w, 10 * DETECT, 125 * MS, 900 * MS, false),
+	EXPECT_NS(hb_watch_late(&w, 10 * DETECT, 125 * MS, 900 * MS, 0),
 		  11 * DETECT);
 	w.terms.told_ns = U32_MAX * 1000ULL;
 	EXPECT_NS(hb_watch_wait(&w), 11 * DETECT);
@@ -199,7 +200,7 @@ static void hb_silence_forgets_a_pause(struct kunit *test)
 {
 	struct hb_watch w = hb_watch_new(true), hiccups;
 
-	hb_watch_late(&w, 250 * MS, 250 * MS, 0, false);
+	hb_watch_late(&w, 250 * MS, 250 * MS, 0, 0);
 	hiccups = w;
 	hb_watch_hear(&w, MEMORY - 1);
 	EXPECT_NS(hb_watch_wait(&w), 350 * MS);
@@ -209,7 +210,7 @@ static void hb_silence_forgets_a_pause(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, hb_silence_is_wary(&w.s, w.terms.heard_ns));
 
 	hb_watch_hear(&hiccups, MEMORY / 2 - INTERVAL - 16 * MS);
-	EXPECT_NS(hb_watch_late(&hiccups, 16 * MS, 250 * MS, 0, false),
+	EXPECT_NS(hb_watch_late(&hiccups, 16 * MS, 250 * MS, 0, 0),
 		  350 * MS);
 	hb_watch_hear(&hiccups, MEMORY / 2);
 	EXPECT_NS(hb_watch_wait(&hiccups), 116 * MS);
@@ -219,10 +220,19 @@ static void hb_silence_minds_stalls_that_lose(struct kunit *test)
 {
 	struct hb_watch w = hb_watch_new(true);
 
-	hb_watch_late(&w, 20 * MS, 0, 20 * MS, true);
+	hb_watch_late(&w, 20 * MS, 0, 20 * MS, 2);
 	hb_watch_hear(&w, HB_SILENCE_LONG_NS - 1);
 	EXPECT_NS(hb_watch_after_stall(w, 70 * MS, 16 * MS), 86 * MS + DETECT);
 	hb_watch_hear(&w, 1);
+	EXPECT_NS(hb_watch_after_stall(w, 70 * MS, 16 * MS), 121 * MS);
+}
+
+/* Then the stalls are not known to be harmless, but the wait is no longer. */
+static void hb_silence_bears_an_overtaken_heartbeat(struct kunit *test)
+{
+	struct hb_watch w = hb_watch_harmless();
+
+	hb_watch_late(&w, 20 * MS, 0, 20 * MS, 1);
 	EXPECT_NS(hb_watch_after_stall(w, 70 * MS, 16 * MS), 121 * MS);
 }
 
@@ -231,6 +241,7 @@ static void hb_silence_learns_from_a_false_alarm(struct kunit *test)
 	struct hb_watch w = hb_watch_new(true);
 	struct hb_late_beat beat = {
 		.now = w.terms.heard_ns,
+		.interval_ns = INTERVAL,
 		.local_ns = 50 * MS,
 		.lost_ns = 100 * MS + 1,
 		.first = true,
@@ -260,7 +271,7 @@ static void hb_silence_outlasts_a_first_burst(struct kunit *test)
 	u64 end = 180 * MS;
 
 	KUNIT_EXPECT_GE(test, hb_watch_after_burst(w), end + 2 * INTERVAL);
-	hb_watch_late(&w, 6 * MS, 0, 6 * MS, false);
+	hb_watch_late(&w, 6 * MS, 0, 6 * MS, 0);
 	/* The last stall has lost nothing, but the next ones may. */
 	KUNIT_EXPECT_GE(test, hb_watch_after_burst(w), end + INTERVAL);
 	hb_silence_learn(&w.s, &first, DETECT);
@@ -284,7 +295,7 @@ static void hb_silence_capped_rule_learns_nothing(struct kunit *test)
 {
 	struct hb_watch w = hb_watch_new(false);
 
-	EXPECT_NS(hb_watch_late(&w, 300 * MS, 300 * MS, 300 * MS, true),
+	EXPECT_NS(hb_watch_late(&w, 300 * MS, 300 * MS, 300 * MS, 30),
 		  DETECT);
 	EXPECT_NS(hb_watch_after_stall(w, 70 * MS, 16 * MS), 86 * MS + DETECT);
 	EXPECT_NS(hb_watch_verdict(w, 70 * MS, 16 * MS, 50 * MS, 2),
@@ -335,6 +346,7 @@ static struct kunit_case hb_silence_cases[] = {
 	KUNIT_CASE(hb_silence_wait_has_a_limit),
 	KUNIT_CASE(hb_silence_forgets_a_pause),
 	KUNIT_CASE(hb_silence_minds_stalls_that_lose),
+	KUNIT_CASE(hb_silence_bears_an_overtaken_heartbeat),
 	KUNIT_CASE(hb_silence_learns_from_a_false_alarm),
 	KUNIT_CASE(hb_silence_outlasts_a_first_burst),
 	KUNIT_CASE(hb_silence_ends_for_a_starved_node),
