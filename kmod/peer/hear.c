@@ -95,8 +95,7 @@ static struct hb_late_beat hb_hear_late_beat(const struct hb_path *path,
 					     const struct hb_pdu *pdu, u64 now)
 {
 	u64 local = hb_hear_local_ns(path, now), lost = 0;
-	/* Until the peer has our answer, its questions take numbers too. */
-	u64 last = max(path->rx_seq, path->ask_seq);
+	u64 last = path->rx_seq;
 	struct hb_late_beat beat = {
 		.now = now,
 		.interval_ns = (u64)pdu->interval_us * NSEC_PER_USEC,
@@ -105,6 +104,9 @@ static struct hb_late_beat hb_hear_late_beat(const struct hb_path *path,
 
 	if (hb_stall_is_guarded() && local > hb_detect_guard_ns(path))
 		beat.local_ns = local;
+	/* Until the peer hears this session, its questions take numbers too. */
+	if (path->ask_seq > last)
+		last += path->asks;
 	if (pdu->seq > last)
 		lost = min_t(u64, pdu->seq - last - 1, U16_MAX);
 	beat.lost_ns = lost * beat.interval_ns;
