@@ -150,13 +150,13 @@ def kernel(figures):
         f"{len(figures.records('loads', detector='hb'))} kinds of load, BIRD under "
         f"{loads_with_alarms(figures, 'bird')}, and FRR under {loads_with_alarms(figures, 'frr')}. "
         "A real-time priority leaves these daemons only a few.",
-        "- **hb listens longer after its own machine has stalled.** That avoids false alarms, but "
-        f"is not always faster. [Between two guests]({PAGES}/guests.rst), each detector got its "
-        "shortest timeout without a false alarm, and the others a real-time priority. hb had the "
-        "rule of 0.5.0, which the members of a group still have. For a real "
-        "failure on a quiet host, "
+        "- **hb waits longer only while a machine stalls.** "
+        f"[Between two guests]({PAGES}/guests.rst), each detector got its shortest timeout "
+        "without a false alarm, and the others a real-time priority. For a real failure on a "
+        "quiet host, "
         f"{against_the_best(figures, 'quiet')}. On an overloaded host, "
-        f"{against_the_best(figures, 'overloaded')}."))
+        f"{against_the_best(figures, 'overloaded')}. The members of a group have [a simpler "
+        "rule](Documentation/tuning.rst#virtual-machines-that-pause), which is slower there."))
 
 
 PARTS = {"uses": uses, "kernel": kernel}
