@@ -133,9 +133,9 @@ def against_the_best(figures, host):
     """The best of the others is the one with the shortest median."""
     own = guest_tables.median_and_longest(figures, host, "hb")
     other, name = min((guest_tables.median_and_longest(figures, host, name), NAMES[name])
-                      for name in guest_tables.DETECTORS if name != "hb")
-    return (f"hb took a median of {own[0]} ms (at most {own[1]}), and {name}, the best of the "
-            f"others, {other[0]} ms ({other[1]})")
+                      for name in guest_tables.detectors(figures, host) if name != "hb")
+    return (f"hb took a median of {own[0]}{BLANK}ms (at most {own[1]}), and {name} "
+            f"{other[0]}{BLANK}ms ({other[1]})")
 
 
 def kernel(figures):
@@ -150,13 +150,14 @@ def kernel(figures):
         f"{len(figures.records('loads', detector='hb'))} kinds of load, BIRD under "
         f"{loads_with_alarms(figures, 'bird')}, and FRR under {loads_with_alarms(figures, 'frr')}. "
         "A real-time priority leaves these daemons only a few.",
-        "- **hb waits longer only while a machine stalls.** "
+        "- **hb adapts its wait to stalls.** "
         f"[Between two guests]({PAGES}/guests.rst), each detector got its shortest timeout "
-        "without a false alarm, and the others a real-time priority. For a real failure on a "
-        "quiet host, "
+        "without a false alarm, and the others a real-time priority. Only the best rival is "
+        "named here. For a real failure on a quiet host, "
         f"{against_the_best(figures, 'quiet')}. On an overloaded host, "
-        f"{against_the_best(figures, 'overloaded')}. The members of a group have [a simpler "
-        "rule](Documentation/tuning.rst#virtual-machines-that-pause), which is slower there."))
+        f"{against_the_best(figures, 'overloaded')}. If only the peer is starved, "
+        f"{against_the_best(figures, 'starved')}. The members of a group have [a simpler "
+        "rule](Documentation/tuning.rst#virtual-machines-that-pause)."))
 
 
 PARTS = {"uses": uses, "kernel": kernel}
