@@ -22,7 +22,8 @@ def hosts(figures):
 
 
 def detectors(figures, host):
-    return values(figures.records(HOSTS[host], figure="confirmed"), "detector")
+    return [name for name in DETECTORS
+            if figures.records(HOSTS[host], figure="confirmed", detector=name)]
 
 
 def confirmed(figures, host, name):
