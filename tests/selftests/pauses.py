@@ -105,7 +105,7 @@ def test_second_pause_among_late_timers(a, b):
 
 
 def test_short_pause_right_after_a_long_one(a, b):
-    """Both are over when the timer of the path runs. The node must still listen for its second."""
+    """Both are over when the timer of the path runs. Neither counts as listening."""
     with no_standby():
         meet(a, b, 100, 10)
         ask_nobody(a, "fast", 2)
