@@ -228,7 +228,7 @@ static bool hb_cgroup_hits(const struct hb_cgroup *target,
 	/* With lockdep, for_each_thread() is not for modules. */
 	list_for_each_entry_rcu(thread, &process->signal->thread_head,
 				thread_node) {
-		if (thread->flags & PF_EXITING)
+		if (data_race(thread->flags) & PF_EXITING)
 			continue;
 		/* Pairs with the locks in cgroup_post_fork(). */
 		new = smp_load_acquire(&thread->__state) == TASK_NEW;
@@ -255,7 +255,8 @@ struct hb_victims hb_cgroup_kill(const struct hb_cgroup *target, bool dry_run,
 	rcu_read_lock();
 	memo = hb_cgroup_recall(target);
 	for_each_process(process) {
-		if (process->flags & PF_KTHREAD || is_global_init(process))
+		if (data_race(process->flags) & PF_KTHREAD ||
+		    is_global_init(process))
 			continue;
 		if (++visits + victims.threads >= look) {
 			if (ktime_get_raw_ns() >= give_up_ns)

@@ -42,7 +42,7 @@
  * @mm: this memory, or NULL
  * @follow: looks for new memory of the process, and for its end
  * @reported_ns: when it reported last
- * @reporter: thread that did so
+ * @reporter: thread that did so; a report writes it and @ran_ns without a lock
  * @ran_ns: how long this thread had run by then
  * @frozen: it did not report in time; written under &hb_services.lock
  * @slot: number of the service, or -1 when the process has ended or the service
@@ -109,7 +109,8 @@ static void hb_owner_end(struct hb_owner *owner, u8 state, u8 reason)
 static bool hb_owner_lives(struct hb_owner *owner, u8 *reason)
 {
 	const struct task_struct *task = owner->task;
-	int code = task->signal->group_exit_code ?: task->exit_code;
+	int code = READ_ONCE(task->signal->group_exit_code) ?:
+		   READ_ONCE(task->exit_code);
 
 	*reason = code & 0x7f ? HB_SERVICE_REASON_KILLED :
 		  code ? HB_SERVICE_REASON_ERROR : HB_SERVICE_REASON_NONE;
@@ -203,7 +204,7 @@ static void hb_owner_follow(struct work_struct *work)
 /* The thread that reported last, or NULL. Under RCU. */
 static struct task_struct *hb_owner_thread(const struct hb_owner *owner)
 {
-	return pid_task(find_pid_ns(owner->reporter, &init_pid_ns),
+	return pid_task(find_pid_ns(READ_ONCE(owner->reporter), &init_pid_ns),
 			PIDTYPE_PID);
 }
 
@@ -219,7 +220,9 @@ static int hb_owner_cpu(const struct hb_owner *owner)
 	return cpu;
 }
 
-/* Did the thread that reported last want to run, but hardly did? */
+/* Did the thread that reported last want to run, but hardly did? The answer
+ * only names the reason of a verdict, so it may race with the scheduler.
+ */
 static bool hb_owner_got_no_cpu(const struct hb_owner *owner, u64 silence)
 {
 	struct task_struct *thread;
@@ -229,8 +232,8 @@ static bool hb_owner_got_no_cpu(const struct hb_owner *owner, u64 silence)
 	thread = hb_owner_thread(owner);
 	if (thread)
 		starved = task_is_running(thread) &&
-			  thread->se.sum_exec_runtime - owner->ran_ns <
-			  silence / 2;
+			  data_race(thread->se.sum_exec_runtime -
+				    owner->ran_ns) < silence / 2;
 	rcu_read_unlock();
 	return starved;
 }
@@ -362,8 +365,8 @@ static void hb_owner_thaw(struct hb_owner *owner)
 
 static void hb_owner_note(struct hb_owner *owner)
 {
-	owner->reporter = current->pid;
-	owner->ran_ns = current->se.sum_exec_runtime;
+	WRITE_ONCE(owner->reporter, current->pid);
+	WRITE_ONCE(owner->ran_ns, READ_ONCE(current->se.sum_exec_runtime));
 	atomic64_set(&owner->reported_ns, ktime_get_ns());
 }
 
