@@ -228,6 +228,7 @@ static bool hb_cgroup_hits(const struct hb_cgroup *target,
 	/* With lockdep, for_each_thread() is not for modules. */
 	list_for_each_entry_rcu(thread, &process->signal->thread_head,
 				thread_node) {
+		/* The thread writes its flags without a lock. */
 		if (data_race(thread->flags) & PF_EXITING)
 			continue;
 		/* Pairs with the locks in cgroup_post_fork(). */
@@ -255,6 +256,7 @@ struct hb_victims hb_cgroup_kill(const struct hb_cgroup *target, bool dry_run,
 	rcu_read_lock();
 	memo = hb_cgroup_recall(target);
 	for_each_process(process) {
+		/* Its other flags may change meanwhile. */
 		if (data_race(process->flags) & PF_KTHREAD ||
 		    is_global_init(process))
 			continue;

@@ -220,9 +220,7 @@ static int hb_owner_cpu(const struct hb_owner *owner)
 	return cpu;
 }
 
-/* Did the thread that reported last want to run, but hardly did? The answer
- * only names the reason of a verdict, so it may race with the scheduler.
- */
+/* Did the thread that reported last want to run, but hardly did? */
 static bool hb_owner_got_no_cpu(const struct hb_owner *owner, u64 silence)
 {
 	struct task_struct *thread;
@@ -232,6 +230,7 @@ static bool hb_owner_got_no_cpu(const struct hb_owner *owner, u64 silence)
 	thread = hb_owner_thread(owner);
 	if (thread)
 		starved = task_is_running(thread) &&
+			  /* A stale time only changes the verdict's reason. */
 			  data_race(thread->se.sum_exec_runtime -
 				    owner->ran_ns) < silence / 2;
 	rcu_read_unlock();
