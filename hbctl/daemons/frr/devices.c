@@ -21,7 +21,6 @@ void request_detach(struct frr *frr, struct request *request)
 {
 	request->detached = true;
 	request->vrf_stays = false;
-	request->vrf_is_gone = false;
 	frr->attach_ns = hb_deadline(ZEBRA_NS);
 	daemon_wake(frr->daemon);
 }
@@ -43,6 +42,14 @@ static void device_detach(struct frr *frr, const char *name)
 	}
 }
 
+/* It may be back before the next look. */
+static void vrf_note_deletion(struct frr *frr, const char *name)
+{
+	for_each_request(request, frr)
+		if (!strcmp(name, request->params.key.vrf))
+			request->vrf_was_deleted = true;
+}
+
 /* A device that is new or changes its VRF is down for a moment. */
 static void event_take(struct frr *frr, struct nlmsghdr *nlh)
 {
@@ -52,6 +59,8 @@ static void event_take(struct frr *frr, struct nlmsghdr *nlh)
 	if (name &&
 	    (nlh->nlmsg_type == RTM_DELLINK || !(info->ifi_flags & IFF_UP)))
 		device_detach(frr, nla_get_string(name));
+	if (name && nlh->nlmsg_type == RTM_DELLINK)
+		vrf_note_deletion(frr, nla_get_string(name));
 }
 
 static int on_events(sd_event_source *source, int fd, uint32_t what, void *data)
@@ -98,12 +107,13 @@ bool device_is_detached(const struct bfd_key *key,
 static void request_attach(struct request *request)
 {
 	const struct bfd_key *key = &request->params.key;
+	bool vrf_is_gone = *key->vrf && !if_nametoindex(key->vrf);
 
-	request->vrf_is_gone = *key->vrf && !if_nametoindex(key->vrf);
+	request->vrf_was_deleted |= vrf_is_gone;
 	if (if_nametoindex(key_device(key)))
 		conn_set_stale(request->conn);
 	else if (*key->vrf)
-		request->vrf_stays = !request->vrf_is_gone;
+		request->vrf_stays = !vrf_is_gone;
 }
 
 void devices_attach(struct frr *frr)

@@ -55,7 +55,7 @@ enum report {
  * @inherited: it has come while bfdd gave back the requests of the last hb-frr
  * @detached: bfdd may have forgotten its device, see devices.c
  * @vrf_stays: that is because the device was deleted, and its VRF was not
- * @vrf_is_gone: its VRF was missing at the last look
+ * @vrf_was_deleted: since bfdd has last sent it
  * @provisional_ns: the time until which bgpd may replace it, or 0
  * @withhold_ns: the time until which it is not shown as Up for that reason,
  *	or 0
@@ -73,7 +73,7 @@ struct request {
 	struct params params;
 	char vrf[VTY_VRF_MAX + 1];
 	const char *invalid, *unsupported;
-	bool echo, inherited, detached, vrf_stays, vrf_is_gone;
+	bool echo, inherited, detached, vrf_stays, vrf_was_deleted;
 	__u64 provisional_ns, withhold_ns;
 	enum report report;
 	struct dplane_state reported;

@@ -90,6 +90,7 @@ static void request_change(struct frr *frr, struct request *request,
 	request->params = params;
 	request->invalid = message->unsupported;
 	request->detached = device_is_detached(&params.key, message);
+	request->vrf_was_deleted = false;
 	request->echo = message->echo;
 	/* bfdd may have set its state to Down. */
 	request_report(request, REPORT_STATE);

@@ -68,12 +68,15 @@ static void item_translate(struct report_item *item, __u64 now_ns)
 /* staticd hears nothing more once its VRF has been deleted, so a Down just
  * before would remove its routes for good. The failure can wait until bfdd has
  * found the VRF again, because zebra itself follows a device that goes down.
- * AdminDown stands in only if the VRF is gone, because bfdd counts it too.
+ * AdminDown stands in only after a deletion, because bfdd counts it too.
+ * No failure follows it, because the other clients begin anew in the next VRF.
  */
 static bool may_lose_vrf(const struct request *request)
 {
 	return request->detached && !request->vrf_stays && request->session &&
-	       *request->params.key.vrf && request_was_up(request);
+	       *request->params.key.vrf &&
+	       (request_was_up(request) ||
+		request->reported.state == HB_BFD_STATE_ADMIN_DOWN);
 }
 
 /* Returns false if the request needs no message now. */
@@ -89,9 +92,8 @@ static bool item_make(struct report_item *item, struct request *request,
 		return false;
 	if (may_lose_vrf(request)) {
 		item->state.state = HB_BFD_STATE_ADMIN_DOWN;
-		item->withheld = true;
 		return request->reported.state != HB_BFD_STATE_ADMIN_DOWN &&
-		       request->vrf_is_gone;
+		       request->vrf_was_deleted;
 	}
 	if (request->report == REPORT_FAILURE) {
 		item->up_first = request->withheld;

@@ -4,6 +4,8 @@
 # hb-frr on node a with a bfdd that the test plays, for what the real one does not say or do.
 # frr.py has the real one.
 
+import contextlib
+import itertools
 import os
 import signal
 import socket
@@ -340,6 +342,41 @@ def a_device_in_a_vrf_goes_down(a, b):
     check("the device goes", states_after("link del eth1"), {DOWN})
 
 
+def a_vrf_is_made_again(a, b):
+    """BGP and OSPF begin anew in it, and may be up before bfdd has found it again. So a Down that
+    follows an Up would reset them once more."""
+    def make_vrf():
+        for each in "link add red up type vrf table 7", "link set eth1 master red":
+            a.ip(each)
+
+    def states_after(dev, pause, dies=False):
+        request = session(1, to="10.1.0.2", dev=dev)
+        with running(a, b) as bfdd, vty({1: "red"}), contextlib.ExitStack() as stack:
+            b.do("peer-new", {"name": "a1", "protocol": "bfd", "path": [{"addr4": "10.1.0.1"}]})
+            bfdd.say(request)
+            bfdd.hears(1, UP)
+            with bfdd.lock:
+                bfdd.sessions[bfdd.oldest()] = request
+            bfdd.heard.clear()
+            if dies:
+                stack.enter_context(b.silent("eth1"))
+            a.ip("link del red")
+            time.sleep(pause)
+            make_vrf()
+            time.sleep(3)
+            states = [state for state, _ in itertools.groupby(bfdd.states(1))]
+        return list(itertools.dropwhile(lambda state: state == UP, states))
+
+    plug(a, b, "eth1", 1)
+    make_vrf()
+    check("at once", states_after(b"eth1", 0), [ADMIN_DOWN, UP])
+    check("at once, with a dead router", states_after(b"eth1", 0, dies=True), [ADMIN_DOWN, DOWN])
+    check("later", states_after(b"", 4), [ADMIN_DOWN, UP])
+    check("later, with a dead router", states_after(b"", 1, dies=True), [ADMIN_DOWN, DOWN])
+    for each in "red", "eth1":
+        a.ip(f"link del {each}")
+
+
 def in_two_vrfs(a, b, **fields):
     for table, name in (7, "red"), (8, "blue"):
         a.ip(f"link add {name} up type vrf table {table}")
@@ -489,6 +526,6 @@ if __name__ == "__main__":
         a_subnet_in_two_vrfs, a_vrf_that_bfdd_does_not_tell, a_vrf_that_is_a_namespace,
         bfdd_in_another_namespace, a_death_is_never_swallowed,
         a_held_session_ends_when_its_device_changes_the_vrf, a_device_in_a_vrf_goes_down,
-        up_waits_only_for_an_old_bgpd, check_warns_of_admin_down, advice_refers_to_frr,
-        changes_by_hand_are_undone,
+        a_vrf_is_made_again, up_waits_only_for_an_old_bgpd, check_warns_of_admin_down,
+        advice_refers_to_frr, changes_by_hand_are_undone,
         a_wrong_setting_and_a_second_daemon, check_misses_the_module_of_the_next_boot]))
