@@ -5,6 +5,8 @@
 # has no route to a dead router that FRR's own BFD has removed, and lacks no route to a living one
 # that FRR's own BFD has. It has brought no route back more than 3 s later, has removed none later,
 # and FRR has counted no more failures with it than with its own BFD, or than the routers have seen.
+# OSPF has not been reset more often. Where it was reset in both runs, its route may be 5 s later
+# still, because a race of milliseconds decides whether BIRD has to wait with its LSA.
 # SEEDS=FIRST-LAST and EVENTS say how much is played.
 #
 #                     +--- eth0 ---------- r0 10.0.0.2     hb answers BFD, and BIRD speaks BGP and
@@ -42,6 +44,7 @@ import routing_daemons
 from bfd_speakers import Bird
 from nodes import Node, enter, run, run_tests, sets_up, wait_for
 from routing_daemons import Router, Unit
+from subnet import sysctl
 
 FIRST, LAST = map(int, os.environ.get("SEEDS", "1-2").split("-"))
 EVENTS = int(os.environ.get("EVENTS", "10"))
@@ -59,8 +62,8 @@ RTM_GETROUTE, NLMSG_DONE, NLM_F_DUMP_REQUEST, RTA_DST = 26, 3, 0x301, 1
 
 Event = collections.namedtuple("Event", "kind router clients pause")
 # `back` has the seconds for which each living route was missing, and `gone` those for which each
-# removed route was still there.
-Result = collections.namedtuple("Result", "living dead back gone failures seen")
+# removed route was still there. `resets` has the adjacencies that each router has lost.
+Result = collections.namedtuple("Result", "living dead back gone failures seen resets")
 
 
 def judged(event):
@@ -134,6 +137,9 @@ class Neighbour:
             node.ip(f"link set {dev} up")
 
     def returns(self):
+        """FRR's FIN may be lost with its VRF or address. BIRD then refuses a new connection until
+        it gets a reset for the old one. So it sends there every second, also after losses."""
+        sysctl(self.node, "ipv4/tcp_rto_max_ms", 1000)
         self.alive, self.unwatched = True, False
         self.queue("del", "dev", "eth0", "root")
         self.node.do("peer-new", {"name": "a", "protocol": "bfd", "interval-us": 300000,
@@ -143,11 +149,11 @@ class Neighbour:
             protocol static {{ ipv4; route {self.prefix("bgp")} blackhole; }}
             protocol bgp {{
                 local as 65002; neighbor 10.0.0.1 as 65001; graceful restart off;
-                hold time 3600; keepalive time 3;
+                hold time 3600; keepalive time 1;
                 connect delay time 1; connect retry time 1; error wait time 1, 1;
                 ipv4 {{ import none; export where source = RTS_STATIC; }};
             }}
-            protocol ospf v2 {{ ipv4; area 0 {{
+            protocol ospf v2 {{ debug {{ events }}; ipv4; area {self.number} {{
                 stubnet {self.prefix("ospf")};
                 interface "eth0" {{ type ptp; hello 1; dead 3600; retransmit 2; }};
             }}; }}""")
@@ -169,6 +175,9 @@ class Neighbour:
         """A session also ends with its device. That is an event of its path alone."""
         return sum(event["type"] in ("state", "path") and event["from"] == "up"
                    for event in self.node.events() if event.get("reason") != "removed")
+
+    def resets(self):
+        return self.bird.log().count("changed state from Full to")
 
     def should_have(self, protocol):
         """None where only the timers of BGP and OSPF can tell. The oracle is FRR's own BFD."""
@@ -205,6 +214,7 @@ class Play:
                 neighbor 10.0.0.2 bfd""")
 
     def ospf(self):
+        """The areas differ, or r1 would also join the other instance while its VRF is deleted."""
         self.frr.daemon("ospfd")
         for each in self.routers:
             self.frr.set("ospfd", f"""
@@ -215,7 +225,7 @@ class Play:
                 ip ospf bfd
                 router ospf {each.vrf}
                 ospf router-id 10.9.9.1
-                network 10.0.0.0/24 area 0""")
+                network 10.0.0.0/24 area {each.number}""")
 
     def routes(self):
         """Pairs of a router's number and a protocol"""
@@ -324,16 +334,18 @@ class Play:
 
     def play(self, event):
         seen = sum(each.failures() for each in self.routers)
-        self.watch.seconds = collections.Counter()
+        resets = [each.resets() for each in self.routers]
+        before, self.watch.seconds = self.routes(), collections.Counter()
         getattr(self, event.kind)(event)
         living, dead = self.settle()
         counted = self.watch.seconds.copy()
         seconds = {(each.number, protocol): counted[each.prefix(protocol)]
                    for each in self.routers for protocol in PROTOCOLS}
         back = {route: counted[None] - seconds[route] for route in living}
-        gone = {route: seconds[route] for route in seconds.keys() - self.routes()}
+        gone = {route: seconds[route] for route in before - self.routes()}
         return Result(living, dead, back, gone, self.new_failures(event),
-                      sum(each.failures() for each in self.routers) - seen)
+                      sum(each.failures() for each in self.routers) - seen,
+                      [each.resets() - resets[each.number] for each in self.routers])
 
 
 def events_of(seed):
@@ -389,10 +401,19 @@ def lateness(own, ours):
     return {route: round(ours[route] - own[route], 1) for route in own.keys() & ours.keys()}
 
 
-def return_limit(event, own, protocol):
-    """OSPF may begin anew only where FRR's own BFD has failed at a router."""
-    resets_ospf = event.kind in ("client_crashes", "bgp_asks_again") and own.seen > 0
-    return RETURN + MIN_LS_INTERVAL * (protocol == "ospf" and resets_ospf)
+def allowed_resets(event, own, router):
+    """A client that lets go may reset OSPF as often as FRR's own BFD fails at the routers. So may
+    bgpd when FRR starts, and a race decides in both runs whether OSPF is up by then."""
+    if event.kind in ("client_crashes", "bgp_asks_again"):
+        return own.resets[router] + own.seen
+    return own.resets[router] + event.kind.endswith("frr_starts")
+
+
+def return_limit(event, own, route):
+    router, protocol = route
+    if protocol == "ospf" and allowed_resets(event, own, router):
+        return RETURN + MIN_LS_INTERVAL
+    return RETURN
 
 
 def faults_of(event, own, ours):
@@ -402,14 +423,17 @@ def faults_of(event, own, ours):
     most = max(own.failures, ours.seen)
     faults = {"hb-frr keeps": ours.dead - own.dead, "hb-frr lacks": own.living - ours.living,
               "hb-frr is late with": {(route, seconds) for route, seconds in back.items()
-                                      if seconds > return_limit(event, own, route[1])},
+                                      if seconds > return_limit(event, own, route)},
+              "hb-frr resets OSPF at": [each for each in judged(event)
+                                        if ours.resets[each] > allowed_resets(event, own, each)],
               "hb-frr is late to remove": {each for each in gone.items() if each[1] > allowed},
               "FRR counts more failures": [ours.failures] * (ours.failures > most)}
     others = {"only FRR keeps": own.dead - ours.dead, "only FRR lacks": ours.living - own.living,
               "both keep": own.dead & ours.dead}
     print(f"# {event.kind} r{event.router} {'>'.join(event.clients)} {event.pause} s: "
           f"{len(ours.living)} routes, back {max(back.values(), default=0):+} s, "
-          f"gone {max(gone.values(), default=0):+} s, {ours.failures} failures for {own.failures}",
+          f"gone {max(gone.values(), default=0):+} s, {ours.failures} failures for {own.failures}, "
+          f"{sum(ours.resets)} resets for {sum(own.resets)}",
           *(f"; {what} {sorted(found)}" for what, found in (faults | others).items() if found),
           sep="")
     return [f"{event.kind}: {what} {sorted(found)}" for what, found in faults.items() if found]
