@@ -55,7 +55,7 @@ enum report {
  * @inherited: it has come while bfdd gave back the requests of the last hb-frr
  * @detached: bfdd may have forgotten its device, see devices.c
  * @vrf_stays: that is because the device was deleted, and its VRF was not
- * @vrf_was_deleted: since bfdd has last sent it
+ * @vrf_was_deleted: its VRF was deleted since bfdd last sent the request
  * @provisional_ns: the time until which bgpd may replace it, or 0
  * @withhold_ns: the time until which it is not shown as Up for that reason,
  *	or 0

@@ -278,16 +278,27 @@ static bool has_failed(const struct session *session,
 		 hb_uint(event, HB_A_EVENT_PATH) == session->path));
 }
 
+/* BGP and OSPF may be up in a VRF before bfdd has found it again. */
+static bool may_be_in_use(const struct request *request)
+{
+	const char *vrf = request->params.key.vrf;
+
+	return request->detached && *vrf && if_nametoindex(vrf);
+}
+
 /* hb tells of a device that goes down before rtnetlink does. */
 static void failure_note(struct frr *frr, struct session *session,
 			 const struct hb_rec *event)
 {
+	bool by_device = hb_uint(event, HB_A_EVENT_REASON) == HB_REASON_DEVICE;
+
 	session->known = false;
 	for_each_request_of(request, session) {
+		if (!by_device && may_be_in_use(request))
+			request->withheld = true;
 		if (request_was_up(request))
 			request_report(request, REPORT_FAILURE);
-		if (*request->params.key.vrf &&
-		    hb_uint(event, HB_A_EVENT_REASON) == HB_REASON_DEVICE)
+		if (*request->params.key.vrf && by_device)
 			request_detach(frr, request);
 	}
 }

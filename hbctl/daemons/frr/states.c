@@ -68,8 +68,9 @@ static void item_translate(struct report_item *item, __u64 now_ns)
 /* staticd hears nothing more once its VRF has been deleted, so a Down just
  * before would remove its routes for good. The failure can wait until bfdd has
  * found the VRF again, because zebra itself follows a device that goes down.
- * AdminDown stands in only after a deletion, because bfdd counts it too.
- * No failure follows it, because the other clients begin anew in the next VRF.
+ * If the VRF was deleted, AdminDown replaces the failure, because the other
+ * clients begin anew in the next VRF. It is not used sooner, because bfdd
+ * counts it as a failure too.
  */
 static bool may_lose_vrf(const struct request *request)
 {
@@ -92,6 +93,7 @@ static bool item_make(struct report_item *item, struct request *request,
 		return false;
 	if (may_lose_vrf(request)) {
 		item->state.state = HB_BFD_STATE_ADMIN_DOWN;
+		item->withheld = request->withheld;
 		return request->reported.state != HB_BFD_STATE_ADMIN_DOWN &&
 		       request->vrf_was_deleted;
 	}

@@ -349,30 +349,41 @@ def a_vrf_is_made_again(a, b):
         for each in "link add red up type vrf table 7", "link set eth1 master red":
             a.ip(each)
 
-    def states_after(dev, pause, dies=False):
-        request = session(1, to="10.1.0.2", dev=dev)
+    def states_after(dev, pause, dies=None, stalls=False):
+        request = session(1, to="10.1.0.2", dev=dev, us=10000)
         with running(a, b) as bfdd, vty({1: "red"}), contextlib.ExitStack() as stack:
-            b.do("peer-new", {"name": "a1", "protocol": "bfd", "path": [{"addr4": "10.1.0.1"}]})
+            b.do("peer-new", {"name": "a1", "protocol": "bfd", "interval-us": 10000,
+                              "path": [{"addr4": "10.1.0.1"}]})
             bfdd.say(request)
             bfdd.hears(1, UP)
             with bfdd.lock:
                 bfdd.sessions[bfdd.oldest()] = request
             bfdd.heard.clear()
-            if dies:
+            if dies == "before":
                 stack.enter_context(b.silent("eth1"))
+            if stalls:
+                bfdd.daemon_process.send_signal(signal.SIGSTOP)
             a.ip("link del red")
             time.sleep(pause)
             make_vrf()
-            time.sleep(3)
+            if dies == "after":
+                time.sleep(0.05)
+                stack.enter_context(b.silent("eth1"))
+            time.sleep(1)
+            bfdd.daemon_process.send_signal(signal.SIGCONT)
+            time.sleep(2)
             states = [state for state, _ in itertools.groupby(bfdd.states(1))]
         return list(itertools.dropwhile(lambda state: state == UP, states))
 
     plug(a, b, "eth1", 1)
     make_vrf()
     check("at once", states_after(b"eth1", 0), [ADMIN_DOWN, UP])
-    check("at once, with a dead router", states_after(b"eth1", 0, dies=True), [ADMIN_DOWN, DOWN])
+    check("at once, with a dead router", states_after(b"eth1", 0, "before"), [ADMIN_DOWN, DOWN])
+    for stalls in False, True:
+        check("a death in the new VRF", states_after(b"eth1", 0, "after", stalls),
+              [ADMIN_DOWN, UP, DOWN])
     check("later", states_after(b"", 4), [ADMIN_DOWN, UP])
-    check("later, with a dead router", states_after(b"", 1, dies=True), [ADMIN_DOWN, DOWN])
+    check("later, with a dead router", states_after(b"", 1, "before"), [ADMIN_DOWN, DOWN])
     for each in "red", "eth1":
         a.ip(f"link del {each}")
 
