@@ -5,8 +5,8 @@
 # has no route to a dead router that FRR's own BFD has removed, and lacks no route to a living one
 # that FRR's own BFD has. It has brought no route back more than 3 s later, has removed none later,
 # and FRR has counted no more failures with it than with its own BFD, or than the routers have seen.
-# OSPF has not been reset more often. Where it was reset in both runs, its route may be 5 s later
-# still, because a race of milliseconds decides whether BIRD has to wait with its LSA.
+# OSPF has not been reset more often than allowed_resets() says. After a reset, its route may be
+# another 5 s later, because a race of milliseconds decides whether BIRD has to wait with its LSA.
 # SEEDS=FIRST-LAST and EVENTS say how much is played.
 #
 #                     +--- eth0 ---------- r0 10.0.0.2     hb answers BFD, and BIRD speaks BGP and
@@ -62,8 +62,9 @@ RTM_GETROUTE, NLMSG_DONE, NLM_F_DUMP_REQUEST, RTA_DST = 26, 3, 0x301, 1
 
 Event = collections.namedtuple("Event", "kind router clients pause")
 # `back` has the seconds for which each living route was missing, and `gone` those for which each
-# removed route was still there. `resets` has the adjacencies that each router has lost.
-Result = collections.namedtuple("Result", "living dead back gone failures seen resets")
+# removed route was still there. `resets` has the adjacencies that each router has lost, and
+# `before` the routes before the event.
+Result = collections.namedtuple("Result", "living dead back gone failures seen resets before")
 
 
 def judged(event):
@@ -138,7 +139,8 @@ class Neighbour:
 
     def returns(self):
         """FRR's FIN may be lost with its VRF or address. BIRD then refuses a new connection until
-        it gets a reset for the old one. So it sends there every second, also after losses."""
+        it gets a reset for the old one. So it sends a keepalive every second, and TCP repeats that
+        as often."""
         sysctl(self.node, "ipv4/tcp_rto_max_ms", 1000)
         self.alive, self.unwatched = True, False
         self.queue("del", "dev", "eth0", "root")
@@ -342,10 +344,10 @@ class Play:
         seconds = {(each.number, protocol): counted[each.prefix(protocol)]
                    for each in self.routers for protocol in PROTOCOLS}
         back = {route: counted[None] - seconds[route] for route in living}
-        gone = {route: seconds[route] for route in before - self.routes()}
+        gone = {route: seconds[route] for route in seconds.keys() - self.routes()}
         return Result(living, dead, back, gone, self.new_failures(event),
                       sum(each.failures() for each in self.routers) - seen,
-                      [each.resets() - resets[each.number] for each in self.routers])
+                      [each.resets() - resets[each.number] for each in self.routers], before)
 
 
 def events_of(seed):
@@ -409,9 +411,9 @@ def allowed_resets(event, own, router):
     return own.resets[router] + event.kind.endswith("frr_starts")
 
 
-def return_limit(event, own, route):
+def return_limit(ours, route):
     router, protocol = route
-    if protocol == "ospf" and allowed_resets(event, own, router):
+    if protocol == "ospf" and ours.resets[router]:
         return RETURN + MIN_LS_INTERVAL
     return RETURN
 
@@ -419,11 +421,13 @@ def return_limit(event, own, route):
 def faults_of(event, own, ours):
     back, gone = lateness(own.back, ours.back), lateness(own.gone, ours.gone)
     back = {route: seconds for route, seconds in back.items() if route[0] in judged(event)}
+    # FRR's own BFD can't remove a route that it lacks already.
+    gone = {route: gone[route] for route in gone.keys() - (ours.before - own.before)}
     allowed = INTERVAL + LOOK + ADMIN_DOWN * (event.kind == "says_admin_down")
     most = max(own.failures, ours.seen)
     faults = {"hb-frr keeps": ours.dead - own.dead, "hb-frr lacks": own.living - ours.living,
               "hb-frr is late with": {(route, seconds) for route, seconds in back.items()
-                                      if seconds > return_limit(event, own, route)},
+                                      if seconds > return_limit(ours, route)},
               "hb-frr resets OSPF at": [each for each in judged(event)
                                         if ours.resets[each] > allowed_resets(event, own, each)],
               "hb-frr is late to remove": {each for each in gone.items() if each[1] > allowed},
