@@ -288,6 +288,16 @@ static void folder_watch(struct conns *all)
 	free(path);
 }
 
+/* hb-frr comes before bfdd, which gets no CPU to listen if a try takes longer
+ * than the pause. So the pauses grow.
+ */
+static __u64 eager_pause_ns(const struct conns *all)
+{
+	__u64 tried_ns = hb_deadline(EAGER_NS) - all->eager_ns;
+
+	return MAX(RECONNECT_NS, tried_ns / 2);
+}
+
 static bool conn_connect(struct conns *all)
 {
 	int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
@@ -297,7 +307,7 @@ static bool conn_connect(struct conns *all)
 		folder_watch(all);
 	if (fd < 0 || connect(fd, &all->socket.any, all->socket.len)) {
 		all->err = errno;
-		all->connect_ns = hb_deadline(eager ? RECONNECT_NS :
+		all->connect_ns = hb_deadline(eager ? eager_pause_ns(all) :
 						      CONNECT_NS);
 		if (fd >= 0)
 			close(fd);
