@@ -288,8 +288,9 @@ static void folder_watch(struct conns *all)
 	free(path);
 }
 
-/* hb-frr comes before bfdd, which gets no CPU to listen if a try takes longer
- * than the pause. So the pauses grow.
+/* hb-frr has a higher priority than bfdd. If a try takes longer than the pause
+ * after it, bfdd gets no CPU to call listen(). So each pause is half of the
+ * time since the socket appeared.
  */
 static __u64 eager_pause_ns(const struct conns *all)
 {

@@ -42,7 +42,7 @@ static void device_detach(struct frr *frr, const char *name)
 	}
 }
 
-/* It may be back before the next look. */
+/* A deleted VRF may be back before request_attach() looks for it. */
 static void vrf_note_deletion(struct frr *frr, const char *name)
 {
 	for_each_request(request, frr)

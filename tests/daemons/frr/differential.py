@@ -139,8 +139,8 @@ class Neighbour:
 
     def returns(self):
         """FRR's FIN may be lost with its VRF or address. BIRD then refuses a new connection until
-        it gets a reset for the old one. So it sends a keepalive every second, and TCP repeats that
-        as often."""
+        it gets a reset for the old one. So BIRD sends a keepalive every second, and TCP repeats a
+        lost one just as often."""
         sysctl(self.node, "ipv4/tcp_rto_max_ms", 1000)
         self.alive, self.unwatched = True, False
         self.queue("del", "dev", "eth0", "root")
