@@ -590,7 +590,7 @@ static const struct hb_set change_set = {
 } };
 
 static const struct hb_set event_set = {
-	"event", 45, (const struct hb_attr[]){
+	"event", 46, (const struct hb_attr[]){
 	{ },
 	{ "seq", HB_KIND_UINT },
 	{ "type", HB_KIND_ENUM, 4, .names = &event_type_names },
@@ -638,6 +638,7 @@ static const struct hb_set event_set = {
 	{ "candidacy", HB_KIND_ENUM, 4, .names = &candidacy_names },
 	{ "rival", HB_KIND_MAC },
 	{ "move-reason", HB_KIND_ENUM, 4, .names = &move_reason_names },
+	{ "postponed-ns", HB_KIND_NS },
 } };
 
 static const struct hb_set events_set = {

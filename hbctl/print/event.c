@@ -38,6 +38,7 @@ static const struct hb_field event_line[] = {
 	{ HB_A_EVENT_DURATION_NS, "was alive, and is back after" },
 	{ HB_A_EVENT_SILENCE_NS, "silent" },
 	{ HB_A_EVENT_DETECT_NS, "detect" },
+	{ HB_A_EVENT_POSTPONED_NS, "postponed" },
 	{ HB_A_EVENT_LATE_NS, "late" },
 	{ HB_A_EVENT_MISSED, "missed" },
 	{ HB_A_EVENT_LAST_SEQ, "last-seq" },

@@ -27,6 +27,14 @@ static bool hb_bfd_was_mute(const struct hb_path *path, u64 now)
 	return path->bfd.mute_ns > max(since, path->since_ns);
 }
 
+static void hb_bfd_wait_again(struct hb_path *path, u64 now)
+{
+	u64 postponed = path->postponed_ns + now - path->silence.observed_ns;
+
+	hb_verdict_watch(path, now);
+	path->postponed_ns = postponed;
+}
+
 bool hb_bfd_stall_excuses(struct hb_path *path, struct hb_effects *fx,
 			  const struct hb_fact *fact)
 {
@@ -37,7 +45,7 @@ bool hb_bfd_stall_excuses(struct hb_path *path, struct hb_effects *fx,
 	path->bfd.spared_ns = fact->now + HB_BFD_HANDSHAKE_NS;
 	path->protocol->end(path, fact->now);
 	hb_step_path(path->peer, fx, fact, HB_STATE_DOWN);
-	hb_verdict_watch(path, fact->now);
+	hb_bfd_wait_again(path, fact->now);
 	return true;
 }
 
@@ -48,6 +56,6 @@ bool hb_bfd_spare(struct hb_path *path, struct hb_effects *fx,
 		return hb_bfd_stall_excuses(path, fx, fact);
 	if (fact->now >= path->bfd.spared_ns)
 		return false;
-	hb_verdict_watch(path, fact->now);
+	hb_bfd_wait_again(path, fact->now);
 	return true;
 }

@@ -59,6 +59,9 @@ static void hb_event_put_evidence(u8 **pos, const struct hb_event *ev)
 		hb_event_put_uint(pos, HB_A_EVENT_LATE_NS, ev->late_ns);
 	if (ev->type == HB_EVENT_TYPE_MISTAKE)
 		hb_event_put_uint(pos, HB_A_EVENT_DURATION_NS, ev->duration_ns);
+	else if (ev->postponed_ns)
+		hb_event_put_uint(pos, HB_A_EVENT_POSTPONED_NS,
+				  ev->postponed_ns);
 	if (ev->incarnation)
 		hb_event_put_uint(pos, HB_A_EVENT_INCARNATION, ev->incarnation);
 	if (ev->diagnostic)

@@ -43,7 +43,10 @@ struct hb_event {
 	u64 detect_ns;		/* 0 if the peer was never heard */
 	u64 late_ns;
 	u64 last_seq;
-	u64 duration_ns;
+	union {
+		u64 duration_ns;	/* of a mistake, or a service's age */
+		u64 postponed_ns;	/* of a timeout */
+	};
 	u64 incarnation;
 	union {
 		struct {

@@ -250,6 +250,7 @@ struct hb_bfd_path {
  * @tx_times: when the last packets were sent, by the low bits of their number
  * @detect_timer: judges the path; armed if the deadline comes before @tx_timer
  * @silence: from when the wait counts, and what stalls add to it
+ * @postponed_ns: by how much own stalls have moved the deadline, for the report
  * @asked_ns: when the first of @asks came
  * @ask_seq: number of the last question of this session
  * @lateness: who was to blame for late heartbeats
@@ -310,6 +311,7 @@ struct hb_path {
 	u64 tx_interval_ns;
 	struct hb_timer detect_timer;
 	struct hb_silence silence;
+	u64 postponed_ns;
 	u64 rx_ns;
 	u64 rx_seq;
 	int rx_cpu;
@@ -372,6 +374,7 @@ static inline bool hb_path_is_parting(const struct hb_path *path)
 static inline void hb_path_trust(struct hb_path *path)
 {
 	path->silence.excuses = 0;
+	path->postponed_ns = 0;
 	path->draining = false;
 	path->drain_told = false;
 }

@@ -121,6 +121,7 @@ void hb_verdict_watch(struct hb_path *path, u64 now)
 static bool hb_verdict_excused(struct hb_path *path, u64 now,
 			       struct hb_evidence *ev)
 {
+	u64 observed = path->silence.observed_ns;
 	struct hb_silence_terms terms;
 	struct hb_stall stall;
 
@@ -132,6 +133,7 @@ static bool hb_verdict_excused(struct hb_path *path, u64 now,
 		hb_verdict_count_longest(path, &terms, &stall);
 	if (!hb_silence_excuse(&path->silence, &terms, &stall, now))
 		return false;
+	path->postponed_ns += path->silence.observed_ns - observed;
 	/* The stall may have been counted before the deadline. */
 	hb_verdict_stalled(path, path->rx_ns, &stall);
 	ev->late_ns = stall.len_ns;
@@ -183,6 +185,7 @@ static void hb_verdict_find_blame(const struct hb_path *path, u64 now,
 	const struct hb_silence *s = &path->silence;
 	struct hb_stall stall;
 
+	ev->postponed_ns = path->postponed_ns;
 	if (path->one_way)
 		ev->blame.most = HB_BLAME_NETWORK;
 	if ((s->excuses || s->listening_ns > path->rx_ns) &&

@@ -22,6 +22,7 @@ enum hb_verdict {
 /**
  * struct hb_evidence - what is known of a silence, or of another event
  * @late_ns: how late this node noticed, or for how long it stood still
+ * @postponed_ns: by how much own stalls have moved the deadline before that
  * @cpu: CPU that does not answer
  * @cpu_known: there is such a CPU
  * @diagnostic: 1 + the enum hb_bfd_diagnostic that a BFD peer gave, or 0
@@ -29,6 +30,7 @@ enum hb_verdict {
  */
 struct hb_evidence {
 	u64 late_ns;
+	u64 postponed_ns;
 	int cpu;
 	bool cpu_known;
 	u8 diagnostic;

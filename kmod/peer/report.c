@@ -20,6 +20,8 @@ static void hb_report(struct hb_peer *peer, const struct hb_path *path,
 	ev->monotonic_ns = fact->now;
 	ev->peer_id = peer->id;
 	ev->late_ns = fact->ev.late_ns;
+	if (fact->ev.postponed_ns)
+		ev->postponed_ns = fact->ev.postponed_ns;
 	ev->cpu = fact->ev.cpu;
 	ev->cpu_known = fact->ev.cpu_known;
 	ev->diagnostic = fact->ev.diagnostic;

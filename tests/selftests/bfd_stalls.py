@@ -95,6 +95,8 @@ def test_router_dies_meanwhile(_a, r):
         sleep(4 * S)
         death = changes(r, ("path", "down", "timeout"), ("state", "down", "timeout"))[1]
     after("the death", death["realtime-ns"], ended, 2300 * MS, 300 * MS)
+    check("silence", death["silence-ns"],
+          death["detect-ns"] + death["postponed-ns"] + death["late-ns"])
 
 
 def test_no_new_session(_a, r):

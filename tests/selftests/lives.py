@@ -107,7 +107,9 @@ class Side:
                       (K * T, event["silence-ns"] // T))
             if silent:
                 names |= {"late-ns", "blame", "late-local-ns"}
-                check("silence", event["silence-ns"], event["detect-ns"] + event["late-ns"])
+                names |= {"postponed-ns"} & set(event)      # only after a stall
+                check("silence", event["silence-ns"],
+                      event["detect-ns"] + event.get("postponed-ns", 0) + event["late-ns"])
                 between("late", event["late-ns"], 0, 2 * MS)
             if kind == "one-way":       # after three questions
                 between("silence", event["silence-ns"], 2.5 * T, K * T)

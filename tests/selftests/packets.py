@@ -278,6 +278,12 @@ def test_own_hiccups_add_their_length(a, b):
     # A stall shows only when a timer is due, and hb guesses the time before.
     near("silence", death["silence-ns"], 1120 * MS, 16 * MS)
     near("local part", death["late-local-ns"], 35 * MS, 6 * MS)
+    check("postponed", death["postponed-ns"], death["silence-ns"] - S - death["late-ns"])
+    line = a.hbctl("events")[1].splitlines()[-1]
+    assert " detect 1s postponed 1" in line, line
+    b.meet()
+    time.sleep(1.1)
+    check("a death without a stall", b.events()[-1].get("postponed-ns"), None)
     check("excuses", a.ynl.dump("path-stats-get", {})[0]["stalls"], 1)
 
 
@@ -343,6 +349,7 @@ def test_own_stalls(a, b):
         near("heartbeats that tell it", sum(map(bool, told)), 88, 4)
         death = b.events()[-1]
         near("death", death["monotonic-ns"], end + 500 * MS, 5 * MS)
+        near("postponed", death["postponed-ns"], death["silence-ns"] - 500 * MS)
         near("local part", death["late-local-ns"], 30 * MS, 12 * MS)
         check("excuses", a.ynl.dump("path-stats-get", {})[0]["stalls"], 2)
         # The time to return ends in a stall.

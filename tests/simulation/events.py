@@ -122,6 +122,9 @@ class Events:
             truth["duration_ns"] = {now - view.since}
         if kind == "stall" or event["reason"] in TIMEOUTS:
             truth["late_ns"] = self.late(event, now - event.get("silence_ns", 0), now)
+        if "postponed_ns" in event and event["reason"] in TIMEOUTS and self.history.stalled_ns(
+                now - event["silence_ns"], now):
+            truth["postponed_ns"] = between(1, event["silence_ns"])
         if kind == "mistake" or event["reason"] in TIMEOUTS:
             truth.update(self.blame(event, now))
         return truth

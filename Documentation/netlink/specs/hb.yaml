@@ -2090,6 +2090,13 @@ attribute-sets:
         doc: |
           Why the last holder has lost the addresses. Omitted if that is
           unknown.
+      -
+        name: postponed-ns
+        type: uint
+        doc: |
+          By how much stalls of this node have postponed the deadline, in
+          nanoseconds. Neither detect-ns nor late-ns includes this time. Omitted
+          if it is 0.
   -
     name: service
     doc: A service of a node.
