@@ -35,6 +35,7 @@ help:
 	@echo 'make demo        stop a node in a virtual machine, and see its address move (INTERVAL=100ms)'
 	@echo 'make shell       open a shell in such a virtual machine'
 	@echo 'make test-kernel test hb on the kernel of this machine (or HB_KERNEL=), in virtual machines'
+	@echo 'make latency     measure how precise the loaded module is on this machine (DURATION=30)'
 	@echo 'make check       run this after every edit'
 	@echo 'make test        run this before every commit'
 	@echo 'make test-ci     the other tests that CI runs'
@@ -119,6 +120,11 @@ shell:
 test-kernel:
 	@tests/guest/test-kernel
 
+latency:
+	@$(MAKE) -s --no-print-directory -C tests/selftests KSRC= O=$(CURDIR)/build/selftests \
+		$(CURDIR)/build/selftests/latency >&2
+	@build/selftests/latency $(if $(DURATION),'$(DURATION)')
+
 check test test-ci test-long test-full:
 	@tests/run $(if $(RESUME),--resume) $@
 
@@ -143,5 +149,5 @@ clean:
 	cd kmod && $(RM) *.o *.ko *.mod *.mod.c .*.cmd */*.o */.*.cmd
 
 .PHONY: all help headers modules modules_install hbctl install uninstall deb rpm image witness-static \
-	demo shell test-kernel check test test-ci test-long test-full selftests-install bench html \
-	regen clean
+	demo shell test-kernel latency check test test-ci test-long test-full selftests-install bench \
+	html regen clean

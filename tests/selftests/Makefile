@@ -70,6 +70,7 @@ TEST_PROGS += packets.py
 TEST_PROGS += paths.py
 TEST_PROGS += pauses.py
 TEST_PROGS += planned.py
+TEST_PROGS += precision.py
 TEST_PROGS += processes.py
 TEST_PROGS += prompt_cards.py
 TEST_PROGS += prompt_groups.py
@@ -107,7 +108,7 @@ TEST_PROGS += ../daemons/act/prompt_act.py
 
 TEST_FILES := files.sh isolate.sh lib.sh $(wildcard ../lib/*.py)
 TEST_GEN_FILES := disturb.so fakepeer flood genl mortal replay follow follow++ serve failover
-TEST_GEN_FILES += asker echoer follow-netlink resident.so
+TEST_GEN_FILES += asker echoer follow-netlink latency resident.so
 TEST_GEN_MODS_DIR := modules
 
 BUILD	:= $(CURDIR)/../../build
@@ -167,11 +168,13 @@ $(O)/libhb: $(wildcard $(LIBHB)/*) | $(O)
 	$(Q)touch $@
 
 $(O)/follow $(O)/serve $(O)/failover: COMPILE := $(CC)
+$(O)/latency: COMPILE := $(CC) $(HB_CPPFLAGS) $(HB_CFLAGS) $(CFLAGS)
 $(O)/follow++: COMPILE := $(CXX) -x c++
 $(O)/follow $(O)/follow++: $(LIBHB)/examples/follow.c
 $(O)/serve: $(LIBHB)/examples/serve.c
 $(O)/failover: $(LIBHB)/examples/failover.c
-$(O)/follow $(O)/follow++ $(O)/serve $(O)/failover: $(O)/libhb
+$(O)/latency: $(CURDIR)/latency.c $(HEADERS)
+$(O)/follow $(O)/follow++ $(O)/serve $(O)/failover $(O)/latency: $(O)/libhb
 	@printf '  %-7s %s\n' CC $(@F)
 	$(Q)$(COMPILE) -Wall -Wextra -o $@ $(filter %.c,$^) -x none \
 		-Wl,-rpath,'$$ORIGIN/libhb/usr/lib' \

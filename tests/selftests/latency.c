@@ -1,0 +1,464 @@
+// SPDX-License-Identifier: GPL-2.0
+/* `make latency`: how long after its deadline does the running kernel report a
+ * death, and how long until a subscriber knows?
+ *
+ * The program moves into a network namespace without a name, so the node in it
+ * ends with the process, however that ends. All packets use the loopback
+ * device, because a request for a veth would load its driver.
+ *
+ * The program plays the peer that dies: it answers one question of the node,
+ * and then sleeps until the event comes. The peers that live must not depend on
+ * a process. So they are the two ends of a BFD session, which is the only way
+ * for the kernel to be its own peer.
+ */
+#include <endian.h>
+#include <err.h>
+#include <errno.h>
+#include <libhb.h>
+#include <poll.h>
+#include <sched.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+#include <arpa/inet.h>
+#include <net/if.h>
+#include <sys/ioctl.h>
+#include <sys/utsname.h>
+
+#include "../../kmod/wire/proto.h"
+
+#define US		1000ULL
+#define MS		(1000 * US)
+#define SECOND		(1000 * MS)
+
+#define MULTIPLIER	3
+#define MORTAL		"mortal"
+#define MORTAL_PORT	7000
+#define MORTAL_INTERVAL	MS
+#define DETECT		(MULTIPLIER * MORTAL_INTERVAL)
+#define LIVING_INTERVAL	(10 * MS)
+#define LIVING		2
+
+#define SECONDS_USUAL	30
+#define SECONDS_MAX	3600
+#define BAR_WIDTH	30
+
+/* The time from each deadline to one point on the way of its report */
+struct delays {
+	uint64_t *ns;
+	size_t n;
+};
+
+/**
+ * struct run - a measurement
+ * @conn: configures the node, and is its subscriber
+ * @fd: the socket of the mortal peer
+ * @lives: how often that peer has answered
+ * @living: how many of the other peers are up
+ * @false_deaths: how often one of those was declared dead for its silence
+ * @verdict: until the kernel's verdict
+ * @subscriber: until this process has the event
+ */
+struct run {
+	struct hb_conn *conn;
+	int fd;
+	uint64_t lives;
+	unsigned int living;
+	unsigned int false_deaths;
+	struct delays verdict, subscriber;
+};
+
+static volatile sig_atomic_t interrupted;
+
+static void interrupt(int number)
+{
+	interrupted = number;
+}
+
+static uint64_t now_ns(void)
+{
+	struct timespec now;
+
+	clock_gettime(CLOCK_MONOTONIC, &now);
+	return now.tv_sec * SECOND + now.tv_nsec;
+}
+
+/* The first line of a file that begins with @key, without the key and a colon.
+ * The next call overwrites it.
+ */
+static const char *file_line(const char *path, const char *key)
+{
+	FILE *file = fopen(path, "re");
+	const char *value = "unknown";
+	size_t len = strlen(key);
+	static char line[256];
+
+	if (!file)
+		return value;
+	while (fgets(line, sizeof(line), file)) {
+		if (strncmp(line, key, len) != 0)
+			continue;
+		line[strcspn(line, "\n")] = '\0';
+		value = line + len + strspn(line + len, "\t :");
+		break;
+	}
+	fclose(file);
+	return value;
+}
+
+/* Set-up */
+
+static struct sockaddr_in loopback(unsigned int host, unsigned int port)
+{
+	return (struct sockaddr_in){
+		.sin_family = AF_INET,
+		.sin_port = htons(port),
+		.sin_addr.s_addr = htonl((IN_LOOPBACKNET << 24) + host),
+	};
+}
+
+/* Returns the socket of the mortal peer. */
+static int namespace_enter(void)
+{
+	struct ifreq lo = { .ifr_name = "lo", .ifr_flags = IFF_UP };
+	struct sockaddr_in address = loopback(1, MORTAL_PORT);
+	int fd;
+
+	if (unshare(CLONE_NEWNET))
+		err(1, "cannot make a network namespace");
+	fd = socket(AF_INET, SOCK_DGRAM | SOCK_NONBLOCK, 0);
+	if (fd < 0 || ioctl(fd, SIOCSIFFLAGS, &lo) ||
+	    bind(fd, (struct sockaddr *)&address, sizeof(address)))
+		err(1, "cannot set up the loopback device");
+	return fd;
+}
+
+static void mortal_add(struct hb_change *change)
+{
+	struct hb_peer_config *peer = hb_peer_config_new(MORTAL);
+	struct sockaddr_in to = loopback(1, MORTAL_PORT);
+
+	if (!peer ||
+	    hb_peer_config_add_path(peer, (struct sockaddr *)&to, NULL, NULL))
+		errx(1, "out of memory");
+	hb_peer_config_set_timing(peer, MORTAL_INTERVAL / US, MULTIPLIER);
+	hb_peer_config_set_auth(peer, HB_AUTH_NONE);
+	if (hb_change_add_peer(change, peer))
+		errx(1, "out of memory");
+	hb_peer_config_free(peer);
+}
+
+static void living_add(struct hb_change *change, const char *name,
+		       unsigned int host, unsigned int own)
+{
+	struct sockaddr_in to = loopback(host, 0), from = loopback(own, 0);
+	struct hb_peer_config *peer = hb_peer_config_new(name);
+
+	if (!peer || hb_peer_config_add_path(peer, (struct sockaddr *)&to,
+					     (struct sockaddr *)&from, NULL))
+		errx(1, "out of memory");
+	hb_peer_config_set_protocol(peer, HB_PROTOCOL_BFD);
+	hb_peer_config_set_timing(peer, LIVING_INTERVAL / US, MULTIPLIER);
+	if (hb_change_add_peer(change, peer))
+		errx(1, "out of memory");
+	hb_peer_config_free(peer);
+}
+
+static struct hb_conn *node_start(void)
+{
+	struct hb_change *change = hb_change_new();
+	struct hb_conn *conn = hb_open();
+
+	if (!conn || !change || hb_change_set_node(change, "latency", 0))
+		errx(1, "out of memory");
+	mortal_add(change);
+	living_add(change, "living-2", 2, 3);
+	living_add(change, "living-3", 3, 2);
+	if (hb_commit(conn, change) || hb_subscribe(conn, 1))
+		errx(1, "%s", hb_strerror(conn));
+	hb_change_free(change);
+	return conn;
+}
+
+/* The measurement */
+
+/* Returns false if nothing has come within a second, or a signal has. */
+static bool wait_for(int fd)
+{
+	struct pollfd readable = { .fd = fd, .events = POLLIN };
+
+	return poll(&readable, 1, 1000) > 0;
+}
+
+/* Each answer begins a new life, so the node learns nothing from the last. */
+static void mortal_answer(struct run *run)
+{
+	struct hb_wire_hdr asked, answer;
+	struct sockaddr_in from;
+	socklen_t len = sizeof(from);
+
+	while (recv(run->fd, NULL, 0, 0) >= 0)
+		;
+	if (!wait_for(run->fd) ||
+	    recvfrom(run->fd, &asked, sizeof(asked), 0,
+		     (struct sockaddr *)&from, &len) != sizeof(asked) ||
+	    asked.echo)
+		return;
+	run->lives++;
+	answer = (struct hb_wire_hdr){
+		.version = HB_WIRE_VERSION,
+		.type = HB_WIRE_BEAT,
+		.flags = htobe16(HB_WIRE_F_PAUSES),
+		.length = htobe16(sizeof(answer)),
+		.multiplier = MULTIPLIER,
+		.src = asked.dst,
+		.dst = asked.src,
+		.session = htobe64(run->lives),
+		.echo = asked.session,
+		.seq = htobe64(1),
+		.incarnation = htobe64(run->lives),
+		.interval_us = htobe32(MORTAL_INTERVAL / US),
+		.min_rx_us = htobe32(MORTAL_INTERVAL / US),
+		.hold_us = htobe32(HB_WIRE_HOLD_NONE),
+	};
+	if (sendto(run->fd, &answer, sizeof(answer), 0,
+		   (struct sockaddr *)&from, len) < 0)
+		err(1, "cannot answer the node");
+}
+
+/* The deadline is the configured one. The event's own `late` would leave out
+ * what stalls have added.
+ */
+static void death_note(struct run *run, const struct hb_event *event,
+		       uint64_t now)
+{
+	uint64_t verdict = hb_event_monotonic_ns(event);
+	uint64_t deadline = verdict - hb_event_silence_ns(event) + DETECT;
+
+	if (verdict < deadline)
+		errx(1, "the kernel has reported a death before its deadline");
+	run->verdict.ns[run->verdict.n++] = verdict - deadline;
+	run->subscriber.ns[run->subscriber.n++] = now - deadline;
+}
+
+/* Returns true for the death of the mortal peer. */
+static bool event_take(struct run *run, const struct hb_event *event,
+		       uint64_t now)
+{
+	bool died = hb_event_state_id(event) == HB_STATE_DOWN &&
+		    hb_event_reason_id(event) == HB_REASON_TIMEOUT;
+
+	if (hb_event_type_id(event) != HB_EVENT_TYPE_STATE)
+		return false;
+	if (strcmp(hb_event_peer(event), MORTAL) == 0) {
+		if (died)
+			death_note(run, event, now);
+		return died;
+	}
+	if (hb_event_state_id(event) == HB_STATE_UP)
+		run->living++;
+	if (hb_event_old_state_id(event) == HB_STATE_UP)
+		run->living--;
+	if (died)
+		run->false_deaths++;
+	return false;
+}
+
+/* Takes events until the mortal peer dies, or until none comes any more. */
+static void events_take(struct run *run)
+{
+	const struct hb_event *event;
+	int ret;
+
+	for (;;) {
+		ret = hb_next_event(run->conn, &event);
+		if (ret < 0)
+			errx(1, "%s", hb_strerror(run->conn));
+		if (ret == HB_READ_PEERS)
+			errx(1, "events were lost");
+		if (ret == HB_EVENT && event_take(run, event, now_ns()))
+			return;
+		if (ret == HB_NONE && !wait_for(hb_fd(run->conn)))
+			return;
+	}
+}
+
+/* A session of BFD begins with one packet a second. */
+static void living_await(struct run *run)
+{
+	uint64_t end = now_ns() + 10 * SECOND;
+
+	while (run->living < LIVING && !interrupted) {
+		if (now_ns() > end)
+			errx(1, "the living peers do not come up");
+		events_take(run);
+	}
+}
+
+/* Returns how long it has taken. */
+static uint64_t measure(struct run *run, unsigned int seconds)
+{
+	size_t most = seconds * SECOND / DETECT + 1;
+	uint64_t begin;
+
+	run->verdict.ns = calloc(most, sizeof(uint64_t));
+	run->subscriber.ns = calloc(most, sizeof(uint64_t));
+	if (!run->verdict.ns || !run->subscriber.ns)
+		errx(1, "out of memory");
+	/* As in hbctl monitor */
+	if (hb_protect(run->conn, HB_ROLE_SUBSCRIBER))
+		printf("warning     %s\n", hb_strerror(run->conn));
+	living_await(run);
+	begin = now_ns();
+	while (!interrupted && run->verdict.n < most &&
+	       now_ns() - begin < seconds * SECOND) {
+		mortal_answer(run);
+		events_take(run);
+	}
+	return now_ns() - begin;
+}
+
+/* The report */
+
+static void machine_print(void)
+{
+	const char *version = file_line("/sys/module/hb/version", "");
+	struct utsname kernel;
+
+	/* The part before a plus is for old programs. */
+	if (strchr(version, '+'))
+		version = strchr(version, '+') + 1;
+	printf("hb          %s\n", version);
+	uname(&kernel);
+	printf("kernel      %s %s %s\n", kernel.release, kernel.version,
+	       kernel.machine);
+	printf("CPUs        %ld x %s\n", sysconf(_SC_NPROCESSORS_ONLN),
+	       file_line("/proc/cpuinfo", "model name"));
+	printf("machine     %s\n",
+	       file_line("/sys/class/dmi/id/product_name", ""));
+	printf("clock       %s\n", file_line("/sys/devices/system/clocksource/"
+					     "clocksource0/current_clocksource",
+					     ""));
+	printf("load        %.14s\n", file_line("/proc/loadavg", ""));
+}
+
+static int delay_compare(const void *a, const void *b)
+{
+	const uint64_t *one = a, *other = b;
+
+	return (*one > *other) - (*one < *other);
+}
+
+/* The nearest rank among sorted delays, in microseconds */
+static double percentile_us(const struct delays *delays, unsigned int percent)
+{
+	size_t rank = (delays->n * percent + 99) / 100;
+
+	return (double)delays->ns[rank - 1] / US;
+}
+
+static void summary_print(const char *name, const struct delays *delays)
+{
+	printf("%-24s%12.1f%12.1f%12.1f\n", name, percentile_us(delays, 50),
+	       percentile_us(delays, 99), percentile_us(delays, 100));
+}
+
+static size_t delays_between(const struct delays *delays, uint64_t from,
+			     uint64_t below)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < delays->n; i++)
+		n += delays->ns[i] >= from && delays->ns[i] < below;
+	return n;
+}
+
+/* Rounded up, so that a single outlier shows. */
+static void bar_print(size_t n, size_t all, int width)
+{
+	static const char bar[] = "##############################";
+
+	printf("%10zu %-*.*s", n, width,
+	       (int)((n * BAR_WIDTH + all - 1) / all), bar);
+}
+
+/* A subscriber comes after the verdict, so these two bound all rows. */
+static void histogram_print(const struct run *run)
+{
+	uint64_t longest = run->subscriber.ns[run->subscriber.n - 1];
+	size_t all = run->verdict.n;
+	uint64_t from = 0, below = US;
+
+	printf("\n%10s%10s%*s%10s\n", "below us", "verdict", BAR_WIDTH + 1, "",
+	       "subscriber");
+	for (; from <= longest; from = below, below *= 2) {
+		if (below <= run->verdict.ns[0])
+			continue;
+		printf("%10llu", below / US);
+		bar_print(delays_between(&run->verdict, from, below), all,
+			  BAR_WIDTH);
+		bar_print(delays_between(&run->subscriber, from, below), all,
+			  0);
+		putchar('\n');
+	}
+}
+
+static void report(struct run *run, uint64_t took)
+{
+	size_t n = run->verdict.n;
+
+	if (!n)
+		errx(1, "no death was measured");
+	qsort(run->verdict.ns, n, sizeof(uint64_t), delay_compare);
+	qsort(run->subscriber.ns, n, sizeof(uint64_t), delay_compare);
+	printf("\n%zu deaths in %.1f s, of a peer with %llu ms x %d\n", n,
+	       (double)took / SECOND, MORTAL_INTERVAL / MS, MULTIPLIER);
+	printf("%u false deaths, of %d living peers with BFD at %llu ms x %d\n",
+	       run->false_deaths, LIVING, LIVING_INTERVAL / MS, MULTIPLIER);
+	printf("\n%-24s%12s%12s%12s\n", "us after the deadline", "median",
+	       "99 %", "maximum");
+	summary_print("verdict", &run->verdict);
+	summary_print("subscriber", &run->subscriber);
+	histogram_print(run);
+}
+
+static unsigned int seconds_read(int argc, char **argv)
+{
+	unsigned long seconds;
+	char *end;
+
+	if (argc == 1)
+		return SECONDS_USUAL;
+	if (argc > 2)
+		errx(2, "usage: latency [SECONDS]");
+	seconds = strtoul(argv[1], &end, 10);
+	if (*end || !seconds || seconds > SECONDS_MAX)
+		errx(2, "the duration must be 1 to %d seconds, not '%s'",
+		     SECONDS_MAX, argv[1]);
+	return seconds;
+}
+
+int main(int argc, char **argv)
+{
+	const struct sigaction stop = { .sa_handler = interrupt };
+	unsigned int seconds = seconds_read(argc, argv);
+	struct run run = { };
+
+	if (geteuid())
+		errx(1, "only root can measure, because this makes a network namespace");
+	/* The first question over netlink would load the module. */
+	if (strcmp(file_line("/sys/module/hb/initstate", ""), "live") != 0)
+		errx(1, "module hb is not loaded; load it with 'insmod kmod/hb.ko' or 'modprobe hb'");
+	sigaction(SIGINT, &stop, NULL);
+	sigaction(SIGTERM, &stop, NULL);
+	run.fd = namespace_enter();
+	run.conn = node_start();
+	machine_print();
+	fflush(stdout);
+	fprintf(stderr, "This takes %u s. Ctrl-C ends it early.\n", seconds);
+	report(&run, measure(&run, seconds));
+	return 0;
+}
