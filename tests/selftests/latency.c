@@ -45,6 +45,7 @@
 #define SECONDS_USUAL	30
 #define SECONDS_MAX	3600
 #define BAR_WIDTH	30
+#define CLOCKSOURCE	"/sys/devices/system/clocksource/clocksource0"
 
 /* The time from each deadline to one point on the way of its report */
 struct delays {
@@ -339,9 +340,8 @@ static void machine_print(void)
 	       file_line("/proc/cpuinfo", "model name"));
 	printf("machine     %s\n",
 	       file_line("/sys/class/dmi/id/product_name", ""));
-	printf("clock       %s\n", file_line("/sys/devices/system/clocksource/"
-					     "clocksource0/current_clocksource",
-					     ""));
+	printf("clock       %s\n",
+	       file_line(CLOCKSOURCE "/current_clocksource", ""));
 	printf("load        %.14s\n", file_line("/proc/loadavg", ""));
 }
 
@@ -448,10 +448,10 @@ int main(int argc, char **argv)
 	struct run run = { };
 
 	if (geteuid())
-		errx(1, "only root can measure, because this makes a network namespace");
+		errx(1, "only root can measure, in a namespace of its own");
 	/* The first question over netlink would load the module. */
 	if (strcmp(file_line("/sys/module/hb/initstate", ""), "live") != 0)
-		errx(1, "module hb is not loaded; load it with 'insmod kmod/hb.ko' or 'modprobe hb'");
+		errx(1, "module hb is not loaded; use insmod or modprobe first");
 	sigaction(SIGINT, &stop, NULL);
 	sigaction(SIGTERM, &stop, NULL);
 	run.fd = namespace_enter();

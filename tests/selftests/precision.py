@@ -64,7 +64,7 @@ def need_virtual_time():
 
 
 def modules():
-    return sorted(line.split()[0] for line in pathlib.Path("/proc/modules").read_text().splitlines())
+    return sorted(re.findall(r"^\w+", pathlib.Path("/proc/modules").read_text(), re.M))
 
 
 def a_calm_machine_is_precise(_a, _b):
@@ -180,8 +180,10 @@ def loader_trap():
 
 def wrong_words_are_refused(_a, _b):
     for word in "0", "3601", "-1", "5s", "":
-        check(repr(word), refusal(LATENCY, word), (2, "latency: the duration must be 1 to 3600 seconds"))
-    check("without root", refusal("unshare", "--user", LATENCY), (1, "latency: only root can measure"))
+        check(repr(word), refusal(LATENCY, word),
+              (2, "latency: the duration must be 1 to 3600 seconds"))
+    check("without root", refusal("unshare", "--user", LATENCY),
+          (1, "latency: only root can measure"))
 
 
 def nothing_is_loaded(_a, _b):
