@@ -37,9 +37,9 @@
 #define MULTIPLIER	3
 #define MORTAL		"mortal"
 #define MORTAL_PORT	7000
-#define MORTAL_INTERVAL	MS
-#define DETECT		(MULTIPLIER * MORTAL_INTERVAL)
-#define LIVING_INTERVAL	(10 * MS)
+#define MORTAL_MS	1
+#define DETECT		(MS * MORTAL_MS * MULTIPLIER)
+#define LIVING_MS	10
 #define LIVING		2
 
 #define SECONDS_USUAL	30
@@ -145,7 +145,7 @@ static void mortal_add(struct hb_change *change)
 	if (!peer ||
 	    hb_peer_config_add_path(peer, (struct sockaddr *)&to, NULL, NULL))
 		errx(1, "out of memory");
-	hb_peer_config_set_timing(peer, MORTAL_INTERVAL / US, MULTIPLIER);
+	hb_peer_config_set_timing(peer, MORTAL_MS * MS / US, MULTIPLIER);
 	hb_peer_config_set_auth(peer, HB_AUTH_NONE);
 	if (hb_change_add_peer(change, peer))
 		errx(1, "out of memory");
@@ -162,7 +162,7 @@ static void living_add(struct hb_change *change, const char *name,
 					     (struct sockaddr *)&from, NULL))
 		errx(1, "out of memory");
 	hb_peer_config_set_protocol(peer, HB_PROTOCOL_BFD);
-	hb_peer_config_set_timing(peer, LIVING_INTERVAL / US, MULTIPLIER);
+	hb_peer_config_set_timing(peer, LIVING_MS * MS / US, MULTIPLIER);
 	if (hb_change_add_peer(change, peer))
 		errx(1, "out of memory");
 	hb_peer_config_free(peer);
@@ -221,8 +221,8 @@ static void mortal_answer(struct run *run)
 		.echo = asked.session,
 		.seq = htobe64(1),
 		.incarnation = htobe64(run->lives),
-		.interval_us = htobe32(MORTAL_INTERVAL / US),
-		.min_rx_us = htobe32(MORTAL_INTERVAL / US),
+		.interval_us = htobe32(MORTAL_MS * 1000),
+		.min_rx_us = htobe32(MORTAL_MS * 1000),
 		.hold_us = htobe32(HB_WIRE_HOLD_NONE),
 	};
 	if (sendto(run->fd, &answer, sizeof(answer), 0,
@@ -414,10 +414,10 @@ static void report(struct run *run, uint64_t took)
 		errx(1, "no death was measured");
 	qsort(run->verdict.ns, n, sizeof(uint64_t), delay_compare);
 	qsort(run->subscriber.ns, n, sizeof(uint64_t), delay_compare);
-	printf("\n%zu deaths in %.1f s, of a peer with %llu ms x %d\n", n,
-	       (double)took / SECOND, MORTAL_INTERVAL / MS, MULTIPLIER);
-	printf("%u false deaths, of %d living peers with BFD at %llu ms x %d\n",
-	       run->false_deaths, LIVING, LIVING_INTERVAL / MS, MULTIPLIER);
+	printf("\n%zu deaths in %.1f s, of a peer with %d ms x %d\n", n,
+	       (double)took / SECOND, MORTAL_MS, MULTIPLIER);
+	printf("%u false deaths, of %d living peers with BFD at %d ms x %d\n",
+	       run->false_deaths, LIVING, LIVING_MS, MULTIPLIER);
 	printf("\n%-24s%12s%12s%12s\n", "us after the deadline", "median",
 	       "99 %", "maximum");
 	summary_print("verdict", &run->verdict);
@@ -451,7 +451,7 @@ int main(int argc, char **argv)
 		errx(1, "only root can measure, in a namespace of its own");
 	/* The first question over netlink would load the module. */
 	if (strcmp(file_line("/sys/module/hb/initstate", ""), "live") != 0)
-		errx(1, "module hb is not loaded; use insmod or modprobe first");
+		errx(1, "module hb is not loaded; use insmod or modprobe");
 	sigaction(SIGINT, &stop, NULL);
 	sigaction(SIGTERM, &stop, NULL);
 	run.fd = namespace_enter();
