@@ -7,6 +7,8 @@
 
 #include "base/message.h"
 
+#define HB_STORE_FOLDER	"/var/lib/hb"
+
 /* Whether both paths lead to one file that exists */
 bool hb_file_is_same(const char *a, const char *b);
 const char *hb_file_line(const char *path, char *buf, size_t size);
@@ -26,6 +28,8 @@ FILE *hb_draft_open(struct hb_draft *draft);
  * lock from before any other user could open it.
  */
 int hb_file_replace(const char *path, struct hb_draft *draft, int *locked);
+/* The same for a file in HB_STORE_FOLDER, which must outlast a loss of power */
+int hb_file_store(const char *path, struct hb_draft *draft);
 
 /* These print "PATH: why", and return an exit code. The second reads errno. */
 int hb_file_refuse(const struct hb_place *at, int code, const char *path,

@@ -4,24 +4,19 @@
  * that it does not know. Network namespaces share /var/lib, so the name of the
  * file ends with that of the node.
  */
-#include <errno.h>
-#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 #include <arpa/inet.h>
-#include <sys/stat.h>
 
 #include "base/file.h"
 #include "base/text.h"
 #include "plan/device.h"
 #include "plan/floated.h"
 
-#define FOLDER	"/var/lib/hb"
-
 static char *path_of(const struct hb_plan *plan)
 {
-	return hb_printed(FOLDER "/floating.%s", plan->spec->self->name);
+	return hb_printed(HB_STORE_FOLDER "/floating.%s",
+			  plan->spec->self->name);
 }
 
 static const char *line_of(const struct hb_addr *addr,
@@ -94,26 +89,6 @@ static bool has_content(const char *path, const struct hb_draft *draft)
 	return has;
 }
 
-/* Returns 0 or an errno. */
-static int path_sync(const char *path)
-{
-	int fd = open(path, O_RDONLY | O_CLOEXEC);
-	int err = fd < 0 || fsync(fd) ? errno : 0;
-
-	if (fd >= 0)
-		close(fd);
-	return err;
-}
-
-/* The next boot may come after a loss of power. */
-static int record_replace(const char *path, struct hb_draft *draft)
-{
-	if (!mkdir(FOLDER, 0755))
-		chmod(FOLDER, 0755);
-	return hb_file_replace(path, draft, NULL) ?: path_sync(path) ?:
-	       path_sync(FOLDER);
-}
-
 void hb_floated_write(const struct hb_plan *plan)
 {
 	char *path = path_of(plan);
@@ -127,7 +102,7 @@ void hb_floated_write(const struct hb_plan *plan)
 		fclose(draft.fp);
 		free(draft.text);
 	} else {
-		err = record_replace(path, &draft);
+		err = hb_file_store(path, &draft);
 	}
 	if (err)
 		hb_warn("%s: %s; without this record, hb does not start while a device has a floating address",
