@@ -28,6 +28,10 @@ static int name_check(const struct hb_cluster *cluster,
 		return refuse(at,
 			      "no node is called '%s'; a ring belongs in [Cluster]",
 			      name);
+	if (!strcasecmp(name, "all") && cluster->members.engine)
+		return refuse(at,
+			      "no node is called '%s'; write each name. A node that watches all members belongs in Monitors",
+			      name);
 	if (!strcasecmp(name, "all") || strchr(name, '*'))
 		return refuse(at,
 			      "no node is called '%s'; write each name, or omit the setting for all nodes",
@@ -229,6 +233,36 @@ int hb_cluster_check_unlisted(const struct hb_cluster *cluster)
 	       count_check(&any, services_common(cluster));
 }
 
+static int monitors_check(const struct hb_cluster *cluster)
+{
+	const struct hb_node_list *list = &cluster->monitors;
+	enum hb_engine engine = cluster->members.engine;
+	const struct hb_node_section *node;
+
+	if (!hb_is_pool(cluster))
+		return 0;
+	if (engine != HB_ENGINE_SERF && engine != HB_ENGINE_ETCD)
+		return refuse(&list->lines->at,
+			      "Monitors needs Members=serf or Members=etcd; without an engine, name the monitors in Watch of each worker");
+	if (cluster->ring.val)
+		return refuse(&list->lines->at,
+			      "a ring has no monitors; remove Watch or Monitors");
+	if (!list->n)
+		return refuse(&list->lines->at, "Monitors needs a name");
+	for (size_t i = 0; i < list->n; i++) {
+		node = hb_cluster_find(cluster, list->v[i]);
+		if (!node)
+			return refuse(&list->lines->at,
+				      "the monitor '%s' needs a section [Node NAME] with its Address",
+				      HB_TEXT(list->v[i]));
+		if (node->watch.text)
+			return refuse(&node->watch.lines->at,
+				      "the monitor %s watches all members; remove its Watch",
+				      node->name);
+	}
+	return 0;
+}
+
 static int common_check(const struct hb_cluster *cluster)
 {
 	bool only_routers = cluster->n_routers && cluster->n_nodes == 1 &&
@@ -238,9 +272,12 @@ static int common_check(const struct hb_cluster *cluster)
 		return refuse(cluster->emptied.file ? &cluster->emptied :
 						      &cluster->at,
 			      "[Cluster] needs a Key; 'hbctl key generate FILE' makes one");
-	if (cluster->members.engine && !cluster->ring.val)
+	if (monitors_check(cluster))
+		return HB_EXIT_USAGE;
+	if (cluster->members.engine && !cluster->ring.val &&
+	    !hb_is_pool(cluster))
 		return refuse(&cluster->at,
-			      "Members needs a ring; add Watch=ring 8");
+			      "Members needs a ring or monitors; add Watch=ring 8, or Monitors=NAME");
 	if (cluster->endpoint_slices.val &&
 	    cluster->members.engine != HB_ENGINE_KUBERNETES)
 		return refuse(&cluster->at,

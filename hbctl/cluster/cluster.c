@@ -87,6 +87,11 @@ bool hb_list_names(const struct hb_node_list *list, const char *name)
 				   hb_name_order));
 }
 
+bool hb_is_monitor(const struct hb_cluster *cluster, const char *name)
+{
+	return hb_is_pool(cluster) && hb_list_names(&cluster->monitors, name);
+}
+
 static void inherit(struct hb_value *own, const struct hb_value *common)
 {
 	if (!own->set)
@@ -136,6 +141,7 @@ void hb_cluster_free(struct hb_cluster *cluster)
 		free(cluster->parts[i].text);
 	for (i = 0; i < cluster->n_strings; i++)
 		free(cluster->strings[i]);
+	hb_list_forget(&cluster->monitors);
 	free(cluster->actions.v);
 	free(cluster->nodes);
 	free(cluster->services);

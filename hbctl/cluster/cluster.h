@@ -71,6 +71,14 @@ void hb_node_inherit(const struct hb_cluster *cluster,
 /* A list that the file lacks names all nodes. */
 bool hb_list_names(const struct hb_node_list *list, const char *name);
 void hb_list_forget(struct hb_node_list *list);
+
+/* In a pool, the monitors watch all members of the engine. */
+static inline bool hb_is_pool(const struct hb_cluster *cluster)
+{
+	return cluster->monitors.text;
+}
+
+bool hb_is_monitor(const struct hb_cluster *cluster, const char *name);
 /* For qsort(), with two pointers to strings */
 int hb_name_order(const void *a, const void *b);
 /* Why no node can have this name or address, or NULL */
@@ -85,6 +93,10 @@ void hb_ring_make(struct hb_cluster *cluster, const struct hb_roster *roster);
 size_t hb_ring_around(const struct hb_cluster *cluster,
 		      const struct hb_node_section *node,
 		      const struct hb_node_section **near);
+
+/* roster.c: read the roster. After a boot, a monitor takes its copy instead. */
+void hb_roster_recall(struct hb_roster *roster,
+		      const struct hb_cluster *cluster);
 
 /* pairs.c: whether one node watches the other, or they share a group */
 bool hb_pair_is_linked(const struct hb_cluster *cluster,

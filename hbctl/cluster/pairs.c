@@ -6,13 +6,18 @@
 
 #include "cluster/cluster.h"
 
-/* In a ring, a node without a list watches only its neighbours. */
+/* In a ring, a node without a list watches only its neighbours. In a pool, a
+ * worker without a list watches nobody, and the monitors link it to them.
+ */
 static bool watches(const struct hb_cluster *cluster,
 		    const struct hb_node_section *a,
 		    const struct hb_node_section *b)
 {
-	return (a->watch.text || !cluster->seats) &&
-	       hb_list_names(&a->watch, b->name);
+	if (hb_is_monitor(cluster, a->name))
+		return true;
+	if (a->watch.text)
+		return hb_list_names(&a->watch, b->name);
+	return !cluster->seats && !hb_is_pool(cluster);
 }
 
 bool hb_pair_is_linked(const struct hb_cluster *cluster,

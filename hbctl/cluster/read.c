@@ -263,6 +263,7 @@ static int sections_finish(struct hb_cluster *cluster)
 		hb_list_finish(&node->watch);
 		hb_node_inherit(cluster, node);
 	}
+	hb_list_finish(&cluster->monitors);
 	hb_for_each(service, cluster->services, cluster->n_services) {
 		hb_list_finish(&service->nodes);
 		default_give(&service->act_on_leave, common->act_on_leave.val);

@@ -9,6 +9,7 @@
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/message.h"
+#include "base/text.h"
 #include "cluster/cluster.h"
 
 const char *const hb_roster_states[] = { "down", "suspect", "left", "up" };
@@ -54,9 +55,9 @@ static bool line_read(FILE *fp, struct hb_roster *roster)
 	return true;
 }
 
-bool hb_roster_read(struct hb_roster *roster)
+static bool file_read(struct hb_roster *roster, const char *path)
 {
-	FILE *fp = fopen(hb_roster_path(), "re");
+	FILE *fp = fopen(path, "re");
 	bool ok;
 
 	*roster = (struct hb_roster){ };
@@ -78,6 +79,40 @@ bool hb_roster_read(struct hb_roster *roster)
 
 /* NOLINTEND(cert-err34-c) */
 
+bool hb_roster_read(struct hb_roster *roster)
+{
+	return file_read(roster, hb_roster_path());
+}
+
+/* Network namespaces share the folder, and copies of a disk share its files. */
+static char *copy_path(const char *self)
+{
+	return hb_printed(HB_STORE_FOLDER "/members.%s", self);
+}
+
+void hb_roster_recall(struct hb_roster *roster,
+		      const struct hb_cluster *cluster)
+{
+	const struct hb_node_section *self;
+	struct hb_listener silent = { };
+	struct hb_listed *listed;
+	char *path;
+
+	if (hb_roster_read(roster) || !hb_is_pool(cluster))
+		return;
+	hb_listen(&silent);
+	self = hb_cluster_self(cluster);
+	hb_unlisten(&silent);
+	if (!self || !hb_is_monitor(cluster, self->name))
+		return;
+	path = copy_path(self->name);
+	file_read(roster, path);
+	free(path);
+	/* Its times are those of an earlier boot. */
+	hb_for_each(listed, roster->v, roster->n)
+		listed->since_ns = hb_clock_ns(CLOCK_MONOTONIC);
+}
+
 bool hb_roster_is_stale(const struct hb_roster *roster)
 {
 	return hb_clock_ns(CLOCK_MONOTONIC) >
@@ -90,18 +125,36 @@ void hb_roster_read_fresh(struct hb_roster *roster)
 		roster->n = 0;
 }
 
-int hb_roster_write(struct hb_roster *roster)
+static void draft_make(struct hb_draft *draft, const struct hb_roster *roster)
 {
+	FILE *fp = hb_draft_open(draft);
 	const struct hb_listed *v;
-	struct hb_draft draft;
-	FILE *fp = hb_draft_open(&draft);
-	int err;
 
-	roster->written_ns = hb_clock_ns(CLOCK_MONOTONIC);
 	fprintf(fp, "self %s %llu\n", roster->self, roster->written_ns);
 	for (v = roster->v; v < roster->v + roster->n; v++)
 		fprintf(fp, "%s %s %s %llu %d\n", v->name, v->address,
 			hb_roster_states[v->state], v->since_ns, v->seated);
+}
+
+int hb_roster_store(const struct hb_roster *roster)
+{
+	char *path = copy_path(roster->self);
+	struct hb_draft draft;
+	int err;
+
+	draft_make(&draft, roster);
+	err = hb_file_store(path, &draft);
+	free(path);
+	return err;
+}
+
+int hb_roster_write(struct hb_roster *roster)
+{
+	struct hb_draft draft;
+	int err;
+
+	roster->written_ns = hb_clock_ns(CLOCK_MONOTONIC);
+	draft_make(&draft, roster);
 	err = hb_file_replace(hb_roster_path(), &draft, NULL);
 	return err ? hb_fail(HB_EXIT_KERNEL, "%s: %s", hb_roster_path(),
 			     strerror(err)) : 0;

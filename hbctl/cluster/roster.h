@@ -27,7 +27,7 @@ extern const char *const hb_roster_states[HB_ROSTER_STATES];
  * @address: its address
  * @state: what operators see
  * @since_ns: last change of @state, CLOCK_MONOTONIC
- * @seated: it has a place in the ring
+ * @seated: it has a place in the ring, or is a peer of the monitors
  */
 struct hb_listed {
 	char name[HB_NAME_MAX + 1];
@@ -58,6 +58,8 @@ bool hb_roster_read(struct hb_roster *roster);
 void hb_roster_read_fresh(struct hb_roster *roster);
 /* Returns an exit code, and prints what is wrong. */
 int hb_roster_write(struct hb_roster *roster);
+/* Write the copy that a monitor needs after a boot. Returns 0 or an errno. */
+int hb_roster_store(const struct hb_roster *roster);
 void hb_roster_remove(void);
 struct hb_listed *hb_roster_find(const struct hb_roster *roster,
 				 const char *name);

@@ -69,6 +69,7 @@ static const struct setting settings[] = {
 	{ "Detect", &hb_type_value, { 0, 0, SERVICE(detect) }, &service_time },
 	{ "Watch", &hb_type_ring, { CLUSTER(ring) } },
 	{ "Members", &hb_type_members, { CLUSTER(members) } },
+	{ "Monitors", &hb_type_nodes, { CLUSTER(monitors) } },
 	{ "EndpointSlices", &hb_type_yes, { CLUSTER(endpoint_slices) } },
 	{ "IgnorePods", &hb_type_labels, { CLUSTER(ignore_pods) } },
 	{ "ExternalPort", &hb_type_value, { 0, NODE(external_port) }, &port },

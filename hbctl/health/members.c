@@ -26,6 +26,16 @@ static bool is_missing(const struct hb_health *health,
 	return !peer || hb_uint(peer, HB_A_PEER_STATE) == HB_STATE_INIT;
 }
 
+/* A pool has no group around this node, and its monitors watch each member. */
+static bool is_left_to_monitors(const struct hb_health *health,
+				const struct hb_roster *roster,
+				const struct hb_listed *listed)
+{
+	return listed->seated && listed->state == HB_ROSTER_SUSPECT &&
+	       !hb_list_find(&health->groups->list, HB_A_GROUP_SUBJECT,
+			     roster->self);
+}
+
 static __u64 shares_of(const struct hb_roster *roster)
 {
 	const struct hb_listed *listed;
@@ -51,7 +61,8 @@ void hb_members_examine(struct hb_health *health,
 
 	hb_for_each(listed, roster->v, roster->n) {
 		if (!strcmp(listed->name, roster->self) ||
-		    !is_missing(health, listed, now - listed->since_ns))
+		    !is_missing(health, listed, now - listed->since_ns) ||
+		    is_left_to_monitors(health, roster, listed))
 			continue;
 		if (hb_ring_hash(listed->name) % shares != own)
 			unnamed[listed->state]++;

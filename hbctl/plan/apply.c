@@ -39,7 +39,7 @@ static int spec_make(struct work *w, const struct hb_roster *roster, bool keys)
 
 	hb_needs_of_file(&w->needs, cluster);
 	if (!roster && cluster->members.engine)
-		hb_roster_read(&w->roster);
+		hb_roster_recall(&w->roster, cluster);
 	if (!roster || !cluster->members.engine)
 		roster = &w->roster;
 	if (cluster->members.engine && !*roster->self)

@@ -71,6 +71,8 @@ static __u64 nodes_sum(const struct hb_cluster *cluster)
 		hash = addresses_mix(hash, &node->addresses);
 		hash = mix(hash, node->site, node->external_port.val);
 		sum += addresses_mix(hash, &node->external);
+		if (hb_is_monitor(cluster, node->name))
+			sum += mix(0, node->name, 0);
 	}
 	return sum;
 }

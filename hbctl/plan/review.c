@@ -139,7 +139,7 @@ static void cluster_review(struct hb_review *r, struct hb_cluster *cluster,
 	struct hb_roster roster = { };
 
 	if (here && cluster->members.engine)
-		hb_roster_read(&roster);
+		hb_roster_recall(&roster, cluster);
 	hb_ring_make(cluster, &roster);
 	if (!hb_peers_check(cluster, NULL)) {
 		/* The file can be meant for other machines. */

@@ -145,6 +145,7 @@ static void cluster_print(struct hb_cluster *cluster)
 	options(&cluster->defaults);
 	number("Watch", cluster->ring);
 	text("Members", cluster->members.place);
+	list("Monitors", &cluster->monitors);
 	number("EndpointSlices", cluster->endpoint_slices);
 	text("IgnorePods", cluster->ignore_pods);
 	number("DryRun", cluster->dry_run);

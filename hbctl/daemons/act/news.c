@@ -163,6 +163,10 @@ void news_take(struct act *act)
 	if (hb_roster_is_stale(roster))
 		return;
 	addresses_take(act);
+	/* A worker has nothing to do with the other workers. */
+	if (hb_is_pool(&act->cluster) &&
+	    !hb_is_monitor(&act->cluster, roster->self))
+		return;
 	hb_for_each(listed, roster->v, roster->n)
 		if ((listed->state == HB_ROSTER_DOWN ||
 		     listed->state == HB_ROSTER_LEFT) &&

@@ -17,6 +17,7 @@
  * @nodes: gets all that the engine reports
  * @trouble: why it is of no use, or ""
  * @refusal: why the kernel does not get the ring of these members, or ""
+ * @unstored: why a monitor has no copy of these members, or ""
  * @heard: the engine has sent something since the last round
  */
 struct engine {
@@ -24,7 +25,7 @@ struct engine {
 	void *own;
 	struct daemon *daemon;
 	struct nodes *nodes;
-	char trouble[1024], refusal[1024];
+	char trouble[1024], refusal[1024], unstored[256];
 	bool heard;
 };
 
@@ -70,10 +71,17 @@ void engine_trouble(struct engine *engine, const char *why);
 void engine_fault(struct engine *engine, const char *why);
 /* Likewise, why the ring cannot be applied */
 void engine_refusal(struct engine *engine, const char *why);
+/* Likewise, the errno of hb_roster_store() */
+void engine_unstored(struct engine *engine, int err);
 
 /* observe.c: tell the engine where the kernel contradicts it. */
 void observe_all(struct engine *engine, const struct hb_groups *groups,
 		 const struct hb_list *peers);
+
+/* pool.c: refuse a worker that has the address of a monitor. */
+int pool_check_self(const struct nodes *nodes);
+/* On a monitor, tell the engine who has left in order, and who is back. */
+void pool_watch(struct engine *engine, const struct hb_list *peers);
 
 /* roll.c: name the nodes that the engine misses, if it is this node's turn. */
 void roll_tend(struct engine *engine);

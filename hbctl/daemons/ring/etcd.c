@@ -397,6 +397,14 @@ static void etcd_tend(struct engine *engine)
 {
 	struct store *store = engine->own;
 
+	/* The next hb-ring registers the new address. */
+	if (hb_is_pool(engine->nodes->cluster) &&
+	    identity_has_moved(store->address)) {
+		hb_warn("this machine no longer has the address %s",
+			store->address);
+		fail(store);
+		return;
+	}
 	store->tend = true;
 	proceed(store);
 }

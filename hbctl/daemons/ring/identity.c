@@ -74,6 +74,18 @@ bool identity_is_own(const struct ifaddrs *all, const char *address)
 	return false;
 }
 
+bool identity_has_moved(const char *address)
+{
+	struct ifaddrs *all;
+	bool moved;
+
+	if (environment_get("HB_ADDRESS") || getifaddrs(&all))
+		return false;
+	moved = !identity_is_own(all, address);
+	freeifaddrs(all);
+	return moved;
+}
+
 bool identity_is_a_neighbour(const char *address)
 {
 	const unsigned char *bytes, *mask;

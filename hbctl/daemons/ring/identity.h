@@ -15,5 +15,7 @@ int identity_address(char address[HB_ADDR_SIZE], const char *own);
 bool identity_is_own(const struct ifaddrs *all, const char *address);
 /* It is in a subnet of this machine, but not its own. NAT is unlikely then. */
 bool identity_is_a_neighbour(const char *address);
+/* This machine has found @address by itself, and no longer has it. */
+bool identity_has_moved(const char *address);
 
 #endif

@@ -58,9 +58,12 @@ static int apply(struct ring *ring, struct hb_conn *conn, __u64 now)
 {
 	struct hb_roster roster = nodes_roster(&ring->nodes);
 	struct backlog *backlog = &ring->nodes.backlog;
-	int code = hb_plan_apply(conn, ring->cluster.file, &roster,
-				 HB_APPLY_STRICT);
+	int code;
 
+	if (hb_is_monitor(&ring->cluster, roster.self))
+		engine_unstored(&ring->engine, hb_roster_store(&roster));
+	code = hb_plan_apply(conn, ring->cluster.file, &roster,
+			     HB_APPLY_STRICT);
 	free(roster.v);
 	if (code == HB_EXIT_AGAIN)
 		return code;
@@ -110,10 +113,14 @@ static int ring_round(struct daemon *daemon)
 		return 0;
 	if (!ring->tend_ns && !nodes_find(&ring->nodes, ring->nodes.self))
 		return hb_fail(HB_EXIT_KERNEL, "this node is no usable member");
-	daemon_wake_at(daemon, nodes_settle(&ring->nodes, daemon->now_ns));
+	if (!ring->tend_ns && pool_check_self(&ring->nodes))
+		return HB_EXIT_KERNEL;
 	code = hb_list_read(daemon->conn, HB_CMD_PEER_GET, "peers", NULL,
 			    &peers) ?:
 	       hb_groups_read(daemon->conn, "groups", &groups);
+	if (!code)
+		pool_watch(&ring->engine, &peers);
+	daemon_wake_at(daemon, nodes_settle(&ring->nodes, daemon->now_ns));
 	if (!code) {
 		observe_all(&ring->engine, &groups, &peers);
 		roll_tend(&ring->engine);

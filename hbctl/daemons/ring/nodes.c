@@ -49,7 +49,7 @@ void nodes_recall(struct nodes *nodes, const struct hb_cluster *cluster,
 
 	*nodes = (struct nodes){ cluster };
 	ring_changed(nodes);
-	hb_roster_read(&roster);
+	hb_roster_recall(&roster, cluster);
 	hb_for_each(old, roster.v, roster.n) {
 		node = nodes_add(nodes, old->name);
 		node->listed = *old;
@@ -152,15 +152,23 @@ static struct node *reported_at(struct nodes *nodes, const char *host,
 void nodes_member(struct nodes *nodes, const char *host, const char *address,
 		  enum hb_roster_state state)
 {
-	struct node *node = address ? reported_at(nodes, host, address, state) :
-				      reported_as(nodes, host);
+	__u64 now = hb_clock_ns(CLOCK_MONOTONIC);
+	bool pool = hb_is_pool(nodes->cluster), lost_seat;
+	struct node *node;
 
+	/* Nobody joins a pool by leaving the engine. */
+	if (pool && state == HB_ROSTER_LEFT && *host)
+		address = NULL;
+	node = address ? reported_at(nodes, host, address, state) :
+			 reported_as(nodes, host);
 	if (!node)
 		return;
 	snprintf(node->host, sizeof(node->host), "%s", host);
-	rule_member(&node->said, state,
-		    !node->listed.seated && node->listed.since_ns,
-		    hb_clock_ns(CLOCK_MONOTONIC));
+	lost_seat = !node->listed.seated && node->listed.since_ns;
+	if (pool)
+		rule_pool_member(&node->said, state, lost_seat, now);
+	else
+		rule_member(&node->said, state, lost_seat, now);
 }
 
 struct report report_of(const char *host, const char *address,
@@ -230,6 +238,9 @@ static void absence_take(struct nodes *nodes, const char *name,
 	if (!node && told.state != HB_ROSTER_LEFT) {
 		nodes_member(nodes, name, address, HB_ROSTER_SUSPECT);
 		node = nodes_find(nodes, name);
+		/* The engine itself has said nothing. */
+		if (node)
+			node->said.failed = false;
 	}
 	if (node)
 		rule_roll_heard(&node->said, told, nodes->roll_ns);
@@ -267,6 +278,17 @@ static void state_set(struct nodes *nodes, struct node *node,
 	nodes->backlog.last_ns = now;
 }
 
+static struct roster_entry entry_of(const struct nodes *nodes,
+				    const struct node *node, __u64 now)
+{
+	bool is_self = !strcmp(node->listed.name, nodes->self);
+
+	if (hb_is_pool(nodes->cluster))
+		return rule_pool_entry(&node->said, is_self || node->heard,
+				       now);
+	return rule_entry(&node->said, is_self, node->listed.seated, now);
+}
+
 __u64 nodes_settle(struct nodes *nodes, __u64 now)
 {
 	struct node *node, *kept = nodes->v;
@@ -274,9 +296,7 @@ __u64 nodes_settle(struct nodes *nodes, __u64 now)
 	struct roster_entry is;
 
 	hb_for_each(node, nodes->v, nodes->n) {
-		is = rule_entry(&node->said,
-				!strcmp(node->listed.name, nodes->self),
-				node->listed.seated, now);
+		is = entry_of(nodes, node, now);
 		if (is.seated != node->listed.seated)
 			ring_changed(nodes);
 		node->listed.seated = is.seated;

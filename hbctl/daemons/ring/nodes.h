@@ -14,6 +14,7 @@
  * @logged: its state in the journal, or NO_NEWS
  * @pending: what this machine will say about it
  * @marked: Kubernetes has the marks of its death
+ * @heard: this node is a monitor, and has it as a peer that is up
  */
 struct node {
 	struct hb_listed listed;
@@ -21,7 +22,7 @@ struct node {
 	struct reported said;
 	enum hb_roster_state logged;
 	struct pending pending;
-	bool marked;
+	bool marked, heard;
 };
 
 /**

@@ -261,6 +261,68 @@ struct pending rule_published(struct pending last, const struct reported *said,
 	return last;
 }
 
+/* A serf agent leaves whenever it stops, also for a restart or a reboot. But if
+ * a failed one has left, an operator has run "serf force-leave".
+ */
+void rule_pool_member(struct reported *said, enum hb_roster_state state,
+		      bool lost_seat, __u64 now)
+{
+	if (state == HB_ROSTER_LEFT && said->failed) {
+		said->news = HB_ROSTER_LEFT;
+		said->news_ns = now;
+	}
+	said->failed = state == HB_ROSTER_SUSPECT;
+	if (state == HB_ROSTER_LEFT)
+		state = HB_ROSTER_SUSPECT;
+	rule_member(said, state, lost_seat, now);
+}
+
+/* No quorum confirms a death in a pool, so its roster calls nobody down. */
+struct roster_entry rule_pool_entry(const struct reported *said, bool present,
+				    __u64 now)
+{
+	struct roster_entry is = rule_entry(said, false, false, now);
+
+	if (is.news != HB_ROSTER_LEFT && is.news != HB_ROSTER_UP)
+		is.news = NO_NEWS;
+	is.seated = present || said->engine == HB_ROSTER_UP ||
+		    is.news != HB_ROSTER_LEFT;
+	is.state = is.seated ? said->engine : HB_ROSTER_LEFT;
+	return is;
+}
+
+/* After any other goodbye, the member means to return. */
+static bool has_quit(const struct watched *seen)
+{
+	return seen->peer == HB_STATE_LEFT && !seen->in_maintenance &&
+	       (seen->reason == HB_REASON_LEAVE ||
+		seen->reason == HB_REASON_SHUTDOWN);
+}
+
+/* A member has left in order if both hb and the engine have ended there, and
+ * for longer than a restart takes. The news that it is up overwrite an earlier
+ * removal, which would otherwise count again after a crash.
+ */
+struct pending rule_pool_pending(struct pending last,
+				 const struct reported *said,
+				 const struct watched *seen, __u64 now)
+{
+	struct pending next = { .state = NO_NEWS, .wake_ns = NEVER };
+
+	if (seen->peer == HB_STATE_UP && said->news != HB_ROSTER_UP) {
+		next.state = HB_ROSTER_UP;
+		next.at_ns = now;
+	} else if (has_quit(seen) && said->engine != HB_ROSTER_UP &&
+		   said->news != HB_ROSTER_LEFT) {
+		next.state = HB_ROSTER_LEFT;
+		next.at_ns = now - MIN(seen->age_ns, now - said->engine_ns) +
+			     MISSED_NS;
+	}
+	if (next.at_ns && next.state == last.state)
+		next.at_ns = MAX(next.at_ns, last.at_ns);
+	return next;
+}
+
 __u64 rule_save_at(const struct backlog *backlog)
 {
 	if (backlog->unsaved)

@@ -24,13 +24,14 @@
  * @disputed: that roll call knew less than this node
  * @recalled: @news are from the last run, and later ones may have been lost
  * @unlisted: the engine lists dead nodes too, but not this one
+ * @failed: in a pool, the last report of the engine was a failure
  */
 struct reported {
 	enum hb_roster_state engine;
 	__u64 engine_ns;
 	enum hb_roster_state news;
 	__u64 news_ns, order, roll_ns;
-	bool disputed, recalled, unlisted;
+	bool disputed, recalled, unlisted, failed;
 };
 
 /* These change @said. Later news have a higher @order. False if they lose. */
@@ -115,6 +116,34 @@ struct pending rule_pending(struct pending last, const struct reported *said,
 /* The engine has taken the news. A @lossy one can miss a node by chance. */
 struct pending rule_published(struct pending last, const struct reported *said,
 			      bool lossy, __u64 now);
+
+/* A pool has no observers, and its only news are "left" and "up": a member is
+ * removed, or is a member again. These functions take the place of
+ * rule_member(), rule_entry() and rule_pending(). A member that is @present is
+ * this node, or a peer that is up.
+ */
+void rule_pool_member(struct reported *said, enum hb_roster_state state,
+		      bool lost_seat, __u64 now);
+struct roster_entry rule_pool_entry(const struct reported *said, bool present,
+				    __u64 now);
+
+/**
+ * struct watched - what the kernel of a monitor knows about a member
+ * @peer: its state as a peer
+ * @reason: the reason for this state
+ * @age_ns: the age of this state
+ * @in_maintenance: it has an announced maintenance
+ */
+struct watched {
+	enum hb_state peer;
+	enum hb_reason reason;
+	__u64 age_ns;
+	bool in_maintenance;
+};
+
+struct pending rule_pool_pending(struct pending last,
+				 const struct reported *said,
+				 const struct watched *seen, __u64 now);
 
 /**
  * struct backlog - what the roster, the kernel and the journal still lack

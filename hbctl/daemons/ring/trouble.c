@@ -4,6 +4,7 @@
  */
 #include <string.h>
 
+#include "base/file.h"
 #include "daemons/ring/engine.h"
 #include "runtime/status.h"
 
@@ -16,6 +17,7 @@ static void faults_publish(const struct engine *engine)
 {
 	status_fault(HB_FAULT_FAILED, engine->ops->name, engine->trouble);
 	status_fault(HB_FAULT_FAILED, "apply", engine->refusal);
+	status_fault(HB_FAULT_FAILED, "members", engine->unstored);
 	status_faults_publish();
 }
 
@@ -25,6 +27,21 @@ void engine_refusal(struct engine *engine, const char *why)
 		 why ? "the ring does not follow its members: " : "",
 		 why ?: "");
 	faults_publish(engine);
+}
+
+void engine_unstored(struct engine *engine, int err)
+{
+	bool had_failed = *engine->unstored;
+
+	*engine->unstored = 0;
+	if (err)
+		snprintf(engine->unstored, sizeof(engine->unstored),
+			 "%s: %s; after a reboot, this monitor may not know all its workers",
+			 HB_STORE_FOLDER, strerror(err));
+	if (err && !had_failed)
+		hb_warn("%s", engine->unstored);
+	if (err || had_failed)
+		faults_publish(engine);
 }
 
 void engine_fault(struct engine *engine, const char *why)

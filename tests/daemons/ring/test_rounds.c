@@ -7,6 +7,7 @@
 // Links: daemons/ring/trouble.c cluster/cluster.c cluster/names.c cluster/roster.c
 // Links: cluster/self.c base/address.c base/array.c base/clock.c base/endpoint.c
 // Links: base/file.c base/message.c base/parse.c base/text.c base/typed.c
+// Links: daemons/ring/pool.c
 // Links: state/groups.c libhb/rec.c tests/daemons/played/loop.c -lnl-3
 // Links: -Wl,--wrap=hb_groups_read,--wrap=hb_groups_free,--wrap=hb_list_free
 // Links: -Wl,--wrap=hb_roster_write
@@ -81,6 +82,12 @@ void daemon_file_loaded(const struct hb_cluster *cluster, bool dry_run)
 bool daemon_file_is_right(const char *file)
 {
 	return true;
+}
+
+bool hb_peer_in_maintenance(const struct hb_peer *peer)
+{
+	(void)peer;
+	return false;
 }
 
 int hb_plan_apply(struct hb_conn *conn, const char *file,
