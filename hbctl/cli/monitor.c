@@ -194,6 +194,8 @@ static void event_exec(const struct hb_rec *event, const char *command)
 		{ "HB_LEASE", HB_A_EVENT_LEASE },
 		{ "HB_QUORUM", HB_A_EVENT_QUORUM },
 		{ "HB_SEQ", HB_A_EVENT_SEQ },
+		{ "HB_INCARNATION", HB_A_EVENT_INCARNATION },
+		{ "HB_BLAME", HB_A_EVENT_BLAME },
 	};
 	char text[HB_FMT_SIZE];
 	unsigned int i;
@@ -320,6 +322,18 @@ static void peers_note(struct monitor *m)
 	hb_list_free(&peers);
 }
 
+/* A container with a network of its own would wait for ever. */
+static void node_check(struct hb_conn *conn)
+{
+	struct hb_node *node;
+
+	if (hb_get_node(conn, &node))
+		return;
+	if (!*hb_node_name(node))
+		hb_warn("this network namespace has no node, so no event comes until it gets one; a container needs the host's network");
+	hb_node_free(node);
+}
+
 int hb_monitor_from(struct hb *hb, __u64 since)
 {
 	struct monitor m = { .hb = hb };
@@ -330,6 +344,7 @@ int hb_monitor_from(struct hb *hb, __u64 since)
 	hb_on_gap(hb->conn, gap_print, &m);
 	if (hb_subscribe(hb->conn, since))
 		return hb_request_fail(hb->conn, "monitor", NULL);
+	node_check(hb->conn);
 	next = hb_next_seq(hb->conn);
 	if (since != HB_NOW && since > next)
 		hb_warn("event %llu is yet to come, the next is %llu; starting over",

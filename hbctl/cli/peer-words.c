@@ -80,6 +80,7 @@ static int read_bfd_key(const struct hb_param *param, char *text, void *field)
 }
 
 static const struct hb_attr profile = { .names = &hb_profiles };
+static const struct hb_attr yes = { .kind = HB_KIND_BOOL };
 
 /* Messages list the words in this order. Those of a peer follow the port. */
 static const struct {
@@ -95,6 +96,8 @@ static const struct {
 	  { "disabled", NULL, FIELD(peer.tuning.enabled.set) } },
 	{ PEER_CMDS, { "profile", read_value, FIELD(profile), 0, &profile } },
 	{ HB_WORDS_NODE_SET, { "name", hb_param_text, FIELD(name) } },
+	{ HB_WORDS_NODE_SET,
+	  { "report-absent", read_value, FIELD(report_absent), 0, &yes } },
 	{ PEER_CMDS,
 	  { "addr", read_addr, FIELD(peer.paths), HB_PARAM_REPEATS } },
 	{ HB_WORDS_PATH, { "addr", read_addr, FIELD(peer.paths) } },
@@ -339,6 +342,9 @@ void hb_words_put_node(const struct hb_words *words, struct hb_conn *conn)
 		hb_put_str(conn, HB_A_NODE_NAME, words->name);
 	if (words->peer.port.set)
 		hb_put_uint(conn, HB_A_NODE_PORT, words->peer.port.val);
+	if (words->report_absent.set)
+		hb_put_uint(conn, HB_A_NODE_REPORT_ABSENT,
+			    words->report_absent.val);
 	put_keys(words, conn, HB_A_NODE_KEY, HB_A_NODE_KEY_SEND);
 }
 

@@ -16,6 +16,7 @@ enum hb_words_of {
 struct hb_words {
 	struct hb_peer_spec peer;
 	struct hb_value profile;
+	struct hb_value report_absent;
 	const char *name;
 	const char *owner;
 	char dev[IF_NAMESIZE];

@@ -112,6 +112,7 @@ void hb_node_inherit(const struct hb_cluster *cluster,
 	inherit(&own->port, &common->port);
 	inherit(&own->act_on_leave, &common->act_on_leave);
 	inherit(&own->source_by_routing, &common->source_by_routing);
+	inherit(&own->report_absent, &common->report_absent);
 }
 
 void hb_cluster_free(struct hb_cluster *cluster)

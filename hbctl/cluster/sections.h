@@ -75,6 +75,7 @@ struct hb_node_options {
 	struct hb_value profile;
 	struct hb_value act_on_leave;
 	struct hb_value source_by_routing;
+	struct hb_value report_absent;
 };
 
 /* @seat: its place in the ring. @groups: the numbers of its groups, and @views

@@ -76,6 +76,8 @@ static const struct setting settings[] = {
 	{ "Source", &hb_type_value,
 	  { CLUSTER(defaults.source_by_routing), NODE(own.source_by_routing),
 	    ROUTER(node.own.source_by_routing) }, &source },
+	{ "ReportAbsent", &hb_type_yes,
+	  { CLUSTER(defaults.report_absent), NODE(own.report_absent) } },
 	{ "Address", &hb_type_addresses,
 	  { 0, NODE(addresses), ROUTER(node.addresses) } },
 	{ "Key", &hb_type_keys, { CLUSTER(keys), 0, 0, 0, PAIR(keys) } },

@@ -55,7 +55,8 @@ static bool is_new(const struct hb_rec *member, const struct hb_list *peers,
 
 	peer = hb_list_find(peers, HB_A_PEER_NAME,
 			    hb_str(member, HB_A_MEMBER_NAME));
-	return peer && hb_uint(peer, HB_A_PEER_SINCE_NS) < WAIT_NS(lease_us);
+	return peer && !peer->tb[HB_A_PEER_EARLIER_STATE] &&
+	       hb_uint(peer, HB_A_PEER_SINCE_NS) < WAIT_NS(lease_us);
 }
 
 static bool waits(const struct hb_rec *member, const struct hb_list *peers)

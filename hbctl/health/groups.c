@@ -69,7 +69,7 @@ static bool has_left(const struct hb_health *health,
 
 	peer = hb_list_find(health->peers, HB_A_PEER_NAME,
 			    hb_str(member, HB_A_MEMBER_NAME));
-	return peer && hb_uint(peer, HB_A_PEER_STATE) == HB_STATE_LEFT;
+	return peer && hb_peer_group_state(peer) == HB_STATE_LEFT;
 }
 
 /* With a @member, its verdict; otherwise the change of @group */

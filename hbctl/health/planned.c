@@ -139,7 +139,7 @@ static bool is_harmlessly_isolated(const struct hb_health *health)
 		if (hb_peer_is_bfd(*rec))
 			continue;
 		nodes++;
-		missed += hb_uint(*rec, HB_A_PEER_STATE) == HB_STATE_DOWN;
+		missed += hb_peer_group_state(*rec) == HB_STATE_DOWN;
 	}
 	return !nodes || 2 * missed > nodes;
 }

@@ -255,6 +255,22 @@ void hb_nest_end(struct hb_conn *conn)
 	nest->nla_len = len;
 }
 
+void hb_ignore_absence(struct hb_conn *conn)
+{
+	conn->ignores_absence = true;
+}
+
+static void absence_hide(struct hb_rec *peer)
+{
+	const struct nlattr **tb = peer->tb;
+
+	if (!tb[HB_A_PEER_EARLIER_STATE])
+		return;
+	tb[HB_A_PEER_STATE] = tb[HB_A_PEER_EARLIER_STATE];
+	tb[HB_A_PEER_REASON] = tb[HB_A_PEER_EARLIER_REASON];
+	tb[HB_A_PEER_SINCE_NS] = tb[HB_A_PEER_EARLIER_SINCE_NS];
+}
+
 static int on_valid(struct nl_msg *msg, void *arg)
 {
 	struct nlmsghdr *nlh = nlmsg_hdr(msg);
@@ -265,6 +281,9 @@ static int on_valid(struct nl_msg *msg, void *arg)
 		return NL_SKIP;
 	if (hb_list_push(x->reply, x->set, nlh))
 		hb_fault(x->conn, ENOMEM, "out of memory");
+	else if (x->conn->ignores_absence &&
+		 x->set == hb_operations[HB_CMD_PEER_GET].set)
+		absence_hide(x->reply->v[x->reply->n - 1]);
 	return NL_OK;
 }
 

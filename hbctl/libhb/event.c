@@ -145,3 +145,13 @@ int hb_event_service_reason_id(const struct hb_event *event)
 {
 	return id_of(event, HB_EVENT_TYPE_SERVICE, HB_A_EVENT_SERVICE_REASON);
 }
+
+uint64_t hb_event_incarnation(const struct hb_event *event)
+{
+	return hb_uint(hb_event_rec(event), HB_A_EVENT_INCARNATION);
+}
+
+enum hb_blame hb_event_blame_id(const struct hb_event *event)
+{
+	return hb_uint(hb_event_rec(event), HB_A_EVENT_BLAME);
+}

@@ -338,6 +338,17 @@ int hb_set_leadership(struct hb_conn *conn, const char *group, uint64_t number);
 int hb_move_addresses(struct hb_conn *conn, const char *group,
 		      const char *node);
 
+/* The functions below have the version HB_0.7. */
+
+/* Peers that stay in init or left */
+void hb_change_set_report_absent(struct hb_change *change, bool report);
+bool hb_node_reports_absent(const struct hb_node *node);
+void hb_ignore_absence(struct hb_conn *conn);
+
+/* Events */
+uint64_t hb_event_incarnation(const struct hb_event *event);
+enum hb_blame hb_event_blame_id(const struct hb_event *event);
+
 #ifdef __cplusplus
 }
 #endif

@@ -39,6 +39,11 @@ uint64_t hb_node_maintenance_us(const struct hb_node *node)
 	return hb_uint(rec_of(node), HB_A_NODE_MAINTENANCE_US);
 }
 
+bool hb_node_reports_absent(const struct hb_node *node)
+{
+	return hb_uint(rec_of(node), HB_A_NODE_REPORT_ABSENT);
+}
+
 int hb_set_node_maintenance(struct hb_conn *conn, uint64_t duration_us)
 {
 	hb_request(conn, HB_CMD_NODE_SET);

@@ -18,6 +18,7 @@
  * @failure: libnl's error if the sockets are not connected
  * @family: number of the netlink family, or 0 before the first request
  * @unloaded: the controller says that the family is gone
+ * @ignores_absence: see hb_ignore_absence()
  * @msg: the request, or NULL
  * @needs: features that the request needs
  * @set: attributes of the innermost nest
@@ -45,6 +46,7 @@ struct hb_conn {
 	int failure;
 	int family;
 	bool unloaded;
+	bool ignores_absence;
 	struct nl_msg *msg;
 	__u64 needs;
 	const struct hb_set *set;

@@ -8,11 +8,11 @@ static const struct hb_names state_names = {
 } };
 
 static const struct hb_names reason_names = {
-	"reason", 22, (const char *const[]){
+	"reason", 23, (const char *const[]){
 	"none", "timeout", "goodbye", "reboot", "panic", "restart",
 	"path-deleted", "carrier", "remote-defect", "admin", "leave", "unload",
 	"namespace", "device", "shutdown", "suspend", "maintenance", "overdue",
-	"remote-down", "withdrawn", "added", "removed"
+	"remote-down", "withdrawn", "added", "removed", "absent"
 }, (const __u64[]){
 	0,
 	0,
@@ -36,6 +36,7 @@ static const struct hb_names reason_names = {
 	HB_FEATURE_BFD,
 	HB_FEATURE_REMOVAL_EVENTS,
 	HB_FEATURE_REMOVAL_EVENTS,
+	HB_FEATURE_ABSENT,
 } };
 
 static const struct hb_names obstacle_names = {
@@ -186,10 +187,10 @@ static const struct hb_names release_reason_names = {
 } };
 
 static const struct hb_names feature_names = {
-	"feature", 14, (const char *const[]){
+	"feature", 15, (const char *const[]){
 	"base", "networks", "fences", "peer-keys", "bfd", "extra-since",
 	"addresses", "removal", "forecast", "removal-events", "reclaim",
-	"lossy", "override", "claims"
+	"lossy", "override", "claims", "absent"
 } };
 
 static const struct hb_set key_set = {
@@ -225,7 +226,7 @@ static const struct hb_set bfd_key_set = {
 } };
 
 static const struct hb_set node_set = {
-	"node", 16, (const struct hb_attr[]){
+	"node", 17, (const struct hb_attr[]){
 	{ },
 	{ "name", HB_KIND_STRING },
 	{ "port", HB_KIND_UINT, 2 },
@@ -247,6 +248,9 @@ static const struct hb_set node_set = {
 	  .needs = HB_FEATURE_BFD, .nest = &bfd_key_set },
 	{ "claim-us", HB_KIND_US,
 	  .needs = HB_FEATURE_CLAIMS },
+	{ "report-absent", HB_KIND_BOOL, 4,
+	  .needs = HB_FEATURE_ABSENT,
+	  .min = 0, .max = 1 },
 } };
 
 static const struct hb_set lateness_set = {
@@ -344,7 +348,7 @@ static const struct hb_set path_set = {
 } };
 
 static const struct hb_set peer_set = {
-	"peer", 46, (const struct hb_attr[]){
+	"peer", 49, (const struct hb_attr[]){
 	{ },
 	{ "name", HB_KIND_STRING },
 	{ "all", HB_KIND_NONE },
@@ -418,6 +422,12 @@ static const struct hb_set peer_set = {
 	  .needs = HB_FEATURE_BFD,
 	  .min = 0, .max = 255 },
 	{ "grace-us", HB_KIND_US },
+	{ "earlier-state", HB_KIND_ENUM, 4, .names = &state_names,
+	  .needs = HB_FEATURE_ABSENT },
+	{ "earlier-reason", HB_KIND_ENUM, 4, .names = &reason_names,
+	  .needs = HB_FEATURE_ABSENT },
+	{ "earlier-since-ns", HB_KIND_NS,
+	  .needs = HB_FEATURE_ABSENT },
 } };
 
 static const struct hb_set service_set = {

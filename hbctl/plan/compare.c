@@ -238,13 +238,21 @@ bool hb_plan_renames(const struct hb_plan *plan)
 	       hb_uint(node, HB_A_NODE_PORT) != self->own.port.val;
 }
 
+bool hb_report_absent_differs(const struct hb_plan *plan)
+{
+	return hb_uint(plan->now->node.v[0], HB_A_NODE_REPORT_ABSENT) !=
+	       plan->spec->self->own.report_absent.val;
+}
+
 void hb_plan_compare(struct hb_plan *plan)
 {
 	const struct hb_node_spec *spec = plan->spec;
 	const struct hb_present *now = plan->now;
 	size_t i;
 
-	plan->node = (!now->same_keys && !spec->early) || hb_plan_renames(plan);
+	plan->node = hb_plan_renames(plan);
+	if (!spec->early && (!now->same_keys || hb_report_absent_differs(plan)))
+		plan->node = true;
 	peers_compare(plan);
 	plan->services = spec->n_services != now->services.n;
 	for (i = 0; i < spec->n_services; i++)

@@ -67,6 +67,7 @@ struct hb_plan {
 /* compare.c: fill in a @plan that has @spec and @now. */
 void hb_plan_compare(struct hb_plan *plan);
 bool hb_plan_renames(const struct hb_plan *plan);
+bool hb_report_absent_differs(const struct hb_plan *plan);
 bool hb_tunable_differs(const struct hb_peer_change *change,
 			const struct hb_tunable *t);
 bool hb_service_differs(const struct hb_peer_change *change);

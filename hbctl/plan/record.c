@@ -120,6 +120,8 @@ static __u64 digest_of(const struct hb_rec *node, const struct hb_list *peers,
 			   HB_A_NODE_KEYS_SET, HB_A_NODE_KEY_SEND);
 	struct hb_rec **rec;
 
+	if (node->tb[HB_A_NODE_REPORT_ABSENT])
+		sum = DIGEST(sum, node, HB_A_NODE_REPORT_ABSENT);
 	hb_for_each(rec, peers->v, peers->n)
 		sum += peer_digest(*rec, optional);
 	hb_for_each(rec, services->v, services->n)

@@ -17,11 +17,16 @@
 /* Likewise for the floating addresses and ranks of all groups */
 #define ADDRESSES_BYTES	8192
 
-static void put_node(struct hb_conn *conn, const struct hb_node_spec *spec)
+static void put_node(struct hb_conn *conn, const struct hb_plan *plan)
 {
+	const struct hb_node_spec *spec = plan->spec;
+
 	hb_nest_begin(conn, HB_A_CHANGE_NODE);
 	hb_put_str(conn, HB_A_NODE_NAME, spec->self->name);
 	hb_put_uint(conn, HB_A_NODE_PORT, spec->self->own.port.val);
+	if (hb_report_absent_differs(plan))
+		hb_put_uint(conn, HB_A_NODE_REPORT_ABSENT,
+			    spec->self->own.report_absent.val);
 	/* A file with only routers needs none. */
 	if (spec->n_keys) {
 		hb_put_keys(conn, HB_A_NODE_KEY, spec->keys, spec->n_keys);
@@ -278,7 +283,7 @@ static int plan_try(struct hb_conn *conn, const struct hb_plan *plan,
 	hb_request(conn, HB_CMD_CHANGE);
 	hb_request_grow(conn, plan->n_peers * PEER_BYTES + ADDRESSES_BYTES);
 	if (plan->node)
-		put_node(conn, spec);
+		put_node(conn, plan);
 	for (i = 0; i < plan->n_peers; i++)
 		if (!plan->peers[i].later)
 			put_change(conn, &plan->peers[i],

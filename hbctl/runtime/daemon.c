@@ -299,6 +299,8 @@ static void process_prepare(struct runtime *run)
 	setlinebuf(stdout);
 	signal(SIGPIPE, SIG_IGN);
 	daemon->conn = hb_need(hb_open());
+	/* An absent peer may be alive, so no daemon takes it for dead. */
+	hb_ignore_absence(daemon->conn);
 	daemon_must(sd_event_new(&daemon->loop));
 	daemon_must(sd_event_set_watchdog(daemon->loop, true));
 	if (run->ops->reload)

@@ -27,6 +27,14 @@ static inline bool hb_peer_is_withdrawn(const struct hb_rec *peer)
 	       hb_uint(peer, HB_A_PEER_REASON) == HB_REASON_WITHDRAWN;
 }
 
+/* As the groups see it: a peer that is down as absent is still init or left. */
+static inline enum hb_state hb_peer_group_state(const struct hb_rec *peer)
+{
+	if (peer->tb[HB_A_PEER_EARLIER_STATE])
+		return hb_uint(peer, HB_A_PEER_EARLIER_STATE);
+	return hb_uint(peer, HB_A_PEER_STATE);
+}
+
 /* It has announced a reboot, and is reported if it does not return. */
 static inline bool hb_peer_reboots(const struct hb_rec *peer)
 {

@@ -152,6 +152,7 @@ static int hb_change_port(struct hb_change *c, const struct hb_nl_attrs *attrs)
 
 int hb_change_node(struct hb_change *c, const struct hb_nl_attrs *attrs)
 {
+	const struct nlattr *absent = attrs->tb[HB_A_NODE_REPORT_ABSENT];
 	const struct nlattr *name = attrs->tb[HB_A_NODE_NAME];
 	struct hb_key_change change;
 	int err;
@@ -166,6 +167,8 @@ int hb_change_node(struct hb_change *c, const struct hb_nl_attrs *attrs)
 	}
 	c->maintenance = attrs->tb[HB_A_NODE_MAINTENANCE_US];
 	c->claim = attrs->tb[HB_A_NODE_CLAIM_US];
+	if (absent)
+		c->report_absent = nla_get_u32(absent);
 	err = hb_nl_parse_keys(attrs, HB_A_NODE_KEY,
 			       attrs->tb[HB_A_NODE_KEY_SEND], &change) ?:
 	      hb_change_secrets(c, attrs, &change) ?:
@@ -226,5 +229,7 @@ void hb_change_use_node(struct hb_change *c)
 		hb_maintenance_set_own(hn, nla_get_uint(c->maintenance));
 	if (c->claim)
 		hb_maintenance_claim(hn, nla_get_uint(c->claim));
+	if (!c->report_absent)
+		hb_maintenance_report_absent(hn, false);
 	hn->secrets = c->secrets;
 }

@@ -6,6 +6,7 @@
 #include "bfd/bfd.h"
 #include "netlink/change.h"
 #include "peer/gasp.h"
+#include "peer/maintenance.h"
 #include "peer/native.h"
 #include "peer/services.h"
 
@@ -21,6 +22,7 @@ void hb_change_begin(struct hb_change *c, struct hb_net *hn)
 		.port = hn->port,
 		.has_ip6 = rcu_access_pointer(listener->sock6),
 		.secrets = hn->secrets,
+		.report_absent = hn->report_absent,
 	};
 	INIT_LIST_HEAD(&c->peers);
 	INIT_LIST_HEAD(&c->groups);
@@ -57,6 +59,9 @@ static void hb_change_use(struct hb_change *c)
 		kfree(next);
 		cond_resched();
 	}
+	/* After the peers, so that their new times count */
+	if (c->report_absent && !c->hn->report_absent)
+		hb_maintenance_report_absent(c->hn, true);
 	/* After the peers, because a session may have given up its service. */
 	if (c->services)
 		hb_news_spread(c->hn);

@@ -74,6 +74,7 @@ struct hb_peer_next {
  * @socks: open if the port changes
  * @maintenance: of the node, or NULL
  * @claim: its claim to stop, or NULL
+ * @report_absent: the node will report absent peers
  * @services: the new list of services, or NULL
  * @has_groups: @groups replaces the groups of the node
  * @group: name of the only group that @groups replaces, or NULL
@@ -96,6 +97,7 @@ struct hb_change {
 	struct hb_socks socks;
 	const struct nlattr *maintenance;
 	const struct nlattr *claim;
+	bool report_absent;
 	struct hb_services_next *services;
 	bool has_groups;
 	const char *group;

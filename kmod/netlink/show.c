@@ -99,6 +99,23 @@ static int hb_nl_put_cfg(struct sk_buff *skb, const struct hb_peer *peer)
 				      hb_nl_put_auth(skb, peer);
 }
 
+static int hb_nl_put_verdict(struct sk_buff *skb, const struct hb_peer *peer,
+			     u64 now)
+{
+	u64 age = now - peer->since_ns;
+
+	if (!peer->absent_ns)
+		return nla_put_u32(skb, HB_A_PEER_STATE, peer->state) ?:
+		       nla_put_u32(skb, HB_A_PEER_REASON, peer->reason) ?:
+		       nla_put_uint(skb, HB_A_PEER_SINCE_NS, age);
+	return nla_put_u32(skb, HB_A_PEER_STATE, HB_STATE_DOWN) ?:
+	       nla_put_u32(skb, HB_A_PEER_REASON, HB_REASON_ABSENT) ?:
+	       nla_put_uint(skb, HB_A_PEER_SINCE_NS, now - peer->absent_ns) ?:
+	       nla_put_u32(skb, HB_A_PEER_EARLIER_STATE, peer->state) ?:
+	       nla_put_u32(skb, HB_A_PEER_EARLIER_REASON, peer->reason) ?:
+	       nla_put_uint(skb, HB_A_PEER_EARLIER_SINCE_NS, age);
+}
+
 static int hb_nl_put_state(struct sk_buff *skb, const struct hb_peer *peer,
 			   u64 now)
 {
@@ -106,9 +123,7 @@ static int hb_nl_put_state(struct sk_buff *skb, const struct hb_peer *peer,
 	u64 wait_us = div_u64(hb_peer_wait_ns(peer), NSEC_PER_USEC);
 	u64 usual_us = div_u64(hb_peer_detect_ns(peer), NSEC_PER_USEC);
 
-	if (nla_put_u32(skb, HB_A_PEER_STATE, peer->state) ||
-	    nla_put_u32(skb, HB_A_PEER_REASON, peer->reason) ||
-	    nla_put_uint(skb, HB_A_PEER_SINCE_NS, now - peer->since_ns) ||
+	if (hb_nl_put_verdict(skb, peer, now) ||
 	    nla_put_uint(skb, HB_A_PEER_DETECT_US, wait_us) ||
 	    (wait_us > usual_us &&
 	     nla_put_uint(skb, HB_A_PEER_GRACE_US, wait_us - usual_us)) ||

@@ -78,7 +78,9 @@ static void hb_event_put_blame(u8 **pos, const struct hb_event *ev)
 		hb_event_put_uint(pos, HB_A_EVENT_CPU, ev->cpu);
 	if (ev->type != HB_EVENT_TYPE_MISTAKE &&
 	    ev->reason != HB_REASON_TIMEOUT &&
-	    ev->reason != HB_REASON_REMOTE_DEFECT)
+	    ev->reason != HB_REASON_REMOTE_DEFECT &&
+	    !(ev->type == HB_EVENT_TYPE_STATE && ev->to == HB_STATE_DOWN &&
+	      blame->most == HB_BLAME_LOCAL))
 		return;
 	hb_event_put_u32(pos, HB_A_EVENT_BLAME, blame->most);
 	hb_event_put_uint(pos, HB_A_EVENT_LATE_LOCAL_NS, blame->local_ns);

@@ -185,6 +185,8 @@ struct hb_path_index {
  * @abstains_ns: until when that is an ordinary maintenance, in which the node
  *	holds no address. The rest of it is a claim to stop. As @maintenance_ns.
  * @stall_told_ns: end of the last stall that was reported, CLOCK_MONOTONIC
+ * @report_absent: peers that stay in init or left are reported as down; written
+ *	under @lock, read without one
  * @refusals: why packets were refused lately
  * @counters: counters on each CPU; this CPU's, without a lock
  * @events: events of the namespace, from the naming of the node on; has its
@@ -222,6 +224,7 @@ struct hb_net {
 	atomic64_t maintenance_ns;
 	atomic64_t abstains_ns;
 	atomic64_t stall_told_ns;
+	bool report_absent;
 	struct hb_refusals refusals;
 	struct hb_counters __percpu *counters;
 	struct hb_event_ring *events;

@@ -163,3 +163,24 @@ struct net_device *hb_tx_device(struct hb_path *path)
 	dst_release(way.dst);
 	return dev;
 }
+
+/* The routes over a device can go with its carrier, so the last one counts. */
+bool hb_tx_is_unplugged(struct hb_path *path)
+{
+	struct hb_route *route = &path->route;
+	const struct net_device *dev;
+	bool unplugged;
+
+	if (route->to.ifindex == HB_DEVICE_MISSING)
+		return true;
+	rcu_read_lock();
+	dev = hb_tx_device(path);
+	if (!dev) {
+		spin_lock(&route->lock);
+		dev = dev_get_by_index_rcu(path->hn->net, route->device);
+		spin_unlock(&route->lock);
+	}
+	unplugged = dev && !(netif_running(dev) && netif_carrier_ok(dev));
+	rcu_read_unlock();
+	return unplugged;
+}

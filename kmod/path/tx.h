@@ -65,6 +65,15 @@ enum hb_tx_result hb_tx_send(const struct hb_effects *fx, struct sk_buff *skb);
 struct net_device *hb_tx_device(struct hb_path *path);
 
 /**
+ * hb_tx_is_unplugged() - does the device of a path lack a carrier?
+ * @path: the path
+ *
+ * Context: BH disabled, under the peer's lock.
+ * Return: true if so, or if the device is down or missing.
+ */
+bool hb_tx_is_unplugged(struct hb_path *path);
+
+/**
  * hb_tx_link() - the device that a path names, or else the one that it uses
  * @path: the path
  *

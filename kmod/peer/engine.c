@@ -177,6 +177,7 @@ void hb_engine_start(struct hb_peer *peer, const struct hb_peer_cfg *cfg)
 			hb_engine_begin(path, peer->since_ns);
 	}
 	hb_report_added(peer);
+	hb_maintenance_entered(peer, peer->since_ns);
 	hb_step_tell_groups(peer, false);
 	spin_unlock(&peer->lock);
 	hb_event_flush(peer->hn);

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Announced absences. An operator here or the peer itself can announce a
  * maintenance; the longer one counts. A peer that reboots has a time to return.
+ * On request, any other peer that stays away for this time is reported too.
  */
 #include <linux/limits.h>
 #include <linux/math64.h>
+#include <linux/sched.h>
 #include <linux/timekeeping.h>
 
 #include "path/detect.h"
@@ -12,6 +14,8 @@
 
 /* Further away than that is never: no timer goes there. */
 #define HB_MAINTENANCE_MAX_US	div_u64(KTIME_MAX / 2, NSEC_PER_USEC)
+/* A peer without a session asks once a second, and ARP can take another one. */
+#define HB_MAINTENANCE_MEET_NS	(2 * NSEC_PER_SEC)
 
 u64 hb_maintenance_until(u64 us, u64 now)
 {
@@ -104,6 +108,8 @@ static u64 hb_maintenance_return(const struct hb_peer *peer)
 {
 	u64 back;
 
+	if (!hb_maintenance_awaits(peer))
+		return U64_MAX;
 	if (peer->reason == HB_REASON_MAINTENANCE)
 		return hb_maintenance_end(peer);
 	back = hb_maintenance_until(hb_maintenance_patience_us(peer),
@@ -111,16 +117,58 @@ static u64 hb_maintenance_return(const struct hb_peer *peer)
 	return back ? max(back, hb_maintenance_end(peer)) : U64_MAX;
 }
 
+/* A living peer may still have a session with the last life of this node. It
+ * asks for a new one only when that has ended.
+ */
+static u64 hb_maintenance_meet_ns(const struct hb_peer *peer)
+{
+	u64 interval_us = hb_detect_interval_us(hb_peer_last(peer));
+
+	return hb_peer_detect_ns(peer) + interval_us * NSEC_PER_USEC +
+	       HB_MAINTENANCE_MEET_NS;
+}
+
+/* When is the peer to be reported as absent? */
+static u64 hb_maintenance_absent(const struct hb_peer *peer)
+{
+	u64 at;
+
+	if (!READ_ONCE(peer->hn->report_absent) || hb_peer_is_bfd(peer) ||
+	    peer->dead || peer->absent_ns)
+		return U64_MAX;
+	if (peer->state != HB_STATE_INIT && peer->state != HB_STATE_LEFT)
+		return U64_MAX;
+	at = hb_maintenance_until(peer->cfg.return_within_us, peer->since_ns);
+	if (!at)
+		return U64_MAX;
+	if (peer->state == HB_STATE_INIT)
+		at = max(at, peer->since_ns + hb_maintenance_meet_ns(peer));
+	return max(at, hb_maintenance_end(peer));
+}
+
 /* The timer moves itself to later, but must be told to come sooner. */
 void hb_maintenance_entered(struct hb_peer *peer, u64 now)
 {
-	u64 back;
+	u64 at = min(hb_maintenance_return(peer), hb_maintenance_absent(peer));
 
-	if (!hb_maintenance_awaits(peer))
+	if (at != U64_MAX)
+		hb_timer_arm(&peer->absence_timer, max(at, now));
+}
+
+void hb_maintenance_report_absent(struct hb_net *hn, bool on)
+{
+	struct hb_peer *peer;
+	unsigned long i;
+
+	WRITE_ONCE(hn->report_absent, on);
+	if (!on)
 		return;
-	back = hb_maintenance_return(peer);
-	if (back != U64_MAX)
-		hb_timer_arm(&peer->absence_timer, max(back, now));
+	xa_for_each(&hn->index, i, peer) {
+		spin_lock_bh(&peer->lock);
+		hb_maintenance_entered(peer, ktime_get_ns());
+		spin_unlock_bh(&peer->lock);
+		cond_resched();
+	}
 }
 
 void hb_maintenance_set(struct hb_peer *peer, u64 us)
@@ -167,23 +215,39 @@ void hb_maintenance_excuse(struct hb_peer *peer, struct hb_fact *fact)
 	fact->reason = HB_REASON_MAINTENANCE;
 }
 
-void hb_maintenance_due(struct hb_peer *peer, struct hb_effects *fx, u64 now)
+static void hb_maintenance_give_up(struct hb_peer *peer, struct hb_effects *fx,
+				   u64 now)
 {
-	u64 late = now - hb_timer_deadline(&peer->absence_timer);
-	const struct hb_path *path = hb_peer_last(peer);
 	struct hb_fact fact = {
 		.event = HB_FSM_OVERDUE,
 		.reason = HB_REASON_OVERDUE,
 		.now = now,
 	};
 
-	if (!hb_maintenance_awaits(peer))
+	hb_step_blame_carrier(peer, &fact);
+	if (hb_maintenance_return(peer) <= now) {
+		hb_step(peer, fx, &fact);
 		return;
-	if (hb_maintenance_return(peer) > now)
+	}
+	peer->absent_ns = now;
+	peer->downs++;
+	hb_report_absent(peer, &fact);
+	fx->flush = true;
+	/* A longer time for its device can still make it overdue. */
+	hb_maintenance_entered(peer, now);
+}
+
+void hb_maintenance_due(struct hb_peer *peer, struct hb_effects *fx, u64 now)
+{
+	u64 at = min(hb_maintenance_return(peer), hb_maintenance_absent(peer));
+	u64 late = now - hb_timer_deadline(&peer->absence_timer);
+	const struct hb_path *path = hb_peer_last(peer);
+
+	if (at > now)
 		hb_maintenance_entered(peer, now);
 	else if ((s64)late > (s64)hb_detect_guard_ns(path))
 		/* This node stood still: the peer may be back already. */
 		hb_timer_arm(&peer->absence_timer, now + hb_detect_ns(path));
 	else
-		hb_step(peer, fx, &fact);
+		hb_maintenance_give_up(peer, fx, now);
 }

@@ -67,6 +67,15 @@ u64 hb_maintenance_told(const struct hb_pdu *pdu, u64 now);
 void hb_maintenance_set(struct hb_peer *peer, u64 us);
 
 /**
+ * hb_maintenance_report_absent() - report peers that stay in init or left?
+ * @hn: the namespace
+ * @on: if not, those that were reported stay down until they change
+ *
+ * Context: process, under the namespace's lock.
+ */
+void hb_maintenance_report_absent(struct hb_net *hn, bool on);
+
+/**
  * hb_maintenance_own_device() - put off the verdict on a path that is cut off
  * @path: this node has said goodbye on it, because of its own device
  * @now: CLOCK_MONOTONIC in ns

@@ -100,6 +100,8 @@ struct hb_peer_cfg {
  * @reason: enum hb_reason of the last change
  * @cfg: what the operator decides
  * @since_ns: when @state changed last
+ * @absent_ns: when the peer was reported down because it stays in @state, or 0.
+ *	Only users see this, so that it causes no vote.
  * @incarnation: of the peer, as heard last
  * @former: incarnation before that one, or 0
  * @services: services of the peer, or NULL if it told none
@@ -134,6 +136,7 @@ struct hb_peer {
 	u8 reason;
 	struct hb_peer_cfg cfg;
 	u64 since_ns;
+	u64 absent_ns;
 	u64 incarnation;
 	u64 former;
 	struct hb_peer_services *services;
@@ -153,6 +156,12 @@ struct hb_peer {
 static inline bool hb_peer_is_bfd(const struct hb_peer *peer)
 {
 	return peer->protocol == HB_PROTOCOL_BFD;
+}
+
+/* The state that users see; under its lock */
+static inline u8 hb_peer_shown_state(const struct hb_peer *peer)
+{
+	return peer->absent_ns ? HB_STATE_DOWN : peer->state;
 }
 
 /* As of the last look at its service; under its lock */

@@ -67,6 +67,19 @@ void hb_report_state(struct hb_peer *peer, const struct hb_fact *fact, u8 from)
 	hb_report(peer, hb_peer_last(peer), fact, &ev);
 }
 
+void hb_report_absent(struct hb_peer *peer, const struct hb_fact *fact)
+{
+	struct hb_event ev = {
+		.type = HB_EVENT_TYPE_STATE,
+		.from = peer->state,
+		.to = HB_STATE_DOWN,
+		.reason = HB_REASON_ABSENT,
+	};
+
+	trace_hb_state(peer->id, ev.from, ev.to, ev.reason);
+	hb_report(peer, hb_peer_last(peer), fact, &ev);
+}
+
 static void hb_report_table(struct hb_peer *peer, u8 from, u8 to, u8 reason,
 			    u64 now)
 {
@@ -94,7 +107,7 @@ void hb_report_added(struct hb_peer *peer)
 
 void hb_report_removed(struct hb_peer *peer, u64 now)
 {
-	hb_report_table(peer, peer->state, HB_STATE_ADMIN_DOWN,
+	hb_report_table(peer, hb_peer_shown_state(peer), HB_STATE_ADMIN_DOWN,
 			HB_REASON_REMOVED, now);
 }
 

@@ -42,6 +42,15 @@ u32 hb_report_missed(const struct hb_path *path, u64 silence);
 void hb_report_state(struct hb_peer *peer, const struct hb_fact *fact, u8 from);
 
 /**
+ * hb_report_absent() - a peer has stayed in init or left for too long
+ * @peer: the peer, which keeps this state
+ * @fact: when, and who is to blame
+ *
+ * Context: under the peer's lock, BH disabled.
+ */
+void hb_report_absent(struct hb_peer *peer, const struct hb_fact *fact);
+
+/**
  * hb_report_added() - a peer was added
  * @peer: the peer, in its first state
  *

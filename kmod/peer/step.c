@@ -102,15 +102,16 @@ static u8 hb_step_damp(struct hb_peer *peer, u8 event, u64 now)
 static void hb_step_enter(struct hb_peer *peer, struct hb_effects *fx,
 			  const struct hb_fact *fact, u8 state)
 {
-	u8 from = peer->state;
+	u8 from = peer->state, shown = hb_peer_shown_state(peer);
 
 	peer->state = state;
+	peer->absent_ns = 0;
 	peer->reason = state == HB_STATE_UP ? HB_REASON_NONE : fact->reason;
 	peer->since_ns = fact->now;
 	peer->ups += state == HB_STATE_UP;
-	peer->downs += state == HB_STATE_DOWN;
+	peer->downs += state == HB_STATE_DOWN && shown != HB_STATE_DOWN;
 	peer->returned = false;
-	hb_report_state(peer, fact, from);
+	hb_report_state(peer, fact, shown);
 	if (from == HB_STATE_UP && state == HB_STATE_DOWN)
 		hb_damping_died(&peer->damping, hb_step_hold_ns(peer),
 				fact->now);
@@ -181,6 +182,17 @@ void hb_step(struct hb_peer *peer, struct hb_effects *fx,
 	} while (step.act & HB_ACT_AGAIN);
 	if (!list_empty(&peer->hn->groups) && fact->event != HB_FSM_BEAT)
 		hb_step_tell_groups(peer, fact->event == HB_FSM_EXPIRED);
+}
+
+void hb_step_blame_carrier(struct hb_peer *peer, struct hb_fact *fact)
+{
+	struct hb_path *path;
+
+	hb_for_each_path(path, peer) {
+		if (!hb_tx_is_unplugged(path))
+			return;
+	}
+	fact->ev.blame.most = HB_BLAME_LOCAL;
 }
 
 void hb_step_path(struct hb_peer *peer, struct hb_effects *fx,

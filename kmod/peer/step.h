@@ -18,6 +18,15 @@ void hb_step(struct hb_peer *peer, struct hb_effects *fx,
 	     const struct hb_fact *fact);
 
 /**
+ * hb_step_blame_carrier() - blame this node if no path to a peer has a carrier
+ * @peer: the peer
+ * @fact: its death, before the step
+ *
+ * Context: as hb_step().
+ */
+void hb_step_blame_carrier(struct hb_peer *peer, struct hb_fact *fact);
+
+/**
  * hb_step_path() - let a path change its state
  * @peer: the peer
  * @fx: what is to be done without the lock is noted here

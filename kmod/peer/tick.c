@@ -185,10 +185,12 @@ static void hb_tick_silent(struct hb_path *path, struct hb_effects *fx,
 	hb_clues_blame(path, &fact->ev.blame);
 	if (path->one_way)
 		fact->reason = HB_REASON_REMOTE_DEFECT;
-	if (!hb_peer_is_heard(peer))
+	if (!hb_peer_is_heard(peer)) {
+		hb_step_blame_carrier(peer, fact);
 		hb_maintenance_excuse(peer, fact);
-	else if (!hb_tick_has_carrier(path))
+	} else if (!hb_tick_has_carrier(path)) {
 		fact->reason = HB_REASON_CARRIER;
+	}
 	hb_step_lost(peer, fx, fact);
 }
 

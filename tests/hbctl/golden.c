@@ -4,7 +4,7 @@
  *
  *	@ OBJECT NAME=VALUE...	the kernel has this object of hb.yaml; fill=N
  *				gives a value to each attribute that has none,
- *				except for those that need the feature bfd;
+ *				except for the features in NOT_FILLED;
  *				N+M grows by M in each tenth of a second
  *				Without an object "module", it is 0.2.0.
  *	@ undo			the kernel loses the last object
@@ -114,6 +114,8 @@ static void put_any(struct hb_conn *c, unsigned int type, unsigned int n)
 	hb_put_uint(c, type, attr->size == 2 ? val % 65536 : val);
 }
 
+#define NOT_FILLED	(HB_FEATURE_BFD | HB_FEATURE_ABSENT)
+
 static void fill(struct hb_conn *c, __u64 seen, unsigned int n)
 {
 	unsigned int type;
@@ -121,7 +123,7 @@ static void fill(struct hb_conn *c, __u64 seen, unsigned int n)
 	for (type = 1; type <= c->set->max; type++) {
 		/* addr6 is next to addr4 */
 		if (seen & 1ULL << type ||
-		    c->set->attrs[type].needs & HB_FEATURE_BFD ||
+		    c->set->attrs[type].needs & NOT_FILLED ||
 		    c->set->attrs[type].kind == HB_KIND_NONE ||
 		    (c->set->attrs[type].kind == HB_KIND_ADDR &&
 		     seen & 2ULL << type))

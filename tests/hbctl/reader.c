@@ -59,6 +59,7 @@ static void options(const struct hb_node_options *own)
 	number("Profile", own->profile);
 	number("ActOnLeave", own->act_on_leave);
 	number("Source", own->source_by_routing);
+	number("ReportAbsent", own->report_absent);
 	hb_for_each_tunable(t)
 		number(t->key, *hb_tuned(&own->tuning, t));
 }

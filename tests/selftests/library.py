@@ -291,6 +291,8 @@ def check_events(copies, originals):
             value("state", "from", "state"), value("path", "to", "state"),
             value("service", "service-to", "service-state"),
             value("service", "service-reason", "service-reason")))
+        check(f"{said}", (hb.event_incarnation(event), hb.event_blame_id(event)),
+              (said.get("incarnation", 0), hb.enum("blame", said.get("blame", "unknown"))))
         hb.event_free(event)
     return {said["type"] for said in originals[:len(copies)]}
 
@@ -355,6 +357,24 @@ def test_a_transaction(fleet):
         with change(conn) as new:
             hb.change_del_peer(new, "x")
         check("peers", b.peers(), [])
+
+
+def test_absent_peers(_fleet):
+    with contextlib.closing(Node("lone")) as node:
+        conn = connect(node)
+        node.do("node-set", {"name": "lone"})
+        node.do("peer-new", {"name": "x", "path": [{"addr4": "10.0.0.9"}], "auth": "none",
+                             "return-within-us": 1})
+        for report in False, True:
+            with change(conn) as new:
+                hb.change_set_report_absent(new, report)
+            check("the setting", hb.node_reports_absent(get(hb.get_node, conn)), report)
+        wait_for("the report", lambda: hb.peer_reason(get(hb.get_peer, conn, "x")) == "absent")
+        hb.ignore_absence(conn)
+        earlier = get(hb.get_peer, conn, "x")
+        check("the earlier state", (hb.peer_state(earlier), hb.peer_reason(earlier),
+                                    hb.peer_age_ns(earlier) > 3 * 10 ** 9), ("init", "none", True))
+        hb.close(conn)
 
 
 def test_wrong_settings(fleet):

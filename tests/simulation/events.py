@@ -127,6 +127,8 @@ class Events:
             truth["postponed_ns"] = between(1, event["silence_ns"])
         if kind == "mistake" or event["reason"] in TIMEOUTS:
             truth.update(self.blame(event, now))
+        elif event["reason"] == "overdue" and "blame" in event and self.unplugged(event, now):
+            truth.update({"blame": {"local"}, "late_local_ns": {0}})
         return truth
 
     def delay(self, peer, now):
@@ -272,13 +274,18 @@ class Events:
                            longest + SLACK_NS)
         return between(0, longest + SLACK_NS)
 
+    def unplugged(self, event, now):
+        """May this node's own card have been without a carrier at this death?"""
+        return any(trouble.node == self.life.node and begin <= now <= end + SLACK_NS
+                   for begin, end, trouble, _ in self.links[event["peer"]][0].troubles)
+
     def blame(self, event, now):
         history, node, peer = self.history, self.life.node, event["peer"]
         silence = event["silence_ns"]
         stalled = history.stalled_ns(now - silence, now)
         if event["type"] != "mistake":
             most = {"unknown"} if event["reason"] == "timeout" else {"network"}
-            return {"blame": {"local", *most} if stalled else most,
+            return {"blame": {"local", *most} if stalled or self.unplugged(event, now) else most,
                     "late_local_ns": between(0, stalled)}
         parts = {key: event[f"late_{key}_ns"] for key in ("peer", "network", "local")}
         link = self.links[peer][0]

@@ -277,6 +277,12 @@ definitions:
         doc: |
           The peer was deleted on this node. Only events have this reason. Needs
           the feature removal-events.
+      -
+        name: absent
+        doc: |
+          Has stayed in init or left for return-within-us, on a node with
+          report-absent. The machine may be alive, so groups go by the earlier
+          state. Needs the feature absent.
   -
     type: enum
     name: obstacle
@@ -498,7 +504,9 @@ definitions:
         doc: Beats were lost or held up between the nodes.
       -
         name: local
-        doc: This node ran late itself, or its firewall refused its packets.
+        doc: |
+          This node ran late itself, its firewall refused its packets, or it had
+          no carrier on any path to the peer.
   -
     type: enum
     name: service-state
@@ -947,6 +955,9 @@ definitions:
       -
         name: claims
         doc: A node that has claimed the right to stop stays a candidate.
+      -
+        name: absent
+        doc: A node can report the peers that stay in init or left as down.
 
 attribute-sets:
   -
@@ -1087,6 +1098,15 @@ attribute-sets:
           with its goodbye. It shortens no other maintenance, and setting
           maintenance-us ends it. In a reply the time that is left, which
           maintenance-us has too. Needs the feature claims.
+      -
+        name: report-absent
+        type: u32
+        doc: |
+          1 makes a peer that stays in init or left down after its
+          return-within-us, with the reason absent. BFD peers stay as they are.
+          A reply lacks a 0. Needs the feature absent.
+        checks:
+          max: 1
   -
     name: qos
     doc: |
@@ -1762,6 +1782,25 @@ attribute-sets:
         doc: |
           What recent stalls of either node add to detect-us, in microseconds.
           Absent if they add nothing.
+      -
+        name: earlier-state
+        type: u32
+        enum: state
+        doc: |
+          The state init or left of a peer that is down with the reason absent.
+          A program that fences or fails over must go by this state. Needs the
+          feature absent.
+      -
+        name: earlier-reason
+        type: u32
+        enum: reason
+        doc: Reason of earlier-state. Needs the feature absent.
+      -
+        name: earlier-since-ns
+        type: uint
+        doc: |
+          Time since the peer entered earlier-state, in nanoseconds. Needs the
+          feature absent.
   -
     name: node-change
     subset-of: node
@@ -1776,6 +1815,8 @@ attribute-sets:
         name: key-send
       -
         name: maintenance-us
+      -
+        name: report-absent
   -
     name: peer-change
     subset-of: peer
@@ -3033,6 +3074,7 @@ operations:
             - qos
             - key-found
             - claim-us
+            - report-absent
     -
       name: node-set
       doc: |
@@ -3051,6 +3093,7 @@ operations:
             - leave
             - leave-reason
             - claim-us
+            - report-absent
     -
       name: peer-new
       doc: Add a peer and start to beat to it.
@@ -3192,6 +3235,9 @@ operations:
             - bfd-auth
             - bfd-key
             - bfd-key-send
+            - earlier-state
+            - earlier-reason
+            - earlier-since-ns
     -
       name: path-new
       doc: Add a path to a peer.

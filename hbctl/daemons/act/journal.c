@@ -63,7 +63,10 @@ static void state_log(const struct hb_rec *event)
 		{ "HB_SEQ", NUMBER(SEQ) },
 	} };
 
-	if (down)
+	if (reason == HB_REASON_ABSENT)
+		log_write(&entry, "%s is %s (%s), which causes no action", name,
+			  state, why);
+	else if (down)
 		log_write(&entry, "%s is %s (%s), silent for %s", name, state,
 			  why, TEXT(SILENCE_NS));
 	else if (reason == HB_REASON_ADDED || reason == HB_REASON_REMOVED)

@@ -10,6 +10,7 @@
  * It prints "PEER is STATE". The lines between "begin" and "end" replace all
  * that was known, so a peer that they lack is gone. Only "up" means alive.
  */
+#include <poll.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <unistd.h>
@@ -18,11 +19,12 @@
 #include <netlink/genl/genl.h>
 
 static int family;	/* it changes with each load of the module */
-static uint64_t next;	/* number of the next event */
-static int again;	/* events were lost, or the module is gone */
+static uint64_t next;	/* number of the next event, or 0 if it is unknown */
+static int gap;		/* that event may have been dropped */
+static int unloaded;	/* the module is gone */
 
-/* Put your own code here. It has to accept a state that it knows already. Do
- * not act on "init" or "left" at once: each start and each reboot passes them.
+/* Put your own code here. It has to accept a state that it knows already. Send
+ * work only to a peer that is "up", and give its jobs away when it is "down".
  */
 static void on_state(struct nlattr *peer, struct nlattr *state)
 {
@@ -48,7 +50,7 @@ static void on_event(struct nlattr *nest)
 	nla_parse_nested(tb, HB_A_EVENT_MAX, nest, NULL);
 	seq = get_uint(tb[HB_A_EVENT_SEQ]);
 	/* A lower number is older than the list of peers. */
-	again |= seq > next;
+	gap |= seq > next;
 	if (seq != next)
 		return;
 	next++;
@@ -69,13 +71,14 @@ static int on_message(struct nl_msg *msg, void *unused)
 
 	(void)unused;
 	if (nlh->nlmsg_type == GENL_ID_CTRL) {
-		again |= cmd == CTRL_CMD_DELFAMILY &&
-			 nla_get_u16(find(nlh, CTRL_ATTR_FAMILY_ID)) == family;
-	} else if (cmd == HB_CMD_EVENT_GET) {
+		attr = find(nlh, CTRL_ATTR_FAMILY_ID);
+		unloaded |= cmd == CTRL_CMD_DELFAMILY &&
+			    nla_get_u16(attr) == family;
+	} else if (cmd == HB_CMD_EVENT_GET && !next) {
 		next = get_uint(find(nlh, HB_A_EVENTS_NEXT));
 	} else if (cmd == HB_CMD_PEER_GET) {
 		on_state(find(nlh, HB_A_PEER_NAME), find(nlh, HB_A_PEER_STATE));
-	} else if (cmd == HB_CMD_EVENT_NTF) {
+	} else if (cmd == HB_CMD_EVENT_NTF || cmd == HB_CMD_EVENT_GET) {
 		nlmsg_for_each_attr(attr, nlh, GENL_HDRLEN, left)
 			if (nla_type(attr) == HB_A_EVENTS_EVENT)
 				on_event(attr);
@@ -83,7 +86,7 @@ static int on_message(struct nl_msg *msg, void *unused)
 	return NL_OK;
 }
 
-/* event-get asks for no event, because only the next number matters. */
+/* The first event-get asks for no event, because only the number matters. */
 static int dump(struct nl_sock *sk, int cmd)
 {
 	struct nl_msg *msg = nlmsg_alloc();
@@ -94,31 +97,56 @@ static int dump(struct nl_sock *sk, int cmd)
 	genlmsg_put(msg, NL_AUTO_PORT, NL_AUTO_SEQ, family, 0, NLM_F_DUMP, cmd,
 		    HB_FAMILY_VERSION);
 	if (cmd == HB_CMD_EVENT_GET)
-		nla_put_u64(msg, HB_A_EVENTS_SINCE, UINT64_MAX);
+		nla_put_u64(msg, HB_A_EVENTS_SINCE, next ? next : UINT64_MAX);
 	err = nl_send_auto(sk, msg);
 	nlmsg_free(msg);
 	return err < 0 ? err : nl_recvmsgs_default(sk);
 }
 
-static int join(struct nl_sock *requests, struct nl_sock *events,
-		const char *name, const char *group)
+static int join(struct nl_sock *requests, struct nl_sock *sk, const char *name,
+		const char *group)
 {
 	int id = genl_ctrl_resolve_grp(requests, name, group);
 
-	return id < 0 ? id : nl_socket_add_membership(events, id);
+	nl_socket_disable_seq_check(sk);
+	nl_socket_modify_cb(sk, NL_CB_VALID, NL_CB_CUSTOM, on_message, NULL);
+	return id < 0 || genl_connect(sk) || nl_socket_set_nonblocking(sk) ||
+	       nl_socket_add_membership(sk, id);
 }
 
-/* Returns when the states are in doubt. ENOBUFS is one of the errors. */
-static void follow(struct nl_sock *requests, struct nl_sock *events)
+/* Empty the socket, and then fetch what it has dropped from the kernel's
+ * buffer. libnl translates ENOBUFS to NLE_NOMEM.
+ */
+static int take_events(struct nl_sock *requests, struct nl_sock *events)
 {
-	nl_socket_disable_seq_check(events);
-	nl_socket_modify_cb(events, NL_CB_VALID, NL_CB_CUSTOM, on_message,
-			    NULL);
+	int err;
+
+	while ((err = nl_recvmsgs_default(events)) != -NLE_AGAIN) {
+		if (err && err != -NLE_NOMEM)
+			return err;
+		gap |= err == -NLE_NOMEM;
+	}
+	if (!gap)
+		return 0;
+	gap = 0;
+	return dump(requests, HB_CMD_EVENT_GET) || gap;
+}
+
+/* Returns when the states are in doubt. Only the controller tells that the
+ * module was unloaded, so events must not fill its socket.
+ */
+static void follow(struct nl_sock *requests, struct nl_sock *control,
+		   struct nl_sock *events)
+{
+	struct pollfd fds[2] = { { .events = POLLIN }, { .events = POLLIN } };
+
+	next = 0;
+	gap = 0;
+	unloaded = 0;
 	nl_socket_modify_cb(requests, NL_CB_VALID, NL_CB_CUSTOM, on_message,
 			    NULL);
-	/* Only the controller tells that the module was unloaded. */
-	if (genl_connect(requests) || genl_connect(events) ||
-	    join(requests, events, "nlctrl", "notify"))
+	if (genl_connect(requests) ||
+	    join(requests, control, "nlctrl", "notify"))
 		return;
 	family = genl_ctrl_resolve(requests, HB_FAMILY_NAME);
 	if (family < 0 ||
@@ -129,8 +157,11 @@ static void follow(struct nl_sock *requests, struct nl_sock *events)
 	if (dump(requests, HB_CMD_PEER_GET))
 		return;
 	puts("end");
-	for (again = 0; !again;)
-		if (nl_recvmsgs_default(events))
+	fds[0].fd = nl_socket_get_fd(control);
+	fds[1].fd = nl_socket_get_fd(events);
+	while (!unloaded && poll(fds, 2, -1) > 0)
+		if (fds[0].revents ? nl_recvmsgs_default(control) :
+				     take_events(requests, events))
 			return;
 }
 
@@ -147,7 +178,7 @@ static int module_is_live(void)
 
 int main(void)
 {
-	struct nl_sock *requests, *events;
+	struct nl_sock *requests, *control, *events;
 
 	setvbuf(stdout, NULL, _IOLBF, 0);
 	for (;;) {
@@ -157,10 +188,12 @@ int main(void)
 			usleep(100000);
 		/* New sockets have no old messages. */
 		requests = nl_socket_alloc();
+		control = nl_socket_alloc();
 		events = nl_socket_alloc();
-		if (requests && events)
-			follow(requests, events);
+		if (requests && control && events)
+			follow(requests, control, events);
 		nl_socket_free(requests);
+		nl_socket_free(control);
 		nl_socket_free(events);
 		usleep(10000);
 	}

@@ -91,6 +91,9 @@ enum hb_state {
  *   reason. Needs the feature removal-events.
  * @HB_REASON_REMOVED: The peer was deleted on this node. Only events have this
  *   reason. Needs the feature removal-events.
+ * @HB_REASON_ABSENT: Has stayed in init or left for return-within-us, on a
+ *   node with report-absent. The machine may be alive, so groups go by the
+ *   earlier state. Needs the feature absent.
  */
 enum hb_reason {
 	HB_REASON_NONE,
@@ -115,6 +118,7 @@ enum hb_reason {
 	HB_REASON_WITHDRAWN,
 	HB_REASON_ADDED,
 	HB_REASON_REMOVED,
+	HB_REASON_ABSENT,
 };
 
 /**
@@ -280,8 +284,8 @@ enum hb_detect {
  * @HB_BLAME_UNKNOWN: Nothing tells.
  * @HB_BLAME_PEER: The peer sent late, by its own stamps.
  * @HB_BLAME_NETWORK: Beats were lost or held up between the nodes.
- * @HB_BLAME_LOCAL: This node ran late itself, or its firewall refused its
- *   packets.
+ * @HB_BLAME_LOCAL: This node ran late itself, its firewall refused its
+ *   packets, or it had no carrier on any path to the peer.
  */
 enum hb_blame {
 	HB_BLAME_UNKNOWN,
@@ -644,6 +648,8 @@ enum hb_release_reason {
  *   in use.
  * @HB_FEATURE_CLAIMS: A node that has claimed the right to stop stays a
  *   candidate.
+ * @HB_FEATURE_ABSENT: A node can report the peers that stay in init or left as
+ *   down.
  */
 enum hb_feature {
 	HB_FEATURE_BASE = 1,
@@ -660,9 +666,10 @@ enum hb_feature {
 	HB_FEATURE_LOSSY = 2048,
 	HB_FEATURE_OVERRIDE = 4096,
 	HB_FEATURE_CLAIMS = 8192,
+	HB_FEATURE_ABSENT = 16384,
 
 	/* private: */
-	HB_FEATURE_MASK = 16383,
+	HB_FEATURE_MASK = 32767,
 };
 
 enum {
@@ -698,6 +705,7 @@ enum {
 	HB_A_NODE_KEY_PEER,
 	HB_A_NODE_BFD_KEY,
 	HB_A_NODE_CLAIM_US,
+	HB_A_NODE_REPORT_ABSENT,
 
 	__HB_A_NODE_MAX,
 	HB_A_NODE_MAX = (__HB_A_NODE_MAX - 1)
@@ -834,6 +842,9 @@ enum {
 	HB_A_PEER_BFD_KEY,
 	HB_A_PEER_BFD_KEY_SEND,
 	HB_A_PEER_GRACE_US,
+	HB_A_PEER_EARLIER_STATE,
+	HB_A_PEER_EARLIER_REASON,
+	HB_A_PEER_EARLIER_SINCE_NS,
 
 	__HB_A_PEER_MAX,
 	HB_A_PEER_MAX = (__HB_A_PEER_MAX - 1)

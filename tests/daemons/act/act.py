@@ -156,6 +156,19 @@ def test_a_node_leaves(fleet):
         fleet.nodes[1].hbctl("peer", "enable", "all")
 
 
+def test_an_absent_node_causes_no_action(fleet):
+    here, gone = fleet.nodes[:2]
+    with acting(fleet) as actor:
+        here.do("node-set", {"report-absent": 1})
+        here.do("peer-set", {"name": "n2", "return-within-us": 500000})
+        check("leave", gone.hbctl("leave", "shutdown")[0], 0)
+        actor.wait("n2 is down (absent), which causes no action")
+        time.sleep(2)
+        check("actions", (content(fleet.track), dead_set(here, "ip", "filter")), ("0", []))
+        for node in here, gone:
+            check("apply", node.hbctl("apply", fleet.file)[0], 0)
+
+
 def test_away_and_back(fleet):
     """The setting of the node wins. An action of [Cluster] is for each node."""
     here, away = fleet.nodes[:2]
