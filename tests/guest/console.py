@@ -52,6 +52,9 @@ class Watch:
             print(line, file=sys.stderr, flush=True)
 
     def verdict(self, killed_for):
+        # The kernel boots on with a part of the files, so the errors after this hide the cause.
+        if any("Initramfs unpacking failed" in line for line in self.boot):
+            return GUEST_DIED, "the initramfs does not fit; give the guest more memory (--mem)"
         if signal.SIGALRM in killed_for:
             return TIME_OUT, "time is up"
         if killed_for:

@@ -32,7 +32,7 @@ def matches(path: str, patterns: list[str] | tuple[str, ...]) -> bool:
 def project_files() -> Iterator[Path]:
     """git cannot say, because an archive has none."""
     lines = (TOP / ".gitignore").read_text().splitlines()
-    ignored = [".git", "__pycache__", *(line.strip("/") for line in lines if line[:1] != "#")]
+    ignored = [".git", *(line.strip("/") for line in lines if line[:1] != "#")]
     for folder, folders, files in os.walk(TOP):
         folders[:] = [name for name in folders
                       if not matches(name, ignored) and Path(folder, name) != FOLDER]

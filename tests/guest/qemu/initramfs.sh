@@ -59,12 +59,28 @@ copy_libraries()
 	done
 }
 
-# copy_programs ROOT FILE...: to /usr/bin, and the libraries they need
+# copy_programs ROOT FILE...: to /usr/bin, and the libraries they need. The coreutils can be one
+# large program. Its names are then links as on Ubuntu, or scripts that call it as on Fedora.
 copy_programs()
 {
-	local root=$1
+	local root=$1 file copy inode interpreter
+	local -A copies=()
 	shift
-	cp -L "$@" "$root/usr/bin/"
+	for file; do
+		copy=$root/usr/bin/${file##*/}
+		inode=$(stat -Lc %d:%i "$file")
+		if [[ ${copies[$inode]:-} ]]; then
+			ln "${copies[$inode]}" "$copy"
+			continue
+		fi
+		cp -L "$file" "$copy"
+		copies[$inode]=$copy
+		interpreter=$(sed -n '1s|^#!\(/[^ ]*/coreutils\) .*|\1|p; q' "$file")
+		if [[ $interpreter && ! -e $root$interpreter ]]; then
+			install -D "$interpreter" "$root$interpreter"
+			copy_libraries "$root" "$interpreter"
+		fi
+	done
 	copy_libraries "$root" "$@"
 }
 
@@ -124,7 +140,7 @@ copy_modules()
 copy_busybox()
 {
 	local root=$1 name
-	cp -L "$(command -v busybox)" "$root/usr/bin/busybox"
+	copy_programs "$root" "$(command -v busybox)"
 	busybox --list | while read -r name; do
 		[[ -e $root/usr/bin/$name ]] ||
 			ln -s busybox "$root/usr/bin/$name"
@@ -164,15 +180,15 @@ base_key()
 {
 	{
 		cat tests/guest/qemu/initramfs.sh
-		stat -c %Y /var/lib/dpkg/status 2> /dev/null ||
-			type -P "${programs[@]}" busybox | xargs stat -Lc %Z /usr/bin/python3 /etc/ld.so.cache
+		stat -c %Y /var/lib/dpkg/status 2> /dev/null || :
+		type -P "${programs[@]}" busybox | xargs stat -Lc %Z /usr/bin/python3 /etc/ld.so.cache
 		echo "${HB_DEMO:-},${HB_LEAN:-}"
 	} | sha256sum | cut -c1-12
 }
 
 project_part()
 {
-	local root part program
+	local root program daemons
 	root=$(mktemp -d)
 	chmod 755 "$root"	# whoever is not root wants to read it, too
 	mkdir -p "$root"/hb/tests "$root"/usr/{bin,lib,lib64}
@@ -180,11 +196,12 @@ project_part()
 	cp "$job" "$root/job"
 	[[ ! -f $built/kmod/hb.ko ]] ||
 		cp "$built"/{kmod/hb.ko,tests/selftests/modules/hb_{delay,panic,stall}.ko} "$root/hb"
-	for part in tests/{selftests,daemons,lib,compat,demo,bench} kmod hbctl/{libhb/examples,examples,patroni} \
-		    build/selftests Documentation/{netlink,*.rst} \
-		    hbctl/systemd/{hb-*@.target,hb.service,hb-goodbye.service,hb-frr*,systemd-jobs}; do
-		[[ ! -e $part ]] || cp -r --parents "$part" "$root/hb"
-	done
+	# After `make`, the objects in kmod alone would fill the guest's memory.
+	rsync -rlR --exclude-from .gitignore --exclude '.*' \
+		tests/{selftests,daemons,lib,compat,demo,bench} kmod/{,*/}*.c \
+		hbctl/{libhb/examples,examples,patroni} Documentation/{netlink,*.rst} \
+		hbctl/systemd/{hb-*@.target,hb.service,hb-goodbye.service,hb-frr*,systemd-jobs} "$root/hb"
+	[[ ${HB_DEMO:-} || ! -d build/selftests ]] || cp -r --parents build/selftests "$root/hb"
 	[[ ! -d ${RIVALS:-} ]] || cp -a "$RIVALS" "$root/rivals"
 	# the same path as here, which the job knows
 	if [[ -d ${YNL:-} ]]; then
@@ -194,15 +211,15 @@ project_part()
 			"$root$YNL/lib" "$root/hb/tests/lib"
 	fi
 	# The other daemons need many libraries, so they come only with HB_ALL_DAEMONS.
-	for program in build/hbctl/{hbctl,hb-act,hb-frr,hb-units} \
-		       ${HB_ALL_DAEMONS:+build/hbctl/hb-etcd build/hbctl/hb-kube build/hbctl/hb-ring}; do
+	daemons=(hb-act hb-frr hb-units ${HB_ALL_DAEMONS:+hb-etcd hb-kube hb-ring})
+	# These guests have built no daemon, so any that is there is left from another build.
+	[[ ! ${HB_DEMO:-}${HB_LEAN:-} ]] || daemons=()
+	for program in build/hbctl/hbctl "${daemons[@]/#/build/hbctl/}"; do
 		[[ -x $program ]] || continue
 		cp --parents "$program" "$root/hb"
 		copy_libraries "$root" "$program"
 	done
 	[[ ! ${HB_FILES:-} ]] || copy_files "$root"
-	# The last file of the archive, see tests/guest/init
-	touch "$root/whole"
 	archive "$root"
 	rm -r "$root"
 }
