@@ -161,12 +161,14 @@ $(O)/%.so: $(CURDIR)/%.c $(CURDIR)/Makefile | $(O)
 	@printf '  %-7s %s\n' CC $(@F)
 	$(Q)$(CC) $(HB_CPPFLAGS) $(CPPFLAGS) $(HB_CFLAGS) $(CFLAGS) $(LDFLAGS) -shared -fPIC -o $@ $<
 
-# The example of libhb as users build it, from the installed files
+# The example of libhb as users build it, from the installed files. After Ctrl-C, make removes no
+# half-filled folder, so the folder gets its name last.
 LIBHB	:= $(CURDIR)/../../hbctl/libhb
 $(O)/libhb: $(wildcard $(LIBHB)/*) | $(O)
+	$(Q)rm -rf $@ $@.part
 	$(Q)$(MAKE) -s --no-print-directory -C $(LIBHB)/.. install-lib O=$(BUILD)/hbctl \
-		DESTDIR=$@ PREFIX=/usr
-	$(Q)touch $@
+		DESTDIR=$@.part PREFIX=/usr
+	$(Q)mv $@.part $@
 
 $(O)/follow $(O)/serve $(O)/failover: COMPILE := $(CC)
 $(O)/latency: COMPILE := $(CC) $(HB_CPPFLAGS) $(HB_CFLAGS) $(CFLAGS)
@@ -188,7 +190,7 @@ $(O)/follow-netlink: $(LIBHB)/examples/follow-netlink.c $(HEADERS) | $(O)
 
 # The kernel's netlink client, and the files of the project that the tests read
 $(O)/pyynl: | $(O)
-	$(Q)cp -r $(KSRC)/tools/net/ynl/pyynl $@
+	$(Q)rm -rf $@.part && cp -r $(KSRC)/tools/net/ynl/pyynl $@.part && mv $@.part $@
 
 $(O)/source: | $(O)
 	$(Q)cd $(CURDIR)/../.. && rsync -aR Documentation/netlink/specs Documentation/*.rst \
