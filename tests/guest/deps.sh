@@ -4,6 +4,7 @@
 # deps.sh GROUP...: install the missing packages of these groups. Without root or sudo,
 # print the command that installs them. While another program holds a lock of apt, wait
 # for up to APT_WAIT seconds (default 1800). Without apt, only name what is missing.
+# This never removes a package: if apt would have to, it fails before any change.
 # deps.sh --list GROUP...: print all their packages.
 
 set -eu
@@ -29,6 +30,7 @@ declare -A groups=(
 		python3 python3-yaml python3-jsonschema python3-docutils python3-markdown-it
 		clang-tidy mypy python3-sphinx patch systemd"
 	[html]="python3-sphinx python3-myst-parser furo mandoc"
+	[ccache]="ccache"
 	[browser]="chromium"
 	[locks]="python3 fakeroot systemd"
 	[compat]="abigail-tools binutils git etcd-server etcd-client python3 python3-yaml
@@ -68,18 +70,31 @@ declare -A servers=(
 	[postgresql]=postgresql [serf]=serf
 )
 
-# dpkg also lists packages that are "not-installed", so grep compares whole lines.
+# These packages conflict with others that do as well. Such a package provides this name, or has a
+# program of this name.
+declare -A stand_ins=(
+	[busybox-static]=busybox [libcurl4-openssl-dev]=libcurl-dev [qemu-system-x86]=qemu-system-x86_64
+)
+
+# The names of the installed packages, and the names that they provide. A library for another
+# processor does not count.
 installed()
 {
-	[[ $(dpkg-query -W -f '${db:Status-Status}\n' "$@" 2> /dev/null |
-		grep -cx installed) -eq $# ]]
+	dpkg-query -W -f '${db:Status-Status} ${Architecture} ${Package}, ${Provides}\n' |
+		sed -En "s/^installed (all|$(dpkg --print-architecture)) //p" |
+		sed -E 's/ *\([^)]*\)//g; s/, */\n/g'
 }
 
 missing()
 {
-	local package
-	for package in "$@"; do
-		installed "$package" || echo "$package"
+	local package other names
+	names=$(installed)
+	for package in $(printf '%s\n' "$@" | grep -vxF "${names:-none}"); do
+		other=${stand_ins[$package]:-}
+		if [[ $other ]] && { grep -qxF "$other" <<< "$names" || type -P "$other" > /dev/null; }; then
+			continue
+		fi
+		echo "$package"
 	done
 }
 
@@ -95,9 +110,9 @@ usage()
 apt_get()
 {
 	local errors lock told=
-	until errors=$(LC_ALL=C apt-get -qy "$@" 2>&1 > /dev/null); do
+	until errors=$(LC_ALL=C ${shelter:-} apt-get -qy "$@" 2>&1 > /dev/null); do
 		lock=$(sed -n 's/^E: Could not get lock //p' <<< "$errors")
-		if [[ ! $lock || $SECONDS -ge $patience ]]; then
+		if [[ ! $lock || $stopped || $SECONDS -ge $patience ]]; then
 			echo "$errors" >&2
 			return 1
 		fi
@@ -116,9 +131,31 @@ take_turn()
 	flock 9
 }
 
+# Fails if apt would remove a package for the wanted ones, and names both sides.
+check_conflicts()
+{
+	local removed package culprits=()
+	removed=$(removals "${wanted[@]}")
+	[[ $removed ]] || return 0
+	for package in "${wanted[@]}"; do
+		[[ ! $(removals "$package") ]] || culprits+=("$package")
+	done
+	echo "Nothing was installed, because apt would remove $removed to install" \
+		"${culprits[*]:-${wanted[*]}}. Use a container or another machine." >&2
+	return 1
+}
+
+removals()
+{
+	LC_ALL=C apt-get --simulate --no-install-recommends install "$@" 2> /dev/null |
+		sed -n 's/^Remv \([^ ]*\).*/\1/p' | xargs
+}
+
+# If Ctrl-C stopped dpkg, apt would refuse all work until the user has repaired the machine. So apt
+# gets a session of its own, and this script ends only after it.
 install_missing()
 {
-	local package
+	local package install=(--no-remove --no-install-recommends install)
 	take_turn
 	mapfile -t wanted < <(missing "${wanted[@]}")
 	[[ ${#wanted[@]} -gt 0 ]] || return 0
@@ -126,16 +163,20 @@ install_missing()
 	# With SYSTEMD_OFFLINE, systemctl starts nothing.
 	export DEBIAN_FRONTEND=noninteractive SYSTEMD_OFFLINE=1
 	apt_get update 9<&-
-	apt_get --no-install-recommends install "${wanted[@]}" 9<&-
-	command -v systemctl > /dev/null || return 0
+	check_conflicts
+	apt_get --download-only "${install[@]}" "${wanted[@]}" 9<&-
+	trap 'stopped=1' INT TERM HUP
+	shelter="setsid --wait" apt_get "${install[@]}" "${wanted[@]}" 9<&-
 	for package in "${wanted[@]}"; do
-		[[ ! ${servers[$package]:-} ]] ||
+		if [[ ${servers[$package]:-} ]] && command -v systemctl > /dev/null; then
 			systemctl --quiet --root "${DPKG_ROOT:-/}" disable "${servers[$package]}"
+		fi
 	done
+	[[ ! $stopped ]] || exit 130
 }
 
 patience=${APT_WAIT:-1800}
-wanted=() list=
+wanted=() list='' stopped=
 [[ ${1:-} != --list ]] || { list=1 && shift; }
 for group; do
 	[[ ${groups[$group]:-} ]] || usage
@@ -150,7 +191,7 @@ if ! command -v apt-get > /dev/null; then
 	[[ " $* " != *" unit "* ]] || wanted+=(libasan libubsan)
 	exec "$(dirname "$0")/no-apt.sh" "${wanted[@]}"
 fi
-! installed "${wanted[@]}" || exit 0
+[[ $(missing "${wanted[@]}") ]] || exit 0
 
 if [[ $EUID -eq 0 ]]; then
 	install_missing
