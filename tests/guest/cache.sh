@@ -7,7 +7,14 @@
 
 # On Debian, the PATH of ordinary users lacks depmod and tc.
 PATH=$PATH:/usr/sbin:/sbin
-HB_CACHE=${HB_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/hb}
+HB_CACHE=${HB_CACHE:-${XDG_CACHE_HOME:-~/.cache}/hb}
+
+# If ccache is installed, its folder has the names of the compilers. The user's own cache of objects
+# stays as it is. The sloppiness allows the precompiled header of precompile.mk.
+for ccache_folder in /usr/lib/ccache{,/bin} /usr/lib64/ccache; do
+	[[ ! -x $ccache_folder/gcc || $PATH == "$ccache_folder":* ]] || PATH=$ccache_folder:$PATH
+done
+export CCACHE_DIR=$HB_CACHE/ccache CCACHE_MAXSIZE=1G CCACHE_SLOPPINESS=pch_defines,time_macros
 
 die()
 {
@@ -42,6 +49,7 @@ cache_fill() (
 	set -euo pipefail
 	entry=$1
 	shift
+	export CCACHE_DISABLE=1		# an entry is made only once
 	mkdir -p "${entry%/*}"
 	exec 9> "$entry.lock"
 	flock 9
