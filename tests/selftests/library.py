@@ -630,8 +630,14 @@ def test_bfd(_fleet):
             check("withdrawn", (hb.peer_service(copy), hb.peer_withdraw(copy), hb.peer_owner(copy)),
                   (service, withdraw, "me"))
             wait_for("the news", lambda w=withdraw: (b.peer("r")["state"] == "down") == w)
-        check("diagnostics", [hb.event_remote_diagnostic_id(event) for event in events(conn)
-                              if hb.event_state(event)], [hb.BFD_DIAGNOSTIC_PATH_DOWN, -1])
+        diagnostics = []
+
+        def has_both_events():
+            diagnostics.extend(hb.event_remote_diagnostic_id(event) for event in events(conn)
+                               if hb.event_state(event))
+            return len(diagnostics) >= 2
+        wait_for("the events", has_both_events)
+        check("diagnostics", diagnostics, [hb.BFD_DIAGNOSTIC_PATH_DOWN, -1])
 
 
 def test_reconnect(fleet):
