@@ -41,6 +41,7 @@ help:
 	@echo 'make test-ci     the other tests that CI runs'
 	@echo 'make test-long   the tests that do not fit into CI, before a large change lands'
 	@echo 'make test-full   the tests before a release'
+	@echo 'make soak        long random searches for faults'
 	@echo '                 With RESUME=1, the tests and make bench leave out what has passed.'
 	@echo 'make selftests-install INSTALL_PATH=FOLDER'
 	@echo '                 install the selftests for run_kselftest.sh, to test a spare machine'
@@ -109,15 +110,20 @@ witness-static:
 	install -D -t build/witness/$(WITNESS_ARCH) build/static/$(WITNESS_ARCH)/hb-witness
 	install -m 0644 -t build/witness/$(WITNESS_ARCH) hbctl/daemons/witness/Dockerfile
 
-demo:
+# Before anything is installed or downloaded
+can-boot:
+	@tests/guest/can-boot.sh
+
+demo: can-boot
 	@echo 'make demo takes about 10 seconds, or a few minutes the first time.'
 	@if [ -t 0 ] && [ -t 1 ]; then set -- --tty top.sh; else set -- --icount demo.sh; fi; \
 	tests/guest/run --demo --quiet --timeout 300 "$$1" $(DEMO_KERNEL) -- \
 		env INTERVAL=$(INTERVAL) bash "tests/demo/$$2"
-shell:
+shell: can-boot
 	@tests/guest/run $(DEMO_KERNEL)
 
 test-kernel:
+	@tests/guest/can-boot.sh host
 	@tests/guest/test-kernel
 
 latency:
@@ -125,14 +131,14 @@ latency:
 		$(CURDIR)/build/selftests/latency >&2
 	@build/selftests/latency $(if $(DURATION),'$(DURATION)')
 
-check test test-ci test-long test-full:
+check test test-ci test-long test-full soak: can-boot
 	@tests/run $(if $(RESUME),--resume) $@
 
 selftests-install:
 	@tests/kselftest/install $(or $(INSTALL_PATH),$(error name a folder with INSTALL_PATH=)) \
 		KDIR=$(KDIR)
 
-bench:
+bench: can-boot
 	@tests/bench/run $(if $(RESUME),--resume)
 
 html:
@@ -149,5 +155,5 @@ clean:
 	cd kmod && $(RM) *.o *.ko *.mod *.mod.c .*.cmd */*.o */.*.cmd
 
 .PHONY: all help headers modules modules_install hbctl install uninstall deb rpm image witness-static \
-	demo shell test-kernel latency check test test-ci test-long test-full selftests-install bench \
-	html regen clean
+	can-boot demo shell test-kernel latency check test test-ci test-long test-full soak \
+	selftests-install bench html regen clean

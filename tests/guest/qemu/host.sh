@@ -5,6 +5,7 @@
 # HB_KERNEL names its release. The default is the running kernel, or the newest one if the running
 # kernel is not installed, as in a container.
 # host.sh instead: print that release if it has to stand in for Debian's 6.12, or else nothing.
+# host.sh check: fail if there is no such kernel with its headers. This needs no further package.
 
 set -eu
 cd "$(dirname "$0")/../../.."
@@ -33,7 +34,6 @@ choose()
 {
 	local all
 	all=$(installed)
-	[[ $(uname -m) == x86_64 ]] || die "the guests need x86-64, but this machine is $(uname -m)"
 	[[ $all ]] || die "no kernel is installed on this machine. Install one with its headers," \
 		"or set DEBIAN_MIRROR to the URL of a Debian mirror for 'make demo' and 'make test'."
 	release=${HB_KERNEL:-$(uname -r)}
@@ -51,13 +51,19 @@ needs()
 	die "Linux $release lacks $1. Run: $command"
 }
 
-check_parts()
+check_headers()
 {
-	local module compiler flavour=${release##*-} maker=linux
+	local flavour=${release##*-} maker=linux
 	[[ $flavour != pve ]] || maker=proxmox
 	[[ -f /lib/modules/$release/build/Makefile ]] ||
 		needs "its headers" "$maker-headers-$release" "'kernel-devel-uname-r = $release'" \
 			"kernel-$flavour-devel"
+}
+
+check_parts()
+{
+	local module compiler flavour=${release##*-}
+	check_headers
 	# The headers of Ubuntu's HWE kernels call a newer gcc than the usual one.
 	compiler=$(grep -sPo '^CONFIG_CC_VERSION_TEXT="\S*\Kgcc-\d+(?= )' \
 		"/lib/modules/$release/build/.config") || :
@@ -104,6 +110,10 @@ if [[ ${1:-} == instead ]]; then
 	exit
 fi
 choose
+if [[ ${1:-} == check ]]; then
+	check_headers
+	exit
+fi
 image=$(image_of "$release")
 # An update can keep the name of the release, and the headers can come and go.
 key=$(stat -Lc '%s %Z' "$image" "/lib/modules/$release"/{modules.dep,build/Makefile} 2>&1 | key_of -)
