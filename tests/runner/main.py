@@ -2,10 +2,8 @@
 """usage: tests/run [--resume] TIER|STAGE[:WORD,...][@SEED]...
 
 Runs the stages of tests/stages.ini, two at a time (JOBS). The tiers are the commands of make:
-check, test, test-ci, test-long and test-full. build/results (RESULTS) keeps the output of each
-stage. The last line counts the tests.
-
-`test test-ci` is what CI runs. It leaves out a stage of test if test-ci has all its files.
+check, test, test-ci, test-long, test-full and soak. build/results (RESULTS) keeps the output of
+each stage. The last line counts the tests. CI runs test, and then test-ci.
 
 The words replace the files of a stage, or mean what the table says. A seed gives the guests other
 random numbers and another start. seeds:1,20 runs the tier `seeded` with each of these seeds.
@@ -28,6 +26,7 @@ import subprocess
 import sys
 import time
 
+import progress
 import results
 import stages as table
 from results import Result, duration, file_of
@@ -66,8 +65,13 @@ class Run:
              0o666)], setsigdef=(signal.SIGPIPE, signal.SIGXFSZ))
         self.running[pid] = job, sources, time.monotonic()
 
+    def doing(self) -> str:
+        return "running " + " and ".join(f"{job} ({duration(time.monotonic() - began)})"
+                                         for job, _, began in self.running.values())
+
     def finish_one(self) -> None:
-        pid, status, usage = os.wait4(-1, 0)
+        with progress.meanwhile(self.doing):
+            pid, status, usage = os.wait4(-1, 0)
         job, sources, began = self.running.pop(pid)
         result = Result(sources.fingerprint(job), time.monotonic() - began,
                         usage.ru_utime + usage.ru_stime)
@@ -113,7 +117,13 @@ def announce(jobs: list[Job], width: int) -> None:
 def install_packages(jobs: list[Job]) -> None:
     """All at once, so a user without root has to run one command only."""
     groups = {group for job in jobs for group in job.stage.packages.split()}
-    if subprocess.call(["tests/guest/deps.sh", "build", "tool", "unit", "test", "qemu", *groups]):
+    command = ["tests/guest/deps.sh", "build", "tool", "unit", "test", "qemu", *groups]
+    # After Ctrl-C, deps.sh still has to wait for dpkg. subprocess.call() would kill it.
+    before = signal.signal(signal.SIGINT, lambda _number, _frame: None)
+    with progress.meanwhile(lambda: "installing packages"):
+        status = subprocess.call(command)
+    signal.signal(signal.SIGINT, before)
+    if status:
         sys.exit(1)
 
 
@@ -166,6 +176,7 @@ def run(stages: dict[str, Stage], jobs: list[Job], resume: bool) -> int:
         results.print_slowest(this.times)
         print(f"{duration(time.monotonic() - began):>7} "
               f"{duration(sum(each.cpu_seconds for each in this.times.values())):>7}  all\n")
+    results.print_untested(jobs)
     good, failed, skipped = results.print_failures(jobs)
     print(f"{good} passed, {failed} failed, {skipped} skipped")
     return int(failed > 0)
@@ -173,9 +184,10 @@ def run(stages: dict[str, Stage], jobs: list[Job], resume: bool) -> int:
 
 def print_table(stages: dict[str, Stage]) -> None:
     print(__doc__)
-    before = f", after {', '.join(table.BEFORE_FULL)}, and test on Linux 5.10"
+    before = f", after {', '.join(table.BEFORE_FULL)}"
     parts = {f"make {tier}" + before * (tier == "test-full"): table.tier(stages, tier)
              for tier in table.TIERS}
+    parts["make test-full, on Linux 5.10"] = table.on_old_kernel(table.tier(stages, table.OLD_TIER))
     parts["by name, or in make bench"] = [Job(stage) for stage in stages.values()
                                           if not any(map(stage.words_in, table.TIERS))]
     for title, jobs in parts.items():

@@ -10,11 +10,13 @@ import fcntl
 import hashlib
 import json
 import os
+import re
 from pathlib import Path
 
 from stages import TOP, Job, UsageError
 
 FOLDER = TOP / os.environ.get("RESULTS", "build/results")
+SKIPPED = re.compile(r"^# advice: (.*)\nok \d+ (.*?) ?# SKIP ?(.*)", re.M)
 
 
 @dataclasses.dataclass
@@ -63,9 +65,22 @@ def print_slowest(times: dict[Job, Result]) -> None:
         print(f"{duration(times[job].seconds):>7} {duration(times[job].cpu_seconds):>7}  {job}")
 
 
+def print_untested(jobs: list[Job]) -> None:
+    """The skipped tests of each stage. The judge has put its advice before each of them."""
+    for job in jobs:
+        tap = file_of(job, "tap").read_text(errors="replace")
+        skips: dict[str, list[str]] = {}
+        for advice, test, reason in SKIPPED.findall(tap):
+            skips.setdefault(advice, []).append(f"  skipped {test}: {reason}")
+        if skips:
+            print(f"Not fully tested by {job}: {job.stage.about}")
+        for advice, tests in skips.items():
+            print(*tests, f"    {advice}", sep="\n")
+
+
 def print_failures(jobs: list[Job]) -> tuple[int, int, int]:
-    """Each failure with the comments before it, and each reason for a skipped test. Returns how
-    many tests have passed, failed and skipped."""
+    """Each failure with the comments before it. Returns how many tests have passed, failed and
+    skipped."""
     good = failed = skipped = 0
     for job in jobs:
         comments: list[str] = []
@@ -77,7 +92,6 @@ def print_failures(jobs: list[Job]) -> tuple[int, int, int]:
                 print("", *comments, f"FAILED {job}: {line}", sep="\n")
                 failed += 1
             elif line.startswith("ok") and "# SKIP" in line:
-                print(f"skipped {job}: {line}")
                 skipped += 1
             elif line.startswith("ok"):
                 good += 1

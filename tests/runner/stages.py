@@ -15,9 +15,11 @@ TOP = Path(__file__).resolve().parents[2]
 TABLE = TOP / "tests/stages.ini"
 CI = ["test", "test-ci"]
 BEFORE_FULL = [*CI, "test-long"]
-TIERS = ("check", *BEFORE_FULL, "test-full")
+TIERS = ("check", *BEFORE_FULL, "test-full", "soak")
 # seeds:FIRST,LAST runs the stages of this tier with each of these seeds.
 SEEDED = "seeded"
+# test-full also runs the jobs of this tier, each as STAGE-on-5.10.
+OLD_TIER = "on-5.10"
 # This suite has the jobs of BEFORE_FULL again, each as STAGE-on-5.10.
 OLD_SUITE, ON_OLD = "suite-5.10", "-on-5.10"
 USUAL_VEHICLE, OLD_VEHICLE = "qemu-6.12", "qemu-5.10"
@@ -137,7 +139,7 @@ def load() -> dict[str, Stage]:
         except TypeError as error:
             raise UsageError(f"{TABLE.name}: [{name}]: {str(error).partition(' ')[2]}") from None
         for tier in stages[name].tiers.split():
-            if tier.partition(":")[0] not in (*TIERS, SEEDED):
+            if tier.partition(":")[0] not in (*TIERS, SEEDED, OLD_TIER):
                 raise UsageError(f"{TABLE.name}: [{name}]: there is no tier {tier}")
     return stages
 
@@ -168,18 +170,11 @@ def on_old_kernel(found: list[Job]) -> list[Job]:
             if each.stage.vehicle() == USUAL_VEHICLE]
 
 
-def repeated_in_ci(stages: dict[str, Stage]) -> list[Job]:
-    """The jobs of `test` whose files all run in test-ci too, mostly on the debug kernel"""
-    files = {file for each in tier(stages, "test-ci") for file in each.files()}
-    return [each for each in tier(stages, "test") if each.files() and set(each.files()) <= files
-            and each not in tier(stages, "test-ci")]
-
-
 def full_tier(stages: dict[str, Stage]) -> list[Job]:
     own = tier(stages, "test-full")
     covered = {each.stage for each in own if each.words and each.words == each.stage.superset}
     return [each for each in jobs(stages, BEFORE_FULL) if each.stage not in covered] + \
-        on_old_kernel(tier(stages, "test")) + own
+        on_old_kernel(tier(stages, OLD_TIER)) + own
 
 
 def jobs(stages: dict[str, Stage], texts: list[str]) -> list[Job]:
@@ -198,9 +193,6 @@ def jobs(stages: dict[str, Stage], texts: list[str]) -> list[Job]:
                       for each in tier(stages, SEEDED)]
         else:
             found.append(job(stages, text))
-    if set(texts) == set(CI):
-        repeated = repeated_in_ci(stages)
-        found = [each for each in found if each not in repeated]
     if not found:
         raise UsageError(f"'{' '.join(texts)}' selects no stage")
     if set(texts) <= set(TIERS):

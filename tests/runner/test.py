@@ -52,7 +52,8 @@ def edit(path):
 
 def project():
     shutil.copytree(TOP / "tests/runner", "tests/runner", ignore=shutil.ignore_patterns("test.py"))
-    for file in ".gitignore", "tests/run", "tests/harness/judge", "tests/harness/skips":
+    for file in (".gitignore", "tests/run", "tests/harness/judge", "tests/harness/skips",
+                 "tests/guest/cache.sh"):
         write(file, "")
         shutil.copy(TOP / file, file)
     for file in "tests/guest/deps.sh", "tests/guest/qemu/host.sh":
@@ -167,6 +168,7 @@ def test_times_go_into_the_table():
 
 def test_stages_move_to_the_old_kernel():
     write("tests/stages.ini", TABLE.replace("[one]", "[one]\nguest = --icount qemu-6.12")
+          .replace("test\nfiles = one", "test on-5.10\nfiles = one")
           .replace("one.sh one", 'one.sh "${guest// /,}"'))
     with open("tests/runner/guests.sh", "a") as file:
         file.write("need_debian_11() { echo mirror >> build/ran; }\n")
@@ -205,17 +207,68 @@ def test_the_full_tier_leaves_out_what_a_superset_has():
     check(run("test")[0], ["9", "one"])
 
 
-def test_ci_runs_each_file_once():
+def ci():
+    """Its make has only the two targets."""
+    write(".ci/run", "")
+    shutil.copy(TOP / ".ci/run", ".ci/run")
+    write("Makefile", "test test-ci:\n\t@tests/run $(if $(RESUME),--resume) $@\n")
+    write("tests/stages.ini", TABLE.replace("test\nfiles = two", "test-ci\nfiles = two"))
+    write("build/ran", "")
+    done = subprocess.run(".ci/run", env={**ENV, "RESUME": "1"}, text=True, check=False,
+                          capture_output=True)
+    return Path("build/ran").read_text().split(), done.returncode, done.stdout.splitlines()[-1]
+
+
+def test_ci_remembers_nothing_but_the_full_tier_does():
+    for _ in range(2):
+        check(ci(), (["one", "two"], 0, "2 passed, 0 failed, 0 skipped"))
+    check(run("--resume", "test-full"), ([], 0, "2 passed, 0 failed, 0 skipped"))
+
+
+def test_ci_counts_a_failure_of_each_command():
+    for stage in "one", "two":
+        write(f"build/{stage}.sh", "printf '1..1\\nnot ok 1\\n'; exit 1")
+        check(ci(), (["one", "two"], 1, "1 passed, 1 failed, 0 skipped"))
+        os.remove(f"build/{stage}.sh")
+    write("tests/runner/main.py", "raise SystemExit(2)\n")
+    check(ci(), ([], 1, "0 passed, 2 failed, 0 skipped"))
+
+
+def test_a_soak_is_no_part_of_the_full_tier():
+    write("tests/stages.ini", TABLE.replace("test\nfiles = two", "soak\nfiles = two"))
+    check(run("test-full")[0], ["one"])
+    check(run("soak")[0], ["two"])
+
+
+def test_a_long_stage_shows_that_it_runs():
+    edited = Path("tests/runner/progress.py").read_text().replace("SILENCE = 30", "SILENCE = 0.01")
+    write("tests/runner/progress.py", edited)
+    write("build/one.sh", "timeout 1m sh -c 'until grep -q \"still running one\" build/said; do "
+                          "sleep 0.01; done' || exit")
+    with open("build/said", "w") as said:
+        check(subprocess.call(("tests/run", "one"), env=ENV, stdout=said), 0)
+
+
+def test_the_end_names_what_went_untested():
+    def end(**env):
+        return subprocess.run(("tests/run", "test"), env={**ENV, **env}, text=True, check=True,
+                              stdout=subprocess.PIPE).stdout.splitlines()[-4:]
+    write("build/one.sh", "printf '1..1\\nok 1 a.py # SKIP no card\\n'; exit")
+    *untested, advice, count = end(HB_KERNEL="9.1")
+    check(untested, ["Not fully tested by one: first", "  skipped a.py: no card"])
+    check(("set DEBIAN_MIRROR" in advice, count), (True, "1 passed, 0 failed, 1 skipped"))
+    write("tests/harness/skips", "# Other\ntwo b.py\n\n# Buy\n# a card.\none a.py\n")
+    check(end()[2], "    Buy a card.")
+
+
+def test_a_stage_takes_the_files_of_others():
     write("tests/stages.ini", TABLE + """
 [debug]
 about = third
-tiers = test-ci
 files = @one @two -two.sh
-run = bash tests/selftests/one.sh debug
+run = bash tests/selftests/one.sh "$files"
 """)
-    check(run("test", "test-ci")[0], ["debug", "two"])
-    check(run("test")[0], ["one", "two"])
-    check(run("test-full")[0], ["debug", "one", "two"])
+    check(run("debug")[0], ["one.sh"])
     write("tests/stages.ini", TABLE.replace("files = two.sh", "files = @one -two.sh"))
     check(run("test"), ([], 2, "tests/run: stages.ini: [two]: two.sh is not among its files"))
 

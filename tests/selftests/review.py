@@ -16,7 +16,7 @@ import sys
 import time
 
 import large_files
-from nodes import HBCTL, Skip, check, run, run_tests, wait_for
+from nodes import HBCTL, Skip, check, in_virtual_time, run, run_tests, wait_for
 
 FILE, KEY, OWN = "/etc/hb/hb.conf", "/etc/hb/key", "/etc/hb/own.key"
 NODES = "[Node a]", "Address=10.0.0.1", "[Node b]", "Address=10.0.0.2"
@@ -324,10 +324,11 @@ def test_force_changes_no_group_under_a_lease(a, b):
         says(node, "apply", 0, "~ group g")
 
 
+@in_virtual_time
 def test_the_work_grows_linearly(a, _b):
-    """Virtual time counts instructions. A quadratic part would be 64 times as large."""
-    if not os.environ.get("HB_ICOUNT"):
-        raise Skip("this needs virtual time")
+    """QEMU's virtual time counts instructions. A quadratic part would be 64 times as large."""
+    if not os.environ.get("HB_ICOUNT") or os.environ["HB_VEHICLE"].startswith("uml"):
+        raise Skip("this needs the virtual time of QEMU")
     socket.sethostname("me")
 
     def costs(shape, count, *commands):

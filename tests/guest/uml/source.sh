@@ -5,8 +5,8 @@
 # With `tools`, the folder has only the scripts that lint and tests run (3 MB). Without,
 # the folder has the whole source (1.8 GB) and our patches to User-Mode Linux.
 #
-# `make test` needs the tools for their netlink client, which is too old in Debian 13 itself. If the
-# mirror lacks Linux 7.3 among the backports, they come from the kernel of Debian's testing.
+# The tests in Python need the tools for their netlink client, which is too old in Debian 13 itself.
+# If the mirror lacks Linux 7.3 among the backports, they come from the kernel of Debian's testing.
 
 set -eu
 cd "$(dirname "$0")/../../.."
