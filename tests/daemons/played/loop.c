@@ -24,13 +24,13 @@ struct sd_event_source {
 	void *data;
 };
 
-__u64 played_ns = 1000 * NS_PER_SEC;
+__u64 played_ns = 1000 * NS_PER_SEC, played_wake_ns = NEVER;
 struct daemon played_daemon;
 int played_exit = -1;
 
 static struct sd_event_source *sources;
 static const struct daemon_ops *daemon_ops;
-static __u64 wake_ns = NEVER, rested_ns;
+static __u64 rested_ns;
 static char *messages;
 static size_t messages_len, messages_read;
 
@@ -98,6 +98,11 @@ int sd_event_add_io(sd_event *loop, sd_event_source **source, int fd,
 	});
 }
 
+int sd_event_source_get_io_fd(sd_event_source *source)
+{
+	return source->poll.fd;
+}
+
 int sd_event_source_set_io_events(sd_event_source *source, uint32_t events)
 {
 	source->poll.events = (short)events;
@@ -134,7 +139,7 @@ static void round_run(void)
 {
 	int code;
 
-	wake_ns = NEVER;
+	played_wake_ns = NEVER;
 	played_daemon.now_ns = played_ns;
 	code = daemon_ops->round(&played_daemon);
 	rested_ns = played_ns + daemon_ops->rest_ns;
@@ -144,7 +149,7 @@ static void round_run(void)
 
 bool played_step(__u64 until_ns)
 {
-	__u64 at_ns = wake_ns > rested_ns ? wake_ns : rested_ns;
+	__u64 at_ns = played_wake_ns > rested_ns ? played_wake_ns : rested_ns;
 	struct sd_event_source *source, *first = NULL;
 
 	if (!daemon_ops)
@@ -192,12 +197,14 @@ const struct daemon_ops *played_ops(void)
 
 int daemon_main(const struct daemon_ops *ops, void *data, int argc, char **argv)
 {
-	(void)argc;
+	bool option = argc > 1 && ops->option && !strcmp(argv[1], ops->option);
+
 	played_daemon = (struct daemon){
-		.data = data, .words = argv + 1, .now_ns = played_ns,
+		.data = data, .option = option, .words = argv + 1 + option,
+		.now_ns = played_ns,
 	};
 	daemon_ops = ops;
-	wake_ns = 0;
+	played_wake_ns = 0;
 	return ops->start ? ops->start(&played_daemon) : 0;
 }
 
@@ -216,8 +223,8 @@ void daemon_restart(struct daemon *daemon)
 void daemon_wake_at(struct daemon *daemon, __u64 at_ns)
 {
 	(void)daemon;
-	if (at_ns < wake_ns)
-		wake_ns = at_ns;
+	if (at_ns < played_wake_ns)
+		played_wake_ns = at_ns;
 }
 
 void daemon_wake(struct daemon *daemon)
@@ -233,6 +240,10 @@ void daemon_timer(struct daemon *daemon, sd_event_source **timer, __u64 at_ns,
 	source_add(timer, (struct sd_event_source){
 		.at_ns = at_ns, .on_time = handler, .data = data,
 	});
+}
+
+void daemon_progress(struct daemon *daemon)
+{
 }
 
 int daemon_must(int result)

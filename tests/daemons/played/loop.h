@@ -15,6 +15,8 @@
 
 /* What all clocks show */
 extern __u64 played_ns;
+/* For when the daemon has asked for its next round */
+extern __u64 played_wake_ns;
 extern struct daemon played_daemon;
 /* The daemon's exit code, or -1 while it runs */
 extern int played_exit;
@@ -29,7 +31,7 @@ void played_pass(long ms);
 /* Whether the messages since the last call have this text */
 bool played_said(const char *text);
 
-/* Wait for a condition. Gives the milliseconds, or -1 after @most of them. */
+/* Wait for a condition. Gives the rounded milliseconds, or -1 after @most. */
 #define MS_WITHIN(most, condition) ({					\
 	__u64 from_ns = played_ns;					\
 	bool met;							\
@@ -37,7 +39,7 @@ bool played_said(const char *text);
 	while (!(met = (condition)) &&					\
 	       played_step(from_ns + (most) * NS_PER_MS))		\
 		;							\
-	met ? (long)((played_ns - from_ns) / NS_PER_MS) : -1L;		\
+	met ? (long)((played_ns - from_ns + 500000) / NS_PER_MS) : -1L;	\
 })
 #define MS_UNTIL(condition)	MS_WITHIN(600000, condition)
 
