@@ -80,15 +80,14 @@ void mark_inherited_update(const struct node *node)
 /* When the file of a node was created (CLOCK_MONOTONIC), or 0 without a file */
 static __u64 marked_ns(const struct node *node, enum mark mark)
 {
-	__u64 age, now = hb_clock_ns(CLOCK_MONOTONIC);
 	char path[HB_FMT_SIZE];
 	struct stat st;
 
 	snprintf(path, sizeof(path), "%s/%s", folders[mark], node->name);
 	if (stat(path, &st))
 		return 0;
-	age = hb_clock_ns(CLOCK_REALTIME) - st.st_mtime * NS_PER_SEC;
-	return age < now ? now - age : 1;
+	return mark_time_ns(st.st_mtime, hb_clock_ns(CLOCK_REALTIME),
+			    hb_clock_ns(CLOCK_MONOTONIC));
 }
 
 static void node_load(struct node *node)

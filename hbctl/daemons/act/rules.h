@@ -58,5 +58,7 @@ struct state_rule {
 /* states.c */
 extern const struct state_rule state_rules[NODE_STATES];
 enum node_state state_of_marks(const bool has[MARKS]);
+/* When a mark of this date was made, on the clock of @now. It is never 0. */
+__u64 mark_time_ns(__u64 date_s, __u64 today_ns, __u64 now);
 
 #endif

@@ -8,6 +8,7 @@
  * seen up again, which undoes them. The last three states occur only after a
  * restart of hb-act in the middle of a step.
  */
+#include "base/clock.h"
 #include "daemons/act/rules.h"
 
 #define ON(up, down, away, orphan, other) \
@@ -41,4 +42,11 @@ enum node_state state_of_marks(const bool has[MARKS])
 	if (has[MARK_OUT])
 		return NODE_OUT;
 	return has[MARK_ALIVE] ? NODE_ALIVE : NODE_NEW;
+}
+
+__u64 mark_time_ns(__u64 date_s, __u64 today_ns, __u64 now)
+{
+	__u64 age = today_ns - date_s * NS_PER_SEC;
+
+	return age < now ? now - age : 1;
 }

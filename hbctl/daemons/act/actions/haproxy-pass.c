@@ -26,8 +26,6 @@
 
 /* A server with "track" needs three, and a check that is under way one more. */
 #define STEPS_MAX	5
-/* While an action is in force, there is a list every second. */
-#define RISE_NS		(3 * NS_PER_SEC)
 
 struct pass_cmd {
 	enum cmd cmd;
@@ -145,22 +143,12 @@ static bool is_free(struct pass *pass, const struct haproxy_server *server)
 	       !has_moved(pass, server);
 }
 
-/* A check that has passed before the death proves nothing, and a state file or
- * the end of a maintenance can bring it back. So the last list must have shown
- * the server down. HAProxy counts whole seconds.
- */
 static bool has_risen(struct pass *pass, const struct haproxy_server *server)
 {
 	struct note *note = notes_need(&pass->notes, server->name);
-	__u64 now = hb_clock_ns(CLOCK_MONOTONIC);
 
-	if (server->maint || !(note->flags & NOTE_SEEN))
-		note->down_ns = 0;
-	else if (!server->up)
-		note->down_ns = now;
-	return note->down_ns && now < note->down_ns + RISE_NS &&
-	       server_shows_life(server,
-				 (now - note->down_ns) / NS_PER_SEC + 1);
+	return server_has_risen(server, note->flags, &note->down_ns,
+				hb_clock_ns(CLOCK_MONOTONIC));
 }
 
 static bool is_of_a_dead_node(const struct pass *pass,

@@ -14,7 +14,13 @@
  * The server then gets WANT_FREE and WANT_BACK, and no longer WANT_DOWN.
  * NOTE_FREE keeps it so until hb hears the node again.
  */
+#include "base/clock.h"
 #include "daemons/act/actions/haproxy-rules.h"
+
+/* While an action is in force, there is a list every second. */
+#define RISE_NS		(3 * NS_PER_SEC)
+/* HAProxy does not tell when another server becomes usable. */
+#define SPARED_NS	(500 * NS_PER_MS)
 
 /* After a reload, a server is up, has not passed, and is not sick. An agent
  * sets a server up, and leaves its health as it is.
@@ -26,6 +32,28 @@ bool server_shows_life(const struct haproxy_server *server, __u64 within_s)
 	if (server->check.runs)
 		return server->passed && !server->checks_elsewhere;
 	return server->agent.runs && !server->agent_elsewhere && server->sick;
+}
+
+/* A check that has passed before the death proves nothing, and a state file or
+ * the end of a maintenance can bring it back. So the last list must have shown
+ * the server down. HAProxy counts whole seconds.
+ */
+bool server_has_risen(const struct haproxy_server *server, unsigned int note,
+		      __u64 *down_ns, __u64 now)
+{
+	if (server->maint || !(note & NOTE_SEEN))
+		*down_ns = 0;
+	else if (!server->up)
+		*down_ns = now;
+	return *down_ns && now < *down_ns + RISE_NS &&
+	       server_shows_life(server, (now - *down_ns) / NS_PER_SEC + 1);
+}
+
+__u64 pass_due_ns(__u64 close_ns, bool spares, __u64 now)
+{
+	if (!spares || (close_ns && close_ns < now + SPARED_NS))
+		return close_ns;
+	return now + SPARED_NS;
 }
 
 static unsigned int resume_cmds(const struct haproxy_server *server,

@@ -64,6 +64,15 @@ enum cmd {
  * more than @within_s ago.
  */
 bool server_shows_life(const struct haproxy_server *server, __u64 within_s);
+/* The same since the last list that has shown it down. This keeps the time of
+ * that list in @down_ns.
+ */
+bool server_has_risen(const struct haproxy_server *server, unsigned int note,
+		      __u64 *down_ns, __u64 now);
+/* When HAProxy needs another pass without a new task, or 0. @close_ns: when the
+ * next connections are to end, or 0. @spares: a last server has stayed up.
+ */
+__u64 pass_due_ns(__u64 close_ns, bool spares, __u64 now);
 /* The commands that are missing; none if the server is as it should be */
 unsigned int server_cmds(const struct haproxy_server *server,
 			 unsigned int want, unsigned int note);

@@ -15,8 +15,6 @@
 
 /* A search of all processes takes at most one part in so many of the time. */
 #define SEARCH_SHARE	1000
-/* HAProxy does not tell when another server becomes usable. */
-#define SPARED_NS	(500 * NS_PER_MS)
 
 /**
  * struct request - the last task of a job; it ends with an undo that succeeds
@@ -309,24 +307,17 @@ static int on_again(sd_event_source *source, uint64_t us, void *data)
 	return 0;
 }
 
-/* When HAProxy needs another pass without a new task, or 0 */
-static __u64 pass_due_ns(const struct pass *pass)
-{
-	__u64 close_ns = close_due_ns(&pass->notes);
-	__u64 look_ns = pass->spares ? hb_deadline(SPARED_NS) : 0;
-
-	return !look_ns || (close_ns && close_ns < look_ns) ? close_ns :
-							      look_ns;
-}
-
 /* An action that came during a failure gets a pass of its own. */
 static void requests_end(struct pass *pass, const char *why)
 {
 	struct proxy *proxy = (struct proxy *)pass;
-	__u64 due_ns = why ? 0 : pass_due_ns(pass);
 	bool serves = false, again = false;
 	struct request *request;
+	__u64 due_ns = 0;
 
+	if (!why)
+		due_ns = pass_due_ns(close_due_ns(&pass->notes), pass->spares,
+				     hb_clock_ns(CLOCK_MONOTONIC));
 	for_each_request(request, proxy)
 		serves |= !why &&
 			  servers_visit(pass, &request->task.sel, 0).servers;
