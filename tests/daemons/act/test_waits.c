@@ -111,6 +111,7 @@ void __wrap_hb_list_free(struct hb_list *list) { }
 int hb_groups_read(struct hb_conn *conn, const char *verb, struct hb_groups *groups) { return 0; }
 void hb_groups_free(struct hb_groups *groups) { }
 int hb_services_read(struct hb_conn *conn, const char *verb, struct hb_list *list) { return 0; }
+bool hb_is_monitor(const struct hb_cluster *cluster, const char *name) { return false; }
 bool hb_service_is_down(const struct hb_rec *service) { return false; }
 bool hb_peer_is_excused(const struct hb_rec *peer) { return t.excused; }
 bool hb_peer_in_maintenance(const struct hb_peer *peer) { return false; }
@@ -222,16 +223,32 @@ TEST(a_gateway_that_was_never_heard_gets_five_seconds)
 	CHECK(MS_UNTIL(jobs[0].down) == 1);
 }
 
-TEST(a_node_has_ten_seconds_to_report_a_new_service)
+static void service_add(void)
 {
 	static struct hb_service_section service = { .name = "s" };
 	static struct node on = { "n:s", &act, NULL, &node, &section, .service = &service };
 
-	on.jobs = &(struct job){ actions, &on };
+	jobs[0].node = &on;
+	on.jobs = jobs;
 	on.n_jobs = 1;
 	node.next = &on;
 	act.cluster.n_services = 1;
 	act.cluster.services = &service;
+}
+
+TEST(the_actions_of_a_service_are_kept_as_soon_as_its_node_returns)
+{
+	service_add();
+	start(0, HB_STATE_DOWN);
+	played_pass(100);
+	t.runs[PURPOSE_KEEP] = 0;
+	peer_set(HB_STATE_UP);
+	CHECK(t.runs[PURPOSE_KEEP] == 1);
+}
+
+TEST(a_node_has_ten_seconds_to_report_a_new_service)
+{
+	service_add();
 	start(0, HB_STATE_UP);
 	for (int i = 0; i < 2; i++) {
 		played_pass(i ? 1 : 10000);

@@ -43,7 +43,8 @@
 #define MS_SERVED(condition)	MS_UNTIL((serve(), (condition)))
 
 /* The peers are n0 and so on. The API serves only the requests about one Node,
- * and notes each of them in @trace.
+ * and notes each of them in @trace. @renewal: of its Lease, in seconds of the
+ * clock, which begins at 1000.
  */
 static struct {
 	struct controller *ctrl;
@@ -54,7 +55,7 @@ static struct {
 	char trace[2048];
 	int rounds, requests, renewal, lock;
 	bool waits;
-} t = { .pods = "", .lock = -1 };
+} t = { .pods = "", .renewal = 1, .lock = -1 };
 
 static const struct hb_group_section workers = { .name = "g", .move_pods = "kubelet" };
 
@@ -200,8 +201,8 @@ static void serve(void)
 	char pods[1024], lease[128];
 
 	sprintf(pods, "{'kind':'PodList','metadata':{},'items':[%s]}", t.pods);
-	sprintf(lease, "{'kind':'Lease','metadata':{},'spec':{'renewTime':'1970-01-01T00:00:%02d.000000Z'}}",
-		t.renewal + 1);
+	sprintf(lease, "{'kind':'Lease','metadata':{},'spec':{'renewTime':'1970-01-01T00:%02d:%02d.000000Z'}}",
+		t.renewal / 60, t.renewal % 60);
 	while (path_serve("/api/v1/nodes/%s", "node", NULL) ||
 	       path_serve("/kube-node-lease/leases/%s", "lease", lease) ||
 	       path_serve("/api/v1/pods?fieldSelector=spec.nodeName%%3D%s&limit=250&resourceVersion=0",
@@ -375,6 +376,18 @@ TEST(a_takeover_of_another_member_has_slow_turns_and_a_statefulset_five_seconds)
 	takeover_begin(KUBE_FENCED);
 	CHECK(ms_for("pods lease node P:a D:a") == turn() * 2000);
 	CHECK(MS_SERVED(node_now().out_of_service) == 5000);
+}
+
+/* The kernel has told of the fence long after the last heartbeat here. */
+TEST(a_kubelet_that_has_outlived_its_last_heartbeat_here_leaves_the_takeover_to_others)
+{
+	takeover_begin(KUBE_UNMARKED);
+	t.renewal = 500;
+	die(HB_MEMBER_STATE_TAKEOVER, 999000);
+	CHECK(ms_for("pods lease node") > 0 && ms_for("pods lease node") == 5000);
+	played_ns += 60 * NS_PER_SEC;
+	t.renewal = 1030;
+	CHECK(ms_for("pods lease node write") > 0 && !node_now().lease && !node_now().mark);
 }
 
 TEST(no_pod_fails_later_than_three_seconds_after_the_reading_of_its_node)

@@ -323,6 +323,36 @@ TEST(a_changed_vote_goes_at_once_and_only_to_the_group)
 	claim(a);
 	CHECK(w.groups->b.backs != HB_NOBODY && a->got_ns == t.now);
 	CHECK(servers[1].got_ns == t.now && servers[2].got_ns < t.now);
+	/* The lease is too short to wait for the next heartbeat. */
+	for (int i = 0; i < 4; i++) {
+		pass(60);
+		claim(a);
+		CHECK(a->got_ns == t.now);
+	}
+}
+
+TEST(a_sign_of_life_ends_the_slow_questions)
+{
+	start();
+	pass(20000);
+	NS_UNTIL(a->got_ns == t.now);
+	pass(10);
+	say(a);
+	pass(1);
+	CHECK(NS_UNTIL(a->got_ns == t.now) < 100 * MS);
+}
+
+TEST(the_witness_wakes_for_the_rules_of_its_quorum)
+{
+	web.n_addresses = 0;
+	start();
+	for (int i = 0; i < 1000; i++) {
+		CHECK(t.next <= hb_quorum_step(&w.groups->q, t.now));
+		if (i == 2)
+			beat(a);
+		t.now = t.next;
+		round_take();
+	}
 }
 
 TEST(the_witness_wakes_when_its_first_wait_ends)
@@ -358,6 +388,17 @@ TEST(only_questions_that_go_on_show_that_answers_are_lost)
 		pass(1999);
 	}
 	CHECK(!t.lines && NS_UNTIL(t.lines) == 2 * MS);
+}
+
+TEST(one_packet_with_another_key_is_soon_forgotten)
+{
+	t.awaited = "lacks the key";
+	start();
+	packet_put(a, NULL);
+	t.packet[t.len - 1] ^= 1;
+	round_take();
+	pass(10000);
+	CHECK(a->peer->refused_ns && !t.lines);
 }
 
 TEST(other_settings_get_three_seconds)
