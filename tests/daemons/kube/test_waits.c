@@ -251,7 +251,7 @@ static void start(const char *served)
 		rec_uint(t.peers[i], HB_A_PEER_DETECT_US, 1000000);
 		t.members[i] = rec_named(HB_A_MEMBER_NAME, name);
 		rec_uint(t.members[i], HB_A_MEMBER_STATE,
-			 i % 2 ? HB_MEMBER_STATE_UP : HB_MEMBER_STATE_DISPUTED);
+			 i % 5 ? HB_MEMBER_STATE_UP : HB_MEMBER_STATE_DISPUTED);
 		rec_nest(t.group, HB_A_GROUP_MEMBER, t.members[i]);
 	}
 	CHECK(!daemon_entry(1, (char *[]){ "hb-kube", NULL }));
@@ -270,8 +270,8 @@ static long turn(void)
 {
 	long n = 0;
 
-	for (int i = 1; i < PEERS; i += 2)
-		n += distance(hb_str(t.peers[i], HB_A_PEER_NAME)) < distance("me");
+	for (int i = 1; i < PEERS; i++)
+		n += i % 5 && distance(hb_str(t.peers[i], HB_A_PEER_NAME)) < distance("me");
 	CHECK(n > 0);
 	return n;
 }
@@ -314,7 +314,8 @@ TEST(a_second_writer_looks_in_turn_until_its_patience_ends)
 	start("n0");
 	node_set(node_marking(node_now(), "n1", clock_ms()));
 	die(HB_MEMBER_STATE_CONFIRMED, 1000);
-	CHECK(ms_for("node") > 0 && ms_for("node") == (turn() + 1) * 200);
+	CHECK(ms_for("node") > 0);
+	CHECK(ms_for("node") == (turn() + 1) * 200);
 	CHECK(MS_SERVED(strstr(t.trace, "write")) + (turn() + 1) * 200 >= (4 + turn()) * 1000);
 	CHECK(played_ns < (1000 + 4 + turn()) * NS_PER_SEC + (2 * turn() + 2) * 200 * NS_PER_MS);
 }
@@ -384,7 +385,8 @@ TEST(a_kubelet_that_has_outlived_its_last_heartbeat_here_leaves_the_takeover_to_
 	takeover_begin(KUBE_UNMARKED);
 	t.renewal = 500;
 	die(HB_MEMBER_STATE_TAKEOVER, 999000);
-	CHECK(ms_for("pods lease node") > 0 && ms_for("pods lease node") == 5000);
+	CHECK(ms_for("pods lease node") > 0);
+	CHECK(ms_for("pods lease node") == 5000);
 	played_ns += 60 * NS_PER_SEC;
 	t.renewal = 1030;
 	CHECK(ms_for("pods lease node write") > 0 && !node_now().lease && !node_now().mark);
@@ -455,7 +457,8 @@ TEST(a_worker_writes_its_number_before_it_asks_the_kernel_and_repeats_that)
 	rec_uint(t.group, HB_A_GROUP_LEASE, node_now().lease);
 	MS_WITHIN(300, (serve(), false));
 	CHECK(ms_to_a_round() == 2000 - 300);
-	CHECK(ms_for("node") > 0 && ms_for("node") == 10000);
+	CHECK(ms_for("node") > 0);
+	CHECK(ms_for("node") == 10000);
 	played_ops()->stop(&played_daemon);
 	CHECK(MS_UNTIL(played_exit >= 0) == 10000);
 }
