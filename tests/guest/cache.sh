@@ -10,11 +10,12 @@ PATH=$PATH:/usr/sbin:/sbin
 HB_CACHE=${HB_CACHE:-${XDG_CACHE_HOME:-~/.cache}/hb}
 
 # If ccache is installed, its folder has the names of the compilers. The user's own cache of objects
-# stays as it is. The sloppiness allows the precompiled header of precompile.mk.
+# stays as it is. ccache leaves files with a precompiled header, such as the module's, to gcc. Its
+# option for them would miss the change of a macro.
 for ccache_folder in /usr/lib/ccache{,/bin} /usr/lib64/ccache; do
 	[[ ! -x $ccache_folder/gcc || $PATH == "$ccache_folder":* ]] || PATH=$ccache_folder:$PATH
 done
-export CCACHE_DIR=$HB_CACHE/ccache CCACHE_MAXSIZE=1G CCACHE_SLOPPINESS=pch_defines,time_macros
+export CCACHE_DIR=$HB_CACHE/ccache CCACHE_MAXSIZE=1G CCACHE_SLOPPINESS=
 
 die()
 {
