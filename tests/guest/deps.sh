@@ -155,7 +155,7 @@ removals()
 # gets a session of its own, and this script ends only after it.
 install_missing()
 {
-	local package install=(--no-remove --no-install-recommends install)
+	local package status=0 install=(--no-remove --no-install-recommends install)
 	take_turn
 	mapfile -t wanted < <(missing "${wanted[@]}")
 	[[ ${#wanted[@]} -gt 0 ]] || return 0
@@ -166,13 +166,17 @@ install_missing()
 	check_conflicts
 	apt_get --download-only "${install[@]}" "${wanted[@]}" 9<&-
 	trap 'stopped=1' INT TERM HUP
-	shelter="setsid --wait" apt_get "${install[@]}" "${wanted[@]}" 9<&-
+	# Nobody would see a question about a file that the user has changed.
+	shelter="setsid --wait" apt_get -o Dpkg::Options::=--force-confold "${install[@]}" \
+		"${wanted[@]}" < /dev/null 9<&- || status=$?
 	for package in "${wanted[@]}"; do
-		if [[ ${servers[$package]:-} ]] && command -v systemctl > /dev/null; then
+		if [[ ${servers[$package]:-} && ! $(missing "$package") ]] &&
+			command -v systemctl > /dev/null; then
 			systemctl --quiet --root "${DPKG_ROOT:-/}" disable "${servers[$package]}"
 		fi
 	done
-	[[ ! $stopped ]] || exit 130
+	[[ ! $stopped ]] || status=130
+	return "$status"
 }
 
 patience=${APT_WAIT:-1800}
