@@ -26,7 +26,7 @@ check_processor()
 # check_folder FOLDER REMEDY: Kbuild passes paths to make and to the shell without quotes.
 check_folder()
 {
-	local folder=$1 special='[[:space:]:;#$%&|()<>`"'\''\\]' found
+	local folder=$1 special='[[:space:]:;,#$%&|()<>`"'\''\\]' found
 	if [[ $folder =~ $special ]]; then
 		found="'${BASH_REMATCH[0]}'"
 		[[ $found != "' '" ]] || found="a blank"

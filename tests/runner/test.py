@@ -56,7 +56,7 @@ def project():
                  "tests/guest/cache.sh"):
         write(file, "")
         shutil.copy(TOP / file, file)
-    for file in "tests/guest/deps.sh", "tests/guest/qemu/host.sh":
+    for file in "tests/guest/can-boot.sh", "tests/guest/deps.sh", "tests/guest/qemu/host.sh":
         write(file, "#!/bin/sh\n")
         os.chmod(file, 0o755)
     write("tests/stages.ini", TABLE)
@@ -256,7 +256,7 @@ def test_the_end_names_what_went_untested():
     write("build/one.sh", "printf '1..1\\nok 1 a.py # SKIP no card\\n'; exit")
     *untested, advice, count = end(HB_KERNEL="9.1")
     check(untested, ["Not fully tested by one: first", "  skipped a.py: no card"])
-    check(("set DEBIAN_MIRROR" in advice, count), (True, "1 passed, 0 failed, 1 skipped"))
+    check(("To test everything" in advice, count), (True, "1 passed, 0 failed, 1 skipped"))
     write("tests/harness/skips", "# Other\ntwo b.py\n\n# Buy\n# a card.\none a.py\n")
     check(end()[2], "    Buy a card.")
 
