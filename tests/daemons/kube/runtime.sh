@@ -1,8 +1,9 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# runtime.sh [compiler]: print a folder with Debian's containerd, runc and plugins of CNI. They are
-# only unpacked, so that this machine gets no daemon. Or one with gcc and glibc of Debian 13.
+# runtime.sh [compiler]: print a folder with Debian's containerd, runc, plugins of CNI and static
+# busybox. They are only unpacked, so that this machine gets no daemon.
+# Or one with gcc and glibc of Debian 13.
 
 set -eu
 cd "$(dirname "$0")/../../.."
@@ -20,7 +21,7 @@ if [[ ${1:-} == compiler ]]; then
 	apt_version gcc > /dev/null
 	mapfile -t packages < <(apt_closure gcc)
 else
-	for name in containerd runc containernetworking-plugins; do
+	for name in containerd runc containernetworking-plugins busybox-static; do
 		packages+=("$name=$(apt_version "$name")")
 	done
 fi

@@ -84,7 +84,7 @@ def tar_of(files):
 
 def image():
     """Debian's static busybox, so that no registry is needed"""
-    layer = tar_of({"bin/busybox": pathlib.Path("/bin/busybox").read_bytes(),
+    layer = tar_of({"bin/busybox": pathlib.Path(RUNTIME, "bin/busybox").read_bytes(),
                     **{f"bin/{name}": "busybox" for name in ("sh", "sleep", "nc")}})
     config = {"architecture": "amd64", "os": "linux",
               "config": {"Cmd": ["/bin/sleep", "1000000"], "Env": ["PATH=/bin"]},
