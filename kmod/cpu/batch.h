@@ -7,16 +7,7 @@
 #include <linux/math64.h>
 
 #include "cpu/timer.h"
-
-/**
- * struct hb_window - times in ns, any of which will do
- * @from: the first
- * @until: the last, no earlier than @from
- */
-struct hb_window {
-	u64 from;
-	u64 until;
-};
+#include "rules/pace.h"
 
 /**
  * hb_window_draw() - a random time within a window

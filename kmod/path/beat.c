@@ -9,10 +9,6 @@
 #include "path/beat.h"
 #include "path/detect.h"
 
-/* A peer may ask this often per interval, on average, and so often at once, and
- * be answered.
- */
-#define HB_ANSWERS_PER_INTERVAL	8
 /* With a short round trip, the peer has acknowledged all but the last packet.
  */
 #define HB_UNHEARD		2
@@ -193,13 +189,6 @@ void hb_beat_goodbye(struct hb_path *path, struct hb_effects *fx, u8 reason,
 
 bool hb_beat_may_answer(struct hb_path *path, u64 now)
 {
-	u64 price = div_u64(path->tx_interval_ns, HB_ANSWERS_PER_INTERVAL);
-	u64 full = now + path->tx_interval_ns;
-
-	/* The interval may have been longer when the last one was paid. */
-	path->answer_ns = clamp(path->answer_ns, now, full);
-	if (path->answer_ns + price > full)
-		return false;
-	path->answer_ns += price;
-	return true;
+	return hb_pace_pay_answer(&path->answer_ns, path->tx_interval_ns, 0,
+				  now);
 }

@@ -4,10 +4,8 @@
 #define _HB_BEAT_H
 
 #include "path/protocol.h"
+#include "rules/pace.h"
 #include "wire/services.h"
-
-/* How often a goodbye is sent */
-#define HB_GOODBYES	3
 
 /**
  * struct hb_letter - news about the services of this node, for a packet

@@ -9,9 +9,6 @@
 #include "path/beat.h"
 #include "path/pace.h"
 
-/* So many changed ballots can leave at once. A move needs about four. */
-#define HB_PACE_BALLOTS_BURST	32
-
 /* Another CPU sends a heartbeat that is late by a quarter of the interval. Then
  * all heartbeats of a detection time still arrive within it.
  */
@@ -72,15 +69,12 @@ void hb_pace_hasten(struct hb_path *path, u64 now)
 		hb_pace_soon(path, now);
 }
 
-/* If a round trip is just below the lease, each ballot changes the next one. */
 void hb_pace_tell_ballot(struct hb_path *path, u64 now)
 {
-	u64 full = now + HB_PACE_BALLOTS_BURST * path->tx_interval_ns;
 	u64 due = hb_timer_deadline(&path->tx_timer);
 
-	/* The interval may have been longer when the last one was paid. */
-	path->ballots_ns = clamp(path->ballots_ns, now, full);
-	if (path->ballots_ns + path->tx_interval_ns > full)
+	if (!hb_pace_affords_ballot(&path->ballots_ns, path->tx_interval_ns,
+				    now))
 		return;
 	hb_pace_hasten(path, now);
 	if (hb_timer_deadline(&path->tx_timer) < due)
@@ -124,19 +118,10 @@ void hb_pace_wake(struct hb_path *path, u64 now)
 		hb_timer_arm(&path->tx_timer, now);
 }
 
-/* Heartbeats are never late, so a detection time contains all of them. They
- * leave 4 to 8 % early. If only the last heartbeat of a detection time arrives,
- * this is how late it may be: 18 % of an interval with a multiplier of 3. The
- * random part keeps nodes out of step. If one side has a multiplier of 1, they
- * leave 10 to 25 % early. RFC 5880, section 6.8.7, allows up to 25 % for all.
- */
 static struct hb_window hb_pace_jitter(const struct hb_path *path)
 {
-	u64 percent = div_u64(path->tx_interval_ns, 100);
-
-	if (path->remote.multiplier == 1 || path->policy->multiplier == 1)
-		return (struct hb_window) { 75 * percent, 90 * percent };
-	return (struct hb_window) { 92 * percent, 96 * percent };
+	return hb_pace_gap(path->tx_interval_ns, path->policy->multiplier,
+			   path->remote.multiplier);
 }
 
 /* Each gap is twice the one before, until the interval in force is reached. */

@@ -4,11 +4,7 @@
 #define _HB_PACE_H
 
 #include "path/protocol.h"
-
-/* How often to ask a peer that does not answer, as in RFC 5880, 6.8.3 */
-#define HB_PACE_SLOW_NS		NSEC_PER_SEC
-/* A path without a session asks at full rate for so long. */
-#define HB_PACE_EAGER_NS	(10ULL * NSEC_PER_SEC)
+#include "rules/pace.h"
 
 /**
  * hb_pace_begin() - begin to send heartbeats, the first one at once

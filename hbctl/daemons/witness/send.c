@@ -1,27 +1,18 @@
 // SPDX-License-Identifier: GPL-2.0
 /* What the witness says to a peer, when, and where to. It keeps the pace of the
- * module, see kmod/path/pace.c.
+ * module, with the numbers and the budgets of rules/pace.h.
  */
 #include <errno.h>
 
+#include "rules/pace.h"
+#include "rules/silence.h"
 #include "witness.h"
 
-/* Questions leave at full rate for so long, and then once a second. */
-#define EAGER_NS		(10ULL * NSEC_PER_SEC)
-#define SLOW_NS			(1ULL * NSEC_PER_SEC)
-/* A replayed question gets an answer at any address, hence a limit. */
-#define ANSWERS_PER_INTERVAL	8
 /* Packets to a dead neighbour wait for seconds in the one send buffer. So that
  * heartbeats always find room, the others leave only below so many percent.
  */
 #define QUESTIONS_BACKLOG	25
 #define ANSWERS_BACKLOG		50
-/* So many changed ballots can leave at once. A move needs about four. */
-#define BALLOTS_BURST		32
-/* Stalls come in bursts, so heartbeats tell a stall for so long. */
-#define STALL_TOLD_NS		(2ULL * NSEC_PER_SEC)
-/* Nothing acknowledges a goodbye. */
-#define GOODBYES		3
 
 static u32 interval_us(const struct peer *p)
 {
@@ -130,20 +121,20 @@ static int questions_send(struct witness *w, struct peer *p)
 static bool asks_slowly(const struct peer *p, u64 now)
 {
 	return !hb_session_live(&p->session) &&
-	       now - p->asking_ns >= EAGER_NS && interval_ns(p) < SLOW_NS;
+	       now - p->asking_ns >= HB_PACE_EAGER_NS &&
+	       interval_ns(p) < HB_PACE_SLOW_NS;
 }
 
-/* Heartbeats leave a little early, so a detection time contains all of them. */
 static u64 gap_ns(const struct peer *p, u64 now)
 {
 	u32 dice = jhash_2words(p->session.mine, p->seq, 0);
-	u64 percent = interval_ns(p) / 100;
+	struct hb_window gap;
 
 	if (asks_slowly(p, now))
-		return SLOW_NS;
-	if (p->config->multiplier == 1 || p->last.multiplier == 1)
-		return 75 * percent + dice % (15 * percent);
-	return 92 * percent + dice % (4 * percent);
+		return HB_PACE_SLOW_NS;
+	gap = hb_pace_gap(interval_ns(p), p->config->multiplier,
+			  p->last.multiplier);
+	return gap.from + dice % (gap.until - gap.from);
 }
 
 static void stall_note(struct witness *w, u64 late, u64 now)
@@ -153,7 +144,7 @@ static void stall_note(struct witness *w, u64 late, u64 now)
 	if (now < w->stalled_until_ns)
 		late_us = max(late_us, w->stalled_us);
 	w->stalled_us = late_us;
-	w->stalled_until_ns = now + STALL_TOLD_NS;
+	w->stalled_until_ns = now + HB_SILENCE_TOLD_NS;
 }
 
 /* The next heartbeat counts from when this one was due, so lateness does not
@@ -175,27 +166,15 @@ void peer_send_due(struct witness *w, struct peer *p)
 	p->due_ns = now + gap - (late < gap ? late : 0);
 }
 
-/* Take @price from an account that fills with time, up to @most. */
-static bool pay(u64 *paid_ns, u64 price, u64 most, u64 now)
-{
-	*paid_ns = max(*paid_ns, now);
-	if (*paid_ns + price > now + most)
-		return false;
-	*paid_ns += price;
-	return true;
-}
-
 /* A peer behind NAT depends on answers, so replays get only a part of them. */
 bool peer_answer(struct witness *w, struct peer *p, u64 asker, bool is_new,
 		 const struct route *to)
 {
-	u64 price = interval_ns(p) / ANSWERS_PER_INTERVAL;
+	u64 reserve = is_new ? 0 : interval_ns(p) / 2;
 	struct hb_pdu pdu;
 
-	/* The interval may have been longer when the last one was paid. */
-	p->answers_ns = min(p->answers_ns, w->now + interval_ns(p));
-	if (!pay(&p->answers_ns, price, interval_ns(p) / (is_new ? 1 : 2),
-		 w->now) || system_backlog() >= ANSWERS_BACKLOG)
+	if (!hb_pace_pay_answer(&p->answers_ns, interval_ns(p), reserve,
+				w->now) || system_backlog() >= ANSWERS_BACKLOG)
 		return false;
 	pdu = header_make(w, p, HB_WIRE_BEAT);
 	/* What was heard in another session acknowledges nothing. */
@@ -218,7 +197,7 @@ void peer_say_goodbye(struct witness *w, struct peer *p)
 		return;
 	pdu = header_make(w, p, HB_WIRE_GOODBYE);
 	pdu.reason = HB_REASON_LEAVE;
-	for (int i = 0; i < GOODBYES; i++)
+	for (int i = 0; i < HB_GOODBYES; i++)
 		packet_send(w, p, pdu, &p->route);
 }
 
@@ -235,13 +214,13 @@ void peer_wake(struct peer *p, u64 now)
 		p->due_ns = now;
 }
 
-/* If a round trip is just below the lease, each ballot changes the next one. */
 void peer_hasten_ballot(struct peer *p, u64 now)
 {
-	if (hb_session_live(&p->session) && p->due_ns > now &&
-	    pay(&p->ballots_ns, interval_ns(p), BALLOTS_BURST * interval_ns(p),
-		now))
-		p->due_ns = now;
+	if (!hb_session_live(&p->session) || p->due_ns <= now ||
+	    !hb_pace_affords_ballot(&p->ballots_ns, interval_ns(p), now))
+		return;
+	p->ballots_ns += interval_ns(p);
+	p->due_ns = now;
 }
 
 void peer_hasten_backing(struct peer *p, u64 now)
