@@ -18,9 +18,10 @@ static u64 hb_verdict_deadline(const struct hb_path *path)
 }
 
 /* The last stall above @guard of the CPU that hears the path, or of this CPU */
-static bool hb_verdict_stalled_for(const struct hb_path *path, u64 since,
-				   u64 guard, struct hb_stall *stall)
+static bool hb_verdict_stalled_for(const void *of_path, u64 since, u64 guard,
+				   struct hb_stall *stall)
 {
+	const struct hb_path *path = of_path;
 	int self = smp_processor_id();
 	struct hb_stall other;
 
@@ -47,22 +48,6 @@ static bool hb_verdict_new_stall(const struct hb_path *path,
 	return hb_verdict_stalled(path, since, stall);
 }
 
-/* Once the @last stall is counted, no earlier one is news. So the longest of
- * those has to count first.
- */
-static void hb_verdict_count_longest(struct hb_path *path,
-				     const struct hb_silence_terms *terms,
-				     const struct hb_stall *last)
-{
-	u64 since = hb_silence_since_ns(&path->silence, path->rx_ns);
-	struct hb_stall longest = *last, longer;
-
-	while (hb_verdict_stalled_for(path, since, longest.len_ns, &longer))
-		longest = longer;
-	if (longest.end_ns < last->end_ns)
-		hb_silence_count(&path->silence, terms, &longest);
-}
-
 /* A CPU knows only its last stall, so a silent path counts each one in time. */
 static noinline void hb_verdict_count_stall(struct hb_path *path)
 {
@@ -72,7 +57,8 @@ static noinline void hb_verdict_count_stall(struct hb_path *path)
 	if (!hb_verdict_new_stall(path, &stall))
 		return;
 	terms = hb_detect_terms(path);
-	hb_verdict_count_longest(path, &terms, &stall);
+	hb_silence_count_longest(&path->silence, &terms, &stall,
+				 hb_verdict_stalled_for, path);
 	hb_silence_count(&path->silence, &terms, &stall);
 }
 
@@ -129,8 +115,8 @@ static bool hb_verdict_excused(struct hb_path *path, u64 now,
 	    path->silence.listening_ns <= path->rx_ns)
 		return false;
 	terms = hb_detect_terms(path);
-	if (stall.end_ns)
-		hb_verdict_count_longest(path, &terms, &stall);
+	hb_silence_count_longest(&path->silence, &terms, &stall,
+				 hb_verdict_stalled_for, path);
 	if (!hb_silence_excuse(&path->silence, &terms, &stall, now))
 		return false;
 	path->postponed_ns += path->silence.observed_ns - observed;

@@ -200,6 +200,40 @@ void hb_silence_count(struct hb_silence *s,
 		      const struct hb_silence_terms *terms,
 		      const struct hb_stall *stall);
 
+/* Finds the last own stall that has ended after @since and is longer than
+ * @guard. Returns false if there is none.
+ */
+typedef bool hb_stall_find_fn(const void *stalls, u64 since, u64 guard,
+			      struct hb_stall *stall);
+
+/**
+ * hb_silence_count_longest() - count the longest stall before the last one
+ * @s: the silence
+ * @terms: its terms
+ * @last: the last own stall that is news, or all 0; the caller counts it next
+ * @find: searches @stalls
+ * @stalls: what this node knows of its stalls
+ *
+ * Once the last stall is counted, no earlier one is news. So the longest of
+ * those has to count first.
+ */
+static inline void hb_silence_count_longest(struct hb_silence *s,
+					    const struct hb_silence_terms *terms,
+					    const struct hb_stall *last,
+					    hb_stall_find_fn *find,
+					    const void *stalls)
+{
+	u64 since = hb_silence_since_ns(s, terms->heard_ns);
+	struct hb_stall longest = *last, longer;
+
+	if (!last->end_ns)
+		return;
+	while (find(stalls, since, longest.len_ns, &longer))
+		longest = longer;
+	if (longest.end_ns < last->end_ns)
+		hb_silence_count(s, terms, &longest);
+}
+
 /**
  * hb_silence_excuse() - the deadline has passed; do own stalls put it off?
  * @s: the silence

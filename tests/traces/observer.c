@@ -11,6 +11,29 @@ static bool is_hb(const struct observer *o)
 	return o->rule < RULE_PLAIN;
 }
 
+/* What the node knows of its stalls at a time */
+struct known {
+	const struct trace *trace;
+	u64 now;
+};
+
+static bool find_stall(const void *stalls, u64 since, u64 guard,
+		       struct hb_stall *stall)
+{
+	const struct known *known = stalls;
+
+	*stall = trace_stall_above(known->trace, since, known->now, guard);
+	return stall->end_ns;
+}
+
+static void count_longest(const struct observer *o, struct hb_silence *s,
+			  const struct hb_stall *last, u64 now)
+{
+	const struct known known = { o->trace, now };
+
+	hb_silence_count_longest(s, &o->terms, last, find_stall, &known);
+}
+
 /* Each own heartbeat of a path that has missed one counts the last stall. */
 static void count_stalls(const struct observer *o, struct hb_silence *s,
 			 u64 until)
@@ -23,6 +46,7 @@ static void count_stalls(const struct observer *o, struct hb_silence *s,
 	     i < t->n_ticks && t->ticks[i] <= until; i++) {
 		since = hb_silence_since_ns(s, o->terms.heard_ns);
 		stall = trace_stall(t, since, t->ticks[i]);
+		count_longest(o, s, &stall, t->ticks[i]);
 		hb_silence_count(s, &o->terms, &stall);
 	}
 }
@@ -46,6 +70,7 @@ u64 observer_verdict(const struct observer *o)
 		if (now - due > t->interval_ns / 2 &&
 		    max(stall.end_ns, since) < now)
 			stall = (struct hb_stall) { now, now - due };
+		count_longest(o, &s, &stall, now);
 	} while (hb_silence_excuse(&s, &o->terms, &stall, now));
 	return now;
 }

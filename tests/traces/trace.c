@@ -88,7 +88,26 @@ struct hb_stall trace_stall(const struct trace *t, u64 since, u64 now)
 	return (struct hb_stall) {};
 }
 
-/* Heartbeats leave 4 to 8 % early, see kmod/path/pace.c. */
+/* kmod/cpu/stall.c keeps only the last stall for each power of two. */
+struct hb_stall trace_stall_above(const struct trace *t, u64 since, u64 now,
+				  u64 guard)
+{
+	const struct hb_stall *stall;
+	u64 seen = 0, class;
+
+	for (size_t i = stalls_after(&t->noted, now); i; i--) {
+		stall = &t->noted.v[i - 1];
+		if (stall->end_ns <= since)
+			break;
+		class = BIT_ULL(fls64(stall->len_ns));
+		if (stall->len_ns > guard && !(seen & class))
+			return *stall;
+		seen |= class;
+	}
+	return (struct hb_stall) {};
+}
+
+/* Heartbeats leave 4 to 8 % early, see kmod/rules/pace.h. */
 static u64 usual_gap_ns(const struct trace *t)
 {
 	return t->interval_ns * 94 / 100;

@@ -44,6 +44,9 @@ void trace_lose(struct trace *t);
 u64 trace_runs(const struct trace *t, u64 due);
 /* The last stall that hb knows of at @now, if it has ended after @since */
 struct hb_stall trace_stall(const struct trace *t, u64 since, u64 now);
+/* The same among the stalls that are longer than @guard */
+struct hb_stall trace_stall_above(const struct trace *t, u64 since, u64 now,
+				  u64 guard);
 /* The index of the first of @ticks after a time */
 size_t trace_tick_after(const struct trace *t, u64 time);
 

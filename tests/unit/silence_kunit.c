@@ -140,6 +140,38 @@ static void hb_silence_counts_a_stall_around_another(struct kunit *test)
 	EXPECT_NS(hb_watch_verdict(w, 0, 0, 0, 0), DETECT + 80 * MS);
 }
 
+/* @stalls are in the order of their ends, and one with all 0 follows them. */
+static bool hb_watch_find(const void *stalls, u64 since, u64 guard,
+			  struct hb_stall *stall)
+{
+	const struct hb_stall *each;
+
+	*stall = (struct hb_stall) {};
+	for (each = stalls; each->end_ns; each++) {
+		if (each->end_ns > since && each->len_ns > guard)
+			*stall = *each;
+	}
+	return stall->end_ns;
+}
+
+static void hb_silence_counts_the_longest_and_the_last(struct kunit *test)
+{
+	struct hb_watch w = hb_watch_harmless();
+	u64 heard = w.terms.heard_ns;
+	const struct hb_stall stalls[] = {
+		{ heard, 90 * MS },
+		{ heard + 45 * MS, 40 * MS },
+		{ heard + 70 * MS, 20 * MS },
+		{ heard + 90 * MS, 8 * MS },
+		{},
+	};
+
+	hb_silence_count_longest(&w.s, &w.terms, &stalls[3], hb_watch_find,
+				 stalls);
+	hb_silence_count(&w.s, &w.terms, &stalls[3]);
+	EXPECT_NS(hb_watch_verdict(w, 0, 0, 0, 0), DETECT + 48 * MS);
+}
+
 static void hb_silence_keeps_a_stall_if_the_rule_changes(struct kunit *test)
 {
 	struct hb_watch w = hb_watch_harmless();
@@ -340,6 +372,7 @@ static struct kunit_case hb_silence_cases[] = {
 	KUNIT_CASE(hb_silence_short_stall_adds_its_length),
 	KUNIT_CASE(hb_silence_listens_after_a_stall),
 	KUNIT_CASE(hb_silence_counts_a_stall_around_another),
+	KUNIT_CASE(hb_silence_counts_the_longest_and_the_last),
 	KUNIT_CASE(hb_silence_keeps_a_stall_if_the_rule_changes),
 	KUNIT_CASE(hb_silence_ignores_a_stall_that_was_over),
 	KUNIT_CASE(hb_silence_takes_the_longer_wait),
