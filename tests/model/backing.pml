@@ -5,7 +5,8 @@
  * An attacker makes every choice: who claims, who releases, whom a member backs, and
  * who restarts. A ballot arrives at once, never, or at any later time and any number
  * of times. One is late at a time. No step has to come in time, so each node may pause
- * while its clock runs. Time and drift are as in lease.pml.
+ * while its clock runs. A release can also come in a question. release.pml checks that
+ * the stamps tell which releases are old. Time and drift are as in lease.pml.
  *
  * MUTANT_...: bugs, and a machine that the rules can't bear. The checks find each.
  */
@@ -123,6 +124,14 @@ inline hear(x, from, what, time)
 	node[x].promised[from] = (what == RELEASE -> 0 : node[x].promised[from])
 }
 
+/* A question is no sign of life, so the silence goes on. */
+inline hear_question(x, from)
+{
+	printf("%d hears the release of %d in a question\n", x, from);
+	node[x].heard[from] = 0;
+	node[x].promised[from] = 0
+}
+
 inline hear_now(x, from)
 {
 	if
@@ -200,6 +209,7 @@ inline check()
 
 #define exchange(c) \
 	:: d_step { _pid != c -> hear_now(_pid, c); check() } \
+	:: d_step { _pid != c && !claims[c] -> hear_question(_pid, c); check() } \
 	:: d_step { LATE && _pid != c && claims[c] -> delay(CLAIM, c, _pid, LEASE) } \
 	:: d_step { LATE && _pid != c && !claims[c] -> delay(RELEASE, c, _pid, 0) } \
 	:: d_step { \
@@ -234,6 +244,11 @@ active [NODES] proctype nodes()
 			late.backer == _pid &&
 			(late.kind == CLAIM || (late.kind == RELEASE && counts)) ->
 			hear(_pid, late.candidate, late.kind, late.left);
+			check()
+		}
+	:: d_step {
+			late.backer == _pid && late.kind == RELEASE && counts ->
+			hear_question(_pid, late.candidate);
 			check()
 		}
 	:: d_step { _pid < 2 -> printf("%d claims\n", _pid); claims[_pid] = 1 }
