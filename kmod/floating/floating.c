@@ -501,6 +501,40 @@ bool hb_floating_has(struct hb_net *hn, const struct in6_addr *addr)
 	return has;
 }
 
+/* Returns the number of the sender, or HB_NOBODY if it has sent no ballot. */
+static __always_inline u8 hb_floating_read(const struct hb_floating *f,
+					   const struct hb_pdu *pdu,
+					   struct hb_ballot *ballot)
+{
+	u8 i = hb_backing_find(&f->b, pdu->src);
+
+	if (i == HB_NOBODY || i == f->b.terms.self ||
+	    !hb_ballot_find(f->member[i].key, pdu->ballots, pdu->ballots_len,
+			    ballot))
+		return HB_NOBODY;
+	ballot->readiness = hb_readiness_find(f->member[i].key, pdu->readiness,
+					      pdu->readiness_len);
+	return i;
+}
+
+void hb_floating_hear_question(struct hb_net *hn, const struct hb_pdu *pdu)
+{
+	struct hb_ballot ballot;
+	struct hb_floating *f;
+	u8 i;
+
+	list_for_each_entry_rcu(f, &hn->floating, list) {
+		i = hb_floating_read(f, pdu, &ballot);
+		if (i == HB_NOBODY)
+			continue;
+		spin_lock(&f->lock);
+		if (hb_backing_hear_question(&f->b, i, &ballot,
+					     ktime_get_raw_ns()))
+			hb_floating_step_locked(f);
+		spin_unlock(&f->lock);
+	}
+}
+
 bool hb_floating_hear(struct hb_net *hn, const struct hb_pdu *pdu)
 {
 	struct hb_ballot ballot;
@@ -510,14 +544,9 @@ bool hb_floating_hear(struct hb_net *hn, const struct hb_pdu *pdu)
 	u8 i;
 
 	list_for_each_entry_rcu(f, &hn->floating, list) {
-		i = hb_backing_find(&f->b, pdu->src);
-		if (i == HB_NOBODY || i == f->b.terms.self ||
-		    !hb_ballot_find(f->member[i].key, pdu->ballots,
-				    pdu->ballots_len, &ballot))
+		i = hb_floating_read(f, pdu, &ballot);
+		if (i == HB_NOBODY)
 			continue;
-		ballot.readiness = hb_readiness_find(f->member[i].key,
-						     pdu->readiness,
-						     pdu->readiness_len);
 		spin_lock(&f->lock);
 		now = ktime_get_raw_ns();
 		hb_backing_hear(&f->b, i, &ballot, now);

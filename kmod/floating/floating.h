@@ -231,6 +231,15 @@ bool hb_floating_has(struct hb_net *hn, const struct in6_addr *addr);
 bool hb_floating_hear(struct hb_net *hn, const struct hb_pdu *pdu);
 
 /**
+ * hb_floating_hear_question() - take the releases in a question
+ * @hn: the namespace
+ * @pdu: an authentic question, which may be a replay
+ *
+ * Context: softirq, under RCU and the peer's lock.
+ */
+void hb_floating_hear_question(struct hb_net *hn, const struct hb_pdu *pdu);
+
+/**
  * hb_floating_tell() - add the ballots of all groups with the receiver
  * @hn: the namespace
  * @pdu: a packet that leaves now

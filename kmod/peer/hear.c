@@ -277,6 +277,7 @@ static void hb_hear_note_ask(struct hb_path *path, struct hb_effects *fx,
 	    pdu->seq <= max(path->rx_seq, path->ask_seq))
 		return;
 	path->ask_seq = pdu->seq;
+	hb_floating_hear_question(path->hn, pdu);
 	path->remote.defect = pdu->flags & HB_WIRE_F_DEFECT;
 	if (!path->asks)
 		path->asked_ns = now;

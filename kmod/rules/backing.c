@@ -18,7 +18,8 @@
  *     gets W's backing, and holds.
  *
  * In a planned move, A closes its gate and stops claiming. That frees B and W
- * from their promises, so step 5 follows at once.
+ * from their promises, so step 5 follows at once. It is the same if A hears
+ * nobody in step 4, but is still heard.
  */
 #include <linux/bitops.h>
 #include <linux/errno.h>
@@ -325,6 +326,27 @@ void hb_backing_hear(struct hb_backing *b, u8 member,
 	it->shared = hb_backing_shared(b, ballot);
 	it->heard_ns = now;
 	hb_backing_take_support(b, member, sent);
+}
+
+/* Anybody can replay a question, so only its stamp shows that it is new. It
+ * must not end the silence, and so cannot bring a claim, because the promise
+ * for a claim counts from its arrival.
+ */
+bool hb_backing_hear_question(struct hb_backing *b, u8 member,
+			      const struct hb_ballot *ballot, u64 now)
+{
+	struct hb_backer *it = &b->member[member];
+	u64 later = ballot->stamp - it->says.stamp;
+	u64 heard = it->heard_ns;
+
+	if (b->terms.alone || ballot->claims ||
+	    now >= hb_backing_silent_ns(b, member))
+		return false;
+	if (!later || later >= HB_QUORUM_REORDER_NS)
+		return false;
+	hb_backing_hear(b, member, ballot, now);
+	it->heard_ns = heard;
+	return true;
 }
 
 /* The lease */

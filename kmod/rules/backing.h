@@ -98,7 +98,7 @@ enum hb_support {
  * @says: its last ballot; for this node, its settings and decisions
  * @shared: members of this node that it has too, or 0 if the lists differ by
  *	more than one member
- * @heard_ns: when @says arrived, or 0
+ * @heard_ns: when a session last brought a ballot, or 0
  * @listed_ns: time since which it has had its list of members
  * @candidate_ns: time since which it has been a candidate with its rank
  * @reaches_ns: time since which it has reached a third member
@@ -299,6 +299,21 @@ void hb_backing_tell(struct hb_backing *b, u8 member, u64 now,
  */
 void hb_backing_hear(struct hb_backing *b, u8 member,
 		     const struct hb_ballot *ballot, u64 now);
+
+/**
+ * hb_backing_hear_question() - take a ballot that has come outside a session
+ * @b: the group; hb_backing_step() must follow if the ballot counts
+ * @member: the sender
+ * @ballot: its ballot
+ * @now: the time
+ *
+ * A holder that hears nobody ends its sessions, and can then tell of its
+ * release only in its questions.
+ *
+ * Return: true if the ballot counts.
+ */
+bool hb_backing_hear_question(struct hb_backing *b, u8 member,
+			      const struct hb_ballot *ballot, u64 now);
 
 /**
  * hb_backing_time() - take the timing of the path on which a ballot has come

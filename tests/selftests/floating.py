@@ -64,6 +64,20 @@ def test_partial_faults(net):
     net.stays_on(n2)
 
 
+def test_a_deaf_holder(net):
+    """Its next question tells of its release, also after the others have ended their sessions."""
+    for lease in "250ms", "1s":
+        n1, n2, n3 = net.start(LeaseTime=lease)
+        with net.deaf(n1, n2, n3):
+            check_within("the move", net.settles_on(n2), 50 + RELEASE_MS)
+            check("events", holders_told(n3)[-2:],
+                  [("no-holder", "n1", "no-quorum"), ("holder", "n2", None)])
+            wait_for("its silence", lambda: candidacies(n3)["n1"] == "unheard")
+        net.stays_on(n2)
+        net.asker.communicate()
+        net.asker = None
+
+
 def test_no_quorum_no_address(net):
     n1, n2, n3 = net.start()
     with net.unplugged(n2, n3):

@@ -4,12 +4,15 @@
 #include <linux/string.h>
 
 #include "floats.h"
+#include "rules/choice.h"
+#include "rules/quorum.h"
 
 static void hb_backing_survives_attacks(struct kunit *test)
 {
 	fl.test = test;
 	fl.tenures = 0;
 	fl.steps = 0;
+	fl.questions = 0;
 	for (fl.seed = 0; fl.seed < HB_SEEDS; fl.seed++) {
 		hb_float_begin(BIT(3 + fl.seed % 3) - 1);
 		hb_float_pass(STORM, true);
@@ -18,6 +21,7 @@ static void hb_backing_survives_attacks(struct kunit *test)
 		   fl.seed, fl.tenures, fl.steps);
 	KUNIT_EXPECT_GT(test, fl.tenures, 10U * HB_SEEDS);
 	KUNIT_EXPECT_GT(test, fl.steps, 2U * HB_SEEDS);
+	KUNIT_EXPECT_GT(test, fl.questions, 10U * HB_SEEDS);
 }
 
 static void hb_backing_recovers(struct kunit *test)
@@ -163,6 +167,64 @@ static void hb_backing_ignores_old_releases(struct kunit *test)
 	KUNIT_EXPECT_GT(test, backer->member[0].promised_ns, backer->clock);
 }
 
+/* Node 0 hears nobody, and ends its sessions just before its lease runs out. */
+static void hb_backing_frees_a_deaf_holder(struct kunit *test)
+{
+	struct hb_float_node *node = &fl.node[0];
+
+	fl.test = test;
+	for (fl.seed = 0; fl.seed < HB_SEEDS / 4; fl.seed++) {
+		hb_float_begin(0x07);
+		hb_float_move(0);
+		fl.node[1].cut = BIT(0);
+		fl.node[2].cut = BIT(0);
+		while (node->clock + 3 * TICK < node->b.lease_ns)
+			hb_float_pass(TICK, false);
+		node->asks = U8_MAX;
+		hb_float_expect(INTERVAL + 6 * TICK, "the others wait");
+		HB_FLOAT_CHECK(fl.holder != 0, "a deaf node holds");
+	}
+}
+
+/* Node 2 backs node 0, and gets a question of it with a changed ballot. */
+static bool hb_backing_takes_question(bool claims, u64 later, u64 now)
+{
+	struct hb_float_node *backer = &fl.node[2];
+	struct hb_ballot ballot = backer->member[0].says;
+
+	ballot.claims = claims;
+	ballot.stamp += later;
+	return hb_backing_hear_question(&backer->b, 0, &ballot, now);
+}
+
+static void hb_backing_takes_only_a_new_release(struct kunit *test)
+{
+	const u64 far = HB_QUORUM_REORDER_NS;
+	struct hb_backing *b = &fl.node[2].b;
+	u64 now, silent;
+
+	fl.test = test;
+	hb_float_begin(0x07);
+	hb_float_move(0);
+	now = fl.node[2].clock;
+	silent = hb_backing_silent_ns(b, 0);
+	KUNIT_EXPECT_FALSE(test, hb_backing_takes_question(true, 1, now));
+	KUNIT_EXPECT_FALSE(test, hb_backing_takes_question(false, 0, now));
+	KUNIT_EXPECT_FALSE(test, hb_backing_takes_question(false, -1, now));
+	KUNIT_EXPECT_FALSE(test, hb_backing_takes_question(false, far, now));
+	KUNIT_EXPECT_FALSE(test, hb_backing_takes_question(false, 1, silent));
+	b->terms.alone = true;
+	KUNIT_EXPECT_FALSE(test, hb_backing_takes_question(false, 1, now));
+	b->terms.alone = false;
+	KUNIT_EXPECT_GT(test, b->member[0].promised_ns, now);
+
+	KUNIT_EXPECT_TRUE(test, hb_backing_takes_question(false, 1, now));
+	KUNIT_EXPECT_LE(test, b->member[0].promised_ns, now);
+	KUNIT_EXPECT_TRUE(test,
+			  hb_backing_takes_question(false, far - 1, silent - 1));
+	KUNIT_EXPECT_EQ(test, hb_backing_silent_ns(b, 0), silent);
+}
+
 /* A backing is under way while node 0 releases, and claims again. */
 static void hb_backing_ignores_old_backings(struct kunit *test)
 {
@@ -230,6 +292,8 @@ static struct kunit_case hb_backing_cases[] = {
 	KUNIT_CASE(hb_backing_outvotes_a_stale_list),
 	KUNIT_CASE(hb_backing_waits_after_a_start),
 	KUNIT_CASE(hb_backing_ignores_old_releases),
+	KUNIT_CASE(hb_backing_frees_a_deaf_holder),
+	KUNIT_CASE(hb_backing_takes_only_a_new_release),
 	KUNIT_CASE(hb_backing_ignores_old_backings),
 	KUNIT_CASE(hb_backing_finds_the_end_of_a_large_quorum),
 	{}

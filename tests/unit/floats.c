@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The group of floats.h. In a storm, an attacker cuts any set of directions,
- * loses, delays and repeats ballots, and pauses and restarts nodes. An operator
- * moves the addresses, and rolls out new timings, ranks and members.
+ * ends sessions, loses, delays and repeats ballots, and pauses and restarts
+ * nodes. An operator moves the addresses, and rolls out new timings, ranks and
+ * members.
  */
 #include <linux/math64.h>
 #include <linux/string.h>
@@ -100,12 +101,27 @@ static void hb_float_send(u8 from, u8 to)
 	hb_ballot_write(7, &ballot, &flight->wire);
 	flight->from = from;
 	flight->to = to;
+	flight->asks = node->asks & BIT(to);
 	flight->hold_us = div_u64(node->clock - node->member[member].heard_ns,
 				  1000);
 	flight->at = fl.now + node->delay;
 	if (hb_float_below(100) < fl.late)
 		flight->at += hb_float_below(800) * MS;
 	fl.flights++;
+}
+
+static void hb_float_hear(struct hb_float_node *node, u8 member,
+			  const struct hb_ballot *ballot,
+			  const struct hb_float_flight *flight)
+{
+	if (flight->asks) {
+		fl.questions += hb_backing_hear_question(&node->b, member,
+							 ballot, node->clock);
+		return;
+	}
+	hb_backing_hear(&node->b, member, ballot, node->clock);
+	hb_backing_time(&node->b, member, flight->hold_us, INTERVAL / 1000,
+			node->clock);
 }
 
 static void hb_float_deliver(struct hb_float_flight *flight)
@@ -122,9 +138,7 @@ static void hb_float_deliver(struct hb_float_flight *flight)
 	if (member != HB_NOBODY &&
 	    hb_ballot_find(7, (u8 *)&flight->wire, sizeof(flight->wire),
 			   &ballot)) {
-		hb_backing_hear(&node->b, member, &ballot, node->clock);
-		hb_backing_time(&node->b, member, flight->hold_us,
-				INTERVAL / 1000, node->clock);
+		hb_float_hear(node, member, &ballot, flight);
 		node->next = hb_backing_step(&node->b, node->clock);
 	}
 	if (fl.late && !hb_float_below(10))
@@ -197,6 +211,8 @@ static void hb_float_attack(void)
 	unsigned int kind = hb_float_below(24);
 
 	for (i = 0; i < NODES; i++) {
+		if (kind < 4)
+			fl.node[i].asks = kind || i != fl.holder ? 0 : side;
 		if (kind < 4)
 			fl.node[i].cut = 0;
 		else if (kind == 4)

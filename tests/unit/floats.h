@@ -37,6 +37,7 @@
  * @list: number of its list of members
  * @candidacy: what its machine says
  * @cut: nodes that do not hear it
+ * @asks: nodes that get only questions from it
  * @delay: how late its ballots are
  * @runs: it is in its list
  */
@@ -45,7 +46,7 @@ struct hb_float_node {
 	struct hb_backer member[NODES];
 	u64 clock, speed, paused, next, delay;
 	u64 beat[NODES];
-	u8 list, cut;
+	u8 list, cut, asks;
 	enum hb_candidacy candidacy;
 	bool runs;
 };
@@ -54,6 +55,7 @@ struct hb_float_flight {
 	u64 at;
 	u32 hold_us;
 	u8 from, to;
+	bool asks;
 	struct hb_wire_ballot wire;
 };
 
@@ -65,7 +67,7 @@ extern struct hb_float_world {
 	struct hb_float_flight flight[FLIGHTS];
 	u8 list[LISTS];
 	unsigned int seed, flights, lists, loss, late;
-	unsigned int tenures, steps, vacant, holder;
+	unsigned int tenures, steps, questions, vacant, holder;
 	u64 now;
 } hb_float;
 

@@ -101,17 +101,25 @@ void groups_contact(struct witness *w, const struct peer *p,
 	}
 }
 
+static bool ballot_read(const struct group *g, u8 i, const struct hb_pdu *pdu,
+			struct hb_ballot *ballot)
+{
+	if (!hb_ballot_find(g->key[i], pdu->ballots, pdu->ballots_len, ballot))
+		return false;
+	ballot->readiness = hb_readiness_find(g->key[i], pdu->readiness,
+					      pdu->readiness_len);
+	return true;
+}
+
 static bool ballot_hear(struct group *g, u8 i, const struct hb_pdu *pdu,
 			u64 now)
 {
 	struct hb_ballot ballot;
 
 	g->no_ballot |= BIT_ULL(i);
-	if (!hb_ballot_find(g->key[i], pdu->ballots, pdu->ballots_len, &ballot))
+	if (!ballot_read(g, i, pdu, &ballot))
 		return false;
 	g->no_ballot &= ~BIT_ULL(i);
-	ballot.readiness = hb_readiness_find(g->key[i], pdu->readiness,
-					     pdu->readiness_len);
 	hb_backing_hear(&g->b, i, &ballot, now);
 	hb_backing_time(&g->b, i, pdu->hold_us, pdu->interval_us, now);
 	hb_backing_step(&g->b, now);
@@ -143,6 +151,22 @@ bool groups_hear(struct witness *w, const struct hb_pdu *pdu)
 			urgent |= ballot_hear(g, i, pdu, w->now);
 	}
 	return urgent;
+}
+
+void groups_hear_question(struct witness *w, const struct hb_pdu *pdu)
+{
+	struct hb_ballot ballot;
+	struct group *g;
+	u8 i;
+
+	for_each_group(g, w) {
+		i = member_number(g, pdu->src);
+		if (i == HB_NOBODY || !group_floats(g) ||
+		    !ballot_read(g, i, pdu, &ballot))
+			continue;
+		if (hb_backing_hear_question(&g->b, i, &ballot, w->now))
+			hb_backing_step(&g->b, w->now);
+	}
 }
 
 /* Reading the file has checked that views and ballots fit into HB_VIEWS_MAX. */

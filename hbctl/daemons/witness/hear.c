@@ -119,6 +119,7 @@ static int question_take(struct witness *w, struct peer *p,
 	if (is_new) {
 		p->asked_ns = w->now;
 		p->asked_from = from->remote;
+		groups_hear_question(w, pdu);
 	}
 	if (!peer_answer(w, p, pdu->session, is_new, from))
 		return HB_A_STATS_RX_DROP_ANSWER_LIMIT;

@@ -194,6 +194,8 @@ void groups_contact(struct witness *w, const struct peer *p,
 		    enum hb_contact contact);
 /* Returns whether the peer needs its backing at once. */
 bool groups_hear(struct witness *w, const struct hb_pdu *pdu);
+/* Take the release of a holder that hears nobody, and so only asks. */
+void groups_hear_question(struct witness *w, const struct hb_pdu *pdu);
 /* Add the views and ballots to a packet. */
 void groups_tell(struct witness *w, struct hb_pdu *pdu, u8 *buf);
 /* Returns the time for the next call. */

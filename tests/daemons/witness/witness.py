@@ -43,6 +43,13 @@ def test_it_votes(net):
                           for node in (n1, n2)], 2 * [("left", "leave")])
 
 
+def test_a_deaf_holder(net):
+    """The witness takes the release from the next question, which comes within an interval."""
+    n1, n2 = net.start()
+    with net.deaf(n1, n2, net.nodes[2]):
+        check_within("the move", net.settles_on(n2), 70)
+
+
 def test_its_own_faults(net):
     """They cost nothing while both servers live. Without a standby, the vote returns with it."""
     n1, n2 = net.start()
