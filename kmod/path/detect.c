@@ -34,6 +34,14 @@ static bool hb_detect_learns_pauses(const struct hb_path *path)
 	return path->knows_pauses && !hb_groups_have(path->hn, path->peer_id);
 }
 
+/* Nor may a short stall of this node cost them a whole detection time. */
+static bool hb_detect_listens(const struct hb_path *path)
+{
+	if (hb_path_is_bfd(path))
+		return false;
+	return path->knows_pauses || hb_groups_have(path->hn, path->peer_id);
+}
+
 u64 hb_detect_memory_ns(const struct hb_path *path)
 {
 	if (hb_detect_learns_pauses(path))
@@ -53,6 +61,7 @@ struct hb_silence_terms hb_detect_terms(const struct hb_path *path)
 		.told_ns = (u64)path->remote.stalled_us * NSEC_PER_USEC,
 		.queue_ns = hb_clues_patience_ns(path, detect),
 		.learns = hb_detect_learns_pauses(path),
+		.listens = hb_detect_listens(path),
 	};
 }
 

@@ -12,10 +12,11 @@
  *     stall of 90 ms would have put the verdict off.
  *
  * The capped rule waits for at most two detection times, but begins this wait
- * again after an own stall. It is for paths that must not wait for an estimate.
+ * again after an own stall. A member of a group must not wait for an estimate,
+ * so it has this cap too, but listens as in the learning rule.
  *
- * tests/traces replays recorded stalls against both, and so judges a change of
- * the numbers below.
+ * tests/traces replays recorded stalls against all of them, and so judges a
+ * change of the numbers below.
  */
 #include <linux/limits.h>
 #include <linux/math64.h>
@@ -125,7 +126,7 @@ u64 hb_silence_wait_ns(const struct hb_silence *s,
 static bool hb_silence_listens(const struct hb_silence *s,
 			       const struct hb_silence_terms *terms)
 {
-	return terms->learns && terms->heard_ns >= s->lossy_ns;
+	return terms->listens && terms->heard_ns >= s->lossy_ns;
 }
 
 /* For how long must this node at least listen after a stall? A stall may have
@@ -216,6 +217,6 @@ bool hb_silence_excuse(struct hb_silence *s,
 	if (!hb_silence_listens(s, terms) &&
 	    hb_silence_wait_again(s, terms, stall, now))
 		return true;
-	/* What was counted still holds if the peer has joined a group since. */
+	/* What was counted still holds if the rule has changed since. */
 	return hb_silence_listen_on(s, terms, stall, now);
 }

@@ -93,7 +93,8 @@ struct hb_silence {
  * @fixed_ns: the detection time without adaption
  * @told_ns: the stall that the last heartbeat has told of
  * @queue_ns: the extra time of rules/patience.h
- * @learns: the learning rule applies, and not the capped one
+ * @learns: pauses add to the wait, as in the learning rule
+ * @listens: an own stall adds its length, and does not begin the wait again
  */
 struct hb_silence_terms {
 	u64 heard_ns;
@@ -103,6 +104,7 @@ struct hb_silence_terms {
 	u64 told_ns;
 	u64 queue_ns;
 	bool learns;
+	bool listens;
 };
 
 /**

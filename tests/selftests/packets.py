@@ -287,6 +287,23 @@ def test_own_hiccups_add_their_length(a, b):
     check("excuses", a.ynl.dump("path-stats-get", {})[0]["stalls"], 1)
 
 
+def test_an_own_hiccup_adds_its_length_for_a_member(_a, b):
+    """Also for one without the flag, such as hb-witness. A stall that loses heartbeats ends this."""
+    b.set(interval_us=10000, multiplier=50)
+    b.join()
+    with stalls() as stall:
+        for flags, lost, silence in (PAUSES, 0, 540), (0, 0, 540), (PAUSES, 3, 940):
+            b.meet(interval_us=10000, flags=flags)
+            if lost:
+                stall("all", 40)
+                b.own = b.own._replace(seq=b.own.seq + lost)
+                b.say()
+            time.sleep(0.4)
+            stall("all", 40)
+            time.sleep(0.6)
+            near("silence", b.events()[-1]["silence-ns"], silence * MS, 7 * MS)
+
+
 def test_an_own_stall_that_loses_heartbeats(_a, b):
     """After the next one, the peer gets a whole detection time."""
     b.set(interval_us=10000, multiplier=50)

@@ -88,10 +88,10 @@ static u64 local_ns(const struct observer *o, const struct beat *beat)
 			   beat->at + TIMERS_LATER_NS).len_ns;
 }
 
-/* What the peer would tell with this tree's module, or has told with 0.5.0 */
+/* What a plain peer would tell. A member tells what 0.5.0 has told. */
 static u64 tell_ns(struct observer *o, const struct beat *beat)
 {
-	if (o->rule == RULE_CAPPED)
+	if (o->rule == RULE_MEMBER || o->rule == RULE_CAPPED)
 		return beat->told_ns;
 	if (!beat->told_ns) {
 		o->peer = (struct hb_own_stalls) {};
@@ -187,5 +187,6 @@ bool observer_hear(struct observer *o, const struct beat *beat)
 	o->terms.fixed_ns = o->detect_ns;
 	o->terms.queue_ns = hb_patience_ns(&o->patience, detect);
 	o->terms.learns = o->rule == RULE_LEARNING;
+	o->terms.listens = o->rule != RULE_CAPPED;
 	return wrong;
 }

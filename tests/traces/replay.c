@@ -12,7 +12,9 @@
 #define TAIL_NS		(1500 * MS)
 #define STEP_NS		(MS / 10)
 
-static const char *const names[RULES] = { "hb", "0.5.0", "plain", "drained" };
+static const char *const names[RULES] = {
+	"hb", "member", "0.5.0", "plain", "drained",
+};
 
 static struct {
 	bool adaptive;

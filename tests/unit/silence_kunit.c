@@ -29,6 +29,7 @@ static struct hb_watch hb_watch_new(bool learns)
 		.terms.detect_ns = DETECT,
 		.terms.fixed_ns = DETECT,
 		.terms.learns = learns,
+		.terms.listens = learns,
 	};
 
 	hb_watch_hear(&w, 100000 * MS);
@@ -179,6 +180,7 @@ static void hb_silence_keeps_a_stall_if_the_rule_changes(struct kunit *test)
 
 	hb_silence_count(&w.s, &w.terms, &stall);
 	w.terms.learns = false;
+	w.terms.listens = false;
 	EXPECT_NS(hb_watch_verdict(w, 0, 0, 0, 0), DETECT + 80 * MS);
 }
 
@@ -320,6 +322,7 @@ static void hb_silence_ends_for_a_starved_node(struct kunit *test)
 	KUNIT_EXPECT_GT(test, hb_watch_verdict(w, 0, 500 * MS, 1000, 99),
 			most - 500 * MS);
 	w.terms.learns = false;
+	w.terms.listens = false;
 	KUNIT_EXPECT_LE(test, hb_watch_verdict(w, 0, 500 * MS, 1000, 99), most);
 }
 
@@ -336,6 +339,22 @@ static void hb_silence_capped_rule_learns_nothing(struct kunit *test)
 	EXPECT_NS(hb_watch_wait(&w), 130 * MS);
 	w.terms.told_ns = 300 * MS;
 	EXPECT_NS(hb_watch_wait(&w), 2 * DETECT);
+}
+
+static void hb_silence_member_listens_but_learns_nothing(struct kunit *test)
+{
+	struct hb_watch w = hb_watch_new(false);
+
+	w.terms.listens = true;
+	EXPECT_NS(hb_watch_after_stall(w, 70 * MS, 16 * MS), 121 * MS);
+	EXPECT_NS(hb_watch_late(&w, 300 * MS, 300 * MS, 300 * MS, 0), DETECT);
+	EXPECT_NS(hb_watch_after_stall(w, 70 * MS, 16 * MS), 116 * MS);
+	/* The stall that the peer tells of covers the own one. */
+	w.terms.told_ns = 90 * MS;
+	EXPECT_NS(hb_watch_after_stall(w, 70 * MS, 16 * MS), 190 * MS);
+	w.terms.told_ns = 0;
+	hb_watch_late(&w, 20 * MS, 0, 20 * MS, 2);
+	EXPECT_NS(hb_watch_after_stall(w, 70 * MS, 16 * MS), 86 * MS + DETECT);
 }
 
 /* What is told after a pause, and a hiccup in each of @n seconds */
@@ -384,6 +403,7 @@ static struct kunit_case hb_silence_cases[] = {
 	KUNIT_CASE(hb_silence_outlasts_a_first_burst),
 	KUNIT_CASE(hb_silence_ends_for_a_starved_node),
 	KUNIT_CASE(hb_silence_capped_rule_learns_nothing),
+	KUNIT_CASE(hb_silence_member_listens_but_learns_nothing),
 	KUNIT_CASE(hb_silence_tells_of_stalls),
 	{}
 };
