@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0
-"""Replays the recorded traces, and checks what the learning rule must keep. Prints TAP."""
+"""Replays the recorded traces, and checks what the rules must keep. Prints TAP."""
 
 import json
 import subprocess
@@ -32,6 +32,7 @@ def ratio(rows: Rows, kind: str, rule: str) -> float:
 
 def main() -> int:
     rows, lossy = replay(), replay("-l")
+    usual, usual_lossy = replay("-k", "10"), replay("-k", "10", "-l")
     starved = "peer-quota", "peer-starved"
     published = FIGURES.read_text(encoding="utf-8").splitlines()
     checks = {
@@ -49,6 +50,14 @@ def main() -> int:
         "at most 15 % slower than one under load": ratio(rows, "loaded", "plain") <= 1.15,
         "near a plain timeout on a calm host":
             max(ratio(rows, "calm", "plain"), ratio(rows, "calm3", "plain")) <= 1.25,
+        "a pause of the observer convicts no member":
+            not alarms(rows, "member", OWN) and not alarms(usual, "member", OWN),
+        "members have no more false alarms than 0.5.0 by default, also with losses":
+            all(row["member"][ALARMS] <= row["0.5.0"][ALARMS]
+                for row in (*usual.values(), *usual_lossy.values())),
+        "members are a third faster than 0.5.0 under load":
+            all(3 * usual[kind]["member"][MEDIAN] <= 2 * usual[kind]["0.5.0"][MEDIAN]
+                for kind in ("loaded", "overloaded")),
         "the manual has these figures; else run tests/bench/run replay":
             list(rows.values()) == [json.loads(line) for line in published if line[:1] == "{"],
     }
