@@ -219,11 +219,11 @@ typedef bool hb_stall_find_fn(const void *stalls, u64 since, u64 guard,
  * Once the last stall is counted, no earlier one is news. So the longest of
  * those has to count first.
  */
-static inline void hb_silence_count_longest(struct hb_silence *s,
-					    const struct hb_silence_terms *terms,
-					    const struct hb_stall *last,
-					    hb_stall_find_fn *find,
-					    const void *stalls)
+static inline void
+hb_silence_count_longest(struct hb_silence *s,
+			 const struct hb_silence_terms *terms,
+			 const struct hb_stall *last, hb_stall_find_fn *find,
+			 const void *stalls)
 {
 	u64 since = hb_silence_since_ns(s, terms->heard_ns);
 	struct hb_stall longest = *last, longer;

@@ -72,7 +72,7 @@ def test_a_deaf_holder(net):
             check_within("the move", net.settles_on(n2), 50 + RELEASE_MS)
             check("events", holders_told(n3)[-2:],
                   [("no-holder", "n1", "no-quorum"), ("holder", "n2", None)])
-            wait_for("its silence", lambda: candidacies(n3)["n1"] == "unheard")
+            wait_for("its silence", lambda n3=n3: candidacies(n3)["n1"] == "unheard")
         net.stays_on(n2)
         net.asker.communicate()
         net.asker = None

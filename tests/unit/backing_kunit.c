@@ -220,8 +220,8 @@ static void hb_backing_takes_only_a_new_release(struct kunit *test)
 
 	KUNIT_EXPECT_TRUE(test, hb_backing_takes_question(false, 1, now));
 	KUNIT_EXPECT_LE(test, b->member[0].promised_ns, now);
-	KUNIT_EXPECT_TRUE(test,
-			  hb_backing_takes_question(false, far - 1, silent - 1));
+	now = silent - 1;
+	KUNIT_EXPECT_TRUE(test, hb_backing_takes_question(false, far - 1, now));
 	KUNIT_EXPECT_EQ(test, hb_backing_silent_ns(b, 0), silent);
 }
 

@@ -21,10 +21,12 @@ static unsigned int hb_pace_answers(u64 *paid, u64 interval, u64 reserve,
 
 static unsigned int hb_pace_ballots(u64 *paid, u64 interval, u64 now)
 {
-	unsigned int n;
+	unsigned int n = 0;
 
-	for (n = 0; n < 1000 && hb_pace_affords_ballot(paid, interval, now); n++)
+	while (n < 1000 && hb_pace_affords_ballot(paid, interval, now)) {
 		*paid += interval;
+		n++;
+	}
 	return n;
 }
 
