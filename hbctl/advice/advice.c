@@ -228,7 +228,8 @@ static void find_detour(struct hb_exam *exam, struct hb_symptom advice)
 	unsigned int out = hb_uint(path, HB_A_PATH_OUT_IFINDEX);
 
 	advice.level = HB_REMARK;
-	if (hb_is_fresh(advice.peer, path, HB_A_PATH_FROM_NS)) {
+	if (hb_is_fresh(advice.peer, path, HB_A_PATH_FROM_NS) &&
+	    !hb_path_roams(path)) {
 		hb_advise(&advice, HB_CAUSE_OTHER_ADDRESS,
 			  "its heartbeats come from %s",
 			  HB_FMT(hb_path_from, path));
@@ -299,7 +300,7 @@ static void examine_path(struct hb_exam *exam, const struct hb_rec *path,
 	}
 	if (!twin || (!advice.guess && advice.cause != HB_CAUSE_OTHER_ADDRESS))
 		add(exam, &advice);
-	if (hb_path_has_failed(path) &&
+	if (hb_path_has_failed(path) && !hb_path_roams(path) &&
 	    (!advice.cause || advice.guess))
 		find_suspects(exam, &way, advice.cause, blank);
 	if (advice.cause != HB_CAUSE_FIREWALL &&
@@ -402,13 +403,15 @@ void hb_exam_free(struct hb_exam *exam)
 const char *hb_advice_subject(const struct hb_symptom *advice, char *buf,
 			      size_t size)
 {
+	bool at = advice->path && (!hb_path_roams(advice->path) ||
+				   hb_path_to(advice->path).len);
 	char more[32] = "";
 
 	if (advice->more)
 		snprintf(more, sizeof(more), " and %u more", advice->more);
 	snprintf(buf, size, "%s%s%s%s", HB_ATTR(advice->peer, HB_A_PEER_NAME),
-		 advice->path ? " at " : "",
-		 advice->path ? HB_FMT(hb_fmt_path, advice->path) : "", more);
+		 at ? " at " : "", at ? HB_FMT(hb_fmt_path, advice->path) : "",
+		 more);
 	return buf;
 }
 

@@ -237,7 +237,8 @@ bool hb_cause_moved(const struct hb_way *way, struct hb_symptom *advice)
 {
 	const struct hb_rec *path = way->path;
 
-	if (!hb_is_fresh(path->parent, path, HB_A_PATH_FROM_NS) ||
+	if (hb_path_roams(path) ||
+	    !hb_is_fresh(path->parent, path, HB_A_PATH_FROM_NS) ||
 	    (hb_path_has_failed(path) ?
 	     !has_obstacle(path, HB_OBSTACLE_OTHER_ADDRESS) :
 	     hb_uint(path, HB_A_PATH_FROM_NS) + NS_PER_SEC >
@@ -411,6 +412,23 @@ static bool of_node(struct hb_exam *exam, const struct hb_way *way,
 	       by_one_way(way, advice);
 }
 
+/* What goes wrong at its last address may concern another machine by now. */
+static void of_roaming(struct hb_exam *exam, const struct hb_way *way,
+		       struct hb_symptom *advice)
+{
+	if (by_firewall(exam, way->path, advice) ||
+	    (has_obstacle(way->path, HB_OBSTACLE_KEY) &&
+	     by_obstacle(way->path, advice)) ||
+	    by_one_way(way, advice))
+		return;
+	advice->guess = true;
+	hb_advise(advice, HB_CAUSE_SILENCE,
+		  "it has no fixed address, so this node waits for its packets");
+	hb_advise_how(advice,
+		      "run 'hbctl' there, and let it reach UDP port %u here",
+		      own_port(exam, way->path));
+}
+
 /* The other obstacles come from packets, and can be old or of another session.
  */
 static bool is_obstacle_here(const struct hb_rec *path)
@@ -434,6 +452,10 @@ void hb_cause_find(struct hb_exam *exam, const struct hb_way *way,
 		   struct hb_symptom *advice)
 {
 	advice->level = HB_NOTE;
+	if (hb_path_roams(way->path)) {
+		of_roaming(exam, way, advice);
+		return;
+	}
 	if (by_device(&exam->net, way, advice) ||
 	    by_address_here(&exam->net, way, advice) ||
 	    by_firewall(exam, way->path, advice) ||

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Compare, read and print IPv4 and IPv6 addresses. */
+#include <stdio.h>
 #include <string.h>
 #include <arpa/inet.h>
 
@@ -80,7 +81,7 @@ const char *hb_addr_text(const struct hb_addr *addr, char buf[HB_ADDR_SIZE])
 {
 	size_t len;
 
-	*buf = 0;
+	snprintf(buf, HB_ADDR_SIZE, "%s", addr->any ? "any" : "");
 	if (addr->len)
 		inet_ntop(addr->len == 4 ? AF_INET : AF_INET6, addr->bytes, buf,
 			  HB_ADDR_SIZE);

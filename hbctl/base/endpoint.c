@@ -28,6 +28,9 @@ const char *hb_parse_dev(const char *s, char dev[IF_NAMESIZE])
 #define HOST_NAME \
 	"is a host name, but hb resolves no host names, because it must not depend on DNS; write the address, which 'getent hosts' shows"
 
+#define ANY_ALONE \
+	"has no port and no device, because hb answers where the packets come from"
+
 static const char *mistake_name(const char *s)
 {
 	size_t len = strcspn(s, ":/%");
@@ -35,6 +38,10 @@ static const char *mistake_name(const char *s)
 
 	if (strstr(s, "://"))
 		return "is a URL; write only the address";
+	if (!strcasecmp(s, "any"))
+		return "is only for a node; here, hb needs a fixed address";
+	if (len == 3 && !strncasecmp(s, "any", len))
+		return ANY_ALONE;
 	if (s[strcspn(s, " \t,")])
 		return "is more than one word; write one address";
 	for (size_t i = 0; i < len; i++) {
@@ -101,6 +108,7 @@ const char *hb_parse_endpoint(const char *s, struct hb_addr *addr)
 	const char *why = NULL;
 
 	addr->len = 0;
+	addr->any = false;
 	addr->prefix = 0;
 	addr->port = 0;
 	addr->dev[0] = 0;
@@ -134,4 +142,12 @@ const char *hb_parse_addr(const char *s, struct hb_addr *addr)
 
 	return why ?: addr->port ? "has a port; write only the address here" :
 				   NULL;
+}
+
+bool hb_parse_any(const char *s, struct hb_addr *addr)
+{
+	if (strcasecmp(s, "any") != 0)
+		return false;
+	*addr = (struct hb_addr){ .any = true, .at = addr->at };
+	return true;
 }

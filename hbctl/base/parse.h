@@ -28,6 +28,7 @@
  * @prefix: what stood behind a slash, or 0
  * @port: what stood behind a colon, or 0
  * @bytes: address in network byte order
+ * @any: it is the word "any", which stands for no fixed address; @len is 0
  * @dev: name of the device behind a percent sign, or empty
  * @ifindex: number of @dev, for the caller
  * @at: its place in the cluster file, for the caller
@@ -37,6 +38,7 @@ struct hb_addr {
 	unsigned char prefix;
 	unsigned short port;
 	unsigned char bytes[16];
+	bool any;
 	char dev[IF_NAMESIZE];
 	unsigned int ifindex;
 	struct hb_place at;
@@ -55,6 +57,8 @@ const char *hb_parse_duration(const char *s, __u64 *ns);
 const char *hb_parse_dev(const char *s, char dev[IF_NAMESIZE]);
 const char *hb_parse_addr(const char *s, struct hb_addr *addr);
 const char *hb_parse_endpoint(const char *s, struct hb_addr *addr);
+/* Only this function accepts "any". Returns whether @s is that word. */
+bool hb_parse_any(const char *s, struct hb_addr *addr);
 
 const char *hb_parse_key(const char *text, size_t len,
 			 unsigned char key[HB_KEY_LEN]);

@@ -38,6 +38,8 @@ static __u64 word_of(const struct hb_rec *peer, const struct hb_tunable *t)
 {
 	const struct hb_rec *path = hb_nested(peer, HB_A_PEER_PATH, NULL);
 
+	if (t == &first_port && path && hb_path_roams(path))
+		return HB_DEFAULT_PORT;
 	if (t == &first_port)
 		return path ? hb_uint(path, HB_A_PATH_PORT) : 0;
 	return hb_uint(peer, t->attr);
@@ -219,7 +221,9 @@ static void print_peer(const struct hb_rec *peer, const struct hb_list *peers,
 		puts("# This peer does not use the key of the node.");
 	while ((path = hb_nested(peer, HB_A_PEER_PATH, path))) {
 		hb_fmt_path(path, text, sizeof(text));
-		if (fits_file(path))
+		if (hb_path_roams(path))
+			puts("Address=any");
+		else if (fits_file(path))
 			printf("Address=%s\n", text);
 		else
 			printf("# The file has no form for %s port %llu.\n",

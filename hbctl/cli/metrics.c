@@ -108,7 +108,9 @@ static void labels_print(const struct metric *m, const struct hb_rec *rec)
 	}
 	if (rec != peer) {
 		label_print(',', "path", HB_ATTR(rec, HB_A_PATH_INDEX));
-		label_print(',', "address", HB_FMT(hb_fmt_path, rec));
+		/* A new address must not begin a new series. */
+		label_print(',', "address", hb_path_roams(rec) ? "any" :
+			    HB_FMT(hb_fmt_path, rec));
 	}
 	if (rec->set->attrs[m->attr].kind == HB_KIND_ENUM)
 		label_print(',', "state",

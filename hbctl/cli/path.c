@@ -56,6 +56,8 @@ static bool is_at(const struct hb_rec *path, const struct hb_addr *addr)
 {
 	struct hb_addr to = hb_path_to(path);
 
+	if (addr->any)
+		return hb_path_roams(path);
 	return hb_addr_same(&to, addr) &&
 	       (!addr->port || addr->port == hb_uint(path, HB_A_PATH_PORT)) &&
 	       (!*addr->dev || !strcmp(to.dev, addr->dev) ||
@@ -72,7 +74,7 @@ static int path_find(const struct hb_list *peer, const char *word, __u64 *index)
 
 	if (!hb_parse_uint(word, index))
 		return 0;
-	why = hb_parse_endpoint(word, &addr);
+	why = hb_parse_any(word, &addr) ? NULL : hb_parse_endpoint(word, &addr);
 	if (why)
 		return hb_value_fail("path", word, why);
 	while (peer->n && (path = hb_nested(*peer->v, HB_A_PEER_PATH, path))) {

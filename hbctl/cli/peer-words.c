@@ -32,8 +32,10 @@ static int read_addr(const struct hb_param *param, char *text, void *field)
 		return hb_fail(HB_EXIT_USAGE,
 			       "a peer can have at most %u addresses",
 			       HB_PATHS_MAX);
+	if (hb_parse_any(text, &paths->v[paths->n++]))
+		return 0;
 	return hb_param_check(param, text,
-			      hb_parse_endpoint(text, &paths->v[paths->n++]));
+			      hb_parse_endpoint(text, &paths->v[paths->n - 1]));
 }
 
 /* It belongs to the addr before it, or else to the first one. */
@@ -221,6 +223,10 @@ static int paths_check(const struct hb_words *words)
 		return hb_fail(HB_EXIT_USAGE, "%s needs an addr",
 			       *words->dev ? "dev" : peer->port.set ? "port" :
 			       local->len ? "local" : "wait-dev");
+	if (peer->paths.v->any &&
+	    (*words->dev || peer->port.set || local->len))
+		return hb_fail(HB_EXIT_USAGE,
+			       "addr any has no dev, port or local, because hb answers where the packets come from");
 	for (i = 0; i < peer->paths.n; i++)
 		if (local[i].len && local[i].len != peer->paths.v[i].len)
 			return hb_value_fail("local",

@@ -82,4 +82,10 @@ bool hb_action_same(const struct hb_action *a, const struct hb_action *b);
 /* The action as in the file */
 void hb_action_text(const struct hb_action *action, char *buf, size_t size);
 
+static inline bool hb_action_needs_address(const struct hb_action *action)
+{
+	return hb_action_kinds[action->kind].by_address ||
+	       action->kind == nexthop_kind;
+}
+
 #endif

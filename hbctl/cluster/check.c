@@ -208,6 +208,36 @@ static int router_check(const struct hb_cluster *cluster,
 	       hb_router_check(cluster, router);
 }
 
+static int roaming_check(const struct hb_cluster *cluster,
+			 const struct hb_node_section *node)
+{
+	const struct hb_place *at = &node->addresses.v->at;
+	const struct hb_node_section *other;
+
+	if (!hb_node_roams(node))
+		return 0;
+	if (cluster->ring.val)
+		return refuse(at,
+			      "node %s needs a fixed Address, because its neighbours in the ring vote on it",
+			      node->name);
+	if (hb_is_monitor(cluster, node->name))
+		return refuse(at,
+			      "the monitor %s needs a fixed Address, at which its workers find it",
+			      node->name);
+	if (node->external.n)
+		return refuse(at,
+			      "node %s has Address=any, which needs no ExternalAddress",
+			      node->name);
+	for (size_t i = 0; i < node->watch.n; i++) {
+		other = hb_cluster_find(cluster, node->watch.v[i]);
+		if (other != node && hb_node_roams(other))
+			return refuse(&node->at,
+				      "node %s cannot watch %s, because both have Address=any",
+				      node->name, other->name);
+	}
+	return 0;
+}
+
 static int node_check(const struct hb_cluster *cluster,
 		      const struct hb_node_section *node,
 		      const struct hb_clash *clash)
@@ -219,7 +249,9 @@ static int node_check(const struct hb_cluster *cluster,
 			      "; an empty Address= drops the earlier ones" :
 			      "");
 	return bounds_check(cluster, node) ?: colon_check(cluster, node) ?:
-	       hb_site_check(node, clash) ?: list_check(cluster, &node->watch);
+	       hb_site_check(node, clash) ?:
+	       list_check(cluster, &node->watch) ?:
+	       roaming_check(cluster, node);
 }
 
 int hb_cluster_check_unlisted(const struct hb_cluster *cluster)

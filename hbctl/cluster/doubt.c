@@ -213,6 +213,33 @@ static void only_routers_doubt(const struct hb_cluster *cluster)
 	}
 }
 
+static const struct hb_action *addressed(const struct hb_actions *actions)
+{
+	const struct hb_action *action;
+
+	hb_for_each(action, actions->v, actions->n)
+		if (hb_action_needs_address(action))
+			return action;
+	return NULL;
+}
+
+/* One warning stands for a whole pool. */
+static void roaming_doubt(const struct hb_cluster *cluster)
+{
+	const struct hb_node_section *v;
+	const struct hb_action *action;
+
+	hb_for_each_node(v, cluster) {
+		action = addressed(&v->actions) ?: addressed(&cluster->actions);
+		if (!action || !hb_node_roams(v))
+			continue;
+		hb_warn_at(&action->at,
+			   "this action skips nodes with Address=any, such as %s, because their address may be that of a whole site",
+			   v->name);
+		return;
+	}
+}
+
 void hb_cluster_doubt(const struct hb_cluster *cluster)
 {
 	const struct hb_node_section *v, *ip4 = NULL, *ip6 = NULL;
@@ -227,6 +254,7 @@ void hb_cluster_doubt(const struct hb_cluster *cluster)
 		only_routers_doubt(cluster);
 	hb_peers_doubt(cluster);
 	hb_fences_doubt(cluster);
+	roaming_doubt(cluster);
 	if (cluster->literal.file)
 		hb_warn_at(&cluster->literal,
 			   "quotes, ; and invisible characters are a part of this value, as in version 0.2.0; remove them unless you mean them");
@@ -235,7 +263,7 @@ void hb_cluster_doubt(const struct hb_cluster *cluster)
 			ip4 = v;
 		else if (only_family(v))
 			ip6 = v;
-		if (warned < WARNINGS_MAX)
+		if (warned < WARNINGS_MAX && !hb_node_roams(v))
 			warned += copy_doubt(v) || hosts_doubt(v) ||
 				  netmask_doubt(v) ||
 				  (sites.n && site_doubt(&sites, v));

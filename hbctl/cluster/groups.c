@@ -107,6 +107,11 @@ static int spec_check(const struct hb_cluster *cluster,
 		return hb_fail_at(&group->at, HB_EXIT_USAGE,
 				  "group %s needs 2 to %u nodes, but has %zu",
 				  spec.name, HB_MEMBERS_MAX, spec.n);
+	for (size_t i = 0; i < spec.n; i++)
+		if (hb_node_roams(spec.member[i]))
+			return hb_fail_at(&group->at, HB_EXIT_USAGE,
+					  "group %s: node %s has Address=any, but a member needs a fixed address",
+					  spec.name, spec.member[i]->name);
 	if (quorum > spec.n || 2 * quorum <= spec.n)
 		return hb_fail_at(&group->at, HB_EXIT_USAGE,
 				  "group %s has %zu nodes, so Quorum must be %zu to %zu",

@@ -52,7 +52,9 @@ void hb_list_finish(struct hb_node_list *list)
 static int address_read(const struct hb_line *line, const char *word,
 			struct hb_addr *addr)
 {
-	const char *why = hb_parse_endpoint(word, addr);
+	bool any = line->block->kind == HB_SECTION_NODE &&
+		   !strcmp(line->key, "Address") && hb_parse_any(word, addr);
+	const char *why = any ? NULL : hb_parse_endpoint(word, addr);
 
 	addr->at = line->at;
 	addr->at.col += word - line->text;
@@ -76,7 +78,7 @@ static int address_add(const struct hb_line *line, struct hb_addrs *addrs,
 
 	if (address_read(line, word, &addr))
 		return HB_EXIT_USAGE;
-	why = hb_address_refuse(&addr);
+	why = addr.any ? NULL : hb_address_refuse(&addr);
 	/* The device of its Address counts, see routers.c. */
 	if (why && !(hb_addr_is_link_local(&addr) &&
 		     !strcmp(line->key, "LocalAddress")))
@@ -87,6 +89,9 @@ static int address_add(const struct hb_line *line, struct hb_addrs *addrs,
 		    old->port == addr.port &&
 		    is_of_earlier_block(line, &old->at))
 			return 0;
+	if (addrs->n && (addr.any || addrs->v->any))
+		return hb_fail_at(&addr.at, HB_EXIT_USAGE,
+				  "'any' goes with no other Address; an empty Address= drops the earlier ones");
 	if (addrs->n == HB_PATHS_MAX)
 		return hb_fail_at(&addr.at, HB_EXIT_USAGE,
 				  "a %s can have at most %u %saddresses",

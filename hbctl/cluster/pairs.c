@@ -27,7 +27,8 @@ bool hb_pair_is_linked(const struct hb_cluster *cluster,
 	const struct hb_node_section *near[HB_MEMBERS_MAX];
 	size_t i;
 
-	if (a == b)
+	/* Neither of two roaming nodes could send the first packet. */
+	if (a == b || (hb_node_roams(a) && hb_node_roams(b)))
 		return false;
 	for (i = 0; i < a->n_groups; i++)
 		for (size_t j = 0; j < b->n_groups; j++)

@@ -96,6 +96,12 @@ struct hb_node_section {
 	unsigned int groups[HB_NODE_GROUPS], n_groups, views, ballots;
 };
 
+/* Address=any */
+static inline bool hb_node_roams(const struct hb_node_section *node)
+{
+	return node->addresses.n && node->addresses.v->any;
+}
+
 struct hb_service_section {
 	const char *name;
 	struct hb_place at;

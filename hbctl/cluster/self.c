@@ -258,7 +258,7 @@ unsigned int hb_machine_lacks(const struct hb_addrs *addrs)
 
 	if (locals_read(&all))
 		for (unsigned int i = 0; i < addrs->n; i++)
-			if (!local_find(&all, &addrs->v[i]))
+			if (!addrs->v[i].any && !local_find(&all, &addrs->v[i]))
 				lacks |= 1U << i;
 	free(all.v);
 	return lacks;

@@ -70,6 +70,8 @@ static size_t endpoints_list(const struct hb_cluster *cluster,
 	size_t n = 0;
 
 	hb_for_each_node(node, cluster) {
+		if (hb_node_roams(node))
+			continue;
 		for (external = 0; external < 2; external++) {
 			at = contact(node, external);
 			for (i = 0; i < at.n; i++)
@@ -141,7 +143,7 @@ int hb_site_check(const struct hb_node_section *node,
 	const struct hb_endpoint *mine = &clash->later, *its = &clash->earlier;
 	const struct hb_place at = node->at;
 
-	if (node->external.n && !node->site)
+	if (node->external.n && !node->site && !hb_node_roams(node))
 		return hb_fail_at(&at, HB_EXIT_USAGE,
 				  "node %s needs a Site, which says who uses its Address instead of its ExternalAddress",
 				  node->name);

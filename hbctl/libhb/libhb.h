@@ -345,6 +345,10 @@ void hb_change_set_report_absent(struct hb_change *change, bool report);
 bool hb_node_reports_absent(const struct hb_node *node);
 void hb_ignore_absence(struct hb_conn *conn);
 
+/* Peers without a fixed address */
+int hb_peer_config_add_any_path(struct hb_peer_config *config);
+bool hb_path_any_address(const struct hb_path *path);
+
 /* Events */
 uint64_t hb_event_incarnation(const struct hb_event *event);
 enum hb_blame hb_event_blame_id(const struct hb_event *event);

@@ -43,6 +43,11 @@ int hb_path_address(const struct hb_path *path,
 			    hb_uint(rec_of(path), HB_A_PATH_PORT), address);
 }
 
+bool hb_path_any_address(const struct hb_path *path)
+{
+	return hb_uint(rec_of(path), HB_A_PATH_ANY_ADDRESS);
+}
+
 int hb_path_local_address(const struct hb_path *path,
 			  struct sockaddr_storage *address)
 {

@@ -51,6 +51,14 @@ int hb_peer_config_add_path(struct hb_peer_config *config,
 	return err;
 }
 
+int hb_peer_config_add_any_path(struct hb_peer_config *config)
+{
+	if (config->n_paths == HB_PATHS_MAX)
+		return -E2BIG;
+	config->paths[config->n_paths++] = (struct hb_path_config){ };
+	return 0;
+}
+
 void hb_peer_config_set_timing(struct hb_peer_config *config,
 			       uint64_t interval_us, unsigned int multiplier)
 {
@@ -196,6 +204,8 @@ static void path_put(struct hb_conn *conn, const struct hb_path_config *path)
 	const union hb_address *address = &path->address;
 
 	hb_nest_begin(conn, HB_A_PEER_PATH);
+	if (!address->in.sin_family)
+		hb_put_uint(conn, HB_A_PATH_ANY_ADDRESS, 1);
 	address_put(conn, HB_A_PATH_ADDR4, HB_A_PATH_ADDR6, address);
 	address_put(conn, HB_A_PATH_LOCAL4, HB_A_PATH_LOCAL6, &path->local);
 	if (address->in.sin_port)

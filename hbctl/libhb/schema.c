@@ -187,10 +187,10 @@ static const struct hb_names release_reason_names = {
 } };
 
 static const struct hb_names feature_names = {
-	"feature", 15, (const char *const[]){
+	"feature", 16, (const char *const[]){
 	"base", "networks", "fences", "peer-keys", "bfd", "extra-since",
 	"addresses", "removal", "forecast", "removal-events", "reclaim",
-	"lossy", "override", "claims", "absent"
+	"lossy", "override", "claims", "absent", "any-address"
 } };
 
 static const struct hb_set key_set = {
@@ -266,7 +266,7 @@ static const struct hb_set lateness_set = {
 } };
 
 static const struct hb_set path_set = {
-	"path", 48, (const struct hb_attr[]){
+	"path", 49, (const struct hb_attr[]){
 	{ },
 	{ "index", HB_KIND_UINT, 4,
 	  .min = 0, .max = HB_PATH_INDEX_MAX },
@@ -345,6 +345,9 @@ static const struct hb_set path_set = {
 	  .needs = HB_FEATURE_EXTRA_SINCE },
 	{ "lossy", HB_KIND_BOOL, 4,
 	  .needs = HB_FEATURE_LOSSY },
+	{ "any-address", HB_KIND_BOOL, 4,
+	  .needs = HB_FEATURE_ANY_ADDRESS,
+	  .min = 0, .max = 1 },
 } };
 
 static const struct hb_set peer_set = {

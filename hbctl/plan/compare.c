@@ -14,6 +14,8 @@ static bool is_path(const struct hb_rec *path, const struct hb_peer_spec *spec,
 	const struct hb_addr *addr = &spec->paths.v[i];
 	struct hb_addr to = hb_path_to(path);
 
+	if (addr->any || hb_path_roams(path))
+		return addr->any && hb_path_roams(path);
 	return hb_addr_same(&to, addr) &&
 	       hb_addr_same(&local, &spec->local[i]) &&
 	       (spec->by_name ? !strcmp(to.dev, addr->dev) :

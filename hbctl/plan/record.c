@@ -54,6 +54,15 @@ static __u64 rec_digest(__u64 hash, const struct hb_rec *rec,
 #define DIGEST(hash, rec, ...) \
 	rec_digest(hash, rec, (const unsigned int[]){ __VA_ARGS__, END })
 
+static __u64 path_digest(__u64 hash, const struct hb_rec *path)
+{
+	if (hb_path_roams(path))
+		return DIGEST(hash, path, HB_A_PATH_ANY_ADDRESS);
+	return DIGEST(hash, path, HB_A_PATH_ADDR4, HB_A_PATH_ADDR6,
+		      HB_A_PATH_PORT, HB_A_PATH_LOCAL4, HB_A_PATH_LOCAL6,
+		      HB_A_PATH_IFNAME);
+}
+
 static __u64 peer_digest(const struct hb_rec *peer, bool optional)
 {
 	__u64 own = DIGEST(0, peer, HB_A_PEER_NAME, HB_A_PEER_SERVICE,
@@ -69,9 +78,7 @@ static __u64 peer_digest(const struct hb_rec *peer, bool optional)
 	hb_for_each_nested(key, peer, HB_A_PEER_BFD_KEY)
 		sum += DIGEST(own, key, HB_A_BFD_KEY_ID);
 	hb_for_each_path(path, peer)
-		sum += DIGEST(own, path, HB_A_PATH_ADDR4, HB_A_PATH_ADDR6,
-			      HB_A_PATH_PORT, HB_A_PATH_LOCAL4,
-			      HB_A_PATH_LOCAL6, HB_A_PATH_IFNAME);
+		sum += path_digest(own, path);
 	return sum;
 }
 

@@ -40,8 +40,12 @@ void hb_spec_put_path(struct hb_conn *conn, const struct hb_peer_spec *peer,
 {
 	const struct hb_addr *to = &peer->paths.v[i], *local = &peer->local[i];
 
-	hb_put_data(conn, to->len == 4 ? HB_A_PATH_ADDR4 : HB_A_PATH_ADDR6,
-		    to->bytes, to->len);
+	if (to->any)
+		hb_put_uint(conn, HB_A_PATH_ANY_ADDRESS, 1);
+	else
+		hb_put_data(conn,
+			    to->len == 4 ? HB_A_PATH_ADDR4 : HB_A_PATH_ADDR6,
+			    to->bytes, to->len);
 	if (peer->port.set)
 		hb_put_uint(conn, HB_A_PATH_PORT, peer->port.val);
 	if (peer->by_name && *to->dev)

@@ -136,7 +136,7 @@ static void peer_make(struct hb_peer_spec *peer,
 	peer->node = node;
 	memcpy(peer->paths.v, at.v, at.n * sizeof(*at.v));
 	peer->paths.n = at.n;
-	peer->port = (struct hb_value){ at.port, true };
+	peer->port = (struct hb_value){ at.port, !hb_node_roams(node) };
 	peer->tuning = hb_pair_tuning(cluster, self, node);
 	peer->pair = hb_pair_find(cluster, self->name, node->name);
 	if (peer->pair)
@@ -261,7 +261,8 @@ static int peer_fit(struct hb_peer_spec *peer,
 	peer->by_name = now->features & HB_FEATURE_NETWORKS;
 	if (!peer->by_name)
 		return missing ? paths_keep_present(peer, missing) : 0;
-	if (!self->own.source_by_routing.val)
+	if (!self->own.source_by_routing.val && !hb_node_roams(self) &&
+	    !hb_node_roams(peer->node))
 		hb_source_choose(peer, self, net, present);
 	return 0;
 }

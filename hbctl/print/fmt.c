@@ -134,6 +134,8 @@ const char *hb_fmt_path(const struct hb_rec *path, char *buf, size_t size)
 
 	hb_fmt_attr(path, path->tb[addr6] ? addr6 : addr4, buf, size);
 	len = strlen(buf);
+	if (!len && !event && hb_uint(path, HB_A_PATH_ANY_ADDRESS))
+		snprintf(buf, size, "any");
 	if (len && (hb_uint(path, dev) || *hb_str(path, name))) {
 		buf[len++] = '%';
 		hb_fmt_attr(path, *hb_str(path, name) ? name : dev, buf + len,

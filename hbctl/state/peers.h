@@ -14,6 +14,12 @@ static inline bool hb_peer_is_bfd(const struct hb_rec *peer)
 	return hb_uint(peer, HB_A_PEER_PROTOCOL) == HB_PROTOCOL_BFD;
 }
 
+/* Its address is only that of the last heartbeat, if it has one. */
+static inline bool hb_path_roams(const struct hb_rec *path)
+{
+	return hb_uint(path, HB_A_PATH_ANY_ADDRESS);
+}
+
 /* Another program manages it, so it is no business of the cluster file. */
 static inline bool hb_peer_is_owned(const struct hb_rec *peer)
 {

@@ -29,7 +29,7 @@ struct hb_way hb_way_of(const struct hb_rec *path)
 	};
 
 	/* The module 0.2.0 does not tell. */
-	if (!way.out && (way.to.ifindex || !*way.to.dev))
+	if (!way.out && way.to.len && (way.to.ifindex || !*way.to.dev))
 		way.out = hb_net_route(&way.to, &way.source).ifindex;
 	return way;
 }
@@ -60,7 +60,7 @@ int hb_path_connect(const struct hb_rec *path, struct sockaddr_in6 *self)
 	socklen_t len = sizeof(*self);
 	int fd;
 
-	if (path->tb[HB_A_PATH_IFNAME] && !ifindex)
+	if ((path->tb[HB_A_PATH_IFNAME] && !ifindex) || !hb_path_to(path).len)
 		return -1;
 	*self = socket_address(hb_path_to(path), port, ifindex);
 	fd = socket(self->sin6_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);

@@ -237,34 +237,10 @@ static int hb_change_check_sessions(const struct hb_change *c,
 	return 0;
 }
 
-static bool hb_change_has_bfd_member(const struct hb_group *group)
-{
-	const struct hb_peer *peer;
-	unsigned int i;
-
-	for (i = 0; i < group->q.terms.n; i++) {
-		peer = hb_peer_find(group->hn, group->member[i].id);
-		if (peer && hb_peer_is_bfd(peer) &&
-		    !(peer->next && peer->next->op == HB_CHANGE_DEL))
-			return true;
-	}
-	return false;
-}
-
 static int hb_change_check_groups(const struct hb_change *c,
 				  struct netlink_ext_ack *extack)
 {
-	const struct hb_group *group;
-	bool has = false;
-
-	list_for_each_entry(group, &c->groups, list)
-		has |= hb_change_has_bfd_member(group);
-	list_for_each_entry(group, &c->hn->groups, list) {
-		if (!c->has_groups ||
-		    (c->group && strcmp(c->group, group->name)))
-			has |= hb_change_has_bfd_member(group);
-	}
-	if (!has)
+	if (!hb_change_has_member(c, hb_peer_is_bfd))
 		return 0;
 	NL_SET_ERR_MSG(extack,
 		       "a BFD peer can't be a member of a group, because BFD carries no votes");

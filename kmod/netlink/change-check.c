@@ -83,11 +83,43 @@ static int hb_change_check_rate(const struct hb_change *c,
 	return -EPERM;
 }
 
+/* A path that roams is the only one of its peer. */
+static bool hb_change_roams(const struct hb_peer *peer)
+{
+	const struct hb_peer_next *next = peer->next;
+
+	if (next && next->op == HB_CHANGE_DEL)
+		return false;
+	if (next && next->npaths)
+		return !next->path[0].to.family;
+	return list_first_entry(&peer->paths, struct hb_path, list)->roams;
+}
+
+static int hb_change_check_roaming(const struct hb_change *c,
+				   struct netlink_ext_ack *extack)
+{
+	const struct hb_peer_next *next;
+
+	list_for_each_entry(next, &c->peers, list) {
+		if (next->cfg.auth != HB_AUTH_NONE ||
+		    !hb_change_roams(next->peer))
+			continue;
+		NL_SET_ERR_MSG(extack,
+			       "a peer without a fixed address needs a key, because nothing else tells who sends");
+		return -ENOKEY;
+	}
+	if (!hb_change_has_member(c, hb_change_roams))
+		return 0;
+	NL_SET_ERR_MSG(extack, "a member of a group needs a fixed address");
+	return -EINVAL;
+}
+
 int hb_change_check(struct hb_change *c, struct netlink_ext_ack *extack)
 {
 	return hb_change_check_name(c, extack) ?:
 	       hb_change_check_last_key(c, extack) ?:
 	       hb_change_check_rate(c, extack) ?:
+	       hb_change_check_roaming(c, extack) ?:
 	       hb_change_check_bfd(c, extack) ?:
 	       hb_change_check_members(c, extack);
 }

@@ -16,6 +16,37 @@ static struct hb_peer *hb_members_peer(const struct hb_group *group,
 	return hb_peer_find(group->hn, group->member[member].id);
 }
 
+static bool hb_change_group_has(const struct hb_group *group,
+				bool (*is)(const struct hb_peer *peer))
+{
+	const struct hb_peer *peer;
+	unsigned int i;
+
+	for (i = 0; i < group->q.terms.n; i++) {
+		peer = hb_members_peer(group, i);
+		if (peer && !(peer->next && peer->next->op == HB_CHANGE_DEL) &&
+		    is(peer))
+			return true;
+	}
+	return false;
+}
+
+bool hb_change_has_member(const struct hb_change *c,
+			  bool (*is)(const struct hb_peer *peer))
+{
+	const struct hb_group *group;
+	bool has = false;
+
+	list_for_each_entry(group, &c->groups, list)
+		has |= hb_change_group_has(group, is);
+	list_for_each_entry(group, &c->hn->groups, list) {
+		if (!c->has_groups ||
+		    (c->group && strcmp(c->group, group->name)))
+			has |= hb_change_group_has(group, is);
+	}
+	return has;
+}
+
 /* Both nodes use the longer one of their intervals. */
 static bool hb_members_is_slow(const struct hb_group *group,
 			       struct hb_peer *peer)

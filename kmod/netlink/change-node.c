@@ -202,6 +202,7 @@ static void hb_change_use_name_with_services(const struct hb_change *c)
 /* Routing rules can depend on the source port, so each path looks again. */
 static void hb_change_use_port(struct hb_change *c)
 {
+	static const struct hb_addr none;
 	struct hb_peer *peer;
 	struct hb_path *path;
 	unsigned long i;
@@ -210,7 +211,8 @@ static void hb_change_use_port(struct hb_change *c)
 	hb_sock_use(&c->hn->listener[hb_native.listener], &c->socks);
 	xa_for_each(&c->hn->index, i, peer) {
 		hb_for_each_path(path, peer)
-			hb_engine_move_path(path, &path->route.to,
+			hb_engine_move_path(path, path->roams ? &none :
+					    &path->route.to,
 					    &path->route.local);
 	}
 }

@@ -25,6 +25,8 @@ static struct hb_nl_path hb_change_describe(const struct hb_path *path)
 		.local = path->route.local,
 	};
 
+	if (path->roams)
+		return is;
 	/* The path follows its device without the namespace's lock. */
 	spin_lock_bh(&path->peer->lock);
 	is.to = path->route.to;
@@ -180,6 +182,11 @@ static int hb_change_check_paths(const struct hb_nl_attrs *attrs,
 			return hb_nl_refuse(attrs->extack, want[i].attr,
 					    -EINVAL,
 					    "a path has one address, addr4 or addr6");
+		if (!want[i].to.family && n > 1)
+			return hb_nl_refuse(attrs->extack,
+					    want[i].attr ?: want[n - 1].attr,
+					    -EINVAL,
+					    "a peer without a fixed address has only one path");
 		for (j = 0; j < i; j++) {
 			if (!hb_change_is_same(&want[i], &want[j]))
 				continue;
@@ -212,6 +219,9 @@ static int hb_change_parse_paths(const struct hb_change *c,
 				       c->has_ip6, attrs->extack, &want[*n]);
 		if (err)
 			return err;
+		if (fixed && want[*n].has_addr && !want[*n].to.family)
+			return hb_nl_refuse(attrs->extack, attr, -EINVAL,
+					    "a BFD peer needs a fixed address");
 		if (fixed && want[*n].to.port != htons(fixed))
 			return hb_nl_refuse(attrs->extack, attr, -EINVAL,
 					    "BFD has port 3784, or 4784 with multihop");
@@ -319,6 +329,8 @@ static bool hb_change_moves(const struct hb_path_next *next)
 {
 	const struct hb_route *route = &next->path->route;
 
+	if (next->path->roams)
+		return next->to.family;
 	return !hb_change_same_address(&route->to, &next->to) ||
 	       memcmp(&route->local, &next->local, sizeof(next->local));
 }

@@ -27,7 +27,7 @@ enum hb_change_op {
 /**
  * struct hb_path_next - what a path will be
  * @path: the path; one that is in no list is new
- * @to: where it will lead
+ * @to: where it will lead; all zeros if it will roam
  * @local: where it will begin
  * @attr: the nest in the request, or NULL if the request does not name the path
  */
@@ -360,5 +360,16 @@ int hb_change_check(struct hb_change *c, struct netlink_ext_ack *extack);
  * Return: @err, or a negative error if the whole is impossible.
  */
 int hb_change_end(struct hb_change *c, int err, struct netlink_ext_ack *extack);
+
+/**
+ * hb_change_has_member() - will a group have a member of some kind?
+ * @c: the change
+ * @is: says whether a peer is of this kind
+ *
+ * Context: process, under the namespace's lock.
+ * Return: true if so after the change.
+ */
+bool hb_change_has_member(const struct hb_change *c,
+			  bool (*is)(const struct hb_peer *peer));
 
 #endif /* _HB_CHANGE_H */

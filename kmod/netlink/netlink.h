@@ -161,9 +161,9 @@ int hb_nl_check_slots(u8 set, u8 *send, const struct hb_key_change *change,
  * struct hb_nl_path - a path as a request describes it
  * @attr: the nest in the request
  * @has_index: the request names the path by its number
- * @has_addr: the request gives an address
+ * @has_addr: the request gives an address, or any-address
  * @index: number of the path
- * @to: the address
+ * @to: the address; all zeros for any-address
  * @local: the local address and the device
  */
 struct hb_nl_path {

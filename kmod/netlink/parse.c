@@ -286,10 +286,24 @@ static int hb_nl_check_settable(struct nlattr **tb,
 {
 	int type;
 
-	for (type = HB_A_PATH_IFINDEX + 1; type < HB_A_PATH_IFNAME; type++) {
-		if (tb[type])
+	for (type = HB_A_PATH_IFINDEX + 1; type <= HB_A_PATH_MAX; type++) {
+		if (type >= HB_A_PATH_IFNAME && type <= HB_A_PATH_LOCAL6)
+			continue;
+		if (tb[type] && type != HB_A_PATH_ANY_ADDRESS)
 			return hb_nl_refuse(extack, tb[type], -EINVAL,
 					    "this attribute of a path is only in replies");
+	}
+	return 0;
+}
+
+static int hb_nl_check_any(struct nlattr **tb, struct netlink_ext_ack *extack)
+{
+	int type;
+
+	for (type = HB_A_PATH_INDEX + 1; type <= HB_A_PATH_LOCAL6; type++) {
+		if (tb[type])
+			return hb_nl_refuse(extack, tb[type], -EINVAL,
+					    "a path to any address has no address, port, device or local address");
 	}
 	return 0;
 }
@@ -303,8 +317,7 @@ int hb_nl_parse_path(const struct nlattr *attr, struct net *net, u16 port,
 
 	memset(path, 0, sizeof(*path));
 	path->attr = attr;
-	/* The attributes after the local address are only in replies. */
-	err = nla_parse_nested(tb, HB_A_PATH_LOCAL6, attr, hb_path_nl_policy,
+	err = nla_parse_nested(tb, HB_A_PATH_MAX, attr, hb_path_nl_policy,
 			       extack) ?:
 	      hb_nl_check_settable(tb, extack);
 	if (err)
@@ -312,6 +325,11 @@ int hb_nl_parse_path(const struct nlattr *attr, struct net *net, u16 port,
 	if (tb[HB_A_PATH_INDEX]) {
 		path->has_index = true;
 		path->index = nla_get_u32(tb[HB_A_PATH_INDEX]);
+	}
+	if (tb[HB_A_PATH_ANY_ADDRESS] &&
+	    nla_get_u32(tb[HB_A_PATH_ANY_ADDRESS])) {
+		path->has_addr = true;
+		return hb_nl_check_any(tb, extack);
 	}
 	path->to.port = htons(tb[HB_A_PATH_PORT] ?
 			      nla_get_u16(tb[HB_A_PATH_PORT]) : port);

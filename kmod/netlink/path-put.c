@@ -48,6 +48,8 @@ static int hb_nl_put_ends(struct sk_buff *skb, const struct hb_route *route)
 	const struct hb_local *local = &route->local;
 	const struct hb_addr *to = &route->to;
 
+	if (!to->family)
+		return 0;
 	if (hb_nl_put_ip(skb, HB_A_PATH_ADDR4, to->family, &to->v6) ||
 	    nla_put_u16(skb, HB_A_PATH_PORT, ntohs(to->port)) ||
 	    (to->ifindex > 0 &&
@@ -132,6 +134,8 @@ static int hb_nl_obstacle(struct hb_path *path, bool routed, u64 since, u64 now)
 	u64 fresh;
 	bool deaf;
 
+	if (!to->family)
+		return hb_clues_obstacle(path, now);
 	rcu_read_lock();
 	deaf = hb_vrf_is_deaf(path);
 	link = hb_tx_link(path);
@@ -233,6 +237,7 @@ int hb_nl_put_path(struct sk_buff *skb, struct hb_path *path, bool admin)
 	bool routed;
 
 	if (!nest || nla_put_u32(skb, HB_A_PATH_INDEX, path->index) ||
+	    (path->roams && nla_put_u32(skb, HB_A_PATH_ANY_ADDRESS, 1)) ||
 	    hb_nl_put_ends(skb, &path->route) ||
 	    hb_nl_put_way(skb, path, &routed) ||
 	    hb_nl_put_path_state(skb, path, routed, now) ||

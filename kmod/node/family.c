@@ -120,7 +120,7 @@ const struct nla_policy hb_node_change_nl_policy[HB_A_NODE_REPORT_ABSENT + 1] = 
 	[HB_A_NODE_REPORT_ABSENT] = NLA_POLICY_MAX(NLA_U32, 1),
 };
 
-const struct nla_policy hb_path_nl_policy[HB_A_PATH_LOSSY + 1] = {
+const struct nla_policy hb_path_nl_policy[HB_A_PATH_ANY_ADDRESS + 1] = {
 	[HB_A_PATH_INDEX] = NLA_POLICY_MAX(NLA_U32, HB_PATH_INDEX_MAX),
 	[HB_A_PATH_ADDR4] = { .type = NLA_BE32, },
 	[HB_A_PATH_ADDR6] = NLA_POLICY_EXACT_LEN(16),
@@ -169,6 +169,7 @@ const struct nla_policy hb_path_nl_policy[HB_A_PATH_LOSSY + 1] = {
 	[HB_A_PATH_SOURCE_PORT] = { .type = NLA_U16, },
 	[HB_A_PATH_EXTRA_SINCE_NS] = { .type = NLA_UINT, },
 	[HB_A_PATH_LOSSY] = { .type = NLA_U32, },
+	[HB_A_PATH_ANY_ADDRESS] = NLA_POLICY_MAX(NLA_U32, 1),
 };
 
 const struct nla_policy hb_peer_change_nl_policy[HB_A_PEER_BFD_KEY_SEND + 1] = {

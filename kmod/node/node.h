@@ -30,7 +30,7 @@ struct mem_cgroup;
 
 /**
  * struct hb_addr - where a path leads; zeroed before it is filled
- * @family: AF_INET or AF_INET6
+ * @family: AF_INET or AF_INET6, or 0 for no address
  * @port: UDP port
  * @ifindex: device to send from and accept from, 0, or HB_DEVICE_MISSING
  * @v4: IPv4 address

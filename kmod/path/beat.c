@@ -20,6 +20,8 @@
 #define HB_BEHIND_LOOKS		8
 /* With so many peers, a node's own questions can be what keeps its CPU busy. */
 #define HB_MANY_PEERS		100
+/* A roaming peer is asked at its last address for so long after its session. */
+#define HB_ROAM_ASK_NS		(30ULL * NSEC_PER_SEC)
 
 static u32 hb_beat_hold_us(const struct hb_path *path, u64 now)
 {
@@ -151,13 +153,21 @@ static bool hb_beat_spares(struct hb_path *path, u64 late)
 	       !hb_groups_await(path->hn, path->peer_id);
 }
 
+/* A roaming peer asks by itself, and its last address may have a new owner. */
+static bool hb_beat_waits(const struct hb_path *path, u64 now)
+{
+	return path->roams && !hb_session_live(&path->session) &&
+	       (!path->route.to.family ||
+		now - path->since_ns >= HB_ROAM_ASK_NS);
+}
+
 void hb_beat_due(struct hb_path *path, struct hb_effects *fx, u64 now, u64 late)
 {
 	/* First, so that the heartbeat after a stall tells of the stall */
 	if (late > hb_detect_guard_ns(path))
 		hb_own_stalls_note(&path->own_stalls, late,
 				   hb_detect_memory_ns(path), now);
-	if (hb_beat_spares(path, late))
+	if (hb_beat_waits(path, now) || hb_beat_spares(path, late))
 		return;
 	fx->solicit = hb_beat_is_unheard(path);
 	if (fx->solicit)

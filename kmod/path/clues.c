@@ -121,6 +121,14 @@ void hb_clues_twin(struct hb_path *path, u64 now)
 		clues->twin_ns = now;
 }
 
+void hb_clues_wrong_key(struct hb_path *path, u64 now)
+{
+	struct hb_clues *clues = hb_clues_get(path);
+
+	if (clues)
+		clues->wrong_key_ns = now;
+}
+
 void hb_clues_new_life(struct hb_path *path, u64 former)
 {
 	struct hb_clues *clues;
@@ -163,6 +171,8 @@ int hb_clues_obstacle(const struct hb_path *path, u64 now)
 		return HB_OBSTACLE_FIREWALL_IN;
 	if (hb_clues_is_recent(path, clues->twin_ns, now))
 		return HB_OBSTACLE_TWIN;
+	if (hb_clues_is_recent(path, clues->wrong_key_ns, now))
+		return HB_OBSTACLE_KEY;
 	if (hb_clues_is_recent(path, clues->from_ns, now) &&
 	    path->rx_elsewhere && !clues->from_works)
 		return HB_OBSTACLE_OTHER_ADDRESS;

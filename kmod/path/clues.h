@@ -38,6 +38,7 @@ struct hb_rival {
  * @former: incarnation of the life before the present one, or 0
  * @former_seq: highest number that was heard from that life
  * @twin_ns: when two lives of the peer were last seen side by side
+ * @wrong_key_ns: when a packet in the name of a roaming peer last had a bad tag
  * @unplugged_ns: when a heartbeat last found the device without a carrier
  * @patience: more time after a false alarm that a queue has caused
  *
@@ -57,6 +58,7 @@ struct hb_clues {
 	u64 former;
 	u64 former_seq;
 	u64 twin_ns;
+	u64 wrong_key_ns;
 	u64 unplugged_ns;
 	struct hb_patience patience;
 };
@@ -155,6 +157,13 @@ void hb_clues_other_life(struct hb_path *path, const struct hb_pdu *pdu,
  * @now: CLOCK_MONOTONIC in ns
  */
 void hb_clues_twin(struct hb_path *path, u64 now);
+
+/**
+ * hb_clues_wrong_key() - a packet in the name of the peer has a bad tag
+ * @path: the path
+ * @now: CLOCK_MONOTONIC in ns
+ */
+void hb_clues_wrong_key(struct hb_path *path, u64 now);
 
 /**
  * hb_clues_new_life() - another life of the peer has replaced the present one

@@ -226,6 +226,8 @@ struct hb_bfd_path {
  * @rx_elsewhere: the last packet did not come from the address of @route
  * @crossed: likewise for the last packet that its session has accepted
  * @knows_pauses: the peer has begun its last session with HB_WIRE_F_PAUSES
+ * @roams: the peer has no fixed address, see peer/roam.c; written under the
+ *	namespace's lock too
  * @repeats: how often a shorter interval was announced; 0 if that is over
  * @hushed: number of a device that goes down and leads to the peer, else 0.
  *	Until it is down, hb sends nothing, hears nothing and judges nothing.
@@ -298,6 +300,7 @@ struct hb_path {
 	bool rx_elsewhere;
 	bool crossed;
 	bool knows_pauses;
+	bool roams;
 	u8 repeats;
 	u8 asks;
 	u8 rivalry;

@@ -20,6 +20,7 @@ struct sk_buff;
  * @confirm: confirm the neighbour that @pdu goes to
  * @solicit: if that neighbour is not known, ask for it again now
  * @again: how often to repeat @pdu, byte for byte
+ * @elsewhere: @pdu answers an address that no heartbeat has proven
  * @pdu: a packet; defined only if there is a @path
  * @bfd: the packet of a BFD path instead, complete
  */
@@ -30,6 +31,7 @@ struct hb_effects {
 	bool confirm;
 	bool solicit;
 	u8 again;
+	bool elsewhere;
 	union {
 		struct hb_pdu pdu;
 		struct hb_bfd_packet bfd;

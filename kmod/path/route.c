@@ -246,7 +246,7 @@ static void hb_route_keep(struct hb_route *route, const struct hb_way *way,
 		route->has_source = hb_route_finds_source(route, net);
 		if (route->has_source || way->to.family == AF_INET)
 			route->dst = dst_clone(way->dst);
-		if (moved)
+		if (moved && route->entry.listed)
 			hb_index_update(route);
 	}
 	spin_unlock(&route->lock);
@@ -439,6 +439,8 @@ int hb_route_find(struct hb_route *route, const struct hb_listener *listener,
 	way->sport = route->sport ?: inet_sk(way->sk)->inet_sport;
 	if (way->dst)
 		return 0;
+	if (!way->to.family)
+		return -EDESTADDRREQ;
 	if (way->to.ifindex == HB_DEVICE_MISSING)
 		return -ENODEV;
 	return ip4 ? hb_route_look4(route, way) : hb_route_look6(route, way);

@@ -195,7 +195,8 @@ void hb_route_drop(struct hb_route *route);
  *
  * Context: under RCU with BH disabled; with or without the peer's lock.
  * Return: 0, or a negative error without a route: -ENETUNREACH, -EHOSTUNREACH,
- * -EAFNOSUPPORT without IPv6, -ENOTCONN without a socket, -ENODEV.
+ * -EAFNOSUPPORT without IPv6, -ENOTCONN without a socket, -ENODEV,
+ * -EDESTADDRREQ without an address.
  */
 int hb_route_find(struct hb_route *route, const struct hb_listener *listener,
 		  struct hb_way *way);

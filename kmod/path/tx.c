@@ -124,6 +124,22 @@ static noinline void hb_tx_solicit(const struct hb_way *way,
 	neigh_release(neigh);
 }
 
+static __always_inline enum hb_tx_result
+hb_tx_out(struct net *net, const struct hb_way *way, struct sk_buff *skb)
+{
+	int err = 0;
+
+	if (way->to.family == AF_INET)
+		err = ip_local_out(net, way->sk, skb);
+	else if (IS_ENABLED(CONFIG_IPV6))
+		err = ip6_local_out(net, way->sk, skb);
+	if (likely(!net_xmit_eval(err)))
+		return HB_TX_SENT;
+	if (err == HB_GATE_ERROR)
+		return HB_TX_GATED;
+	return err == -EPERM ? HB_TX_REFUSED : HB_TX_DROPPED;
+}
+
 enum hb_tx_result hb_tx_send(const struct hb_effects *fx, struct sk_buff *skb)
 {
 	struct hb_way way __uninitialized;
@@ -140,15 +156,30 @@ enum hb_tx_result hb_tx_send(const struct hb_effects *fx, struct sk_buff *skb)
 	hb_tx_push(skb, &way);
 	if (unlikely(fx->solicit))
 		hb_tx_solicit(&way, skb);
-	if (way.to.family == AF_INET)
-		err = ip_local_out(path->hn->net, way.sk, skb);
-	else if (IS_ENABLED(CONFIG_IPV6))
-		err = ip6_local_out(path->hn->net, way.sk, skb);
-	if (likely(!net_xmit_eval(err)))
-		return HB_TX_SENT;
-	if (err == HB_GATE_ERROR)
-		return HB_TX_GATED;
-	return err == -EPERM ? HB_TX_REFUSED : HB_TX_DROPPED;
+	return hb_tx_out(path->hn->net, &way, skb);
+}
+
+enum hb_tx_result hb_tx_send_to(const struct hb_path *path,
+				const struct hb_addr *to,
+				const struct hb_local *local,
+				struct sk_buff *skb)
+{
+	const struct hb_listener *listener;
+	struct hb_route route = {};
+	struct hb_way way;
+	int err;
+
+	listener = &path->hn->listener[path->protocol->listener];
+	hb_route_init(&route, to, local);
+	err = hb_route_find(&route, listener, &way);
+	hb_route_drop(&route);
+	if (err) {
+		kfree_skb(skb);
+		return HB_TX_FAILED;
+	}
+	skb_dst_set(skb, way.dst);
+	hb_tx_push(skb, &way);
+	return hb_tx_out(path->hn->net, &way, skb);
 }
 
 struct net_device *hb_tx_device(struct hb_path *path)

@@ -56,6 +56,21 @@ void hb_tx_push(struct sk_buff *skb, const struct hb_way *way);
 enum hb_tx_result hb_tx_send(const struct hb_effects *fx, struct sk_buff *skb);
 
 /**
+ * hb_tx_send_to() - send a packet of a path to another address, just this once
+ * @path: the path, which stays as it is
+ * @to: where the packet goes
+ * @local: where it comes from
+ * @skb: the packet, from hb_tx_alloc(); consumed
+ *
+ * Context: as hb_tx_send().
+ * Return: as hb_tx_send().
+ */
+enum hb_tx_result hb_tx_send_to(const struct hb_path *path,
+				const struct hb_addr *to,
+				const struct hb_local *local,
+				struct sk_buff *skb);
+
+/**
  * hb_tx_device() - which device do packets leave by?
  * @path: the path
  *

@@ -259,8 +259,17 @@ void hb_engine_move_path(struct hb_path *path, const struct hb_addr *to,
 
 	spin_lock_bh(&path->peer->lock);
 	addr = *to;
+	/* A path that begins to roam keeps its address until a heartbeat. */
+	if (!to->family) {
+		addr = path->route.to;
+		addr.ifindex = max(addr.ifindex, 0);
+		path->rx_elsewhere = false;
+	}
+	if (path->roams)
+		hb_route_hold_source(&path->route, &local->v6);
+	path->roams = !to->family;
 	/* The device may have been renamed, see hb_route_follow(). */
-	if (!strcmp(local->dev, path->route.local.dev))
+	if (*local->dev && !strcmp(local->dev, path->route.local.dev))
 		addr.ifindex = path->route.to.ifindex;
 	hb_route_lead(&path->route, &addr, local);
 	hb_vrf_follow(path);

@@ -51,7 +51,7 @@ void hb_engine_add_path(struct hb_peer *peer, struct hb_path *path);
 /**
  * hb_engine_move_path() - a path leads to another address from now on
  * @path: the path, which keeps its session
- * @to: the address
+ * @to: the address, or all zeros to let the path roam
  * @local: where the path begins
  *
  * Context: process, under the namespace's lock.

@@ -306,8 +306,11 @@ static int hb_hear_asked(struct hb_path *path, struct hb_effects *fx,
 	if (!hb_beat_may_answer(path, now))
 		return HB_A_STATS_RX_DROP_ANSWER_LIMIT;
 	hb_beat_send(path, fx, HB_WIRE_BEAT, now);
-	/* With this answer, the peer trusts our services again. */
-	hb_beat_add_news(path, fx, now);
+	/* With this answer, the peer trusts our services again. But an unproven
+	 * address gets no more bytes than it has sent.
+	 */
+	if (!fx->elsewhere)
+		hb_beat_add_news(path, fx, now);
 	/* What we heard in another session acknowledges nothing. */
 	if (pdu->session != path->session.theirs) {
 		fx->pdu.heard_seq = 0;

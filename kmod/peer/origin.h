@@ -96,7 +96,7 @@ static inline bool hb_rx_fits(const struct sk_buff *skb,
 {
 	int ifindex = path->route.to.ifindex;
 
-	if (ifindex && !hb_rx_came_over(skb, ifindex))
+	if (ifindex && !hb_rx_came_over(skb, ifindex) && !path->roams)
 		return false;
 	return authenticated || hb_rx_is_from(skb, &path->route.to);
 }

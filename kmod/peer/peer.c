@@ -93,6 +93,7 @@ struct hb_path *hb_path_new(struct hb_peer *peer,
 	path->policy = &peer->cfg.policy;
 	path->peer_id = peer->id;
 	path->index = index;
+	path->roams = !to->family;
 	hb_route_init(&path->route, to, local);
 	if (!protocol->init(path))
 		return path;

@@ -361,7 +361,7 @@ void hb_peer_set_keys(struct hb_peer *peer, struct hb_keys *keys);
  * hb_path_new() - allocate a path that does not belong to its peer yet
  * @peer: the peer
  * @protocol: what the path speaks
- * @to: where the path leads
+ * @to: where the path leads; all zeros for a path that roams
  * @local: where it begins
  * @index: number of the path
  *

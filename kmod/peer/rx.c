@@ -13,6 +13,7 @@
 #include "path/clues.h"
 #include "peer/guess.h"
 #include "peer/origin.h"
+#include "peer/roam.h"
 #include "peer/rx.h"
 #include "peer/sock.h"
 
@@ -54,8 +55,21 @@ static void hb_rx_note(const struct sk_buff *skb, struct hb_path *path)
 static noinline void hb_rx_note_stray(const struct sk_buff *skb,
 				      struct hb_peer *peer)
 {
-	if (!list_empty(&peer->paths) && !hb_peer_is_heard(peer))
-		hb_rx_note(skb, hb_rx_nearest_path(peer, skb));
+	struct hb_path *path;
+
+	if (list_empty(&peer->paths) || hb_peer_is_heard(peer))
+		return;
+	path = hb_rx_nearest_path(peer, skb);
+	if (!path->roams)
+		hb_rx_note(skb, path);
+}
+
+/* hb_refused() explains by the address, which a roaming peer lacks. */
+static void hb_rx_note_drop(struct hb_path *path, int drop)
+{
+	path->stats.dropped++;
+	if (path->roams && drop == HB_A_STATS_RX_DROP_TAG)
+		hb_clues_wrong_key(path, ktime_get_ns());
 }
 
 static int hb_rx_authenticate(const struct hb_keys *keys,
@@ -85,7 +99,9 @@ static __always_inline int hb_rx_peer(struct hb_peer *peer,
 	spin_lock(&peer->lock);
 	if (!drop) {
 		path = hb_rx_path(peer, skb, pdu, keys);
-		if (path) {
+		if (path && unlikely(path->roams)) {
+			drop = hb_roam_hear(path, &fx, pdu, skb);
+		} else if (path) {
 			hb_rx_note(skb, path);
 			drop = hb_hear(path, &fx, pdu);
 			/* A question may have come another way. */
@@ -101,8 +117,10 @@ static __always_inline int hb_rx_peer(struct hb_peer *peer,
 	/* A peer that a request is adding has no path yet. */
 	first = list_first_entry_or_null(&peer->paths, struct hb_path, list);
 	if (drop && first)
-		(path ?: first)->stats.dropped++;
+		hb_rx_note_drop(path ?: first, drop);
 	spin_unlock(&peer->lock);
+	if (unlikely(fx.elsewhere))
+		hb_roam_answer(&fx, skb);
 	hb_step_apply(peer, &fx);
 	return drop;
 }

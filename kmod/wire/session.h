@@ -78,6 +78,40 @@ static inline bool hb_session_live(const struct hb_session *s)
 }
 
 /**
+ * hb_session_moves() - does a packet say where a roaming peer is?
+ * @s: the session after hb_session_hear()
+ * @was: the session before
+ * @pdu: the packet
+ *
+ * Return: true for a heartbeat that the session has accepted as new. Nobody can
+ * replay such a packet.
+ */
+static inline bool hb_session_moves(const struct hb_session *s,
+				    const struct hb_session *was,
+				    const struct hb_pdu *pdu)
+{
+	return pdu->type == HB_WIRE_BEAT && hb_session_live(s) &&
+	       (s->theirs != was->theirs || s->rx_seq != was->rx_seq);
+}
+
+/**
+ * hb_session_is_rival() - does another life ask while the session lives?
+ * @s: the session
+ * @incarnation: of the peer in this session
+ * @pdu: the packet
+ *
+ * Return: true if so. From another address, this may be a clone of a roaming
+ * peer, and an answer would let it replace the living one.
+ */
+static inline bool hb_session_is_rival(const struct hb_session *s,
+				       u64 incarnation,
+				       const struct hb_pdu *pdu)
+{
+	return !pdu->echo && hb_session_live(s) &&
+	       pdu->incarnation != incarnation;
+}
+
+/**
  * hb_session_knows() - does a packet echo a discriminator of this session?
  * @s: the session
  * @pdu: the packet

@@ -199,6 +199,22 @@ def test_ambiguous_values_name_their_cause():
         says(SMALL + line, 2, cause)
 
 
+def test_any_address():
+    pool = SMALL + "[Node w]\nAddress=any\n[Node x]\nAddress=ANY\n"
+    says(pool, 0)
+    for lines, cause in (
+            ("[Node y]", "node y needs an Address"), ("Address=10.1.0.2", "no other Address"),
+            ("[Node y]\nAddress=any:7700", "has no port and no device"),
+            ("ExternalAddress=198.51.100.3", "needs no ExternalAddress"),
+            ("Watch=w", "both have Address=any"), ("[Cluster]\nWatch=ring 4", "ring vote on it"),
+            ("[Cluster]\nMembers=serf\nMonitors=w", "monitor w needs a fixed Address"),
+            ("[Group g]", "node w has Address=any, but a member needs a fixed address"),
+            ("[Group g]\nNodes=a b\nAddress=any", "hb needs a fixed address"),
+            ("[Router r]\nAddress=any", "hb needs a fixed address")):
+        says(pool + lines, 2, cause)
+    says(pool + "Action=tcp-abort", 0, "skips nodes with Address=any, such as x")
+
+
 def test_leftovers_of_templates():
     for line, cause in (
             ("Address=['10.1.0.2', '10.2.0.2']", "7:9: this is a list of Python"),

@@ -114,7 +114,8 @@ static void put_any(struct hb_conn *c, unsigned int type, unsigned int n)
 	hb_put_uint(c, type, attr->size == 2 ? val % 65536 : val);
 }
 
-#define NOT_FILLED	(HB_FEATURE_BFD | HB_FEATURE_ABSENT)
+#define NOT_FILLED \
+	(HB_FEATURE_BFD | HB_FEATURE_ABSENT | HB_FEATURE_ANY_ADDRESS)
 
 static void fill(struct hb_conn *c, __u64 seen, unsigned int n)
 {

@@ -13,6 +13,11 @@
  * interval: both tick, in any order, and hear what was sent. There a session is
  * shared at last, and lasts (ltl settles).
  *
+ * With ROAM, node 0 has no fixed address for node 1, after kmod/peer/roam.c, and the
+ * attacker also chooses where each packet comes from. Only a heartbeat that counts as
+ * life moves the address, and a session that lives gives way only to a life that has
+ * asked from this address.
+ *
  * Numbers drawn at random are modelled as new ones, the keyed hash of candidates
  * as a number that no other key and no other asker gives. Each node counts its own,
  * and what it sent is kept apart, so that states which differ only in what came
@@ -84,6 +89,11 @@ pdu sent[2 * PACKETS];
 byte ends;
 byte restarts;
 bool kind;
+#ifdef ROAM
+bit known;	/* where node 1 sends to */
+bit source;	/* of the packet that it hears */
+byte welcome;	/* lives that have asked from there in this session, one bit each */
+#endif
 
 /* What was just sent when the network is kind, by who hears it */
 chan wire[2] = [4] of { byte, short, short };
@@ -198,6 +208,15 @@ inline session_take(x, my)
 	/* what is dead stays dead */
 	assert(live(x) || my != node[x].ended_mine);
 	assert(my != node[x].ended_mine || in.session != node[x].ended_theirs);
+#ifdef ROAM
+	if
+	:: x == 1 ->
+		assert(!live(x) || in.incarnation == node[x].peer_incarnation ||
+		       (welcome & (1 << in.incarnation)));
+		welcome = 0
+	:: else
+	fi;
+#endif
 	session_end(x);
 	node[x].mine = my;
 	node[x].theirs = in.session;
@@ -278,6 +297,44 @@ inline session_hear(x)
 	fi
 }
 
+#ifdef ROAM
+/* hb_roam_hear(), with hb_session_is_rival() and hb_session_moves() */
+inline roam_hear()
+{
+	select(source : 0 .. 1);
+	was_theirs = node[1].theirs;
+	was_seq = node[1].rx_seq;
+	was_heard = record(from, nr).heard;
+	if
+	:: in.echo == 0 && live(1) && source == known ->
+		welcome = welcome | (1 << in.incarnation)
+	:: else
+	fi;
+	if
+#ifndef MUTANT_CLONE
+	:: source != known && in.echo == 0 && live(1) &&
+	   in.incarnation != node[1].peer_incarnation
+#endif
+	:: else -> session_hear(1)
+	fi;
+	if
+#ifdef MUTANT_REPLAY_MOVES
+	:: !in.bye && live(1) && in.session == node[1].theirs ->
+#else
+	:: !in.bye && live(1) &&
+	   (node[1].theirs != was_theirs || node[1].rx_seq != was_seq) ->
+#endif
+		assert(!was_heard && record(from, nr).heard);
+		known = source
+	:: else
+	fi;
+	source = 0;
+	was_theirs = 0;
+	was_seq = 0;
+	was_heard = 0
+}
+#endif
+
 /* hb_pace_tick(): a beat, or, without a session, a question */
 inline beat(x)
 {
@@ -340,6 +397,11 @@ active proctype world()
 	pdu in;
 	byte nr;
 	byte from, who;
+#ifdef ROAM
+	short was_theirs;
+	byte was_seq;
+	bit was_heard;
+#endif
 
 	atomic {
 		session_init(0);
@@ -365,7 +427,14 @@ active proctype world()
 				in.echo = record(from, nr).echo;
 				in.seq = record(from, nr).seq;
 				in.bye = record(from, nr).bye;
+#ifdef ROAM
+				if
+				:: who == 1 -> roam_hear()
+				:: else -> session_hear(who)
+				fi
+#else
 				session_hear(who)
+#endif
 			:: else
 			fi;
 			forget_input()

@@ -39,6 +39,7 @@ TEST_PROGS += floating_pair.py
 TEST_PROGS += floating_reach.py floating_standby.py
 TEST_PROGS += following.py
 TEST_PROGS += absent.py
+TEST_PROGS += roaming.py
 TEST_PROGS += forecast.py
 TEST_PROGS += healthy.py
 TEST_PROGS += careful.py

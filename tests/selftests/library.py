@@ -377,6 +377,20 @@ def test_absent_peers(_fleet):
         hb.close(conn)
 
 
+def test_any_address(_fleet):
+    with contextlib.closing(Node("lone")) as node:
+        conn = connect(node)
+        node.do("node-set", {"name": "lone", "key": [{"slot": 1, "secret": 32 * b"k"}]})
+        node.do("peer-new", {"name": "fixed", "path": [{"addr4": "10.0.0.9"}]})
+        with change(conn) as new, peer(hb.change_add_peer, new, "x") as config:
+            check("the path", hb.peer_config_add_any_path(config), 0)
+        for name, roams in ("x", True), ("fixed", False):
+            path = hb.peer_next_path(get(hb.get_peer, conn, name), None)
+            unknown = address_of(hb.path_address, path) == -errno.ENODATA
+            check(name, (hb.path_any_address(path), unknown), (roams, roams))
+        hb.close(conn)
+
+
 def test_wrong_settings(fleet):
     node = set_group(fleet, 3)[0]
     conn, new = connect(node), hb.change_new()

@@ -640,6 +640,34 @@ def bfd_and_groups(a, _b):
     yes(a, "change", groups={})
 
 
+def any_address(a, _b):
+    roams = [{"any-address": 1}]
+    new = {"name": "x", "path": roams, "key": [key(1)]}
+    for name, value in ("addr4", "10.0.0.3"), ("port", 1), ("ifname", "lo"), ("local6", "fd00::1"):
+        no(a, "EINVAL", f"path.{name}", "a path to any address has no address, port, device or "
+           "local address", "peer-new", **{**new, "path": [{**roams[0], name: value}]})
+    no(a, "EINVAL", "path", "a BFD peer needs a fixed address", "peer-new", name="x", path=roams,
+       protocol="bfd")
+    only = "a peer without a fixed address has only one path"
+    no(a, "EINVAL", "path", only, "path-new", name="c", path=roams)
+    keyless = "ENOKEY", None, "a peer without a fixed address needs a key, because nothing else " \
+        "tells who sends"
+    member = "EINVAL", None, "a member of a group needs a fixed address"
+    tested.update((keyless[2], member[2]))
+    check_refusal(a, "peer-new", {"name": "x", "path": roams, "auth": "none"}, keyless)
+    yes(a, "peer-new", name="x", path=AT, auth="none")
+    check_refusal(a, "path-set", {"name": "x", "path": [{"index": 0, **roams[0]}]}, keyless)
+    yes(a, "peer-del", name="x")
+    yes(a, "peer-new", **new)
+    no(a, "EINVAL", "path", only, "path-new", name="x", path=AT)
+    check_refusal(a, "peer-set", {"name": "x", "auth": "none"}, keyless)
+    check_refusal(a, "group-new", group(), member)
+    yes(a, "change", peer_del=[{"name": "x"}], groups={"group": [group()]})
+    time.sleep(2)
+    check_refusal(a, "peer-new", new, member)
+    yes(a, "change", groups={})
+
+
 def ports_of_bfd(a, _b):
     for multihop, port in enumerate((3784, 4784)):
         why = f"UDP port {port} is in use: switch off BFD in FRR, BIRD or whichever program has it"
@@ -729,7 +757,7 @@ def attributes_of_replies(a, _b):
             attrs = {"name": "a" if request == "node-set" else "b", name: value}
             check(request, blamed(request, attrs), f".{name}")
     for name, attr in a.family.attr_sets["path"].items():
-        if name not in (*OF_A_PATH, "ifname", "local4", "local6"):
+        if name not in (*OF_A_PATH, "ifname", "local4", "local6", "any-address"):
             path = {**AT[0], name: VALUES.get(attr["type"], 1)}
             check("path", blamed("peer-set", {"name": "b", "path": [path]}), f".path.{name}")
     check("state", a.state(), before)
@@ -803,5 +831,5 @@ sys.exit(run_tests((
     node_without_a_name, end_of_a_node, another_name, pair_is_up, node, keys_of_the_node, peers,
     keys_of_a_peer, addresses, paths, detection, bfd_peers, keys_of_bfd, transactions,
     packets_of_a_new_peer, user_namespace, services, units, groups, floating_addresses,
-    bfd_and_groups, ports_of_bfd, leases, attributes_of_replies, privileges, privileges_of_hbctl,
-    every_text_has_a_test)))
+    bfd_and_groups, any_address, ports_of_bfd, leases, attributes_of_replies, privileges,
+    privileges_of_hbctl, every_text_has_a_test)))

@@ -11,6 +11,9 @@
 		(_w)->wrong = #_true;					\
 } while (0)
 
+/* The address of the attacker, who drops what he gets */
+#define HB_WORLD_ELSEWHERE	(~0U)
+
 static struct rnd_state hb_world_rnd;
 
 static u64 hb_world_random(void)
@@ -36,6 +39,7 @@ void hb_world_init(struct hb_world *w)
 {
 	memset(w, 0, offsetof(struct hb_world, packet));
 	w->wrong = "";
+	w->address = 1;
 	prandom_seed_state(&hb_world_rnd, 1);
 	hb_world_restart(w, 0);
 	hb_world_restart(w, 1);
@@ -50,28 +54,34 @@ static void hb_world_lose(struct hb_world *w, unsigned int to, unsigned int nth)
 		(node->flying - nth) * sizeof(node->flight[0]));
 }
 
+/* A packet of B reaches A only if A is at @address. */
 static void hb_world_send(struct hb_world *w, unsigned int from, u64 session,
-			  u64 echo)
+			  u64 echo, unsigned int address)
 {
 	struct hb_world_node *node = &w->node[from], *peer = &w->node[!from];
 
 	if (peer->flying == HB_WORLD_FLIGHT)
 		hb_world_lose(w, !from, 0);
 	w->packet[w->sent] = (struct hb_world_packet) {
+		.pdu.type = HB_WIRE_BEAT,
+		.pdu.incarnation = node->born,
 		.pdu.session = session,
 		.pdu.echo = echo,
 		.pdu.seq = ++node->seq,
 		.to = !from,
 		.born = node->born,
+		.from = w->address,
 	};
-	peer->flight[peer->flying++] = w->sent++;
+	if (!from || !w->roams || address == w->address)
+		peer->flight[peer->flying++] = w->sent;
+	w->sent++;
 }
 
 static void hb_world_beat(struct hb_world *w, unsigned int from)
 {
 	struct hb_session *s = &w->node[from].session;
 
-	hb_world_send(w, from, s->mine, s->theirs);
+	hb_world_send(w, from, s->mine, s->theirs, w->known);
 }
 
 static void hb_world_tick(struct hb_world *w, unsigned int from)
@@ -122,6 +132,8 @@ static enum hb_heard hb_world_judge(struct hb_world *w, unsigned int nr,
 
 	if (hb_world_means_life(heard))
 		hb_world_check_life(w, nr, to, &was);
+	if (hb_session_moves(s, &was, pdu))
+		HB_WORLD_CHECK(w, !hb_world_stale(w, nr, to));
 	if (heard == HB_HEARD_LIFE)
 		HB_WORLD_CHECK(w, s->rx_seq > was.rx_seq);
 	if (heard == HB_HEARD_ENDED) {
@@ -133,13 +145,40 @@ static enum hb_heard hb_world_judge(struct hb_world *w, unsigned int nr,
 	return heard;
 }
 
-void hb_world_hear(struct hb_world *w, unsigned int nr, unsigned int to)
+/* B follows A. Only a life that has asked from the known address may replace
+ * a living one.
+ */
+static void hb_world_follow(struct hb_world *w, unsigned int nr,
+			    unsigned int from, const struct hb_session *was)
+{
+	const struct hb_world_packet *packet = &w->packet[nr];
+
+	if (!packet->pdu.echo && from == w->known)
+		w->welcome = max(w->welcome, packet->born);
+	if (!hb_session_moves(&w->node[1].session, was, &packet->pdu))
+		return;
+	if (hb_session_live(was) && packet->born != w->node[1].peer_born)
+		HB_WORLD_CHECK(w, packet->born <= w->welcome);
+	w->known = from;
+}
+
+static void hb_world_hear_from(struct hb_world *w, unsigned int nr,
+			       unsigned int to, unsigned int from)
 {
 	struct hb_world_packet *packet = &w->packet[nr];
 	struct hb_world_node *node = &w->node[to];
+	const struct hb_session was = node->session;
 	u64 theirs = packet->pdu.session;
-	enum hb_heard heard = hb_world_judge(w, nr, to);
+	enum hb_heard heard;
 
+	if (!w->roams)
+		from = w->address;
+	if (to && from != w->known && w->roams &&
+	    hb_session_is_rival(&was, node->peer_born, &packet->pdu))
+		return;
+	heard = hb_world_judge(w, nr, to);
+	if (to)
+		hb_world_follow(w, nr, from, &was);
 	w->heard[heard]++;
 	if (node->logged < HB_WORLD_LOG)
 		node->log[node->logged++] = HB_WORLD_LETTERS[heard];
@@ -150,7 +189,12 @@ void hb_world_hear(struct hb_world *w, unsigned int nr, unsigned int to)
 	}
 	if (heard == HB_HEARD_ASK)
 		hb_world_send(w, to, hb_session_answer(&node->session, theirs),
-			      theirs);
+			      theirs, from);
+}
+
+void hb_world_hear(struct hb_world *w, unsigned int nr, unsigned int to)
+{
+	hb_world_hear_from(w, nr, to, w->packet[nr].from);
 }
 
 void hb_world_replay_all(struct hb_world *w)
@@ -202,6 +246,12 @@ static void hb_world_settle(struct hb_world *w)
 		hb_world_deliver_all(w);
 	}
 	HB_WORLD_CHECK(w, ticks <= HB_WORLD_SETTLED);
+	if (!w->roams)
+		return;
+	/* One heartbeat takes the address back from a copy that came first. */
+	hb_world_beat(w, 0);
+	hb_world_deliver_all(w);
+	HB_WORLD_CHECK(w, w->known == w->address);
 }
 
 /* What the network does with a packet under way to node @to */
@@ -224,13 +274,21 @@ static void hb_world_carry(struct hb_world *w, unsigned int to, u8 what)
 /* The attacker finds old packets too: from 192 on in steps of 8. */
 static void hb_world_replay(struct hb_world *w, unsigned int back)
 {
+	bool elsewhere = back % 2;
 	unsigned int nr;
 
 	if (!w->sent)
 		return;
 	back = back < 64 ? back : (back - 56) * 8;
 	nr = w->sent - 1 - back % w->sent;
-	hb_world_hear(w, nr, w->packet[nr].to);
+	hb_world_hear_from(w, nr, w->packet[nr].to,
+			   elsewhere ? HB_WORLD_ELSEWHERE : w->packet[nr].from);
+}
+
+static void hb_world_move(struct hb_world *w)
+{
+	w->roams = true;
+	w->address++;
 }
 
 void hb_world_step(struct hb_world *w, u8 what)
@@ -246,6 +304,8 @@ void hb_world_step(struct hb_world *w, u8 what)
 		hb_world_replay(w, what - 128);
 	else if (what == 's')
 		hb_world_settle(w);
+	else if (what == 'm')
+		hb_world_move(w);
 	else if (!at)
 		return;
 	else if (strchr("ab", what))

@@ -3,6 +3,7 @@
  * their packets. An attacker replays packets, also those of earlier lives.
  * A node does with its session what the module does. The unit tests and the
  * fuzzer use this world. All random numbers are the same in every run.
+ * A can also be a roaming peer of B, which then follows kmod/peer/roam.c.
  */
 #ifndef _HB_WORLD_H
 #define _HB_WORLD_H
@@ -55,18 +56,24 @@ struct hb_world_node {
  * @to: the node that it is for
  * @born: @born of the sender
  * @heard: node @to has accepted it
+ * @from: the address of A when it was sent
  */
 struct hb_world_packet {
 	struct hb_pdu pdu;
 	unsigned int to;
 	unsigned int born;
 	bool heard;
+	unsigned int from;
 };
 
 /**
  * struct hb_world - both nodes and all packets
  * @wrong: the first invariant that did not hold, or ""
  * @node: A and B
+ * @roams: A has no fixed address
+ * @address: where A is, from 1 on
+ * @known: where B sends to, or 0
+ * @welcome: the latest life of A that has asked from there
  * @heard: number of packets for each enum hb_heard
  * @sent: packets in @packet
  * @packet: all packets, the oldest first
@@ -74,6 +81,10 @@ struct hb_world_packet {
 struct hb_world {
 	const char *wrong;
 	struct hb_world_node node[2];
+	bool roams;
+	unsigned int address;
+	unsigned int known;
+	unsigned int welcome;
 	unsigned int heard[HB_HEARD_REPLAY + 1];
 	unsigned int sent;
 	struct hb_world_packet packet[HB_WORLD_PACKETS];
@@ -94,8 +105,10 @@ void hb_world_init(struct hb_world *w);
  *   } {    B, A hears the newest
  *   ) (    the oldest packet under way to B, A is lost
  *   + -    B, A hears the oldest, and it stays under way
+ *   m      A moves to a new address, and roams from now on
  *   s      the network is good until both nodes have a session
- *   128... the attacker replays a packet, 128 the last one
+ *   128... the attacker replays a packet, 128 the last one; from his address
+ *          if the byte is odd
  */
 void hb_world_step(struct hb_world *w, u8 what);
 

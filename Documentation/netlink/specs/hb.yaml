@@ -958,6 +958,9 @@ definitions:
       -
         name: absent
         doc: A node can report the peers that stay in init or left as down.
+      -
+        name: any-address
+        doc: A path can lead to wherever the heartbeats of its peer come from.
 
 attribute-sets:
   -
@@ -1479,6 +1482,16 @@ attribute-sets:
         doc: |
           1 while a loss has lately come before more than every tenth heartbeat
           on this path. A long loss counts once. Needs the feature lossy.
+      -
+        name: any-address
+        type: u32
+        doc: |
+          1, instead of an address, if the path leads to wherever the
+          heartbeats of the peer come from. It is the only path of a peer with
+          a key that is in no group. A reply has the address and the port of the
+          last heartbeat, if there was one. Needs the feature any-address.
+        checks:
+          max: 1
   -
     name: peer
     attributes:

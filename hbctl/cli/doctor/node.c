@@ -73,6 +73,8 @@ static struct hb_symptom *advice_add(struct hb_doctor *doc,
 					  HB_ADVICE_TEXT(advice),
 					  "%s %s is not up at %s", kind,
 					  HB_ATTR(advice->peer, HB_A_PEER_NAME),
+					  hb_path_roams(advice->path) ?
+					  "any address" :
 					  HB_FMT(hb_fmt_path, advice->path));
 	else
 		added = hb_doctor_problem(doc, HB_PROBLEM_NETWORK, how,

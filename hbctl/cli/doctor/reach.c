@@ -299,7 +299,7 @@ static bool is_silent(const struct hb_rec *path)
 	enum hb_state state = hb_uint(path, HB_A_PATH_STATE);
 
 	return (state == HB_STATE_INIT || state == HB_STATE_DOWN) &&
-	       !path->tb[HB_A_PATH_REMOTE_BFD_STATE] &&
+	       !path->tb[HB_A_PATH_REMOTE_BFD_STATE] && !hb_path_roams(path) &&
 	       !hb_uint(path, HB_A_PATH_OBSTACLE);
 }
 

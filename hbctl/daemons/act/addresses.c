@@ -63,6 +63,9 @@ struct selector addresses_find(const struct node *node, enum scope scope)
 	struct hb_contact all = contact_of(node->act, node->section);
 	unsigned int i;
 
+	/* The address of a roaming node may be the router of a whole site. */
+	if (hb_node_roams(node->section))
+		return sel;
 	for (i = 0; i < all.n; i++) {
 		if (scope != SCOPE_ALL && is_shared(node, &all.v[i], scope))
 			sel.spared = &all.v[i];

@@ -241,6 +241,16 @@ static bool has_outlived(const struct task *task)
 	return ms >= 0 && ms * NS_PER_MS < now - since_ns;
 }
 
+/* An action that needs no address also works for a node without one. */
+static bool has_target(const struct task *task)
+{
+	const struct job *job = task->job;
+
+	if (hb_node_roams(job->node->section))
+		return !hb_action_needs_address(job->action);
+	return task->sel.addresses.n;
+}
+
 void job_start(struct job *job, bool down)
 {
 	struct act *act = job->node->act;
@@ -258,7 +268,14 @@ void job_start(struct job *job, bool down)
 		journal_say(JOURNAL_WITHHELD, name,
 			    "%s for %s spares %s, because another node has this address too",
 			    TEXT(job), name, HB_ADDR(task.sel.spared));
-	if (!task.sel.addresses.n && down)
+	if (hb_node_roams(job->node->section) && !has_target(&task)) {
+		if (down)
+			journal_say(JOURNAL_WITHHELD, name,
+				    "%s skips %s, because it has no fixed address",
+				    TEXT(job), name);
+		return;
+	}
+	if (!has_target(&task) && down)
 		return;
 	if (down && job_kind(job)->cuts && has_outlived(&task)) {
 		job_settle(job);
@@ -321,7 +338,7 @@ static void job_keep(struct job *job)
 {
 	struct task task = task_of(job, PURPOSE_KEEP);
 
-	if (task.sel.addresses.n)
+	if (has_target(&task))
 		task_run(&task);
 }
 
@@ -359,7 +376,7 @@ static void job_try(struct job *job)
 					   "%s does not report the service %s; copy the file there, and apply it",
 					   job->node->host->name,
 					   job->node->service->name));
-	else if (task.sel.addresses.n)
+	else if (has_target(&task))
 		task_run(&task);
 	else
 		trial_end(&task, OUTCOME_NONE);

@@ -7,6 +7,7 @@
  */
 #include "base/array.h"
 #include "daemons/act/act.h"
+#include "state/peers.h"
 #include "state/way.h"
 
 /* A gateway that has never been heard is asked once a second. */
@@ -65,6 +66,7 @@ static bool dead_paths_find(struct node *node, const struct hb_rec *peer,
 	dead->n = 0;
 	hb_for_each_path(path, peer) {
 		if (!wanted || dead->n == ARRAY_SIZE(dead->v) ||
+		    hb_path_roams(path) ||
 		    !is_in_doubt(node, hb_uint(path, HB_A_PATH_STATE),
 				 hb_uint(path, HB_A_PATH_SINCE_NS)))
 			continue;

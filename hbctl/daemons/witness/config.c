@@ -144,6 +144,12 @@ static int peers_add(struct config *config, const struct hb_node_section *self)
 	hb_for_each_node(node, &cluster) {
 		if (code || !hb_pair_is_linked(&cluster, self, node))
 			continue;
+		if (hb_node_roams(node)) {
+			code = refuse(&node->at,
+				      "hb-witness cannot watch %s, which has Address=any; give both a Watch without the other one",
+				      node->name);
+			continue;
+		}
 		peer = &config->peers[config->n_peers++];
 		peer->name = node->name;
 		at = hb_site_contact(self, node);

@@ -650,6 +650,8 @@ enum hb_release_reason {
  *   candidate.
  * @HB_FEATURE_ABSENT: A node can report the peers that stay in init or left as
  *   down.
+ * @HB_FEATURE_ANY_ADDRESS: A path can lead to wherever the heartbeats of its
+ *   peer come from.
  */
 enum hb_feature {
 	HB_FEATURE_BASE = 1,
@@ -667,9 +669,10 @@ enum hb_feature {
 	HB_FEATURE_OVERRIDE = 4096,
 	HB_FEATURE_CLAIMS = 8192,
 	HB_FEATURE_ABSENT = 16384,
+	HB_FEATURE_ANY_ADDRESS = 32768,
 
 	/* private: */
-	HB_FEATURE_MASK = 32767,
+	HB_FEATURE_MASK = 65535,
 };
 
 enum {
@@ -790,6 +793,7 @@ enum {
 	HB_A_PATH_SOURCE_PORT,
 	HB_A_PATH_EXTRA_SINCE_NS,
 	HB_A_PATH_LOSSY,
+	HB_A_PATH_ANY_ADDRESS,
 
 	__HB_A_PATH_MAX,
 	HB_A_PATH_MAX = (__HB_A_PATH_MAX - 1)

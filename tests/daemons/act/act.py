@@ -169,6 +169,25 @@ def test_an_absent_node_causes_no_action(fleet):
             check("apply", node.hbctl("apply", fleet.file)[0], 0)
 
 
+def test_a_node_without_a_fixed_address(fleet):
+    """Its address may be the router of a site, so only the track-file tells of its death."""
+    here, dead = fleet.nodes[:2]
+    with open(fleet.file, encoding="utf-8") as file:
+        text = file.read()
+    with open(fleet.file, "w", encoding="utf-8") as file:
+        file.write(text.replace("Address=10.0.0.2\n", "Address=any\n"))
+    code, said = here.hbctl("apply", fleet.file)
+    check(said, (code, "skips nodes with Address=any, such as n2" in said), (0, True))
+    with acting(fleet) as actor, connection(here, dead) as (near, _), dead.silent():
+        wait_for("the file", lambda: content(fleet.track) == "1")
+        for action in "tcp-abort", "nftables ip filter dead":
+            actor.wait(f"{action} skips n2, because it has no fixed address")
+        check("the set and the connection",
+              (dead_set(here, "ip", "filter"), select.select([near], [], [], 1)[0]), ([], []))
+    fleet.write(fleet.keys[:1])
+    check("apply", here.hbctl("apply", fleet.file)[0], 0)
+
+
 def test_away_and_back(fleet):
     """The setting of the node wins. An action of [Cluster] is for each node."""
     here, away = fleet.nodes[:2]
