@@ -442,7 +442,22 @@ class Tipc(Detector):
                    priority=self.priority)
 
 
+class TipcUdp(Tipc):
+    """tipc-bearer(8): with IP and UDP below it, as hb has."""
+
+    name = "tipc-udp"
+    ethertype = tap.ETH_P_IP
+
+    def start(self, node, other):
+        nodes.run("sh", "-c", "modprobe -q tipc || :")
+        tipc, bearer = node.inside("tipc"), ("media", "udp", "name", "udp0")
+        nodes.run(*tipc, "node", "set", "identity", node.name)
+        nodes.run(*tipc, "bearer", "enable", *bearer, "localip", node.addr, "remoteip", other.addr)
+        nodes.run(*tipc, "bearer", "set", "tolerance", str(self.tolerance_ms), *bearer)
+        node.spawn(node.inside("python3", "-u", "tests/bench/tipc.py"), priority=self.priority)
+
+
 ALL = {kind.name: kind for kind in
-       (Hb, HbFast, HbOpen, HbBfd, Bird, Frr, FrrNice, KeepalivedBfd, Vrrp, Tipc, Corosync,
-        Serf)}
+       (Hb, HbFast, HbOpen, HbBfd, Bird, Frr, FrrNice, KeepalivedBfd, Vrrp, Tipc, TipcUdp,
+        Corosync, Serf)}
 SERVICES = {kind.name: kind for kind in (Service, ServiceRealtime)}

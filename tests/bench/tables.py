@@ -224,6 +224,16 @@ def instructions(figures):
 
 
 @in_page
+def counted_instructions(figures):
+    rows = []
+    for one in figures.records("counted", cpus=1):
+        two = figures.one("counted", detector=one["detector"], cpus=2)
+        rows.append((NAMES[one["detector"]], one["per_beat"], two["per_beat"],
+                     f"{100 * (two['per_beat'] / one['per_beat'] - 1):.0f} %"))
+    yield table(("detector", "one CPU", "two CPUs", "more"), rows)
+
+
+@in_page
 def many_peers(figures):
     records = figures.records("peers", *figures.present("storm"))
     yield table(("set-up", "last report after\nits deadline, ms", "bytes\nper peer"),

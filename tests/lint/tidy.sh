@@ -24,6 +24,7 @@ hbctl/daemons/witness/* | tests/unit/* | tests/fuzz/core_* | tests/forecast/clus
 	flags+=("${headers[@]}" -I. -Itests/unit -Wno-pointer-sign -Wno-unused-parameter
 		-Wno-sign-compare)
 	;;
+tests/bench/count.c) flags+=(-Wno-unused-parameter) ;;
 tests/selftests/latency.c) flags+=(-Ihbctl/libhb -Itests/selftests/include) ;;
 hbctl/libhb/examples/* | tests/compat/*) flags+=(-Ihbctl/libhb) ;;
 tests/daemons/*) flags+=(-I.) ;;
