@@ -137,6 +137,19 @@ def serf(figures):
                     f"them dead, and ``hb-ring`` logs {merged(journal)}.")
 
 
+@in_page
+def workers(figures):
+    def cell(detector, event):
+        times = list(map(float, figures.matches(
+            "workers", rf'"{detector}", "event": "{event}", .*"seconds": ([\d.]+)')))
+        return f"{statistics.median(times):.1f} ({span(times, 1)})"
+    names = {"hb": "hb with a list", "hb-serf": "hb with serf", "serf": "serf alone"}
+    events = "join", "move", "reboot", "death"
+    yield table(("set-up", *(f"{event}, s" for event in events)),
+                [(name, *(cell(detector, event) for event in events))
+                 for detector, name in names.items()])
+
+
 def merged(journal):
     """Its lines without the names of the nodes, and how often each of them occurs"""
     lines = [re.sub(r":( n\d+| \.\.\.)+", "", line.lstrip("# ")) for line in journal.splitlines()]

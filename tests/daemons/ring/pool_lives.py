@@ -1,0 +1,191 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: GPL-2.0
+#
+# Random lives of 30 workers and their monitor, with fixed names and with serf. After each step, a
+# subscriber without a timer must have exactly the living workers as up, and each dead member as
+# down. It must never get a death or a removal of a worker that the step has left alone.
+#
+# HISTORIES=FIRST-LAST selects the histories by their numbers, which decide all their steps.
+
+import os
+import random
+import sys
+import time
+
+from nodes import run
+from pools import Pool, Subscriber, main
+
+FIRST, LAST = map(int, os.environ.get("HISTORIES", "1-1").split("-"))
+WORKERS = 30
+DETECT, RETURN_WITHIN = 3, 15
+SETTINGS = f"Interval=1s\nMultiplier={DETECT}\nReportAbsent=yes\nReturnWithin={RETURN_WITHIN}s\n"
+MONITOR = "[Node monitor]\nAddress=10.0.0.1\n"
+# serf takes the new address of a name only after it has given up the old one.
+PATIENCE = 150
+
+
+class History:
+    """`members` must be peers. So may the `doubtful` ones, whose goodbye the monitor has missed."""
+
+    def __init__(self, pool, number):
+        self.pool, self.random = pool, random.Random(number)
+        self.monitor = pool.add("monitor", 1)
+        self.workers = [pool.add(f"w{i}", 10 + i) for i in range(1, WORKERS + 1)]
+        self.numbers = iter(range(11 + WORKERS, 250))
+        self.members = set() if pool.engine else set(self.workers)
+        self.doubtful, self.touched, self.told = set(), set(), []
+        self.subscriber = Subscriber(self.monitor)
+
+    def living(self):
+        return [worker for worker in self.workers if worker.kernel]
+
+    def dead(self):
+        return [worker for worker in self.workers if not worker.kernel]
+
+    def pick(self, workers, what):
+        worker = self.random.choice([each for each in workers if each not in self.touched])
+        self.touched.add(worker)
+        self.told.append(f"{worker.name} {what}")
+        return worker
+
+    def free_numbers(self):
+        """The addresses of dead workers that nobody has taken"""
+        return sorted({each.number for each in self.dead() if each in self.members} -
+                      {each.number for each in self.living()})
+
+    def boot(self, worker, number=None):
+        if number or any(other.number == worker.number for other in self.living()):
+            worker.number = number or next(self.numbers)
+        worker.boot()
+        self.members.add(worker)
+        self.doubtful.discard(worker)
+
+    def start(self):
+        self.boot(self.pick(self.dead(), "starts"))
+
+    def reuse(self):
+        worker = self.pick(self.dead(), "starts at the address of a dead worker")
+        if not set(self.free_numbers()) - {worker.number}:
+            self.crash()
+        self.boot(worker, self.random.choice(
+            [number for number in self.free_numbers() if number != worker.number] or [None]))
+
+    def crash(self):
+        self.pick(self.living(), "crashes").crash()
+
+    def stop(self):
+        worker = self.pick(self.living(), "shuts down")
+        worker.shut_down()
+        if self.pool.engine:
+            self.members.discard(worker)
+            if self.monitor in self.touched:
+                self.doubtful.add(worker)
+
+    def reboot(self):
+        worker = self.pick(self.living(), "reboots")
+        worker.shut_down("reboot")
+        self.boot(worker, self.random.choice((None, next(self.numbers))))
+
+    def hang(self):
+        self.pick(self.living(), "does not return from a reboot").shut_down("reboot")
+
+    def move(self):
+        self.pick(self.living(), "gets another address").move(next(self.numbers))
+
+    def restart_monitor(self, meanwhile):
+        self.subscriber.stop()
+        self.monitor.stop_hb()
+        meanwhile()
+        self.monitor.start_hb()
+
+    def reboot_monitor(self, meanwhile):
+        self.monitor.crash()
+        meanwhile()
+        self.monitor.boot()
+
+    def reload_module(self, meanwhile):
+        """All hosts share the module, so the workers get their files again before the monitor."""
+        self.subscriber.stop()
+        self.monitor.stop_hb()
+        run("rmmod", "hb")
+        run("insmod", os.environ["HB_KO"])
+        for worker in self.living():
+            worker.run("exec hbctl apply")
+        meanwhile()
+        self.monitor.start_hb()
+
+    def errors(self):
+        states = self.subscriber.read()
+        for worker in self.workers:
+            right = ({"up"} if worker.kernel else {"down"} if worker in self.members else
+                     {"down", None} if worker in self.doubtful else {None})
+            if states.get(worker.name) not in right:
+                yield f"{worker.name} is {states.get(worker.name)}, not {right}"
+
+    def settle(self):
+        """It is right for longer than a detection time."""
+        began = right_since = time.monotonic()
+        while time.monotonic() < right_since + DETECT + 2:
+            time.sleep(0.5)
+            if errors := list(self.errors()):
+                right_since = time.monotonic()
+                assert right_since < began + PATIENCE, \
+                    f"{errors} after {self.told}\n{self.monitor.run('hbctl || :')}"
+        spared = {each.name for each in self.living() if each not in self.touched}
+        false = [(name, state) for name, state in self.subscriber.news()
+                 if name in spared and state in ("down", "removed")]
+        assert not false, f"{false} after {self.told}"
+        self.touched.clear()
+        return right_since - began
+
+    def step(self, fates, outage):
+        def meanwhile():
+            for fate in fates:
+                fate()
+        self.told.append("|")
+        if outage:
+            self.told.append(outage.__name__)
+            self.touched.add(self.monitor)
+            outage(meanwhile)
+            self.subscriber.start()
+        else:
+            meanwhile()
+        return self.settle()
+
+    def live(self):
+        """Each history has each fate and each outage. Returns the longest wait."""
+        self.monitor.boot()
+        self.subscriber.start()
+        for worker in self.random.sample(self.workers, WORKERS - 5):
+            self.boot(worker)
+        self.settle()
+        fates = [self.start, self.reuse, self.crash, self.stop, self.reboot, self.hang]
+        fates += self.random.choices(fates[2:], k=3) + [self.start]
+        outages = [self.restart_monitor, self.reboot_monitor, self.reload_module, None]
+        self.random.shuffle(fates)
+        self.random.shuffle(outages)
+        steps = [fates[i::len(outages)] for i in range(len(outages))]
+        # Each step with a move has to wait for serf, so only one step has them.
+        self.random.choice(steps).extend((self.move, self.move))
+        return max(map(self.step, steps, outages))
+
+
+def histories(engine, settings):
+    for number in range(FIRST, LAST + 1):
+        print(f"# history {number}", flush=True)
+        with Pool(engine, settings) as pool:
+            history = History(pool, number)
+            print(f"# right after at most {history.live():.0f} s:", *history.told, flush=True)
+
+
+def test_fixed_names():
+    histories(None, SETTINGS + MONITOR +
+              "".join(f"[Node w{i}]\nAddress=any\n" for i in range(1, WORKERS + 1)))
+
+
+def test_serf():
+    histories("serf", f"{SETTINGS}Monitors=monitor\n{MONITOR}")
+
+
+if __name__ == "__main__":
+    sys.exit(main(globals()))
