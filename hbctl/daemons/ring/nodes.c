@@ -238,9 +238,6 @@ static void absence_take(struct nodes *nodes, const char *name,
 	if (!node && told.state != HB_ROSTER_LEFT) {
 		nodes_member(nodes, name, address, HB_ROSTER_SUSPECT);
 		node = nodes_find(nodes, name);
-		/* The engine itself has said nothing. */
-		if (node)
-			node->said.failed = false;
 	}
 	if (node)
 		rule_roll_heard(&node->said, told, nodes->roll_ns);

@@ -261,17 +261,12 @@ struct pending rule_published(struct pending last, const struct reported *said,
 	return last;
 }
 
-/* A serf agent leaves whenever it stops, also for a restart or a reboot. But if
- * a failed one has left, an operator has run "serf force-leave".
+/* A serf agent leaves whenever it stops, also for a restart or a reboot. If the
+ * gossip about that is late, it even looks like "serf force-leave".
  */
 void rule_pool_member(struct reported *said, enum hb_roster_state state,
 		      bool lost_seat, __u64 now)
 {
-	if (state == HB_ROSTER_LEFT && said->failed) {
-		said->news = HB_ROSTER_LEFT;
-		said->news_ns = now;
-	}
-	said->failed = state == HB_ROSTER_SUSPECT;
 	if (state == HB_ROSTER_LEFT)
 		state = HB_ROSTER_SUSPECT;
 	rule_member(said, state, lost_seat, now);

@@ -24,14 +24,13 @@
  * @disputed: that roll call knew less than this node
  * @recalled: @news are from the last run, and later ones may have been lost
  * @unlisted: the engine lists dead nodes too, but not this one
- * @failed: in a pool, the last report of the engine was a failure
  */
 struct reported {
 	enum hb_roster_state engine;
 	__u64 engine_ns;
 	enum hb_roster_state news;
 	__u64 news_ns, order, roll_ns;
-	bool disputed, recalled, unlisted, failed;
+	bool disputed, recalled, unlisted;
 };
 
 /* These change @said. Later news have a higher @order. False if they lose. */

@@ -145,12 +145,13 @@ def live(engine, more):
             print(f"# {part.__name__}: {time.monotonic() - began:.0f} s", flush=True)
 
 
-def serf_forces_a_leave(s):
+def a_late_leave_removes_nobody(s):
+    """The agents report a failure and then a leave, as when gossip is late."""
     s.w1.crash()
     wait_for("serf", lambda: time.sleep(1) or "w1" in s.m1.run("serf members -status=failed"))
     wait_for("serf", lambda: time.sleep(1) or "w1" in s.m2.run("serf members -status=failed"))
     s.m1.run("serf force-leave w1")
-    s.expect(w1=None)
+    s.stays(5)
 
 
 def a_worker_moves(s):
@@ -168,7 +169,7 @@ def a_full_disk_shows(s):
 
 
 def test_serf():
-    live("serf", [serf_forces_a_leave])
+    live("serf", [a_late_leave_removes_nobody])
 
 
 def test_etcd():

@@ -44,21 +44,14 @@ TEST(the_engine_alone_removes_nobody)
 	}
 }
 
-TEST(only_a_failed_member_is_forced_to_leave)
+TEST(a_late_leave_of_serf_removes_nobody)
 {
-	struct reported said = missed;
+	struct reported said = alive;
 
-	/* A new hb-ring has heard nothing from the engine yet. */
-	rule_pool_member(&said, LEFT, false, NOW);
-	CHECK(is_member(said, NOW));
-	rule_pool_member(&said, SUSPECT, false, NOW);
-	rule_pool_member(&said, UP, false, NOW);
-	rule_pool_member(&said, LEFT, false, NOW);
-	CHECK(is_member(said, NOW));
 	rule_pool_member(&said, SUSPECT, false, NOW);
 	rule_pool_member(&said, LEFT, false, NOW);
-	CHECK(!is_member(said, NOW));
-	CHECK(rule_absence(&said).state == LEFT);
+	CHECK(is_member(said, NOW));
+	CHECK(rule_absence(&said).state == SUSPECT);
 }
 
 TEST(a_removal_waits_for_the_engine_and_the_heartbeats)
