@@ -42,7 +42,8 @@ esac
 [[ $vehicle != @(uml-debug|qemu-kasan) ]] || make+=(KCOV_INSTRUMENT=y)
 [[ ! ${HB_GCOV:-} ]] || make+=(GCOV_PROFILE=y)
 make+=(-C "$kdir" -s "M=$work")
-[[ $vehicle == qemu-host ]] || make+=(W=1)
+# W=1 would also run kernel-doc, which needs more of Perl than a minimal Debian has. The lint runs it.
+[[ $vehicle == qemu-host ]] || make+=(W=1 cmd_checkdoc=)
 make+=(modules)
 
 mkdir -p "$work"
