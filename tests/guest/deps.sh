@@ -147,7 +147,7 @@ check_conflicts()
 
 removals()
 {
-	LC_ALL=C apt-get --simulate --no-install-recommends install "$@" 2> /dev/null |
+	LC_ALL=C apt-get --simulate "${as_needed[@]}" install "$@" 2> /dev/null |
 		sed -n 's/^Remv \([^ ]*\).*/\1/p' | xargs
 }
 
@@ -155,14 +155,15 @@ removals()
 # gets a session of its own, and this script ends only after it.
 install_missing()
 {
-	local package status=0 install=(--no-remove --no-install-recommends install)
+	local package status=0 install=(--no-remove "${as_needed[@]}" install)
 	take_turn
 	mapfile -t wanted < <(missing "${wanted[@]}")
 	[[ ${#wanted[@]} -gt 0 ]] || return 0
 	echo "Installing packages: ${wanted[*]}" >&2
 	# With SYSTEMD_OFFLINE, systemctl starts nothing.
 	export DEBIAN_FRONTEND=noninteractive SYSTEMD_OFFLINE=1
-	apt_get update 9<&-
+	# One source that no longer answers is no reason to stop.
+	apt_get update 9<&- || echo "Going on with the lists of packages that apt has." >&2
 	check_conflicts
 	apt_get --download-only "${install[@]}" "${wanted[@]}" 9<&-
 	trap 'stopped=1' INT TERM HUP
@@ -180,6 +181,7 @@ install_missing()
 }
 
 patience=${APT_WAIT:-1800}
+as_needed=(--no-install-recommends --no-auto-remove)
 wanted=() list='' stopped=
 [[ ${1:-} != --list ]] || { list=1 && shift; }
 for group; do
