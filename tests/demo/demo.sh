@@ -112,8 +112,9 @@ for node in n1 n2 n3; do
 done
 echo "A node that starts waits for 5 s, because it may have backed another holder before."
 tries=0
-until hbctl -n n3 move web n1 2> /dev/null; do
-	((++tries < 300)) || { echo "demo: n1 did not get the address"; exit 1; }
+until hbctl -n n3 move web n1 2> /dev/null &&
+	[[ $(hbctl -n n3 group) == *"n2 would take over"* ]]; do
+	((++tries < 300)) || { echo "demo: the group did not become ready"; exit 1; }
 	sleep 0.1
 done
 run hbctl -n n3 group
