@@ -180,7 +180,8 @@ def test_own_cable_is_blamed(net):
     for node, other in (monitor, worker), (worker, monitor):
         does(node, f"path add {other.name} addr 10.1.0.{other.number}")
     becomes(monitor, "n3", "down")
-    for ignore, ports, blame in ((0, ("port1", "back2"), "unknown"), (0, ("port1", "back1"), "local"),
+    for ignore, ports, blame in ((0, ("port1", "back2"), "unknown"),
+                                 (0, ("port1", "back1"), "local"),
                                  (1, ("port1", "back1"), "local")):
         subnet.sysctl(monitor, "ipv4/conf/all/ignore_routes_with_linkdown", ignore)
         wait_for("both paths", lambda: {path["state"] for path in monitor.peer("n2")["path"]}
