@@ -273,8 +273,9 @@ def test_a_replay_moves_nothing(net):
             packets += recorded(tap)
             sent = monitor.do("stats-get")["tx-beats"]
             replay()
-            check("after its death", (story(monitor)[len(before):],
-                                      monitor.do("stats-get")["tx-beats"]), (["down timeout"], sent))
+            check("after its death",
+                  (story(monitor)[len(before):], monitor.do("stats-get")["tx-beats"]),
+                  (["down timeout"], sent))
 
 
 def test_a_peer_changes_its_kind(net):
