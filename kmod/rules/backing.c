@@ -330,7 +330,8 @@ void hb_backing_hear(struct hb_backing *b, u8 member,
 
 /* Anybody can replay a question, so only its stamp shows that it is new. It
  * must not end the silence, and so cannot bring a claim, because the promise
- * for a claim counts from its arrival.
+ * for a claim counts from its arrival. It counts only if it ends a claim. Else
+ * the questions on a fast path would make all heartbeats on a slow one old.
  */
 bool hb_backing_hear_question(struct hb_backing *b, u8 member,
 			      const struct hb_ballot *ballot, u64 now)
@@ -339,7 +340,7 @@ bool hb_backing_hear_question(struct hb_backing *b, u8 member,
 	u64 later = ballot->stamp - it->says.stamp;
 	u64 heard = it->heard_ns;
 
-	if (b->terms.alone || ballot->claims ||
+	if (b->terms.alone || ballot->claims || !it->says.claims ||
 	    now >= hb_backing_silent_ns(b, member))
 		return false;
 	if (!later || later >= HB_QUORUM_REORDER_NS)

@@ -21,7 +21,7 @@ static void hb_backing_survives_attacks(struct kunit *test)
 		   fl.seed, fl.tenures, fl.steps);
 	KUNIT_EXPECT_GT(test, fl.tenures, 10U * HB_SEEDS);
 	KUNIT_EXPECT_GT(test, fl.steps, 2U * HB_SEEDS);
-	KUNIT_EXPECT_GT(test, fl.questions, 10U * HB_SEEDS);
+	KUNIT_EXPECT_GT(test, fl.questions, 2U * HB_SEEDS);
 }
 
 static void hb_backing_recovers(struct kunit *test)
@@ -220,6 +220,9 @@ static void hb_backing_takes_only_a_new_release(struct kunit *test)
 
 	KUNIT_EXPECT_TRUE(test, hb_backing_takes_question(false, 1, now));
 	KUNIT_EXPECT_LE(test, b->member[0].promised_ns, now);
+	/* This one would only overtake heartbeats. */
+	KUNIT_EXPECT_FALSE(test, hb_backing_takes_question(false, 1, now));
+	b->member[0].says.claims = true;
 	now = silent - 1;
 	KUNIT_EXPECT_TRUE(test, hb_backing_takes_question(false, far - 1, now));
 	KUNIT_EXPECT_EQ(test, hb_backing_silent_ns(b, 0), silent);
