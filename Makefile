@@ -126,10 +126,12 @@ test-kernel:
 	@tests/guest/can-boot.sh host
 	@tests/guest/test-kernel
 
+# This runs as root, and so must leave no file in a user's checkout.
 latency:
-	@$(MAKE) -s --no-print-directory -C tests/selftests KSRC= O=$(CURDIR)/build/selftests \
-		$(CURDIR)/build/selftests/latency >&2
-	@build/selftests/latency $(if $(DURATION),'$(DURATION)')
+	@out=$$(mktemp -d '$(CURDIR)/latency.XXXXXX') || exit; \
+	trap 'rm -r "$$out"' EXIT; trap exit INT TERM HUP; \
+	$(MAKE) -s --no-print-directory -C tests/selftests KSRC= BUILD="$$out" O="$$out" \
+		"$$out/latency" >&2 && "$$out/latency" $(if $(DURATION),'$(DURATION)')
 
 check test test-ci test-long test-full soak: can-boot
 	@tests/run $(if $(RESUME),--resume) $@
