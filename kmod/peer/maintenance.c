@@ -237,6 +237,16 @@ static void hb_maintenance_give_up(struct hb_peer *peer, struct hb_effects *fx,
 	hb_maintenance_entered(peer, now);
 }
 
+/* After a stall of this node, how long may a living peer stay unheard? */
+static u64 hb_maintenance_resume_ns(const struct hb_peer *peer, u64 now)
+{
+	const struct hb_path *path = hb_peer_last(peer);
+
+	if (path->roams || hb_maintenance_return(peer) > now)
+		return hb_maintenance_meet_ns(peer);
+	return hb_detect_ns(path);
+}
+
 void hb_maintenance_due(struct hb_peer *peer, struct hb_effects *fx, u64 now)
 {
 	u64 at = min(hb_maintenance_return(peer), hb_maintenance_absent(peer));
@@ -247,7 +257,8 @@ void hb_maintenance_due(struct hb_peer *peer, struct hb_effects *fx, u64 now)
 		hb_maintenance_entered(peer, now);
 	else if ((s64)late > (s64)hb_detect_guard_ns(path))
 		/* This node stood still: the peer may be back already. */
-		hb_timer_arm(&peer->absence_timer, now + hb_detect_ns(path));
+		hb_timer_arm(&peer->absence_timer,
+			     now + hb_maintenance_resume_ns(peer, now));
 	else
 		hb_maintenance_give_up(peer, fx, now);
 }

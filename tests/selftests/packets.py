@@ -378,6 +378,23 @@ def test_own_stalls(a, b):
         near("overdue", b.events()[-1]["silence-ns"], 630 * MS, 10 * MS)
 
 
+def test_a_peer_is_not_absent_just_after_an_own_stall(a, b):
+    """Its questions may have been lost, and it asks only once a second."""
+    a.do("node-set", {"report-absent": 1})
+    b.set(return_within_us=500000)
+    with stalls() as stall:
+        b.meet()
+        b.say(type=GOODBYE, reason=a.family.consts["reason"].entries["shutdown"].value)
+        time.sleep(0.48)
+        stall("all", 200)
+        end = time.monotonic_ns()
+        time.sleep(3.5)
+    a.do("node-set", {"report-absent": 0})
+    death = b.events()[-1]
+    check("reason", death["reason"], "absent")
+    near("death", death["monotonic-ns"], end + 3100 * MS, 10 * MS)
+
+
 def play(test, a, b):
     script = Script(a, b)
     try:
