@@ -9,12 +9,13 @@ import contextlib
 import json
 import os
 import signal
+import socket
 import subprocess
 import time
 from pathlib import Path
 
 from machines import (
-    CONF, KEY, RUN, SWITCH, Machine, Program, configure, content, load, network, run, wait_for,
+    CONF, KEY, RUN, SWITCH, Machine, Program, configure, content, ip, load, network, run, wait_for,
 )
 from results import BUILDS, check, report
 
@@ -66,6 +67,41 @@ def heartbeats():
                 check("reason", seen()["reason"], reason)
                 one.hbctl("peer enable all")
                 other.wait("up all")
+
+
+def workers():
+    """A new monitor with Address=any finds workers with the old module: at first, at their new
+    addresses, and after its own restart. The old hbctl of n1 keeps a file with fixed addresses."""
+    def all_return(prefix):
+        start = time.monotonic()
+        want = [("up", prefix + worker.name[1:]) for worker in (old, mixed)]
+        wait_for(want, lambda: want == sorted(
+            (path["state"], path.get("addr", "")) for path in monitor.json("path show")))
+        took = time.monotonic() - start
+        assert took < 0.5 + 0.1 + 2, f"{want} took {took:.1f}s"
+        for worker in old, mixed:
+            worker.wait("up n2")
+
+    with four() as (old, monitor, mixed, _):
+        configure([old, monitor])
+        monitor.hbctl("node del")
+        CONF.write_text(f"[Cluster]\nKey={KEY}\nInterval=100ms\nMultiplier=5\n"
+                        "[Node n1]\nAddress=any\n[Node n3]\nAddress=any\n"
+                        "[Node n2]\nAddress=10.0.0.2\nReportAbsent=yes\n")
+        mixed.stack.callback(socket.sethostname, socket.gethostname())
+        for machine in mixed, monitor:
+            socket.sethostname(machine.name)
+            machine.hbctl(f"apply {CONF}")
+        all_return("10.0.0.")
+        for worker in old, mixed:
+            ip("addr flush dev eth0", f"addr add 10.0.0.1{worker.name[1:]}/24 dev eth0",
+               space=worker.name)
+        all_return("10.0.0.1")
+        with monitor.cut_off():
+            monitor.hbctl("node del")
+            time.sleep(70)
+        monitor.hbctl(f"apply {CONF}")
+        all_return("10.0.0.1")
 
 
 def application(stack):
@@ -245,7 +281,7 @@ load("new")
 run("insmod", BUILDS / "old/ho.ko")
 run("mount", "-t", "cgroup2", "none", CGROUP.parent)
 CGROUP.mkdir()
-for test in heartbeats, leases, leader_key, ring:
+for test in heartbeats, workers, leases, leader_key, ring:
     report(test.__name__, test)
 if "hbctl move" in subprocess.check_output((BUILDS / "old/usr/sbin/hbctl", "help"), text=True):
     report("address", address)
