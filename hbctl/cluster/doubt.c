@@ -240,6 +240,19 @@ static void roaming_doubt(const struct hb_cluster *cluster)
 	}
 }
 
+static void only_roaming_doubt(const struct hb_cluster *cluster)
+{
+	const struct hb_node_section *v;
+
+	if (cluster->n_nodes < 2)
+		return;
+	hb_for_each_node(v, cluster)
+		if (!hb_node_roams(v))
+			return;
+	hb_warn_at(HB_AT(cluster->file),
+		   "all nodes have Address=any, so none can find another; give the monitor a fixed address");
+}
+
 void hb_cluster_doubt(const struct hb_cluster *cluster)
 {
 	const struct hb_node_section *v, *ip4 = NULL, *ip6 = NULL;
@@ -255,6 +268,7 @@ void hb_cluster_doubt(const struct hb_cluster *cluster)
 	hb_peers_doubt(cluster);
 	hb_fences_doubt(cluster);
 	roaming_doubt(cluster);
+	only_roaming_doubt(cluster);
 	if (cluster->literal.file)
 		hb_warn_at(&cluster->literal,
 			   "quotes, ; and invisible characters are a part of this value, as in version 0.2.0; remove them unless you mean them");

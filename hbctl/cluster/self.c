@@ -229,6 +229,10 @@ const struct hb_node_section *hb_cluster_self(const struct hb_cluster *cluster)
 	free(all.v);
 	if (with_address != 1 && named.n == 1)
 		return named.v;
+	/* NAT or DHCP can give a roaming node the address of another one. */
+	if (named.n == 1 && hb_node_roams(named.v) &&
+	    fit_of(host, named.v->name) > FIT_LABELS)
+		return named.v;
 	if (found.n == 1)
 		return found.v;
 	self_fail(cluster, host, &named, &found);

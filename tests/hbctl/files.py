@@ -213,6 +213,8 @@ def test_any_address():
             ("[Router r]\nAddress=any", "hb needs a fixed address")):
         says(pool + lines, 2, cause)
     says(pool + "Action=tcp-abort", 0, "skips nodes with Address=any, such as x")
+    says("[Cluster]\nKey=key\n[Node w]\nAddress=any\n[Node x]\nAddress=any", 0,
+         "none can find another")
 
 
 def test_leftovers_of_templates():

@@ -94,6 +94,19 @@ def test_workers_know_only_the_monitor(net):
     will_say(monitor, "", 0, "uses another key")
 
 
+def test_a_worker_with_the_address_of_another_node(net):
+    """Its host name decides."""
+    monitor, worker = net.nodes[:2]
+    write(net, "10.0.0.1")
+    with open(net.file, "a", encoding="utf-8") as file:
+        file.write("[Node db]\nAddress=10.0.0.2\n")
+    boot(net, monitor)
+    subprocess.run(("unshare", "-u", "sh", "-c", f"hostname {worker.name}; "
+                    f"{HBCTL} -n {worker.space} apply {net.file}"), check=True, capture_output=True)
+    check("its name", worker.do("node-get")["name"], worker.name)
+    meet(monitor, worker)
+
+
 def test_a_worker_changes_its_address(net):
     """As DHCP does, and as a route with another source does, which costs not even an event"""
     monitor, worker = net.nodes[:2]
