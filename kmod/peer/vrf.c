@@ -90,6 +90,9 @@ static int hb_vrf_device(struct hb_path *path)
 {
 	int ifindex;
 
+	/* It names no device. Its answers go to the whole VRF. */
+	if (path->roams)
+		return 0;
 	spin_lock_bh(&path->peer->lock);
 	ifindex = path->route.to.ifindex;
 	spin_unlock_bh(&path->peer->lock);

@@ -94,6 +94,23 @@ def test_workers_know_only_the_monitor(net):
     will_say(monitor, "", 0, "uses another key")
 
 
+def test_a_worker_opens_no_socket_in_a_vrf(net):
+    """A fixed peer has opened one for its device."""
+    monitor, worker = net.nodes[:2]
+    monitor.ip("link add red up type vrf table 10")
+    monitor.ip("link set eth0 master red")
+    write(net, more="[Node db]\nAddress=10.0.0.9%eth0\n")
+    boot(net, monitor)
+    boot(net, worker)
+    meet(monitor, worker)
+    does(monitor, "peer del db")
+    time.sleep(3)
+    sockets = subprocess.check_output(("ss", "-N", monitor.space, "-uanH"), text=True)
+    assert "7694" in sockets and "%" not in sockets, sockets
+    subnet.sysctl(monitor, "ipv4/udp_l3mdev_accept", 1)
+    meet(monitor, worker)
+
+
 def test_a_worker_with_the_address_of_another_node(net):
     """Its host name decides."""
     monitor, worker = net.nodes[:2]
