@@ -437,6 +437,8 @@ test_advice_ignores_a_cut_cable()
 	hb "$A" peer add b addr 10.0.0.2 interval 100ms multiplier 10 auth none
 	hb "$B" peer set a interval 100ms multiplier 10
 	wait_for "$A" b up
+	# Without some ordinary heartbeats, the outage is all that the advice knows.
+	pause_ms 2000
 	silence "$B"
 	wait_for "$A" b down
 	pause_ms 8000
