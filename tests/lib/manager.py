@@ -13,6 +13,7 @@ import subprocess
 from nodes import HBCTL, ROOT, run, skip, wait_for
 
 UNITS = "/run/systemd/system"
+INSTALLED = "/usr/lib/systemd/system"
 SOCKET = "/run/dbus/system_bus_socket"
 SYSTEMD = "/usr/lib/systemd/systemd"
 JOBS = "/usr/share/hb/systemd-jobs"
@@ -41,17 +42,28 @@ ProtectKernelLogs=no
 """
 
 
+def hide(folder):
+    os.makedirs(folder, exist_ok=True)
+    run("mount", "-t", "tmpfs", "-o", "mode=755,strictatime", "none", folder)
+
+
+def hide_units_of_the_host():
+    """User-Mode Linux sees them, and one of them would empty /tmp."""
+    for folder in "/etc/systemd/system", INSTALLED, f"{INSTALLED}-generators":
+        if not os.path.ismount(folder):
+            hide(folder)
+
+
 def install_hb():
     """For User-Mode Linux: replace the units and modules of the host with those of hb."""
-    units, modules = "/usr/lib/systemd/system", f"/lib/modules/{os.uname().release}"
-    for folder in ("/etc/hb", "/etc/systemd/system", units, f"{units}-generators", "/var/lib",
-                   "/boot", "/lib/modules"):
-        os.makedirs(folder, exist_ok=True)
-        run("mount", "-t", "tmpfs", "-o", "mode=755,strictatime", "none", folder)
+    modules = f"/lib/modules/{os.uname().release}"
+    hide_units_of_the_host()
+    for folder in "/etc/hb", "/var/lib", "/boot", "/lib/modules":
+        hide(folder)
     for program in glob.glob(f"{os.path.dirname(HBCTL)}/hb[c-]*"):
         shutil.copy(program, "/usr/sbin")
     for unit in glob.glob(f"{ROOT}/hbctl/systemd/*.*"):
-        shutil.copy(unit, units)
+        shutil.copy(unit, INSTALLED)
     os.makedirs(f"{modules}/extra")
     shutil.copy(os.environ["HB_KO"], f"{modules}/extra/hb.ko")
     with open(f"{modules}/modules.dep", "w", encoding="ascii") as file:
@@ -66,6 +78,7 @@ class Manager:
     def __init__(self):
         if not os.path.exists(SYSTEMD):
             skip("there is no systemd here")
+        hide_units_of_the_host()
         os.makedirs(f"{UNITS}/hb-.service.d")
         with open(f"{UNITS}/hb-.service.d/sanitizers.conf", "w", encoding="ascii") as file:
             file.write(SANITIZERS)
