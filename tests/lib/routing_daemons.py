@@ -154,10 +154,7 @@ class Unit:
     @classmethod
     def install(cls, node):
         os.makedirs("/run/hb", exist_ok=True)
-        # The units of this machine must not start.
-        for folder in ("/etc/default", "/etc/systemd/system", "/lib/systemd/system",
-                       "/lib/systemd/system-generators"):
-            run("mount", "-t", "tmpfs", "none", folder)
+        run("mount", "-t", "tmpfs", "none", "/etc/default")
         manager = Manager()
         cls.inside = "nsenter", "--mount", "--pid", "--target", subprocess.getoutput(
             "pgrep -xn systemd")

@@ -106,8 +106,6 @@ def test_environment_files(fleet):
         # The manager mounts it.
         run("umount", "/sys/fs/cgroup")
         os.makedirs("/etc/hb", exist_ok=True)
-        for folder in "/etc/systemd/system", "/usr/lib/systemd/system":
-            run("mount", "-t", "tmpfs", "none", folder)
         manager = Manager()
         shipped = re.findall("^(?:Environment|ExecStart=).*\n",
                              read(f"{ROOT}/hbctl/systemd/hb-etcd@.service"), re.M)
