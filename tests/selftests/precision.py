@@ -17,6 +17,9 @@ from nodes import HELPERS, Skip, add_both, check, run, run_tests, stalls, wait_f
 
 LATENCY = f"{HELPERS}/latency"
 MS = 1000       # us
+# The peer lives and dies in about 4 ms, and a delay restarts this cycle. With equal pauses, all
+# delays could hit the moment in which it is dead. These hit every part of the cycle.
+PAUSES = [0.01 + step * 0.0005 for step in range(8)]
 
 
 class Measurement:
@@ -85,9 +88,9 @@ def a_stall_shows_in_the_verdict(_a, _b):
     need_virtual_time()
     with stalls() as stall:
         stalled = Measurement(60).begun()
-        for _ in range(8):
+        for pause in PAUSES:
             stall("all", 50)
-            time.sleep(0.0107)
+            time.sleep(pause)
         stalled.interrupt()
     median, _, longest = stalled.figures("verdict")
     assert median < MS and 47 * MS < longest < 56 * MS, stalled.text
@@ -99,11 +102,11 @@ def a_stall_shows_in_the_verdict(_a, _b):
 def a_stopped_process_shows_only_in_the_subscriber(_a, _b):
     need_virtual_time()
     stopped = Measurement(60).begun()
-    for _ in range(8):
+    for pause in PAUSES:
         stopped.process.send_signal(signal.SIGSTOP)
         time.sleep(0.2)
         stopped.process.send_signal(signal.SIGCONT)
-        time.sleep(0.0107)
+        time.sleep(pause)
     stopped.interrupt()
     assert stopped.figures("verdict")[2] < 5 * MS, stopped.text
     assert 195 * MS < stopped.figures("subscriber")[2] < 210 * MS, stopped.text
