@@ -89,7 +89,7 @@ missing()
 {
 	local package other names
 	names=$(installed)
-	for package in $(printf '%s\n' "$@" | grep -vxF "${names:-none}"); do
+	for package in $(printf '%s\n' "$@" | grep -vxFf <(echo "$names")); do
 		other=${stand_ins[$package]:-}
 		if [[ $other ]] && { grep -qxF "$other" <<< "$names" || type -P "$other" > /dev/null; }; then
 			continue
