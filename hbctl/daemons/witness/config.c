@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Read the servers' cluster file, and refuse what a process cannot do. */
+/* Read the servers' cluster file. They accept what only a member with the
+ * module can do, so such lines must not cost the votes that are possible.
+ */
 #include <stdlib.h>
 #include <string.h>
 
@@ -27,10 +29,10 @@ static int self_check(const struct hb_node_section *self)
 		return refuse(&cluster.at,
 			      "hb-witness cannot be part of a ring; give %s the module",
 			      self->name);
-	if (self->addresses.n != 1 || self->external.n > 1)
-		return refuse(&self->at,
-			      "hb-witness has one path to each node, so give %s one Address, and at most one ExternalAddress",
-			      self->name);
+	if (self->addresses.n > 1 || self->external.n > 1)
+		hb_warn_at(&self->at,
+			   "hb-witness has one path to each node, so give %s one Address, and at most one ExternalAddress",
+			   self->name);
 	if (!self->n_groups)
 		return refuse(&self->at,
 			      "%s is in no group, so it has nothing to vote on; add it to the Nodes of a [Group]",
@@ -38,19 +40,24 @@ static int self_check(const struct hb_node_section *self)
 	return 0;
 }
 
-static int group_check(const struct hb_node_section *self,
+/* Returns whether the group is meant for a witness, and warns if it is not. */
+static bool group_fits(const struct hb_node_section *self,
 		       const struct hb_group_spec *spec)
 {
-	for (size_t i = 0; i < spec->n; i++)
-		if (spec->member[i] == self && hb_group_rank(spec, i))
-			return refuse(&spec->floats->at,
-				      "%s could hold the Address of group %s, but hb-witness only votes; write Holders= with the servers alone, on all nodes",
-				      self->name, spec->name);
-	if (spec->val[HB_A_GROUP_ALLOW_SPLIT_BRAIN])
-		return refuse(&spec->floats->at,
-			      "group %s has AllowSplitBrain, so it needs no vote; remove that line, and give the group two servers and the witness",
-			      spec->name);
-	return 0;
+	for (size_t i = 0; i < spec->n; i++) {
+		if (spec->member[i] != self || !hb_group_rank(spec, i))
+			continue;
+		hb_warn_at(&spec->floats->at,
+			   "%s could hold the Address of group %s, but hb-witness only votes; write Holders= with the servers alone, on all nodes",
+			   self->name, spec->name);
+		return false;
+	}
+	if (!spec->val[HB_A_GROUP_ALLOW_SPLIT_BRAIN])
+		return true;
+	hb_warn_at(&spec->floats->at,
+		   "group %s has AllowSplitBrain, so it needs no vote; remove that line, and give the group two servers and the witness",
+		   spec->name);
+	return false;
 }
 
 static void group_add(struct config *config, const struct hb_group_spec *spec)
@@ -73,17 +80,23 @@ static void group_add(struct config *config, const struct hb_group_spec *spec)
 		group->address[group->n_addresses++] = mapped(addr);
 }
 
+/* If no group fits, the name is probably that of a server, and a second copy of
+ * a member could give two holders.
+ */
 static int groups_add(struct config *config, const struct hb_node_section *self)
 {
 	struct hb_group_spec specs[HB_GROUP_SPECS_MAX];
 	size_t n = hb_groups_of(&cluster, self, specs);
-	int code = 0;
+	bool any_fits = false;
 
-	for (size_t i = 0; !code && i < n; i++) {
-		code = group_check(self, &specs[i]);
+	for (size_t i = 0; i < n; i++) {
+		if (group_fits(self, &specs[i]))
+			any_fits = true;
 		group_add(config, &specs[i]);
 	}
-	return code;
+	if (any_fits)
+		return 0;
+	return refuse(&self->at, "no group has %s as a witness", self->name);
 }
 
 static int keys_read(struct hb_key_files *files, struct config_peer *peer)
@@ -145,9 +158,9 @@ static int peers_add(struct config *config, const struct hb_node_section *self)
 		if (code || !hb_pair_is_linked(&cluster, self, node))
 			continue;
 		if (hb_node_roams(node)) {
-			code = refuse(&node->at,
-				      "hb-witness cannot watch %s, which has Address=any; give both a Watch without the other one",
-				      node->name);
+			hb_warn_at(&node->at,
+				   "hb-witness cannot watch %s, which has Address=any; give both a Watch without the other one",
+				   node->name);
 			continue;
 		}
 		peer = &config->peers[config->n_peers++];
@@ -194,5 +207,9 @@ int config_read(struct config *config, const char *name, const char *file)
 	};
 	if (!self->own.source_by_routing.val)
 		config->source = config->address;
+	for (unsigned int i = 1; i < self->addresses.n; i++)
+		if (!hb_addr_same(&self->addresses.v[i], self->addresses.v))
+			config->unused[config->n_unused++] =
+				mapped(&self->addresses.v[i]);
 	return groups_add(config, self) ?: peers_add(config, self);
 }

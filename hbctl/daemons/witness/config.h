@@ -47,10 +47,14 @@ struct config_group {
 	unsigned int n_addresses;
 };
 
-/* @source: @address, or all zeros if routing is to choose the source */
+/* @source: @address, or all zeros if routing is to choose the source
+ * @unused: the further addresses of the node in the file
+ */
 struct config {
 	const char *name;
 	struct in6_addr address, source;
+	struct in6_addr unused[HB_PATHS_MAX];
+	unsigned int n_unused;
 	__u16 port;
 	struct config_peer *peers;
 	size_t n_peers;

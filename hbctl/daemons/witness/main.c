@@ -75,6 +75,7 @@ static int run(const char *name, const char *file)
 	for (size_t i = 0; i < config.n_peers; i++)
 		explicit_bzero(config.peers[i].key, sizeof(config.peers->key));
 	memory_lock();
+	system_ready();
 	while (system_wait(witness_round(&witness)))
 		;
 	witness_leave(&witness);

@@ -13,6 +13,7 @@
 #include <sys/random.h>
 #include <sys/signalfd.h>
 #include <sys/socket.h>
+#include <sys/un.h>
 
 #include "base/message.h"
 #include "system.h"
@@ -143,6 +144,30 @@ int system_start(u16 port)
 	if (signals < 0)
 		return hb_fail(HB_EXIT_KERNEL, "cannot wait for signals: %m");
 	return port_take(port);
+}
+
+/* The protocol of sd_notify(3), because the static program has no libsystemd */
+void system_ready(void)
+{
+	const char *path = getenv("NOTIFY_SOCKET");
+	struct sockaddr_un to = { AF_UNIX };
+	static const char ready[] = "READY=1";
+	size_t len;
+	int fd;
+
+	if (!path || (*path != '/' && *path != '@'))
+		return;
+	len = strnlen(path, sizeof(to.sun_path));
+	memcpy(to.sun_path, path, len);
+	if (*path == '@')
+		*to.sun_path = 0;
+	fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	if (fd < 0 ||
+	    sendto(fd, ready, strlen(ready), 0, (struct sockaddr *)&to,
+		   offsetof(struct sockaddr_un, sun_path) + len) < 0)
+		hb_warn("cannot tell systemd of its start: %m");
+	if (fd >= 0)
+		close(fd);
 }
 
 static struct in6_addr destination_of(struct msghdr *msg)

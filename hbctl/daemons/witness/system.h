@@ -24,6 +24,8 @@ u64 system_random(void);
 
 /* Take the port and the signals. Returns an exit code, and prints errors. */
 int system_start(u16 port);
+/* Tell systemd, if it has started this process, that the start has worked. */
+void system_ready(void);
 /* Returns the length, which is at most @size, or -1 if no packet waits. */
 ssize_t system_receive(u8 *buf, size_t size, struct route *from);
 /* Returns 0, or a negative errno. */

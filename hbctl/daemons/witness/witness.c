@@ -61,6 +61,17 @@ static int authenticate(const struct peer *p, const struct hb_pdu *pdu,
 	return 0;
 }
 
+/* There is one session for each peer, so two paths would take it from each
+ * other all the time.
+ */
+static bool is_unused(const struct config *config, const struct in6_addr *addr)
+{
+	for (unsigned int i = 0; i < config->n_unused; i++)
+		if (IN6_ARE_ADDR_EQUAL(addr, &config->unused[i]))
+			return true;
+	return false;
+}
+
 /* Nothing but the log changes before the tag is verified. */
 static void packet_take(struct witness *w, const u8 *buf, size_t len,
 			const struct route *from)
@@ -69,6 +80,8 @@ static void packet_take(struct witness *w, const u8 *buf, size_t len,
 	struct hb_pdu pdu;
 	int drop = hb_wire_decode(buf, len, &pdu);
 
+	if (is_unused(w->config, &from->local))
+		return;
 	if (!drop && pdu.dst != w->id)
 		drop = HB_A_STATS_RX_DROP_DESTINATION;
 	if (!drop) {

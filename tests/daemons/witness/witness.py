@@ -16,7 +16,7 @@ from pathlib import Path
 import cgroups
 import leases
 from nodes import HBCTL, HEADER, check, run, wait_for
-from subnet import batch, check_within, group, has, socket_in
+from subnet import batch, check_within, group, has, says, socket_in
 from witnesses import HB_WITNESS, WAITS, Witness, main, slewed
 
 
@@ -217,22 +217,49 @@ def test_it_says_why_it_has_no_vote(net):
     net.witness.will_log("n1 has other Holders; give")
 
 
+def test_what_it_cannot_serve_costs_no_vote(net):
+    """The servers accept all of this. It has the best rank in db, but must not stand there."""
+    n1, n2, _ = net.nodes
+    net.more = ("[Node laptop]\nAddress=any\n"
+                "[Group db]\nNodes=n1 n2 n3\nAddress=10.0.0.101/24\nHolders=n3 n1 n2\n"
+                "[Group two]\nNodes=n2 n3\nAddress=10.0.0.102/24\nHolders=n2\n"
+                "AllowSplitBrain=yes\n")
+    net.write()
+    net.apply(*net.nodes)
+    net.witness.will_log("n3 could hold the Address of group db", "group two has AllowSplitBrain",
+                         "cannot watch laptop", "web: votes for n1", "db: votes for n1")
+    check("its candidacies", {member["candidacy"] for member in n1.ynl.dump("member-get", {})
+                              if member["name"] == "n3"}, {"not-listed"})
+    with net.unplugged(n1):
+        wait_for("the failovers", lambda: all(has(n2, f"10.0.0.{n}") for n in (100, 101, 102)))
+
+
+def test_it_uses_only_its_first_address(net):
+    net.add_network()
+    n1, n2 = net.start()
+    net.witness.will_log("give n3 one Address")
+    with net.held_by_the_witness(2):
+        check("the log", net.witness.log(), "")
+    says(n1, "check", 1, "n3 up, but not at 10.1.0.3")
+    with net.unplugged(n1):
+        net.settles_on(n2)
+
+
 def test_refusals(net):
-    def says(code, text, *words):
+    def ends(code, text, *words):
         done = subprocess.run((HB_WITNESS, *words), check=False, text=True, timeout=20,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
         assert done.returncode == code and text in done.stdout, (words, done)
-    says(0, "usage: hb-witness NAME [FILE]", "--help")
-    says(0, "hb-witness " + subprocess.check_output((HBCTL, "--version"), text=True).split()[1],
+    ends(0, "usage: hb-witness NAME [FILE]", "--help")
+    ends(0, "hb-witness " + subprocess.check_output((HBCTL, "--version"), text=True).split()[1],
          "--version")
-    says(2, "usage:")
+    ends(2, "usage:")
     net.write()
-    says(2, "there is no [Node n4], but only: n1 n2 n3", "n4", net.file)
-    says(2, "n2 could hold the Address of group web", "n2", net.file)
+    ends(2, "there is no [Node n4], but only: n1 n2 n3", "n4", net.file)
+    ends(2, "n2 could hold the Address of group web", "n2", net.file)
     good = Path(net.file).read_text()
     for old, new, code, text in (
             ("Holders=n1 n2", "", 2, "n3 could hold the Address of group web"),
-            ("10.0.0.3", "10.0.0.3 fd00::3", 2, "give n3 one Address"),
             ("[Cluster]", "[Cluster]\nWatch=ring 4", 2, "cannot be part of a ring"),
             ("Nodes=n1 n2 n3", "Nodes=n1 n2\nAllowSplitBrain=yes", 2, "n3 is in no group"),
             ("Nodes=n1 n2 n3", "Nodes=n1 n3\nAllowSplitBrain=yes", 2, "has AllowSplitBrain"),
@@ -243,7 +270,7 @@ def test_refusals(net):
         if "n1 n3" in new:
             changed = changed.replace("Holders=n1 n2", "Holders=n1")
         Path(net.file).write_text(changed)
-        says(code, text, "n3", net.file)
+        ends(code, text, "n3", net.file)
 
 
 sys.exit(main(globals()))

@@ -1,0 +1,74 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: GPL-2.0
+#
+# hb-witness@.service under systemd: systemctl tells whether the witness has started.
+
+import os
+import socket
+import subprocess
+import sys
+from pathlib import Path
+
+from manager import Manager, install_hb
+from nodes import HBCTL, check, run, run_tests, sets_up, skip, wait_for
+from witnesses import HB_WITNESS
+
+CONF = Path("/etc/hb/hb.conf")
+FILE = """[Cluster]
+Key=/etc/hb/key
+[Node n1]
+Address=127.0.0.11
+[Node n2]
+Address=127.0.0.12
+[Node n3]
+Address=127.0.0.13
+[Group web]
+Address=10.0.0.100/24
+Holders=n1 n2
+"""
+ENTER = []
+
+
+def systemctl(verb):
+    """Returns whether it succeeds."""
+    return not subprocess.run((*ENTER, "systemctl", verb, "hb-witness@n3"), check=False,
+                              capture_output=True, timeout=200).returncode
+
+
+@sets_up
+def start(*_):
+    install_hb()
+    run(HBCTL, "key", "generate", "/etc/hb/key")
+    Manager()
+    ENTER[:] = "nsenter", "--mount", "--pid", "--target", subprocess.getoutput("pgrep -xn systemd")
+
+
+def a_restart_fails_without_a_key_or_with_a_mistake(*_):
+    for text, works in ((FILE, True), (FILE.replace("/key", "/key2"), False), (FILE, True),
+                        (FILE.replace("Holders", "Holder"), False)):
+        CONF.write_text(text)
+        check(f"the restart with {text}", systemctl("restart"), works)
+
+
+def a_start_fails_while_another_copy_has_the_port(*_):
+    """That copy tells of its own start through an abstract socket."""
+    CONF.write_text(FILE)
+    systemctl("stop")
+    with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as notify:
+        notify.bind("\0notify")
+        notify.settimeout(60)
+        with subprocess.Popen((HB_WITNESS, "n3"), env={**os.environ, "NOTIFY_SOCKET": "@notify"},
+                              stderr=subprocess.DEVNULL) as copy:
+            try:
+                check("the message", notify.recv(99), b"READY=1")
+                check("the start", systemctl("start"), False)
+            finally:
+                copy.terminate()
+    wait_for("the unit", lambda: systemctl("is-active"))
+    systemctl("stop")
+
+
+if not os.environ.get("HB_VEHICLE", "").startswith("uml"):
+    skip("this test replaces the units and programs of its machine")
+sys.exit(run_tests([start, a_restart_fails_without_a_key_or_with_a_mistake,
+                    a_start_fails_while_another_copy_has_the_port]))
