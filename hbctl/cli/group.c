@@ -96,7 +96,7 @@ static void members_print(struct hb_out *out, const struct hb_list *members,
 		printf("  %-*s  ", (int)width,
 		       HB_ATTR(members->v[i], HB_A_MEMBER_NAME));
 		if (hb_group_judges(group, members->v[i]))
-			hb_verdict_print(stdout, members->v[i]);
+			hb_verdict_print(stdout, f, members->v[i]);
 		else
 			printf("observer");
 		candidacy_print(f, members->v[i]);
@@ -137,7 +137,7 @@ static void group_print(struct hb *hb, const struct hb_rec *group)
 		puts("If the other members are off for good, see "
 		     HB_LOST_MEMBERS ".");
 	if (!out->json && hb_uint(group, HB_A_GROUP_CHANGING)) {
-		hb_change_print(stdout, group, members);
+		hb_change_print(stdout, &f);
 		putchar('\n');
 	}
 	hb_out_obj_end(out);

@@ -131,6 +131,23 @@ static void addresses_foresee(const struct question *q)
 	free(why);
 }
 
+/* A member that returns is heard at once, but backs nobody for some seconds. A
+ * holder that needs it then stays a candidate, so no other one takes over.
+ */
+static void return_foresee(const struct question *q)
+{
+	const struct hb_forecast *f = &q->f;
+
+	if (hb_forecast_needs(f, q->it) &&
+	    hb_forecast_holder(f, HB_MEMBER(q->it) | may_stop(q)) !=
+	    HB_NO_MEMBER)
+		loss_add(q,
+			 "%s needs the vote of %s to keep %s; if the file is changing, apply it on %s first",
+			 HB_NAME_OF(f, f->holder), HB_FMT(subject_of, q),
+			 HB_FMT(hb_addresses_text, f->group),
+			 HB_NAME_OF(f, f->holder));
+}
+
 static void quorum_foresee(const struct question *q)
 {
 	const struct hb_forecast *f = &q->f;
@@ -257,8 +274,10 @@ static void group_foresee(const struct question *q)
 	leader_foresee(q);
 	if (has_left(q->hb))
 		return;
-	if (hb_group_floats(q->f.group))
+	if (hb_group_floats(q->f.group)) {
 		addresses_foresee(q);
+		return_foresee(q);
+	}
 	if (hb_group_needs_votes(&q->f))
 		quorum_foresee(q);
 	leases_foresee(q);

@@ -142,6 +142,14 @@ int hb_forecast_critical(const struct hb_forecast *f)
 	return HB_NO_MEMBER;
 }
 
+bool hb_forecast_needs(const struct hb_forecast *f, int member)
+{
+	if (f->holder == HB_NO_MEMBER || f->holder == member)
+		return false;
+	return hb_forecast_holder(f, 0) == f->holder &&
+	       hb_forecast_holder(f, HB_MEMBER(member)) != f->holder;
+}
+
 unsigned int hb_forecast_votes(const struct hb_forecast *f, __u64 lost)
 {
 	unsigned int votes = 0;

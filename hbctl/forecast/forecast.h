@@ -77,6 +77,8 @@ int hb_forecast_standby(const struct hb_forecast *f);
  * tried first.
  */
 int hb_forecast_critical(const struct hb_forecast *f);
+/* Whether the holder keeps the addresses only by this other member's vote */
+bool hb_forecast_needs(const struct hb_forecast *f, int member);
 /* The number of members that could vote without the members @lost */
 unsigned int hb_forecast_votes(const struct hb_forecast *f, __u64 lost);
 /* What if the members @some were back and well? @ranked: those among them that

@@ -10,8 +10,6 @@
 #include "plan/subnet.h"
 #include "state/way.h"
 
-#define LOOPBACK_IFINDEX	1
-
 #define SEE		"See 'hbctl group'."
 #define LOST \
 	"Bring the other members back. If they are off for good, see " \
@@ -292,7 +290,7 @@ static bool is_watched(struct hb_health *health, const struct hb_rec *group,
 	unsigned int ifindex = hb_uint(address, HB_A_ADDRESS_IFINDEX);
 
 	return !is_among_holders(health, group) ||
-	       ifindex <= LOOPBACK_IFINDEX ||
+	       ifindex <= HB_LOOPBACK_IFINDEX ||
 	       carries_heartbeats(health, group, ifindex);
 }
 

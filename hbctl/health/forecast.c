@@ -135,6 +135,7 @@ void hb_forecast_examine(struct hb_health *health)
 		if ((*group)->tb[HB_A_GROUP_SUBJECT])
 			continue;
 		hb_health_forecast(health, *group, &now);
+		hb_colocated_examine(health, &now);
 		later = after_work(health, &now);
 		if (hb_group_floats(*group))
 			addresses_examine(health, &now, &later);

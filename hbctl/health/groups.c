@@ -14,14 +14,31 @@ static bool needs_quorum(const struct hb_health *health,
 	return !health->idle && !hb_uint(group, HB_A_GROUP_ALLOW_SPLIT_BRAIN);
 }
 
-static const char *group_problem(const struct hb_health *health,
-				 const struct hb_rec *group)
+/* The state of a group counts only the members with the same settings. */
+static bool has_quorum(const struct hb_forecast *f)
 {
+	unsigned int heard = 0;
+
+	if (hb_uint(f->group, HB_A_GROUP_STATE) == HB_GROUP_STATE_QUORUM)
+		return true;
+	if (!hb_group_only_floats(f) || f->self == HB_NO_MEMBER ||
+	    hb_uint(f->v[f->self].rec, HB_A_MEMBER_CANDIDACY) ==
+	    HB_CANDIDACY_NO_QUORUM)
+		return false;
+	for (int i = 0; i < f->n; i++)
+		heard += f->v[i].backs || f->v[i].waits;
+	return heard >= f->quorum;
+}
+
+static const char *group_problem(const struct hb_health *health,
+				 const struct hb_forecast *f)
+{
+	const struct hb_rec *group = f->group;
 	enum hb_group_state state = hb_uint(group, HB_A_GROUP_STATE);
 
 	if (needs_quorum(health, group) && state == HB_GROUP_STATE_ISOLATED)
 		return "this node is isolated";
-	if (needs_quorum(health, group) && state != HB_GROUP_STATE_QUORUM &&
+	if (needs_quorum(health, group) && !has_quorum(f) &&
 	    !group->tb[HB_A_GROUP_SUBJECT])
 		return "this node has no quorum";
 	if (hb_uint(group, HB_A_GROUP_LEASE_STATE) > HB_LEASE_STATE_VALID)
@@ -31,14 +48,11 @@ static const char *group_problem(const struct hb_health *health,
 	return NULL;
 }
 
-static bool is_problem(const struct hb_groups *groups,
-		       const struct hb_rec *member)
+static bool is_problem(const struct hb_rec *group, const struct hb_rec *member)
 {
 	enum hb_member_state state = hb_uint(member, HB_A_MEMBER_STATE);
-	const struct hb_rec *group;
 
-	group = hb_group_find(groups, hb_str(member, HB_A_MEMBER_GROUP));
-	if (group && group->tb[HB_A_GROUP_SUBJECT])
+	if (group->tb[HB_A_GROUP_SUBJECT])
 		return hb_group_judges(group, member) &&
 		       state > HB_MEMBER_STATE_UP;
 	return state != HB_MEMBER_STATE_UP ||
@@ -50,8 +64,11 @@ static bool is_problem(const struct hb_groups *groups,
 #define RESTART_IT \
 	"It has forgotten its promises, so restart hb-witness there, or reboot that machine."
 
-static const char *remedy_of(const struct hb_rec *member)
+static const char *remedy_of(const struct hb_forecast *f,
+			     const struct hb_rec *member)
 {
+	if (!member && hb_group_only_floats(f))
+		return HB_SAME_FILE;
 	if (!member)
 		return HB_SAME_FILE " Until then there may be no lease.";
 	if (hb_uint(member, HB_A_MEMBER_ROLLED_BACK))
@@ -72,41 +89,46 @@ static bool has_left(const struct hb_health *health,
 	return peer && hb_peer_group_state(peer) == HB_STATE_LEFT;
 }
 
-/* With a @member, its verdict; otherwise the change of @group */
+/* With a @member, its verdict; otherwise the change of the group */
 static void words_add(struct hb_health *health, const struct hb_rec *group,
 		      const struct hb_rec *member)
 {
-	const char *name = member ? HB_ATTR(member, HB_A_MEMBER_GROUP) :
-				    HB_ATTR(group, HB_A_GROUP_NAME);
+	const char *name = HB_ATTR(group, HB_A_GROUP_NAME);
 	bool planned = member && hb_member_is_excused(health, member) &&
 		       hb_uint(member, HB_A_MEMBER_STATE) != HB_MEMBER_STATE_UP;
+	struct hb_forecast f;
 	char *text = NULL;
 	size_t size;
 	FILE *fp = hb_need(open_memstream(&text, &size));
 
+	hb_health_forecast(health, group, &f);
 	if (member) {
 		fprintf(fp, "group %s: %s ", name,
 			HB_ATTR(member, HB_A_MEMBER_NAME));
-		hb_verdict_print(fp, member);
+		hb_verdict_print(fp, &f, member);
 		if (has_left(health, member))
 			fputs(" (it has left, so its vote is missing)", fp);
 	} else {
-		hb_change_print(fp, group, &health->groups->members);
+		hb_change_print(fp, &f);
 	}
 	fclose(fp);
 	hb_symptom_add(health, planned ? HB_NOTE : HB_WARNING, HB_PROBLEM_GROUP,
-		       name, remedy_of(member), "%s", (char *)hb_need(text));
+		       name, remedy_of(&f, member), "%s",
+		       (char *)hb_need(text));
 	free(text);
 }
 
 static void group_examine(struct hb_health *health, const struct hb_rec *group)
 {
 	const char *name = HB_ATTR(group, HB_A_GROUP_NAME);
+	struct hb_forecast f;
+	const char *problem;
 
-	if (group_problem(health, group))
+	hb_health_forecast(health, group, &f);
+	problem = group_problem(health, &f);
+	if (problem)
 		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_GROUP, name, SEE,
-			       "group %s: %s", name,
-			       group_problem(health, group));
+			       "group %s: %s", name, problem);
 	if (hb_uint(group, HB_A_GROUP_CHANGING))
 		words_add(health, group, NULL);
 	if (hb_uint(group, HB_A_GROUP_DRY_RUN))
@@ -119,11 +141,14 @@ static void group_examine(struct hb_health *health, const struct hb_rec *group)
 void hb_groups_examine(struct hb_health *health)
 {
 	const struct hb_groups *groups = health->groups;
+	const struct hb_rec *group;
 	struct hb_rec **rec;
 
 	hb_for_each(rec, groups->list.v, groups->list.n)
 		group_examine(health, *rec);
-	hb_for_each(rec, groups->members.v, groups->members.n)
-		if (!health->idle && is_problem(groups, *rec))
-			words_add(health, NULL, *rec);
+	hb_for_each(rec, groups->members.v, groups->members.n) {
+		group = hb_group_find(groups, hb_str(*rec, HB_A_MEMBER_GROUP));
+		if (group && !health->idle && is_problem(group, *rec))
+			words_add(health, group, *rec);
+	}
 }

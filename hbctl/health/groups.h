@@ -8,11 +8,13 @@
 #include "base/symptom.h"
 #include "forecast/forecast.h"
 
-/* As in "down, confirmed by 4 of 5" */
-void hb_verdict_print(FILE *fp, const struct hb_rec *member);
+/* Whether the votes of a group only elect the holder of its addresses */
+bool hb_group_only_floats(const struct hb_forecast *f);
+/* As in "down, confirmed by 4 of 5", for a member of the group @f */
+void hb_verdict_print(FILE *fp, const struct hb_forecast *f,
+		      const struct hb_rec *member);
 /* For a group that is changing: who has to act, or that a recall goes on */
-void hb_change_print(FILE *fp, const struct hb_rec *group,
-		     const struct hb_list *members);
+void hb_change_print(FILE *fp, const struct hb_forecast *f);
 /* fences.c: whether any member holds a lease */
 bool hb_group_has_lease(const struct hb_forecast *f);
 /* Add a symptom for each two groups that fence the same processes */

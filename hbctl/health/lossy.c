@@ -12,35 +12,50 @@
 /* A path that has been up for so long has recovered. */
 #define CALM_NS		(10 * NS_PER_SEC)
 
-static bool is_failure_of(const struct hb_rec *event, const struct hb_rec *peer,
-			  const struct hb_rec *path)
+/* The event of a peer concerns the path that was heard last. But when a peer
+ * comes up, its paths can come up without events of their own.
+ */
+static bool concerns(const struct hb_rec *event, const struct hb_rec *peer,
+		     const struct hb_rec *path)
 {
 	__u64 type = hb_uint(event, HB_A_EVENT_TYPE);
 
-	return (type == HB_EVENT_TYPE_PATH || type == HB_EVENT_TYPE_STATE) &&
-	       hb_uint(event, HB_A_EVENT_TO) == HB_STATE_DOWN &&
-	       hb_uint(event, HB_A_EVENT_PATH) ==
-	       hb_uint(path, HB_A_PATH_INDEX) &&
-	       !strcmp(hb_str(event, HB_A_EVENT_PEER),
-		       hb_str(peer, HB_A_PEER_NAME));
+	if ((type != HB_EVENT_TYPE_PATH && type != HB_EVENT_TYPE_STATE) ||
+	    strcmp(hb_str(event, HB_A_EVENT_PEER),
+		   hb_str(peer, HB_A_PEER_NAME)) != 0)
+		return false;
+	if (type == HB_EVENT_TYPE_STATE &&
+	    hb_uint(event, HB_A_EVENT_TO) == HB_STATE_UP)
+		return true;
+	return hb_uint(event, HB_A_EVENT_PATH) ==
+	       hb_uint(path, HB_A_PATH_INDEX);
 }
 
+/* A path that fails before its peer does has two events for one failure. */
 static unsigned int failures_count(struct hb_health *health,
 				   const struct hb_rec *peer,
 				   const struct hb_rec *path)
 {
-	__u64 now = hb_clock_ns(CLOCK_MONOTONIC);
+	__u64 now = hb_clock_ns(CLOCK_MONOTONIC), to, at;
 	const struct hb_list *pages;
+	bool was_up = true;
 	unsigned int n = 0;
 
 	if (hb_uint(path, HB_A_PATH_SINCE_NS) >= CALM_NS)
 		return 0;
 	pages = hb_health_events(health);
-	for (size_t i = 0; i < pages->n; i++)
-		hb_for_each_nested(event, pages->v[i], HB_A_EVENTS_EVENT)
-			n += is_failure_of(event, peer, path) &&
-			     now < LATELY_NS +
-				   hb_uint(event, HB_A_EVENT_MONOTONIC_NS);
+	for (size_t i = 0; i < pages->n; i++) {
+		hb_for_each_nested(event, pages->v[i], HB_A_EVENTS_EVENT) {
+			if (!concerns(event, peer, path))
+				continue;
+			to = hb_uint(event, HB_A_EVENT_TO);
+			at = hb_uint(event, HB_A_EVENT_MONOTONIC_NS);
+			if (was_up && to == HB_STATE_DOWN &&
+			    now < at + LATELY_NS)
+				n++;
+			was_up = to == HB_STATE_UP;
+		}
+	}
 	return n;
 }
 
@@ -62,6 +77,14 @@ static const char *trouble_text(struct hb_health *health,
 			     n);
 }
 
+/* Behind a gateway, the fault can be anywhere, as on the line to a cloud. */
+static bool is_in_network(const struct hb_rec *path, unsigned int ifindex)
+{
+	struct hb_way way = hb_way_of(path);
+
+	return way.out == ifindex && hb_way_is_direct(&way);
+}
+
 void hb_lossy_examine(struct hb_health *health, const struct hb_rec *group,
 		      const struct hb_rec *address)
 {
@@ -79,7 +102,7 @@ void hb_lossy_examine(struct hb_health *health, const struct hb_rec *group,
 				    hb_str(*peer, HB_A_PEER_NAME)))
 			continue;
 		hb_for_each_path(path, *peer) {
-			if (hb_way_of(path).out != ifindex)
+			if (!is_in_network(path, ifindex))
 				continue;
 			trouble = trouble_text(health, *peer, path, buf,
 					       sizeof(buf));

@@ -86,6 +86,10 @@ void hb_overrun_examine(struct hb_health *health);
 void hb_lossy_examine(struct hb_health *health, const struct hb_rec *group,
 		      const struct hb_rec *address);
 
+/* colocated.c */
+void hb_colocated_examine(struct hb_health *health,
+			  const struct hb_forecast *f);
+
 /* forecast.c */
 void hb_health_forecast(const struct hb_health *health,
 			const struct hb_rec *group, struct hb_forecast *f);

@@ -27,7 +27,24 @@ static void witnesses_print(FILE *fp, const struct hb_rec *member)
 		fprintf(fp, " and %llu more", left);
 }
 
-static void difference_print(FILE *fp, const struct hb_rec *member)
+bool hb_group_only_floats(const struct hb_forecast *f)
+{
+	return f->group->tb[HB_A_GROUP_ADDRESS] && !hb_group_needs_votes(f) &&
+	       !hb_uint(f->group, HB_A_GROUP_FOLLOW_LEADER);
+}
+
+/* The vote for a holder outlasts most differences, unlike that for a lease. */
+static bool keeps_its_vote(const struct hb_forecast *f,
+			   const struct hb_rec *member)
+{
+	int i = hb_forecast_find(f, hb_str(member, HB_A_MEMBER_NAME));
+
+	return i != HB_NO_MEMBER && hb_group_only_floats(f) &&
+	       (f->v[i].backs || f->v[i].waits);
+}
+
+static void difference_print(FILE *fp, const struct hb_forecast *f,
+			     const struct hb_rec *member)
 {
 	static const char *const settings[] = {
 		[HB_DIFFERENCE_MEMBERS] = "Nodes",
@@ -38,20 +55,22 @@ static void difference_print(FILE *fp, const struct hb_rec *member)
 		[HB_DIFFERENCE_FENCE_TIME] = "FenceTime",
 	};
 	__u64 what = hb_uint(member, HB_A_MEMBER_DIFFERENCE);
+	const char *effect = keeps_its_vote(f, member) ? "but" : "no vote:";
 
 	if (what == HB_DIFFERENCE_NEVER_HEARD)
 		fprintf(fp, ", never heard");
 	else if (what == HB_DIFFERENCE_NO_GROUP)
-		fputs(", no vote: it has another hb.conf", fp);
+		fprintf(fp, ", %s it has another hb.conf", effect);
 	else if (what == HB_DIFFERENCE_MEMBERS && member->tb[HB_A_MEMBER_TOKEN])
-		fprintf(fp, ", no vote: Nodes or Machine differs there");
+		fprintf(fp, ", %s Nodes or Machine differs there", effect);
 	else if (what)
-		fprintf(fp, ", no vote: %s differs there",
+		fprintf(fp, ", %s %s differs there", effect,
 			what < ARRAY_SIZE(settings) ? settings[what] :
 						      "a setting");
 }
 
-void hb_verdict_print(FILE *fp, const struct hb_rec *member)
+void hb_verdict_print(FILE *fp, const struct hb_forecast *f,
+		      const struct hb_rec *member)
 {
 	enum hb_member_state state = hb_uint(member, HB_A_MEMBER_STATE);
 	__u64 votes = hb_uint(member, HB_A_MEMBER_VOTES);
@@ -75,7 +94,7 @@ void hb_verdict_print(FILE *fp, const struct hb_rec *member)
 		attr_print(fp, " lease ", member, HB_A_MEMBER_ENDED_LEASE);
 	}
 	attr_print(fp, ", holds lease ", member, HB_A_MEMBER_LEASE);
-	difference_print(fp, member);
+	difference_print(fp, f, member);
 	if (hb_uint(member, HB_A_MEMBER_ROLLED_BACK))
 		fprintf(fp,
 			", no vote: its clock has gone back, as after a rollback to a snapshot");
@@ -89,22 +108,34 @@ static bool differs(const struct hb_rec *member)
 	       hb_uint(member, HB_A_MEMBER_STATE) == HB_MEMBER_STATE_UP;
 }
 
+/* hb-witness takes a new file only by a restart. */
+static void restart_warn(FILE *fp, const struct hb_forecast *f)
+{
+	for (int i = 0; i < f->n; i++) {
+		if (!differs(f->v[i].rec) || f->v[i].can_hold ||
+		    !hb_forecast_needs(f, i))
+			continue;
+		fprintf(fp,
+			", but do not restart %s now, because the holder needs its vote",
+			HB_NAME_OF(f, i));
+		return;
+	}
+}
+
 /* No member knows whose file is the newer one. */
-void hb_change_print(FILE *fp, const struct hb_rec *group,
-		     const struct hb_list *members)
+void hb_change_print(FILE *fp, const struct hb_forecast *f)
 {
 	unsigned int n = 0;
-	size_t i;
 
-	attr_print(fp, "group ", group, HB_A_GROUP_NAME);
+	attr_print(fp, "group ", f->group, HB_A_GROUP_NAME);
 	fprintf(fp, " is changing");
-	for (i = 0; i < members->n; i++)
-		if (hb_member_is_in(members->v[i],
-				    hb_str(group, HB_A_GROUP_NAME)) &&
-		    differs(members->v[i]) && ++n <= 10)
+	for (int i = 0; i < f->n; i++)
+		if (differs(f->v[i].rec) && ++n <= 10)
 			attr_print(fp, n > 1 ? ", " :
 				   ": copy the file and apply it on ",
-				   members->v[i], HB_A_MEMBER_NAME);
+				   f->v[i].rec, HB_A_MEMBER_NAME);
 	fputs(n ? ", or here if this node has the old file" :
 		  ": a member has recalled the lease", fp);
+	if (hb_group_floats(f->group))
+		restart_warn(fp, f);
 }

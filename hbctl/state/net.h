@@ -11,6 +11,7 @@ struct nl_msg;
 
 /* Devices are stacked at most this deep. */
 #define HB_NET_DEPTH	8
+#define HB_LOOPBACK_IFINDEX	1
 
 /**
  * struct hb_link - a device

@@ -34,6 +34,13 @@ struct hb_way hb_way_of(const struct hb_rec *path)
 	return way;
 }
 
+bool hb_way_is_direct(const struct hb_way *way)
+{
+	struct hb_addr hop = hb_net_next_hop(&way->to, &way->source);
+
+	return hb_addr_same(&hop, &way->to);
+}
+
 /* The result has room for both families. */
 static struct sockaddr_in6 socket_address(struct hb_addr addr, __u16 port,
 					  unsigned int ifindex)

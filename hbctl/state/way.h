@@ -30,6 +30,8 @@ struct hb_way {
 /* Where a path leads, with the name and the number of its device */
 struct hb_addr hb_path_to(const struct hb_rec *path);
 struct hb_way hb_way_of(const struct hb_rec *path);
+/* Whether no gateway lies between both ends */
+bool hb_way_is_direct(const struct hb_way *way);
 /* The port at which the packets of the peer arrive, if the node has @port */
 static inline unsigned int hb_path_own_port(const struct hb_rec *path,
 					    unsigned int port)

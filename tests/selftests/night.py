@@ -116,6 +116,18 @@ def test_a_lasting_loss_that_ends_no_path(net):
     will_say(n1, "check", 0, "HB OK")
 
 
+def test_a_failure_of_a_path_counts_once(net):
+    """A device that goes down ends the path at once, and the peer a detection time later."""
+    n1, *_ = net.start(Holders="n1")
+    for count in 1, 2, 3:
+        batch(n1, "link set eth0 down")
+        wait_for("the death", lambda: n1.peer("n2")["state"] == "down")
+        net.bring_up(n1)
+        wait_for("the return", lambda: has(n1) and n1.peer("n2")["state"] == "up")
+        out = n1.hbctl("check")[1]
+        assert ("has failed 3 times" in out) if count == 3 else ("has failed" not in out), out
+
+
 def test_the_first_line(net):
     n1, _, n3 = start(net)
     says(n3, "check", 0, f"HB OK - {ADDRESS}/24 is on n1, with the standby n2; 2 of 2 peers up |")

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0
 #
-# What the servers' commands say about hb-witness, and the steps of Documentation/witness.rst for a
-# pair. n1 and n2 have the module, and n3 is the daemon.
+# What the servers' commands say about hb-witness, and the guides' steps for changes with it.
+# n1 and n2 have the module, and n3 is the daemon.
 
 import base64
 import contextlib
@@ -18,8 +18,9 @@ import threading
 import time
 from pathlib import Path
 
-from nodes import check, run_tests, wait_for
-from subnet import batch, group, inside, prompt_softirqs, says, socket_in, sysctl, will_say
+from nodes import HBCTL, check, run, run_tests, wait_for
+from subnet import (ADDRESS, batch, group, has, inside, prompt_softirqs, says, socket_in, sysctl,
+                    will_say)
 from witnesses import WAITS, Witness, Witnessed
 
 TWO = "two machines use this name"
@@ -142,6 +143,54 @@ def test_ok_to_stop(net):
     says(n2, "ok-to-stop n3", 1, "this node has left")
 
 
+def test_ok_to_stop_while_a_server_joins(net):
+    """The holder has the old file. A stop would only move the address, but a restart ends it."""
+    n1, n2 = net.start()
+    n4 = net.plug_in(4)
+    net.nodes.append(n4)
+    net.write(Nodes="n1 n2 n3 n4", Holders="n1 n2 n4")
+    net.apply(n4, n2)
+    net.stays_on(n1, WAITS + 1)
+    for node in n1, n2:
+        says(node, "ok-to-stop n3", 3, "n1 needs the vote of n3 to keep 10.0.0.100/24")
+    net.apply(n1)
+    says(n1, "ok-to-stop n3 --timeout 10s", 0, "ok to stop n3")
+    net.witness.restart()
+    net.stays_on(n1, WAITS)
+
+
+def test_check_counts_a_vote_with_other_timing(net):
+    n1, n2 = net.start()
+    net.write(LeaseTime="300ms")
+    net.apply(n1, n2)
+    will_say(n2, "check", 1, "n3 up, but LeaseTime differs there")
+    assert "do not restart" not in n2.hbctl("check")[1]
+    with net.unplugged(n1):
+        net.settles_on(n2)
+        will_say(n2, "check", 2, "do not restart n3 now, because the holder needs its vote")
+        out = n2.hbctl("doctor")[1]
+        for untrue in "has no quorum", "no vote", "no lease":
+            assert untrue not in out, out
+
+
+def test_check_finds_a_witness_on_a_server(net):
+    n1, n2, n3 = net.nodes
+    net.witness.space = n1.space
+    for address in "10.0.0.1", "fd00::1":
+        net.lines[n3] = f"Address={address}", "Port=7695"
+        if ":" in address:
+            net.lines.update({node: [f"Address=fd00::{node.number}"] for node in (n1, n2)})
+        net.write()
+        # Two nodes have the address of this machine, so its name has to decide.
+        run("unshare", "-u", "sh", "-c",
+            f"hostname n1 && {HBCTL} -n {n1.space} apply --force {net.file} > /dev/null")
+        check("apply", n2.hbctl("apply", "--force", net.file)[0], 0)
+        net.witness.restart()
+        net.witness.will_log(f"n1 is up, at {address}", "n2 is up")
+        will_say(n1, "check", 1, "n3 and n1 are on one machine")
+        will_say(n2, "check", 1, "n1 and n3 are on one machine")
+
+
 def test_ok_to_stop_with_a_lease(net):
     net.write(Address=None, Holders=None, LeaseTime="1s")
     net.apply(*net.nodes)
@@ -243,6 +292,56 @@ def test_a_pair_gets_a_witness(net):
         wait_for("the failover", lambda: group(n2).get("holder") == "n2")
 
 
+def test_the_witness_moves(net):
+    """Halfway, the servers lose each other. The old witness would now elect a second holder."""
+    n1, n2 = net.start()
+    with contextlib.closing(net.plug_in(4)) as machine:
+        says(n1, "ok-to-stop n3", 0, "ok to stop n3")
+        net.witness.stop()
+        net.lines[net.nodes[2]] = ["Address=10.0.0.4"]
+        net.write()
+        net.witness.space = machine.space
+        net.witness.start()
+        net.apply(n1)
+        net.stays_on(n1, WAITS + 0.5)
+        with net.held_by_the_witness(1):
+            pass
+        net.apply(n2)
+        for node in n1, n2:
+            will_say(node, "check", 0, "with the standby n2")
+        net.stays_on(n1, 0)
+        net.fails_over(n1, n2)
+
+
+def test_a_dead_server_is_replaced_under_its_name(net):
+    """The new n2 has another address, and the witness keeps its file."""
+    n1, n2 = net.start()
+    with net.unplugged(n2):
+        n2.hbctl("leave")
+        n2.hbctl("node", "del")
+        batch(n2, "addr del 10.0.0.2/24 dev eth0", "addr add 10.0.0.4/24 dev eth0")
+    net.lines[n2] = ["Address=10.0.0.4"]
+    net.write()
+    net.apply(n2, n1)
+    net.stays_on(n1, WAITS)
+    wait_for("the standby", net.is_backed)
+    net.fails_over(n1, n2)
+
+
+def test_the_end_of_a_dry_run(net):
+    """As in the switch from keepalived: the witness restarts after both servers."""
+    n1, n2, _ = net.nodes
+    net.write(AddressDryRun="yes")
+    net.apply(*net.nodes)
+    net.witness.will_log("votes for n1")
+    net.write(AddressDryRun=None)
+    net.apply(n2, n1)
+    wait_for("the address", lambda: has(n1, ADDRESS) or has(n2, ADDRESS))
+    says(n1, "ok-to-stop n3 --timeout 10s", 0, "ok to stop n3")
+    net.witness.restart()
+    net.fails_over(*net.begin())
+
+
 def test_servers_behind_nat(net):
     n1, n2, n3 = net.nodes
     router = net.plug_in(4)
@@ -269,6 +368,12 @@ def test_servers_behind_nat(net):
             says(node, "doctor", 0, "No problem found")
             out = node.hbctl("apply", "--check", net.file)[1]
             assert "n3" not in out and "198.51" not in out, out
+        for _ in range(3):
+            with net.unplugged(router):
+                wait_for("the outage", lambda: n1.peer("n3")["state"] == "down")
+            wait_for("the return", lambda: n1.peer("n3")["state"] == "up")
+        out = n1.hbctl("check")[1]
+        assert "clients may not reach" not in out, out
     finally:
         router.close()
 
