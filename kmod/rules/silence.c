@@ -131,13 +131,17 @@ static bool hb_silence_listens(const struct hb_silence *s,
 
 /* For how long must this node at least listen after a stall? A stall may have
  * swallowed the heartbeat that was due, so two more get their chance. If stalls
- * have lately swallowed none, only one gets it after each further stall.
+ * have lately swallowed none, only one gets it after each further stall. Only
+ * a short stall shortens the capped wait: during a long one the peer ends the
+ * session, and a new one takes a round trip.
  */
 static u64 hb_silence_fresh_ns(const struct hb_silence *s,
 			       const struct hb_silence_terms *terms, u64 len)
 {
 	u64 fresh = max(len / HB_SILENCE_AFTERMATH, terms->interval_ns);
 
+	if (!terms->learns && len + terms->interval_ns >= terms->detect_ns)
+		return terms->detect_ns;
 	if (terms->heard_ns >= s->harmless_ns ||
 	    s->listening_ns <= terms->heard_ns)
 		fresh = max(fresh, 2 * terms->interval_ns);

@@ -357,6 +357,17 @@ static void hb_silence_member_listens_but_learns_nothing(struct kunit *test)
 	EXPECT_NS(hb_watch_after_stall(w, 70 * MS, 16 * MS), 86 * MS + DETECT);
 }
 
+/* The peer has ended the session by then, and a new one takes a round trip. */
+static void hb_silence_member_waits_anew_after_a_long_stall(struct kunit *test)
+{
+	struct hb_watch w = hb_watch_new(false);
+
+	w.terms.listens = true;
+	EXPECT_NS(hb_watch_after_stall(w, 10 * MS, 80 * MS), 85 * MS + DETECT);
+	EXPECT_NS(hb_watch_after_stall(w, 10 * MS, 90 * MS), 100 * MS + DETECT);
+	EXPECT_NS(hb_watch_after_stall(w, 70 * MS, 90 * MS), 160 * MS + DETECT);
+}
+
 /* What is told after a pause, and a hiccup in each of @n seconds */
 static u32 hb_silence_told_us(struct hb_own_stalls *own, u64 memory_ns,
 			      unsigned int n)
@@ -404,6 +415,7 @@ static struct kunit_case hb_silence_cases[] = {
 	KUNIT_CASE(hb_silence_ends_for_a_starved_node),
 	KUNIT_CASE(hb_silence_capped_rule_learns_nothing),
 	KUNIT_CASE(hb_silence_member_listens_but_learns_nothing),
+	KUNIT_CASE(hb_silence_member_waits_anew_after_a_long_stall),
 	KUNIT_CASE(hb_silence_tells_of_stalls),
 	{}
 };
