@@ -134,12 +134,16 @@ def leases():
             holder.hbctl("lease db release")
 
 
+def holders_among(machines):
+    return [one for one in machines if FLOATING in subprocess.check_output(
+        ("ip", "-n", one.name, "addr"), text=True)]
+
+
 def address():
     """The quorum is 3 of 4, so each holder needs both modules. No check complains of the other
     version, and ok-to-stop assumes that a witness with 0.3.0 waits after it has appeared."""
     def holders():
-        return [one for one in machines if FLOATING in subprocess.check_output(
-            ("ip", "-n", one.name, "addr"), text=True)]
+        return holders_among(machines)
 
     def is_on(holder):
         wait_for(f"the address on {holder.name}", lambda: holders() == [holder])
@@ -180,12 +184,26 @@ def address():
         new.hbctl("ok-to-stop --timeout 30s")
 
 
+def deaf_holder():
+    """Only new modules take a release from a question, so the others wait for their promise."""
+    for versions in ("old", "new", "new"), ("new", "old", "new"), ("new", "new", "old"):
+        with network() as stack:
+            machines = [Machine(stack, number, version, twin=version == "old")
+                        for number, version in enumerate(versions, 1)]
+            configure(machines, sections=f"[Group web]\nAddress={FLOATING}/24\nHolders=n1 n2")
+            machines[2].hbctl("ok-to-stop --timeout 30s")
+            wait_for("the move", lambda one=machines[0]:
+                     not one.call("hbctl", "move", "web", "n1")[0])
+            with machines[0].deaf():
+                wait_for("the address on n2", lambda one=machines[1]: holders_among([one]))
+                check("the holders", holders_among(machines), [machines[1]])
+
+
 def pair():
     """Both hold, and meet without heartbeats. Unless the old module knows hails, it never gives
     way. So the new one has to, whether it is preferred or not."""
     def holders():
-        return [one for one in machines if FLOATING in subprocess.check_output(
-            ("ip", "-n", one.name, "addr"), text=True)]
+        return holders_among(machines)
 
     for order in "n1 n2", "n2 n1":
         with network() as stack:
@@ -285,4 +303,5 @@ for test in heartbeats, workers, leases, leader_key, ring:
     report(test.__name__, test)
 if "hbctl move" in subprocess.check_output((BUILDS / "old/usr/sbin/hbctl", "help"), text=True):
     report("address", address)
+    report("deaf_holder", deaf_holder)
     report("pair", pair)

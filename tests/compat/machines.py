@@ -109,6 +109,15 @@ class Machine:
         finally:
             ip(f"link set {self.name} master br0")
 
+    @contextlib.contextmanager
+    def deaf(self):
+        """The switch drops all packets to this machine."""
+        run("tc", "qdisc", "add", "dev", self.name, "root", "netem", "loss", "100%")
+        try:
+            yield
+        finally:
+            run("tc", "qdisc", "del", "dev", self.name, "root")
+
 
 def load(version):
     if os.path.isdir("/sys/module/hb"):
