@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # counted.py NAME...: the instructions for a heartbeat of these detectors, on one CPU and on two.
+# NAME=PEERS is a node with many peers, as in cost.py, and hb-alone is hb without its standby timer.
 # cost.py takes them from the time in which the CPU is not idle. That misses the way into the idle
 # state, and is wrong for CPUs that run by turns. So here the emulator counts, with count.c.
 #
@@ -10,6 +11,7 @@
 import ctypes
 import json
 import os
+import pathlib
 import subprocess
 import sys
 import tempfile
@@ -17,9 +19,11 @@ import time
 
 import cluster
 import cost
+import many
 import tap
 
 HELPERS = os.path.abspath("build/bench-helpers")
+STANDBY = pathlib.Path("/sys/module/hb/parameters/standby")
 SECONDS = 20
 MARK = b"\x48\xb8hb count\xc3"      # see count.c; the last byte returns
 READ_WRITE_EXECUTE, PRIVATE_ANONYMOUS = 7, 0x22
@@ -48,10 +52,19 @@ def in_the_guest(names):
     time.sleep(cost.SETTLE_S)
     window(lambda: 0)
     for name in names:
-        pairs = cluster.Cluster([name])
+        STANDBY.write_text("N" if name == "hb-alone" else "Y")
+        kind, _, peers = name.removesuffix("-alone").partition("=")
+        if peers:
+            setup = many.KINDS[kind](int(peers))
+            setup.add_peers()
+            node = setup.watcher
+        else:
+            setup = cluster.Cluster([kind])
+            node = setup.detectors[kind].pair[0]
         time.sleep(5)
-        window(pairs.detectors[name].pair[0].packets)
-        pairs.close()
+        window(node.packets)
+        setup.close()
+        time.sleep(3)       # for the end of the namespaces
 
 
 def measure(names, cpus):

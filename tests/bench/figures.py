@@ -10,7 +10,7 @@ import statistics
 NAMES = {"hb": "hb", "hb1": "hb at 1 ms", "hb-open": "hb, ``auth none``", "bird": "BIRD",
          "frr": "FRR", "frr-nice": "FRR, nice -5", "kalived": "keepalived BFD",
          "vrrp": "keepalived VRRP", "tipc": "TIPC", "corosync": "corosync", "serf": "serf",
-         "tipc-udp": "TIPC over UDP",
+         "tipc-udp": "TIPC over UDP", "hb-alone": "hb, ``standby=0``", "hb=20": "hb with 20 peers",
          "service": "ordinary process", "service-rt": "FIFO 60"}
 LOADS = {"cfs": "busy", "fifo-one": "real-time, one", "fifo-all": "real-time, all",
          "loss-1": "loss", "stall-100": "stall 100 ms", "stall-1000": "stall 1 s"}

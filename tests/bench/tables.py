@@ -234,16 +234,12 @@ def counted_instructions(figures):
 
 
 @in_page
-def many_peers(figures):
-    records = figures.records("peers", *figures.present("storm"))
-    yield table(("set-up", "last report after\nits deadline, ms", "bytes\nper peer"),
-                [(setup(record)[1], f"{record['latest_report_us'] / 1000:.2f}",
-                  record["bytes_per_peer"] if record["peers"] >= 100 else "")
-                 for record in records])
-    for record in records:
-        if "false_deaths" in record:
-            yield paragraph(f"With {record['peers']} peers and two paths, the failure of either "
-                            f"network alone causes {record['false_deaths'] or 'no'} false alarms.")
+def monitor(figures):
+    yield table(("peers", "timing", "bytes\nper peer", "deaths\nreported", "false\ndeaths",
+                 "median\nlateness, µs", "greatest\nlateness, µs"),
+                [(run["peers"], f"{run['interval_ms']:,} ms x {run['multiplier']}",
+                  run["bytes_per_peer"], f"{run['reported']:,} of {run['deaths']:,}", run["false"],
+                  run["median_us"], run["latest_us"]) for run in figures.records("monitor")])
 
 
 @in_page
