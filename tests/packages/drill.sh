@@ -349,7 +349,9 @@ services()
 		ok "$pair restarts" sees "${pair%:*}" up
 	done
 	# An emulated machine needs more than a second to start a program.
-	block services.rst "[Unit]" | sed 's|1 curl .*/health|3 pg_isready|' \
+	block services.rst "#!/bin/sh" | sed 's|^curl .*|pg_isready|' > /etc/hb/check
+	chmod +x /etc/hb/check
+	block services.rst "[Unit]" | sed 's|KILL 1|KILL 3|' \
 		> /etc/systemd/system/www-check.service
 	systemctl enable --quiet --now www-check
 	ok "PostgreSQL answers" sees www up
@@ -358,6 +360,7 @@ services()
 	signal CONT "$pg"
 	ok "PostgreSQL answers again" sees www up
 	systemctl disable --quiet --now www-check
+	rm /etc/hb/check
 	systemctl daemon-reload
 	systemctl stop postgresql
 	ok "a planned stop" sees pg stopped

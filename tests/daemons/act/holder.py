@@ -26,7 +26,7 @@ CONF, UNITS, CALLS = "/etc/hb/hb.conf", "/etc/systemd/system", pathlib.Path("/ru
 FOLLOWS, = blocks("address", "Run a unit on the holder only")
 TWO_NODES, = blocks("address", "Only two machines")
 NOTIFY, NOTIFY_AT_START, ROUTE = blocks("keepalived", "Recipes")
-CHECKED, HTTP_CHECK = blocks("services", "Ask a server that cannot report")
+CHECKED, HTTP_TEST, CHECK = blocks("services", "Ask a server that cannot report")
 RECORD = pathlib.Path("/var/lib/hb/floating.n1")
 ENTER, net = [], None
 
@@ -42,6 +42,12 @@ def enable(name, text):
 
 def disable(name):
     do("systemctl", "disable", "--now", name)
+
+
+def enable_check(script):
+    pathlib.Path("/etc/hb/check").write_text(script)
+    os.chmod("/etc/hb/check", 0o755)
+    enable("www-check.service", CHECK)
 
 
 def apply(**changes):
@@ -174,7 +180,7 @@ def an_http_check_rises_and_falls(*_):
     with http.server.HTTPServer(("127.0.0.1", 80), Page) as server:
         threading.Thread(target=server.serve_forever).start()
         try:
-            enable("www-check.service", HTTP_CHECK)
+            enable_check(HTTP_TEST)
             do("systemctl", "start", "www-check")
             time.sleep(10)
             wait_for("the answers", lambda: len(Page.states) > 10)
@@ -186,13 +192,45 @@ def an_http_check_rises_and_falls(*_):
     end(other)
 
 
+def a_check_does_not_find_itself_and_reports_again(*_):
+    """The server's command line has the name of its service."""
+    def becomes(state):
+        wait_for(state, lambda: [each["state"] for each in net.nodes[0].ynl.dump("service-get", {})
+                                 if each["name"] == "www"] == [state])
+
+    def declare(text):
+        net.more = text
+        apply()
+
+    enable("www.service", "[Service]\nExecStart=@/bin/sleep www 1d\n"
+           "[Install]\nWantedBy=multi-user.target\n")
+    declare(CHECKED.replace("web-1", "n1"))
+    for test in "pgrep -f www", "ps ax | grep '[w]ww'":
+        enable_check(re.sub("curl .*", test, HTTP_TEST))
+        do("systemctl", "start", "www", "www-check")
+        becomes("up")
+        do("systemctl", "stop", "www")
+        began = time.monotonic()
+        becomes("exited")
+        check_within("the end", (time.monotonic() - began) * 1000, 7000)
+    do("systemctl", "start", "www")
+    becomes("up")
+    for seconds in 0, 15:
+        declare("")
+        time.sleep(seconds)
+        declare(CHECKED.replace("web-1", "n1"))
+        becomes("up")
+    disable("www-check.service")
+    disable("www.service")
+    declare("")
+
+
 def a_check_rides_out_a_restart_and_finds_a_hang(*_):
     """The check is a script without a timeout of its own."""
     n1, n2, _ = net.nodes
     enable("www.service", f"[Service]\nExecStartPre=/bin/sleep 1.5\nExecStart={HELPERS}/echoer 1\n"
            "StandardOutput=null\n[Install]\nWantedBy=multi-user.target\n")
-    pathlib.Path("/run/check").write_text("exec 4<> /dev/tcp/127.0.0.1/7000 && read -rn 1 <&4\n")
-    enable("www-check.service", re.sub("curl .*/health", "bash /run/check", HTTP_CHECK))
+    enable_check("#!/bin/bash\nexec 4<> /dev/tcp/127.0.0.1/7000 && read -rn 1 <&4\n")
     # The service of the standby is a process that does not report.
     net.more = "[Service www]\nNodes=n1 n2"
     net.write(Service="www")
@@ -386,6 +424,7 @@ if not os.environ.get("HB_VEHICLE", "").startswith("uml"):
     skip("this test replaces the units and programs of its machine")
 sys.exit(run_tests([start, notify_scripts_run_only_on_the_holder, a_route_follows,
                     conntrackd_keeps_the_connections_after_a_reboot_of_the_standby,
+                    a_check_does_not_find_itself_and_reports_again,
                     a_check_rides_out_a_restart_and_finds_a_hang,
                     an_http_check_rises_and_falls, a_node_boots_with_the_address,
                     the_heartbeats_need_the_address, a_mistyped_address_stays_across_a_reboot,
