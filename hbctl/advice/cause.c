@@ -292,11 +292,14 @@ static bool works_without(struct hb_exam *exam, const struct hb_addr *local)
 static bool by_own_address(struct hb_exam *exam, const struct hb_way *way,
 			   struct hb_symptom *advice)
 {
-	if (!way->local.len || !way->source.len ||
+	const struct hb_own *own = hb_net_own(&exam->net, &way->local, 0);
+
+	/* The module can prefer routing's source to an address that it has. */
+	if (!way->local.len || !way->source.len || (own && !own->tentative) ||
 	    hb_addr_same(&way->local, &way->source) ||
 	    works_without(exam, &way->local))
 		return false;
-	if (way->local.len == 16 && hb_net_own(&exam->net, &way->local, 0)) {
+	if (own) {
 		hb_advise(advice, HB_CAUSE_OWN_ADDRESS,
 			  "this machine cannot use its address %s, and sends from %s",
 			  HB_ADDR(&way->local), HB_ADDR(&way->source));

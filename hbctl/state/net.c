@@ -104,6 +104,7 @@ static void own_take(struct nlmsghdr *nlh, void *arg)
 	own->addr.ifindex = info->ifa_index;
 	own->subnet = address_of(tb[IFA_ADDRESS]);
 	own->prefix = info->ifa_prefixlen;
+	own->tentative = info->ifa_flags & IFA_F_TENTATIVE;
 }
 
 /* A list that has changed meanwhile can lack entries that have not. So it is

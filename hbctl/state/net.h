@@ -41,11 +41,13 @@ struct hb_link {
  * @addr: the address, with the number of its device
  * @subnet: with @prefix, the addresses that are neighbours on this device
  * @prefix: bits of @subnet that count
+ * @tentative: IPv6 has not found it to be unique, so it is no source
  */
 struct hb_own {
 	struct hb_addr addr;
 	struct hb_addr subnet;
 	unsigned int prefix;
+	bool tentative;
 };
 
 /* The devices and addresses at one moment */

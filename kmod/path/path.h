@@ -270,6 +270,8 @@ struct hb_bfd_path {
  * @detour_seq: last packet before this session lost its device, HB_DETOUR_SOON
  *	or 0; see peer/detour.h
  * @warned_ns: when the peer said in this session that it loses its device, or 0
+ * @tried_ns: when it last looked for another source; see peer/source.c
+ * @other_works_ns: since when that source works, if this is after @rx_ns
  * @bfd: what a BFD path has instead of @session and all that follows it in the
  *	structure. The memory of such a path ends here.
  */
@@ -343,6 +345,8 @@ struct hb_path {
 			u64 est_session;
 			u64 detour_seq;
 			u64 warned_ns;
+			u64 tried_ns;
+			u64 other_works_ns;
 		};
 	};
 };

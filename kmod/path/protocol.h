@@ -21,6 +21,7 @@ struct sk_buff;
  * @solicit: if that neighbour is not known, ask for it again now
  * @again: how often to repeat @pdu, byte for byte
  * @elsewhere: @pdu answers an address that no heartbeat has proven
+ * @trial: a copy of @pdu goes first, from another source; see peer/source.c
  * @pdu: a packet; defined only if there is a @path
  * @bfd: the packet of a BFD path instead, complete
  */
@@ -32,6 +33,7 @@ struct hb_effects {
 	bool solicit;
 	u8 again;
 	bool elsewhere;
+	bool trial;
 	union {
 		struct hb_pdu pdu;
 		struct hb_bfd_packet bfd;

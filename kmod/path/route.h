@@ -127,8 +127,8 @@ void hb_route_lead(struct hb_route *route, const struct hb_addr *to,
 
 /**
  * hb_route_hold_source() - send from an address, whatever routing prefers
- * @route: a route without a local address
- * @source: as in &struct hb_local; all zeros lets routing choose again
+ * @route: the route
+ * @source: as in &struct hb_local; the route's local address ends the hold
  *
  * Context: BH disabled, under the peer's lock.
  */

@@ -159,21 +159,28 @@ enum hb_tx_result hb_tx_send(const struct hb_effects *fx, struct sk_buff *skb)
 	return hb_tx_out(path->hn->net, &way, skb);
 }
 
+int hb_tx_find_way(const struct hb_path *path, const struct hb_addr *to,
+		   const struct hb_local *local, struct hb_way *way)
+{
+	const struct hb_listener *listener;
+	struct hb_route route = {};
+	int err;
+
+	listener = &path->hn->listener[path->protocol->listener];
+	hb_route_init(&route, to, local);
+	err = hb_route_find(&route, listener, way);
+	hb_route_drop(&route);
+	return err;
+}
+
 enum hb_tx_result hb_tx_send_to(const struct hb_path *path,
 				const struct hb_addr *to,
 				const struct hb_local *local,
 				struct sk_buff *skb)
 {
-	const struct hb_listener *listener;
-	struct hb_route route = {};
 	struct hb_way way;
-	int err;
 
-	listener = &path->hn->listener[path->protocol->listener];
-	hb_route_init(&route, to, local);
-	err = hb_route_find(&route, listener, &way);
-	hb_route_drop(&route);
-	if (err) {
+	if (hb_tx_find_way(path, to, local, &way)) {
 		kfree_skb(skb);
 		return HB_TX_FAILED;
 	}

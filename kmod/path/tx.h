@@ -56,6 +56,19 @@ void hb_tx_push(struct sk_buff *skb, const struct hb_way *way);
 enum hb_tx_result hb_tx_send(const struct hb_effects *fx, struct sk_buff *skb);
 
 /**
+ * hb_tx_find_way() - the way that a path would take between other addresses
+ * @path: the path, which stays as it is
+ * @to: where it would lead
+ * @local: where it would begin
+ * @way: filled; the caller releases @way->dst
+ *
+ * Context: as hb_route_find().
+ * Return: as hb_route_find().
+ */
+int hb_tx_find_way(const struct hb_path *path, const struct hb_addr *to,
+		   const struct hb_local *local, struct hb_way *way);
+
+/**
  * hb_tx_send_to() - send a packet of a path to another address, just this once
  * @path: the path, which stays as it is
  * @to: where the packet goes

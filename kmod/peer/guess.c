@@ -8,6 +8,7 @@
 #include "path/tx.h"
 #include "peer/guess.h"
 #include "peer/origin.h"
+#include "peer/source.h"
 
 /* So many refusals, with heartbeats between them, show a spare path. */
 #define HB_RX_REFUSALS	3
@@ -161,7 +162,8 @@ struct hb_path *hb_rx_guess_path(struct hb_peer *peer,
 	hb_for_each_path(path, peer) {
 		if (!hb_rx_fits(skb, path, authenticated))
 			continue;
-		if (hb_session_knows(&path->session, pdu))
+		if (hb_session_knows(&path->session, pdu) ||
+		    pdu->echo == hb_source_trial_id(path))
 			return path;
 		if (dev && hb_tx_device(path) != dev)
 			continue;

@@ -13,6 +13,7 @@
 #include "path/tx.h"
 #include "peer/native.h"
 #include "peer/rx.h"
+#include "peer/source.h"
 
 /* @leaves: the packet is not kept for a panic, so it may promise something. */
 static __always_inline struct sk_buff *hb_native_build(struct hb_effects *fx,
@@ -54,8 +55,11 @@ struct sk_buff *hb_native_write(struct hb_effects *fx)
 
 static struct sk_buff *hb_native_send(struct hb_effects *fx)
 {
-	struct sk_buff *skb = hb_native_build(fx, true);
+	struct sk_buff *skb;
 
+	if (unlikely(fx->trial))
+		hb_source_try(fx);
+	skb = hb_native_build(fx, true);
 	if (skb)
 		trace_hb_tx(fx->path->peer_id, fx->pdu.seq, fx->pdu.session,
 			    fx->pdu.echo);
@@ -67,6 +71,14 @@ static int hb_native_init(struct hb_path *path)
 	path->known = &path->peer->known;
 	hb_session_init(&path->session, get_random_u64);
 	return 0;
+}
+
+static void hb_native_due(struct hb_path *path, struct hb_effects *fx, u64 now,
+			  u64 late)
+{
+	hb_pace_due(path, fx, now, late);
+	if (unlikely(!hb_session_live(&path->session)))
+		hb_source_due(path, fx, now);
 }
 
 /* Both nodes keep the longer interval until they hear that the other one
@@ -106,7 +118,7 @@ const struct hb_protocol_ops hb_native = {
 	.receive = hb_rx,
 	.init = hb_native_init,
 	.begin = hb_pace_begin,
-	.due = hb_pace_due,
+	.due = hb_native_due,
 	.retime = hb_native_retime,
 	.wake = hb_native_wake,
 	.goodbye = hb_beat_goodbye,

@@ -16,6 +16,7 @@
 #include "peer/roam.h"
 #include "peer/rx.h"
 #include "peer/sock.h"
+#include "peer/source.h"
 
 /* Which path did a packet come on? A discriminator of ours says so. */
 static struct hb_path *hb_rx_path(struct hb_peer *peer,
@@ -103,6 +104,8 @@ static __always_inline int hb_rx_peer(struct hb_peer *peer,
 			drop = hb_roam_hear(path, &fx, pdu, skb);
 		} else if (path) {
 			hb_rx_note(skb, path);
+			if (unlikely(!hb_session_live(&path->session)))
+				hb_source_hear(path, pdu, skb);
 			drop = hb_hear(path, &fx, pdu);
 			/* A question may have come another way. */
 			if (!drop && pdu->echo == path->session.mine) {
