@@ -316,7 +316,7 @@ static void addresses_examine(struct hb_health *health,
 		if (ifindex != last && !is_watched(health, group, address))
 			hb_symptom_add(health, HB_NOTE, HB_PROBLEM_CARRIER_ONLY,
 				       name,
-				       "Give each member an Address in that network too.",
+				       "Give each member an Address in that network.",
 				       HB_CARRIER_ONLY, HB_FLOATING(&addr),
 				       HB_ATTR(address, HB_A_ADDRESS_IFINDEX));
 		last = ifindex;

@@ -381,6 +381,8 @@ int hb_plan_apply(struct hb_conn *conn, const char *file,
 	if (!code)
 		code = w.spec.self ? plan_apply(&w, conn, flags) :
 				     members_await(&w, conn, flags);
+	if (!code && !roster && !(flags & HB_APPLY_DIFF) && w.spec.self)
+		hb_plan_warn_layouts(&w.plan);
 	if (!code && !roster && !(flags & HB_APPLY_DIFF) &&
 	    hb_cluster_is_default(file))
 		hb_plan_foresee(&w.cluster, &w.spec);
@@ -420,6 +422,8 @@ void hb_plan_warn_refusals(struct hb_conn *conn, const char *file,
 	hb_unlisten(&silent);
 	if (differs)
 		refusals_warn(&w, conn, 0, said);
+	if (w.plan.spec)
+		hb_plan_warn_layouts(&w.plan);
 	work_free(&w);
 }
 

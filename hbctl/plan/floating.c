@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "forecast/forecast.h"
 #include "plan/device.h"
+#include "plan/layout.h"
 #include "plan/subnet.h"
 
 bool hb_plan_address_is_new(const struct hb_rec *group,
@@ -52,24 +53,27 @@ static bool is_spare(const struct hb_plan *plan,
 	       peer->paths.n > self->addresses.n;
 }
 
+static unsigned int device_of_path(const struct hb_peer_spec *peer,
+				   unsigned int path)
+{
+	const struct hb_addr *to = &peer->paths.v[path];
+
+	return hb_net_route(to, &peer->local[path]).ifindex ?: to->ifindex;
+}
+
 static bool carries_heartbeats(const struct hb_plan *plan,
 			       const struct hb_group_spec *group,
 			       const struct hb_link *link)
 {
 	const struct hb_peer_spec *peer;
-	const struct hb_addr *to;
-	unsigned int out;
 
 	hb_for_each(peer, plan->spec->peers, plan->spec->n_peers) {
 		if (!is_member(group, peer->node))
 			continue;
-		for (unsigned int i = 0; i < peer->paths.n; i++) {
-			to = &peer->paths.v[i];
-			out = to->ifindex ?:
-			      hb_net_route(to, &peer->local[i]).ifindex;
-			if (out == link->index && !is_spare(plan, peer, i))
+		for (unsigned int i = 0; i < peer->paths.n; i++)
+			if (device_of_path(peer, i) == link->index &&
+			    !is_spare(plan, peer, i))
 				return true;
-		}
 	}
 	return false;
 }
@@ -93,7 +97,7 @@ static int address_check(const struct hb_plan *plan, const struct hb_net *net,
 		 !carries_heartbeats(plan, group, device.link))
 		hb_warn_at(&addr->at, HB_CARRIER_ONLY "; %s", HB_FLOATING(addr),
 			   HB_TEXT(device.link->name),
-			   "to change that, give each member an Address in that network too");
+			   "to change that, give each member an Address in that network");
 	return 0;
 }
 
@@ -147,4 +151,67 @@ int hb_plan_check_floating(const struct hb_plan *plan, unsigned int flags)
 	}
 	hb_net_free(&net);
 	return code;
+}
+
+static void layout_add_paths(struct hb_layout *layout,
+			     const struct hb_plan *plan,
+			     const struct hb_peer_spec *peer)
+{
+	for (unsigned int i = 0; i < peer->paths.n; i++)
+		if (!is_spare(plan, peer, i))
+			hb_layout_add_path(layout, device_of_path(peer, i));
+}
+
+static void layout_add_members(struct hb_layout *layout,
+			       const struct hb_plan *plan,
+			       const struct hb_group_spec *group)
+{
+	const struct hb_peer_spec *peer;
+
+	hb_for_each(peer, plan->spec->peers, plan->spec->n_peers) {
+		for (size_t i = 0; i < group->n; i++) {
+			if (peer->node != group->member[i])
+				continue;
+			hb_layout_add_member(layout, hb_group_rank(group, i));
+			layout_add_paths(layout, plan, peer);
+		}
+	}
+}
+
+static void layout_warn(const struct hb_plan *plan, const struct hb_net *net,
+			const struct hb_group_spec *group)
+{
+	const struct hb_floating_addrs *all = &group->floats->addresses;
+	struct hb_layout layout = {
+		.net = net,
+		.group = group->name,
+		.quorum = group->val[HB_A_GROUP_QUORUM],
+		.pair = group->val[HB_A_GROUP_ALLOW_SPLIT_BRAIN],
+		.follows = group->val[HB_A_GROUP_FOLLOW_LEADER],
+	};
+	struct hb_layout_words words;
+	const struct hb_link *link;
+	const struct hb_addr *addr;
+
+	hb_for_each(addr, all->v, all->n) {
+		link = hb_device_choose(plan, net, addr).link;
+		if (link)
+			hb_layout_add_device(&layout, link->index);
+	}
+	layout_add_members(&layout, plan, group);
+	if (hb_layout_prevents_failover(&layout, &words))
+		hb_warn_at(&group->floats->at, "%s; %s", words.fault,
+			   words.cure);
+}
+
+void hb_plan_warn_layouts(const struct hb_plan *plan)
+{
+	const struct hb_group_spec *group;
+	struct hb_net net = { };
+
+	hb_for_each(group, plan->spec->groups, plan->spec->n_groups)
+		if (hb_plan_own_rank(plan, group) &&
+		    (net.n_links || !hb_net_read(&net)))
+			layout_warn(plan, &net, group);
+	hb_net_free(&net);
 }

@@ -103,6 +103,8 @@ enum hb_floating_flag {
  * this node is to hold it.
  */
 int hb_plan_check_floating(const struct hb_plan *plan, unsigned int flags);
+/* Warn of each group whose addresses would stay here without their network. */
+void hb_plan_warn_layouts(const struct hb_plan *plan);
 /* The place of this node among the Holders, or 0 */
 unsigned int hb_plan_own_rank(const struct hb_plan *plan,
 			      const struct hb_group_spec *group);

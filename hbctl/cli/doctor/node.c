@@ -239,6 +239,7 @@ void hb_doctor_node(struct hb_doctor *doc, struct hb_health *health)
 		hb_doctor_flaps(doc, &hb->peers);
 	check_unknown_senders(doc);
 	hb_doctor_groups(doc, &hb->groups);
+	hb_doctor_layouts(doc, health);
 	hb_doctor_moves(doc, health);
 	hb_doctor_nexthops(doc);
 	if (hb->groups.list.n && !access(HB_CLUSTER_FILE, R_OK) &&
