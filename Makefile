@@ -128,6 +128,7 @@ test-kernel:
 
 # This runs as root, and so must leave no file in a user's checkout.
 latency:
+	@[ "$$(id -u)" -eq 0 ] || { echo 'make latency needs root.' >&2; exit 1; }
 	@out=$$(mktemp -d '$(CURDIR)/latency.XXXXXX') || exit; \
 	trap 'rm -r "$$out"' EXIT; trap exit INT TERM HUP; \
 	$(MAKE) -s --no-print-directory -C tests/selftests KSRC= BUILD="$$out" O="$$out" \
