@@ -12,6 +12,17 @@
  *
  * If both hold, each asks before it announces, and the worse rank gives way. A
  * partner without hails, as one of release 0.5.0, shows only by announcements.
+ *
+ * B is WAITING in step 1, OUTRANKED after each answer in step 2, WAITING after
+ * each question, and FREE in step 3. These are all changes of the state:
+ *
+ *	from		event					to
+ *	any		a ballot, or this node cannot ask	WAITING
+ *	any		answers: the partner comes first	OUTRANKED
+ *	any		answers: it comes second		FREE
+ *	any		a hail: it does not hold		FREE
+ *	OUTRANKED	this node asks again			WAITING
+ *	WAITING		the last try, or this node holds	FREE
  */
 #include <linux/limits.h>
 #include <linux/minmax.h>
@@ -104,22 +115,34 @@ static bool hb_pair_comes_first(const struct hb_pair *p,
 	return hail->id < self->id;
 }
 
+static void hb_pair_wait(struct hb_pair *p, u8 tries)
+{
+	p->state = tries ? HB_PAIR_WAITING : HB_PAIR_FREE;
+	p->tries = tries;
+}
+
+static void hb_pair_end_fallback(struct hb_pair *p, enum hb_pair_fallback which)
+{
+	if (p->fallback == which)
+		p->fallback = HB_PAIR_NO_FALLBACK;
+}
+
 /* The clients may know the card of the partner, so a holder announces. */
 static void hb_pair_forget_rival(struct hb_pair *p, struct hb_backing *b)
 {
 	b->contested |= p->rival_ns && hb_backing_own(b)->holds;
 	p->rival_ns = 0;
 	p->unanswered.last_ns = 0;
-	p->stands_in = false;
+	hb_pair_end_fallback(p, HB_PAIR_STANDS_IN);
 }
 
 void hb_pair_hear(struct hb_pair *p, struct hb_backing *b,
 		  const struct hb_hail *hail, struct hb_pair_way way, u64 now)
 {
 	hb_pair_extend(&p->hails, now);
-	p->gives_way = false;
+	hb_pair_end_fallback(p, HB_PAIR_GIVES_WAY);
 	if (!hail->holds) {
-		p->tries = 0;
+		p->state = HB_PAIR_FREE;
 		hb_pair_forget_rival(p, b);
 		return;
 	}
@@ -133,7 +156,10 @@ void hb_pair_hear(struct hb_pair *p, struct hb_backing *b,
 	p->unanswered.last_ns = 0;
 	if (!hb_pair_collect(&p->answered, way))
 		return;
-	p->tries = hb_pair_comes_first(p, b, hail) ? HB_PAIR_TRIES : 0;
+	if (hb_pair_comes_first(p, b, hail))
+		p->state = HB_PAIR_OUTRANKED;
+	else
+		p->state = HB_PAIR_FREE;
 }
 
 /* A node gives way only at an announcement, and then sends none itself. So the
@@ -149,7 +175,8 @@ void hb_pair_overhear(struct hb_pair *p, struct hb_backing *b, bool preferred,
 		return;
 	if (hb_pair_is_recent(p->hails.last_ns, now)) {
 		/* A deaf partner has just drawn the clients away. */
-		b->contested |= p->stands_in;
+		if (p->fallback == HB_PAIR_STANDS_IN)
+			b->contested = true;
 		return;
 	}
 	if (!hb_pair_collect(&p->announced, way))
@@ -157,7 +184,10 @@ void hb_pair_overhear(struct hb_pair *p, struct hb_backing *b, bool preferred,
 	hb_pair_extend(&p->announcements, now);
 	if (holds && preferred)
 		wait = HB_PAIR_PREFERRED_NS;
-	p->gives_way = hb_pair_has_lasted(&p->announcements, wait, now);
+	if (hb_pair_has_lasted(&p->announcements, wait, now))
+		p->fallback = HB_PAIR_GIVES_WAY;
+	else
+		hb_pair_end_fallback(p, HB_PAIR_GIVES_WAY);
 }
 
 /* An answer asks back if both hold, so that both compare their ranks. */
@@ -177,16 +207,20 @@ struct hb_hail hb_pair_tell(struct hb_pair *p, const struct hb_backing *b,
 	};
 }
 
-/* Either the partner is deaf, and this node has to serve. Or this node is mute,
- * and the partner has the clients, which it keeps when the fault ends.
+/* A node stands in for a deaf partner. But it may itself be mute, and then the
+ * partner has the clients, which it keeps when the fault ends.
  */
-static void hb_pair_step_stand_in(struct hb_pair *p, struct hb_backing *b,
+static void hb_pair_step_fallback(struct hb_pair *p, struct hb_backing *b,
 				  u64 now)
 {
 	if (hb_pair_has_lasted(&p->unanswered, HB_PAIR_LASTING_NS, now))
-		p->stands_in = true;
-	p->stands_in &= hb_backing_own(b)->holds;
-	b->demoted |= p->stands_in;
+		p->fallback = HB_PAIR_STANDS_IN;
+	if (!hb_backing_own(b)->holds)
+		hb_pair_end_fallback(p, HB_PAIR_STANDS_IN);
+	if (!hb_pair_is_recent(p->announcements.last_ns, now))
+		hb_pair_end_fallback(p, HB_PAIR_GIVES_WAY);
+	if (p->fallback == HB_PAIR_STANDS_IN)
+		b->demoted = true;
 }
 
 static bool hb_pair_cannot_ask(const struct hb_backing *b)
@@ -196,26 +230,40 @@ static bool hb_pair_cannot_ask(const struct hb_backing *b)
 	       b->machine_candidacy == HB_CANDIDACY_NO_LINK;
 }
 
+/* The ballots decide again. A node stands in until one of the two lets go. */
+static void hb_pair_reset(struct hb_pair *p, const struct hb_backing *b)
+{
+	if (!b->member[!b->terms.self].says.holds)
+		hb_pair_end_fallback(p, HB_PAIR_STANDS_IN);
+	*p = (struct hb_pair) {
+		.fallback = p->fallback,
+		.bare = p->bare,
+	};
+	hb_pair_wait(p, HB_PAIR_FIRST_TRIES);
+}
+
+static bool hb_pair_defers(const struct hb_pair *p, const struct hb_backing *b,
+			   u64 now)
+{
+	if (!hb_pair_is_silent(b, now))
+		return false;
+	return p->state == HB_PAIR_WAITING || p->state == HB_PAIR_OUTRANKED ||
+	       p->fallback == HB_PAIR_GIVES_WAY;
+}
+
 void hb_pair_step(struct hb_pair *p, struct hb_backing *b, u64 now)
 {
-	if (now < hb_pair_overdue_ns(b)) {
-		*p = (struct hb_pair) {
-			.tries = HB_PAIR_FIRST_TRIES,
-			.bare = p->bare,
-			.stands_in = p->stands_in &&
-				     b->member[!b->terms.self].says.holds,
-		};
-	} else if (!hb_pair_is_recent(p->rival_ns, now)) {
+	if (now < hb_pair_overdue_ns(b))
+		hb_pair_reset(p, b);
+	else if (!hb_pair_is_recent(p->rival_ns, now))
 		hb_pair_forget_rival(p, b);
-	}
 	/* A holder lets go only for an answer. */
 	if (hb_pair_cannot_ask(b))
-		p->tries = HB_PAIR_FIRST_TRIES;
-	else if (hb_backing_own(b)->holds && p->tries < HB_PAIR_TRIES)
-		p->tries = 0;
-	hb_pair_step_stand_in(p, b, now);
-	p->gives_way &= hb_pair_is_recent(p->announcements.last_ns, now);
-	b->defers = hb_pair_is_silent(b, now) && (p->tries || p->gives_way);
+		hb_pair_wait(p, HB_PAIR_FIRST_TRIES);
+	else if (hb_backing_own(b)->holds && p->state == HB_PAIR_WAITING)
+		p->state = HB_PAIR_FREE;
+	hb_pair_step_fallback(p, b, now);
+	b->defers = hb_pair_defers(p, b, now);
 }
 
 /* The devices may have other bits now. */
@@ -250,14 +298,16 @@ bool hb_pair_ask(struct hb_pair *p, const struct hb_backing *b, u64 now)
 	if (hb_pair_is_silent(b, now))
 		period = max(period, HB_PAIR_PERIOD_MIN_NS);
 	p->ask_ns = now + period;
-	if (p->tries)
-		p->tries--;
+	if (p->state == HB_PAIR_OUTRANKED)
+		hb_pair_wait(p, HB_PAIR_TRIES - 1);
+	else if (p->state == HB_PAIR_WAITING)
+		hb_pair_wait(p, p->tries - 1);
 	return true;
 }
 
 bool hb_pair_is_quiet(const struct hb_pair *p)
 {
-	return p->rival_ns && !p->stands_in;
+	return p->rival_ns && p->fallback != HB_PAIR_STANDS_IN;
 }
 
 bool hb_pair_lives(const struct hb_pair *p, const struct hb_backing *b, u64 now)
@@ -269,5 +319,5 @@ bool hb_pair_lives(const struct hb_pair *p, const struct hb_backing *b, u64 now)
 
 bool hb_pair_holds(const struct hb_pair *p)
 {
-	return p->rival_ns || p->gives_way;
+	return p->rival_ns || p->fallback == HB_PAIR_GIVES_WAY;
 }

@@ -36,7 +36,35 @@ struct hb_spell {
 };
 
 /**
+ * enum hb_pair_state - may this node hold, by the answers of its partner?
+ * @HB_PAIR_FREE: yes; the partner does not answer, has let go, or comes second
+ * @HB_PAIR_WAITING: not before &hb_pair.tries have brought no answer. A holder
+ *	does not wait, so it is free.
+ * @HB_PAIR_OUTRANKED: no; the partner has just answered, and comes first. Only
+ *	this state makes a holder let go.
+ */
+enum hb_pair_state {
+	HB_PAIR_FREE,
+	HB_PAIR_WAITING,
+	HB_PAIR_OUTRANKED,
+};
+
+/**
+ * enum hb_pair_fallback - what it does about a holder that does not answer
+ * @HB_PAIR_NO_FALLBACK: nothing, as it knows of none
+ * @HB_PAIR_STANDS_IN: it holds too, because that one hails, but seems deaf
+ * @HB_PAIR_GIVES_WAY: it defers while that one announces without any hail
+ */
+enum hb_pair_fallback {
+	HB_PAIR_NO_FALLBACK,
+	HB_PAIR_STANDS_IN,
+	HB_PAIR_GIVES_WAY,
+};
+
+/**
  * struct hb_pair - what this node has found out since its partner's last ballot
+ * @state: what the answers of the partner allow
+ * @fallback: what its other signs of life ask for
  * @hails: all hails of the partner
  * @unanswered: those in which it has held, since its last answer
  * @announcements: rounds of them on all devices, from a machine without hails
@@ -44,14 +72,14 @@ struct hb_spell {
  * @ask_ns: a node that does not hold asks again at this time
  * @answered: devices with an answer, until all have one
  * @announced: the same for announcements
- * @tries: periods that this node still waits for the partner's next answer
+ * @tries: questions that are left, while it is waiting
  * @bare: this node has no own address in the subnet of any floating one; the
  *	caller sets this
  * @said_holds: the last hail of this node has said that it holds
- * @gives_way: to the machine that sends @announcements, while they last
- * @stands_in: it holds next to a partner that does not seem to hear it
  */
 struct hb_pair {
+	enum hb_pair_state state;
+	enum hb_pair_fallback fallback;
 	struct hb_spell hails;
 	struct hb_spell unanswered;
 	struct hb_spell announcements;
@@ -62,8 +90,6 @@ struct hb_pair {
 	u8 tries;
 	bool bare;
 	bool said_holds;
-	bool gives_way;
-	bool stands_in;
 };
 
 /**
