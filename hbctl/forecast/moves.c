@@ -17,6 +17,7 @@ static const char *const reasons[] = {
 	[HB_MOVE_REASON_QUORUM] = "lost its quorum",
 	[HB_MOVE_REASON_LEADER] = "was no longer the leader in etcd",
 	[HB_MOVE_REASON_SETTINGS] = "got another hb.conf",
+	[HB_MOVE_REASON_SPLIT_BRAIN] = "gave way when both held",
 };
 
 bool hb_move_is_planned(enum hb_move_reason reason)
@@ -89,7 +90,7 @@ const char *hb_release_text(const struct hb_rec *group, char *buf, size_t size)
 				     in);
 	case HB_RELEASE_REASON_OVERLOAD:
 		return hb_fmt_printf(buf, size,
-				     "is cut off or overloaded, and lets go only in %s, because the last move for a cut did not help",
+				     "is cut off or overloaded, and lets go only in %s, because a recent cut looked like an overload",
 				     in);
 	default:
 		return hb_fmt_printf(buf, size, "lets go in %s", in);

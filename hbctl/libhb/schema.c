@@ -175,9 +175,9 @@ static const struct hb_names candidacy_names = {
 } };
 
 static const struct hb_names move_reason_names = {
-	"move-reason", 12, (const char *const[]){
+	"move-reason", 13, (const char *const[]){
 	"unknown", "death", "link", "service", "command", "reboot", "preempt",
-	"maintenance", "stop", "quorum", "leader", "settings"
+	"maintenance", "stop", "quorum", "leader", "settings", "split-brain"
 } };
 
 static const struct hb_names release_reason_names = {

@@ -184,7 +184,7 @@ static void hb_floating_survey(struct hb_installer *in)
 	struct hb_floating *f = container_of(in, struct hb_floating, installer);
 	u64 known, up, reaches = 0, on_all = U64_MAX;
 	const struct hb_gate_address *each;
-	bool paths_down = false;
+	bool paths_down = false, refused;
 
 	hb_for_each_address(each, &f->gate) {
 		if (each > f->gate.address && each->ifindex == each[-1].ifindex)
@@ -197,7 +197,10 @@ static void hb_floating_survey(struct hb_installer *in)
 		/* The only member that it reaches is no third one to itself. */
 		reaches |= hweight64(up) < 2 ? ~up : U64_MAX;
 	}
+	refused = f->b.terms.alone &&
+		  f->peers->is_refused(f->hn, f->b.member[!f->b.terms.self].id);
 	spin_lock_bh(&f->lock);
+	f->pair.refused = refused;
 	hb_backing_survey(&f->b, paths_down, paths_down ? 0 : reaches & on_all,
 			  ktime_get_raw_ns());
 	hb_floating_step_locked(f);

@@ -32,10 +32,13 @@ enum hb_reach {
  * @hasten: sends the next heartbeats at once, within their budget; softirq,
  *	under no lock
  * @reach: looks at the paths on a device; process, without the group's lock
+ * @is_refused: has this node's firewall refused the last packet on each path?
+ *	Same context as @reach.
  */
 struct hb_floating_peers {
 	void (*hasten)(struct hb_net *hn, u64 id);
 	enum hb_reach (*reach)(struct hb_net *hn, u64 id, int ifindex);
+	bool (*is_refused)(struct hb_net *hn, u64 id);
 };
 
 /**
@@ -202,7 +205,7 @@ void hb_floating_address_changed(struct net_device *dev,
 				 const struct in6_addr *addr);
 
 /**
- * hb_floating_path_changed() - a path to a peer has failed, or works again
+ * hb_floating_path_changed() - a path to a peer has changed, come or gone
  * @hn: the namespace
  * @id: identity of the peer
  *

@@ -32,6 +32,12 @@ static enum hb_move_reason hb_move_why_candidate(const struct hb_backing *b,
 		return HB_MOVE_REASON_REBOOT;
 	if (hb_backing_is_by_command(b, says))
 		return HB_MOVE_REASON_COMMAND;
+	/* Its partner holds already. So both have held, and no quorum, service
+	 * or Preempt has decided between them.
+	 */
+	if (b->terms.alone && says == hb_backing_own(b) &&
+	    b->holder != HB_NOBODY)
+		return HB_MOVE_REASON_SPLIT_BRAIN;
 	if (says->rank & HB_RANK_DEMOTED)
 		return says->paths_down ? HB_MOVE_REASON_LINK :
 					  HB_MOVE_REASON_SERVICE;
@@ -135,6 +141,13 @@ void hb_move_report(struct hb_floating *f, u8 was, u64 now)
 	hb_move_log(f, held ? HB_EVENT_TYPE_HOLDER : HB_EVENT_TYPE_NO_HOLDER,
 		    member, hb_backing_candidacy(b, member, now));
 	b->send_now = true;
+}
+
+void hb_move_force(struct hb_floating *f)
+{
+	strscpy(f->move.former, f->member[!f->b.terms.self].name,
+		sizeof(f->move.former));
+	f->move.reason = HB_MOVE_REASON_COMMAND;
 }
 
 void hb_move_forget(struct hb_floating *f)

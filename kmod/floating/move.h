@@ -35,6 +35,14 @@ struct hb_move {
 void hb_move_report(struct hb_floating *f, u8 was, u64 now);
 
 /**
+ * hb_move_force() - note that a command takes the addresses from the partner
+ * @f: the addresses of a pair, whose holder is silent
+ *
+ * Context: under their lock.
+ */
+void hb_move_force(struct hb_floating *f);
+
+/**
  * hb_move_forget() - log that this node no longer follows the holder
  * @f: the addresses; new settings lack them, or lack their holder
  *

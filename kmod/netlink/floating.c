@@ -230,6 +230,26 @@ static int hb_nl_yield_locked(struct genl_info *info, struct hb_floating *f)
 	return 0;
 }
 
+static int hb_nl_force_partner_locked(struct genl_info *info,
+				      struct hb_floating *f)
+{
+	const struct nlattr *force = info->attrs[HB_A_GROUP_FORCE];
+	int err = hb_pair_force(&f->pair, &f->b, ktime_get_raw_ns());
+
+	if (err == -EBUSY)
+		return hb_nl_refuse(info->extack, force, -EBUSY,
+				    "the holder is not heard, but it lives; stop it first");
+	if (err == -EPERM)
+		return hb_nl_refuse(info->extack, force, -EBUSY,
+				    "the holder lives, and this node is demoted, as for its firewall or its service");
+	if (err)
+		return hb_nl_refuse(info->extack, force, -EBUSY,
+				    "the holder lives, and this node is starting or is no candidate");
+	hb_move_force(f);
+	hb_floating_step_locked(f);
+	return 0;
+}
+
 /* A switch can answer from its cache, for a holder that has long stopped. */
 static int hb_nl_override_locked(struct genl_info *info, struct hb_floating *f)
 {
@@ -241,8 +261,7 @@ static int hb_nl_override_locked(struct genl_info *info, struct hb_floating *f)
 		return hb_nl_refuse(info->extack, force, -EINVAL,
 				    "only a move to this node can be forced");
 	if (f->b.defers && hb_pair_lives(&f->pair, &f->b, ktime_get_raw_ns()))
-		return hb_nl_refuse(info->extack, force, -EBUSY,
-				    "the holder is not heard, but it lives; stop it first");
+		return hb_nl_force_partner_locked(info, f);
 	if (!hb_backing_override(&f->b, ktime_get_raw_ns()))
 		return hb_nl_refuse(info->extack, force, -ENOTCONN,
 				    "this node could not hold anyway, because it is starting or has no quorum");

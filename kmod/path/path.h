@@ -218,6 +218,8 @@ struct hb_bfd_path {
  * @watched: the silence of this path counts
  * @draining: the verdict waits for queues to be read; a heartbeat clears this
  * @drain_told: hb reported the CPU that does not answer; likewise
+ * @refused: the firewall of this node has refused the last packet. Written
+ *	under the peer's lock, and read without it after each packet.
  * @one_way: the peer is heard, but says that it hears nothing
  * @begins: no heartbeat was sent since the path was enabled
  * @reached: the peer heard another heartbeat since the last packet to it
@@ -294,6 +296,7 @@ struct hb_path {
 	bool watched;
 	bool draining;
 	bool drain_told;
+	bool refused;
 	bool one_way;
 	bool begins;
 	bool reached;

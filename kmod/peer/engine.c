@@ -4,6 +4,7 @@
 #include <linux/sched.h>
 #include <linux/timekeeping.h>
 
+#include "floating/floating.h"
 #include "node/services.h"
 #include "path/clues.h"
 #include "path/detect.h"
@@ -248,6 +249,7 @@ void hb_engine_add_path(struct hb_peer *peer, struct hb_path *path)
 	hb_vrf_follow(path);
 	if (peer->state != HB_STATE_ADMIN_DOWN)
 		hb_engine_begin(path, ktime_get_ns());
+	hb_floating_path_changed(peer->hn, peer->id);
 	spin_unlock_bh(&peer->lock);
 	hb_engine_do(path, hb_engine_rest, 0);
 }
@@ -300,6 +302,7 @@ static void hb_engine_remove_path(struct hb_path *path, struct hb_effects *fx,
 	list_del_rcu(&path->list);
 	peer->npaths--;
 	path->removed = true;
+	hb_floating_path_changed(peer->hn, peer->id);
 	if (watched && !hb_peer_is_heard(peer))
 		hb_verdict_watch(hb_peer_last(peer), now);
 }

@@ -82,7 +82,39 @@ static enum hb_reach hb_member_reach(struct hb_net *hn, u64 id, int ifindex)
 	return reach;
 }
 
+static bool hb_member_is_refused_locked(struct hb_peer *peer)
+{
+	struct hb_path *path;
+	bool refused = false;
+
+	if (peer->dead)
+		return false;
+	hb_for_each_path(path, peer) {
+		if (!path->refused)
+			return false;
+		refused = true;
+	}
+	return refused;
+}
+
+static bool hb_member_is_refused(struct hb_net *hn, u64 id)
+{
+	struct hb_peer *peer;
+	bool refused = false;
+
+	rcu_read_lock();
+	peer = hb_peer_find(hn, id);
+	if (peer && !hb_peer_is_bfd(peer)) {
+		spin_lock_bh(&peer->lock);
+		refused = hb_member_is_refused_locked(peer);
+		spin_unlock_bh(&peer->lock);
+	}
+	rcu_read_unlock();
+	return refused;
+}
+
 const struct hb_floating_peers hb_member_peers = {
 	.hasten = hb_member_hasten,
 	.reach = hb_member_reach,
+	.is_refused = hb_member_is_refused,
 };

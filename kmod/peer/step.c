@@ -39,11 +39,21 @@ static noinline void hb_step_unsent(struct hb_peer *peer, struct hb_path *path,
 	spin_unlock(&peer->lock);
 }
 
+static noinline void hb_step_set_refused(struct hb_peer *peer,
+					 struct hb_path *path, bool refused)
+{
+	spin_lock(&peer->lock);
+	WRITE_ONCE(path->refused, refused);
+	spin_unlock(&peer->lock);
+	hb_floating_path_changed(peer->hn, peer->id);
+}
+
 void hb_step_transmit(struct hb_peer *peer, struct hb_effects *fx)
 {
 	enum hb_tx_result result, worst = HB_TX_SENT;
 	unsigned int times = 1 + fx->again;
 	struct sk_buff *skb;
+	bool refused;
 
 	rcu_read_lock();
 	while (times--) {
@@ -53,6 +63,9 @@ void hb_step_transmit(struct hb_peer *peer, struct hb_effects *fx)
 	}
 	if (worst)
 		hb_step_unsent(peer, fx->path, worst);
+	refused = worst == HB_TX_REFUSED;
+	if (unlikely(READ_ONCE(fx->path->refused) != refused))
+		hb_step_set_refused(peer, fx->path, refused);
 	rcu_read_unlock();
 	if (unlikely(fx->letter))
 		kfree(fx->letter);

@@ -23,7 +23,13 @@
  *	any		a hail: it does not hold		FREE
  *	OUTRANKED	this node asks again			WAITING
  *	WAITING		the last try, or this node holds	FREE
+ *	any		the operator's command			FORCED
+ *	FORCED		ten seconds, or a demotion		WAITING
+ *
+ * In FORCED, an answer counts only if this node holds and still comes second,
+ * as when both are forced.
  */
+#include <linux/errno.h>
 #include <linux/limits.h>
 #include <linux/minmax.h>
 #include <linux/time64.h>
@@ -44,6 +50,13 @@
 #define HB_PAIR_LASTING_NS	(1500 * HB_PAIR_MS)
 /* Four rounds, by which a partner that knows these rules has given way */
 #define HB_PAIR_PREFERRED_NS	(5500 * HB_PAIR_MS)
+/* As long as hbctl waits for a move */
+#define HB_PAIR_FORCE_NS	(10000 * HB_PAIR_MS)
+/* No candidate in a pair has these. To release 0.6.0, they are just the best
+ * rank and the worst demoted one.
+ */
+#define HB_PAIR_RANK_FORCED	0
+#define HB_PAIR_RANK_REFUSED	U8_MAX
 
 static bool hb_pair_is_recent(u64 at_ns, u64 now)
 {
@@ -78,12 +91,24 @@ static u64 hb_pair_lease_ns(const struct hb_backing *b)
 	return (u64)hb_backing_grant_us(b, !b->terms.self) * NSEC_PER_USEC;
 }
 
+/* Behind a firewall that refuses only its output, a node still gets ballots
+ * when its partner takes over. It must not wait until these end, because its
+ * next announcement would draw the clients back.
+ */
+static bool hb_pair_is_replaced(const struct hb_pair *p)
+{
+	return p->refused && p->rival_ns;
+}
+
 /* The answers come while this node waits anyway, so they delay no failover. */
-static u64 hb_pair_overdue_ns(const struct hb_backing *b)
+static u64 hb_pair_overdue_ns(const struct hb_pair *p,
+			      const struct hb_backing *b)
 {
 	u64 heard = b->member[!b->terms.self].heard_ns;
 
-	return heard ? heard + hb_pair_lease_ns(b) / 2 : 0;
+	if (!heard || hb_pair_is_replaced(p))
+		return 0;
+	return heard + hb_pair_lease_ns(b) / 2;
 }
 
 bool hb_pair_is_silent(const struct hb_backing *b, u64 now)
@@ -92,14 +117,36 @@ bool hb_pair_is_silent(const struct hb_backing *b, u64 now)
 }
 
 /* A node that has lost its own address, as to DHCP, has lost its routes too. */
-static u8 hb_pair_rank(const struct hb_pair *p, const struct hb_backing *b)
+static bool hb_pair_is_demoted(const struct hb_pair *p,
+			       const struct hb_backing *b)
 {
-	return hb_backing_own(b)->rank | (p->bare ? HB_RANK_DEMOTED : 0);
+	return p->bare || p->refused ||
+	       hb_backing_own(b)->rank & HB_RANK_DEMOTED;
 }
 
-/* Both compare the same values, even if their files differ. A standby takes
- * over only from a demoted holder, as it would with ballots.
+/* A firewall that refuses the heartbeats may refuse all replies to the clients.
+ * So such a node even comes after a partner that is about to stop.
  */
+static u8 hb_pair_rank(const struct hb_pair *p, const struct hb_backing *b)
+{
+	if (p->refused)
+		return HB_PAIR_RANK_REFUSED;
+	if (hb_pair_is_demoted(p, b))
+		return hb_backing_own(b)->rank | HB_RANK_DEMOTED;
+	if (p->state == HB_PAIR_FORCED)
+		return HB_PAIR_RANK_FORCED;
+	return hb_backing_own(b)->rank;
+}
+
+/* A standby takes over only from a demoted holder, as it would with ballots. */
+static bool hb_pair_takes_over(u8 rank, u8 holder)
+{
+	if (holder == HB_PAIR_RANK_REFUSED)
+		return rank != HB_PAIR_RANK_REFUSED;
+	return holder & HB_RANK_DEMOTED && !(rank & HB_RANK_DEMOTED);
+}
+
+/* Both compare the same values, even if their files differ. */
 static bool hb_pair_comes_first(const struct hb_pair *p,
 				const struct hb_backing *b,
 				const struct hb_hail *hail)
@@ -108,8 +155,8 @@ static bool hb_pair_comes_first(const struct hb_pair *p,
 	u8 rank = hb_pair_rank(p, b);
 
 	if (!self->says.holds)
-		return !(hail->rank & HB_RANK_DEMOTED) ||
-		       rank & HB_RANK_DEMOTED;
+		return p->state != HB_PAIR_FORCED &&
+		       !hb_pair_takes_over(rank, hail->rank);
 	if (hail->rank != rank)
 		return hail->rank < rank;
 	return hail->id < self->id;
@@ -158,7 +205,7 @@ void hb_pair_hear(struct hb_pair *p, struct hb_backing *b,
 		return;
 	if (hb_pair_comes_first(p, b, hail))
 		p->state = HB_PAIR_OUTRANKED;
-	else
+	else if (p->state != HB_PAIR_FORCED)
 		p->state = HB_PAIR_FREE;
 }
 
@@ -238,6 +285,7 @@ static void hb_pair_reset(struct hb_pair *p, const struct hb_backing *b)
 	*p = (struct hb_pair) {
 		.fallback = p->fallback,
 		.bare = p->bare,
+		.refused = p->refused,
 	};
 	hb_pair_wait(p, HB_PAIR_FIRST_TRIES);
 }
@@ -245,7 +293,7 @@ static void hb_pair_reset(struct hb_pair *p, const struct hb_backing *b)
 static bool hb_pair_defers(const struct hb_pair *p, const struct hb_backing *b,
 			   u64 now)
 {
-	if (!hb_pair_is_silent(b, now))
+	if (!hb_pair_is_silent(b, now) && !hb_pair_is_replaced(p))
 		return false;
 	return p->state == HB_PAIR_WAITING || p->state == HB_PAIR_OUTRANKED ||
 	       p->fallback == HB_PAIR_GIVES_WAY;
@@ -253,10 +301,13 @@ static bool hb_pair_defers(const struct hb_pair *p, const struct hb_backing *b,
 
 void hb_pair_step(struct hb_pair *p, struct hb_backing *b, u64 now)
 {
-	if (now < hb_pair_overdue_ns(b))
+	if (now < hb_pair_overdue_ns(p, b))
 		hb_pair_reset(p, b);
 	else if (!hb_pair_is_recent(p->rival_ns, now))
 		hb_pair_forget_rival(p, b);
+	if (p->state == HB_PAIR_FORCED &&
+	    (now >= p->forced_ns || hb_pair_is_demoted(p, b)))
+		hb_pair_wait(p, HB_PAIR_FIRST_TRIES);
 	/* A holder lets go only for an answer. */
 	if (hb_pair_cannot_ask(b))
 		hb_pair_wait(p, HB_PAIR_FIRST_TRIES);
@@ -264,6 +315,21 @@ void hb_pair_step(struct hb_pair *p, struct hb_backing *b, u64 now)
 		p->state = HB_PAIR_FREE;
 	hb_pair_step_fallback(p, b, now);
 	b->defers = hb_pair_defers(p, b, now);
+}
+
+/* The partner would take the addresses back from a demoted node at once. */
+int hb_pair_force(struct hb_pair *p, const struct hb_backing *b, u64 now)
+{
+	if (!p->rival_ns)
+		return -EBUSY;
+	if (hb_backing_own(b)->candidacy != HB_CANDIDACY_IN_USE ||
+	    now < b->outsiders_ns)
+		return -ENOTCONN;
+	if (hb_pair_is_demoted(p, b))
+		return -EPERM;
+	p->state = HB_PAIR_FORCED;
+	p->forced_ns = now + HB_PAIR_FORCE_NS;
+	return 0;
 }
 
 /* The devices may have other bits now. */
@@ -284,7 +350,7 @@ u64 hb_pair_ask_ns(const struct hb_pair *p, const struct hb_backing *b)
 	if (hb_backing_own(b)->holds ||
 	    (b->machine_candidacy == HB_CANDIDACY_STOPPED && !p->said_holds))
 		return U64_MAX;
-	return max(p->ask_ns, hb_pair_overdue_ns(b));
+	return max(p->ask_ns, hb_pair_overdue_ns(p, b));
 }
 
 /* It counts its tries and not the time, so its own pause convicts nobody. */

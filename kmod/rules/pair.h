@@ -12,7 +12,8 @@
 /**
  * struct hb_hail - what one of a pair says in the network of an address
  * @id: identity of the sender
- * @rank: as in its ballots, but also demoted for &hb_pair.bare
+ * @rank: as in its ballots, but also demoted for &hb_pair.bare; 255 for
+ *	&hb_pair.refused, and 0 in %HB_PAIR_FORCED
  * @holds: it has a lease
  * @asks: it wants an answer
  * @answers: it has just got a hail that asks, on this device
@@ -42,11 +43,13 @@ struct hb_spell {
  *	does not wait, so it is free.
  * @HB_PAIR_OUTRANKED: no; the partner has just answered, and comes first. Only
  *	this state makes a holder let go.
+ * @HB_PAIR_FORCED: yes, by command; it comes first until &hb_pair.forced_ns
  */
 enum hb_pair_state {
 	HB_PAIR_FREE,
 	HB_PAIR_WAITING,
 	HB_PAIR_OUTRANKED,
+	HB_PAIR_FORCED,
 };
 
 /**
@@ -70,11 +73,14 @@ enum hb_pair_fallback {
  * @announcements: rounds of them on all devices, from a machine without hails
  * @rival_ns: when the partner last said that it holds, unless it has let go
  * @ask_ns: a node that does not hold asks again at this time
+ * @forced_ns: a force ends at this time at the latest
  * @answered: devices with an answer, until all have one
  * @announced: the same for announcements
  * @tries: questions that are left, while it is waiting
  * @bare: this node has no own address in the subnet of any floating one; the
  *	caller sets this
+ * @refused: its firewall has refused the last packet on each path to the
+ *	partner; the caller sets this
  * @said_holds: the last hail of this node has said that it holds
  */
 struct hb_pair {
@@ -85,10 +91,12 @@ struct hb_pair {
 	struct hb_spell announcements;
 	u64 rival_ns;
 	u64 ask_ns;
+	u64 forced_ns;
 	u32 answered;
 	u32 announced;
 	u8 tries;
 	bool bare;
+	bool refused;
 	bool said_holds;
 };
 
@@ -142,6 +150,17 @@ struct hb_hail hb_pair_tell(struct hb_pair *p, const struct hb_backing *b,
  * @now: the time
  */
 void hb_pair_step(struct hb_pair *p, struct hb_backing *b, u64 now);
+
+/**
+ * hb_pair_force() - take the addresses from a partner that only answers hails
+ * @p: the pair; a step must follow
+ * @b: its group, which defers to a partner that lives
+ * @now: the time
+ *
+ * Return: 0; or -EBUSY if the partner does not hail, -ENOTCONN if this node
+ * could not hold anyway, and -EPERM if it is demoted. Nothing has changed then.
+ */
+int hb_pair_force(struct hb_pair *p, const struct hb_backing *b, u64 now);
 
 /**
  * hb_pair_inherit() - go on with other settings

@@ -224,6 +224,32 @@ def pair():
                 check("the holders after its cut", holders(), machines)
 
 
+def firewall_and_force():
+    """The old module gives way to a forced node, and takes over from one behind a firewall."""
+    def stays_with(holder, seconds):
+        def holders():
+            return [one for one in (old, new) if FLOATING in subprocess.check_output(
+                ("ip", "-n", one.name, "addr"), text=True)]
+        wait_for(f"the move to {holder.name}", lambda: holders() == [holder])
+        for _ in range(seconds):
+            time.sleep(1)
+            check("the holders", holders(), [holder])
+
+    with network() as stack:
+        old, new = Machine(stack, 1, "old", twin=True), Machine(stack, 2, "new")
+        configure([old, new], sections=f"[Group web]\nAddress={FLOATING}/24\nAllowSplitBrain=yes")
+        stays_with(old, 1)
+        old.hbctl("peer set n2 auth none")
+        time.sleep(5)
+        new.hbctl("move web n2 --force")
+        stays_with(new, 12)
+        run("nsenter", "--net=/run/netns/n2", "nft",
+            "table inet own { chain c { type filter hook output priority 0; drop; }; }")
+        stays_with(old, 5)
+        run("nsenter", "--net=/run/netns/n2", "nft", "delete table inet own")
+        stays_with(old, 5)
+
+
 def etcdctl(*words):
     done = subprocess.run(("etcdctl", f"--endpoints={SWITCH}:2379", *words), check=False,
                           capture_output=True, text=True)
@@ -305,3 +331,5 @@ if "hbctl move" in subprocess.check_output((BUILDS / "old/usr/sbin/hbctl", "help
     report("address", address)
     report("deaf_holder", deaf_holder)
     report("pair", pair)
+if b"hb_hail_init" in (BUILDS / "old/ho.ko").read_bytes():
+    report("firewall_and_force", firewall_and_force)

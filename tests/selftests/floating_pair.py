@@ -70,6 +70,17 @@ def no_hails(net):
     return dropped(net, f"ether type {HAIL}", "port1", "port2")
 
 
+@contextlib.contextmanager
+def refused(node, what=""):
+    """Its own firewall drops what it sends."""
+    inside(node, "nft", "table inet own { chain c { type filter hook output priority 0; "
+           f"{what} drop; }}; }}")
+    try:
+        yield
+    finally:
+        inside(node, "nft", "delete table inet own")
+
+
 def holders(net, address=ADDRESS):
     return [node for node in net.nodes if has(node, address)]
 
@@ -118,7 +129,6 @@ def test_both_say_that_the_other_one_lives(net):
         will_say(n2, "check", 2, "group web: n1 lives and holds, but is not heard")
         will_say(n1, "check", 2, "group web: n2 lives, but is not heard")
         says(n2, "group", 0, f"{ADDRESS}/24 is on n1, which lives, but is not heard")
-        says(n2, "move web n2 --force", 1, "the holder is not heard, but it lives; stop it first")
         says(n1, "group", 0, "is on n1, and n2 lives, but is not heard")
         says(n2, "move web n2", 1, "because the other member lives, but is not heard")
         says(n2, "ok-to-stop", 3, f"perhaps nobody would hold {ADDRESS}/24, because n1 lives, but")
@@ -166,6 +176,76 @@ def test_the_address_follows_the_service_during_the_fault(net):
             stays_with(net, standby, 3)
         time.sleep(1.5)
     end(*servers.values())
+
+
+@with_nodes(2)
+def test_a_holder_gives_way_for_its_own_firewall(net):
+    """It still hears its partner at first. The end of the fault moves nothing."""
+    n1, n2 = start(net)
+    with refused(n1):
+        check_within("the failover", ms_until("it", lambda: holders(net) == [n2]), 300)
+        stays_with(net, n2, 3)
+        check("who answers", (reaches(net.client), known_card(net)), (True, 2))
+        says(n1, "move web n1 --force", 1,
+             "the holder lives, and this node is demoted, as for its firewall or its service")
+        with refused(n2):
+            stays_with(net, n2, 3)
+        with net.unplugged(n2):
+            wait_for("the last resort", lambda: has(n1))
+        wait_for("the healthy node", lambda: holders(net) == [n2])
+    time.sleep(2)
+    stays_with(net, n2, 2)
+
+
+@with_nodes(2)
+def test_only_a_refusal_on_each_path_moves_the_address(net):
+    """A route that forbids the packets is no firewall."""
+    net.add_network()
+    n1, n2 = start(net)
+    with refused(n1, "oifname eth0 udp dport 7694"), no_heartbeats(net, "back1", "back2"):
+        time.sleep(2)
+        check("the holders", holders(net), [n1])
+    batch(n1, "route add prohibit 10.0.0.2", "route add blackhole 10.1.0.2")
+    time.sleep(2)
+    check("the holders", holders(net), [n1])
+    batch(n1, "route del 10.0.0.2", "route del 10.1.0.2")
+    with refused(n1, "udp dport 7694"):
+        wait_for("the move", lambda: holders(net) == [n2])
+
+
+@with_nodes(2)
+def test_a_standby_counts_the_paths_that_it_has_now(net):
+    net.add_network()
+    _, n2 = start(net)
+
+    def apply(*networks):
+        net.networks = list(networks)
+        net.write()
+        n2.hbctl("apply", net.file)
+        time.sleep(1)
+
+    with refused(n2, "oifname eth0"), no_heartbeats(net, "back1", "back2"):
+        time.sleep(6)
+        apply("10.0.0")
+        says(n2, "move web n2 --force", 1, "this node is demoted")
+        apply("10.0.0", "10.1.0")
+        says(n2, "move web n2 --force", 0, "")
+
+
+@with_nodes(2)
+def test_a_forced_move_takes_the_address_from_a_living_partner(net):
+    n1, n2 = start(net)
+    with no_heartbeats(net):
+        for node, other, seconds in (n2, n1, 11), (n1, n2, 1):
+            will_say(node, "check", 2, f"{other.name} lives and holds, but is not heard")
+            says(node, f"move web {node.name} --force", 0, "")
+            check_within("two holders", ms_until("one", lambda it=node: holders(net) == [it]), 20)
+            stays_with(net, node, seconds)
+            check("who answers", (reaches(net.client), known_card(net)), (True, node.number))
+            says(node, "group", 0, f"because {other.name} obeyed 'hbctl move'")
+        n2.hbctl("node", "maintenance", "for", "1h")
+        says(n2, "move web n2 --force", 1,
+             "the holder lives, and this node is starting or is no candidate")
 
 
 @with_nodes(2)
@@ -294,6 +374,8 @@ def test_announcements_settle_it_without_hails(net):
         with no_heartbeats(net), no_hails(net):
             check_within("the less preferred one", meet(net, address), 4100)
             stays_with(net, n1, 9, address)
+            says(n2, "move web n2 --force", 1,
+                 "the holder is not heard, but it lives; stop it first")
             with dropped(net, heard, "port1"):
                 check_within("as after a death", ms_until(
                     "the failover", lambda it=address: has(n2, it)), 4600)
@@ -354,6 +436,19 @@ def test_a_deaf_holder_loses_its_clients(net):
     seen = net.tally()
     check("who answers", (seen.card, has(n1)), (2, True))
     check_within("the longest gap", seen.outage_ms, 20)
+
+
+@with_nodes(2)
+def test_a_deaf_standby_keeps_the_address_when_it_recovers(net):
+    """The holder cannot tell that from being mute itself. The group has no service to blame."""
+    n1, n2 = start(net)
+    inside(net.switch, "tc", "qdisc", "add", "dev", "port2", "root", "netem", "loss", "100%")
+    wait_for("two holders", lambda: len(holders(net)) == 2)
+    time.sleep(4)
+    inside(net.switch, "tc", "qdisc", "del", "dev", "port2", "root")
+    wait_for("one holder", lambda: holders(net) == [n2])
+    will_say(n1, "group", 0, "because n1 gave way when both held")
+    check("the reason", group(n1)["move-reason"], "split-brain")
 
 
 @with_nodes(2)

@@ -35,6 +35,7 @@ def test_a_holder_says_why_it_keeps_the_address(net):
     with net.unplugged(n2):
         for words, code in ("check", 2), ("group", 0):
             will_say(n2, words, code, "n2 is cut off or overloaded, and lets go only in ")
+            says(n2, words, code, "because a recent cut looked like an overload")
         says(n3, "check", 2, "its own check says whether it lets go")
         time.sleep(3)
         told = group(n2)

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The rules for a silent partner, at their limits. Node 0 is preferred. */
+#include <linux/errno.h>
+
 #include "rules/pair.h"
 
 #include "rounds.h"
@@ -217,6 +219,200 @@ static void hb_pair_forgets_all_at_a_ballot(struct kunit *test)
 	HB_LIMIT_IS(hb_pair_at(1, last + S), true);
 }
 
+/* For a while, only hails pass, and each node sends them when the module does.
+ * Returns how often a node has begun to hold.
+ */
+static unsigned int hb_pair_run(u64 ns)
+{
+	u8 node, was = hb_rounds_holders(NOW);
+	unsigned int changes = 0;
+	u64 end = NOW + ns;
+
+	while (end > NOW) {
+		NOW += 100 * MS;
+		for (node = 0; node < 2; node++)
+			hb_pair_at(node, NOW);
+		for (node = 0; node < 2; node++) {
+			if (hb_pair_asks_at(node, NOW) ||
+			    (OWN(node)->holds &&
+			     hb_pair_is_silent(RULES(node), NOW)))
+				hb_pair_hail(node, hb_only);
+			changes += !!(hb_rounds_holders(NOW) & ~was);
+			was = hb_rounds_holders(NOW);
+		}
+	}
+	return changes;
+}
+
+/* Each sequence of four sets of firewalls. The addresses move once if only the
+ * holder has the fault, and else never. Preempt needs ballots.
+ */
+static void hb_pair_moves_only_away_from_a_firewall(struct kunit *test)
+{
+	unsigned int sets, i;
+	u8 refused, holder;
+	bool moves;
+
+	for (sets = 0; sets < 512; sets++) {
+		hb_pair_begin(test);
+		for (i = 0; i < 2; i++)
+			RULES(i)->terms.preempt_us = sets & 256 ? 1000 : 0;
+		holder = 0x01;
+		for (i = 0; i < 4; i++) {
+			refused = sets >> (2 * i) & 0x03;
+			hb_pairs[0].refused = refused & 0x01;
+			hb_pairs[1].refused = refused & 0x02;
+			moves = refused == holder;
+			if (moves)
+				holder ^= 0x03;
+			HB_LIMIT_IS(hb_pair_run(3 * S), moves);
+			HB_LIMIT_IS(hb_rounds_holders(NOW), holder);
+		}
+	}
+}
+
+static void hb_pair_holds_behind_a_firewall_if_it_must(struct kunit *test)
+{
+	hb_pair_begin(test);
+	hb_pairs[0].refused = true;
+	RULES(1)->machine_candidacy = HB_CANDIDACY_SERVICE;
+	HB_LIMIT_IS(hb_pair_run(10 * S), 0);
+	RULES(1)->machine_candidacy = HB_CANDIDACY_CANDIDATE;
+	HB_LIMIT_IS(hb_pair_run(10 * S), 1);
+	RULES(1)->machine_candidacy = HB_CANDIDACY_MAINTENANCE;
+	hb_pair_run(S);
+	HB_LIMIT_IS(hb_rounds_holders(NOW), 0x01);
+	HB_LIMIT_IS(hb_pair_run(10 * S), 0);
+}
+
+static void hb_pair_prefers_a_demoted_node_to_a_firewall(struct kunit *test)
+{
+	hb_pair_begin(test);
+	hb_pairs[0].refused = true;
+	RULES(1)->may_stop = true;
+	HB_LIMIT_IS(hb_pair_run(10 * S), 1);
+	HB_LIMIT_IS(hb_rounds_holders(NOW), 0x02);
+	HB_LIMIT_IS(OWN(1)->rank, 2 | HB_RANK_DEMOTED);
+}
+
+static void hb_pair_gives_way_while_it_gets_ballots(struct kunit *test)
+{
+	struct hb_ballot ballot;
+	u64 last = hb_pair_begin(test);
+
+	hb_pairs[0].refused = true;
+	hb_pair_asks_at(1, last + L / 2);
+	hb_pair_hail(1, hb_only);
+	hb_pair_at(1, last + S - 1);
+	hb_pair_at(0, NOW);
+	ballot = hb_rounds_tell(1, 0);
+	hb_rounds_hear(1, 0, &ballot);
+	HB_LIMIT_IS(hb_pair_at(0, last + S) && hb_pair_at(1, NOW), true);
+	hb_pair_hail(1, hb_only);
+	HB_LIMIT_IS(hb_rounds_holders(NOW), 0x02);
+	HB_LIMIT_IS(hb_pair_run(10 * S), 0);
+}
+
+static void hb_pair_ignores_a_refusal_while_ballots_pass(struct kunit *test)
+{
+	u8 node;
+
+	hb_pair_begin(test);
+	for (node = 0; node < 2; node++) {
+		hb_pairs[node].refused = true;
+		HB_LIMIT_IS(hb_pair_asks_at(node, NOW), false);
+		HB_LIMIT_IS(OWN(node)->candidacy, HB_CANDIDACY_CANDIDATE);
+		HB_LIMIT_IS(OWN(node)->rank, node + 1);
+	}
+}
+
+static int hb_pair_forces(u8 node)
+{
+	int err = hb_pair_force(&hb_pairs[node], RULES(node), NOW);
+
+	hb_pair_at(node, NOW);
+	return err;
+}
+
+static void hb_pair_stays_where_it_is_forced(struct kunit *test)
+{
+	u8 i, node;
+
+	hb_pair_begin(test);
+	hb_pair_run(2 * S);
+	for (i = 1; i <= 4; i++) {
+		node = i % 2;
+		HB_LIMIT_IS(hb_pair_forces(node), 0);
+		hb_pair_hail(node, hb_only);
+		HB_LIMIT_IS(hb_rounds_holders(NOW), 1 << node);
+		HB_LIMIT_IS(hb_pair_run(i < 3 ? S : 10 * S), 0);
+		HB_LIMIT_IS(hb_pairs[node].state, HB_PAIR_FREE);
+	}
+}
+
+static u8 hb_pair_rank_at(u8 node, u64 now)
+{
+	hb_pair_at(node, now);
+	return hb_pair_tell(&hb_pairs[node], RULES(node), NULL).rank;
+}
+
+static void hb_pair_ends_a_force(struct kunit *test)
+{
+	u64 end;
+
+	hb_pair_begin(test);
+	hb_pair_run(2 * S);
+	hb_pair_forces(1);
+	end = NOW + 10000 * MS;
+	while (NOW + L / 2 < end)
+		hb_pair_at(1, NOW + L / 2);
+	HB_LIMIT_IS(hb_pair_rank_at(1, end - 1), 0);
+	HB_LIMIT_IS(hb_pair_rank_at(1, end), 2);
+	HB_LIMIT_IS(OWN(1)->holds, true);
+
+	hb_pair_begin(test);
+	hb_pair_run(2 * S);
+	hb_pair_forces(1);
+	hb_pairs[1].refused = true;
+	hb_pair_run(10 * S);
+	HB_LIMIT_IS(hb_rounds_holders(NOW), 0x01);
+}
+
+static void hb_pair_settles_if_both_are_forced(struct kunit *test)
+{
+	hb_pair_begin(test);
+	hb_pair_run(2 * S);
+	hb_pair_forces(1);
+	hb_pair_hail(1, hb_only);
+	HB_LIMIT_IS(hb_pair_forces(0), 0);
+	hb_pair_hail(0, hb_only);
+	HB_LIMIT_IS(hb_rounds_holders(NOW), 0x02);
+	HB_LIMIT_IS(hb_pair_run(10 * S), 0);
+}
+
+static void hb_pair_refuses_a_force_that_cannot_last(struct kunit *test)
+{
+	hb_pair_begin(test);
+	hb_pair_run(2 * S);
+	hb_pairs[1].refused = true;
+	HB_LIMIT_IS(hb_pair_forces(1), -EPERM);
+	hb_pairs[1].refused = false;
+	RULES(1)->outsiders_ns = NOW + 1;
+	HB_LIMIT_IS(hb_pair_forces(1), -ENOTCONN);
+	RULES(1)->outsiders_ns = NOW;
+	RULES(1)->machine_candidacy = HB_CANDIDACY_MAINTENANCE;
+	hb_pair_at(1, NOW);
+	HB_LIMIT_IS(hb_pair_forces(1), -ENOTCONN);
+	RULES(1)->machine_candidacy = HB_CANDIDACY_CANDIDATE;
+	HB_LIMIT_IS(hb_pair_at(1, NOW), false);
+	HB_LIMIT_IS(hb_pair_forces(1), 0);
+
+	hb_pair_split(test);
+	hb_pair_holds_after_announcement(1, NOW);
+	hb_pair_holds_after_announcement(1, NOW + LASTING);
+	HB_LIMIT_IS(hb_pair_forces(1), -EBUSY);
+}
+
 static struct kunit_case hb_pair_cases[] = {
 	KUNIT_CASE(hb_pair_asks_while_it_waits),
 	KUNIT_CASE(hb_pair_asks_after_its_own_pause),
@@ -227,6 +423,15 @@ static struct kunit_case hb_pair_cases[] = {
 	KUNIT_CASE(hb_pair_announces_when_the_rival_is_gone),
 	KUNIT_CASE(hb_pair_gives_way_to_lasting_announcements),
 	KUNIT_CASE(hb_pair_forgets_all_at_a_ballot),
+	KUNIT_CASE(hb_pair_moves_only_away_from_a_firewall),
+	KUNIT_CASE(hb_pair_holds_behind_a_firewall_if_it_must),
+	KUNIT_CASE(hb_pair_prefers_a_demoted_node_to_a_firewall),
+	KUNIT_CASE(hb_pair_gives_way_while_it_gets_ballots),
+	KUNIT_CASE(hb_pair_ignores_a_refusal_while_ballots_pass),
+	KUNIT_CASE(hb_pair_stays_where_it_is_forced),
+	KUNIT_CASE(hb_pair_ends_a_force),
+	KUNIT_CASE(hb_pair_settles_if_both_are_forced),
+	KUNIT_CASE(hb_pair_refuses_a_force_that_cannot_last),
 	{}
 };
 

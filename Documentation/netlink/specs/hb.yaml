@@ -860,6 +860,9 @@ definitions:
       -
         name: settings
         doc: It got settings with which it cannot hold.
+      -
+        name: split-brain
+        doc: Both members of a pair held, and it gave way.
   -
     type: enum
     name: release-reason
@@ -888,8 +891,8 @@ definitions:
       -
         name: overload
         doc: |
-          It looks cut off, but the last move for a cut has not helped, as if
-          the load of the addresses caused it.
+          It looks cut off, but a recent cut looked like an overload, which
+          would follow the addresses.
   -
     type: flags
     name: feature
@@ -2719,7 +2722,8 @@ attribute-sets:
         type: flag
         doc: |
           This node is the new holder, and ignores another machine that answers
-          for an address. Needs the feature override.
+          for an address. In a pair, it also takes the addresses from a holder
+          that only answers hails. Needs the feature override.
   -
     name: group-change
     subset-of: group

@@ -578,6 +578,7 @@ enum hb_candidacy {
  * @HB_MOVE_REASON_LEADER: It was no longer the leader that the addresses
  *   follow.
  * @HB_MOVE_REASON_SETTINGS: It got settings with which it cannot hold.
+ * @HB_MOVE_REASON_SPLIT_BRAIN: Both members of a pair held, and it gave way.
  */
 enum hb_move_reason {
 	HB_MOVE_REASON_UNKNOWN,
@@ -592,6 +593,7 @@ enum hb_move_reason {
 	HB_MOVE_REASON_QUORUM,
 	HB_MOVE_REASON_LEADER,
 	HB_MOVE_REASON_SETTINGS,
+	HB_MOVE_REASON_SPLIT_BRAIN,
 };
 
 /**
@@ -605,8 +607,8 @@ enum hb_move_reason {
  * @HB_RELEASE_REASON_FAILED_MOVE: A candidate has a better rank, but could not
  *   keep the addresses when it last had them.
  * @HB_RELEASE_REASON_CUT_OFF: It is cut off, and waits until that is certain.
- * @HB_RELEASE_REASON_OVERLOAD: It looks cut off, but the last move for a cut
- *   has not helped, as if the load of the addresses caused it.
+ * @HB_RELEASE_REASON_OVERLOAD: It looks cut off, but a recent cut looked like
+ *   an overload, which would follow the addresses.
  */
 enum hb_release_reason {
 	HB_RELEASE_REASON_NONE,
