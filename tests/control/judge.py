@@ -10,7 +10,7 @@ import itertools
 
 from client import ROUND_S
 from programs import START_S
-from sites import SERVERS, WITNESS, other_than
+from sites import FIREWALLS, SERVERS, WITNESS, other_than
 from steps import SILENCES
 
 MORE_S = 2
@@ -18,6 +18,8 @@ MAJORITY, START, MAINTENANCE = "lost majority", "wait after a start", "maintenan
 RESTART, OVERLOAD, PREEMPTION = "restart with Unit=", "wait after an overload", "failed preemption"
 REPORTS = "end of a server that reports"
 NO_THIRD = "lost majority in the clients' network"
+PROOF = "cut of the clients' network"
+DETECTION_S = 1
 # This is no exception, because hb's client has lost no more connections up to that step. A pair
 # also moves back only when it has its heartbeats again.
 LATER = "the same move back, in a later step"
@@ -33,7 +35,7 @@ def could_serve(facts, number):
 
 def talk(facts, one, other, networks):
     """Whether heartbeats pass both ways, in one of the first `networks`"""
-    return not any(facts[this].fault in ("power", "stop", "deaf to all") or
+    return not any(facts[this].fault in ("power", "stop", "deaf to all", *FIREWALLS) or
                    facts[this].fault == "deaf to servers" and that in SERVERS or
                    facts[this].unheard or
                    facts[this].fault in ("cable", *CUTS) and networks == 1
@@ -157,6 +159,12 @@ class Judge:
         return step.action.removeprefix("end of ") in SILENCES and step.seen[0].rounds[0][1] and \
             not any(each.fault for each in self.facts(step.began).values())
 
+    def is_within_proof(self, step, rounds):
+        """With heartbeats on another network, a cut costs the detection time plus LeaseTime. The
+        client can lose a part of a round at each end."""
+        return step.action in CUTS and self.setup.networks == 2 and not self.setup.pair and \
+            rounds <= round((DETECTION_S + self.setup.timeout_s) / ROUND_S) + 2
+
     def judge(self, step):
         """Returns the figures of the step, the exceptions that it needs, and what is wrong."""
         hb, control = step.seen
@@ -165,6 +173,9 @@ class Judge:
         longer = round((waits[0].count(None) - waits[1].count(None)) * ROUND_S, 1)
         outages = list(filter(None, dict.fromkeys(waits[0])))
         needed = outages * (len(waits[0]) - len(waits[1]) > round(MORE_S / ROUND_S))
+        slower = longer > MORE_S
+        if slower and self.is_within_proof(step, waits[0].count(None)):
+            needed, slower = [*needed, PROOF], False
 
         # An excused outage or move can cost both connections.
         causes = [*outages[:1], *filter(None, (
@@ -177,7 +188,7 @@ class Judge:
         needed += causes * (more > 0 or strands)
         if strands and not causes and self.setup.service == "process":
             needed, strands = [*needed, REPORTS], False
-        wrong = {"waits longer": longer > MORE_S, "loses more connections": more > 2 * len(causes),
+        wrong = {"waits longer": slower, "loses more connections": more > 2 * len(causes),
                  "strands the idle connection": strands and not causes,
                  "suffers from lost heartbeats": self.only_heartbeats_change(step) and
                  not causes and (hb.lost or waits[0] or hb.split)}

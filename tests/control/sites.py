@@ -15,6 +15,8 @@ from nodes import HELPERS, Node
 from subnet import CLIENT, batch, card, has, inside, sysctl
 
 SERVERS, WITNESS, NEWCOMER = (1, 2), 3, 4
+# A machine's own firewall drops all IP packets in these hooks, in all networks.
+FIREWALLS = {"firewall": ("input", "output"), "firewall outwards": ("output",)}
 
 
 def other_than(server):
@@ -189,12 +191,19 @@ class Machine:
         def firewall(senders):
             return (lambda: self.drop_heartbeats(senders),
                     lambda: inside(self.node, "nft", "delete table inet deaf"))
+
+        def shut(hooks):
+            chains = " ".join(f"chain {hook} {{ type filter hook {hook} priority 0; "
+                              f"{hook[0]}ifname != lo drop; }};" for hook in hooks)
+            return (lambda: inside(self.node, "nft", f"table inet shut {{ {chains} }}"),
+                    lambda: inside(self.node, "nft", "delete table inet shut"))
         return {"cable": (link("down"), link("up")),
                 "cut": (link("nomaster"), link("master br0")),
                 "loss inwards": loss(self.site.switch, self.port),
                 "loss outwards": loss(self.node, "eth0"),
                 "deaf to all": firewall((*SERVERS, WITNESS, NEWCOMER)),
-                "deaf to servers": firewall(SERVERS)}
+                "deaf to servers": firewall(SERVERS),
+                **{fault: shut(hooks) for fault, hooks in FIREWALLS.items()}}
 
     def suffer(self, fault):
         if fault == "power":
@@ -211,7 +220,7 @@ class Machine:
     def holds(self):
         """It has the address, and the clients' network."""
         with contextlib.suppress(OSError, AttributeError):
-            return self.facts.fault not in ("power", "cable", "cut") and \
+            return self.facts.fault not in ("power", "cable", "cut", *FIREWALLS) and \
                 has(self.node, self.setup.address(100))
         return False
 

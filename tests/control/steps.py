@@ -11,7 +11,7 @@ import time
 
 from client import REPEAT_S, ROUND_S
 from programs import START_S, WITNESS_FAULTS
-from sites import NEWCOMER, SERVERS
+from sites import FIREWALLS, NEWCOMER, SERVERS
 
 FAULTS = ("power", "cable", "cut", "loss inwards", "loss outwards", "deaf to all",
           "deaf to servers", "stop", "crash")
@@ -36,12 +36,14 @@ PLOTS = (
 SILENCES = "lost heartbeats", "all heartbeats lost", "wrong key"
 PAIR_PLOTS = (
     (("all heartbeats lost", "holder"), MEND, ("wrong key", "standby"), MEND),
+    (("firewall", "holder"), MEND, ("firewall", "standby"), ("late port", "holder")),
     (("lost heartbeats", "holder"), ("power", "holder"), MEND, MEND),
     (("power", "holder"), MEND, ("late port", "standby"), ("lost heartbeats", "standby")),
     (("wrong key", "holder"), ("cut", "standby"), MEND, ("reboot", "standby")),
     (("all heartbeats lost", "holder"), ("reboot", "holder"), ("crash", "holder")),
     (("loss outwards", "standby"), MEND, ("loss inwards", "holder"), MEND),
     (("late port", "holder"), ("cable", "holder"), MEND, ("stop", "holder")),
+    (("firewall outwards", "holder"), ("firewall", "holder"), MEND, MEND),
 )
 # This is longer than each wait of hb.
 LONG_S = 130
@@ -75,7 +77,7 @@ class History:
         actions = *FAULTS, "power", "cut", *MARKS, *WORK, "reboot"
         if self.setup.pair:
             actions = *(each for each in actions if not each.startswith(("deaf", "add"))), \
-                *SILENCES, *SILENCES, "late port"
+                *SILENCES, *SILENCES, *FIREWALLS, "late port"
         yield from plots[self.number % len(plots)]
         while True:
             if self.dice.random() < (0, 0.5, 0.85, 1)[len(self.open)]:
@@ -109,7 +111,7 @@ class History:
             return False
         if action in MARKS and role == "witness" and self.setup.daemon:
             return False
-        if action in (*FAULTS, *WITNESS_FAULTS):
+        if action in (*FAULTS, *FIREWALLS, *WITNESS_FAULTS):
             return len(self.open) < 3 and not (action == "stop" and facts[0].mark)
         if action in MARKS:
             return self.is_calm()
