@@ -34,7 +34,8 @@ def must(done):
 
 def install(*units):
     """hb, these units of Debian, and the switch. PROGRAMS names the programs of a release.
-    PATRONI names another Patroni, which is copied because postgres may not enter root's cache."""
+    PATRONI names another Patroni, which is copied because postgres may not enter root's cache.
+    Without a MAC address of its own, the switch would change it when a machine loses power."""
     programs = os.environ.get("PROGRAMS") or os.path.dirname(HBCTL)
     must(shell(f"""mkdir -p {UNITS} /etc/hb /usr/share/hb /lib/modules
         mount -t tmpfs none /boot
@@ -47,7 +48,7 @@ def install(*units):
             printf '[Unit]\\nDefaultDependencies=no\\n' > {UNITS}/$target.target
         done
         ip link del switch 2> /dev/null || :
-        ip link add switch up type bridge
+        ip link add switch address 2:0:0:0:0:fe up type bridge
         ip address add 10.0.0.254/24 dev switch"""))
     if os.environ.get("PATRONI"):
         shutil.copytree(os.environ["PATRONI"], ENV["PYTHONPATH"], dirs_exist_ok=True)
