@@ -16,6 +16,8 @@
  */
 #define LOGIN_MS	5000
 #define LOGIN_NS	(5 * NS_PER_SEC)
+/* The default of etcdctl */
+#define SLOW_MS		5000
 /* The pause after another error that the next try would get too */
 #define PAUSE_NS	NS_PER_SEC
 #define QUIET_NS	(60 * NS_PER_SEC)
@@ -218,12 +220,17 @@ static void call_send(struct etcd *etcd)
 				    .done = call_take };
 	json_t *login;
 
+	etcd->sent_ns = hb_clock_ns(CLOCK_MONOTONIC);
+	if (etcd->slow) {
+		how.connect_ms = etcd->timeout_ms;
+		how.timeout_ms = MAX(etcd->timeout_ms, SLOW_MS);
+	}
 	if (!must_log_in(etcd)) {
 		post(etcd, etcd->path, etcd->request, how);
 		return;
 	}
 	etcd->renewed = true;
-	etcd->login_ns = hb_clock_ns(CLOCK_MONOTONIC);
+	etcd->login_ns = etcd->sent_ns;
 	how.connect_ms = etcd->timeout_ms;
 	how.timeout_ms = MAX(etcd->timeout_ms, LOGIN_MS);
 	how.done = login_take;

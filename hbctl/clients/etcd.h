@@ -36,6 +36,9 @@ typedef void etcd_reply_fn(void *data, const json_t *reply);
  * @path: what the call asks for
  * @request: the arguments of the call
  * @timeout_ms: how long each transfer of the call may take
+ * @slow: the caller has found that etcd needs longer. An endpoint that takes
+ *	the connection within @timeout_ms then gets as long as from etcdctl.
+ * @sent_ns: when the last transfer of the call began
  * @renewed: the call has logged in
  * @answer: gets the reply to the call
  * @stream: the transfer of the stream
@@ -59,6 +62,8 @@ struct etcd {
 	const char *path;
 	json_t *request;
 	long timeout_ms;
+	bool slow;
+	__u64 sent_ns;
 	bool renewed;
 	etcd_reply_fn *answer;
 	struct http_transfer stream;

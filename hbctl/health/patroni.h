@@ -15,7 +15,7 @@
 /* etcd.c: the file of hb-etcd(8). Without it, @runs is false. */
 struct hb_etcd_status {
 	char rival[HB_FMT_SIZE], behind[HB_FMT_SIZE];
-	bool vacant;
+	bool vacant, leaderless;
 	char key[HB_FMT_SIZE], leader[HB_FMT_SIZE], obstacle[HB_FMT_SIZE];
 	char stranger[HB_FMT_SIZE], survival[HB_FMT_SIZE];
 	char version[HB_FMT_SIZE], unfit[HB_FMT_SIZE];

@@ -134,17 +134,44 @@ static uint64_t leader_lease(const struct election *el,
 	return hb_member_lease(leader);
 }
 
+/* A leader that has given its lease back works on, but no program starts
+ * without one. Only the leader's own node knows when its program ends.
+ */
+static void unfenced_look(struct election *el, const struct hb_group *group,
+			  __u64 now)
+{
+	const struct hb_member *leader = hb_group_find_member(group, el->named);
+	bool heard = leader && hb_member_state_id(leader) == HB_MEMBER_STATE_UP;
+	bool unfenced = heard && !hb_member_lease(leader);
+
+	if (!el->answers)
+		el->followed = false;
+	if (!unfenced || !el->followed)
+		el->idle = false;
+	if (el->idle || (el->deserted && !strcmp(el->named, el->self)))
+		unfenced = false;
+	if (unfenced != el->unfenced)
+		el->lease_ns = now;
+	el->unfenced = unfenced;
+}
+
 static void vacancy_look(struct election *el, const struct hb_group *group,
 			 __u64 now)
 {
+	__u64 failover_ns = takeover_ns(group) + VACANT_NS;
 	uint64_t lease = leader_lease(el, group);
+	bool steady;
 
 	if (lease != el->lease)
 		el->lease_ns = now;
 	el->lease = lease;
-	if (!el->led_ns || (lease && now >= el->lease_ns + STEADY_NS))
+	steady = now >= el->lease_ns + STEADY_NS;
+	if (!el->led_ns || (steady && lease))
 		el->led_ns = now;
-	el->vacant = now >= el->led_ns + takeover_ns(group) + VACANT_NS;
+	if (!el->worked_ns || (steady && (lease || el->unfenced)))
+		el->worked_ns = now;
+	el->vacant = now >= el->led_ns + failover_ns;
+	el->leaderless = now >= el->worked_ns + failover_ns;
 }
 
 void election_look(struct election *el, const struct hb_group *group)
@@ -154,12 +181,19 @@ void election_look(struct election *el, const struct hb_group *group)
 	holders_look(el, group);
 	suspects_look(el, group);
 	unheard_look(el, group, now);
+	unfenced_look(el, group, now);
 	vacancy_look(el, group, now);
 }
 
 void election_hear(struct election *el, const struct hb_group *group,
-		   const char *leader, uint64_t etcd_revision)
+		   const char *leader, uint64_t created,
+		   uint64_t etcd_revision)
 {
+	/* A restore brings back a key that is older than its lease. */
+	if (created != el->created)
+		el->idle = el->followed && created > el->highest;
+	el->created = created;
+	el->followed = true;
 	el->behind = etcd_revision < el->floor;
 	name_set(el->named, hb_group_find_member(group, leader) ? leader : "");
 }
@@ -216,10 +250,14 @@ void election_find_program(struct election *el, const struct hb_group *group,
 			   const struct facts *facts)
 {
 	__u64 now = hb_clock_ns(CLOCK_MONOTONIC);
-	bool lives = false;
+	bool valid = facts->state == HB_LEASE_STATE_VALID, lives = false;
+	enum program noted = PROGRAM_NONE;
 
-	el->program = facts->state == HB_LEASE_STATE_VALID ?
-		      note_read(hb_group_name(group), &lives) : PROGRAM_NONE;
+	if (valid || facts->revision)
+		noted = note_read(hb_group_name(group), &lives);
+	el->program = valid ? noted : PROGRAM_NONE;
+	el->deserted = !valid && (noted == PROGRAM_ENDS ||
+				  (facts->cgroup && !facts->populated));
 	if (el->program != PROGRAM_ENDS || lives || !facts->cgroup ||
 	    !facts->fence_acts ||
 	    cgroup_search(hb_group_fence_target(group), has_begun, NULL)) {

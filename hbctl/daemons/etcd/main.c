@@ -34,12 +34,15 @@
 /* A replica or a witness that only restarts must not cost the lease. */
 #define CANDIDATE_NS	(10 * NS_PER_SEC)
 /* How often to try whether etcd would take a change. The shorter time applies
- * if it did not, and under a lease, because disarming the fence is a change.
+ * if it did not, after a timeout, and under a lease, because disarming the
+ * fence is a change.
  */
 #define TRIAL_NS	(300 * NS_PER_SEC)
 #define RETRIAL_NS	(5 * NS_PER_SEC)
 /* Each try to disarm the fence at the end goes to the next endpoint. */
 #define STOP_TRIES	5
+/* An election in etcd can cost fewer timeouts, even with one endpoint. */
+#define SLOW_TIMEOUTS	3
 
 /**
  * struct keeper - the daemon
@@ -74,6 +77,7 @@
  * @tried_ns: when a change was last tried, or 0
  * @refused: etcd did not take that change
  * @rewind_ns: when to return to the first endpoint
+ * @timeouts: how many there were since etcd has answered a change promptly
  */
 struct keeper {
 	struct daemon *daemon;
@@ -99,6 +103,7 @@ struct keeper {
 	__u64 next_ns, tried_ns;
 	bool refused;
 	__u64 rewind_ns;
+	size_t timeouts;
 };
 
 static void pass_end(struct keeper *me, bool ok)
@@ -158,6 +163,25 @@ static bool is_denied(const struct keeper *me)
 	return *me->etcd.trouble && me->etcd.told == OUTCOME_DENIED;
 }
 
+/* A short limit gets past a dead endpoint soon, but a slow etcd never meets it.
+ * So the limit is longer from when all endpoints could have timed out, until
+ * etcd is prompt again. A read cannot show that, because it needs no disk.
+ */
+static void pace_note(struct keeper *me, const json_t *reply, bool change)
+{
+	struct etcd *etcd = &me->etcd;
+	bool prompt = hb_time_left(etcd->sent_ns + KEY_TIMEOUT_MS * NS_PER_MS);
+
+	if (etcd->call.failure == HTTP_LATE)
+		me->timeouts++;
+	else if (change && prompt && (reply || is_denied(me)))
+		me->timeouts = 0;
+	etcd->slow = me->timeouts >= MAX(etcd->settings.n, SLOW_TIMEOUTS);
+	/* A stop that has no fence to disarm is not worth the wait. */
+	if (me->stopping && me->facts.state == HB_LEASE_STATE_NONE)
+		etcd->slow = false;
+}
+
 /* A full etcd can refuse the question about Patroni too, so ask again soon. */
 static void change_note(struct keeper *me, const json_t *reply)
 {
@@ -181,6 +205,7 @@ static void on_changed(void *data, const json_t *reply)
 	struct keeper *me = data;
 	bool renews = me->decision.key == KEY_RENEW;
 
+	pace_note(me, reply, true);
 	if (renews) {
 		change_note(me, reply);
 		me->facts.unused = revision;
@@ -206,6 +231,7 @@ static void on_tried(void *data, const json_t *reply)
 {
 	struct keeper *me = data;
 
+	pace_note(me, reply, true);
 	change_note(me, reply);
 	if (is_denied(me))
 		etcd_forgive(&me->etcd);
@@ -214,7 +240,8 @@ static void on_tried(void *data, const json_t *reply)
 
 static bool trial_is_due(const struct keeper *me)
 {
-	bool often = me->refused || me->facts.state == HB_LEASE_STATE_VALID;
+	bool often = me->refused || me->timeouts ||
+		     me->facts.state == HB_LEASE_STATE_VALID;
 	__u64 due_ns = me->tried_ns + (often ? RETRIAL_NS : TRIAL_NS);
 
 	return me->decision.lease == LEASE_STAYS && !me->stopping &&
@@ -430,6 +457,7 @@ static void on_read(void *data, const json_t *reply)
 	char text[HB_FMT_SIZE], leader[HB_FMT_SIZE];
 	struct keeper *me = data;
 
+	pace_note(me, reply, false);
 	me->status.answers = reply;
 	me->election.answers = reply;
 	if (!reply) {
@@ -445,7 +473,9 @@ static void on_read(void *data, const json_t *reply)
 			     etcd_number(pair, "mod_revision");
 	me->facts.foreign = me->facts.revision || !me->permanent ? 0 :
 			    etcd_number(pair, "mod_revision");
-	election_hear(&me->election, me->group, text, me->facts.etcd_revision);
+	election_hear(&me->election, me->group, text,
+		      etcd_number(pair, "create_revision"),
+		      me->facts.etcd_revision);
 	hb_fmt_text(text, leader, sizeof(leader));
 	me->status.stranger = *leader &&
 			      !hb_group_find_member(me->group, leader);
@@ -480,6 +510,7 @@ static void on_taken_over(void *data, const json_t *reply)
 {
 	struct keeper *me = data;
 
+	pace_note(me, reply, true);
 	if (!reply) {
 		pass_end(me, false);
 		return;

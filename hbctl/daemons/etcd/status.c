@@ -50,9 +50,10 @@ static void election_append(const struct election *election,
 	size_t used = strlen(text);
 
 	snprintf(text + used, size - used,
-		 "rival=%s\noutlasts=%s\nvacant=%s\nbehind=%.0llu\n",
+		 "rival=%s\noutlasts=%s\nvacant=%s\nbehind=%.0llu\nleaderless=%s\n",
 		 election->rival, yes(outlasts_restore(facts)),
-		 yes(election->vacant), election->behind ? election->floor : 0);
+		 yes(election->vacant), election->behind ? election->floor : 0,
+		 yes(election->leaderless));
 }
 
 void status_write(const struct status *status, const struct facts *facts,

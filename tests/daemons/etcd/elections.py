@@ -14,7 +14,7 @@ import sys
 import time
 
 from cgroups import read
-from election_cluster import Cluster, block, cut_link, install, need, now
+from election_cluster import KEY, Cluster, block, cut_link, encode, install, need, now
 from machines import cut_off
 from nodes import check, run_tests
 
@@ -33,11 +33,11 @@ def says(c, machine, level, words):
     return code == level and words in said
 
 
-def await_warning(c, machine, words):
-    def warns():
+def await_critical(c, machine, words):
+    def is_critical():
         time.sleep(2)
-        return says(c, machine, 1, words)
-    need(f"'{words}'", warns, VACANT + 10)
+        return says(c, machine, 2, words)
+    need(f"'{words}'", is_critical, VACANT + 10)
 
 
 def await_move(c, seconds=30):
@@ -246,9 +246,9 @@ def a_process_in_state_d_keeps_the_lease(c):
             os.kill(c.work.latest().pid, signal.SIGKILL)
             time.sleep(0.5)
             began = now()
-            await_warning(c, server, f"the key stays with {server.name}")
+            await_critical(c, server, f"the key stays with {server.name}")
             c.delete_key()
-            await_warning(c, c.standby, f"the lease may still be with {server.name}")
+            await_critical(c, c.standby, f"the lease may still be with {server.name}")
             assert restarts(server) != before
             check("the work", c.work.since(began), [])
         need("a leader", c.has_leader)
@@ -260,12 +260,78 @@ def a_key_that_stays_is_reported(c):
     c.leader.run("systemctl stop hb-etcd@app")
     time.sleep(1)
     c.leader.power_off()
-    time.sleep(VACANT)
-    said = c.check(c.standby)[1]
-    assert f"no leader with a lease: the key stays with {c.leader.name}" in said, said
+    await_critical(c, c.standby, f"no leader with a lease: the key stays with {c.leader.name}")
     c.delete_key()
     await_move(c)
     c.boot(c.standby)
+
+
+@test
+def a_blackout_looks_like_a_leader_that_works(c):
+    """The two histories of "After a blackout" in hb-leases.rst. Only the second one has no leader,
+    and the cure of the page is for it."""
+    def boot_the_others():
+        for machine in c.witness, c.standby:
+            c.boot(machine)
+        c.start_etcd()
+
+    def knowledge():
+        await_critical(c, c.standby, f"the key stays with {c.leader.name}")
+        return c.etcd("kv/range", key=encode(KEY))["kvs"], c.standby.run("hbctl group")
+
+    c.back_up()
+    c.leader.run("systemctl stop hb-etcd@app")
+    began = now()
+    with cut_off(c.leader):
+        for machine in c.witness, c.standby:
+            machine.power_off()
+        c.witness.power_on()
+        c.restore()
+        boot_the_others()
+        while_it_works = knowledge()
+        check("the time without a leader", c.work.idle(began), 0)
+        for machine in c.witness, c.standby:
+            machine.power_off()
+    c.leader.power_off()
+    boot_the_others()
+    check("what the standby knows", knowledge(), while_it_works)
+    c.standby.run(block("(set -a"))
+    await_move(c, 5)
+    c.boot(c.standby)
+
+
+@test
+def members_that_differ_are_critical_only_without_a_program(c):
+    """The third member keeps the old file."""
+    def apply(edit):
+        for server in c.servers:
+            server.run(f"sed -i '{edit}' /etc/hb/hb.conf; hbctl apply")
+
+    apply("/^Fence=/a LeaseTime=2s")
+    works_on(c, 20)
+    for server in c.servers:
+        for words in "no program of group app could start", "has no leader with a lease":
+            assert says(c, server, 1, words), c.check(server)
+    c.leader.run("systemctl restart app")
+    for server in c.servers:
+        await_critical(c, server, "has no leader with a lease: the group is changing")
+    apply("/^LeaseTime=/d")
+
+
+@test
+def a_slow_etcd_elects_a_leader(c):
+    """Each reply that begins with "HTTP" takes 3 s. These go to hb-etcd, and none to etcdctl."""
+    c.witness.run("""tc qdisc add dev eth0 root handle 1: prio bands 4
+        tc qdisc add dev eth0 parent 1:4 netem delay 3s
+        tc filter add dev eth0 parent 1: protocol ip u32 match u32 0x48545450 0xffffffff at 52 \
+            flowid 1:4""")
+    began = now()
+    c.etcd("kv/range", key=encode(KEY))
+    assert now() - began > 2.9, "etcd is not slow"
+    c.leader.run("systemctl stop app")
+    await_move(c)
+    c.witness.run("tc qdisc del dev eth0 root")
+    c.standby.run("systemctl start app")
 
 
 @test
@@ -275,7 +341,7 @@ def a_crash_loop_is_reported(c):
     for server in c.servers:
         c.drop_in(server, "ExecStart=\nExecStart=/usr/local/bin/elect app /usr/local/bin/crash")
         server.run("systemctl restart app")
-    await_warning(c, c.standby, "has no leader with a lease")
+    await_critical(c, c.standby, "has no leader with a lease")
     c.drop_in(c.standby, "")
     await_move(c)
     c.drop_in(c.standby, "")

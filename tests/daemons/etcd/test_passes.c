@@ -310,6 +310,70 @@ TEST(a_change_is_tried_seldom_unless_it_is_refused_or_needed)
 	CHECK(MS_SERVED(t.requests) == 500 && MS_SERVED(t.trials == 4) == 5000);
 }
 
+static bool has_limits(const char *path, long timeout_ms, long connect_ms)
+{
+	return MS_UNTIL(http_asked(path)) >= 0 &&
+	       http_asked(path)->how.timeout_ms == timeout_ms &&
+	       http_asked(path)->how.connect_ms == connect_ms;
+}
+
+static void reads_time_out(int times)
+{
+	for (int i = 0; i < times; i++) {
+		CHECK(has_limits("kv/range", 1000, 0));
+		http_break("kv/range", HTTP_LATE);
+	}
+}
+
+TEST(a_slow_etcd_gets_five_seconds_until_a_change_is_prompt_again)
+{
+	start("/k");
+	reads_time_out(3);
+	CHECK(has_limits("kv/range", 5000, 1000));
+	key_serve();
+	CHECK(has_limits("kv/txn", 5000, 1000));
+	played_pass(1000);
+	serve();
+	CHECK(has_limits("kv/range", 5000, 1000));
+	CHECK(MS_SERVED(t.trials == 2) == 4500 && has_limits("kv/range", 1000, 0));
+}
+
+TEST(timeouts_that_are_far_apart_make_no_slow_etcd)
+{
+	start("/k");
+	for (int i = 1; i < 5; i++) {
+		reads_time_out(2);
+		CHECK(MS_SERVED(t.trials == i) < 5600);
+	}
+}
+
+TEST(the_only_endpoint_is_not_slow_for_an_election_of_etcd)
+{
+	etcd_settings.n = 1;
+	start("/k");
+	reads_time_out(3);
+	CHECK(has_limits("kv/range", 5000, 1000));
+	played_ops()->stop(&played_daemon);
+	http_break("kv/range", HTTP_LATE);
+	reads_time_out(4);
+}
+
+TEST(prompt_reads_do_not_hide_slow_changes)
+{
+	t.key = KEY_OF("me");
+	start("/k");
+	for (int i = 0; i < 4; i++) {
+		CHECK(MS_UNTIL(http_asked("kv/range")) >= 0);
+		key_serve();
+		CHECK(http_asked("kv/txn")->how.timeout_ms == (i < 3 ? 1000 : 5000));
+		if (i < 3)
+			http_break("kv/txn", HTTP_LATE);
+	}
+	played_pass(3000);
+	serve();
+	CHECK(t.requests == 1);
+}
+
 static void lease_end(__u64 number)
 {
 	rec_uint(t.other, HB_A_MEMBER_STATE, HB_MEMBER_STATE_TAKEOVER);
@@ -464,13 +528,70 @@ TEST(an_unheard_member_is_a_rival_until_a_quorum_has_missed_it_for_a_takeover)
 
 TEST(only_a_lease_of_three_seconds_ends_a_vacancy)
 {
-	election_hear(&election, group_make(), "other", 99);
+	election_hear(&election, group_make(), "other", 5, 99);
 	election_after(0);
 	CHECK(!election_after(17299)->vacant && election_after(1)->vacant);
 	rec_uint(t.other, HB_A_MEMBER_LEASE, 7);
 	CHECK(election_after(0)->vacant && election_after(2999)->vacant);
 	rec_uint(t.other, HB_A_MEMBER_LEASE, 8);
 	CHECK(election_after(1)->vacant && !election_after(3000)->vacant);
+}
+
+/* Whether a failover's time after this key, nobody leads */
+static bool leaderless_with(const char *leader, __u64 created)
+{
+	election_hear(&election, (void *)t.group, leader, created, 99);
+	election_after(0);
+	return election_after(17300)->leaderless;
+}
+
+TEST(only_a_heard_leader_that_has_had_a_lease_may_work_without_one)
+{
+	group_make();
+	CHECK(!leaderless_with("other", 5) && !leaderless_with("other", 5) && election.vacant);
+	CHECK(leaderless_with("", 0) && leaderless_with("other", 6));
+	rec_uint(t.other, HB_A_MEMBER_LEASE, 7);
+	CHECK(!leaderless_with("other", 6) && !election.vacant);
+	rec_uint(t.other, HB_A_MEMBER_LEASE, 0);
+	CHECK(!leaderless_with("other", 6) && election.vacant);
+	/* A restore */
+	CHECK(!leaderless_with("other", 5));
+	rec_uint(t.other, HB_A_MEMBER_STATE, HB_MEMBER_STATE_CONFIRMED);
+	CHECK(!election_after(17299)->leaderless && election_after(1)->leaderless);
+}
+
+TEST(a_node_that_may_have_missed_a_lease_does_not_deny_its_leader)
+{
+	group_make();
+	CHECK(leaderless_with("", 0));
+	election.answers = false;
+	election_after(0);
+	election.answers = true;
+	CHECK(!leaderless_with("other", 6));
+}
+
+TEST(a_lease_that_returns_is_no_time_without_a_leader)
+{
+	group_make();
+	CHECK(!leaderless_with("other", 5));
+	rec_uint(t.other, HB_A_MEMBER_LEASE, 7);
+	CHECK(!election_after(0)->leaderless && !election_after(2999)->leaderless);
+}
+
+TEST(the_node_with_the_key_knows_that_its_program_is_gone)
+{
+	struct facts own = { .revision = 7, .cgroup = true, .populated = true };
+	const struct hb_group *group = group_make();
+
+	election_find_program(&election, group, &own);
+	CHECK(!leaderless_with("me", 5));
+	t.note = "1 stops";
+	election_find_program(&election, group, &own);
+	CHECK(leaderless_with("me", 5));
+	t.note = NULL;
+	own.populated = false;
+	election_find_program(&election, group, &own);
+	CHECK(leaderless_with("me", 5) && !leaderless_with("other", 5));
 }
 
 static enum program program_after(long ms)
