@@ -8,7 +8,8 @@
 # 1. Two programs never work at once, and each new one has a higher $HB_LEASE.
 # 2. While a majority and etcd work, a step leaves hb without a leader for at most 5 s longer than
 #    the control. After a restore, `hbctl check` must name the cure, and a failure of the leader
-#    is excused until then. Each machine returns here, so elections.py has the keys that stay.
+#    is excused until then. So is a leader that no living member has heard, whose key must stay
+#    while `hbctl check` is critical.
 # 3. After each step, the checks become OK again.
 #
 # FIRST and LAST are the numbers of the histories, each of STEPS steps. PLAN replaces the random
@@ -120,6 +121,56 @@ def reboot_witness(c, _):
         c.start_etcd()
 
 
+def boot_without_the_leader(c):
+    for machine in c.witness, c.standby:
+        if not machine.kernel:
+            c.boot(machine)
+    c.start_etcd()
+    time.sleep(20)
+    level, said = c.check(c.standby)
+    assert level == 2 and f"the key stays with {c.leader.name}" in said, said
+
+
+def end_the_outage(c, rng):
+    """The leader is off. The operator deletes its key, or only waits for it."""
+    old = c.leader
+    if rng.random() < 0.5:
+        c.delete_key()
+        need("a leader", c.has_leader, 5)
+    c.boot(old)
+
+
+@fault
+def blackout(c, rng):
+    with c.without_etcd():
+        for machine in c.witness, c.standby, c.leader:
+            machine.power_off()
+        boot_without_the_leader(c)
+        end_the_outage(c, rng)
+
+
+@fault
+def death_in_a_reboot(c, rng):
+    c.standby.run("systemctl stop app lock hb")
+    c.standby.power_off()
+    with c.without_etcd():
+        c.leader.power_off()
+        boot_without_the_leader(c)
+        end_the_outage(c, rng)
+
+
+@fault
+def cut_in_a_blackout(c, rng):
+    """Only the others lose power. A leader that has given its lease back works on."""
+    if rng.random() < 0.5:
+        c.leader.run("systemctl stop hb-etcd@app")
+    with c.without_etcd(), cut_off(c.leader):
+        for machine in c.witness, c.standby:
+            machine.power_off()
+        boot_without_the_leader(c)
+    c.leader.run("systemctl start hb-etcd@app")
+
+
 @fault
 def crash(c, _):
     c.hit_leader = True
@@ -221,13 +272,21 @@ def etcd_away(c, _):
 OF_LEADERS = ("cut", "freeze", "power", "reboot", "crash", "restart_unit", "restart_hb_etcd",
               "cut_between_servers")
 AFTER_LOSS = (*OF_LEADERS, *["nothing"] * 8)
-MEETS = {"healthy": sorted(set(FAULTS) - {"nothing"}), "deleted": AFTER_LOSS,
+OUTAGES = ("blackout", "death_in_a_reboot", "cut_in_a_blackout")
+MEETS = {"healthy": sorted(set(FAULTS) - {"nothing", *OUTAGES}), "deleted": AFTER_LOSS,
          "restored": AFTER_LOSS, "emptied": AFTER_LOSS, "etcd_away": OF_LEADERS}
 
 
 def draw(rng):
     name = rng.choice((*["healthy"] * 7, "deleted", "restored", "restored", "emptied", "etcd_away"))
     return f"{name}+{rng.choice(MEETS[name])}"
+
+
+def draw_history(rng):
+    """One step leaves no member that has heard the leader."""
+    steps = [draw(rng) for _ in range(STEPS)]
+    steps[rng.randrange(STEPS)] = rng.choice(OUTAGES)
+    return steps
 
 
 class Trial(Cluster):
@@ -321,7 +380,7 @@ def cluster(stack):
 def history(stack, number, *_):
     c, rng, plan = cluster(stack), random.Random(number), os.environ.get("PLAN")
     with c.logs_on_failure():
-        for step in plan.split(",") if plan else [draw(rng) for _ in range(STEPS)]:
+        for step in plan.split(",") if plan else draw_history(rng):
             take_step(c, rng, step)
 
 
