@@ -106,7 +106,8 @@ def addresses(figures):
 
 def applications(figures):
     yield race(f"[Patroni takes writes again]({PAGES}/failover.rst#patroni) (alpha)",
-               failovers(figures, "patroni-first"), "with the guide's first recipe",
+               failovers(figures, "patroni-first"),
+               "with the guide's first recipe, and etcd elsewhere",
                failovers(figures, "patroni-plain"), "Patroni with its defaults")
     yield race("The same at their fastest, and etcd's leader fails too in every third trial",
                failovers(figures, "patroni-real"), f"with a `LeaseTime` of 300{BLANK}ms",
