@@ -19,6 +19,7 @@ RESTART, OVERLOAD, PREEMPTION = "restart with Unit=", "wait after an overload", 
 REPORTS = "end of a server that reports"
 NO_THIRD = "lost majority in the clients' network"
 PROOF = "cut of the clients' network"
+DEAF = "deaf machine of a pair"
 DETECTION_S = 1
 # This is no exception, because hb's client has lost no more connections up to that step. A pair
 # also moves back only when it has its heartbeats again.
@@ -113,7 +114,7 @@ class Judge:
         if not any(each in voters and self.has_majority(facts, each, voters) for each in able):
             return START
         if self.setup.pair and not talk(facts, *SERVERS, self.setup.networks):
-            return None
+            return DEAF if self.setup.cache and facts[1].fault == "loss inwards" else None
         if facts[self.holder(when)].fault in CUTS and not any(
                 talk(facts, each, third, 1) for each in able for third in facts.keys() - SERVERS):
             return NO_THIRD
@@ -129,10 +130,13 @@ class Judge:
 
     def why_it_moves(self, move):
         """The exception that covers this move, or None. A move back has that of the move away."""
-        when, old, _ = move
+        when, old, new = move
         facts = self.facts(when)
         if could_serve(facts, old) and not self.has_majority(facts, old, facts):
             return MAJORITY
+        if self.setup.pair and not facts[new].fault and \
+                self.facts(when - RECOVERY_S)[new].fault == "loss inwards":
+            return DEAF
         if self.setup.service == "unit" and any(
                 step.action == "restart" and step.machine == old and 0 < when - step.began < 1
                 for step in self.steps):
