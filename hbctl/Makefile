@@ -181,7 +181,7 @@ uninstall:
 flags:
 	$(info $(filter-out -M%,$(HB_CFLAGS)) $(subst ',,$(HB_CPPFLAGS)))
 
-# For tests/hbctl and tests/fuzz: the files of hbctl
+# For tests/unit/hbctl and tests/fuzz: the files of hbctl
 sources:
 	@echo $(patsubst $(O)/%.o,%.c,$(call objects,cli $(filter-out safety runtime clients,$(SHARED))))
 

@@ -15,7 +15,7 @@
  * again after an own stall. A member of a group must not wait for an estimate,
  * so it has this cap too, but listens as in the learning rule.
  *
- * tests/traces replays recorded stalls against all of them, and so judges a
+ * tests/unit/traces replays recorded stalls against all of them, and so judges a
  * change of the numbers below.
  */
 #include <linux/limits.h>

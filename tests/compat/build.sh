@@ -68,13 +68,13 @@ build_programs()
 	programs "$PWD" "$out/new/objects" "$out/new"
 }
 
-# tests/hbctl/golden.c, whose kernel has the attributes of the release
+# tests/unit/hbctl/golden.c, whose kernel has the attributes of the release
 build_golden()
 {
 	mkdir -p "$out/ctl"
 	/usr/bin/python3 hbctl/libhb/schema.py \
 		"$out/old/source/Documentation/netlink/specs/hb.yaml" > "$out/ctl/tables.c"
-	make -s -j "$(nproc)" -C tests/hbctl O="$out/ctl" CHECKS=-O0 "$out/ctl/released"
+	make -s -j "$(nproc)" -C tests/unit/hbctl O="$out/ctl" CHECKS=-O0 "$out/ctl/released"
 }
 
 # The twin of the released module can be loaded next to this one.

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0
 #
-# Compares the release's tests/hbctl/output.golden with what this hbctl makes of the same
+# Compares the release's tests/unit/hbctl/output.golden with what this hbctl makes of the same
 # commands, files and replies. Text for people may change. What programs read may only grow.
 
 import json

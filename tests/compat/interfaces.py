@@ -80,7 +80,7 @@ def libhb_abi():
 
 def commands_and_outputs():
     """Also exit codes, JSON, metrics, cluster files and the roster"""
-    text = (RELEASE / "tests/hbctl/output.golden").read_text()
+    text = next(RELEASE.glob("tests/**/hbctl/output.golden")).read_text()
     return golden.compare(text, output(BUILDS / "ctl/released", input=text))
 
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 # Builds the daemons with ASan and UBSan into build/sanitized, for guests only: they
 # report to the kernel's log. hbctl there is the usual one, because tests start it too often;
-# tests/hbctl and tests/fuzz run it with sanitizers.
+# tests/unit/hbctl and tests/fuzz run it with sanitizers.
 
 O	:= $(CURDIR)/../../build/sanitized
 SANITIZE := -O1 -g -fsanitize=address,undefined -fno-sanitize-recover=all

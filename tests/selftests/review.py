@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # The cluster file on a real machine: what --check refuses and warns of, a start with drop-ins, the
-# keys of pairs, and large files. tests/hbctl/files.py tests what needs no machine.
+# keys of pairs, and large files. tests/unit/hbctl/files.py tests what needs no machine.
 
 import contextlib
 import ctypes

@@ -189,7 +189,7 @@ test_colour_on_a_terminal()
 
 ## Words
 
-# Exit code, a part of the message, and the words. tests/hbctl has all that hbctl refuses
+# Exit code, a part of the message, and the words. tests/unit/hbctl has all that hbctl refuses
 # without asking the kernel.
 test_exit_codes()
 {

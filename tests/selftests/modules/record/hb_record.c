@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* For tests/traces/record.py: from its load on, notes each heartbeat that
+/* For tests/unit/traces/record.py: from its load on, notes each heartbeat that
  * arrives over IPv4, and how late each CPU runs a timer. The notes are in the
  * file hb_record of debugfs.
  */

@@ -4,7 +4,7 @@
  */
 #include "base/clock.h"
 
-#include "../daemons/check.h"
+#include "../../daemons/check.h"
 #include "answers.h"
 
 #define count	__builtin_popcount

@@ -12,7 +12,7 @@
 #include <string.h>
 #include <time.h>
 
-#include "../lib/played_kernel.h"
+#include "../../lib/played_kernel.h"
 
 SCREEN *__real_newterm(const char *type, FILE *out, FILE *in);
 

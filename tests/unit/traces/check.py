@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 HERE = Path(__file__).resolve().parent
-FIGURES = HERE.parent / "bench/figures/replay.txt"
+FIGURES = HERE.parents[1] / "bench/figures/replay.txt"
 ALARMS, MEDIAN = 0, 1
 OWN = "host", "observer-quota", "observer-snapshot", "observer-starved"
 SHARED = "calm", "calm3", "loaded", "overloaded"

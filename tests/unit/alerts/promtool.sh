@@ -5,7 +5,7 @@
 # shellcheck disable=SC2317 # cached calls the function.
 
 set -eu
-cd "$(dirname "$0")/../.."
+cd "$(dirname "$0")/../../.."
 . tests/guest/cache.sh
 . tests/guest/apt.sh
 

@@ -21,7 +21,7 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import NamedTuple
 
-TOP = Path(__file__).resolve().parents[2]
+TOP = Path(__file__).resolve().parents[3]
 sys.path.append(str(TOP / "tests/bench"))
 from guests import FIRST, Guest, Guests, prepare  # noqa: E402, see above
 

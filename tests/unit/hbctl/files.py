@@ -14,7 +14,7 @@ import tempfile
 import traceback
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
+ROOT = Path(__file__).resolve().parents[3]
 READER = ROOT / "build/ctl/reader"
 CLEAN = """# Three nodes in two places
 [Cluster]
@@ -637,7 +637,7 @@ def test_limits():
 
 def main():
     subprocess.run((ROOT / "tests/guest/deps.sh", "build", "tool"), check=True)
-    subprocess.run(("make", "-s", f"-j{os.cpu_count()}", "-C", ROOT / "tests/hbctl", "reader"),
+    subprocess.run(("make", "-s", f"-j{os.cpu_count()}", "-C", ROOT / "tests/unit/hbctl", "reader"),
                    stdout=sys.stderr, check=True)
     tests = [test for name, test in globals().items() if name.startswith("test_")]
     print(f"1..{len(tests)}")

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 # Builds hbctl with a kernel that tests play into build/ctl; run starts it.
 
-ROOT	:= $(CURDIR)/../..
+ROOT	:= $(CURDIR)/../../..
 O	:= $(ROOT)/build/ctl
 LIBNL	:= libnl-3.0 libnl-genl-3.0 ncursesw yaml-0.1
 CHECKS	:= -fsanitize=address,undefined -fno-sanitize-recover=all
@@ -14,7 +14,7 @@ all: $(O)/golden $(O)/values
 reader: $(O)/reader
 .PHONY: all reader
 
-include ../lib/wrap.mk
+include ../../lib/wrap.mk
 
 TOOL	:= $(patsubst %.c,$(O)/tool/%.o,$(filter-out cli/main.c,\
 	$(shell MAKEFLAGS= $(MAKE) -s --no-print-directory -C $(ROOT)/hbctl sources)))
@@ -34,7 +34,7 @@ $(O)/released.o: golden.c $(O)/tables.c
 	@mkdir -p $(@D)
 	@$(CC) $(FLAGS) -Dhb_operations=released_operations -r -o $@ $(filter %.c,$^)
 
-vpath %.c . ../fuzz ../lib
+vpath %.c . ../../fuzz ../../lib
 $(O)/%.o: %.c Makefile
 	@mkdir -p $(@D)
 	@$(CC) $(FLAGS) -MT $@ -c -o $@ $<

@@ -7,7 +7,7 @@
 
 #include "base/text.h"
 #include "cluster/key.h"
-#include "../lib/setting_words.h"
+#include "../../lib/setting_words.h"
 
 int hbctl_main(int argc, char **argv);
 

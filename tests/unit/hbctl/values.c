@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Runs the fuzz target for values over all magnitudes, and over its corpus. */
-#include "../lib/fuzz.h"
+#include "../../lib/fuzz.h"
 
 static void try_text(const char *text)
 {

@@ -2,7 +2,7 @@
 # Tests of the alert rules, for promtool. a, b and c watch each other. Each test lists all
 # alerts that fire after half an hour.
 rule_files:
-  - ../../hbctl/examples/prometheus.yml
+  - ../../../hbctl/examples/prometheus.yml
 
 tests:
   - name: c crashed

@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: GPL-2.0
 # Builds the replay of traces with the module's own rules; run starts it.
 
-O	:= $(CURDIR)/../../build/traces
+O	:= $(CURDIR)/../../../build/traces
 all: $(O)/replay
 
-include $(CURDIR)/../unit/kernel.mk
+include $(CURDIR)/../kernel.mk
 
-vpath %.c ../../kmod/rules
+vpath %.c ../../../kmod/rules
 OBJS	:= $(addprefix $(O)/,replay.o trace.o observer.o \
 	blame.o estimator.o patience.o silence.o)
 

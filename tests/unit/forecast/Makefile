@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 # Builds the forecast of hbctl and the rules of the module into programs; run starts them.
 
-ROOT	:= $(CURDIR)/../..
+ROOT	:= $(CURDIR)/../../..
 O	:= $(ROOT)/build/forecast
 CHECKS	:= -fsanitize=address,undefined -fno-sanitize-recover=all
 FLAGS	:= -g -O2 -std=gnu11 -Wall -MMD -MP -ffunction-sections -fdata-sections
@@ -15,7 +15,7 @@ TOOL_FLAGS := -I$(ROOT)/hbctl -I$(ROOT)/hbctl/libhb -I$(ROOT)/include/uapi -D_GN
 all: $(O)/compare $(O)/limits
 .PHONY: all
 
-include ../unit/kernel.mk
+include ../kernel.mk
 
 $(O)/limits: $(WORDS:%.c=$(O)/%.o)
 $(O)/compare $(O)/limits: %: %.o $(O)/answers.o $(O)/cluster.o $(TOOL:%.c=$(O)/%.o)

@@ -30,8 +30,8 @@
 #include <errno.h>
 #include <netlink/genl/genl.h>
 
-#include "../lib/played_kernel.h"
-#include "../lib/fuzz.h"
+#include "../../lib/played_kernel.h"
+#include "../../lib/fuzz.h"
 #include "base/parse.h"
 #include "cli/cmd.h"
 #include "libhb/private.h"
