@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0
 #
-# The tables about a floating address. address.py, reboot.py and tests/control measure.
+# The tables about a floating address. address.py, reboot.py and tests/simulation/control measure.
 
 import collections
 import statistics

@@ -410,7 +410,7 @@ void __wrap_hb_record_write(struct hb_conn *conn,
 	(void)begin_ns;
 }
 
-/* Nor may its files and daemons count. tests/health has real ones. */
+/* Nor may its files and daemons count. tests/daemons/health has real ones. */
 void __wrap_hb_machine_examine(struct hb_health *health,
 			       struct hb_machine *machine)
 {

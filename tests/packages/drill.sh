@@ -378,7 +378,7 @@ operations()
 	leave_out operations.rst "HB CRITICAL" "it is output"
 	leave_out monitoring.rst "apt install prometheus" "this machine has no network"
 	leave_out monitoring.rst "rule_files:" "the Prometheus server reads it"
-	leave_out monitoring.rst "WARNING: hb-act" "it is output, which tests/health checks"
+	leave_out monitoring.rst "WARNING: hb-act" "it is output, which tests/daemons/health checks"
 	leave_out monitoring.rst "echo 'command[check_hb]" "this machine has no NRPE"
 	leave_out monitoring.rst "object CheckCommand" "Icinga reads it"
 	run monitoring.rst "hbctl wait up all"

@@ -50,7 +50,7 @@ tests_daemons()
 {
 	local file
 	for file; do
-		[[ $file != ../health/* && ! $(compgen -G "tests/daemons/*/$file") ]] || return 0
+		[[ ! $(compgen -G "tests/daemons/*/$file") ]] || return 0
 	done
 	return 1
 }

@@ -14,7 +14,7 @@ import tempfile
 
 from table import rows
 
-ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+ROOT = os.path.abspath(f"{os.path.dirname(__file__)}/../../..")
 MINUTES = 30
 
 

@@ -10,7 +10,7 @@ Row = collections.namedtuple("Row", "status text alerts")
 
 def rows(root):
     """The rows by their first cell"""
-    with open(f"{root}/tests/health/breaks.rst", encoding="utf-8") as file:
+    with open(f"{root}/tests/daemons/health/breaks.rst", encoding="utf-8") as file:
         table = re.search(r"list-table:: Breaks\n(.*?)\n\n(?! )", file.read() + "\n", re.S)[1]
     cells = re.findall(r"\* - (.*)\n +- (\w+)\n +- ``(.*)``\n +- (.*)", table)
     return {name: Row(status, text, sorted(re.findall(r"Hb\w+", alerts)))
