@@ -138,7 +138,7 @@ check test test-ci test-long test-full soak: can-boot
 	@tests/run $(if $(RESUME),--resume) $@
 
 selftests-install:
-	@tests/kselftest/install $(or $(INSTALL_PATH),$(error name a folder with INSTALL_PATH=)) \
+	@tests/system/kselftest/install $(or $(INSTALL_PATH),$(error name a folder with INSTALL_PATH=)) \
 		KDIR=$(KDIR)
 
 bench: can-boot

@@ -30,7 +30,7 @@ import tempfile
 
 from loads import SPIN
 
-sys.path.append(os.path.dirname(os.path.realpath(__file__)) + "/../crashes")
+sys.path.append(os.path.dirname(os.path.realpath(__file__)) + "/../system/crashes")
 from machines import Guest, Lost, prepare, tell
 
 TIMEOUTS_MS = 9, 15, 30, 40, 60, 90, 120, 180, 240, 360, 480, 720, 960, 1500, 3000

@@ -7,7 +7,7 @@
 set -eu
 cd "$(dirname "$0")/../.."
 . tests/guest/cache.sh
-. tests/compat/build.sh
+. tests/system/compat/build.sh
 
 case ${1:-} in
 instructions) options=(--icount) ;;

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0
 # The kselftest collection of hb. KSRC names the source of a kernel, for kselftest's own rules;
-# tests/kselftest/install uses them. Without KSRC, this only builds the C helpers into O,
+# tests/system/kselftest/install uses them. Without KSRC, this only builds the C helpers into O,
 # ../../build/selftests by default, and run_tests runs all tests, or those of TESTS="a.sh b.sh".
 
 # The other tests of this folder and of ../daemons start servers such as systemd and etcd, and

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # A pair with AllowSplitBrain whose heartbeats fail. A silent partner may be alive, and only a
-# living one counts. tests/compat/cluster.py has a pair with the released module.
+# living one counts. tests/system/compat/cluster.py has a pair with the released module.
 
 import contextlib
 import socket

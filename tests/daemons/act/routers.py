@@ -449,7 +449,7 @@ def units(*_):
 
     manager = systemd()
     for name in "hb.service", "hb-goodbye.service":
-        # The guest cannot build the sandbox, which tests/packages covers.
+        # The guest cannot build the sandbox, which tests/system/packages covers.
         text = Path(ROOT, "hbctl/systemd", name).read_text().replace("/usr/sbin/hbctl", HBCTL)
         manager.write(name, re.split("(?m)^CapabilityBoundingSet", text)[0] +
                       "Environment=SYSTEMCTL_FORCE_BUS=1\n")

@@ -5,7 +5,7 @@
 # hb-etcd and etcd. No fence may act, and the leader must keep its key, because no other node can
 # lead while the key exists. After each action, the leader must get its lease again.
 #
-# RELEASED names the installed programs of the release, see tests/compat/programs.sh.
+# RELEASED names the installed programs of the release, see tests/system/compat/programs.sh.
 # SEED chooses the actions. Needs virtual time.
 
 import base64

@@ -28,7 +28,7 @@ $(O)/golden $(O)/released: LIBS := $(WRAP) -Wl,--wrap=newterm,--wrap=wgetch,--wr
 $(O)/golden $(O)/values $(O)/released $(O)/reader:
 	@$(CC) $(CHECKS) -o $@ $^ $(LIBS) $(shell pkg-config --libs $(LIBNL)) -lresolv -lm
 
-# For tests/compat: the kernel has the tables of the release, and hbctl has its own.
+# For tests/system/compat: the kernel has the tables of the release, and hbctl has its own.
 $(O)/released: $(O)/released.o $(O)/screen.o $(O)/played_kernel.o $(TOOL)
 $(O)/released.o: golden.c $(O)/tables.c
 	@mkdir -p $(@D)

@@ -1,0 +1,146 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: GPL-2.0
+#
+# What the release offers, this tree offers too. Each test takes its list from the files or the
+# programs of the release, and yields its complaints.
+
+import json
+import re
+import subprocess
+import tempfile
+from pathlib import Path
+
+import golden
+import later
+import netlink
+import yaml
+from results import BUILDS, check, lost, report
+
+OLD, NEW = BUILDS / "old", BUILDS / "new"
+RELEASE, TREE = OLD / "source", Path(__file__).resolve().parents[3]
+
+
+def output(*words, **options):
+    done = subprocess.run(words, capture_output=True, text=True, errors="replace", check=False,
+                          **options)
+    assert not done.returncode, f"{words}: {done.returncode}\n{done.stdout[-1500:]}{done.stderr}"
+    return done.stdout
+
+
+def gone(find, old=OLD, new=NEW):
+    """What find() finds in the release, but not here"""
+    before = set(find(old))
+    assert before, "the test finds nothing in the release"
+    return [f"no more {item}" for item in sorted(before - set(find(new)))]
+
+
+def spec(tree):
+    return yaml.safe_load((tree / "Documentation/netlink/specs/hb.yaml").read_text())
+
+
+def netlink_numbers():
+    return netlink.only_appended(spec(RELEASE), spec(TREE))
+
+
+def netlink_features():
+    check("a version that names its feature",
+          list(netlink.features_named(spec(TREE), later.extend(spec(TREE)))), [])
+    silent = netlink.features_named(spec(TREE), later.extend(spec(TREE), "Needs nothing."))
+    check("a version that does not", sorted(line.partition(" is new")[0] for line in silent),
+          ["later-set", "later-set.name", "node-set.later", "the value later of detect"])
+    return netlink.features_named(spec(RELEASE), spec(TREE))
+
+
+def constants():
+    """The compiler says what the names in the public headers mean."""
+    headers = "include/uapi/linux/hb.h", "hbctl/libhb/libhb.h"
+    text = "".join((RELEASE / header).read_text() for header in headers)
+    names = set(re.findall(r"^(?:#define |\t)(HB_\w+)", text, re.M))
+    # These grow.
+    names -= {"HB_FEATURE_MASK", *re.findall(r"\t__(HB_\w+)", text)}
+    strings = set(re.findall(r'#define (HB_\w+)\s+"', text))
+    lines = [f'printf("{name} = %s\\n", {name});' if name in strings else
+             f'printf("{name} = %llu\\n", (unsigned long long){name});' for name in names]
+
+    def values(tree):
+        with tempfile.TemporaryDirectory() as folder:
+            output("cc", "-o", f"{folder}/values", *(f"-include{tree / one}" for one in headers),
+                   f"-I{tree}/include/uapi", "-includestdio.h", "-xc", "-",
+                   input=f"int main(void) {{{''.join(lines)}}}")
+            return output(f"{folder}/values").splitlines()
+    return gone(values, RELEASE, TREE)
+
+
+def libhb_abi():
+    """Types that the installed header does not define are private."""
+    output("abidiff", "--no-added-syms", "--fail-no-debug-info", "--drop-private-types",
+           "--headers-dir1", OLD / "usr/include", "--headers-dir2", NEW / "usr/include",
+           OLD / "usr/lib/libhb.so.0", NEW / "usr/lib/libhb.so.0")
+
+
+def commands_and_outputs():
+    """Also exit codes, JSON, metrics, cluster files and the roster"""
+    text = next(RELEASE.glob("tests/**/hbctl/output.golden")).read_text()
+    return golden.compare(text, output(BUILDS / "ctl/released", input=text))
+
+
+def json_schema():
+    """An enum can get more values, and a description can change."""
+    def promise(item):
+        if isinstance(item, list):
+            return {json.dumps(each) if isinstance(each, str) else each.get("$ref", place):
+                    promise(each) for place, each in enumerate(item)}
+        if isinstance(item, dict):
+            return {key: promise(value) for key, value in item.items() if key != "description"}
+        return item
+    old, new = (json.loads((tree / "Documentation/hbctl.schema.json").read_text())["$defs"]
+                for tree in (RELEASE, TREE))
+    return lost(promise(old), promise(new))
+
+
+def options():
+    """Scripts can abbreviate an option. A new option must not make that ambiguous."""
+    text = output(OLD / "usr/sbin/hbctl", "help")
+    words = {name[:end] for name in re.findall("--[a-z-]+", text)
+             for end in range(3, len(name) + 1)}
+    words = [word + value for word in words for value in ("", "=1", "=1s", "=auto")]
+    words += [word + value for word in re.findall(r"^(-\w),", text, re.M) for value in ("", "1")]
+    return gone(lambda build: (word for word in words if not subprocess.run(
+        (build / "usr/sbin/hbctl", word, "-V"), capture_output=True, check=False).returncode))
+
+
+def names_in_programs():
+    """Variables, fields and identities of the journal, and paths. The released daemons contain
+    nearly all of hbctl, so a name of hbctl says nothing about them. A file *.new exists only until
+    it is renamed."""
+    def names(program):
+        return set(re.findall(
+            r"\b(?:HB|ETCDCTL|SERF)_[A-Z_]+|\b[0-9a-f]{32}\b|/(?:run|etc|dev)/hb/[\w./]*\w",
+            output("readelf", "-p", ".rodata", program)))
+    of_hbctl = names(OLD / "usr/sbin/hbctl")
+    return gone(lambda build: (
+        f"{name} in {program.name}" for program in build.glob("usr/sbin/*")
+        for name in names(program) if not name.endswith(".new")
+        and (program.name == "hbctl" or name not in of_hbctl)))
+
+
+def installed_files():
+    return gone(lambda build: (path.relative_to(build) for path in build.glob("usr/**/*")))
+
+
+def units():
+    """What enables a unit, and the files from which it takes its settings, optional or not"""
+    return gone(lambda build: (
+        f"{line.replace('=-', '=')} in {unit.name}"
+        for unit in build.glob("usr/lib/systemd/system/*")
+        for line in re.findall("^(?:WantedBy|Alias|EnvironmentFile)=.*", unit.read_text(), re.M)))
+
+
+def packages():
+    return gone(lambda tree: re.findall("^Package: .*", (tree / "debian/control").read_text(),
+                                        re.M), RELEASE, TREE)
+
+
+for test in (netlink_numbers, netlink_features, constants, libhb_abi, commands_and_outputs,
+             json_schema, options, names_in_programs, installed_files, units, packages):
+    report(test.__name__, test)
