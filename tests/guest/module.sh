@@ -5,7 +5,7 @@
 # tests/guest/run, and print the build folder, build/VEHICLE. The file .warnings in this
 # folder holds what gcc W=1 says about our files. With HB_SPARSE=1, the file .sparse holds
 # what sparse says. HB_GCOV=1 builds a module that counts which of its lines run, see
-# tests/coverage.
+# tests/tools/coverage.
 
 set -euo pipefail
 cd "$(dirname "$0")/../.."

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # Debian's programs that speak BFD, as the router at 10.0.0.2 on node b. They run in the folder
-# that tests/bfd/fetch.sh has made, which the variable RIVALS names. Their multiplier is 3.
+# that tests/tools/bfd/fetch.sh has made, which the variable RIVALS names. Their multiplier is 3.
 
 import contextlib
 import json
@@ -23,7 +23,7 @@ ANYCAST = "192.0.2.53/32"
 def prepare():
     """The mounts end with the test file, see isolate.sh."""
     if not os.path.isdir(ROOT):
-        skip("RIVALS does not name a folder of tests/bfd/fetch.sh")
+        skip("RIVALS does not name a folder of tests/tools/bfd/fetch.sh")
     for folder in "dev", "proc":
         run("mount", "--rbind", f"/{folder}", f"{ROOT}/{folder}")
     run("mount", "-t", "tmpfs", "tmpfs", f"{ROOT}/run")

@@ -2,7 +2,7 @@
 #
 # The nodes n1 and n2 of a Subnet as firewalls with NAT and Debian's conntrackd, between the client
 # and a server. n1 is this guest, and runs conntrackd under systemd. /run/notify is the script that
-# Debian ships for keepalived. The variable RIVALS names the folder of tests/bfd/fetch.sh.
+# Debian ships for keepalived. The variable RIVALS names the folder of tests/tools/bfd/fetch.sh.
 
 import contextlib
 import os

@@ -34,7 +34,7 @@ CONFIG = """<busconfig><type>system</type><listen>systemd:</listen>
 </policy></busconfig>"""
 
 # The units forbid ptrace, so the search for leaks would hang at the exit. They also hide /dev/kmsg,
-# to which tests/sanitizers sends the reports.
+# to which tests/tools/sanitizers sends the reports.
 SANITIZERS = """[Service]
 Environment=ASAN_OPTIONS=detect_leaks=0
 PrivateDevices=no

@@ -12,7 +12,7 @@ import tempfile
 import traceback
 from pathlib import Path
 
-TOP = Path(__file__).resolve().parents[2]
+TOP = Path(__file__).resolve().parents[3]
 TABLE = """
 [one]
 about = first
@@ -51,8 +51,8 @@ def edit(path):
 
 
 def project():
-    shutil.copytree(TOP / "tests/runner", "tests/runner", ignore=shutil.ignore_patterns("test.py"))
-    for file in (".gitignore", "tests/run", "tests/harness/judge", "tests/harness/skips",
+    shutil.copytree(TOP / "tests/tools/runner", "tests/tools/runner", ignore=shutil.ignore_patterns("test.py"))
+    for file in (".gitignore", "tests/run", "tests/tools/harness/judge", "tests/tools/harness/skips",
                  "tests/guest/cache.sh"):
         write(file, "")
         shutil.copy(TOP / file, file)
@@ -139,7 +139,7 @@ def test_two_runs_do_not_share_a_stage():
 
 
 def test_a_broken_judge_is_a_failure():
-    write("tests/harness/judge", "#!/bin/sh\nexit 2\n")
+    write("tests/tools/harness/judge", "#!/bin/sh\nexit 2\n")
     check(run("one"), ([], 1, "0 passed, 1 failed, 0 skipped"))
 
 
@@ -170,7 +170,7 @@ def test_stages_move_to_the_old_kernel():
     write("tests/stages.ini", TABLE.replace("[one]", "[one]\nguest = --icount qemu-6.12")
           .replace("test\nfiles = one", "test on-5.10\nfiles = one")
           .replace("one.sh one", 'one.sh "${guest// /,}"'))
-    with open("tests/runner/guests.sh", "a") as file:
+    with open("tests/tools/runner/guests.sh", "a") as file:
         file.write("need_debian_11() { echo mirror >> build/ran; }\n")
     moved = ["--icount,qemu-5.10", "mirror"]
     for name in "suite-5.10", "one-on-5.10", "old-on-5.10":
@@ -230,7 +230,7 @@ def test_ci_counts_a_failure_of_each_command():
         write(f"build/{stage}.sh", "printf '1..1\\nnot ok 1\\n'; exit 1")
         check(ci(), (["one", "two"], 1, "1 passed, 1 failed, 0 skipped"))
         os.remove(f"build/{stage}.sh")
-    write("tests/runner/main.py", "raise SystemExit(2)\n")
+    write("tests/tools/runner/main.py", "raise SystemExit(2)\n")
     check(ci(), ([], 1, "0 passed, 2 failed, 0 skipped"))
 
 
@@ -241,8 +241,8 @@ def test_a_soak_is_no_part_of_the_full_tier():
 
 
 def test_a_long_stage_shows_that_it_runs():
-    edited = Path("tests/runner/progress.py").read_text().replace("SILENCE = 30", "SILENCE = 0.01")
-    write("tests/runner/progress.py", edited)
+    edited = Path("tests/tools/runner/progress.py").read_text().replace("SILENCE = 30", "SILENCE = 0.01")
+    write("tests/tools/runner/progress.py", edited)
     write("build/one.sh", "timeout 1m sh -c 'until grep -q \"still running one\" build/said; do "
                           "sleep 0.01; done' || exit")
     with open("build/said", "w") as said:
@@ -257,7 +257,7 @@ def test_the_end_names_what_went_untested():
     *untested, advice, count = end(HB_KERNEL="9.1")
     check(untested, ["Not fully tested by one: first", "  skipped a.py: no card"])
     check(("To test everything" in advice, count), (True, "1 passed, 0 failed, 1 skipped"))
-    write("tests/harness/skips", "# Other\ntwo b.py\n\n# Buy\n# a card.\none a.py\n")
+    write("tests/tools/harness/skips", "# Other\ntwo b.py\n\n# Buy\n# a card.\none a.py\n")
     check(end()[2], "    Buy a card.")
 
 
@@ -290,7 +290,7 @@ def test_bad_words_run_nothing():
 
 def test_the_lint():
     def lint():
-        return subprocess.getstatusoutput(f"{sys.executable} -B tests/runner/lint.py")
+        return subprocess.getstatusoutput(f"{sys.executable} -B tests/tools/runner/lint.py")
     check(lint(), (0, ""))
     write("tests/selftests/three.py", "def test_it(): pass\n")
     check(lint(), (1, "tests/selftests/three.py: no stage of tests/stages.ini runs this test"))
@@ -306,7 +306,7 @@ def test_the_lint():
 
 def test_the_mark_for_virtual_time():
     def said(program):
-        return subprocess.getoutput(f"{sys.executable} -B tests/runner/{program}")
+        return subprocess.getoutput(f"{sys.executable} -B tests/tools/runner/{program}")
     write("tests/stages.ini", TABLE + "[exact]\nabout = marks\ntiers = test-ci\n"
                                       "files = three.py four.sh\nrun = marked_selftests\n")
     python = "def late():\n    return HB_ICOUNT\n\n%sdef test_a(a):\n    late()\n"

@@ -11,7 +11,7 @@ import re
 import shlex
 from pathlib import Path
 
-TOP = Path(__file__).resolve().parents[2]
+TOP = Path(__file__).resolve().parents[3]
 TABLE = TOP / "tests/stages.ini"
 CI = ["test", "test-ci"]
 BEFORE_FULL = [*CI, "test-long"]
@@ -97,7 +97,7 @@ class Job:
         if not self.has_other_files():
             variables["pages"] = self.stage.reads
         lines = [f"{name}={shlex.quote(value)}" for name, value in variables.items()]
-        lines += [". tests/runner/guests.sh", self.stage.run]
+        lines += [". tests/tools/runner/guests.sh", self.stage.run]
         return ["bash", "-euc", "\n".join(lines), self.stage.name, *self.arguments()]
 
 

@@ -20,7 +20,7 @@ from stages import TABLE, TOP, Job, Stage, path_of
 PAGES = ("*.md", "Documentation/*.rst", "Documentation/*.svg", "Documentation/*.png",
          "hbctl/man/*", "hbctl/libhb/libhb.3", "tests/bench/figures/*")
 # No stage but the lint and the mutants reads these.
-UNREAD = (".ci/*", ".editorconfig", "tests/mutants/*", str(TABLE.relative_to(TOP)))
+UNREAD = (".ci/*", ".editorconfig", "tests/tools/mutants/*", str(TABLE.relative_to(TOP)))
 # These variables change what a stage does.
 VARIABLES = ("ALONE", "AMOUNT", "CC", "CFLAGS", "COUNT", "FULL", "HB_*", "LDFLAGS", "TESTS")
 

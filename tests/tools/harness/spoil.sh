@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# Two of these tests fail on purpose, and leave a mess. tests/harness/run copies this file to
+# Two of these tests fail on purpose, and leave a mess. tests/tools/harness/run copies this file to
 # the selftests, and checks that the other tests pass.
 
 # shellcheck source=tests/selftests/lib.sh

@@ -6,7 +6,7 @@
 # no routing daemon.
 
 set -eu
-cd "$(dirname "$0")/../.."
+cd "$(dirname "$0")/../../.."
 . tests/guest/cache.sh
 . tests/guest/apt.sh
 suite=$1
@@ -33,4 +33,4 @@ unpack()
 
 apt_update
 versions=$(for package; do apt_version "$package"; done)
-cached "speakers/$suite-$1-$(key_of tests/bfd/fetch.sh - <<< "$versions")" unpack
+cached "speakers/$suite-$1-$(key_of tests/tools/bfd/fetch.sh - <<< "$versions")" unpack

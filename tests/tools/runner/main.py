@@ -16,7 +16,7 @@ stage of test, test-ci and test-long.
   --sources       run nothing, but print their sources
   --fingerprint   run nothing, but print the hash of their sources
   --stage         run one stage, and print its TAP
-  --bare          the same, but without the checks of tests/harness/judge
+  --bare          the same, but without the checks of tests/tools/harness/judge
 """
 
 import contextlib
@@ -38,7 +38,7 @@ KERNEL = "debug-kernel"
 
 
 def judged(job: Job, name: str) -> list[str]:
-    return ["tests/harness/judge", job.stage.name, str(file_of(name, "log")), *job.command()]
+    return ["tests/tools/harness/judge", job.stage.name, str(file_of(name, "log")), *job.command()]
 
 
 class Run:
@@ -200,7 +200,7 @@ def print_table(stages: dict[str, Stage]) -> None:
 
 
 def one_stage(job: Job, name: str) -> int:
-    """tests/mutants finds the output under the name that it has used."""
+    """tests/tools/mutants finds the output under the name that it has used."""
     results.lock(job)
     file_of(job, "passed").unlink(missing_ok=True)
     with subprocess.Popen(judged(job, name), stdout=subprocess.PIPE) as judge:

@@ -63,7 +63,7 @@ selftests()
 	local tests=("$@") amount runner='' poison=slub_debug=FZP,$poisoned
 	read -ra amount <<< "${AMOUNT:-}"
 	[[ $# -gt 0 ]] || read -ra tests <<< "$files"
-	[[ ${HB_SANITIZE:-} == no ]] || ! tests_daemons "${tests[@]}" || runner=tests/sanitizers/guest
+	[[ ${HB_SANITIZE:-} == no ]] || ! tests_daemons "${tests[@]}" || runner=tests/tools/sanitizers/guest
 	! tests_daemons "${tests[@]}" || local -x HB_KERNEL_CHECKS=${HB_KERNEL_CHECKS:-kasan}
 	# The client comes with the kernel's source, which takes a minute to unpack.
 	YNL=
@@ -95,7 +95,7 @@ marked_selftests()
 {
 	local marked
 	# shellcheck disable=SC2048,SC2086 # names of files
-	marked=$(python3 -B tests/runner/marks.py ${*:-$files})
+	marked=$(python3 -B tests/tools/runner/marks.py ${*:-$files})
 	# shellcheck disable=SC2046 # likewise
 	TESTS=${TESTS:-$(cut -d ' ' -f 2 <<< "$marked" | sort -u | paste -sd ,)} \
 		selftests $(cut -d ' ' -f 1 <<< "$marked" | uniq)
