@@ -138,8 +138,8 @@ check test test-ci test-long test-full soak: can-boot
 	@tests/run $(if $(RESUME),--resume) $@
 
 selftests-install:
-	@tests/system/kselftest/install $(or $(INSTALL_PATH),$(error name a folder with INSTALL_PATH=)) \
-		KDIR=$(KDIR)
+	@tests/system/kselftest/install \
+		$(or $(INSTALL_PATH),$(error name a folder with INSTALL_PATH=)) KDIR=$(KDIR)
 
 bench: can-boot
 	@tests/bench/run $(if $(RESUME),--resume)

@@ -15,8 +15,8 @@
  * again after an own stall. A member of a group must not wait for an estimate,
  * so it has this cap too, but listens as in the learning rule.
  *
- * tests/unit/traces replays recorded stalls against all of them, and so judges a
- * change of the numbers below.
+ * tests/unit/traces replays recorded stalls against all of them, and so judges
+ * a change of the numbers below.
  */
 #include <linux/limits.h>
 #include <linux/math64.h>

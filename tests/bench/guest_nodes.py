@@ -103,7 +103,7 @@ class Nodes(cluster.Cluster):
         detector.close()
 
     def record(self, module, interval_ms):
-        """For tests/unit/traces/record.py. With this multiplier, hardly a stall ends the session."""
+        """For traces/record.py. With this multiplier, hardly a stall ends the session."""
         self.add(detectors.ALL["hb"](next(self.numbers), interval_ms, True, 255, place))
         self.await_up()
         nodes.run("insmod", module)

@@ -2,7 +2,8 @@
 #
 # Documentation/failover.rst on three machines with systemd. web-1 and web-2 can lead, and web-3
 # runs Debian's etcd. The machines share a tree of cgroups, so their slices are app1.slice and
-# app2.slice. RELEASED names the installed programs of a release, see tests/system/compat/programs.sh.
+# app2.slice. RELEASED names the installed programs of a release, see
+# tests/system/compat/programs.sh.
 
 import base64
 import collections

@@ -333,7 +333,8 @@ def sets_up(test):
 
 
 def in_virtual_time(test):
-    """Marks a test that is complete only in the virtual time of QEMU. See tests/tools/runner/marks.py."""
+    """Marks a test that is complete only in the virtual time of QEMU.
+    See tests/tools/runner/marks.py."""
     return test
 
 

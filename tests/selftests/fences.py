@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # fences.py [watchdog|reboot|overrun PROCESSES]: the first of three nodes holds a lease, and is cut off.
-# Its fence kills a cgroup. With arguments, the fence resets the machine, see tests/system/resets/run.
+# Its fence kills a cgroup. With arguments, the fence resets the machine, see
+# tests/system/resets/run.
 
 import ctypes
 import glob

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0
 # shellcheck shell=dash
 #
-# cross.sh alone|mixed: what the guests of tests/system/packages/cross do. Prints results without numbers,
-# and "done" at the end. Busybox's shell would prefer its own ip to /bin/ip.
+# cross.sh alone|mixed: what the guests of tests/system/packages/cross do. Prints results without
+# numbers, and "done" at the end. Busybox's shell would prefer its own ip to /bin/ip.
 
 me=$(uname -m)
 

@@ -33,7 +33,8 @@ unpack_root()
 			bootstrap "$1")/root.tar
 		export ROOT_TAR
 		[[ $EUID -eq 0 ]] ||
-			exec unshare --map-auto --map-root-user "tests/system/packages/${0##*/}" "${@:2}"
+			exec unshare --map-auto --map-root-user \
+				"tests/system/packages/${0##*/}" "${@:2}"
 	fi
 	work=$(mktemp -d)
 	trap 'rm -rf --one-file-system "$work"' EXIT

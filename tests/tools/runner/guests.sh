@@ -63,7 +63,8 @@ selftests()
 	local tests=("$@") amount runner='' poison=slub_debug=FZP,$poisoned
 	read -ra amount <<< "${AMOUNT:-}"
 	[[ $# -gt 0 ]] || read -ra tests <<< "$files"
-	[[ ${HB_SANITIZE:-} == no ]] || ! tests_daemons "${tests[@]}" || runner=tests/tools/sanitizers/guest
+	[[ ${HB_SANITIZE:-} == no ]] || ! tests_daemons "${tests[@]}" ||
+		runner=tests/tools/sanitizers/guest
 	! tests_daemons "${tests[@]}" || local -x HB_KERNEL_CHECKS=${HB_KERNEL_CHECKS:-kasan}
 	# The client comes with the kernel's source, which takes a minute to unpack.
 	YNL=

@@ -51,9 +51,10 @@ def edit(path):
 
 
 def project():
-    shutil.copytree(TOP / "tests/tools/runner", "tests/tools/runner", ignore=shutil.ignore_patterns("test.py"))
-    for file in (".gitignore", "tests/run", "tests/tools/harness/judge", "tests/tools/harness/skips",
-                 "tests/guest/cache.sh"):
+    shutil.copytree(TOP / "tests/tools/runner", "tests/tools/runner",
+                    ignore=shutil.ignore_patterns("test.py"))
+    for file in (".gitignore", "tests/run", "tests/tools/harness/judge",
+                 "tests/tools/harness/skips", "tests/guest/cache.sh"):
         write(file, "")
         shutil.copy(TOP / file, file)
     for file in "tests/guest/can-boot.sh", "tests/guest/deps.sh", "tests/guest/qemu/host.sh":
@@ -241,7 +242,8 @@ def test_a_soak_is_no_part_of_the_full_tier():
 
 
 def test_a_long_stage_shows_that_it_runs():
-    edited = Path("tests/tools/runner/progress.py").read_text().replace("SILENCE = 30", "SILENCE = 0.01")
+    edited = Path("tests/tools/runner/progress.py").read_text()
+    edited = edited.replace("SILENCE = 30", "SILENCE = 0.01")
     write("tests/tools/runner/progress.py", edited)
     write("build/one.sh", "timeout 1m sh -c 'until grep -q \"still running one\" build/said; do "
                           "sleep 0.01; done' || exit")
