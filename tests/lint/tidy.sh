@@ -18,7 +18,8 @@ flags+=(-Ihbctl -O2 -Werror)
 case $file in
 hbctl/daemons/witness/config.[ch] | tests/unit/hbctl/* | tests/unit/forecast/[!c]* | \
 	tests/unit/forecast/compare.c) ;;
-hbctl/daemons/witness/* | tests/unit/* | tests/fuzz/core_* | tests/daemons/witness/* | tests/bench/mirror.c)
+hbctl/daemons/witness/* | tests/unit/* | tests/fuzz/core_* | tests/daemons/witness/* | \
+	tests/bench/mirror.c)
 	mapfile -t headers < <(make -s --no-print-directory -C tests/unit flags | xargs -n 1)
 	# The module's files follow the rules of the kernel.
 	flags+=("${headers[@]}" -I. -Itests/unit -Wno-pointer-sign -Wno-unused-parameter
