@@ -56,12 +56,16 @@ static unsigned int default_device(void)
 	       hb_net_route(&far6, NULL).ifindex;
 }
 
-/* A tunnel fails with the network that carries it. Only its own program may
- * know which one that is, so this takes that of the default route.
+/* A tunnel fails with the network that carries it. Unless the tunnel is bound
+ * to a device, this takes the network of the default route.
  */
 static bool is_detour(const struct hb_layout *layout, unsigned int device)
 {
-	if (is_tunnel(hb_net_link(layout->net, device)))
+	const struct hb_link *link = hb_net_link(layout->net, device);
+
+	if (is_tunnel(link) && link->lower && !link->lower_ns)
+		device = link->lower;
+	else if (is_tunnel(link))
 		device = default_device();
 	return device && !has_address(layout, device) &&
 	       !is_tunnel(hb_net_link(layout->net, device));

@@ -99,7 +99,8 @@ void hb_floating_step_locked(struct hb_floating *f)
 	f->b.demoted = !serves && f->service_optional;
 	f->b.overheard_ns = atomic64_read(&f->gate.overheard_ns);
 	if (hb_floating_hails(f)) {
-		f->pair.bare = test_bit(HB_INSTALL_BARE, &f->installer.flags);
+		f->pair.unfit = f->b.demoted ||
+				test_bit(HB_INSTALL_BARE, &f->installer.flags);
 		hb_pair_step(&f->pair, &f->b, now);
 	}
 	next = hb_backing_step(&f->b, now);

@@ -8,16 +8,19 @@
 #include "node/event.h"
 
 /* If most others fell silent with the holder, this node may be the cut one. */
-static bool hb_move_has_died(const struct hb_backing *b, u8 member)
+static bool hb_move_has_died(const struct hb_floating *f, u8 member, u64 now)
 {
+	const struct hb_backing *b = &f->b;
 	const struct hb_ballot *own = hb_backing_own(b);
 	u64 later = b->member[member].heard_ns +
 		    (u64)own->lease_us * (NSEC_PER_USEC / 2);
 	u8 i, heard = 1;
 
+	if (b->terms.alone)
+		return !b->defers && !hb_pair_has_hailed(&f->pair, b, now);
 	for (i = 0; i < own->n; i++)
 		heard += b->member[i].heard_ns > later;
-	return b->terms.alone ? !b->defers : heard >= own->quorum;
+	return heard >= own->quorum;
 }
 
 /* Why has a member given the addresses up that is still a candidate? */
@@ -46,15 +49,18 @@ static enum hb_move_reason hb_move_why_candidate(const struct hb_backing *b,
 	return HB_MOVE_REASON_PREEMPT;
 }
 
-static enum hb_move_reason hb_move_why(const struct hb_backing *b, u8 member,
+static enum hb_move_reason hb_move_why(const struct hb_floating *f, u8 member,
 				       u64 now)
 {
+	const struct hb_backing *b = &f->b;
+
 	switch (hb_backing_candidacy(b, member, now)) {
 	case HB_CANDIDACY_CANDIDATE:
 		return hb_move_why_candidate(b, &b->member[member].says);
 	case HB_CANDIDACY_UNHEARD:
-		return hb_move_has_died(b, member) ? HB_MOVE_REASON_DEATH :
-						     HB_MOVE_REASON_UNKNOWN;
+		if (hb_move_has_died(f, member, now))
+			return HB_MOVE_REASON_DEATH;
+		return HB_MOVE_REASON_UNKNOWN;
 	case HB_CANDIDACY_NO_DEVICE:
 	case HB_CANDIDACY_NO_LINK:
 	case HB_CANDIDACY_CANNOT_INSTALL:
@@ -134,7 +140,7 @@ void hb_move_report(struct hb_floating *f, u8 was, u64 now)
 	if (was != HB_NOBODY) {
 		strscpy(f->move.former, f->member[was].name,
 			sizeof(f->move.former));
-		f->move.reason = hb_move_why(b, was, now);
+		f->move.reason = hb_move_why(f, was, now);
 	}
 	if (held)
 		hb_move_begin(f);

@@ -52,11 +52,13 @@
 #define HB_PAIR_PREFERRED_NS	(5500 * HB_PAIR_MS)
 /* As long as hbctl waits for a move */
 #define HB_PAIR_FORCE_NS	(10000 * HB_PAIR_MS)
-/* No candidate in a pair has these. To release 0.6.0, they are just the best
- * rank and the worst demoted one.
- */
+/* No candidate has this rank. To release 0.6.0, it is just the best one. */
 #define HB_PAIR_RANK_FORCED	0
-#define HB_PAIR_RANK_REFUSED	U8_MAX
+/* Added to a demoted rank, which they make worse for release 0.6.0 too */
+#define HB_PAIR_RANK_REFUSED	0x20
+#define HB_PAIR_RANK_UNFIT	0x40
+#define HB_PAIR_RANK_FAULTS	(HB_RANK_DEMOTED | HB_PAIR_RANK_UNFIT | \
+				 HB_PAIR_RANK_REFUSED)
 
 static bool hb_pair_is_recent(u64 at_ns, u64 now)
 {
@@ -116,34 +118,36 @@ bool hb_pair_is_silent(const struct hb_backing *b, u64 now)
 	return b->terms.alone && now >= hb_backing_silent_ns(b, !b->terms.self);
 }
 
-/* A node that has lost its own address, as to DHCP, has lost its routes too. */
 static bool hb_pair_is_demoted(const struct hb_pair *p,
 			       const struct hb_backing *b)
 {
-	return p->bare || p->refused ||
+	return p->unfit || p->refused ||
 	       hb_backing_own(b)->rank & HB_RANK_DEMOTED;
 }
 
-/* A firewall that refuses the heartbeats may refuse all replies to the clients.
- * So such a node even comes after a partner that is about to stop.
+/* A firewall that refuses the heartbeats may refuse all replies to the clients,
+ * or none. So such a node comes after a partner that is about to stop, but
+ * before one that certainly cannot serve.
  */
 static u8 hb_pair_rank(const struct hb_pair *p, const struct hb_backing *b)
 {
+	u8 rank = hb_backing_own(b)->rank;
+
 	if (p->refused)
-		return HB_PAIR_RANK_REFUSED;
-	if (hb_pair_is_demoted(p, b))
-		return hb_backing_own(b)->rank | HB_RANK_DEMOTED;
-	if (p->state == HB_PAIR_FORCED)
+		rank |= HB_RANK_DEMOTED | HB_PAIR_RANK_REFUSED;
+	if (p->unfit)
+		rank |= HB_RANK_DEMOTED | HB_PAIR_RANK_UNFIT;
+	if (p->state == HB_PAIR_FORCED && !(rank & HB_RANK_DEMOTED))
 		return HB_PAIR_RANK_FORCED;
-	return hb_backing_own(b)->rank;
+	return rank;
 }
 
-/* A standby takes over only from a demoted holder, as it would with ballots. */
+/* A standby takes over only for a fault of the holder, as it would with
+ * ballots, and not because it is preferred.
+ */
 static bool hb_pair_takes_over(u8 rank, u8 holder)
 {
-	if (holder == HB_PAIR_RANK_REFUSED)
-		return rank != HB_PAIR_RANK_REFUSED;
-	return holder & HB_RANK_DEMOTED && !(rank & HB_RANK_DEMOTED);
+	return (rank & HB_PAIR_RANK_FAULTS) < (holder & HB_PAIR_RANK_FAULTS);
 }
 
 /* Both compare the same values, even if their files differ. */
@@ -284,7 +288,7 @@ static void hb_pair_reset(struct hb_pair *p, const struct hb_backing *b)
 		hb_pair_end_fallback(p, HB_PAIR_STANDS_IN);
 	*p = (struct hb_pair) {
 		.fallback = p->fallback,
-		.bare = p->bare,
+		.unfit = p->unfit,
 		.refused = p->refused,
 	};
 	hb_pair_wait(p, HB_PAIR_FIRST_TRIES);
@@ -381,6 +385,13 @@ bool hb_pair_lives(const struct hb_pair *p, const struct hb_backing *b, u64 now)
 	return (b->defers && p->rival_ns) ||
 	       hb_pair_has_lasted(&p->hails, 2 * HB_PAIR_LASTING_NS, now) ||
 	       hb_pair_has_lasted(&p->announcements, HB_PAIR_LASTING_NS, now);
+}
+
+bool hb_pair_has_hailed(const struct hb_pair *p, const struct hb_backing *b,
+			u64 now)
+{
+	return p->hails.last_ns &&
+	       now < p->hails.last_ns + hb_pair_lease_ns(b) / 2;
 }
 
 bool hb_pair_holds(const struct hb_pair *p)

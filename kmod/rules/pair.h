@@ -12,8 +12,8 @@
 /**
  * struct hb_hail - what one of a pair says in the network of an address
  * @id: identity of the sender
- * @rank: as in its ballots, but also demoted for &hb_pair.bare; 255 for
- *	&hb_pair.refused, and 0 in %HB_PAIR_FORCED
+ * @rank: as in its ballots, but worse for &hb_pair.refused and &hb_pair.unfit,
+ *	and 0 in %HB_PAIR_FORCED
  * @holds: it has a lease
  * @asks: it wants an answer
  * @answers: it has just got a hail that asks, on this device
@@ -77,8 +77,8 @@ enum hb_pair_fallback {
  * @answered: devices with an answer, until all have one
  * @announced: the same for announcements
  * @tries: questions that are left, while it is waiting
- * @bare: this node has no own address in the subnet of any floating one; the
- *	caller sets this
+ * @unfit: its optional service is down, or it has no own address in the subnet
+ *	of any floating one, and so no routes; the caller sets this
  * @refused: its firewall has refused the last packet on each path to the
  *	partner; the caller sets this
  * @said_holds: the last hail of this node has said that it holds
@@ -95,7 +95,7 @@ struct hb_pair {
 	u32 answered;
 	u32 announced;
 	u8 tries;
-	bool bare;
+	bool unfit;
 	bool refused;
 	bool said_holds;
 };
@@ -221,6 +221,17 @@ bool hb_pair_is_quiet(const struct hb_pair *p);
  */
 bool hb_pair_lives(const struct hb_pair *p, const struct hb_backing *b,
 		   u64 now);
+
+/**
+ * hb_pair_has_hailed() - has the partner hailed within half a lease?
+ * @p: the pair
+ * @b: its group
+ * @now: the time
+ *
+ * Return: true if so. Its ballots have then not ended because it has died.
+ */
+bool hb_pair_has_hailed(const struct hb_pair *p, const struct hb_backing *b,
+			u64 now);
 
 /**
  * hb_pair_holds() - does a partner that lives hold?

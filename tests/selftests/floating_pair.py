@@ -186,6 +186,7 @@ def test_a_holder_gives_way_for_its_own_firewall(net):
         check_within("the failover", ms_until("it", lambda: holders(net) == [n2]), 300)
         stays_with(net, n2, 3)
         check("who answers", (reaches(net.client), known_card(net)), (True, 2))
+        assert "died" not in n2.hbctl("group")[1]
         says(n1, "move web n1 --force", 1,
              "the holder lives, and this node is demoted, as for its firewall or its service")
         with refused(n2):
@@ -195,6 +196,24 @@ def test_a_holder_gives_way_for_its_own_firewall(net):
         wait_for("the healthy node", lambda: holders(net) == [n2])
     time.sleep(2)
     stays_with(net, n2, 2)
+
+
+@with_nodes(2)
+def test_a_firewall_moves_nothing_to_a_dead_server(net):
+    net.more = "[Service www]"
+    n1, n2 = start(net)
+    server = serve(n1)
+    net.write(Service="www", ServiceOptional="yes")
+    net.apply(n2, n1)
+    with refused(n1, "udp dport 7694"):
+        stays_with(net, n1, 3)
+    wait_for("the heartbeats", lambda: n2.hbctl("wait", "up", "n1")[0] == 0)
+    other = serve(n2)
+    with refused(n2, "udp dport 7694"):
+        stays_with(net, n1, 3)
+        end(server)
+        wait_for("the working server", lambda: holders(net) == [n2])
+    end(other)
 
 
 @with_nodes(2)

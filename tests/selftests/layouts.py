@@ -89,6 +89,17 @@ def test_a_tunnel_counts_as_the_network_of_the_default_route(net):
         check(f"the warning with {gateway}", warns(net, n1), stays)
 
 
+@with_nodes(2)
+def test_a_tunnel_over_a_direct_link(net):
+    n1 = net.nodes[0]
+    net.add_network()
+    net.write(**PAIR)
+    edit(net, "=10.1.0.", "=10.9.0.")
+    batch(n1, "link add t0 type ipip local 10.1.0.1 remote 10.1.0.2 dev eth1",
+          "addr add 10.9.0.1/24 dev t0", "link set t0 up", "route add default via 10.0.0.99")
+    assert warns(net, n1), "no warning"
+
+
 def test_an_address_that_follows_a_leader(net):
     net.add_network()
     net.write(Holders=None, Patroni="patroni.service", LeaderKey="/service/main/leader",

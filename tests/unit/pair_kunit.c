@@ -295,6 +295,22 @@ static void hb_pair_prefers_a_demoted_node_to_a_firewall(struct kunit *test)
 	HB_LIMIT_IS(OWN(1)->rank, 2 | HB_RANK_DEMOTED);
 }
 
+/* The firewall may refuse only the heartbeats, whoever has held before. */
+static void hb_pair_prefers_a_firewall_to_a_dead_server(struct kunit *test)
+{
+	u8 refused;
+
+	for (refused = 0; refused < 2; refused++) {
+		hb_pair_begin(test);
+		hb_pairs[refused].refused = true;
+		hb_pairs[!refused].unfit = true;
+		HB_LIMIT_IS(hb_pair_run(10 * S), refused);
+		HB_LIMIT_IS(hb_rounds_holders(NOW), 1 << refused);
+		hb_pairs[!refused].unfit = false;
+		HB_LIMIT_IS(hb_pair_run(10 * S), 1);
+	}
+}
+
 static void hb_pair_gives_way_while_it_gets_ballots(struct kunit *test)
 {
 	struct hb_ballot ballot;
@@ -426,6 +442,7 @@ static struct kunit_case hb_pair_cases[] = {
 	KUNIT_CASE(hb_pair_moves_only_away_from_a_firewall),
 	KUNIT_CASE(hb_pair_holds_behind_a_firewall_if_it_must),
 	KUNIT_CASE(hb_pair_prefers_a_demoted_node_to_a_firewall),
+	KUNIT_CASE(hb_pair_prefers_a_firewall_to_a_dead_server),
 	KUNIT_CASE(hb_pair_gives_way_while_it_gets_ballots),
 	KUNIT_CASE(hb_pair_ignores_a_refusal_while_ballots_pass),
 	KUNIT_CASE(hb_pair_stays_where_it_is_forced),
