@@ -121,7 +121,7 @@ bool hb_pair_is_silent(const struct hb_backing *b, u64 now)
 static bool hb_pair_is_demoted(const struct hb_pair *p,
 			       const struct hb_backing *b)
 {
-	return p->unfit || p->refused ||
+	return p->unfit || p->refused_ns ||
 	       hb_backing_own(b)->rank & HB_RANK_DEMOTED;
 }
 
@@ -133,7 +133,7 @@ static u8 hb_pair_rank(const struct hb_pair *p, const struct hb_backing *b)
 {
 	u8 rank = hb_backing_own(b)->rank;
 
-	if (p->refused)
+	if (p->refused_ns)
 		rank |= HB_RANK_DEMOTED | HB_PAIR_RANK_REFUSED;
 	if (p->unfit)
 		rank |= HB_RANK_DEMOTED | HB_PAIR_RANK_UNFIT;
@@ -290,6 +290,7 @@ static void hb_pair_reset(struct hb_pair *p, const struct hb_backing *b)
 		.fallback = p->fallback,
 		.unfit = p->unfit,
 		.refused = p->refused,
+		.refused_ns = p->refused_ns,
 	};
 	hb_pair_wait(p, HB_PAIR_FIRST_TRIES);
 }
@@ -303,8 +304,20 @@ static bool hb_pair_defers(const struct hb_pair *p, const struct hb_backing *b,
 	       p->fallback == HB_PAIR_GIVES_WAY;
 }
 
+/* A limit of the rate lets a packet pass now and then. If both machines have
+ * it, each would take over whenever its own last packet was the lucky one.
+ */
+static void hb_pair_step_refusal(struct hb_pair *p, u64 now)
+{
+	if (p->refused)
+		p->refused_ns = now;
+	else if (!hb_pair_is_recent(p->refused_ns, now))
+		p->refused_ns = 0;
+}
+
 void hb_pair_step(struct hb_pair *p, struct hb_backing *b, u64 now)
 {
+	hb_pair_step_refusal(p, now);
 	if (now < hb_pair_overdue_ns(p, b))
 		hb_pair_reset(p, b);
 	else if (!hb_pair_is_recent(p->rival_ns, now))

@@ -12,8 +12,8 @@
 /**
  * struct hb_hail - what one of a pair says in the network of an address
  * @id: identity of the sender
- * @rank: as in its ballots, but worse for &hb_pair.refused and &hb_pair.unfit,
- *	and 0 in %HB_PAIR_FORCED
+ * @rank: as in its ballots, but worse for &hb_pair.refused_ns and
+ *	&hb_pair.unfit, and 0 in %HB_PAIR_FORCED
  * @holds: it has a lease
  * @asks: it wants an answer
  * @answers: it has just got a hail that asks, on this device
@@ -74,6 +74,7 @@ enum hb_pair_fallback {
  * @rival_ns: when the partner last said that it holds, unless it has let go
  * @ask_ns: a node that does not hold asks again at this time
  * @forced_ns: a force ends at this time at the latest
+ * @refused_ns: when it was last @refused, or 0 if that is some seconds ago
  * @answered: devices with an answer, until all have one
  * @announced: the same for announcements
  * @tries: questions that are left, while it is waiting
@@ -92,6 +93,7 @@ struct hb_pair {
 	u64 rival_ns;
 	u64 ask_ns;
 	u64 forced_ns;
+	u64 refused_ns;
 	u32 answered;
 	u32 announced;
 	u8 tries;

@@ -265,9 +265,22 @@ static void hb_pair_moves_only_away_from_a_firewall(struct kunit *test)
 			moves = refused == holder;
 			if (moves)
 				holder ^= 0x03;
-			HB_LIMIT_IS(hb_pair_run(3 * S), moves);
+			HB_LIMIT_IS(hb_pair_run(6 * S), moves);
 			HB_LIMIT_IS(hb_rounds_holders(NOW), holder);
 		}
+	}
+}
+
+/* Both firewalls limit the rate, and let a packet pass by turns. */
+static void hb_pair_stays_if_both_are_mostly_refused(struct kunit *test)
+{
+	u8 i;
+
+	hb_pair_begin(test);
+	for (i = 0; i < 21; i++) {
+		hb_pairs[0].refused = i % 3 != 1;
+		hb_pairs[1].refused = i % 3 != 2;
+		HB_LIMIT_IS(hb_pair_run(S), 0);
 	}
 }
 
@@ -411,8 +424,10 @@ static void hb_pair_refuses_a_force_that_cannot_last(struct kunit *test)
 	hb_pair_begin(test);
 	hb_pair_run(2 * S);
 	hb_pairs[1].refused = true;
+	hb_pair_at(1, NOW);
 	HB_LIMIT_IS(hb_pair_forces(1), -EPERM);
 	hb_pairs[1].refused = false;
+	hb_pair_run(5 * S);
 	RULES(1)->outsiders_ns = NOW + 1;
 	HB_LIMIT_IS(hb_pair_forces(1), -ENOTCONN);
 	RULES(1)->outsiders_ns = NOW;
@@ -440,6 +455,7 @@ static struct kunit_case hb_pair_cases[] = {
 	KUNIT_CASE(hb_pair_gives_way_to_lasting_announcements),
 	KUNIT_CASE(hb_pair_forgets_all_at_a_ballot),
 	KUNIT_CASE(hb_pair_moves_only_away_from_a_firewall),
+	KUNIT_CASE(hb_pair_stays_if_both_are_mostly_refused),
 	KUNIT_CASE(hb_pair_holds_behind_a_firewall_if_it_must),
 	KUNIT_CASE(hb_pair_prefers_a_demoted_node_to_a_firewall),
 	KUNIT_CASE(hb_pair_prefers_a_firewall_to_a_dead_server),
