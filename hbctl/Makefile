@@ -142,6 +142,7 @@ install: all install-lib
 	[ $(DESTDIR)$(BINDIR) -ef $(DESTDIR)$(SBINDIR) ] || \
 		ln -sfr $(DESTDIR)$(SBINDIR)/hbctl $(DESTDIR)$(BINDIR)/hbctl
 	install -D -m 0644 -t $(DESTDIR)$(MANDIR)/man8 $(wildcard man/*.8)
+	cd $(DESTDIR)$(MANDIR)/man8 && sed -i 's|/usr/share/hb|$(DATADIR)|' hb-etcd.8 hb-kube.8
 	install -D -m 0644 -t $(DESTDIR)$(MANDIR)/man5 $(wildcard man/*.5)
 	install -D -m 0644 -t $(DESTDIR)$(MANDIR)/man7 $(wildcard man/*.7)
 	install -D -m 0644 -t $(DESTDIR)$(UNITDIR) $(UNITS:%=systemd/%)

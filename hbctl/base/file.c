@@ -2,6 +2,7 @@
 /* Small files, and errors about files */
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -116,4 +117,21 @@ int hb_file_fail(const struct hb_place *at, const char *path)
 bool hb_file_is_missing(const char *path)
 {
 	return access(path, F_OK) && (errno == ENOENT || errno == ENOTDIR);
+}
+
+/* PREFIX/sbin/hbctl belongs to PREFIX/share/hb. */
+const char *hb_data_folder(void)
+{
+	static char folder[PATH_MAX];
+	char program[PATH_MAX] = "";
+	char *slash = NULL;
+
+	if (readlink("/proc/self/exe", program, sizeof(program) - 1) > 0) {
+		*strrchr(program, '/') = 0;
+		slash = strrchr(program, '/');
+	}
+	if (slash)
+		snprintf(folder, sizeof(folder), "%.*s/share/hb",
+			 (int)(slash - program), program);
+	return access(folder, F_OK) ? "/usr/share/hb" : folder;
 }

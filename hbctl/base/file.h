@@ -12,6 +12,8 @@
 /* Whether both paths lead to one file that exists */
 bool hb_file_is_same(const char *a, const char *b);
 const char *hb_file_line(const char *path, char *buf, size_t size);
+/* The folder with the files that were installed next to this program */
+const char *hb_data_folder(void);
 
 /* The next content of a file, in memory */
 struct hb_draft {

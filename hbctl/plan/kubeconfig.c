@@ -6,6 +6,7 @@
 #include <unistd.h>
 #include <sys/stat.h>
 
+#include "base/file.h"
 #include "base/kubeconfig.h"
 #include "plan/reviewer.h"
 #include "state/unit.h"
@@ -73,8 +74,8 @@ void hb_review_kubeconfig(struct hb_review *r)
 		hb_warn("systemd hides the kubeconfig %s from hb-ring and hb-kube; put it into /etc/hb",
 			HB_TEXT(path));
 	else if (err == ENOENT || err == ENOTDIR)
-		hb_warn("there is no kubeconfig %s; copy it from another node, or write it with /usr/share/hb/kubernetes/kubeconfig",
-			HB_TEXT(path));
+		hb_warn("there is no kubeconfig %s; copy it from another node, or write it with %s/kubernetes/kubeconfig",
+			HB_TEXT(path), HB_TEXT(hb_data_folder()));
 	else if (!err && st.st_mode & 077)
 		hb_warn("mode %04o gives other users the kubeconfig %s, and so power over all pods; chmod 600",
 			st.st_mode & 07777, HB_TEXT(path));

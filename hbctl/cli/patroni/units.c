@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The drop-ins that tie Patroni and hb-etcd to a group */
 #include <errno.h>
-#include <libgen.h>
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
@@ -48,13 +47,9 @@ static bool text_read(const char *path, char text[TEXT_MAX])
 static int patroni_print(FILE *out, const struct hb_group_section *group)
 {
 	const char *slice = strrchr(group->fence.target, '/');
-	char text[TEXT_MAX];
-	char *program = realpath("/proc/self/exe", NULL), path[PATH_MAX];
+	char text[TEXT_MAX], path[PATH_MAX];
 
-	/* PREFIX/sbin/hbctl belongs to PREFIX/share/hb. */
-	snprintf(path, sizeof(path), "%s/../share/hb/patroni.conf",
-		 program ? dirname(program) : "/usr/sbin");
-	free(program);
+	snprintf(path, sizeof(path), "%s/patroni.conf", hb_data_folder());
 	if (!text_read(path, text))
 		return hb_file_fail(NULL, path);
 	for (const char *c = text; *c; c++) {

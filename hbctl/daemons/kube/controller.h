@@ -121,7 +121,7 @@ struct own {
  * @stamp: the stamp of the kubeconfig with which it asks
  * @ended: there has been a result
  * @fault: what the result shows to be wrong, or ""
- * @note: what the result shows could be better, or NULL
+ * @note: what the result shows could be better, or ""
  */
 struct trial {
 	struct kube_call call;
@@ -129,7 +129,7 @@ struct trial {
 	__u64 at_ns, stamp;
 	bool ended;
 	char fault[KUBE_WHY_SIZE];
-	const char *note;
+	char note[KUBE_WHY_SIZE];
 };
 
 /**

@@ -81,7 +81,7 @@ void faults_publish(const struct controller *ctrl)
 	fault_tell(HB_FAULT_UNFIT, "members", "", ring_fault(ctrl), ring);
 	fault_tell(HB_FAULT_FAILED, "lease", "this node holds no lease: ",
 		   ctrl->own.obstacle, lease);
-	fault_tell(HB_FAULT_IDLE, "rights", "", ctrl->trial.note ?: "", rights);
+	fault_tell(HB_FAULT_IDLE, "rights", "", ctrl->trial.note, rights);
 	holds_tell(ctrl);
 	status_faults_publish();
 	status_trying(!ctrl->trial.ended);

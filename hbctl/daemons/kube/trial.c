@@ -6,13 +6,14 @@
 #include <sys/stat.h>
 
 #include "base/array.h"
+#include "base/file.h"
 #include "daemons/kube/controller.h"
 
 #define TRIAL_NS	(600 * NS_PER_SEC)
 #define RETRIAL_NS	(15 * NS_PER_SEC)
 #define LOOK_NS		(5 * NS_PER_SEC)
 #define NO_STATUS \
-	"the user of the kubeconfig may not patch nodes/status, so a webhook for Nodes can keep the kubelet from starting; run 'kubectl apply -f /usr/share/hb/kubernetes/move-pods.yaml'"
+	"the user of the kubeconfig may not patch nodes/status, so a webhook for Nodes can keep the kubelet from starting; run 'kubectl apply -f %s/kubernetes/move-pods.yaml'"
 
 /* Only a group with MovePods needs the last two, and works without the last. */
 static const struct right {
@@ -102,7 +103,10 @@ static void on_answer(void *data, const struct kube_reply *reply)
 
 	daemon_wake(ctrl->daemon);
 	if (right == LAST && !reply->result) {
-		trial->note = allowed ? NULL : NO_STATUS;
+		*trial->note = 0;
+		if (!allowed)
+			snprintf(trial->note, sizeof(trial->note), NO_STATUS,
+				 hb_data_folder());
 		allowed = true;
 	}
 	if (allowed) {
@@ -116,9 +120,9 @@ static void on_answer(void *data, const struct kube_reply *reply)
 		memcpy(trial->fault, reply->why, sizeof(trial->fault));
 	} else {
 		snprintf(trial->fault, sizeof(trial->fault),
-			 "the user of the kubeconfig may not %s %s%s%s; run 'kubectl apply -f /usr/share/hb/kubernetes/%s.yaml'",
+			 "the user of the kubeconfig may not %s %s%s%s; run 'kubectl apply -f %s/kubernetes/%s.yaml'",
 			 right->verb, right->resource, right->part ? "/" : "",
-			 right->part ?: "",
+			 right->part ?: "", hb_data_folder(),
 			 right == LAST - 1 ? "move-pods" : "traffic");
 	}
 	trial_end(ctrl);
