@@ -15,6 +15,11 @@
 #define DKMS_KEY	"/var/lib/dkms/mok.pub"
 #define UBUNTU_KEY	"/var/lib/shim-signed/mok/MOK.der"
 
+#define INSMOD \
+	"In a checkout, run 'insmod kmod/hb.ko'. Otherwise install hb-dkms"
+#define SIGN \
+	"Secure Boot or lockdown needs a signed module. Install hb-dkms, which signs it"
+
 /* Find the file of the module hb for a kernel. */
 bool hb_module_find(const char *release, char *file, size_t size)
 {
@@ -74,14 +79,13 @@ const char *hb_module_remedy(char *buf, size_t size)
 
 	uname(&name);
 	if (!hb_module_find(name.release, file, sizeof(file)))
-		snprintf(buf, size,
-			 "In a checkout, run 'insmod kmod/hb.ko'. Otherwise install hb-dkms, then run '%s' and 'dkms autoinstall'.",
+		snprintf(buf, size, "%s, then run '%s' and 'dkms autoinstall'.",
+			 needs_signature() ? SIGN : INSMOD,
 			 hb_headers_command(name.release, file, sizeof(file)));
 	else if (!needs_signature())
 		snprintf(buf, size, "Run 'modprobe hb'.");
 	else if (access(key, F_OK))
-		snprintf(buf, size,
-			 "Secure Boot or lockdown needs a signed module. Install hb-dkms, which signs it.");
+		snprintf(buf, size, SIGN ".");
 	else
 		snprintf(buf, size,
 			 "Secure Boot does not trust the key of this module. Run 'mokutil --import %s', reboot, and choose 'Enroll MOK'.",

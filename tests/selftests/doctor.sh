@@ -214,6 +214,11 @@ test_secure_boot()
 		mount -t tmpfs none /sys/module; mkdir -p /sys/module/module/parameters
 		echo Y > /sys/module/module/parameters/sig_enforce" > /dev/null
 	check remedy grep "mokutil --import /var/lib/dkms/mok.pub" "$TMP/json"
+	pretend "mount -t tmpfs none /lib/modules
+		mount -t tmpfs none /sys/module; mkdir -p /sys/module/module/parameters
+		echo Y > /sys/module/module/parameters/sig_enforce" > /dev/null
+	check "in a checkout" grep "needs a signed module.*dkms autoinstall" "$TMP/json"
+	check_not insmod grep insmod "$TMP/json"
 }
 
 # remedy_with PROGRAM [RELEASE]: for a kernel without hb, where this program installs packages
