@@ -95,7 +95,7 @@ int hb_fail_at(const struct hb_place *at, int code, const char *fmt, ...)
 
 int hb_extra_word(const char *word)
 {
-	return hb_fail(HB_EXIT_USAGE, "'%s' is one word too many",
+	return hb_fail(HB_EXIT_USAGE, "unexpected argument '%s'",
 		       HB_TEXT(word));
 }
 

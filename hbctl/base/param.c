@@ -6,6 +6,7 @@
 #include "base/message.h"
 #include "base/param.h"
 #include "base/parse.h"
+#include "base/text.h"
 #include "libhb/request.h"
 
 int hb_param_check(const struct hb_param *param, const char *text,
@@ -64,7 +65,11 @@ const struct hb_param *hb_param_find(const struct hb_param *table,
 	for (param = table; param->name; param++)
 		if (!(param->flags & HB_PARAM_ALIAS))
 			hb_guess_try(&guess, param->name);
-	hb_guess_fail(&guess, kind);
+	if (param->arg && !guess.best)
+		hb_fail(HB_EXIT_USAGE, "unknown %s '%s'; %s", kind,
+			HB_TEXT(name), (const char *)param->arg);
+	else
+		hb_guess_fail(&guess, kind);
 	return NULL;
 }
 

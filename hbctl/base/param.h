@@ -25,7 +25,8 @@ typedef int hb_param_fn(const struct hb_param *param, char *text, void *field);
  * @read: stores the value in its field; NULL if the name has no value
  * @offset: the offset of the field in the caller's structure
  * @flags: HB_PARAM_...
- * @arg: the argument for @read
+ * @arg: the argument for @read. In the empty row, it can be the short syntax of
+ *	a command, which an error then gives instead of the list of all names.
  */
 struct hb_param {
 	const char *name;

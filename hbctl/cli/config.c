@@ -491,7 +491,8 @@ int hb_config(struct hb *hb, int argc, char **argv)
 	if (code)
 		return code;
 	if (!hb->node.v[0]->tb[HB_A_NODE_NAME])
-		return hb_fail(HB_EXIT_NOSUCH, "the node has no name yet");
+		return hb_fail(HB_EXIT_NOSUCH,
+			       "the node has no name yet; run 'hbctl node set name NAME'");
 	print_all(hb);
 	return 0;
 }

@@ -177,13 +177,30 @@ static int groups_read(struct hb *hb)
 	return code;
 }
 
+/* Without further words, these verbs are the name of a group. */
+static int words_refuse(char **argv)
+{
+	const char *verb = hb_habit_verb(argv[0]);
+
+	if (!strcasecmp(verb, "move"))
+		return hb_fail(HB_EXIT_USAGE,
+			       "there is no command 'group move'; run 'hbctl move GROUP [NODE]'");
+	if (!strcasecmp(verb, "add") || !strcasecmp(verb, "set") ||
+	    !strcasecmp(verb, "del"))
+		return hb_fail(HB_EXIT_USAGE,
+			       "groups come from the cluster file; edit [Group NAME] in /etc/hb/hb.conf, and run 'hbctl apply'");
+	return hb_extra_word(argv[1]);
+}
+
 /* [show] [GROUP] */
 int hb_group(struct hb *hb, int argc, char **argv)
 {
 	int code, verb;
 
 	if (argc > 1 && !begins_with_verb(hb, argc, argv))
-		return hb_extra_word(argv[1]);
+		return words_refuse(argv);
+	if (argc > 2)
+		return hb_extra_word(argv[2]);
 	code = groups_read(hb);
 	verb = begins_with_verb(hb, argc, argv);
 	if (!code && argc > verb && !hb_group_need(&hb->groups, argv[verb]))

@@ -57,6 +57,7 @@ static const struct habit {
 	{ "keygen", "key generate" },
 	{ "genkey", "key generate" },
 	{ "reload", "apply" },
+	{ "showconf", "config" },
 	{ "diff", "apply", HB_OPT_DIFF },
 	{ "validate", "apply", HB_OPT_CHECK },
 	{ "verify", "apply", HB_OPT_CHECK },
@@ -73,6 +74,11 @@ static const struct habit {
 	{ "drain", .advice = MAINTAIN },
 	{ "failover", .advice = MOVE },
 	{ "switchover", .advice = MOVE },
+	{ "set", .advice =
+	  "'hbctl peer set NAME' changes a peer, and 'hbctl node set' this node"
+	},
+	{ "ping", .advice =
+	  "'hbctl path show PEER' shows the round trip time and the losses" },
 	{ "test", .advice = CHECK_FILE ", and 'hbctl check' the cluster" },
 	{ "start", .advice = START },
 	{ "restart", .advice = START },

@@ -105,7 +105,8 @@ static const struct hb_cmd commands[] = {
 	{ "service", "del", hb_service_del, "SERVICE",
 	  "remove a service from this node", SILENT, 1, 1, { NO_SERVICE } },
 	{ "group", NULL, hb_group, "[GROUP]",
-	  "show the members of a group, and who holds its addresses", 0, 0, 2 },
+	  "show the members of a group, and who holds its addresses",
+	  0, 0, ANY },
 	{ "lease", NULL, hb_lease, "GROUP [request N | release]",
 	  "show, begin or end the lease of this node", 0, 1, 3,
 	  { "the name of a group is missing" } },
@@ -208,17 +209,26 @@ static void help_print(void)
 		"\n'man hbctl' explains the commands, and 'man hb.conf' the cluster file.\n");
 }
 
+/* Users of ip abbreviate, but a later command could make that ambiguous. */
 static int unknown_object(const char *word)
 {
+	struct hb_guess guess, longer;
 	const struct hb_cmd *cmd;
-	struct hb_guess guess;
 
 	hb_guess_start(&guess, word);
-	for (cmd = commands; cmd->run; cmd++)
-		if (cmd->object &&
-		    strcmp(cmd->object, cmd[-1].object ?: "") != 0)
-			hb_guess_try(&guess, cmd->object);
+	hb_guess_start(&longer, word);
+	for (cmd = commands; cmd->run; cmd++) {
+		if (!cmd->object || is_object(&cmd[-1], cmd->object))
+			continue;
+		hb_guess_try(&guess, cmd->object);
+		if (*word && !strncasecmp(cmd->object, word, strlen(word)))
+			hb_guess_try(&longer, cmd->object);
+	}
 	hb_guess_try(&guess, "help");
+	if (!guess.best && *longer.known)
+		return hb_fail(HB_EXIT_USAGE,
+			       "unknown object '%s'; write it in full: %s",
+			       HB_TEXT(word), longer.known);
 	return hb_guess_fail(&guess, "object");
 }
 
@@ -442,6 +452,7 @@ int main(int argc, char **argv)
 	code = hb_opts_parse(&hb.opts, &line, argc, argv);
 	hb.out.json = hb.opts.json;
 	hb.out.color = hb.opts.color;
+	hb.out.width = hb_terminal_width();
 	code = code ?: command_start(&hb, &line);
 	hb_line_free(&line);
 	if (plugin && code && !hb.ran)

@@ -74,7 +74,7 @@ int hb_members(struct hb *hb, int argc, char **argv)
 
 	if (!hb_roster_read(&roster))
 		return hb_fail(HB_EXIT_NOSUCH,
-			       "no members are known; this needs Members= in the cluster file, and hb-ring");
+			       "no members are known; this needs Members= in the cluster file, and hb-ring; for the members of a group, run 'hbctl group'");
 	hb_roster_rank(&roster);
 	if (hb->out.json)
 		json_print(&hb->out, &roster, argc ? argv[0] : "");

@@ -103,6 +103,18 @@ static int val_of(const struct opt *opt)
 	return opt->letter ?: ROW + (int)(opt - table);
 }
 
+/* People know -br, -c and -p from ip. */
+static const char *advice_for(const char *option)
+{
+	if (!strcmp(option, "-b"))
+		return "the tables are brief by default, as in 'hbctl peer'";
+	if (!strcmp(option, "-c"))
+		return "for colours, write --color";
+	if (!strcmp(option, "-p"))
+		return "for indented JSON, run 'hbctl -j ... | jq'";
+	return "see hbctl help";
+}
+
 static int unknown(const char *word)
 {
 	char name[HB_FMT_SIZE], text[HB_FMT_SIZE];
@@ -119,8 +131,8 @@ static int unknown(const char *word)
 		return hb_fail(HB_EXIT_USAGE,
 			       "unknown option '%s'; did you mean '--%s'?",
 			       text, guess.best);
-	return hb_fail(HB_EXIT_USAGE, "unknown option '%s'; see hbctl help",
-		       text);
+	return hb_fail(HB_EXIT_USAGE, "unknown option '%s'; %s", text,
+		       advice_for(name));
 }
 
 /* @word is the one that getopt refused, or the one before if it is not through

@@ -16,6 +16,15 @@
 #define KEY_WORDS	" [key-file FILE|-] [key-slot 1|2] [key-send 1|2]"
 #define FIELD(name)	offsetof(struct hb_words, name)
 
+#define USAGE_NODE_SET \
+	"usage: hbctl node set [name NAME] [port PORT] [key-file FILE]; more in 'hbctl help node set'"
+#define USAGE_PEER_ADD \
+	"usage: hbctl peer add NAME ADDR... [interval DUR] [multiplier N]; more in 'hbctl help peer add'"
+#define USAGE_PEER_SET \
+	"usage: hbctl peer set NAME [addr ADDR]... [interval DUR] [multiplier N]; more in 'hbctl help peer set'"
+#define USAGE_PATH \
+	"a path is 'addr ADDR[%DEV] [local ADDR] [wait-dev] [port PORT]'"
+
 static int read_value(const struct hb_param *param, char *text, void *field)
 {
 	static const struct hb_attr number = { .kind = HB_KIND_UINT };
@@ -84,12 +93,13 @@ static int read_bfd_key(const struct hb_param *param, char *text, void *field)
 static const struct hb_attr profile = { .names = &hb_profiles };
 static const struct hb_attr yes = { .kind = HB_KIND_BOOL };
 
-/* Messages list the words in this order. Those of a peer follow the port. */
+/* If several words resemble an unknown one, the error offers the first. */
 static const struct {
 	unsigned int cmds;
 	struct hb_param param;
 } rows[] = {
 	{ ~0U, { "port", read_value, FIELD(peer.port) } },
+	{ KEY_CMDS, { "key-file", read_key } },
 	{ KEY_CMDS, { "key-slot", read_value, FIELD(key_slot) } },
 	{ KEY_CMDS, { "key-send", read_value, FIELD(key_send) } },
 	{ HB_WORDS_NODE_SET | HB_WORDS_PEER_SET,
@@ -100,13 +110,14 @@ static const struct {
 	{ HB_WORDS_NODE_SET, { "name", hb_param_text, FIELD(name) } },
 	{ HB_WORDS_NODE_SET,
 	  { "report-absent", read_value, FIELD(report_absent), 0, &yes } },
-	{ PEER_CMDS,
+	{ PATH_CMDS,
 	  { "addr", read_addr, FIELD(peer.paths), HB_PARAM_REPEATS } },
-	{ HB_WORDS_PATH, { "addr", read_addr, FIELD(peer.paths) } },
+	{ PATH_CMDS,
+	  { "address", read_addr, FIELD(peer.paths),
+	    HB_PARAM_REPEATS | HB_PARAM_ALIAS } },
 	{ PATH_CMDS, { "dev", read_dev, FIELD(dev) } },
 	{ PATH_CMDS, { "local", read_local, FIELD(peer), HB_PARAM_REPEATS } },
 	{ PATH_CMDS, { "wait-dev", NULL, FIELD(wait_dev) } },
-	{ KEY_CMDS, { "key-file", read_key } },
 	{ PEER_CMDS,
 	  { "bfd-key", read_bfd_key, FIELD(peer.bfd_keys), HB_PARAM_REPEATS } },
 	{ PEER_CMDS, { "service", hb_param_text, FIELD(peer.service) } },
@@ -164,17 +175,39 @@ const char *hb_peer_syntax(void)
 	return hb_need(text);
 }
 
+static const char *usage_of(enum hb_words_of cmd)
+{
+	switch (cmd) {
+	case HB_WORDS_NODE_SET:
+		return USAGE_NODE_SET;
+	case HB_WORDS_PEER_ADD:
+		return USAGE_PEER_ADD;
+	case HB_WORDS_PEER_SET:
+		return USAGE_PEER_SET;
+	default:
+		return USAGE_PATH;
+	}
+}
+
+/* Also a mistyped one, so that the error is about the address */
+static bool looks_like_address(const char *word)
+{
+	return !strcasecmp(word, "any") ||
+	       (strpbrk(word, ".:") && !strchr(word, '='));
+}
+
 static int words_read(struct hb_words *words, enum hb_words_of cmd, int argc,
 		      char **argv)
 {
-	struct hb_param table[ARRAY_SIZE(rows) + HB_TUNABLES + 1] = {
-		rows[0].param
-	};
+	struct hb_param table[ARRAY_SIZE(rows) + HB_TUNABLES + 1] = { };
 	const struct hb_tunable *t;
-	size_t n = 1, i;
+	size_t n = 0, i;
 	__u64 given = 0;
 	int code;
 
+	for (i = 0; i < ARRAY_SIZE(rows); i++)
+		if (rows[i].cmds & cmd)
+			table[n++] = rows[i].param;
 	hb_for_each_tunable(t)
 		if (t->word && cmd & PEER_CMDS)
 			table[n++] = (struct hb_param){
@@ -182,9 +215,7 @@ static int words_read(struct hb_words *words, enum hb_words_of cmd, int argc,
 				FIELD(peer.tuning) + t->offset,
 				.arg = hb_tunable_attr(t),
 			};
-	for (i = 1; i < ARRAY_SIZE(rows); i++)
-		if (rows[i].cmds & cmd)
-			table[n++] = rows[i].param;
+	table[n].arg = usage_of(cmd);
 	code = hb_params_parse(table, argc, argv, words, &given);
 	for (i = 0; i < n; i++) {
 		if (!(given & 1ULL << i))
@@ -279,13 +310,22 @@ static int devices_find(struct hb_words *words)
 int hb_words_parse(struct hb_words *words, enum hb_words_of cmd, int argc,
 		   char **argv)
 {
-	int code = words_read(words, cmd, argc, argv);
+	bool needs_addr = cmd & (HB_WORDS_PEER_ADD | HB_WORDS_PATH);
+	int code = 0, bare = 0;
 
+	/* An address that is required can come first, without its word. */
+	while (!code && needs_addr && bare < argc &&
+	       looks_like_address(argv[bare]))
+		code = read_addr(&(struct hb_param){ "addr" }, argv[bare++],
+				 &words->peer.paths);
+	code = code ?: words_read(words, cmd, argc - bare, argv + bare);
 	if (code)
 		return code;
-	if (cmd & (HB_WORDS_PEER_ADD | HB_WORDS_PATH) && !words->peer.paths.n)
-		return hb_fail(HB_EXIT_USAGE, "a %s needs an addr",
-			       cmd == HB_WORDS_PATH ? "path" : "peer");
+	if (needs_addr && !words->peer.paths.n)
+		return hb_fail(HB_EXIT_USAGE, "the address is missing; %s",
+			       usage_of(cmd));
+	if (cmd == HB_WORDS_PATH && words->peer.paths.n > 1)
+		return hb_fail(HB_EXIT_USAGE, "a path has only one address");
 	if (!argc)
 		return hb_fail(HB_EXIT_USAGE, "nothing to set");
 	if (cmd == HB_WORDS_NODE_SET)

@@ -178,7 +178,7 @@ static const char *target_refuse(enum hb_fence fence, const char *target)
 	if (fence == HB_FENCE_WATCHDOG)
 		return *target == '/' ? NULL : "is not the path of a device";
 	if (fence != HB_FENCE_CGROUP)
-		return len ? "is one word too many" : NULL;
+		return len ? "is unexpected; the fence has no argument" : NULL;
 	if (!len || strchr("/.", *target) || target[len - 1] == '/' ||
 	    strstr(target, "//") || strstr(target, "/.") ||
 	    strpbrk(target, " \t"))

@@ -19,6 +19,7 @@ enum hb_style {
  * @fp: stream
  * @json: JSON instead of text
  * @color: colour in text
+ * @width: of the terminal, which a table tries to fit; 0 means no limit
  * @style: of text
  * @depth: of nests around a block, for its indentation
  * @more: something precedes on this line, or on this level of JSON
@@ -27,6 +28,7 @@ struct hb_out {
 	FILE *fp;
 	bool json;
 	bool color;
+	unsigned int width;
 	enum hb_style style;
 	unsigned int depth;
 	bool more;
@@ -39,6 +41,7 @@ struct hb_field {
 	unsigned int attr;
 	const char *label;	/* or head of a column; NULL: not in the text */
 	unsigned int flags;
+	unsigned int spare;	/* a narrow table omits 1 first, then 2, ... */
 };
 
 #define HB_FIELD_NOJSON	0x1	/* JSON has it elsewhere */
@@ -67,6 +70,9 @@ void hb_out_rec(struct hb_out *out, const char *key, const struct hb_rec *rec,
 		const struct hb_field *fields);
 void hb_out_list(struct hb_out *out, const char *key,
 		 const struct hb_list *list, const struct hb_field *fields);
+
+/* Returns 0 unless the standard output is a terminal of a known size. */
+unsigned int hb_terminal_width(void);
 
 const char *hb_out_state_color(__u64 state);
 const char *hb_out_service_color(__u64 state);

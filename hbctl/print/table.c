@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Aligned tables of the out layer: one pass measures, the next one prints. */
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+#include <sys/ioctl.h>
 
 #include "print/fmt.h"
 #include "print/out.h"
@@ -99,10 +103,45 @@ static bool is_used(const struct hb_list *list, unsigned int attr)
 	return false;
 }
 
+unsigned int hb_terminal_width(void)
+{
+	long columns = strtol(getenv("COLUMNS") ?: "", NULL, 10);
+	struct winsize size;
+
+	if (!isatty(STDOUT_FILENO))
+		return 0;
+	if (columns > 0)
+		return columns;
+	return ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) ? 0 : size.ws_col;
+}
+
+static bool table_fits(const struct table *t)
+{
+	unsigned int width = 0;
+
+	for (unsigned int col = 0; col < COLUMNS; col++)
+		if (t->width[col])
+			width += t->width[col] + GAP;
+	return !t->out->width || width <= t->out->width + GAP;
+}
+
+/* Returns whether there is such a column. */
+static bool omit_spare(struct table *t, const struct hb_field *fields,
+		       unsigned int spare)
+{
+	__u64 before = t->omitted;
+
+	for (unsigned int i = 0; fields[i].attr; i++)
+		if (fields[i].spare == spare)
+			t->omitted |= 1ULL << i;
+	return t->omitted != before;
+}
+
 void hb_table(struct hb_out *out, const struct hb_list *list,
 	      const struct hb_field *fields)
 {
 	struct table t = { .out = out, .measure = true };
+	unsigned int spare = 0;
 
 	if (!list->n)
 		return;
@@ -110,7 +149,10 @@ void hb_table(struct hb_out *out, const struct hb_list *list,
 		if (fields[i].flags & HB_FIELD_RARE &&
 		    !is_used(list, fields[i].attr))
 			t.omitted |= 1ULL << i;
-	table_pass(&t, list, fields);
+	do {
+		memset(t.width, 0, sizeof(t.width));
+		table_pass(&t, list, fields);
+	} while (!table_fits(&t) && omit_spare(&t, fields, ++spare));
 	t.measure = false;
 	table_pass(&t, list, fields);
 }

@@ -48,7 +48,8 @@ static int hb_change_check_node(const struct hb_change *c,
 	int err;
 
 	if (!name && !*c->name) {
-		NL_SET_ERR_MSG(attrs->extack, "name the node first");
+		NL_SET_ERR_MSG(attrs->extack,
+			       "name this node first: hbctl node set name NAME");
 		hb_nl_blame(attrs, NULL, HB_A_NODE_NAME);
 		return -EINVAL;
 	}

@@ -95,7 +95,7 @@ static int hb_change_check_auth(const struct hb_change *c,
 
 	if (auth == HB_AUTH_NODE_KEY && !c->secrets.set) {
 		NL_SET_ERR_MSG(attrs->extack,
-			       "the node has no key: give it one, or the peer one of its own, or say auth none");
+			       "the node has no key: run 'hbctl node set key-file FILE' with the same key on all nodes; 'hbctl key generate FILE' makes one");
 		hb_nl_blame(attrs, attrs->tb[HB_A_PEER_AUTH], HB_A_PEER_KEY);
 		return -ENOKEY;
 	}
@@ -184,7 +184,7 @@ static int hb_change_check_new(const struct hb_change *c,
 
 	if (!*c->name)
 		return hb_nl_refuse(attrs->extack, name, -EINVAL,
-				    "the node has no name, without which it has no peers: set it first");
+				    "name this node first: hbctl node set name NAME");
 	if (hb_nl_is_name(name, c->name))
 		return hb_nl_refuse(attrs->extack, name, -EINVAL,
 				    "a node can't be its own peer");

@@ -118,7 +118,7 @@ static int hb_nl_make_room(struct hb_net *hn, const char *node, bool full,
 {
 	if (!*node)
 		return hb_nl_refuse(extack, attr, -EINVAL,
-				    "the node has no name, without which it has no services: set it first");
+				    "name this node first: hbctl node set name NAME");
 	if (full)
 		return hb_nl_refuse(extack, attr, -E2BIG,
 				    "a node has at most 64 services");

@@ -290,7 +290,7 @@ def test_bad_files(fleet):
             ("at least 3 intervals", "LeaseTime=29ms"), ("1ms to 10m", "FenceTime=0s"),
             ("at least 2.5s", "Fence=watchdog", "FenceTime=2499ms"),
             ("give the unit a Slice", "Fence=cgroup system.slice/pg.service"),
-            ("not a path below", "Fence=cgroup"), ("too many", "Fence=reboot now"),
+            ("not a path below", "Fence=cgroup"), ("no argument", "Fence=reboot now"),
             ("too many groups", *(f"[Group g{i}]" for i in range(6)))):
         code, said = apply_on(fleet, fleet.nodes[0], "[Group db]", *lines)
         assert code == 2 and text in said, said

@@ -24,6 +24,9 @@ from attributes import OF_A_PATH, bfd_key, key, settings
 from nodes import FIRST, HBCTL, ROOT, NlError, Node, Skip, add_both, check, enter, run_tests, sets_up, wait_for
 
 AT = [{"addr4": "10.0.0.9"}]
+NO_NAME = "name this node first: hbctl node set name NAME"
+NO_KEY = ("the node has no key: run 'hbctl node set key-file FILE' with the same key on all nodes; "
+          "'hbctl key generate FILE' makes one")
 NOBODY = 65534
 PATHS = [{"addr4": f"10.0.0.{number}"} for number in range(11, 20)]
 PARTS = {"node-set": "node", "peer-new": "peer-new", "peer-set": "peer-set",
@@ -97,12 +100,11 @@ def pair_is_up(a, b):
 
 def node_without_a_name(_a, _b):
     c = Node("c")
-    no(c, "EINVAL", "no name", "name the node first", "node-set", port=7000)
-    no(c, "EINVAL", "no name", "name the node first", "node-set")
+    no(c, "EINVAL", "no name", NO_NAME, "node-set", port=7000)
+    no(c, "EINVAL", "no name", NO_NAME, "node-set")
     no(c, "EINVAL", "leave", "the node has no name, so it is in no cluster", "node-set",
        leave=True)
-    no(c, "EINVAL", "name", "the node has no name, without which it has no peers: set it "
-       "first", "peer-new", name="a", path=AT, auth="none")
+    no(c, "EINVAL", "name", NO_NAME, "peer-new", name="a", path=AT, auth="none")
     no(c, "EINVAL", "name", "a name has 1 to 63 bytes", "node-set", name="")
     no(c, "EINVAL", "name", "a name has letters, digits and ._-:@ only", "node-set",
        name="a/b")
@@ -116,8 +118,7 @@ def node_without_a_name(_a, _b):
             no(c, "EADDRINUSE", "port",
                f"can't open the UDP port, 7694 unless given, over {version}", "node-set",
                name="c", port=7000)
-    no(c, "EINVAL", "name", "the node has no name, without which it has no services: set it "
-       "first", "service-new", name="pg")
+    no(c, "EINVAL", "name", NO_NAME, "service-new", name="pg")
     yes(c, "node-set", name="c", port=7000)
     c.close()
 
@@ -190,8 +191,7 @@ def keys_of_the_node(a, _b):
     no(a, "EINVAL", "key-send", "key-send needs a key", "node-set", key_send=1)
     no(a, "EINVAL", "key-send", empty, "node-set", key=[key(1)], key_send=2)
     no(a, "EINVAL", "key", "key slot is named twice", "node-set", key=[key(1), key(1)])
-    no(a, "ENOKEY", "no key", "the node has no key: give it one, or the peer one of its "
-       "own, or say auth none", "peer-new", name="d", path=AT)
+    no(a, "ENOKEY", "no key", NO_KEY, "peer-new", name="d", path=AT)
     yes(a, "node-set", key=[key(2)])
     yes(a, "peer-new", name="d", path=AT)
     no(a, "ENOKEY", "no key", "auth peer-key needs a key", "peer-set", name="d", auth="peer-key")
@@ -251,8 +251,7 @@ def keys_of_a_peer(a, _b):
        key=[{"slot": 1}])
     no(a, "EINVAL", "key-send", "key-send needs a key", "peer-set", name="c",
        key=[{"slot": 1}], key_send=1)
-    no(a, "ENOKEY", "auth", "the node has no key: give it one, or the peer one of its own, "
-       "or say auth none", "peer-set", name="c", auth="node-key")
+    no(a, "ENOKEY", "auth", NO_KEY, "peer-set", name="c", auth="node-key")
 
 
 def addresses(a, _b):

@@ -187,6 +187,18 @@ test_colour_on_a_terminal()
 	check_not "a dumb terminal" has_colour "$(on_terminal)"
 }
 
+test_table_on_a_narrow_terminal()
+{
+	local table
+	[[ $(script -qec "test -t 1 && echo yes" /dev/null < /dev/null) == yes* ]] ||
+		skip "script can make no terminal here" || return
+	table=$(script -qec "stty cols 80; env -u COLUMNS $HBCTL -n $A --color=never peer show b" \
+		/dev/null < /dev/null | tr -d '\r' | head -n 2)
+	check "the address stays" grep -q ADDRESS <<< "$table"
+	check_not "a longer line" grep -E '.{81}' <<< "$table"
+	check "a pipe" grep -q "UPS  DOWNS  MISTAKES" <<< "$(COLUMNS=80 hb "$A" peer show b)"
+}
+
 ## Words
 
 # Exit code, a part of the message, and the words. tests/unit/hbctl has all that hbctl refuses

@@ -9,7 +9,10 @@ import re
 from results import lost
 
 # Commands whose result was wrong in the release. Their exit code still counts. Say why here.
-CORRECTED = ()
+CORRECTED = (
+    # The error listed all words, and now has the short syntax. `help` still has to list them.
+    "peer set x disabled",
+)
 
 
 def commands(text):

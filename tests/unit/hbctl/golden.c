@@ -16,6 +16,7 @@
  *	@ disturb N		changes disturb the next N dumps
  *	@ file LINE;...		the next lines of the cluster file
  *	@ roster LINE;...	the file that hb-ring writes
+ *	@ columns N		the terminal gets this width
  *	@ new			the kernel has nothing
  *	$ WORDS			a command line
  *	$ WORDS < LINE;...	the same, with more lines in the cluster file
@@ -472,6 +473,8 @@ static void happen(const char *line)
 		has.refusal = rest;
 	else if (!strncmp(line, "disturb ", 8))
 		has.disturb = atoi(rest);
+	else if (!strncmp(line, "columns ", 8))
+		setenv("COLUMNS", rest, 1);
 	else if (!strncmp(line, "file ", 5))
 		strcat(strcat(has.file, rest), "\n");
 	else
