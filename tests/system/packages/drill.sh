@@ -160,10 +160,12 @@ shows()
 # tests/system/packages/disk has run the gcc of the README.
 two_nodes()
 {
-	local monitor follow
-	block README.md "[Cluster]" > /drill/trial/etc/hb/hb.conf
-	ok "README.md: hbctl apply" trial 'hbctl key generate /etc/hb/key
-		hbctl apply; hbctl -n web-2 apply'
+	local monitor follow commands
+	commands=$(block README.md "hbctl node set")
+	ok "README.md: hbctl key generate" trial 'hbctl key generate /etc/hb/key'
+	ok "README.md: two commands on web-1" trial "$commands"
+	ok "README.md: and on web-2" trial "$(sed 's/web-2/web-1/; s/name web-1/name web-2/
+		s/10.0.0.2/10.0.0.1/; s/^hbctl/& -n web-2/' <<< "$commands")"
 	ok "two nodes are enough" wait_up web-2
 	hbctl monitor > /drill/printed &
 	monitor=$!
@@ -178,11 +180,21 @@ two_nodes()
 	ok "web-2 returns" wait_up web-2
 }
 
+# The worker has the place of web-3, and then gives its port up for the witness.
+worker()
+{
+	ok "README.md: a worker" trial \
+		"$(block README.md "hbctl peer add" | sed '/# on worker-1/s/^hbctl/& -n web-3/')"
+	ok "the monitor hears it" wait_up worker-1
+	ok "the worker ends" trial 'hbctl -n web-3 node del'
+}
+
 # The witness has the place of web-3. Its package is only unpacked, as it stands in for a build.
 virtual_ip()
 {
-	block README.md "[Node witness]" >> /drill/trial/etc/hb/hb.conf
+	block README.md "[Cluster]" > /drill/trial/etc/hb/hb.conf
 	ok "README.md: a group" trial 'hbctl apply; hbctl -n web-2 apply'
+	ok "the file has replaced the commands" sh -c '! hbctl peer show worker-1'
 	dpkg-deb --extract /drill/hb-witness_*.deb /drill/checkout/build
 	ln -s usr/sbin /drill/checkout/build/hbctl
 	trial "cd checkout; ip netns exec web-3 $(block README.md "make hbctl" | tail -n 1) &
@@ -192,7 +204,7 @@ virtual_ip()
 	printf 'neigh replace 10.0.0.%d lladdr 02:00:00:00:00:ff dev br0\n' 2 3 | ip -batch -
 	ok "web-2 has the address" \
 		timeout 60 sh -c "until ip -n web-2 address | grep 10.0.0.100; do sleep 0.1; done"
-	ok "README.md: hbctl ok-to-stop" shows "$ hbctl ok-to-stop" "hbctl -n web-2 ok-to-stop"
+	ok "web-2 may not stop now" trial 'hbctl -n web-2 ok-to-stop 2>&1 | grep "^not ok to stop"'
 	ip neigh flush dev br0 nud permanent
 	ok "the witness has run until now" sh -c "cat /drill/witness.log
 		kill -KILL $(< /drill/checkout/witness.pid)"
@@ -210,6 +222,7 @@ readme()
 	# DKMS has built the module.
 	ok "README.md: insmod" trial "$(block README.md "apt update" | sed '/^apt/d; s/^make .*&& //')"
 	two_nodes
+	worker
 	virtual_ip
 	ok "every block of the README was used" all_used README.md
 	ok "rmmod" rmmod hb
