@@ -37,7 +37,7 @@ def add_entrance(app: Sphinx, error: Exception | None) -> None:
         page = app.builder.get_target_uri(app.config.root_doc)
         Path(app.outdir, "index.html").write_text(
             f'<!DOCTYPE html>\n<meta http-equiv="refresh" content="0; url={page}">\n'
-            f'<title>hb</title>\n<a href="{page}">The manual of hb</a>\n')
+            f'<title>hb</title>\n<a href="{page}">The hb manual</a>\n')
 
 
 def setup(app: Sphinx) -> None:
