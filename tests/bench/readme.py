@@ -59,8 +59,8 @@ def address(figures: Figures) -> Iterator[str]:
         ("Of the same faults: nobody answered for over a second",
          incidents(own["nobody_ms"], 1000), incidents(other["nobody_ms"], 1000)))
     yield "\n".join(f"| {words} | {with_hb} | {without} |" for words, with_hb, without in rows)
-    yield paragraph("hb prefers no holder to two. The faults include neither a "
-                    "[paused holder](#limits) nor a stopped keepalived.")
+    yield paragraph("hb would rather have no node answer than two. The faults include neither "
+                    "[one paused VM](#limits) nor a stopped keepalived.")
 
 
 def verdict(figures: Figures, detector: str) -> str:
