@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0
 #
-# A floating address with hb and with Debian's keepalived, in virtual time. Both get the same faults
+# A virtual IP with hb and with Debian's keepalived, in virtual time. Both get the same faults
 # on the same kind of subnet. Prints a JSON object for each figure. FAULTS is the number of random
 # faults, and REPEATS that of each other event. A loss of power with a short lease, and keepalived's
 # next to it, has ten times as many.

@@ -1,12 +1,11 @@
 # SPDX-License-Identifier: GPL-2.0
 #
-# The tables about a floating address. address.py, reboot.py and tests/simulation/control measure.
+# The tables about a virtual IP. address.py and tests/simulation/control measure.
 
 import collections
 import statistics
 
 from layout import in_page, ms, paragraph, table
-from route_tables import records
 
 EVENTS = {"power": "loss of power", "crash": "crash of the server", "move": "planned move"}
 
@@ -25,7 +24,7 @@ def address_faults(figures):
             lists = [times(record, key, kind) for record in tools]
             yield kind.replace("_", " "), count, *(
                 cell for each in lists for cell in (sum(map(counts, each)), max(each, default=0)))
-    tools = records(figures, "address-faults", "faults")
+    tools = figures.comments("address-faults", "faults")
     played = {kind: count for kind, (count, _) in sorted(tools[0]["kinds"].items())}
     for words, key, counted, counts in (
             ("two nodes answered", "two_ms", "faults", bool),
@@ -39,7 +38,7 @@ def address_witnesses(figures):
     yield table(("the witness is", "interval", "times", "mean, ms", "longest, ms"),
                 [("hb-witness" if each["daemon"] else "the module", interval(each), len(each["ms"]),
                   ms(statistics.mean(each["ms"])), ms(max(each["ms"])))
-                 for each in records(figures, "address-faults", "witnesses")])
+                 for each in figures.comments("address-faults", "witnesses")])
 
 
 def control_tables(histories, *totals):
@@ -62,12 +61,12 @@ def control_tables(histories, *totals):
 
 @in_page
 def address_control(figures):
-    yield from control_tables(records(figures, "address-control", "history"))
+    yield from control_tables(figures.comments("address-control", "history"))
 
 
 @in_page
 def address_pairs(figures):
-    yield from control_tables(records(figures, "address-pairs", "history"),
+    yield from control_tables(figures.comments("address-pairs", "history"),
                               ("split_s", "seconds with two holders"))
 
 
@@ -77,7 +76,7 @@ def address_outages(figures):
                 [(words, each["tool"] + ", short lease" * each.get("short", False), interval(each),
                   len(each["ms"]), ms(statistics.mean(each["ms"])), ms(max(each["ms"])))
                  for what, words in EVENTS.items()
-                 for each in records(figures, "address-times", what)])
+                 for each in figures.comments("address-times", what)])
 
 
 @in_page
@@ -85,21 +84,14 @@ def address_families(figures):
     yield table(("address", "the CPU has", "times", "mean, ms", "longest, ms"),
                 [(f"IPv{each['family']}", "a real-time loop" if each["loop"] else "no load",
                   len(each["ms"]), ms(statistics.mean(each["ms"])), ms(max(each["ms"])))
-                 for each in records(figures, "address-times", "families")])
-
-
-@in_page
-def address_reboot(figures):
-    yield table(("a reboot with", "times", "mean, ms", "longest, ms"),
-                [(each["tool"], len(each["ms"]), ms(statistics.mean(each["ms"])),
-                  ms(max(each["ms"]))) for each in records(figures, "address-reboot", "reboot")])
+                 for each in figures.comments("address-times", "families")])
 
 
 @in_page
 def address_cuts(figures):
     yield table(("cuts of 17 ms", "leases lost"),
                 [(each["cuts"], each["lost"])
-                 for each in records(figures, "address-times", "cuts")])
+                 for each in figures.comments("address-times", "cuts")])
 
 
 @in_page
@@ -107,11 +99,11 @@ def address_hogs(figures):
     yield table(("with", "interval", "seconds", "false moves", "longest outage, ms"),
                 [(each["tool"] + ", real-time" * each["realtime"], interval(each), each["seconds"],
                   each["moves"], ms(each["outage_ms"]))
-                 for each in records(figures, "address-times", "hogs")])
+                 for each in figures.comments("address-times", "hogs")])
 
 
 @in_page
 def address_gate(figures):
     yield table(("the group has", "IPv4 packet", "IPv6 packet"),
                 [(each["address"], *each["instructions"])
-                 for each in records(figures, "address-times", "gate")])
+                 for each in figures.comments("address-times", "gate")])

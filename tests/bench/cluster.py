@@ -28,7 +28,6 @@ class Report(typing.NamedTuple):
     name: str           # of the detector
     node: nodes.Node    # that reports
     verdict_ns: int     # when the detector decided, if it says so
-    reason: str
 
 
 class Cluster:
@@ -42,8 +41,7 @@ class Cluster:
         self.selector = selectors.DefaultSelector()
         try:
             for number, name in enumerate(names, 40):
-                kind = (detectors.ALL | detectors.SERVICES)[name]
-                self.add(kind(number, interval_ms, realtime))
+                self.add(detectors.ALL[name](number, interval_ms, realtime))
             self.settle()
         except BaseException:
             self.close()
@@ -81,8 +79,7 @@ class Cluster:
         elif said == "down" and node.name in self.up:
             self.up.remove(node.name)
             if node in detector.watchers():
-                yield Report(now, detector.name, node, detector.stamp(line),
-                             detector.reason(line))
+                yield Report(now, detector.name, node, detector.stamp(line))
 
     def is_up(self, name):
         return all(node.name in self.up for node in self.detectors[name].watchers())

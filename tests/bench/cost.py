@@ -3,7 +3,7 @@
 #
 # cost.py [NAME or NAME=PEERS...]: the CPU time of a beat, in instructions. NAME is a
 # detector with one pair of nodes. NAME=PEERS is a node with many peers, of a kind in
-# many.py or sessions.py. With hb-paths=PEERS, each peer has two paths.
+# many.py. With hb-paths=PEERS, each peer has two paths.
 #
 # Runs in a virtual machine with virtual time (--icount): an instruction takes 2 ns, and an
 # idle CPU takes nothing. Both nodes are in this machine, so a beat is paid for by its sender
@@ -19,13 +19,12 @@ import time
 import cluster
 import detectors
 import many
-import sessions
 import tap
 
 NS_PER_INSTRUCTION = 2      # see tests/guest/qemu/boot.sh
 SETTLE_S = 60               # after its boot the kernel is busier than later
 MANY_S = 10                 # many peers send enough beats in this time
-PEERS = ("hb=100", "hb=1000", "bird=100")
+PEERS = ("hb=100", "hb=1000")
 
 
 def clocks():
@@ -70,7 +69,7 @@ class Cost:
             pairs.close()
 
     def of_many(self, name, peers):
-        node = (many.KINDS | sessions.KINDS)[name](peers)
+        node = many.KINDS[name](peers)
         try:
             memory = node.add_peers()
             return {"detector": name, "peers": peers, "bytes_per_peer": memory,

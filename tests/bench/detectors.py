@@ -59,7 +59,7 @@ def start_bird(node, interval_ms, multiplier, neighbours, priority=0):
                            "-s", "/run/bird.ctl"), priority=priority)
 
 
-def start_frr(node, interval_ms, multiplier, neighbours, priority=0, launcher=()):
+def start_frr(node, interval_ms, multiplier, neighbours, priority=0):
     """As start_bird(). bfdd learns the interfaces from zebra."""
     peers = "".join(f"""
  peer {other} {f"local-address {own} " if own != node.addr else ""}interface eth0
@@ -74,7 +74,7 @@ def start_frr(node, interval_ms, multiplier, neighbours, priority=0, launcher=()
     node.write("/etc/frr/bfdd.conf", f"debug bfd peer\nlog stdout debugging\nbfd{peers}\nexit\n")
     node.spawn(node.chroot("/usr/lib/frr/zebra"), log=False, priority=priority)
     nodes.until("zebra's socket", 60, os.path.exists, node.root + "/run/frr/zserv.api")
-    node.spawn(launcher + node.chroot("/usr/lib/frr/bfdd"), priority=priority)
+    node.spawn(node.chroot("/usr/lib/frr/bfdd"), priority=priority)
 
 
 def start_keepalived(node, conf):
@@ -148,10 +148,6 @@ class Detector:
     def stamp(self, line):
         """The time of the verdict (CLOCK_REALTIME, ns), if the line contains it."""
 
-    def reason(self, line):
-        """The reason of the verdict."""
-        return "down"
-
     def close(self):
         for node in self.pair:
             node.close()
@@ -196,41 +192,6 @@ class HbOpen(Hb):
     kind = ("auth", "none")
 
 
-class HbBfd(Hb):
-    """Speaks BFD, without authentication."""
-
-    name = "hb-bfd"
-    is_beat = staticmethod(udp_port(3784))
-    kind = ("protocol", "bfd")
-
-
-class Service(Hb):
-    """An ordinary process on node b reports every 10 ms. Node a tells when it is frozen."""
-
-    name = "service"
-    up, down = r'"service_to":"up"', r'"service_to":"frozen"'
-    worker_priority = 0
-
-    def __init__(self, number, interval_ms, _realtime):
-        super().__init__(number, interval_ms, True)
-        node = self.pair[1]
-        nodes.run("hbctl", "-n", node.name, "service", "add", "pg", "detect", "30ms")
-        node.spawn(node.inside("tests/bench/worker.py", "hb"), priority=self.worker_priority)
-
-    def watchers(self):
-        return self.pair[:1]
-
-    def reason(self, line):
-        return json.loads(line)["service_reason"]
-
-
-class ServiceRealtime(Service):
-    """With the priority that services.rst advises."""
-
-    name = "service-rt"
-    worker_priority = REALTIME
-
-
 class Bird(Detector):
     name = "bird"
     up = r"Session to .* changed state from .* to Up"
@@ -247,19 +208,11 @@ class Frr(Detector):
     name = "frr"
     up = r"state-change: .*-> up"
     down = r"state-change: .*up -> down"
-    launcher = ()
     is_beat = staticmethod(udp_port(3784))
 
     def start(self, node, other):
         start_frr(node, self.interval_ms, self.multiplier, [(node.addr, other.addr)],
-                  self.priority, self.launcher)
-
-
-class FrrNice(Frr):
-    """With the priority that Debian's frr.service sets."""
-
-    name = "frr-nice"
-    launcher = ("nice", "-n", "-5")
+                  self.priority)
 
 
 class KeepalivedBfd(Detector):
@@ -458,6 +411,4 @@ class TipcUdp(Tipc):
 
 
 ALL = {kind.name: kind for kind in
-       (Hb, HbFast, HbOpen, HbBfd, Bird, Frr, FrrNice, KeepalivedBfd, Vrrp, Tipc, TipcUdp,
-        Corosync, Serf)}
-SERVICES = {kind.name: kind for kind in (Service, ServiceRealtime)}
+       (Hb, HbFast, HbOpen, Bird, Frr, KeepalivedBfd, Vrrp, Tipc, TipcUdp, Corosync, Serf)}

@@ -5,13 +5,11 @@
 
 import json
 import re
-import statistics
 
 NAMES = {"hb": "hb", "hb1": "hb at 1 ms", "hb-open": "hb, ``auth none``", "bird": "BIRD",
-         "frr": "FRR", "frr-nice": "FRR, nice -5", "kalived": "keepalived BFD",
-         "vrrp": "keepalived VRRP", "tipc": "TIPC", "corosync": "corosync", "serf": "serf",
-         "tipc-udp": "TIPC over UDP", "hb-alone": "hb, ``standby=0``", "hb=20": "hb with 20 peers",
-         "service": "ordinary process", "service-rt": "FIFO 60"}
+         "frr": "FRR", "kalived": "keepalived BFD", "vrrp": "keepalived VRRP", "tipc": "TIPC",
+         "corosync": "corosync", "serf": "serf", "tipc-udp": "TIPC over UDP",
+         "hb-alone": "hb, ``standby=0``", "hb=20": "hb with 20 peers"}
 LOADS = {"cfs": "busy", "fifo-one": "real-time, one", "fifo-all": "real-time, all",
          "loss-1": "loss", "stall-100": "stall 100 ms", "stall-1000": "stall 1 s"}
 
@@ -43,15 +41,16 @@ class Figures:
             self.text(path.stem)
         return self.used
 
-    def present(self, *parts):
-        """Those of the parts that were measured"""
-        return [part for part in parts if (self.folder / f"{part}.txt").exists()]
-
     def records(self, *parts, **wanted):
         """The JSON objects of these parts that have these values."""
         every = (json.loads(line) for part in parts for line in self.text(part).splitlines()
                  if line.startswith("{"))
         return [each for each in every if wanted.items() <= each.items()]
+
+    def comments(self, part, what):
+        """The JSON objects of this kind that a stage has printed as comments"""
+        every = map(json.loads, self.matches(part, r"^# (\{.*)"))
+        return [each for each in every if each["what"] == what]
 
     def one(self, *parts, **wanted):
         found = self.records(*parts, **wanted)
@@ -65,15 +64,6 @@ class Figures:
         if not found:
             raise Missing(f"{part}: nothing matches {pattern}")
         return found
-
-    def median_ms(self, detector):
-        """The detection time without load."""
-        return statistics.median(
-            detection_ms(self.one("idle", "slow-idle", detector=detector, load="idle")))
-
-
-def per_minute(record):
-    return round(record["false"] * 60 / record["seconds"])
 
 
 def detection_ms(*records):

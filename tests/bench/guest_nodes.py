@@ -1,19 +1,16 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0
 #
-# guest_nodes.py a|b: the part of guests.py that runs in a guest. It has one node of each detector,
+# guest_nodes.py a|b: the part of guests.py that runs in a guest. It has one node of hb,
 # in a namespace with a macvlan on the guest's network card. Each line on the terminal calls a
 # method of Nodes. The answer is JSON, and then the line that machines.Guest waits for.
 
 import base64
-import collections
 import itertools
 import json
 import os
-import random
 import select
 import shutil
-import subprocess
 import sys
 import time
 import traceback
@@ -22,26 +19,9 @@ import zlib
 import cluster
 import detectors
 import nodes
-import tap
 
 END = sys.argv[1]
-INTERVAL_MS = 10
 PATIENCE_S = 10
-
-
-class Vrrp(detectors.Vrrp):
-    """With this priority, the standby waits hardly longer than three intervals."""
-
-    priority_of = {"a": 253, "b": 254}
-
-
-def timing(name, timeout_ms):
-    """The interval and the multiplier. A short interval survives the longest pause for a given
-    timeout, and keeps the load of the guest constant. VRRP always waits for three intervals."""
-    if name == "vrrp" or timeout_ms < 3 * INTERVAL_MS:
-        return timeout_ms / 3, 3
-    interval_ms = INTERVAL_MS * (1 + timeout_ms // 2560)    # a multiplier has eight bits
-    return interval_ms, timeout_ms // interval_ms
 
 
 def place(name, number):
@@ -63,37 +43,19 @@ def place(name, number):
     return pair
 
 
-def set_priority(priority):
-    os.sched_setscheduler(0, os.SCHED_FIFO if priority else os.SCHED_OTHER,
-                          os.sched_param(priority))
-
-
 class Nodes(cluster.Cluster):
-    """This process comes before the detectors only while it times their reports."""
-
     def __init__(self):
         super().__init__([])
-        set_priority(0)
-        self.numbers, self.captures = itertools.count(1), {}
+        os.sched_setscheduler(0, os.SCHED_OTHER, os.sched_param(0))
+        self.numbers = itertools.count(1)
         nodes.no_ipv6()
         os.makedirs(nodes.PLACE)
         shutil.copy("/run/key", detectors.KEY)      # Both guests have this one.
         nodes.run("modprobe", "macvlan")
         nodes.run("ip", "link", "set", "eth0", "name", "card", "up")
-        nodes.run("tc", "qdisc", "add", "dev", "card", "clsact")
-        nodes.run("tc", *"filter add dev card egress matchall action pass index 1".split())
-        self.tc = subprocess.Popen(("tc", "-batch", "-"), stdin=subprocess.PIPE, bufsize=0)
 
     def is_up(self, name):
         return all(node.name in self.up for node in self.detectors[name].watchers() if node.here)
-
-    def start(self, timeouts):
-        for name in timeouts.keys() & self.detectors.keys():
-            self.remove(self.detectors.pop(name))
-        for name, timeout_ms in sorted(timeouts.items()):
-            interval_ms, multiplier = timing(name, timeout_ms)
-            kind = Vrrp if name == "vrrp" else detectors.ALL[name]
-            self.add(kind(next(self.numbers), interval_ms, True, multiplier, place))
 
     def remove(self, detector):
         for key in list(self.selector.get_map().values()):
@@ -116,64 +78,9 @@ class Nodes(cluster.Cluster):
         return base64.b64encode(zlib.compress(notes)).decode()
 
     def await_up(self):
-        """With too short a timeout, a detector may never stay up."""
         end = time.monotonic() + PATIENCE_S
-        self.read(0.05)
-        while not all(map(self.is_up, self.detectors)) and time.monotonic() < end:
+        while not self.is_up("hb") and time.monotonic() < end:
             self.read(0.1)
-        # A BFD session comes up with an interval of a second, and then agrees on the short one.
-        self.count(random.uniform(1.3, 1.5))
-
-    def settle(self):
-        """Returns the detectors that are not up even now."""
-        self.await_up()
-        self.count(cluster.CALM_S)
-        return [name for name in self.detectors if not self.is_up(name)]
-
-    def count(self, seconds):
-        reports = collections.Counter(dict.fromkeys(self.detectors, 0))
-        end = time.monotonic() + seconds
-        while (left := end - time.monotonic()) > 0:
-            reports.update(report.name for report in self.read(left))
-        return reports
-
-    def live(self, seconds):
-        """The false alarms. A session that is down from the start counts as one."""
-        self.count(0.1)
-        down = [name for name in self.detectors if not self.is_up(name)]
-        reports = self.count(seconds)
-        reports.update(down)
-        return reports
-
-    def silence(self, on):
-        """The start of a program would stall the guest, which no real failure announces."""
-        self.tc.stdin.write(f"actions replace action {'drop' if on else 'pass'} index 1\n".encode())
-
-    def capture(self, on):
-        for capture in self.captures.values():
-            capture.close()
-        self.captures = {name: tap.Tap(detector.pair[0].name)
-                         for name, detector in self.detectors.items() if on}
-
-    def watch(self):
-        """Answers twice: when it is ready, and with the ms from each detector's last heartbeat to
-        its report. It leaves out a detector that was down already, or heard more afterwards."""
-        names, last_report = set(filter(self.is_up, self.detectors)), {}
-        answer(None)
-        set_priority(cluster.PRIORITY)
-        end = time.monotonic() + PATIENCE_S
-        while any(map(self.is_up, self.detectors)) and time.monotonic() < end:
-            last_report |= {report.name: report.ns for report in self.read(0.1)}
-        set_priority(0)
-        times = {}
-        for name, capture in self.captures.items():
-            last = max((ns for ns, packet in capture.packets()
-                        if self.detectors[name].is_beat(packet)), default=0)
-            if name in names and self.is_up(name):
-                times[name] = None
-            elif name in names and 0 < last < last_report[name]:
-                times[name] = round((last_report[name] - last) / 1e6, 1)
-        return times
 
 
 def answer(value):

@@ -13,11 +13,8 @@
 # A module that is already loaded stays. So this shows what hb does without its standby:
 #
 #   tests/guest/run qemu-6.12 -- bash -c 'insmod $HB_KO standby=0; tests/bench/ladder.py'
-#
-# How often is a working process `frozen`? Use --detectors service,service-rt.
 
 import argparse
-import collections
 import json
 import os
 import random
@@ -36,12 +33,12 @@ RCU_PATIENCE = "/sys/module/rcupdate/parameters/rcu_cpu_stall_timeout"
 
 
 def live(pairs, seconds):
-    """The number of false reports for each detector and reason. All nodes are alive."""
-    false = {name: collections.Counter() for name in pairs.detectors}
+    """The number of false reports for each detector. All nodes are alive."""
+    false = dict.fromkeys(pairs.detectors, 0)
     end = time.monotonic() + seconds
     while (left := end - time.monotonic()) > 0:
         for report in pairs.read(left):
-            false[report.name][report.reason] += 1
+            false[report.name] += 1
     return false
 
 
@@ -68,13 +65,11 @@ def die(pairs, name, capture):
 def die_all(pairs, load):
     """One node after another. A capture ends after the load, because its end waits for RCU,
     and RCU may wait for real-time hogs."""
-    mortal = {name: detector for name, detector in pairs.detectors.items()
-              if name not in detectors.SERVICES}
     captures = {name: tap.Tap(detector.pair[0].name, detector.ethertype)
-                for name, detector in mortal.items()}
+                for name, detector in pairs.detectors.items()}
     deaths = {name: die(pairs, name, capture) for name, capture in captures.items()}
     load.end()
-    for name, detector in mortal.items():
+    for name, detector in pairs.detectors.items():
         captures[name].close()
         detector.pair[1].silence(False).wait()
         detector.revive()
@@ -107,8 +102,8 @@ def measure(pairs, load_name, args):
     for name, detector in pairs.detectors.items():
         yield {"figure": "ladder", "load": load_name, "detector": name,
                "interval_ms": detector.interval_ms, "period_ms": detector.period_ms,
-               "realtime": args.realtime, "seconds": args.seconds, "false": false[name].total(),
-               "reasons": false[name], "deaths": deaths[name]}
+               "realtime": args.realtime, "seconds": args.seconds, "false": false[name],
+               "deaths": deaths[name]}
 
 
 def is_right(figure, deaths):

@@ -3,7 +3,6 @@
 # One node of hb with many peers.
 #
 # Two nodes of hb have at most one session, so each peer needs its own namespace and cable.
-# sessions.py has the same for BFD.
 
 import json
 import pathlib

@@ -8,7 +8,6 @@
 import statistics
 from collections.abc import Iterator
 
-import route_tables
 import tables
 from figures import Figures
 from layout import paragraph
@@ -34,7 +33,7 @@ def scale(figures: Figures) -> Iterator[str]:
 
 
 def outage(figures: Figures, tool: str, interval_ms: int | None = None, short: bool = False) -> str:
-    record, = (each for each in route_tables.records(figures, "address-times", "power")
+    record, = (each for each in figures.comments("address-times", "power")
                if (each["tool"], each["interval_ms"], each["short"]) == (tool, interval_ms, short))
     return duration(statistics.mean(record["ms"]))
 
@@ -44,7 +43,7 @@ def incidents(times: dict[str, list[float]], above_ms: int = 0) -> int:
 
 
 def address(figures: Figures) -> Iterator[str]:
-    own, other = (next(each for each in route_tables.records(figures, "address-faults", "faults")
+    own, other = (next(each for each in figures.comments("address-faults", "faults")
                        if each["tool"] == tool) for tool in ("hb", "keepalived"))
     total = sum(count for count, _ in own["kinds"].values())
     rows = (

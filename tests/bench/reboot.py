@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0
 #
-# How long does a client wait when the holder of a floating address reboots under systemd? n1 is
+# How long does a client wait when the holder of a virtual IP reboots under systemd? n1 is
 # this guest, where reboot.target only stops the units. Prints a JSON object for hb, and one for
 # keepalived. Both have their default timing.
 

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0
 #
-# report.py: write the figures of tests/bench/figures into the pages, and draw the chart. In a
+# report.py: write the figures of tests/bench/figures into the pages. In a
 # page, the function NAME of one of the files *tables.py writes what stands between these lines:
 #
 #   .. figures NAME: make bench writes this part
@@ -20,23 +20,17 @@ import re
 import sys
 
 import address_tables
-import bfd_tables
-import chart
 import cluster_tables
-import fence_tables
-import guest_tables
-import kube_tables
 import layout
 import readme
-import route_tables
+import replay_tables
 import tables
 from figures import Figures, Missing
 
 TOP = pathlib.Path(__file__).resolve().parents[2]
 FIGURES = TOP / "tests/bench/figures"
 ALL = {name: function
-       for module in (tables, cluster_tables, fence_tables, bfd_tables,
-                      route_tables, kube_tables, address_tables, guest_tables)
+       for module in (tables, cluster_tables, address_tables, replay_tables)
        for name, function in vars(module).items() if hasattr(function, "in_page")}
 IN_PAGE = re.compile(r"^(\.\. figures (\w+): make bench writes this part\n).*?"
                      r"^(\.\. end of figures)$", re.M | re.S)
@@ -97,7 +91,6 @@ def wanted_files():
         yield page, IN_PAGE.sub(fill, page.read_text(encoding="utf-8"))
     if unused:
         raise Missing(f"no page has a place for: {' '.join(sorted(unused))}")
-    yield folder / "false-alarms.svg", chart.draw(Figures(FIGURES))
     text, count = IN_README.subn(fill_readme, (TOP / "README.md").read_text(encoding="utf-8"))
     if count != len(readme.PARTS):
         raise Missing("README.md lacks a place for figures")
@@ -120,7 +113,7 @@ def check_versions() -> None:
 
 
 def check_verdicts() -> None:
-    """The README and the chart have no place to say that a test failed."""
+    """The README has no place to say that a test failed."""
     figures = Figures(FIGURES)
     if failed := [part for part in figures.headers() if figures.failed(part)]:
         sys.exit(f"A test failed in: {' '.join(failed)}")

@@ -1,25 +1,24 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # The tables of Documentation/benchmarks about one node and its peers.
-# cluster_tables.py has those about groups and rings.
+# cluster_tables.py has those about groups and their applications.
 
 import statistics
 
-from figures import LOADS, NAMES, detection_ms, per_minute
-from layout import in_page, ms, paragraph, table, values
+from figures import LOADS, NAMES, detection_ms
+from layout import in_page, ms, paragraph, span, table, values
 
 INSTRUCTIONS_PER_S = 500e6      # in virtual time
-KERNELS = {"6.1": "kernel-6.1", "6.12": "services-loads", "6.12-rt": "kernel-6.12-rt",
-           "7.3": "kernel-7.3"}
 
 
-def by_load(records, cell):
+def false_alarms(records):
     """A row for each load, and a column for each detector."""
     names = values(records, "detector")
-    cells = {(record["load"], record["detector"]): cell(record) for record in records}
-    return table(["load", *(NAMES[name].replace("keepalived ", "keepalived\n") for name in names)],
-                 [[LOADS.get(load, load), *(cells.get((load, name), "") for name in names)]
-                  for load in values(records, "load")])
+    cells = {(record["load"], record["detector"]): record["false"] for record in records}
+    yield table(["load", *(NAMES[name].replace("keepalived ", "keepalived\n") for name in names)],
+                [[LOADS.get(load, load), *(cells.get((load, name), "") for name in names)]
+                 for load in values(records, "load")])
+    yield paragraph(f"Each row lasted {span(values(records, 'seconds'))} seconds.")
 
 
 def lateness(figures):
@@ -27,22 +26,6 @@ def lateness(figures):
     (deaths, median), = figures.matches(
         "latency", r"(\d+) deaths, ns: least \d+, median (\d+),.*\n.*ok \d+ at_10ms")
     return int(deaths), int(median) / 1000
-
-
-@in_page
-def summary(figures):
-    rows = []
-    for name in "hb", "bird", "frr", "kalived", "vrrp", "tipc", "corosync", "serf":
-        idle = figures.one("idle", "slow-idle", detector=name, load="idle")
-        rows.append((NAMES[name], f"{idle['period_ms']:,.0f}", ms(figures.median_ms(name)),
-                     len(true_deaths(idle)),
-                     figures.one("cost", "cost-rivals", detector=name)["per_beat"]))
-    yield table(("detector", "configured\ntimeout, ms", "detection time\nwithout load, ms",
-                 "median of so\nmany failures", "instructions\nper heartbeat"), rows)
-    deaths, late_us = lateness(figures)
-    yield paragraph("These detection times are in real time on emulated CPUs, and end in user "
-                    "space. In virtual time, hb's kernel sent its report a median of "
-                    f"{late_us:.1f} µs after the deadline, over {deaths:,} deaths.")
 
 
 def true_deaths(record):
@@ -53,10 +36,7 @@ def true_deaths(record):
 @in_page
 def detection(figures):
     rows = []
-    for record in figures.records("idle", "slow-idle", load="idle"):
-        # detection_under_load has more deaths of this one.
-        if record["detector"] == "hb1":
-            continue
+    for record in figures.records("idle"):
         record["deaths"] = true_deaths(record)
         times = detection_ms(record)
         rows.append((NAMES[record["detector"]], f"{record['period_ms']:,.0f}",
@@ -65,7 +45,8 @@ def detection(figures):
     yield table(("detector", "configured", "least", "median", "maximum", "failures", "missed"),
                 rows)
     yield paragraph("The rivals are these packages: " + ", ".join(
-        word.replace("=", " ") for word in figures.used["idle"]["rivals"].split()) + ".")
+        word.replace("=", " ") for word in figures.used["idle"]["rivals"].split()
+        if word.startswith(("bird", "frr", "keepalived"))) + ".")
 
 
 @in_page
@@ -87,92 +68,12 @@ def detection_under_load(figures):
 
 @in_page
 def false_ordinary(figures):
-    yield by_load(figures.records("idle", "loads"), per_minute)
-
-
-@in_page
-def false_nice(figures):
-    yield by_load(figures.records("nice"), per_minute)
+    yield from false_alarms(figures.records("idle", "loads"))
 
 
 @in_page
 def false_realtime(figures):
-    yield by_load(figures.records("realtime"), per_minute)
-
-
-@in_page
-def false_slow(figures):
-    yield by_load(figures.records("slow-idle", "slow-loads"), per_minute)
-
-
-@in_page
-def kernels(figures):
-    loads = values(figures.records("kernel-7.3"), "load")
-    rows = []
-    for kernel, part in KERNELS.items():
-        records = [figures.one(part, detector="hb", load=load) for load in loads]
-        deaths = sum(len(record["deaths"]) for record in records)
-        times = detection_ms(*records)
-        rows.append((kernel, *map(per_minute, records), f"{deaths - len(times)} of {deaths}",
-                     ms(max(times)) if times else ""))
-    yield table(("kernel", *(LOADS.get(load, load) for load in loads), "missed\nfailures",
-                 "slowest\nreport, ms"), rows)
-
-
-def frozen(record):
-    return ", ".join(f"{count} ``{reason}``" for reason, count in record["reasons"].items()) or "0"
-
-
-@in_page
-def false_services(figures):
-    yield by_load([record for record in figures.records("services-loads")
-                   if record["detector"] != "hb"], frozen)
-
-
-@in_page
-def false_services_kernels(figures):
-    loads = values(figures.records("kernel-7.3"), "load")
-    yield table(("kernel", *(LOADS.get(load, load) for load in loads)),
-                [(kernel, *(frozen(figures.one(part, detector="service-rt", load=load))
-                            for load in loads))
-                 for kernel, part in KERNELS.items() if kernel != "6.12"])
-
-
-@in_page
-def services(figures):
-    names = {"hb": "hb", "haproxy": "HAProxy", "systemd": "systemd", "zookeeper": "ZooKeeper",
-             "keepalive": "TCP keepalive"}
-    cells, states = {}, {}
-    for name, fault, state, times, *both in figures.matches(
-            "services", r"^# (\w+), (.*): (?:nothing in|(\w+).*, (\d+) times, median (\S+) ms, "
-            r"maximum (\S+) ms)"):
-        cells[name, fault] = "; ".join(time if name == "hb" else ms(float(time))
-                                       for time in both[:int(times)]) if state else "none"
-        if name == "hb":
-            states[fault] = state
-    yield table(("fault", "peer sees", *names.values()),
-                [(fault, f"``{state}``", *(cells[name, fault] for name in names))
-                 for fault, state in states.items()])
-
-
-@in_page
-def profiles(figures):
-    false = {(profile, network): int(count) for profile, network, count in figures.matches(
-        "profiles", r"^(\S+)\.(\w+): (\d+) false alarms")}
-    networks = "local", "wide"
-    minutes = 60 * float(figures.used["profiles"]["command"].split()[-1])
-    yield table(("profile", "minutes", *networks),
-                [(f"``{profile}``", f"{minutes:g}",
-                  *(false.get((profile, network), "") for network in networks))
-                 for profile in dict.fromkeys(profile for profile, _ in false)])
-
-
-@in_page
-def ends(figures):
-    cases = figures.matches(
-        "ends", r"^# b reports (\w+), (\w+) after (\S+) s .*\n# c .* after (\S+) s .*\nok \d+ (.*)")
-    yield table(("what happens to the node", "report", "reason", "IPv4, s", "IPv6, s"),
-                [(name, *rest) for *rest, name in cases])
+    yield from false_alarms(figures.records("realtime"))
 
 
 @in_page
@@ -183,26 +84,6 @@ def latency(figures):
     yield table(("T, ms", "failures", "least", "median", "99 %", "99.9 %", "maximum"),
                 [(interval, int(deaths), *(f"{int(ns) / 1000:.1f}" for ns in times))
                  for deaths, *times, interval in rows])
-
-
-@in_page
-def jitter(figures):
-    def row(record):
-        loss = record["loss_percent"] / 100
-        return (f"{record['loss_percent']} %", f"{record['jitter_ms']:.1f} ms",
-                record["received"], record["false"],
-                *(round(record["received"] * loss ** lost) for lost in (3, 2)))
-    yield table(("loss", "jitter", "heartbeats\nreceived", "false\nalarms",
-                 "three lost in a\nrow, calculated", "two lost in a\nrow, calculated"),
-                map(row, figures.records("jitter")))
-
-
-@in_page
-def outages(figures):
-    record = figures.one("outages")
-    yield table(("profile", "detection time, s", "hours", "outages", "false alarms"),
-                [("``wan``", f"{record['detect_us'] / 1e6:g}", f"{record['seconds'] / 3600:g}",
-                  record["outages"], record["false"])])
 
 
 def setup(record):
@@ -217,8 +98,7 @@ def setup(record):
 def instructions(figures):
     rows = [(*setup(record), record["per_beat"], f"{record['beats_per_s']:,.0f}",
              f"{100 * record['per_beat'] * record['beats_per_s'] / INSTRUCTIONS_PER_S:.1f} %")
-            for record in figures.records("cost", "peers", *figures.present("storm"),
-                                          "cost-rivals")]
+            for record in figures.records("cost", "peers", "storm", "cost-rivals")]
     yield table(("detector", "set-up", "instructions\nper heartbeat", "heartbeats\nper second",
                  "load of\nthe CPU"), rows)
 
@@ -240,57 +120,3 @@ def monitor(figures):
                 [(run["peers"], f"{run['interval_ms']:,} ms x {run['multiplier']}",
                   run["bytes_per_peer"], f"{run['reported']:,} of {run['deaths']:,}", run["false"],
                   run["median_us"], run["latest_us"]) for run in figures.records("monitor")])
-
-
-@in_page
-def actions(figures):
-    times = {(how, name): f"{float(median):.1f}; {float(most):.1f}"
-             for how, name, median, most in figures.matches(
-                 "actions", r"^# (\S+), (.*): median (\S+) ms, maximum (\S+) ms")}
-    yield table(("action", "``hb-act``", "shell script", "systemd alone"),
-                [(name if " " in name else f"``{name}``",
-                  *(times.get((how, name), "")
-                    for how in ("hb-act", "script", "systemd")))
-                 for how, name in times if how == "hb-act"])
-
-
-@in_page
-def servers(figures):
-    yield table(("other servers", "median, ms", "maximum, ms"), figures.matches(
-        "actions", r"^# servers, (.*): median (\S+) ms, maximum (\S+) ms"))
-
-
-@in_page
-def requests(figures):
-    names = {"alone": "HAProxy alone", "hb-act": "with hb-act"}
-    rows = figures.matches(
-        "actions", r"^# requests, (\S+): (\d+) of \d+ fail, (\d+) are slow, .* takes (\S+) s")
-    yield table(("balancer", "requests that fail", "that take over 1.5 s", "slowest, s"),
-                [(names[how], *cells) for how, *cells in rows if how in names])
-
-
-def by_load_and_name(figures, part):
-    times = {(load, name): f"{float(median):.1f}; {float(most):.1f}"
-             for load, name, median, most in figures.matches(
-                 part, r"^# (\S+), (.*): median (\S+) ms, maximum (\S+) ms")}
-    loads, names = (list(dict.fromkeys(words)) for words in zip(*times))
-    return table(("load", *(f"``{name}``" for name in names)),
-                 [(f"``{load}``", *(times.get((load, name), "") for name in names))
-                  for load in loads])
-
-
-@in_page
-def burden(figures):
-    yield by_load_and_name(figures, "burden")
-
-
-@in_page
-def subscribers(figures):
-    yield by_load_and_name(figures, "subscribers")
-
-
-@in_page
-def database(figures):
-    rows = figures.matches("actions", r"^# psql notices (with\w*) (\S+): after (\S+) s")
-    yield table(("client", "notices after, s"),
-                [(f"``psql`` {how} ``{name}``", seconds) for how, name, seconds in rows])

@@ -46,8 +46,6 @@ declare -A groups=(
 	[kubernetes]="etcd-server openssl systemd dbus-daemon curl jq"
 	[units]="systemd dbus-daemon"
 	[actions]="systemd dbus-daemon haproxy socat postgresql"
-	[services]="systemd dbus-daemon haproxy default-jre-headless libzookeeper-java
-		libzookeeper-mt2"
 	[model]="spin gcc libc6-dev"
 	[packages]="debhelper dh-dkms dpkg-dev fakeroot lintian mmdebstrap uidmap e2fsprogs"
 	[arm64]="gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-system-arm"

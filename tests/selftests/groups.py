@@ -2,8 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # A group of five or six nodes in each shape of partition. Every node holds a lease before.
-# The test checks who is told what, and that no lease returns. tests/bench turns its comments
-# into the table of partitions.
+# The test checks who is told what, and that no lease returns.
 
 import os
 import subprocess

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0
 #
-# Figures for Documentation/benchmarks/kubernetes.rst that an emulated CPU would distort, so they
-# come from User-Mode Linux. The controller manager has the two flags of the guide.
+# The bytes of a status report, and the time for a full node. An emulated CPU would distort them, so
+# this runs in User-Mode Linux. The controller manager has the two flags of the guide.
 
 import json
 import os

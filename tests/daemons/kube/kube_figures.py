@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0
 #
-# The times in Documentation/benchmarks/kubernetes.rst, next to plain Kubernetes. They depend on
+# The times of hb-kube with the default rates, next to plain Kubernetes. They depend on
 # the machine, so this prints them and asserts none. All controllers run.
 
 import contextlib

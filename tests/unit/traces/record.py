@@ -23,7 +23,9 @@ from typing import NamedTuple
 
 TOP = Path(__file__).resolve().parents[3]
 sys.path.append(str(TOP / "tests/bench"))
-from guests import FIRST, Guest, Guests, prepare  # noqa: E402, see above
+sys.path.append(str(TOP / "tests/system/crashes"))
+from guests import FIRST, Guests  # noqa: E402, see above
+from machines import Guest, prepare  # noqa: E402
 
 MODULE = TOP / "build/record/hb_record.ko"
 UNIT_US = 100

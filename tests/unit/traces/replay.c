@@ -84,7 +84,7 @@ static u64 hindsight_ns(const struct kind *kind, enum rule rule)
 	return low * STEP_NS;
 }
 
-/* The default is the timing of tests/bench/guests.py. */
+/* The default is a short timeout, which the stalls often exceed. */
 static u64 detect_ns(const struct kind *kind, enum rule rule)
 {
 	u64 interval = kind->traces[0].interval_ns;

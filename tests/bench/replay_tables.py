@@ -1,0 +1,35 @@
+# SPDX-License-Identifier: GPL-2.0
+#
+# The tables of Documentation/benchmarks/guests.rst, from tests/unit/traces
+
+from layout import in_page, table
+
+
+@in_page
+def guests_replay(figures):
+    rules = "hb", "0.5.0", "plain", "drained"
+    rows = []
+    for run in figures.records("replay"):
+        lossy = figures.one("replay-lossy", kind=run["kind"])
+        adaptive = figures.one("replay-adaptive", kind=run["kind"])
+        cells = *(run[rule] for rule in rules), adaptive["hb"]
+        rows.append((run["kind"], run["seconds"],
+                     *("{} / {:.0f} / {:.0f}".format(*cell) for cell in cells),
+                     f"{lossy['hb'][0]}, {lossy['0.5.0'][0]}"))
+    heads = ("trouble", "s", "learning\nrule", "capped rule,\nas in 0.5.0", "best plain\ntimeout",
+             "the same with\na drain", "learning rule,\nadaptive", "false alarms\nwith losses")
+    yield table(heads, rows)
+
+
+@in_page
+def guests_replay_members(figures):
+    rows = []
+    for run in figures.records("replay-members"):
+        lossy = figures.one("replay-members-lossy", kind=run["kind"])
+        short = figures.one("replay", kind=run["kind"])
+        member, capped, fast = ("{} / {:.0f} / {:.0f}".format(*cell)
+                                for cell in (run["member"], run["0.5.0"], short["member"]))
+        rows.append((run["kind"], member, capped, f"{lossy['member'][0]}, {lossy['0.5.0'][0]}",
+                     fast))
+    yield table(("trouble", "member", "capped rule", "false alarms\nwith losses",
+                 "member, short\nmultiplier"), rows)
