@@ -16,7 +16,7 @@ GET_HEADERS = $(if $(wildcard /usr/bin/dnf),dnf install \"kernel-devel-uname-r =
 	$(wildcard /usr/bin/zypper),zypper install kernel-default-devel,apt install \
 	$(if $(filter %-pve,$(RUNNING)),proxmox,linux)-headers-$(RUNNING)))
 NO_HEADERS = $(if $(filter file,$(origin KDIR)),The headers of Linux $(RUNNING) are missing. \
-	Install them with '$(GET_HEADERS)',KDIR=$(KDIR) is no folder with the headers of a kernel).
+	Install them with '$(GET_HEADERS)',KDIR=$(KDIR) is not a folder with the headers of a kernel).
 # gcc does not know the options of a kernel that clang has built. The user's own choice wins.
 TOOLCHAIN = $(if $(LLVM)$(filter command,$(origin CC)),,$(if \
 	$(shell grep -s '^CONFIG_CC_IS_CLANG=y' $(KDIR)/.config),LLVM=1))
@@ -52,7 +52,7 @@ help:
 	@echo 'tests/README.md explains how to run, add and debug one test.'
 
 modules: headers
-	$(if $(word 2,$(CURDIR)),$(error make cannot build in '$(CURDIR)', because this path has a blank))
+	$(if $(word 2,$(CURDIR)),$(error make cannot build in '$(CURDIR)', because this path contains a space))
 	$(MAKE) -C $(KDIR) M=$(CURDIR) $(TOOLCHAIN) $@
 
 # Without this check, make would only say that a folder does not exist.

@@ -16,7 +16,7 @@ TMPFILESDIR ?= $(PREFIX)/lib/tmpfiles.d
 VERSION	:= $(file < ../VERSION)
 PKG_CONFIG ?= pkg-config
 
-$(if $(word 2,$(O)),$(error make cannot build in '$(O)', because this path has a blank))
+$(if $(word 2,$(O)),$(error make cannot build in '$(O)', because this path contains a space))
 
 # The folders that programs share, from the top down; see README.md
 SHARED	:= safety clients runtime health plan forecast advice cluster state print base libhb

@@ -58,7 +58,7 @@ static const struct hb_fixed_advice obstacles[] = {
 	},
 	[HB_OBSTACLE_GATE] = {
 		HB_CAUSE_GATE,
-		"source NAT gives the heartbeats a floating address that this node does not hold, so hb drops them",
+		"source NAT gives the heartbeats a virtual IP that this node does not hold, so hb drops them",
 		"exempt the heartbeats from that rule, see 'nft list ruleset'",
 	},
 };

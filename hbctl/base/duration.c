@@ -43,12 +43,12 @@ static const char *fraction_read(const char **s, __u64 *num, __u64 *den)
 	for (p++; isdigit((unsigned char)*p); p++) {
 		/* with more of them, the sum below could overflow */
 		if (*den == 1000000000)
-			return "has more than 9 digits behind the point";
+			return "has more than 9 digits after the point";
 		*num = *num * 10 + (*p - '0');
 		*den *= 10;
 	}
 	if (*den == 1)
-		return "has no digit behind the point";
+		return "has no digit after the point";
 	*s = p;
 	return NULL;
 }

@@ -67,9 +67,9 @@ static const char *prefix_check(const char *text, struct hb_addr *addr)
 	__u64 bit;
 
 	if (!strncmp(text, "255.", 4))
-		return "has a netmask behind the /; write a length, as in /24";
+		return "has a netmask after the /; write a length, as in /24";
 	if (hb_parse_uint(text, &bit) || bit > all)
-		return "has a wrong length behind the /; omit it";
+		return "has a wrong length after the /; omit it";
 	addr->prefix = bit;
 	if (bit >= all - 1)
 		return NULL;

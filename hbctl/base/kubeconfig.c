@@ -316,7 +316,7 @@ static bool user_take(struct reader *r, const yaml_node_t *user)
 				      others[i]);
 	if (*token && !kubeconfig_is_token(token))
 		return refuse(r,
-			      "the token has a blank or another wrong character");
+			      "the token contains a space or another invalid character");
 	config->token = *token ? keep(r, strdup(token)) : NULL;
 	config->token_file = path_of(r, text(r, user, "tokenFile"));
 	if (!pem_take(r, user, "client-certificate", &tls->cert,

@@ -211,13 +211,13 @@ const char *hb_parse_unit(const char *s, char full[HB_UNIT_MAX + 1])
 
 	for (size_t i = 0; i < ARRAY_SIZE(others); i++)
 		if (!strcasecmp(suffix, others[i]))
-			return "is no service or socket, such as nginx.service";
+			return "is not a service or socket, like nginx.service";
 	if (!strcasecmp(suffix, type))
 		len -= strlen(suffix);
 	if (len + strlen(type) > HB_UNIT_MAX)
 		return "has more than 255 bytes";
 	if (!len)
-		return "is no full name, such as nginx.service";
+		return "is not a full name, such as nginx.service";
 	if (s[len - 1] == '@')
 		return "is a template; write its instance after the @";
 	sprintf(full, "%.*s%s", (int)len, s, type);

@@ -23,7 +23,7 @@
 #define ONLY_COMMENTS \
 	"has only lines that begin with #; such a secret must be alone in its file"
 #define BLANK \
-	"begins or ends with a blank; remove it, or write the key as in hex:6120"
+	"begins or ends with a space; remove it, or write the key as in hex:6120"
 
 static bool begins(const char *text, size_t len, const char *start)
 {

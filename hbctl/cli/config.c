@@ -490,9 +490,11 @@ int hb_config(struct hb *hb, int argc, char **argv)
 	(void)argv;
 	if (code)
 		return code;
-	if (!hb->node.v[0]->tb[HB_A_NODE_NAME])
-		return hb_fail(HB_EXIT_NOSUCH,
-			       "the node has no name yet; run 'hbctl node set name NAME'");
+	if (!hb->node.v[0]->tb[HB_A_NODE_NAME]) {
+		hb_fail(HB_EXIT_NOSUCH, "the node has no name yet");
+		hb_warn("name it with 'hbctl node set name NAME'");
+		return HB_EXIT_NOSUCH;
+	}
 	print_all(hb);
 	return 0;
 }

@@ -11,7 +11,7 @@
 
 #define CHECK_FILE	"'hbctl apply --check' checks the cluster file"
 #define START		"'hbctl apply' starts hb, and follows a changed cluster file"
-#define MOVE		"'hbctl move GROUP [NODE]' moves the floating addresses"
+#define MOVE		"'hbctl move GROUP [NODE]' moves the virtual IPs"
 #define MAINTAIN \
 	"begin a maintenance with 'hbctl node maintenance for 1h', and end it with 'hbctl node maintenance end'"
 

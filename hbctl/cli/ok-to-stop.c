@@ -24,7 +24,7 @@
 #define CLAIM_ENDS \
 	"A reboot or 'hbctl node maintenance end' ends it sooner."
 #define NO_TAKEOVER \
-	"During its ordinary maintenance, this node will not take over a floating address."
+	"During its ordinary maintenance, this node will not take over a virtual IP."
 #define MOVE_FIRST	"first move the application to another node"
 #define NOT_COVERED \
 	"This answer covers neither the replication of a database nor etcd's own quorum."

@@ -10,7 +10,7 @@
 static const char everyday[] =
 	"Look at the cluster:\n"
 	"  hbctl                   show this node and its peers\n"
-	"  hbctl group             show who holds each floating address or lease\n"
+	"  hbctl group             show who holds each virtual IP or lease\n"
 	"  hbctl top               watch the peers live\n"
 	"  hbctl check             say whether hb protects this node, for monitoring\n"
 	"  hbctl doctor            find the cause of a problem\n"
@@ -21,7 +21,7 @@ static const char everyday[] =
 	"\n"
 	"Do planned work:\n"
 	"  hbctl ok-to-stop        say whether the cluster survives without this node\n"
-	"  hbctl move GROUP        move a floating address to another node\n"
+	"  hbctl move GROUP        move a virtual IP to another node\n"
 	"  hbctl node maintenance  announce work on this node, so that it raises no alarm\n"
 	"\n"
 	"Follow failures:\n"

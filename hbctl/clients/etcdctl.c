@@ -85,7 +85,7 @@ static long timeout_of(const char *name)
 	__u64 ns = 0;
 
 	if (text && hb_parse_duration(text, &ns)) {
-		ignore(name, "is no duration such as 5s");
+		ignore(name, "is not a duration such as 5s");
 		return 0;
 	}
 	return (long)MIN(ns / NS_PER_MS, TIMEOUT_MAX_MS);

@@ -62,7 +62,7 @@ static struct kube_reply status_of(long code, const json_t *status)
 		return failure(KUBE_FAILED, message, NULL);
 	if (strcmp(KUBE_TEXT(status, "kind"), "Status") != 0 || code < 400)
 		return failure(KUBE_FAILED, text,
-			       "this is no answer of an API server");
+			       "this is not an answer from an API server");
 	if (code == 401)
 		return failure(KUBE_UNKNOWN_USER, message,
 			       "the token or the certificate of the kubeconfig is wrong or has expired");
@@ -133,7 +133,8 @@ struct kube_reply kube_line_of(const char *line, enum kube_change *change)
 	if (*type && strcmp(type, "ERROR") != 0 && json_is_object(object))
 		reply = (struct kube_reply){ KUBE_OK, json_incref(object) };
 	else if (code <= 0 || code > 999)
-		reply = failure(KUBE_FAILED, "a line of the watch is no event",
+		reply = failure(KUBE_FAILED,
+				"a line of the watch is not an event",
 				NULL);
 	else
 		reply = status_of((long)code, object);

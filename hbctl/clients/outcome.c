@@ -72,7 +72,7 @@ static const char *password_remedy(const struct etcdctl *settings)
 	if (!password)
 		return "ETCDCTL_USER has no password; set ETCDCTL_PASSWORD";
 	if (strstr(password, " #") || strstr(password, " ;"))
-		return "a comment behind the password counts as a part of it";
+		return "a comment after the password counts as a part of it";
 	return "check ETCDCTL_USER and ETCDCTL_PASSWORD";
 }
 

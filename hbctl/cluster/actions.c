@@ -50,7 +50,7 @@ static const char *family_doubt(const struct hb_action *action, char *buf,
 		if (!strcmp(action->arg[0], families[i]))
 			return NULL;
 	return hb_fmt_printf(buf, size,
-			     "%s is no nftables family; write FAMILY TABLE SET, with ip, ip6, inet, arp, bridge or netdev first",
+			     "%s is not an nftables family; write FAMILY TABLE SET, with ip, ip6, inet, arp, bridge or netdev first",
 			     HB_TEXT(action->arg[0]));
 }
 

@@ -53,7 +53,7 @@ static const char *address_refuse(const struct hb_addr *addr)
 	if (addr->port)
 		return "has a port, but the whole address moves";
 	if (hb_addr_is_link_local(addr))
-		return "is link-local, and such an address cannot float";
+		return "is link-local, so it cannot be a virtual IP";
 	if (hb_addr_is_loopback(addr))
 		return "is of the loopback, which no client can reach";
 	if (addr->len == 4 && addr->bytes[0] == 255)
@@ -75,7 +75,7 @@ static int address_check(const struct hb_cluster *cluster,
 		return refuse(&addr->at, "this address %s", why);
 	if (owner)
 		return refuse(&addr->at,
-			      "this address belongs to %s; a floating address must be one that no machine has",
+			      "this address belongs to %s; a virtual IP must be one that no machine has",
 			      owner);
 	for (other = cluster->groups; other <= group; other++)
 		if (hb_addr_among(addr, other->addresses.v,

@@ -75,7 +75,7 @@ static int open_fail(const struct hb_place *at, const char *path)
 	else if (strstr(path, "{{"))
 		hint = HB_INI_TEMPLATE;
 	else if (strpbrk(path, ";#"))
-		hint = "a comment needs a blank before its # or ;";
+		hint = "a comment needs a space before its # or ;";
 	else if (strpbrk(path, "~$%"))
 		hint = "nothing replaces ~, $ or % here";
 	else if (strstr(path, " /") || strchr(path, ','))

@@ -146,7 +146,7 @@ static int kind_find(const struct hb_place *at, const char *word, __u64 *kind)
 				  word);
 	if (strpbrk(word, ":.="))
 		return hb_fail_at(at, HB_EXIT_USAGE,
-				  "unknown section '%s'; a blank comes before the name, as in [Node web-1]",
+				  "unknown section '%s'; a space comes before the name, as in [Node web-1]",
 				  HB_TEXT(word));
 	return hb_enum_word_at(at, &hb_section_kinds, word, kind);
 }

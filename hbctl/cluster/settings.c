@@ -239,7 +239,7 @@ static const char *hint_for(const char *value)
 		quotes += *c == '"' || *c == '\'';
 		if ((*c == '#' || *c == ';') &&
 		    (c == value || (c[-1] != ' ' && c[-1] != '\t')))
-			return "; a comment needs a blank before its # or ;";
+			return "; a comment needs a space before its # or ;";
 	}
 	return quotes % 2 ? "; a quote lacks its partner" : "";
 }

@@ -88,7 +88,7 @@ static int parse_machine(const struct hb_line *line, void *field)
 	if (strspn(line->text, "0123456789abcdef") != HB_TOKEN_LEN ||
 	    line->text[HB_TOKEN_LEN])
 		return refuse(line, line->text,
-			      "is no token; run 'hbctl node machine' on that node");
+			      "is not a token; run 'hbctl node machine' on that node");
 	return parse_text(line, field);
 }
 
@@ -164,7 +164,7 @@ static int parse_labels(const struct hb_line *line, void *field)
 		rest = label_skip(rest + strspn(rest, HB_BLANKS));
 	if (!rest)
 		return refuse(line, line->text,
-			      "is no list of labels; write KEY or KEY=VALUE, with blanks between them");
+			      "is not a list of labels; write KEY or KEY=VALUE, with spaces between them");
 	blanks_squeeze(line->text);
 	return parse_text(line, field);
 }

@@ -5,7 +5,7 @@
 groups:
   - name: hb
     rules:
-      # The exporter serves an old file for ever, so what such a node says is no vote. The node's
+      # The exporter serves an old file for ever, so what such a node says is not a vote. The node's
       # own clock gives the age, which then depends neither on its error nor on the scrape interval.
       - record: instance:hb:stale
         expr: >-
@@ -353,8 +353,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: No node holds the floating addresses of group {{ $labels.group }}
-          description: Run hbctl group on a member to see why each one is no candidate.
+          summary: No node holds the virtual IPs of group {{ $labels.group }}
+          description: Run hbctl group on a member to see why each one is not a candidate.
 
       - alert: HbAddressConflict
         expr: hb_symptoms{problem="conflict"}
@@ -362,7 +362,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: Another machine answers for a floating address of group {{ $labels.subject }}
+          summary: Another machine answers for a virtual IP of group {{ $labels.subject }}
           description: hbctl on {{ $labels.instance }} names its MAC address.
 
       - alert: HbAddressUnreachable
@@ -371,7 +371,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: Clients may not reach the floating addresses of group {{ $labels.subject }}
+          summary: Clients may not reach the virtual IPs of group {{ $labels.subject }}
           description: The holder hears no member in their network. Run hbctl on a member.
 
       # One of a pair that is cut off in its maintenance knows no holder. HbNoHolder asks both.
@@ -386,7 +386,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: A member cannot take over the floating addresses of group {{ $labels.subject }}
+          summary: A member cannot take over the virtual IPs of group {{ $labels.subject }}
           description: Run hbctl on a member.
 
       - alert: HbNoFailover
@@ -407,7 +407,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The floating addresses of group {{ $labels.group }} move again and again
+          summary: The virtual IPs of group {{ $labels.group }} move again and again
           description: hbctl events says why each holder has lost them.
 
       - alert: HbNoLease

@@ -58,7 +58,7 @@ static const char *candidacy_words(const struct hb_rec *member)
 	if (hb_uint(member, HB_A_MEMBER_ITS_RANK) > HB_MEMBERS_MAX)
 		return LAST "its round trips do not fit the lease";
 	return candidacy < ARRAY_SIZE(words) ? words[candidacy] :
-					       "is no candidate";
+					       "is not a candidate";
 }
 
 const char *hb_candidacy_text(const struct hb_rec *group,

@@ -16,7 +16,7 @@
 	HB_LOST_MEMBERS "."
 #define UNTIL_THEN	" Until then, it cannot take over."
 #define FILE_AND_MODULE \
-	"Give all members the same file and a module that knows floating addresses"
+	"Give all members the same file and a module that knows virtual IPs"
 #define SAME_FILE	FILE_AND_MODULE ", and " HB_APPLY_ON_EACH
 
 void hb_holder_print(FILE *fp, const char *indent, const struct hb_forecast *f)

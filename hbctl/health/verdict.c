@@ -79,10 +79,10 @@ void hb_verdict_print(FILE *fp, const struct hb_forecast *f,
 	if (state == HB_MEMBER_STATE_DISPUTED)
 		witnesses_print(fp, member);
 	else if (state == HB_MEMBER_STATE_SILENT && votes == 1)
-		fputs("missed only by this node, which is no quorum", fp);
+		fputs("missed only by this node, which is not a quorum", fp);
 	else if (state == HB_MEMBER_STATE_SILENT)
-		fprintf(fp, "missed by %llu of %llu, which is no quorum", votes,
-			n);
+		fprintf(fp, "missed by %llu of %llu, which is not a quorum",
+			votes, n);
 	else if (state >= HB_MEMBER_STATE_CONFIRMED)
 		fprintf(fp, "down, confirmed by %llu of %llu", votes, n);
 	else

@@ -105,7 +105,7 @@ void hb_floated_write(const struct hb_plan *plan)
 		err = hb_file_store(path, &draft);
 	}
 	if (err)
-		hb_warn("%s: %s; without this record, hb does not start while a device has a floating address",
+		hb_warn("%s: %s; without this record, hb does not start while a device has a virtual IP",
 			HB_TEXT(path), strerror(err));
 	free(path);
 }

@@ -82,7 +82,7 @@ static void socket_review(const struct probe *p, const struct hb_action *action,
 			 hint);
 		not_here(p, action, !access(sign, F_OK), text);
 	} else if (p->here && !stat(sock.path, &st) && !S_ISSOCK(st.st_mode)) {
-		snprintf(text, sizeof(text), "this is no socket; %s", hint);
+		snprintf(text, sizeof(text), "this is not a socket; %s", hint);
 		not_here(p, action, true, text);
 	}
 }

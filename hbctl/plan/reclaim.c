@@ -97,7 +97,7 @@ static int address_check(struct hb_plan *plan, const struct hb_net *net,
 				  "and the heartbeats to %s come from it; correct the Address, or give these heartbeats another source",
 				  text, HB_TEXT(dev), HB_TEXT(user));
 	if (!hb_floated_has(plan, addr))
-		why = "it has not floated here before";
+		why = "it has not been a virtual IP here before";
 	else if (!(plan->now->features & HB_FEATURE_RECLAIM))
 		why = "the loaded module is too old to take it away";
 	if (why)
@@ -107,7 +107,7 @@ static int address_check(struct hb_plan *plan, const struct hb_net *net,
 				  text, HB_TEXT(dev), why, text, own->prefix,
 				  HB_TEXT(dev));
 	hb_warn_at(&addr->at,
-		   "hb takes the floating address %s off %s; remove it from the settings of the network, because this machine answers for it until hb has started",
+		   "hb takes the virtual IP %s off %s; remove it from the settings of the network, because this machine answers for it until hb has started",
 		   text, HB_TEXT(dev));
 	*hb_append(plan->reclaimed, plan->n_reclaimed) = *addr;
 	return 0;

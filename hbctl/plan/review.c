@@ -83,7 +83,7 @@ static void user_review(const struct hb_service_section *service)
 	hb_unlisten(&silent);
 	if (is_missing)
 		hb_warn_at(&service->at,
-			   "user '%s' is no user of this machine; create it, or name the nodes of service %s in Nodes",
+			   "user '%s' is not a user of this machine; create it, or name the nodes of service %s in Nodes",
 			   HB_TEXT(service->user), service->name);
 }
 

@@ -69,5 +69,6 @@ int hb_service_user(const struct hb_place *at, const char *word, __u64 *number)
 	*number = user ? user->pw_uid : 0;
 	if (user || (!hb_parse_uint(word, number) && *number < ~0U))
 		return 0;
-	return hb_value_fail_at(at, "user", word, "is no user of this machine");
+	return hb_value_fail_at(at, "user", word,
+				"is not a user of this machine");
 }

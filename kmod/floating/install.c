@@ -243,7 +243,7 @@ bool hb_install_remove_all(struct hb_installer *in)
 	hb_for_each_address(each, in->gate) {
 		if (each->handed_over || hb_install_remove(in, each))
 			continue;
-		pr_err("the kernel does not delete the floating address %pI6c\n",
+		pr_err("the kernel does not delete the virtual IP %pI6c\n",
 		       &each->addr);
 		gone = false;
 	}

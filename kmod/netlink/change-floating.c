@@ -58,7 +58,7 @@ static int hb_nl_parse_address(const struct nlattr *nest,
 	if (v4 ? !hb_nl_can_float4(nla_get_in_addr(v4)) :
 		 !hb_nl_can_float6(&address->addr))
 		return hb_nl_refuse(extack, nest, -EINVAL,
-				    "a floating address must be a unicast address beyond the link");
+				    "a virtual IP must be a unicast address beyond the link");
 	if (dev)
 		strscpy(address->dev, nla_data(dev), sizeof(address->dev));
 	return 0;
@@ -119,7 +119,7 @@ static int hb_change_add_address(struct hb_change *c, const struct nlattr *nest,
 	    !nla_find_nested(nest, HB_A_ADDRESS_RECLAIM) &&
 	    hb_link_find(c->hn->net, address, HB_LINK_ALL).ifindex)
 		return hb_nl_refuse(extack, nest, -EADDRNOTAVAIL,
-				    "this machine has the address already, so it can't float");
+				    "this machine has the address already, so it can't be a virtual IP");
 	hb_terms_add_address(hb_backing_own(&f->b), addr->s6_addr);
 	f->gate.n++;
 	return 0;

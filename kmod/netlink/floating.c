@@ -244,7 +244,7 @@ static int hb_nl_force_partner_locked(struct genl_info *info,
 				    "the holder lives, and this node is demoted, as for its firewall or its service");
 	if (err)
 		return hb_nl_refuse(info->extack, force, -EBUSY,
-				    "the holder lives, and this node is starting or is no candidate");
+				    "the holder lives, and this node is starting or is not a candidate");
 	hb_move_force(f);
 	hb_floating_step_locked(f);
 	return 0;

@@ -259,7 +259,7 @@ static int hb_nl_parse_device(struct nlattr **tb, struct net *net,
 				    "a path has one device, ifindex or ifname");
 	if (ifname && !dev_valid_name(nla_data(ifname)))
 		return hb_nl_refuse(extack, ifname, -EINVAL,
-				    "the name of a device has 1 to 15 bytes, and no blank, slash or colon");
+				    "the name of a device has 1 to 15 bytes, and no space, slash or colon");
 	if (ifname) {
 		strscpy_pad(path->local.dev, nla_data(ifname), IFNAMSIZ);
 		rcu_read_lock();

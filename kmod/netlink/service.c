@@ -59,7 +59,7 @@ static int hb_nl_parse_service_user(const struct nlattr *attr, struct net *net,
 	*user = make_kuid(net->user_ns, nla_get_u32(attr));
 	if (!uid_valid(*user))
 		return hb_nl_refuse(extack, attr, -EINVAL,
-				    "this is no number of a user");
+				    "this is not a user ID");
 	return 0;
 }
 

@@ -29,8 +29,8 @@ check_folder()
 	local folder=$1 special='[[:space:]:;,#$%&|()<>`"'\''\\]' found
 	if [[ $folder =~ $special ]]; then
 		found="'${BASH_REMATCH[0]}'"
-		[[ $found != "' '" ]] || found="a blank"
-		die "Linux cannot build modules in '$folder', because this path has $found. $2"
+		[[ $found != "' '" ]] || found="a space"
+		die "Linux cannot build modules in '$folder', because this path contains $found. $2"
 	fi
 	mkdir -p "$folder" || die "you may not create $folder. $2"
 	found=$(find "$folder" -maxdepth 2 -type d ! -writable ! -user "$EUID" -print -quit)

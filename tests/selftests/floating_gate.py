@@ -237,7 +237,7 @@ def test_advice_names_the_gate(net):
            f"ip daddr 10.0.0.3 snat to {ADDRESS}; }}; }}")
     net.write()
     net.apply(n2)
-    will_say(n2, "status", 0, "source NAT gives the heartbeats a floating address")
+    will_say(n2, "status", 0, "source NAT gives the heartbeats a virtual IP")
     check("packets that a firewall has refused", n2.do("stats-get").get("tx-refused", 0), 0)
 
 

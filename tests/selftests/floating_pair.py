@@ -265,7 +265,7 @@ def test_a_forced_move_takes_the_address_from_a_living_partner(net):
             says(node, "group", 0, f"because {other.name} obeyed 'hbctl move'")
         n2.hbctl("node", "maintenance", "for", "1h")
         says(n2, "move web n2 --force", 1,
-             "the holder lives, and this node is starting or is no candidate")
+             "the holder lives, and this node is starting or is not a candidate")
 
 
 @with_nodes(2)

@@ -111,7 +111,7 @@ def test_one_is_cut_off(fleet):
 
 def test_minority(fleet):
     said = partition(fleet, fleet.cut_off(1, 2), ALONE, ALONE, *3 * ["confirmed 12, takeover 12"])
-    assert "n3  missed by 2 of 5, which is no quorum\n" in said, said
+    assert "n3  missed by 2 of 5, which is not a quorum\n" in said, said
 
 
 def test_nobody_hears_one(fleet):

@@ -269,7 +269,7 @@ def addresses(a, _b):
             (".local4", family, {**six, "local4": "10.0.0.1"}),
             (".local4", loopback, {**four, "local4": "127.0.0.1"}),
             (".local6", loopback, {**six, "local6": "::1"}),
-            (".ifname", "the name of a device has 1 to 15 bytes, and no blank, slash or colon",
+            (".ifname", "the name of a device has 1 to 15 bytes, and no space, slash or colon",
              {**four, "ifname": "a/b"}),
             (".ifname", "a path has one device, ifindex or ifname",
              {**four, "ifname": "lo", "ifindex": 1}),
@@ -411,7 +411,7 @@ def services(a, _b):
     no(a, "EINVAL", "user", "with user or detect, a process gives the state", "service-new",
        name="s0", user=0, state="up")
     no(a, "EINVAL", "no state", "say the state of the service", "service-set", name="s0")
-    no(a, "EINVAL", "user", "this is no number of a user", "service-new", name="s0",
+    no(a, "EINVAL", "user", "this is not a user ID", "service-new", name="s0",
        user=2 ** 32 - 1)
     enter(f"/run/netns/{a.space}")
     with open("/dev/hb/service", "wb", buffering=0) as device:
@@ -521,14 +521,14 @@ def floating_addresses(a, _b):
             ("EINVAL", "name the device with ifname, which outlasts its index",
              [{**one[0], "ifindex": 1}]),
             ("EINVAL", "only a reply names a rival", [{**one[0], "rival": bytes(6)}]),
-            ("EINVAL", "a floating address must be a unicast address beyond the link",
+            ("EINVAL", "a virtual IP must be a unicast address beyond the link",
              *([{"addr4": each}] for each in ("0.0.0.0", "127.0.0.2", "224.0.0.1")),
              *([{"addr6": each}] for each in ("::", "fe80::1", "ff02::1", "::ffff:10.0.0.100"))),
             ("E2BIG", "a group has at most 32 addresses",
              [{"addr4": f"10.0.1.{number}"} for number in range(33)]),
             ("EEXIST", "a group has this address already: to give it another group, first remove "
              "it on all members", 2 * one),
-            ("EADDRNOTAVAIL", "this machine has the address already, so it can't float",
+            ("EADDRNOTAVAIL", "this machine has the address already, so it can't be a virtual IP",
              [{"addr4": "10.0.0.1"}])):
         for case in cases:
             no(a, code, "address", why, "group-new", **group(address=case))

@@ -107,10 +107,10 @@ def test_check_refuses_hidden_keys(a, _b):
 def test_check_warns_of_what_this_machine_lacks(a, _b):
     for lines, cause in (
             (("Address=10.1.0.2%eth9",), "no device 'eth9'"),
-            (("[Service s]", "User=no-such-user"), "'no-such-user' is no user"),
+            (("[Service s]", "User=no-such-user"), "'no-such-user' is not a user"),
             (("[Service s]", "Unit=no-such-unit"), "no unit no-such-unit.service"),
             (("Action=haproxy /run/no.sock",), "no such socket"),
-            ((f"Action=haproxy {KEY}",), "this is no socket"),
+            ((f"Action=haproxy {KEY}",), "this is not a socket"),
             (("Action=track-file /run/no/%n",), "its folder does not exist"),
             (("[Node c]", "Address=10.0.0.3", "[Group g]", "Fence=watchdog /dev/no"), "/dev/no")):
         conf(*NODES, *lines)

@@ -173,7 +173,7 @@ definitions:
     type: const
     name: addresses-max
     value: 32
-    doc: Floating addresses of one group.
+    doc: Virtual IPs of one group.
   -
     type: const
     name: address-lease-max-us
@@ -317,7 +317,7 @@ definitions:
         doc: Packets from the address are signed, but this peer has auth none.
       -
         name: unknown-name
-        doc: The node at the address has a name that is no peer here.
+        doc: The node at the address has a name that is not a peer here.
       -
         name: other-name
         doc: The node at the address calls this node by another name.
@@ -365,7 +365,7 @@ definitions:
       -
         name: gate
         doc: |
-          NAT gives the packets a floating address as their source, and this
+          NAT gives the packets a virtual IP as their source, and this
           node does not hold it. Needs the feature forecast.
   -
     type: enum
@@ -801,7 +801,7 @@ definitions:
       -
         name: in-use
         doc: |
-          A machine that is no member answers for one of the addresses, or the
+          A machine that is not a member answers for one of the addresses, or the
           other member of a pair does while it is unheard.
       -
         name: no-quorum
@@ -929,7 +929,7 @@ definitions:
         doc: A path says for how long it has had extra time.
       -
         name: addresses
-        doc: A group can have floating addresses.
+        doc: A group can have virtual IPs.
       -
         name: removal
         doc: A node can be deleted, which closes its port.
@@ -947,7 +947,7 @@ definitions:
       -
         name: reclaim
         doc: |
-          A group can take a floating address that this machine has already, and
+          A group can take a virtual IP that this machine has already, and
           a node that has left neither silences nor deletes its addresses.
       -
         name: lossy
@@ -1060,7 +1060,7 @@ attribute-sets:
           Take the node out of the cluster: say goodbye to every peer, with
           reason leave, and put it admin-down. Goes only with leave-reason.
           A peer with an owner stays, unless the reason is reboot or shutdown.
-          The node deletes its floating addresses. With the reason leave, it
+          The node deletes its virtual IPs. With the reason leave, it
           stops silencing them 6 seconds later.
       -
         name: qos
@@ -2472,8 +2472,9 @@ attribute-sets:
         name: reclaim
         type: flag
         doc: |
-          The address floats even if this machine has it already, so the kernel
-          deletes it there. Only in requests. Needs the feature reclaim.
+          The address becomes a virtual IP even if this machine has it already,
+          so the kernel deletes it there. Only in requests. Needs the feature
+          reclaim.
   -
     name: group
     attributes:
@@ -2597,7 +2598,7 @@ attribute-sets:
         nested-attributes: address
         multi-attr: true
         doc: |
-          Floating addresses, which move together. The kernel adds them on the
+          Virtual IPs, which move together. The kernel adds them on the
           holder, and silences them on all other members. Needs the feature
           addresses.
       -

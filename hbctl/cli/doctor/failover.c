@@ -133,7 +133,7 @@ static const char *const remedies[] = {
 	[HB_MONITOR_LACP] =
 		"A port that loses its link does no harm. For other faults, use lacp_rate fast and a detection time above 3s.",
 	[HB_MONITOR_STP] =
-		"Use a bond or rapid STP. Without a floating address, a second path over another card helps too.",
+		"Use a bond or rapid STP. Without a virtual IP, a second path over another card helps too.",
 };
 
 static void device_print(struct hb_doctor *doc, const struct hb_link *link,

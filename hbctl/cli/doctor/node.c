@@ -224,7 +224,7 @@ static void check_unknown_senders(struct hb_doctor *doc)
 	hb_doctor_note(doc, HB_PROBLEM_NETWORK,
 		       HB_HOW(COPY_FILE, has_router(&doc->hb->peers) ?
 			      STRANGE_ROUTER : ""),
-		       "A node that is no peer here sends heartbeats to this node");
+		       "A node that is not a peer here sends heartbeats to this node");
 }
 
 void hb_doctor_node(struct hb_doctor *doc, struct hb_health *health)

@@ -69,7 +69,7 @@ static int patroni_move(const struct hb_group_section *group, const char *self)
 	    hb_unit_is_active(group->patroni) &&
 	    !status_await(group->name, &is, has_settled, RESTART_NS))
 		return hb_fail(HB_EXIT_FOUND,
-			       "Patroni needs a restart, but its database is no running replica yet; see 'patronictl list', and then run this command again");
+			       "Patroni needs a restart, but its database is not a running replica yet; see 'patronictl list', and then run this command again");
 	if (!has_to_move(&is))
 		return 0;
 	if (!strcmp(is.leader, self))

@@ -251,7 +251,7 @@ static int read_rate(const struct hb_param *param, char *word, void *field)
 		return 0;
 	}
 	return hb_value_fail(param->name, word,
-			     "is no number per minute, hour, day, week, month or year, as in 1/year");
+			     "is not a number per minute, hour, day, week, month or year, as in 1/year");
 }
 
 static int read_detect(const struct hb_param *param, char *word, void *field)

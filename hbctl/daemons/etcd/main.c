@@ -482,7 +482,7 @@ static void on_read(void *data, const json_t *reply)
 	if (!*leader && *me->status.leader)
 		hb_warn("etcd has no key %s", me->key);
 	else if (strcmp(leader, me->status.leader) != 0 && me->status.stranger)
-		hb_warn("the leader '%s' is no member of group %s", leader,
+		hb_warn("the leader '%s' is not a member of group %s", leader,
 			me->name);
 	memcpy(me->status.leader, leader, sizeof(leader));
 	if (patroni_is_due(me, pair))

@@ -36,7 +36,7 @@ static void faults_publish(const struct status *status, bool patroni)
 	else
 		status_fault(HB_FAULT_UNFIT, "etcd", status->denial);
 	if (!patroni && status->stranger)
-		lease = "the leader is no member of the group";
+		lease = "the leader is not a member of the group";
 	if (*status->refusal)
 		lease = status->refusal;
 	status_fault(HB_FAULT_FAILED, "lease", lease);

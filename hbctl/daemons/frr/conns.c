@@ -194,7 +194,7 @@ static int on_input(sd_event_source *source, int fd, uint32_t what, void *arg)
 	if (len > 0) {
 		len = bytes_take(conn, data, len);
 		if (len < 0) {
-			hb_warn("closed a connection, because what came is no message of bfdd's version 1");
+			hb_warn("closed a connection, because the data is not a message of bfdd's version 1");
 			all->connect_ns = hb_deadline(BROKEN_NS);
 		}
 	}

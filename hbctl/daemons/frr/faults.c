@@ -71,7 +71,7 @@ static void vrfs_examine(const struct frr *frr, char *why)
 			continue;
 		if (*request->vrf)
 			snprintf(why, WHY_SIZE,
-				 "has to guess the VRF of the session with %s, because FRR's VRF '%s' is no device here",
+				 "has to guess the VRF of the session with %s, because FRR's VRF '%s' is not a device here",
 				 HB_FMT(key_text, key), HB_TEXT(request->vrf));
 		else if (!*key->dev && vrf_exists(frr))
 			snprintf(why, WHY_SIZE,

@@ -112,7 +112,8 @@ static int ring_round(struct daemon *daemon)
 	if (daemon->starting)
 		return 0;
 	if (!ring->tend_ns && !nodes_find(&ring->nodes, ring->nodes.self))
-		return hb_fail(HB_EXIT_KERNEL, "this node is no usable member");
+		return hb_fail(HB_EXIT_KERNEL,
+			       "this node is not a usable member");
 	if (!ring->tend_ns && pool_check_self(&ring->nodes))
 		return HB_EXIT_KERNEL;
 	code = hb_list_read(daemon->conn, HB_CMD_PEER_GET, "peers", NULL,

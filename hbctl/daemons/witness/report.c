@@ -329,7 +329,7 @@ void report_start(const struct witness *w)
 
 /* Dropped packets */
 
-#define NO_HEARTBEATS	"they are no heartbeats"
+#define NO_HEARTBEATS	"they are not heartbeats"
 #define OTHER_VERSION	\
 	"they are of another program, or need a newer hb-witness"
 

@@ -33,7 +33,7 @@ nodeSelector: {}
 # the label hb/ignore or hb/packages.
 tolerations: [{operator: Exists}]
 affinity: {}
-# With this class, hb can preempt a pod on a full node. "" is no class.
+# With this class, hb can preempt a pod on a full node. "" means no class.
 priorityClassName: system-node-critical
 podAnnotations: {}
 podLabels: {}

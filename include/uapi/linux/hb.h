@@ -137,7 +137,7 @@ enum hb_reason {
  *   peer has a key.
  * @HB_OBSTACLE_SIGNED: Packets from the address are signed, but this peer has
  *   auth none.
- * @HB_OBSTACLE_UNKNOWN_NAME: The node at the address has a name that is no
+ * @HB_OBSTACLE_UNKNOWN_NAME: The node at the address has a name that is not a
  *   peer here.
  * @HB_OBSTACLE_OTHER_NAME: The node at the address calls this node by another
  *   name.
@@ -161,8 +161,8 @@ enum hb_reason {
  * @HB_OBSTACLE_HOPS: The node at the address sends BFD to the port for
  *   multihop, and this peer is single hop, or the other way round. Needs the
  *   feature bfd.
- * @HB_OBSTACLE_GATE: NAT gives the packets a floating address as their source,
- *   and this node does not hold it. Needs the feature forecast.
+ * @HB_OBSTACLE_GATE: NAT gives the packets a virtual IP as their source, and
+ *   this node does not hold it. Needs the feature forecast.
  */
 enum hb_obstacle {
 	HB_OBSTACLE_NO_ROUTE,
@@ -531,7 +531,7 @@ enum hb_bfd_auth {
  * @HB_CANDIDACY_STOPPED: It has left the cluster or the group.
  * @HB_CANDIDACY_NOT_LEADER: The addresses follow a leader, and it is not the
  *   leader.
- * @HB_CANDIDACY_IN_USE: A machine that is no member answers for one of the
+ * @HB_CANDIDACY_IN_USE: A machine that is not a member answers for one of the
  *   addresses, or the other member of a pair does while it is unheard.
  * @HB_CANDIDACY_NO_QUORUM: Too few members hear it.
  * @HB_CANDIDACY_UNHEARD: This node hears nothing from it about the addresses.
@@ -635,15 +635,15 @@ enum hb_release_reason {
  * @HB_FEATURE_PEER_KEYS: A request can ask which slots of a peer hold a key.
  * @HB_FEATURE_BFD: A peer can speak BFD, and can have an owner.
  * @HB_FEATURE_EXTRA_SINCE: A path says for how long it has had extra time.
- * @HB_FEATURE_ADDRESSES: A group can have floating addresses.
+ * @HB_FEATURE_ADDRESSES: A group can have virtual IPs.
  * @HB_FEATURE_REMOVAL: A node can be deleted, which closes its port.
  * @HB_FEATURE_FORECAST: Members tell who would back them and which settings
  *   they have, a change can be checked without an effect, and a candidate can
  *   be demoted.
  * @HB_FEATURE_REMOVAL_EVENTS: Events tell of a peer that is added or deleted,
  *   and of a group that is deleted or replaced.
- * @HB_FEATURE_RECLAIM: A group can take a floating address that this machine
- *   has already, and a node that has left neither silences nor deletes its
+ * @HB_FEATURE_RECLAIM: A group can take a virtual IP that this machine has
+ *   already, and a node that has left neither silences nor deletes its
  *   addresses.
  * @HB_FEATURE_LOSSY: A path says whether it loses many heartbeats.
  * @HB_FEATURE_OVERRIDE: A move can be forced on a node that finds an address

@@ -319,7 +319,7 @@ def what_is_left_alone(*_):
         host.ip("nexthop add id 11 group 1/2 proto zebra")
         with Actor(host, "[Cluster]\nDryRun=yes\n" + text) as actor:
             wait_for("the trials", lambda: "belongs to FRR" in faults(host, "hb-act") and
-                     "nexthop 1 is no group" in faults(host, "hb-act"))
+                     "nexthop 1 is not a group" in faults(host, "hb-act"))
             all_up(host)
             with one.silent("eth1"):
                 actor.says("dry run: nexthop 10 because gw1 is down")

@@ -338,11 +338,11 @@ def a_mistyped_address_stays_across_a_reboot(*_):
     code, out = n1.hbctl("apply")
     assert code == 1 and f"{own} is on mgmt" in out, out
     check("the start", boot(), False)
-    check_refusal(f"{own} is on mgmt, and it has not floated here before",
+    check_refusal(f"{own} is on mgmt, and it has not been a virtual IP here before",
                   f"'ip address del {own}/24 dev mgmt'")
     check("a start before its device has it", boot("addr flush dev mgmt"), True)
     check("the next start", boot(f"addr add {own}/24 dev mgmt"), False)
-    check_refusal("it has not floated here before")
+    check_refusal("it has not been a virtual IP here before")
     check("the address", has(n1, own), True)
     pathlib.Path(CONF).write_text(good)
     check("the start with the right file", boot(), True)

@@ -147,7 +147,7 @@ def test_forms_of_endpoints():
         hb_says("check the port and the path", ENDPOINTS=f"{PLAIN}/v2")
         hb_says("check the port and the path", ENDPOINTS="localhost:2380")
         assert "ETCDCTL_ENDPOINT is unknown" in hb_works(ENDPOINT=PLAIN)
-        assert "is no duration" in hb_works(DIAL_TIMEOUT="soon")
+        assert "is not a duration" in hb_works(DIAL_TIMEOUT="soon")
         assert "neither true nor false" in hb_works(INSECURE_TRANSPORT="maybe")
         assert not hb_works(DIAL_TIMEOUT="1 min", INSECURE_TRANSPORT="Yes")
 
@@ -237,7 +237,7 @@ def test_passwords():
         hb_says("check ETCDCTL_USER", 5, ENDPOINTS=f"{PLAIN},{PLAIN},{PLAIN}", USER="u:wrong")
         assert logins() == before + 1
         hb_says("has no password", 5, ENDPOINTS=PLAIN, USER="u")
-        hb_says("a comment behind the password", 5, ENDPOINTS=PLAIN, USER="u:p:w # new")
+        hb_says("a comment after the password", 5, ENDPOINTS=PLAIN, USER="u:p:w # new")
         hb_says("set ETCDCTL_USER", 5, ENDPOINTS=PLAIN)
 
 

@@ -63,7 +63,7 @@ def test_a_leader_without_a_lease_is_seen(fleet):
     node = fleet.nodes[0]
     with cluster(fleet, conf, env) as start:
         etcdctl(fleet, "put", KEY, "other")
-        wait_for("a stranger", lambda: "no member of the group" in faults(node, DAEMON))
+        wait_for("a stranger", lambda: "not a member of the group" in faults(node, DAEMON))
         etcdctl(fleet, "put", KEY, "n1")
         wait_for("an obstacle", lambda: "no process runs" in faults(node, DAEMON))
         node.daemon.close()

@@ -77,7 +77,7 @@ def bad_messages_do_no_harm(a, b):
         bfdd.say(message(ASK, struct.pack("!I", 4711), 5))
         wait_for("an answer", lambda: (COUNTERS, 5, struct.pack("!I68x", 4711)) in bfdd.heard)
         bfdd.say(b"GET / HTTP/1.1\r\n")
-        wait_for("the warning", lambda: "no message of bfdd" in log())
+        wait_for("the warning", lambda: "not a message of bfdd" in log())
         time.sleep(2)
         bfdd.say(session(2))
         bfdd.hears(2, UP)

@@ -389,7 +389,7 @@ def dry_fence():
 
 @breaks
 def no_holder():
-    """another machine has the floating address"""
+    """another machine has the virtual IP"""
     group = f"{GROUP}Address=10.9.0.100/24\nHolders=web-1\n"
     PEERS["web-3"].ip("addr add 10.9.0.100/24 dev eth0")
     apply(more=group)
@@ -944,10 +944,10 @@ def new_node(_a, _b):
     apply()
     assert "still have a cluster file without this node" in do("hbctl")
     time.sleep(2)
-    assert "A node that is no peer here sends" in PEERS["web-2"].hbctl("doctor")[1]
+    assert "A node that is not a peer here sends" in PEERS["web-2"].hbctl("doctor")[1]
     apply_on_peers()
     is_well()
-    assert "no peer here" not in on("web-2", "doctor")
+    assert "not a peer here" not in on("web-2", "doctor")
 
 
 def other_namespace(_a, _b):

@@ -298,7 +298,7 @@ TEST(each_candidacy_has_its_words)
 	attr = &member[1]->set->attrs[HB_A_MEMBER_CANDIDACY];
 	known = attr->names->n;
 	for (unsigned int i = 0; i <= known; i++)
-		CHECK(says(i, "is no candidate") == (i == known));
+		CHECK(says(i, "is not a candidate") == (i == known));
 	CHECK(says(HB_CANDIDACY_UNHEARD, "has another hb.conf"));
 	set(member[1], HB_A_MEMBER_STATE, HB_MEMBER_STATE_SILENT);
 	CHECK(says(HB_CANDIDACY_UNHEARD, "is not heard"));

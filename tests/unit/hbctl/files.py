@@ -178,11 +178,11 @@ def test_ambiguous_values_name_their_cause():
     for line, cause in (
             ("Interval=100", "needs a unit"), ("HoldUp=1min 30", "needs a unit"),
             ("HoldUp=10M", "write min or month"), ("Interval=1,5s", "write a point"),
-            ("HoldUp=infinity", "is not possible"), ("Interval=1s;x", "needs a blank before"),
+            ("HoldUp=infinity", "is not possible"), ("Interval=1s;x", "needs a space before"),
             ('Interval="1s', "a quote lacks its partner"), ("Interval: 1s", "needs its ="),
             ("// note", "a comment begins with"), ("Interval=", "needs a value"),
             ("Address=web-2.example.org", "resolves no host names"),
-            ("Address=10.1.0.0/24", "is a network"), ("Address=10.1.0.2/33", "behind the /"),
+            ("Address=10.1.0.0/24", "is a network"), ("Address=10.1.0.2/33", "after the /"),
             ("Address=010.1.0.2", "leading zeros"), ("Address=udp://10.1.0.2", "is a URL"),
             ("Address=10.1.0.2:1 10.2.0.2:2", "use Port="), ("Address=10.1.0.2:0", "1 to 65535"),
             ("Address=10.0.0.2", "an address of node b too"),
@@ -192,7 +192,7 @@ def test_ambiguous_values_name_their_cause():
             ("Action=/usr/bin/page", "hb-down@NODE.target"),
             ("[Node b]\nAddress=10.0.0.3", "node b is in line 5 too"),
             ("[Service s]\nUnit=a\n[Service s]\nUnit=b", "service s is in line 7 too"),
-            ("[Service s]\nUnit=a.target", "is no service"), ("[Group g]\nNodes=", "needs a value"),
+            ("[Service s]\nUnit=a.target", "not a service"), ("[Group g]\nNodes=", "needs a value"),
             ("[Node web\u20131]", "unlike 'web\u20131'"), ("[Node c] Port=1", "a line of its own"),
             ("[Pair a]", "names two nodes"), ("[Pair a b]", "needs a Key"),
             ("[Pair a x]\nKey=k", "no node is called 'x'")):
@@ -233,7 +233,7 @@ def test_words_of_other_programs():
     for line, cause in (
             ("Host=10.1.0.2", "write Address="), ("timeout=3s", "Interval x Multiplier"),
             ("KeyFile=k", "Key= names"), ("Include=x", "hb.conf.d"), ("[Peer c]", "[Node NAME]"),
-            ("[Node:c]", "a blank comes before the name"),
+            ("[Node:c]", "a space comes before the name"),
             ("Action=haproxy /run/a, tcp-abort", "each action needs a line")):
         says(SMALL + line, 2, cause)
     says(SMALL.replace("=key", "=/no/a /no/b"), 1, "each key needs a line", option="--check")
@@ -431,7 +431,7 @@ def test_a_relative_key_is_beside_the_file():
 
 
 def test_actions_that_can_never_work():
-    for action, cause in (("nftables hb inet dead", "hb is no nftables family"),
+    for action, cause in (("nftables hb inet dead", "hb is not an nftables family"),
                           ("bird a/b bgp", "relative"),
                           ("track-file dead-%n", "relative"), ('haproxy "/run/a', "its quote"),
                           ("track-file /var/lib/keepalived/%n", "only below /run"),
@@ -514,7 +514,7 @@ def test_keys_of_routers():
             ("\n", "is empty"), ("x" * 21, "more than 20"), ("hex:" + "0a" * 21, "more than 20"),
             ("x" * 17, "only SHA1", "simple"), ("x" * 17, "only SHA1", "meticulous-md5"),
             ("hex:abc", "two hexadecimal"), ("hex:0g", "two hexadecimal"), ("hex:", "no digits"),
-            ("a\nb", "more than one line"), ("\xe4", "not plain ASCII"), ("a \n", "a blank"),
+            ("a\nb", "more than one line"), ("\xe4", "not plain ASCII"), ("a \n", "a space"),
             ("a\t\n", "invisible"), ("a\xa0\n", "invisible"), ("hex:61\u200b", "invisible"),
             ("# note\n#a\n", "alone in its file"), ("a\n" + "#" * 5000, "too long"),
             *(("secret\n".encode(encoding), encoding[:6].upper()) for encoding in WIDE),

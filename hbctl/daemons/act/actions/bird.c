@@ -87,7 +87,8 @@ static enum outcome reply_judge(struct task *task, const char *reply)
 	case BIRD_PARTIAL:
 		return task_fail(task, "BIRD has closed the connection");
 	default:
-		return task_fail(task, "%s is no socket of BIRD", task->arg[0]);
+		return task_fail(task, "%s is not a socket of BIRD",
+				 task->arg[0]);
 	}
 }
 

@@ -191,7 +191,7 @@ static enum outcome group_open(struct task *task, __u32 id,
 		return group_fail(task, id, err);
 	if (!group->n)
 		return task_fail(task,
-				 "nexthop %u is no group; see 'ip nexthop show groups'",
+				 "nexthop %u is not a group; see 'ip nexthop show groups'",
 				 id);
 	if (!nexthop_is_users(group))
 		return task_fail(task,

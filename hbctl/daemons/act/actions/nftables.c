@@ -70,7 +70,7 @@ static enum outcome set_fail(struct task *task, int err)
 				 set[1], set[2]);
 	if (err == -EAFNOSUPPORT)
 		return task_fail(task,
-				 "'%s' is no family of nftables; write the family, the table and the set",
+				 "'%s' is not an nftables family; write the family, the table and the set",
 				 set[0]);
 	return task_fail(task, "nftables: %s", strerror(-err));
 }
