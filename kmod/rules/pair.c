@@ -50,6 +50,8 @@
 #define HB_PAIR_LASTING_NS	(1500 * HB_PAIR_MS)
 /* Four rounds, by which a partner that knows these rules has given way */
 #define HB_PAIR_PREFERRED_NS	(5500 * HB_PAIR_MS)
+/* A refusal counts for so long after a packet has passed. */
+#define HB_PAIR_REFUSAL_NS	(500 * HB_PAIR_MS)
 /* As long as hbctl waits for a move */
 #define HB_PAIR_FORCE_NS	(10000 * HB_PAIR_MS)
 /* No candidate has this rank. To release 0.6.0, it is just the best one. */
@@ -310,8 +312,10 @@ static bool hb_pair_defers(const struct hb_pair *p, const struct hb_backing *b,
 static void hb_pair_step_refusal(struct hb_pair *p, u64 now)
 {
 	if (p->refused)
-		p->refused_ns = now;
-	else if (!hb_pair_is_recent(p->refused_ns, now))
+		p->refused_ns = U64_MAX;
+	else if (p->refused_ns > now)
+		p->refused_ns = min(p->refused_ns, now + HB_PAIR_REFUSAL_NS);
+	else
 		p->refused_ns = 0;
 }
 

@@ -74,7 +74,7 @@ enum hb_pair_fallback {
  * @rival_ns: when the partner last said that it holds, unless it has let go
  * @ask_ns: a node that does not hold asks again at this time
  * @forced_ns: a force ends at this time at the latest
- * @refused_ns: when it was last @refused, or 0 if that is some seconds ago
+ * @refused_ns: until when @refused still counts for the rank, or 0
  * @answered: devices with an answer, until all have one
  * @announced: the same for announcements
  * @tries: questions that are left, while it is waiting

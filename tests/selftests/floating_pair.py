@@ -248,7 +248,7 @@ def test_a_standby_counts_the_paths_that_it_has_now(net):
         apply("10.0.0")
         says(n2, "move web n2 --force", 1, "this node is demoted")
         apply("10.0.0", "10.1.0")
-        time.sleep(5)       # for which a node remembers a refusal
+        time.sleep(1)       # for which a node remembers a refusal
         says(n2, "move web n2 --force", 0, "")
 
 

@@ -265,7 +265,7 @@ static void hb_pair_moves_only_away_from_a_firewall(struct kunit *test)
 			moves = refused == holder;
 			if (moves)
 				holder ^= 0x03;
-			HB_LIMIT_IS(hb_pair_run(6 * S), moves);
+			HB_LIMIT_IS(hb_pair_run(3 * S), moves);
 			HB_LIMIT_IS(hb_rounds_holders(NOW), holder);
 		}
 	}
@@ -280,7 +280,7 @@ static void hb_pair_stays_if_both_are_mostly_refused(struct kunit *test)
 	for (i = 0; i < 21; i++) {
 		hb_pairs[0].refused = i % 3 != 1;
 		hb_pairs[1].refused = i % 3 != 2;
-		HB_LIMIT_IS(hb_pair_run(S), 0);
+		HB_LIMIT_IS(hb_pair_run(400 * MS), 0);
 	}
 }
 
@@ -427,7 +427,7 @@ static void hb_pair_refuses_a_force_that_cannot_last(struct kunit *test)
 	hb_pair_at(1, NOW);
 	HB_LIMIT_IS(hb_pair_forces(1), -EPERM);
 	hb_pairs[1].refused = false;
-	hb_pair_run(5 * S);
+	hb_pair_run(2 * S);
 	RULES(1)->outsiders_ns = NOW + 1;
 	HB_LIMIT_IS(hb_pair_forces(1), -ENOTCONN);
 	RULES(1)->outsiders_ns = NOW;
