@@ -20,7 +20,7 @@
 #include "machine.h"
 #include "node/family.h"
 #include "peer/peer.h"
-#include "node/services.h"
+#include "service/services.h"
 #include "peer/sock.h"
 #include "peer/vrf.h"
 #include "service/device.h"

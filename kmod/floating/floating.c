@@ -19,7 +19,7 @@
 #include "floating/floating.h"
 #include "floating/hail.h"
 #include "node/event.h"
-#include "node/services.h"
+#include "service/services.h"
 #include "wire/ballot.h"
 #include "wire/terms.h"
 

@@ -9,7 +9,7 @@
 #include "floating/leave.h"
 #include "floating/link.h"
 #include "netlink/change.h"
-#include "peer/members.h"
+#include "floating/members.h"
 #include "wire/auth.h"
 #include "wire/terms.h"
 

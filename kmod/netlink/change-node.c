@@ -6,7 +6,7 @@
 
 #include "netlink/change.h"
 #include "node/event.h"
-#include "node/services.h"
+#include "service/services.h"
 #include "peer/engine.h"
 #include "peer/maintenance.h"
 #include "peer/native.h"

@@ -8,7 +8,7 @@
 #include "peer/gasp.h"
 #include "peer/maintenance.h"
 #include "peer/native.h"
-#include "peer/services.h"
+#include "service/news.h"
 
 void hb_change_begin(struct hb_change *c, struct hb_net *hn)
 {

@@ -5,8 +5,8 @@
 
 #include "netlink/netlink.h"
 #include "node/family.h"
-#include "node/services.h"
-#include "peer/services.h"
+#include "service/services.h"
+#include "service/news.h"
 #include "service/owner.h"
 
 /**

@@ -4,8 +4,8 @@
 
 #include "netlink/change.h"
 #include "node/family.h"
-#include "node/services.h"
-#include "peer/services.h"
+#include "service/services.h"
+#include "service/news.h"
 #include "service/owner.h"
 
 static int hb_nl_need_service_name(const struct hb_nl_attrs *attrs)

@@ -8,7 +8,7 @@
 #include "group/lease.h"
 #include "netlink/change.h"
 #include "node/family.h"
-#include "node/services.h"
+#include "service/services.h"
 #include "peer/engine.h"
 #include "peer/maintenance.h"
 #include "peer/native.h"

@@ -10,7 +10,7 @@
 #include "node/crowd.h"
 #include "node/event.h"
 #include "node/family.h"
-#include "node/services.h"
+#include "service/services.h"
 #include "cpu/timer.h"
 #include "node/trace.h"
 

@@ -5,7 +5,7 @@
 #include <linux/slab.h>
 
 #include "group/group.h"
-#include "node/services.h"
+#include "service/services.h"
 #include "path/beat.h"
 #include "path/detect.h"
 

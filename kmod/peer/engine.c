@@ -5,7 +5,7 @@
 #include <linux/timekeeping.h>
 
 #include "floating/floating.h"
-#include "node/services.h"
+#include "service/services.h"
 #include "path/clues.h"
 #include "path/detect.h"
 #include "path/index.h"
@@ -13,7 +13,7 @@
 #include "peer/engine.h"
 #include "peer/gasp.h"
 #include "peer/maintenance.h"
-#include "peer/services.h"
+#include "service/news.h"
 #include "peer/tick.h"
 #include "peer/vrf.h"
 #include "rules/fsm.h"

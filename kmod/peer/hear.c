@@ -15,7 +15,7 @@
 #include "peer/life.h"
 #include "peer/rx.h"
 #include "peer/maintenance.h"
-#include "peer/services.h"
+#include "service/news.h"
 #include "rules/fsm.h"
 
 static void hb_hear_learn(struct hb_path *path, const struct hb_pdu *pdu,

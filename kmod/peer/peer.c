@@ -7,7 +7,7 @@
 
 #include "path/index.h"
 #include "peer/peer.h"
-#include "peer/services.h"
+#include "service/news.h"
 
 /* The id is a hash already, so jhash() and memcmp() would only cost time. */
 static u32 hb_peer_hash(const void *id, u32 len, u32 seed)

@@ -14,7 +14,7 @@
 #include <linux/uaccess.h>
 #include <linux/user_namespace.h>
 
-#include "node/services.h"
+#include "service/services.h"
 #include "service/device.h"
 #include "service/owner.h"
 

@@ -18,8 +18,8 @@
 #include "cpu/drain.h"
 #include "cpu/stall.h"
 #include "cpu/timer.h"
-#include "node/services.h"
-#include "peer/services.h"
+#include "service/services.h"
+#include "service/news.h"
 #include "service/owner.h"
 
 /* A service can come up this often at once, and then once in the price. So no

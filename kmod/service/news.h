@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /* The services of peers, and news about the services of this node. */
-#ifndef _HB_PEER_SERVICES_H
-#define _HB_PEER_SERVICES_H
+#ifndef _HB_SERVICE_NEWS_H
+#define _HB_SERVICE_NEWS_H
 
 #include "path/beat.h"
 #include "peer/peer.h"
@@ -87,4 +87,4 @@ void hb_news_spread(struct hb_net *hn);
  */
 unsigned long hb_news_spread_from(struct hb_net *hn, unsigned long first);
 
-#endif /* _HB_PEER_SERVICES_H */
+#endif /* _HB_SERVICE_NEWS_H */

@@ -5,7 +5,7 @@
 #include <linux/timekeeping.h>
 
 #include "node/event.h"
-#include "node/services.h"
+#include "service/services.h"
 
 static_assert(!(HB_CHANGES_KEPT & (HB_CHANGES_KEPT - 1)));
 

@@ -4,7 +4,7 @@
 
 #include "path/pace.h"
 #include "path/tx.h"
-#include "peer/members.h"
+#include "floating/members.h"
 #include "peer/peer.h"
 
 static void hb_member_hasten(struct hb_net *hn, u64 id)

@@ -7,10 +7,10 @@
 #include "floating/floating.h"
 #include "node/charge.h"
 #include "node/event.h"
-#include "node/services.h"
+#include "service/services.h"
 #include "path/pace.h"
 #include "peer/engine.h"
-#include "peer/services.h"
+#include "service/news.h"
 
 /* Number of peers that are told without a break */
 #define HB_NEWS_PEERS	32
