@@ -10,6 +10,7 @@
 #include "bfd/stall.h"
 #include "bfd/table.h"
 #include "path/beat.h"
+#include "peer/detour.h"
 #include "peer/sock.h"
 #include "peer/vrf.h"
 
@@ -124,6 +125,27 @@ static void hb_bfd_goodbye(struct hb_path *path, struct hb_effects *fx,
 	hb_stats_add(path->hn->counters, HB_A_STATS_TX_GOODBYES);
 }
 
+static bool hb_bfd_detour(struct hb_path *path, struct hb_effects *fx, u64 now)
+{
+	if (path->route.on_link || !hb_bfd_session_is_up(&path->bfd.session))
+		return false;
+	path->bfd.detour_ns = HB_DETOUR_SOON;
+	return true;
+}
+
+static void hb_bfd_rerouted(struct hb_path *path, u64 now)
+{
+	if (path->bfd.detour_ns == HB_DETOUR_SOON)
+		path->bfd.detour_ns = now;
+}
+
+/* BFD acknowledges nothing, so it is enough that the peer was heard. */
+static bool hb_bfd_is_unproven(const struct hb_path *path)
+{
+	return path->rx_ns < path->bfd.detour_ns &&
+	       hb_bfd_session_is_up(&path->bfd.session);
+}
+
 static void hb_bfd_end(struct hb_path *path, u64 now)
 {
 	struct hb_bfd_session *s = &path->bfd.session;
@@ -148,6 +170,9 @@ static void hb_bfd_end(struct hb_path *path, u64 now)
 	.retime = hb_bfd_retime,		\
 	.wake = hb_bfd_wake,			\
 	.goodbye = hb_bfd_goodbye,		\
+	.detour = hb_bfd_detour,		\
+	.rerouted = hb_bfd_rerouted,		\
+	.is_unproven = hb_bfd_is_unproven,	\
 	.spare = hb_bfd_spare,			\
 	.end = hb_bfd_end,			\
 	.write = hb_bfd_write,			\

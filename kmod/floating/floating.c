@@ -18,6 +18,7 @@
 #include "floating/conflict.h"
 #include "floating/floating.h"
 #include "floating/hail.h"
+#include "floating/members.h"
 #include "node/event.h"
 #include "service/services.h"
 #include "wire/ballot.h"
@@ -142,7 +143,7 @@ static void hb_floating_tick(struct hb_timer *timer)
 	if (asks)
 		hb_hail_send(f, &hail);
 	for (i = 0; i < n; i++)
-		f->peers->hasten(f->hn, f->b.member[i].id);
+		hb_member_hasten(f->hn, f->b.member[i].id);
 	hb_event_flush(f->hn);
 }
 
@@ -169,7 +170,7 @@ static u64 hb_floating_reached(struct hb_floating *f, int ifindex, u64 *up)
 
 	*up = 0;
 	for (i = 0; ifindex && i < hb_backing_own(&f->b)->n; i++) {
-		reach = f->peers->reach(f->hn, f->b.member[i].id, ifindex);
+		reach = hb_member_reach(f->hn, f->b.member[i].id, ifindex);
 		known |= (u64)(reach != HB_REACH_UNKNOWN) << i;
 		*up |= (u64)(reach == HB_REACH_UP) << i;
 	}
@@ -199,7 +200,7 @@ static void hb_floating_survey(struct hb_installer *in)
 		reaches |= hweight64(up) < 2 ? ~up : U64_MAX;
 	}
 	refused = f->b.terms.alone &&
-		  f->peers->is_refused(f->hn, f->b.member[!f->b.terms.self].id);
+		  hb_member_is_refused(f->hn, f->b.member[!f->b.terms.self].id);
 	spin_lock_bh(&f->lock);
 	f->pair.refused = refused;
 	hb_backing_survey(&f->b, paths_down, paths_down ? 0 : reaches & on_all,

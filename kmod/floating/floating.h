@@ -20,27 +20,6 @@ struct hb_floating_member {
 	u32 key;
 };
 
-/* The paths to a member on one device */
-enum hb_reach {
-	HB_REACH_UNKNOWN,	/* none but spares, or the member is unheard */
-	HB_REACH_DOWN,
-	HB_REACH_UP,
-};
-
-/**
- * struct hb_floating_peers - the peers of the members, by their identities
- * @hasten: sends the next heartbeats at once, within their budget; softirq,
- *	under no lock
- * @reach: looks at the paths on a device; process, without the group's lock
- * @is_refused: has this node's firewall refused the last packet on each path?
- *	Same context as @reach.
- */
-struct hb_floating_peers {
-	void (*hasten)(struct hb_net *hn, u64 id);
-	enum hb_reach (*reach)(struct hb_net *hn, u64 id, int ifindex);
-	bool (*is_refused)(struct hb_net *hn, u64 id);
-};
-
 /**
  * struct hb_floating - the addresses of a group; new settings make a new one
  * @list: entry in &hb_net.floating
@@ -49,7 +28,6 @@ struct hb_floating_peers {
  * @name: name of the group
  * @service: must be up on a candidate, or ""
  * @service_optional: without @service, this node is only demoted
- * @peers: the way to the members
  * @gate: the addresses; &hb_gate.until_ns is written under @lock
  * @installer: the thread, which has its own lock
  * @lock: protects all that follows but the settings of the members. Taken in
@@ -71,7 +49,6 @@ struct hb_floating {
 	char name[HB_NAME_MAX + 1];
 	char service[HB_NAME_MAX + 1];
 	bool service_optional;
-	const struct hb_floating_peers *peers;
 	struct hb_gate gate;
 	struct hb_installer installer;
 

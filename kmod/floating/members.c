@@ -2,12 +2,12 @@
 /* What the floating addresses of a group need of the peers of its members */
 #include <net/ipv6.h>
 
+#include "floating/members.h"
 #include "path/pace.h"
 #include "path/tx.h"
-#include "floating/members.h"
 #include "peer/peer.h"
 
-static void hb_member_hasten(struct hb_net *hn, u64 id)
+void hb_member_hasten(struct hb_net *hn, u64 id)
 {
 	struct hb_peer *peer;
 	struct hb_path *path;
@@ -66,7 +66,7 @@ static enum hb_reach hb_member_reach_locked(struct hb_peer *peer, int ifindex)
 	return reach;
 }
 
-static enum hb_reach hb_member_reach(struct hb_net *hn, u64 id, int ifindex)
+enum hb_reach hb_member_reach(struct hb_net *hn, u64 id, int ifindex)
 {
 	enum hb_reach reach = HB_REACH_UNKNOWN;
 	struct hb_peer *peer;
@@ -97,7 +97,7 @@ static bool hb_member_is_refused_locked(struct hb_peer *peer)
 	return refused;
 }
 
-static bool hb_member_is_refused(struct hb_net *hn, u64 id)
+bool hb_member_is_refused(struct hb_net *hn, u64 id)
 {
 	struct hb_peer *peer;
 	bool refused = false;
@@ -112,9 +112,3 @@ static bool hb_member_is_refused(struct hb_net *hn, u64 id)
 	rcu_read_unlock();
 	return refused;
 }
-
-const struct hb_floating_peers hb_member_peers = {
-	.hasten = hb_member_hasten,
-	.reach = hb_member_reach,
-	.is_refused = hb_member_is_refused,
-};

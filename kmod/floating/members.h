@@ -3,8 +3,20 @@
 #ifndef _HB_FLOATING_MEMBERS_H
 #define _HB_FLOATING_MEMBERS_H
 
-#include "floating/floating.h"
+#include "node/node.h"
 
-extern const struct hb_floating_peers hb_member_peers;
+/* The paths to a member on one device */
+enum hb_reach {
+	HB_REACH_UNKNOWN,	/* none but spares, or the member is unheard */
+	HB_REACH_DOWN,
+	HB_REACH_UP,
+};
+
+/* Send the next heartbeats at once, within their budget. Softirq, no lock. */
+void hb_member_hasten(struct hb_net *hn, u64 id);
+/* Look at the paths on a device. Process, without the group's lock. */
+enum hb_reach hb_member_reach(struct hb_net *hn, u64 id, int ifindex);
+/* Has this node's firewall refused the last packet on each path? Likewise. */
+bool hb_member_is_refused(struct hb_net *hn, u64 id);
 
 #endif /* _HB_FLOATING_MEMBERS_H */

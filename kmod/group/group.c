@@ -9,6 +9,7 @@
 #include "group/group.h"
 #include "group/striker.h"
 #include "node/event.h"
+#include "peer/peer.h"
 #include "wire/auth.h"
 #include "wire/view.h"
 
@@ -315,14 +316,29 @@ u64 hb_groups_lease_ns(struct hb_net *hn, u64 id)
 	return shortest;
 }
 
-void hb_groups_contact(struct hb_net *hn, u64 id, enum hb_contact contact)
+static enum hb_contact hb_group_contact_of(struct hb_peer *peer, bool silent)
 {
+	if (peer->dead || peer->state == HB_STATE_ADMIN_DOWN)
+		return HB_CONTACT_NONE;
+	if (hb_peer_is_heard(peer))
+		return HB_CONTACT_HEARD;
+	if (silent)
+		return HB_CONTACT_SILENT;
+	if (peer->state == HB_STATE_DOWN && (peer->reason == HB_REASON_PANIC ||
+					     peer->reason == HB_REASON_OVERDUE))
+		return HB_CONTACT_DEAD;
+	return HB_CONTACT_AWAITED;
+}
+
+void hb_groups_contact(struct hb_peer *peer, bool silent)
+{
+	enum hb_contact contact = hb_group_contact_of(peer, silent);
 	struct hb_group *group;
 	int member;
 
 	rcu_read_lock();
-	list_for_each_entry_rcu(group, &hn->groups, list) {
-		member = hb_group_other(group, id);
+	list_for_each_entry_rcu(group, &peer->hn->groups, list) {
+		member = hb_group_other(group, peer->id);
 		if (member < 0)
 			continue;
 		spin_lock(&group->lock);

@@ -14,6 +14,8 @@
 #include "wire/packet.h"
 #include "wire/terms.h"
 
+struct hb_peer;
+
 /**
  * struct hb_group - a group; new settings make a new group
  * @list: in &hb_net.groups
@@ -158,13 +160,12 @@ u64 hb_groups_lease_ns(struct hb_net *hn, u64 id);
 
 /**
  * hb_groups_contact() - tell all groups what the detector knows about a peer
- * @hn: the namespace
- * @id: identity of the peer
- * @contact: the finding
+ * @peer: the peer
+ * @silent: the detection time has passed, unless a path is still heard
  *
  * Context: under the peer's lock.
  */
-void hb_groups_contact(struct hb_net *hn, u64 id, enum hb_contact contact);
+void hb_groups_contact(struct hb_peer *peer, bool silent);
 
 /**
  * hb_groups_hear() - give all groups a heartbeat that counts as life

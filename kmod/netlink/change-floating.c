@@ -9,7 +9,6 @@
 #include "floating/leave.h"
 #include "floating/link.h"
 #include "netlink/change.h"
-#include "floating/members.h"
 #include "wire/auth.h"
 #include "wire/terms.h"
 
@@ -319,7 +318,6 @@ int hb_change_floating(struct hb_change *c, const struct hb_nl_attrs *attrs,
 			    hb_nl_setting(attrs, HB_A_GROUP_ADDRESS_DRY_RUN));
 	if (!f)
 		return -ENOMEM;
-	f->peers = &hb_member_peers;
 	list_add_tail(&f->list, &c->floating);
 	return hb_nl_parse_backing(attrs, group, f) ?:
 	       hb_change_parse_lists(c, attrs, f) ?:

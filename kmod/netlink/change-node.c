@@ -6,10 +6,10 @@
 
 #include "netlink/change.h"
 #include "node/event.h"
-#include "service/services.h"
 #include "peer/engine.h"
 #include "peer/maintenance.h"
 #include "peer/native.h"
+#include "service/services.h"
 
 /* A BFD peer knows neither the name nor the port of this node. */
 static bool hb_change_has_enabled(struct hb_net *hn)

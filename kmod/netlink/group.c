@@ -8,6 +8,7 @@
 #include "netlink/change.h"
 #include "node/family.h"
 #include "peer/step.h"
+#include "upcall.h"
 #include "wire/view.h"
 
 /* What an error about the whole group points to */
@@ -324,7 +325,7 @@ static void hb_change_start_group(struct hb_group *group)
 		if (!peer)
 			continue;
 		spin_lock_bh(&peer->lock);
-		hb_step_tell_groups(peer, hb_peer_fell_silent(peer));
+		hb_upcall_peer_changed(peer, hb_peer_fell_silent(peer));
 		spin_unlock_bh(&peer->lock);
 	}
 }

@@ -5,9 +5,9 @@
 
 #include "netlink/netlink.h"
 #include "node/family.h"
-#include "service/services.h"
 #include "service/news.h"
 #include "service/owner.h"
+#include "service/services.h"
 
 /**
  * struct hb_nl_service_cursor - where a dump of services goes on

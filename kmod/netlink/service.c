@@ -4,9 +4,9 @@
 
 #include "netlink/change.h"
 #include "node/family.h"
-#include "service/services.h"
 #include "service/news.h"
 #include "service/owner.h"
+#include "service/services.h"
 
 static int hb_nl_need_service_name(const struct hb_nl_attrs *attrs)
 {

@@ -3,16 +3,16 @@
 #include <linux/sched.h>
 #include <net/genetlink.h>
 
-#include "floating/leave.h"
 #include "bfd/bfd.h"
+#include "floating/leave.h"
 #include "group/lease.h"
 #include "netlink/change.h"
 #include "node/family.h"
-#include "service/services.h"
 #include "peer/engine.h"
 #include "peer/maintenance.h"
 #include "peer/native.h"
 #include "peer/vrf.h"
+#include "service/services.h"
 
 /* The table of a request ends with the last attribute of its operation. */
 static bool hb_nl_is_forced(struct genl_info *info, int type)

@@ -6,12 +6,11 @@
 #include <linux/spinlock.h>
 #include <net/genetlink.h>
 
+#include "cpu/timer.h"
 #include "node/charge.h"
 #include "node/crowd.h"
 #include "node/event.h"
 #include "node/family.h"
-#include "service/services.h"
-#include "cpu/timer.h"
 #include "node/trace.h"
 
 /* Storms are gathered for this long: under a tenth of what the shortest
@@ -122,26 +121,6 @@ void hb_event_log(struct hb_net *hn, struct hb_event *ev)
 	*hb_event_at(ring, ev->seq) = *ev;
 	spin_unlock(&ring->lock);
 	hb_stats_add(hn->counters, HB_A_STATS_EVENTS);
-}
-
-void hb_event_log_service(struct hb_net *hn, const char *node, u64 id,
-			  const struct hb_service *service, u8 from)
-{
-	struct hb_event ev = {
-		.type = HB_EVENT_TYPE_SERVICE,
-		.monotonic_ns = ktime_get_ns(),
-		.peer_id = id,
-		.from = from,
-		.to = service->state,
-		.reason = service->reason,
-		.peer_len = strlen(node),
-	};
-
-	ev.duration_ns = ev.monotonic_ns - service->since_ns;
-	memcpy(ev.service, service->name, service->name_len);
-	ev.service[service->name_len] = 0;
-	memcpy(ev.peer, node, ev.peer_len);
-	hb_event_log(hn, &ev);
 }
 
 static unsigned int hb_event_fill_locked(struct hb_event_ring *ring,

@@ -10,7 +10,6 @@
 #include "node/node.h"
 #include "rules/blame.h"
 
-struct hb_service;
 struct sk_buff;
 
 /* Bound of what one event takes in a message, name included */
@@ -107,19 +106,6 @@ void hb_event_ring_free(struct hb_net *hn);
  * peer in the order they happened. Follow up with hb_event_flush().
  */
 void hb_event_log(struct hb_net *hn, struct hb_event *ev);
-
-/**
- * hb_event_log_service() - write an event about a service to the ring
- * @hn: the namespace
- * @node: name of the node that has the service
- * @id: its identity on the wire
- * @service: the service, after the change
- * @from: enum hb_service_state before
- *
- * Context: as hb_event_log(); the order is that of the calls.
- */
-void hb_event_log_service(struct hb_net *hn, const char *node, u64 id,
-			  const struct hb_service *service, u8 from);
 
 /**
  * hb_event_flush() - multicast what the ring holds and nobody was told yet

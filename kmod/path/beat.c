@@ -2,12 +2,10 @@
 /* What this node says to a peer in hb's own protocol. */
 #include <linux/math64.h>
 #include <linux/random.h>
-#include <linux/slab.h>
 
-#include "group/group.h"
-#include "service/services.h"
 #include "path/beat.h"
 #include "path/detect.h"
+#include "upcall.h"
 
 /* With a short round trip, the peer has acknowledged all but the last packet.
  */
@@ -91,40 +89,6 @@ void hb_beat_send(struct hb_path *path, struct hb_effects *fx, u8 type, u64 now)
 	fx->path = path;
 }
 
-void hb_beat_add_news(struct hb_path *path, struct hb_effects *fx, u64 now)
-{
-	struct hb_services *services = READ_ONCE(path->hn->services);
-	struct hb_known *known = path->known;
-	struct hb_told *told = &path->told;
-	u64 changes, last;
-
-	if (!services || !fx->path)
-		return;
-	if (told->seq && path->remote.heard_seq >= told->seq) {
-		known->heard = max(known->heard, told->last);
-		told->seq = 0;
-		told->agreed = true;
-	}
-	changes = atomic64_read(&services->changes);
-	/* The peer begins to listen. */
-	if (!known->heard && !known->from)
-		known->from = changes;
-	if (told->agreed && known->heard == changes)
-		return;
-	fx->letter = kmalloc(sizeof(*fx->letter), GFP_ATOMIC | __GFP_NOWARN);
-	if (!fx->letter) {
-		told->seq = 0;
-		return;
-	}
-	fx->letter->len = HB_WIRE_NEWS_MAX - READ_ONCE(path->hn->views_len);
-	last = hb_services_write(services, known->heard, known->from, now,
-				 fx->letter->value, &fx->letter->len);
-	if (told->seq)
-		return;
-	told->last = last;
-	told->seq = fx->pdu.seq;
-}
-
 static bool hb_beat_is_unheard(const struct hb_path *path)
 {
 	return !hb_session_live(&path->session) ||
@@ -150,7 +114,7 @@ static bool hb_beat_spares(struct hb_path *path, u64 late)
 	return late >= HB_BEHIND_NS && !hb_session_live(&path->session) &&
 	       READ_ONCE(path->hn->npeers) >= HB_MANY_PEERS &&
 	       get_random_u32() % HB_BEHIND_LOOKS &&
-	       !hb_groups_await(path->hn, path->peer_id);
+	       !hb_upcall_is_awaited(path);
 }
 
 /* A roaming peer asks by itself, and its last address may have a new owner. */
@@ -173,8 +137,8 @@ void hb_beat_due(struct hb_path *path, struct hb_effects *fx, u64 now, u64 late)
 	if (fx->solicit)
 		hb_beat_doubt(path, late);
 	hb_beat_send(path, fx, HB_WIRE_BEAT, now);
-	if (READ_ONCE(path->hn->services) && hb_session_live(&path->session))
-		hb_beat_add_news(path, fx, now);
+	if (hb_session_live(&path->session))
+		hb_upcall_beat_noted(path, fx, now);
 }
 
 bool hb_beat_is_agreed(const struct hb_path *path)

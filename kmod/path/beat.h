@@ -5,17 +5,6 @@
 
 #include "path/protocol.h"
 #include "rules/pace.h"
-#include "wire/services.h"
-
-/**
- * struct hb_letter - news about the services of this node, for a packet
- * @len: length of @value
- * @value: value of the extension
- */
-struct hb_letter {
-	size_t len;
-	u8 value[HB_WIRE_NEWS_MAX];
-};
 
 /**
  * hb_beat_send() - note a packet to be sent
@@ -49,16 +38,6 @@ void hb_beat_due(struct hb_path *path, struct hb_effects *fx, u64 now,
  * Return: true if the peer has heard a packet since the last change.
  */
 bool hb_beat_is_agreed(const struct hb_path *path);
-
-/**
- * hb_beat_add_news() - tell the peer of changed services with the heartbeat
- * @path: the path
- * @fx: a heartbeat is noted here
- * @now: CLOCK_MONOTONIC in ns
- *
- * Every heartbeat repeats the news until the peer has heard one of them.
- */
-void hb_beat_add_news(struct hb_path *path, struct hb_effects *fx, u64 now);
 
 /**
  * hb_beat_goodbye() - end the live session, if any, and note a goodbye

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* How long may a path be silent? */
-#include "group/group.h"
 #include "path/detect.h"
+#include "upcall.h"
 
 /* The interval in force can be longer than the interval that the floor was
  * checked against, because the peer may ask for a longer interval.
@@ -31,7 +31,7 @@ u64 hb_detect_adaptive_ns(const struct hb_path *path)
  */
 static bool hb_detect_learns_pauses(const struct hb_path *path)
 {
-	return path->knows_pauses && !hb_groups_have(path->hn, path->peer_id);
+	return path->knows_pauses && !hb_upcall_is_member(path);
 }
 
 /* Nor may a short stall of this node cost them a whole detection time. */
@@ -39,7 +39,7 @@ static bool hb_detect_listens(const struct hb_path *path)
 {
 	if (hb_path_is_bfd(path))
 		return false;
-	return path->knows_pauses || hb_groups_have(path->hn, path->peer_id);
+	return path->knows_pauses || hb_upcall_is_member(path);
 }
 
 u64 hb_detect_memory_ns(const struct hb_path *path)

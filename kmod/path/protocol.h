@@ -68,6 +68,10 @@ static inline void hb_effects_init(struct hb_effects *fx)
  * @retime: the settings have changed, perhaps to a @shorter interval
  * @wake: the carrier is back, so the peer may be too
  * @goodbye: ends the session, and notes a goodbye with an enum hb_reason in @fx
+ * @detour: the device of the path goes down. Returns true if the session goes
+ *	on, because there may be another route; see peer/detour.h.
+ * @rerouted: a device is down, so later packets take another way
+ * @is_unproven: has the session not worked since it lost its device?
  * @spare: the path is silent. Returns true if a stall of this node explains
  *	that, and the path is watched further. Optional.
  * @end: ends the session, if it is live, because the path has failed
@@ -93,6 +97,9 @@ struct hb_protocol_ops {
 	void (*wake)(struct hb_path *path, u64 now);
 	void (*goodbye)(struct hb_path *path, struct hb_effects *fx, u8 reason,
 			u64 now);
+	bool (*detour)(struct hb_path *path, struct hb_effects *fx, u64 now);
+	void (*rerouted)(struct hb_path *path, u64 now);
+	bool (*is_unproven)(const struct hb_path *path);
 	bool (*spare)(struct hb_path *path, struct hb_effects *fx,
 		      const struct hb_fact *fact);
 	void (*end)(struct hb_path *path, u64 now);

@@ -9,9 +9,9 @@
 #include <net/ip6_route.h>
 #include <net/route.h>
 
-#include "floating/floating.h"
 #include "path/index.h"
 #include "path/route.h"
+#include "upcall.h"
 
 void hb_route_init(struct hb_route *route, const struct hb_addr *to,
 		   const struct hb_local *local)
@@ -272,7 +272,7 @@ static bool hb_route_floats4(struct net *net, __be32 saddr)
 	struct in6_addr mapped;
 
 	ipv6_addr_set_v4mapped(saddr, &mapped);
-	return hb_floating_has(hb_net_of(net), &mapped);
+	return hb_upcall_is_floating(hb_net_of(net), &mapped);
 }
 
 static bool hb_route_has_gateway4(const struct rtable *rt, __be32 to)
@@ -411,7 +411,7 @@ static noinline int hb_route_look6(struct hb_route *route, struct hb_way *way)
 		return PTR_ERR(dst);
 	if ((route->on_link && hb_route_has_gateway6(dst, &way->to.v6)) ||
 	    hb_route_leaves_vrf(route, way, dst) ||
-	    hb_floating_has(hb_net_of(net), &fl6.saddr)) {
+	    hb_upcall_is_floating(hb_net_of(net), &fl6.saddr)) {
 		dst_release(dst);
 		return -ENETUNREACH;
 	}

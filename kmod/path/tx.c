@@ -13,8 +13,8 @@
 #include <net/route.h>
 #include <net/udp.h>
 
-#include "floating/gate.h"
 #include "path/tx.h"
+#include "upcall.h"
 
 /* CS6, network control (RFC 4594, section 3.1): a heartbeat that waits behind
  * bulk data is a false death.
@@ -135,7 +135,7 @@ hb_tx_out(struct net *net, const struct hb_way *way, struct sk_buff *skb)
 		err = ip6_local_out(net, way->sk, skb);
 	if (likely(!net_xmit_eval(err)))
 		return HB_TX_SENT;
-	if (err == HB_GATE_ERROR)
+	if (hb_upcall_is_gated(err))
 		return HB_TX_GATED;
 	return err == -EPERM ? HB_TX_REFUSED : HB_TX_DROPPED;
 }

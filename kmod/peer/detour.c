@@ -88,8 +88,7 @@ static bool hb_detour_is_possible(struct hb_path *path)
 /* If there is no other route, no goodbye can leave later. So it leaves now, and
  * holds only if silence follows.
  */
-static bool hb_detour_begin_native(struct hb_path *path, struct hb_effects *fx,
-				   u64 now)
+bool hb_detour_warn(struct hb_path *path, struct hb_effects *fx, u64 now)
 {
 	if (!hb_session_live(&path->session) || !hb_detour_is_possible(path))
 		return false;
@@ -108,20 +107,17 @@ bool hb_detour_begin(struct hb_path *path, struct hb_effects *fx, u64 now)
 
 	if (named && !netif_index_is_l3_master(path->hn->net, named))
 		return false;
-	if (!hb_path_is_bfd(path))
-		return hb_detour_begin_native(path, fx, now);
-	if (path->route.on_link || !hb_bfd_session_is_up(&path->bfd.session))
-		return false;
-	path->bfd.detour_ns = HB_DETOUR_SOON;
-	return true;
+	return path->protocol->detour(path, fx, now);
 }
 
 void hb_detour_watch(struct hb_path *path, u64 now)
 {
-	if (!hb_path_is_bfd(path)) {
-		if (path->detour_seq == HB_DETOUR_SOON)
-			path->detour_seq = path->tx_seq;
-	} else if (path->bfd.detour_ns == HB_DETOUR_SOON) {
-		path->bfd.detour_ns = now;
-	}
+	if (path->detour_seq == HB_DETOUR_SOON)
+		path->detour_seq = path->tx_seq;
+}
+
+bool hb_detour_is_unproven(const struct hb_path *path)
+{
+	return path->detour_seq && path->remote.heard_seq <= path->detour_seq &&
+	       hb_session_live(&path->session);
 }

@@ -24,24 +24,10 @@
  */
 bool hb_detour_begin(struct hb_path *path, struct hb_effects *fx, u64 now);
 
-/**
- * hb_detour_watch() - a device is down, so later packets take another way
- * @path: the path
- * @now: CLOCK_MONOTONIC in ns
- */
+/* The three functions of &struct hb_protocol_ops, for hb's own protocol */
+bool hb_detour_warn(struct hb_path *path, struct hb_effects *fx, u64 now);
 void hb_detour_watch(struct hb_path *path, u64 now);
-
-/* Has a session not worked since it lost its device? That explains a silence.
- * BFD acknowledges nothing, so there it is enough that the peer was heard.
- */
-static inline bool hb_detour_is_unproven(const struct hb_path *path)
-{
-	if (hb_path_is_bfd(path))
-		return path->rx_ns < path->bfd.detour_ns &&
-		       hb_bfd_session_is_up(&path->bfd.session);
-	return path->detour_seq && path->remote.heard_seq <= path->detour_seq &&
-	       hb_session_live(&path->session);
-}
+bool hb_detour_is_unproven(const struct hb_path *path);
 
 /* Does a silence stand for a goodbye, because the peer has warned of it? Its
  * device may still have carried heartbeats for a while.

@@ -4,8 +4,6 @@
 #include <linux/sched.h>
 #include <linux/timekeeping.h>
 
-#include "floating/floating.h"
-#include "service/services.h"
 #include "path/clues.h"
 #include "path/detect.h"
 #include "path/index.h"
@@ -13,10 +11,10 @@
 #include "peer/engine.h"
 #include "peer/gasp.h"
 #include "peer/maintenance.h"
-#include "service/news.h"
 #include "peer/tick.h"
 #include "peer/vrf.h"
 #include "rules/fsm.h"
+#include "upcall.h"
 
 /* What to do with a path, under the peer's lock; @arg: a reason, a device or
  * a flag
@@ -42,7 +40,7 @@ static bool hb_engine_is_withdrawn(struct hb_peer *peer)
 	u8 state = HB_SERVICE_STATE_UP;
 
 	if (bfd->service)
-		state = hb_services_state(peer->hn, bfd->service);
+		state = hb_upcall_service_state(peer->hn, bfd->service);
 	if (state != HB_SERVICE_STATE_UNKNOWN)
 		peer->serves = state == HB_SERVICE_STATE_UP;
 	else if (peer->state == HB_STATE_ADMIN_DOWN &&
@@ -179,7 +177,7 @@ void hb_engine_start(struct hb_peer *peer, const struct hb_peer_cfg *cfg)
 	}
 	hb_report_added(peer);
 	hb_maintenance_entered(peer, peer->since_ns);
-	hb_step_tell_groups(peer, false);
+	hb_upcall_peer_changed(peer, false);
 	spin_unlock(&peer->lock);
 	hb_event_flush(peer->hn);
 	local_bh_enable();
@@ -249,7 +247,7 @@ void hb_engine_add_path(struct hb_peer *peer, struct hb_path *path)
 	hb_vrf_follow(path);
 	if (peer->state != HB_STATE_ADMIN_DOWN)
 		hb_engine_begin(path, ktime_get_ns());
-	hb_floating_path_changed(peer->hn, peer->id);
+	hb_upcall_path_changed(peer);
 	spin_unlock_bh(&peer->lock);
 	hb_engine_do(path, hb_engine_rest, 0);
 }
@@ -302,7 +300,7 @@ static void hb_engine_remove_path(struct hb_path *path, struct hb_effects *fx,
 	list_del_rcu(&path->list);
 	peer->npaths--;
 	path->removed = true;
-	hb_floating_path_changed(peer->hn, peer->id);
+	hb_upcall_path_changed(peer);
 	if (watched && !hb_peer_is_heard(peer))
 		hb_verdict_watch(hb_peer_last(peer), now);
 }
@@ -371,7 +369,7 @@ void hb_engine_lose_address(struct hb_path *path)
 static void hb_engine_unhush_path(struct hb_path *path, struct hb_effects *fx,
 				  int ifindex, u64 now)
 {
-	hb_detour_watch(path, now);
+	path->protocol->rerouted(path, now);
 	if (path->hushed != ifindex)
 		return;
 	path->hushed = 0;
@@ -412,9 +410,8 @@ static void hb_engine_end(struct hb_peer *peer)
 	now = ktime_get_ns();
 	peer->dead = true;
 	hb_report_removed(peer, now);
-	if (!hb_peer_is_bfd(peer))
-		hb_news_end(peer, &fx, now);
-	hb_step_tell_groups(peer, false);
+	hb_upcall_life_ended(peer, &fx, now);
+	hb_upcall_peer_changed(peer, false);
 	spin_unlock(&peer->lock);
 	hb_step_apply(peer, &fx);
 	local_bh_enable();

@@ -4,11 +4,11 @@
  */
 #include <net/addrconf.h>
 
-#include "group/group.h"
 #include "path/tx.h"
 #include "peer/guess.h"
 #include "peer/origin.h"
 #include "peer/source.h"
+#include "upcall.h"
 
 /* So many refusals, with heartbeats between them, show a spare path. */
 #define HB_RX_REFUSALS	3
@@ -19,7 +19,7 @@
  */
 static u64 hb_rx_silence_max_ns(const struct hb_path *path)
 {
-	u64 lease = hb_groups_lease_ns(path->peer->hn, path->peer_id);
+	u64 lease = hb_upcall_lease_ns(path);
 	u64 age = min(lease, 4 * hb_detect_guard_ns(path));
 
 	return min3(hb_detect_ns(path), hb_detect_fixed_ns(path), lease - age);

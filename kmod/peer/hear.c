@@ -3,8 +3,6 @@
 #include <linux/timekeeping.h>
 
 #include "cpu/stall.h"
-#include "floating/floating.h"
-#include "group/group.h"
 #include "node/trace.h"
 #include "path/beat.h"
 #include "path/clues.h"
@@ -13,10 +11,10 @@
 #include "peer/detour.h"
 #include "peer/gasp.h"
 #include "peer/life.h"
-#include "peer/rx.h"
 #include "peer/maintenance.h"
-#include "service/news.h"
+#include "peer/rx.h"
 #include "rules/fsm.h"
+#include "upcall.h"
 
 static void hb_hear_learn(struct hb_path *path, const struct hb_pdu *pdu,
 			  u64 now)
@@ -37,8 +35,6 @@ static void hb_hear_learn(struct hb_path *path, const struct hb_pdu *pdu,
 	 * the neighbour every minute or so, and three lost probes cut the path.
 	 */
 	path->reached |= pdu->heard_seq && pdu->heard_seq != was.heard_seq;
-	if (pdu->flags & HB_WIRE_F_NEWS_LOST)
-		hb_news_retell(path->peer);
 	hb_pace_retime(path, now);
 	/* The peer judges by the last interval that it was told. */
 	if (unlikely(path->remote.min_rx_us < was.min_rx_us) &&
@@ -188,7 +184,7 @@ static void hb_hear_set_one_way(struct hb_path *path, struct hb_effects *fx,
 
 	path->one_way = one_way;
 	hb_report_one_way(path->peer, &fact);
-	hb_floating_path_changed(path->hn, path->peer->id);
+	hb_upcall_path_changed(path->peer);
 	fx->flush = true;
 }
 
@@ -252,15 +248,7 @@ static void hb_hear_take_life(struct hb_path *path, struct hb_effects *fx,
 		hb_hear_set_one_way(path, fx, false, now);
 	hb_hear_measure_rtt(path, pdu, now);
 	hb_hear_learn(path, pdu, now);
-	if (!list_empty(&path->hn->groups)) {
-		hb_groups_hear(path->hn, pdu);
-		if (hb_floating_hear(path->hn, pdu))
-			hb_pace_answer_ballot(path, now);
-	}
-	if (pdu->news)
-		hb_news_hear(path, fx, pdu, now);
-	if (path->told.seq)
-		hb_news_continue(path, now);
+	hb_upcall_heard_beat(path, fx, pdu, now);
 	if (path->policy->detect == HB_DETECT_ADAPTIVE)
 		hb_verdict_schedule(path, now);
 }
@@ -277,7 +265,7 @@ static void hb_hear_note_ask(struct hb_path *path, struct hb_effects *fx,
 	    pdu->seq <= max(path->rx_seq, path->ask_seq))
 		return;
 	path->ask_seq = pdu->seq;
-	hb_floating_hear_question(path->hn, pdu);
+	hb_upcall_heard_question(path, pdu);
 	path->remote.defect = pdu->flags & HB_WIRE_F_DEFECT;
 	if (!path->asks)
 		path->asked_ns = now;
@@ -310,7 +298,7 @@ static int hb_hear_asked(struct hb_path *path, struct hb_effects *fx,
 	 * address gets no more bytes than it has sent.
 	 */
 	if (!fx->elsewhere)
-		hb_beat_add_news(path, fx, now);
+		hb_upcall_beat_noted(path, fx, now);
 	/* What we heard in another session acknowledges nothing. */
 	if (pdu->session != path->session.theirs) {
 		fx->pdu.heard_seq = 0;
@@ -342,7 +330,7 @@ static void hb_hear_goodbye(struct hb_path *path, struct hb_effects *fx,
 	};
 
 	hb_stats_add(path->hn->counters, HB_A_STATS_RX_GOODBYES);
-	hb_floating_hear(path->hn, pdu);
+	hb_upcall_heard_goodbye(path, pdu);
 	/* A claim ends with the goodbye. A gasp is made in advance, so it
 	 * knows of no maintenance.
 	 */
@@ -412,7 +400,7 @@ static void hb_hear_new_session(struct hb_path *path, struct hb_effects *fx,
 			hb_clues_twin(path, now);
 		path->peer->former = path->peer->incarnation;
 		hb_hear_forget_life(path, now);
-		hb_news_end(path->peer, fx, now);
+		hb_upcall_life_ended(path->peer, fx, now);
 	}
 	path->peer->incarnation = pdu->incarnation;
 	path->knows_pauses = pdu->flags & HB_WIRE_F_PAUSES;
@@ -422,8 +410,7 @@ static void hb_hear_new_session(struct hb_path *path, struct hb_effects *fx,
 	path->warned_ns = 0;
 	path->ask_seq = 0;
 	path->rivalry = 0;
-	path->told = (struct hb_told) {};
-	path->news_lost = false;
+	hb_upcall_session_began(path);
 	hb_hear_lived(path, fx, pdu, event, now);
 	if (pdu->type != HB_WIRE_BEAT)
 		return;
@@ -468,7 +455,7 @@ static int hb_hear_judge(struct hb_path *path, struct hb_effects *fx,
 		hb_hear_lived(path, fx, pdu, HB_FSM_RETURN, now);
 		hb_hear_too_late(path, pdu, now);
 		/* The peer is back, and a lease has no time to lose. */
-		if (hb_groups_await(path->hn, pdu->src))
+		if (hb_upcall_is_awaited(path))
 			hb_pace_soon(path, now);
 		return HB_A_STATS_RX_DROP_ENDED;
 	case HB_HEARD_BAD_ECHO:

@@ -5,15 +5,15 @@
 #include <linux/random.h>
 #include <linux/skbuff.h>
 
-#include "floating/floating.h"
-#include "group/group.h"
 #include "node/trace.h"
 #include "path/beat.h"
 #include "path/pace.h"
 #include "path/tx.h"
+#include "peer/detour.h"
 #include "peer/native.h"
 #include "peer/rx.h"
 #include "peer/source.h"
+#include "upcall.h"
 
 /* @leaves: the packet is not kept for a panic, so it may promise something. */
 static __always_inline struct sk_buff *hb_native_build(struct hb_effects *fx,
@@ -35,13 +35,8 @@ static __always_inline struct sk_buff *hb_native_build(struct hb_effects *fx,
 	if (keys)
 		pdu->flags |= HB_WIRE_F_TAG;
 	hb_wire_encode(pdu, skb->data);
-	if (fx->letter)
-		hb_wire_extend(pdu, skb->data, HB_WIRE_TLV_SERVICES,
-			       fx->letter->value, fx->letter->len);
-	if (views && pdu->type == HB_WIRE_BEAT)
-		hb_groups_tell(peer->hn, pdu, skb->data);
-	if (views)
-		hb_floating_tell(peer->hn, pdu, skb->data);
+	if (fx->letter || views)
+		hb_upcall_packet_written(fx, skb->data, views);
 	if (keys)
 		hb_auth_sign(&keys->auth, skb->data, pdu->length);
 	__skb_put(skb, pdu->length);
@@ -68,7 +63,6 @@ static struct sk_buff *hb_native_send(struct hb_effects *fx)
 
 static int hb_native_init(struct hb_path *path)
 {
-	path->known = &path->peer->known;
 	hb_session_init(&path->session, get_random_u64);
 	return 0;
 }
@@ -122,6 +116,9 @@ const struct hb_protocol_ops hb_native = {
 	.retime = hb_native_retime,
 	.wake = hb_native_wake,
 	.goodbye = hb_beat_goodbye,
+	.detour = hb_detour_warn,
+	.rerouted = hb_detour_watch,
+	.is_unproven = hb_detour_is_unproven,
 	.end = hb_native_end,
 	.forget = hb_native_forget,
 	.write = hb_native_send,

@@ -7,7 +7,7 @@
 
 #include "path/index.h"
 #include "peer/peer.h"
-#include "service/news.h"
+#include "upcall.h"
 
 /* The id is a hash already, so jhash() and memcmp() would only cost time. */
 static u32 hb_peer_hash(const void *id, u32 len, u32 seed)
@@ -153,7 +153,7 @@ static void hb_peer_free_rcu(struct rcu_head *rcu)
 	struct hb_peer *peer = container_of(rcu, struct hb_peer, rcu);
 
 	hb_peer_cfg_drop(&peer->cfg, &(struct hb_peer_cfg) {});
-	hb_news_forget(peer);
+	hb_upcall_peer_freed(peer);
 	kfree_sensitive(rcu_dereference_protected(peer->keys, true));
 	kmem_cache_free(hb_peer_cache, peer);
 }

@@ -4,13 +4,12 @@
  */
 #include <linux/slab.h>
 
-#include "floating/floating.h"
-#include "group/group.h"
 #include "path/clues.h"
 #include "path/tx.h"
 #include "peer/maintenance.h"
 #include "peer/step.h"
 #include "rules/fsm.h"
+#include "upcall.h"
 
 static noinline void hb_step_unsent(struct hb_peer *peer, struct hb_path *path,
 				    enum hb_tx_result result)
@@ -45,7 +44,7 @@ static noinline void hb_step_set_refused(struct hb_peer *peer,
 	spin_lock(&peer->lock);
 	WRITE_ONCE(path->refused, refused);
 	spin_unlock(&peer->lock);
-	hb_floating_path_changed(peer->hn, peer->id);
+	hb_upcall_path_changed(peer);
 }
 
 void hb_step_transmit(struct hb_peer *peer, struct hb_effects *fx)
@@ -146,27 +145,6 @@ static void hb_step_end(struct hb_peer *peer, u64 now)
 	}
 }
 
-void hb_step_tell_groups(struct hb_peer *peer, bool silent)
-{
-	enum hb_contact contact = HB_CONTACT_AWAITED;
-
-	lockdep_assert_held(&peer->lock);
-	if (list_empty(&peer->hn->groups))
-		return;
-	if (peer->dead || peer->state == HB_STATE_ADMIN_DOWN)
-		contact = HB_CONTACT_NONE;
-	else if (hb_peer_is_heard(peer))
-		contact = HB_CONTACT_HEARD;
-	else if (silent)
-		contact = HB_CONTACT_SILENT;
-	else if (peer->state == HB_STATE_DOWN &&
-		 (peer->reason == HB_REASON_PANIC ||
-		  peer->reason == HB_REASON_OVERDUE))
-		contact = HB_CONTACT_DEAD;
-	hb_groups_contact(peer->hn, peer->id, contact);
-	hb_floating_path_changed(peer->hn, peer->id);
-}
-
 void hb_step(struct hb_peer *peer, struct hb_effects *fx,
 	     const struct hb_fact *fact)
 {
@@ -193,8 +171,8 @@ void hb_step(struct hb_peer *peer, struct hb_effects *fx,
 		if (step.act & HB_ACT_END)
 			hb_step_end(peer, fact->now);
 	} while (step.act & HB_ACT_AGAIN);
-	if (!list_empty(&peer->hn->groups) && fact->event != HB_FSM_BEAT)
-		hb_step_tell_groups(peer, fact->event == HB_FSM_EXPIRED);
+	if (fact->event != HB_FSM_BEAT)
+		hb_upcall_peer_changed(peer, fact->event == HB_FSM_EXPIRED);
 }
 
 void hb_step_blame_carrier(struct hb_peer *peer, struct hb_fact *fact)
@@ -222,7 +200,7 @@ void hb_step_path(struct hb_peer *peer, struct hb_effects *fx,
 	if (peer->state != HB_STATE_UP || peer->since_ns == fact->now)
 		return;
 	hb_report_path(peer, fact, from);
-	hb_floating_path_changed(peer->hn, peer->id);
+	hb_upcall_path_changed(peer);
 	fx->flush = true;
 }
 

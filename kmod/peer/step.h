@@ -103,15 +103,6 @@ static inline void hb_step_apply(struct hb_peer *peer, struct hb_effects *fx)
 }
 
 /**
- * hb_step_tell_groups() - tell the groups whether this node hears a peer
- * @peer: the peer
- * @silent: the detection time has passed, unless a path is still heard
- *
- * Context: under the peer's lock.
- */
-void hb_step_tell_groups(struct hb_peer *peer, bool silent);
-
-/**
  * hb_step_pass_on() - a path ends for another reason than its silence
  * @path: the path; its peer's lock is held
  *

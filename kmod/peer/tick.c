@@ -4,7 +4,6 @@
 #include <linux/slab.h>
 
 #include "cpu/batch.h"
-#include "group/group.h"
 #include "node/trace.h"
 #include "path/clues.h"
 #include "path/detect.h"
@@ -15,6 +14,7 @@
 #include "peer/tick.h"
 #include "peer/vrf.h"
 #include "rules/fsm.h"
+#include "upcall.h"
 
 /* What to do when a timer of a path has expired, under the peer's lock */
 typedef void hb_tick_fn(struct hb_path *path, struct hb_effects *fx, u64 now,
@@ -129,7 +129,7 @@ static void hb_tick_send_due(struct hb_path *path, struct hb_effects *fx,
 			     u64 now, u64 late)
 {
 	bool up = path->peer->state == HB_STATE_UP;
-	bool awaited = !up && hb_groups_await(path->hn, path->peer_id);
+	bool awaited = !up && hb_upcall_is_awaited(path);
 	bool standby = !hb_timer_is_here(&path->tx_timer);
 
 	if (up || awaited)
@@ -163,7 +163,7 @@ static void hb_tick_silent(struct hb_path *path, struct hb_effects *fx,
 	struct hb_peer *peer = path->peer;
 	u64 silence;
 
-	if (hb_detour_is_unproven(path)) {
+	if (path->protocol->is_unproven(path)) {
 		hb_step_cut(path, fx, fact->now);
 		hb_verdict_schedule(path, fact->now);
 		return;

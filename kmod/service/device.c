@@ -14,9 +14,9 @@
 #include <linux/uaccess.h>
 #include <linux/user_namespace.h>
 
-#include "service/services.h"
 #include "service/device.h"
 #include "service/owner.h"
+#include "service/services.h"
 
 /**
  * struct hb_handle - an open descriptor

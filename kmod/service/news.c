@@ -4,13 +4,13 @@
 #include <linux/slab.h>
 #include <linux/timekeeping.h>
 
-#include "floating/floating.h"
 #include "node/charge.h"
 #include "node/event.h"
-#include "service/services.h"
 #include "path/pace.h"
 #include "peer/engine.h"
 #include "service/news.h"
+#include "service/services.h"
+#include "upcall.h"
 
 /* Number of peers that are told without a break */
 #define HB_NEWS_PEERS	32
@@ -18,7 +18,7 @@
 static void hb_news_report(struct hb_peer *peer, struct hb_effects *fx,
 			   const struct hb_service *service, u8 from)
 {
-	hb_event_log_service(peer->hn, peer->name, peer->id, service, from);
+	hb_service_log_event(peer->hn, peer->name, peer->id, service, from);
 	fx->flush = true;
 }
 
@@ -119,6 +119,40 @@ void hb_news_hear(struct hb_path *path, struct hb_effects *fx,
 	hb_pace_hasten(path, now);
 }
 
+void hb_news_attach(struct hb_path *path, struct hb_effects *fx, u64 now)
+{
+	struct hb_services *services = READ_ONCE(path->hn->services);
+	struct hb_known *known = &path->peer->known;
+	struct hb_told *told = &path->told;
+	u64 changes, last;
+
+	if (!fx->path)
+		return;
+	if (told->seq && path->remote.heard_seq >= told->seq) {
+		known->heard = max(known->heard, told->last);
+		told->seq = 0;
+		told->agreed = true;
+	}
+	changes = atomic64_read(&services->changes);
+	/* The peer begins to listen. */
+	if (!known->heard && !known->from)
+		known->from = changes;
+	if (told->agreed && known->heard == changes)
+		return;
+	fx->letter = kmalloc(sizeof(*fx->letter), GFP_ATOMIC | __GFP_NOWARN);
+	if (!fx->letter) {
+		told->seq = 0;
+		return;
+	}
+	fx->letter->len = HB_WIRE_NEWS_MAX - READ_ONCE(path->hn->views_len);
+	last = hb_services_write(services, known->heard, known->from, now,
+				 fx->letter->value, &fx->letter->len);
+	if (told->seq)
+		return;
+	told->last = last;
+	told->seq = fx->pdu.seq;
+}
+
 void hb_news_continue(struct hb_path *path, u64 now)
 {
 	const struct hb_told *told = &path->told;
@@ -185,7 +219,7 @@ unsigned long hb_news_spread_from(struct hb_net *hn, unsigned long first)
 	unsigned long i;
 
 	if (first == HB_NEWS_FIRST)
-		hb_floating_step_all(hn);
+		hb_upcall_services_changed(hn);
 	rcu_read_lock();
 	xa_for_each_start(&hn->index, i, peer, first) {
 		if (!left--)

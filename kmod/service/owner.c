@@ -18,9 +18,9 @@
 #include "cpu/drain.h"
 #include "cpu/stall.h"
 #include "cpu/timer.h"
-#include "service/services.h"
 #include "service/news.h"
 #include "service/owner.h"
+#include "service/services.h"
 
 /* A service can come up this often at once, and then once in the price. So no
  * user can flood the listeners with events.

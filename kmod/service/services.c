@@ -9,6 +9,26 @@
 
 static_assert(!(HB_CHANGES_KEPT & (HB_CHANGES_KEPT - 1)));
 
+void hb_service_log_event(struct hb_net *hn, const char *node, u64 id,
+			  const struct hb_service *service, u8 from)
+{
+	struct hb_event ev = {
+		.type = HB_EVENT_TYPE_SERVICE,
+		.monotonic_ns = ktime_get_ns(),
+		.peer_id = id,
+		.from = from,
+		.to = service->state,
+		.reason = service->reason,
+		.peer_len = strlen(node),
+	};
+
+	ev.duration_ns = ev.monotonic_ns - service->since_ns;
+	memcpy(ev.service, service->name, service->name_len);
+	ev.service[service->name_len] = 0;
+	memcpy(ev.peer, node, ev.peer_len);
+	hb_event_log(hn, &ev);
+}
+
 int hb_services_new(struct hb_net *hn)
 {
 	struct hb_services *services;
@@ -97,7 +117,7 @@ bool hb_services_update_locked(struct hb_net *hn, u8 slot)
 		return false;
 	service->since_ns = ktime_get_ns();
 	service->reason = reason;
-	hb_event_log_service(hn, hn->name, hn->id, service, was);
+	hb_service_log_event(hn, hn->name, hn->id, service, was);
 	if (!service->state)
 		service->name_len = 0;
 	service->change = atomic64_read(&services->changes) + 1;
@@ -123,7 +143,7 @@ void hb_services_report_name_locked(struct hb_net *hn, bool begins)
 			service.reason = HB_SERVICE_REASON_NONE;
 		}
 		service.since_ns = ktime_get_ns();
-		hb_event_log_service(hn, hn->name, hn->id, &service, from);
+		hb_service_log_event(hn, hn->name, hn->id, &service, from);
 	}
 }
 

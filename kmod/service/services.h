@@ -62,6 +62,19 @@ struct hb_services {
 };
 
 /**
+ * hb_service_log_event() - write an event about a service to the ring
+ * @hn: the namespace
+ * @node: name of the node that has the service
+ * @id: its identity on the wire
+ * @service: the service, after the change
+ * @from: enum hb_service_state before
+ *
+ * Context: as hb_event_log(); the order is that of the calls.
+ */
+void hb_service_log_event(struct hb_net *hn, const char *node, u64 id,
+			  const struct hb_service *service, u8 from);
+
+/**
  * hb_services_new() - make the table of a node, if it has none
  * @hn: the node
  *

@@ -2,8 +2,9 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # layers.sh: each file of the module includes only files of its own folder and of the
-# folders below it in kmod/README.md. No files include each other in a circle. Prints the
-# folders, and the longest chain of includes.
+# folders below it in kmod/README.md. The one exception is upcall.h, which therefore includes no
+# other file of the module. No files include each other in a circle. Prints the folders, and the
+# longest chain of includes.
 
 set -eu
 cd "$(dirname "$0")/../.."
@@ -42,9 +43,10 @@ FILENAME ~ "README" && /^\| `/ {
 
 /^#include "/ {
 	self = substr(FILENAME, 6)
-	other = $2 ~ "/" || $2 ~ /^(machine|addresses|filtered)\.h$/ ? $2 : folder(self) $2
+	other = $2 ~ "/" || $2 ~ /^(machine|addresses|filtered|upcall)\.h$/ ? $2 : folder(self) $2
 	includes[self] = includes[self] " " other
-	if (!(folder(self) in level) || level[folder(other)] < level[folder(self)]) {
+	up = other != "upcall.h" && level[folder(other)] < level[folder(self)]
+	if (!(folder(self) in level) || up || self == "upcall.h") {
 		print self " must not include " other
 		bad = 1
 	}
