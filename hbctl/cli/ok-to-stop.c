@@ -9,6 +9,7 @@
 #include <sys/param.h>
 #include <sys/random.h>
 
+#include "../../kmod/rules/drift.h"
 #include "base/clock.h"
 #include "cli/claim.h"
 #include "cli/losses.h"
@@ -187,7 +188,7 @@ static bool surely_confirms(const struct question *q, int i, int leader)
 		       !hb_uint(q->f.v[i].rec, HB_A_MEMBER_VOTES) &&
 		       !hb_uint(q->f.v[leader].rec, HB_A_MEMBER_VOTES);
 	return peer && q->f.v[leader].votes &&
-	       hb_uint(peer, HB_A_PEER_SINCE_NS) > (us + us / 50) * NS_PER_US;
+	       hb_uint(peer, HB_A_PEER_SINCE_NS) > us * HB_QUORUM_DRIFT;
 }
 
 static bool lease_survives(const struct question *q, int leader)

@@ -5,11 +5,12 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "../../kmod/rules/drift.h"
 #include "base/clock.h"
 #include "forecast/forecast.h"
 
 /* A wait lasts 2 % longer than its lease, because clocks can drift. */
-#define WAIT_NS(us)	((us) * 1020ULL + NS_PER_MS)
+#define WAIT_NS(us)	((us) * HB_QUORUM_DRIFT + NS_PER_MS)
 
 bool hb_group_floats(const struct hb_rec *group)
 {

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "../../kmod/rules/drift.h"
 #include "health/symptom.h"
 
 /* For the sessions of a node that has just come back */
@@ -75,7 +76,7 @@ static __u64 wait_ns(const struct hb_rec *group)
 
 	if (group->tb[HB_A_GROUP_ADDRESS])
 		us = MAX(us, HB_ADDRESS_LEASE_MAX_US);
-	return (us + us / 50) * NS_PER_US;
+	return us * HB_QUORUM_DRIFT;
 }
 
 bool hb_member_waits(const struct hb_rec *member)

@@ -12,8 +12,8 @@
 #include <linux/types.h>
 #include <uapi/linux/hb.h>
 
-/* r: while a clock shows 1 us, no other clock shows more ns than this */
-#define HB_QUORUM_DRIFT		1020ULL
+#include "rules/drift.h"
+
 /* A stamp that is older by more than this belongs to another life. */
 #define HB_QUORUM_REORDER_NS	BIT_ULL(40)
 
