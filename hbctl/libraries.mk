@@ -16,7 +16,7 @@ LEFT_OUT := $(foreach daemon,$(ALL_DAEMONS),$(if $(filter $(MISSING),$(call need
 
 # The files that use a library, outside of the daemons' own folders
 files-ncursesw	:= cli/top/%
-files-libcurl	:= clients/http.c
+files-libcurl	:= clients/http.c clients/kube.c
 files-jansson	:= clients/etcd.c clients/outcome.c clients/kube%
 files-yaml-0.1	:= base/kubeconfig.c
 SKIPPED	:= $(foreach name,$(MISSING),$(files-$(name)))

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Servers, credentials, pages and pauses */
-#include <ctype.h>
+#include <curl/curl.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
@@ -23,12 +23,6 @@
 #define PAUSE_MAX_S	60
 #define SERVERS \
 	"/apis/discovery.k8s.io/v1/namespaces/default/endpointslices/kubernetes"
-
-#define PRINTED(...) ({							\
-	char *printed;							\
-									\
-	(char *)hb_need(asprintf(&printed, __VA_ARGS__) < 0 ? NULL : printed); \
-})
 
 void kube_init(struct kube *kube, sd_event *loop, const char *file)
 {
@@ -109,7 +103,7 @@ static bool token_line(struct kube *kube, const char *url, char **line)
 			 HB_TEXT(file));
 		return false;
 	}
-	*line = PRINTED("Authorization: Bearer %s", token);
+	*line = hb_printed("Authorization: Bearer %s", token);
 	return true;
 }
 
@@ -149,7 +143,7 @@ const char *kube_send(struct kube *kube, struct http_transfer *transfer,
 		 type ?: "application/json");
 	if (!hb_time_left(kube->slow_ns))
 		kube->slow = 0;
-	url = PRINTED("%s%s", server->url, path);
+	url = hb_printed("%s%s", server->url, path);
 	how.url = url;
 	how.place = server->place;
 	how.header = token;
@@ -174,8 +168,8 @@ __u64 kube_note(struct kube *kube, size_t at,
 		const struct http_transfer *transfer, struct kube_reply *reply)
 {
 	const struct kube_server *server = server_at(kube, at);
-	char *why = PRINTED("Kubernetes at %s: %s",
-			    server ? server->place : "?", reply->why);
+	char *why = hb_printed("Kubernetes at %s: %s",
+			       server ? server->place : "?", reply->why);
 	__u64 pause_s = MIN(MAX(transfer->retry_s, 1), PAUSE_MAX_S);
 
 	hb_fmt_text(why, reply->why, sizeof(reply->why));
@@ -232,11 +226,10 @@ static void try_plan(struct kube_call *call)
 
 static char *page_query(const char *token)
 {
-	char *query = hb_need(malloc(3 * strlen(token) + 16)), *end = query;
+	char *escaped = hb_need(curl_easy_escape(NULL, token, 0));
+	char *query = hb_printed("&continue=%s", escaped);
 
-	end += sprintf(end, "&continue=");
-	for (const unsigned char *c = (const void *)token; *c; c++)
-		end += sprintf(end, isalnum(*c) ? "%c" : "%%%02X", *c);
+	curl_free(escaped);
 	return query;
 }
 
@@ -318,8 +311,8 @@ static int on_due(sd_event_source *source, uint64_t us, void *data)
 		call_end(call, &(struct kube_reply){ KUBE_EXPIRED });
 		return 0;
 	}
-	path = PRINTED("%s%s", call->path, call->page ?:
-		       request->cached ? "&resourceVersion=0" : "");
+	path = hb_printed("%s%s", call->path, call->page ?:
+			  request->cached ? "&resourceVersion=0" : "");
 	if (request->only)
 		call->kube->at = request->only - 1;
 	flaw = kube_send(call->kube, &call->transfer, path, request->type,

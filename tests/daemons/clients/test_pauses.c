@@ -7,8 +7,9 @@
 // Links: base/message.c base/parse.c base/text.c base/typed.c
 // Links: tests/daemons/played/loop.c tests/daemons/played/http.c
 // Links: tests/daemons/played/etcd.c tests/daemons/played/kubeconfig.c
-// Links: -ljansson -lresolv
+// Links: -lcurl -ljansson -lresolv
 #include <string.h>
+#include <sys/param.h>
 #include <sys/random.h>
 
 #include "clients/etcd.h"
@@ -31,8 +32,10 @@ static int ended;
 
 ssize_t getrandom(void *buffer, size_t length, unsigned int flags)
 {
-	memcpy(buffer, &dice, sizeof(dice));
-	return sizeof(dice);
+	/* libcurl's library for TLS calls this too, when it is loaded. */
+	length = MIN(length, sizeof(dice));
+	memcpy(buffer, &dice, length);
+	return (ssize_t)length;
 }
 
 static void on_reply(void *data, const json_t *reply) { }

@@ -12,7 +12,7 @@
 // Links: libhb/group.c libhb/list.c libhb/member.c libhb/peers.c libhb/rec.c
 // Links: daemons/kube/kubelet.c libhb/bfd.c
 // Links: tests/daemons/played/loop.c tests/daemons/played/http.c
-// Links: tests/daemons/played/kubeconfig.c -ljansson -lnl-3
+// Links: tests/daemons/played/kubeconfig.c -lcurl -ljansson -lnl-3
 // Links: -Wl,--wrap=hb_get_groups,--wrap=hb_group_list_free,--wrap=unlink
 // Links: -Wl,--wrap=hb_get_peers,--wrap=hb_peer_list_free
 // Links: -Wl,--wrap=kubelet_group,--wrap=kubelet_has_drop_in,--wrap=kubelet_waits
