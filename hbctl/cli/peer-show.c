@@ -8,7 +8,7 @@ static const struct hb_field peer_columns[] = {
 	{ HB_A_PEER_NAME, "PEER" },
 	{ HB_A_PEER_STATE, "STATE" },
 	{ HB_A_PEER_INTERVAL_US, "INTERVAL", .spare = 3 },
-	{ HB_A_PEER_DETECT_US, "DETECT" },
+	{ HB_A_PEER_DETECT_US, "DETECT", .spare = 6 },
 	{ HB_A_PEER_SILENCE_NS, "SILENCE", .spare = 5 },
 	{ HB_A_PATH_RTT_NS, "RTT", HB_FIELD_PATH, .spare = 4 },
 	{ HB_A_PEER_SINCE_NS, "FOR" },

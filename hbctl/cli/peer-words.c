@@ -189,8 +189,7 @@ static const char *usage_of(enum hb_words_of cmd)
 	}
 }
 
-/* Also a mistyped one, so that the error is about the address */
-static bool looks_like_address(const char *word)
+bool hb_word_is_address(const char *word)
 {
 	return !strcasecmp(word, "any") ||
 	       (strpbrk(word, ".:") && !strchr(word, '='));
@@ -315,7 +314,7 @@ int hb_words_parse(struct hb_words *words, enum hb_words_of cmd, int argc,
 
 	/* An address that is required can come first, without its word. */
 	while (!code && needs_addr && bare < argc &&
-	       looks_like_address(argv[bare]))
+	       hb_word_is_address(argv[bare]))
 		code = read_addr(&(struct hb_param){ "addr" }, argv[bare++],
 				 &words->peer.paths);
 	code = code ?: words_read(words, cmd, argc - bare, argv + bare);

@@ -28,6 +28,8 @@ struct hb_words {
 	unsigned char key[HB_KEY_LEN];
 };
 
+/* Also true for a mistyped one, so that the error is about the address */
+bool hb_word_is_address(const char *word);
 /* Fill @words, which has zeros. Returns an exit code. */
 int hb_words_parse(struct hb_words *words, enum hb_words_of cmd, int argc,
 		   char **argv);

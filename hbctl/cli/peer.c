@@ -87,8 +87,22 @@ static int peer_send(struct hb *hb, enum hb_words_of cmd, int argc, char **argv)
 	return hb_holders_check(hb, &held, code);
 }
 
+/* 'peer add 10.0.0.2', or 'peer add addr 10.0.0.2' */
+static bool name_is_missing(int argc, char **argv)
+{
+	struct hb_addr addr;
+
+	if (argc > 1 && (!strcasecmp(argv[0], "addr") ||
+			 !strcasecmp(argv[0], "address")))
+		return hb_word_is_address(argv[1]);
+	return argc == 1 && !hb_parse_endpoint(argv[0], &addr);
+}
+
 int hb_peer_add(struct hb *hb, int argc, char **argv)
 {
+	if (name_is_missing(argc, argv))
+		return hb_fail(HB_EXIT_USAGE,
+			       "the name of the peer is missing; run 'hbctl peer add NAME ADDR'");
 	return peer_send(hb, HB_WORDS_PEER_ADD, argc, argv);
 }
 

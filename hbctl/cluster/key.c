@@ -68,8 +68,11 @@ static int open_fail(const struct hb_place *at, const char *path)
 {
 	const char *hint = COPY_IT;
 
-	if (errno != ENOENT || !at)
+	if (errno != ENOENT)
 		return hb_file_fail(at, path);
+	if (!at)
+		return hb_fail(HB_EXIT_KERNEL, "%s: %s; " COPY_IT,
+			       HB_TEXT(path), strerror(ENOENT));
 	if (strpbrk(path, "\"'"))
 		hint = "a quote lacks its partner";
 	else if (strstr(path, "{{"))

@@ -59,7 +59,7 @@ test_key_file_of_others()
 		hb "$A" node set key-file "$TMP/key.open" key-slot 2
 	check_eq "slots" "$(slots)" "[1,2]"
 	hb "$A" node set key-clear 2
-	refuse 1 "No such file" hb "$A" node set key-file "$TMP/missing"
+	refuse 1 "No such file or directory; copy the key" hb "$A" node set key-file "$TMP/missing"
 	refuse 2 "is a directory" hb "$A" node set key-file "$TMP"
 	refuse 1 "File exists" hb "$A" key generate "$TMP/key"
 }
