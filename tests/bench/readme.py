@@ -51,9 +51,9 @@ def address(figures: Figures) -> Iterator[str]:
         ("---", "---", "---"),
         ("Mean outage after a power loss, default interval",
          outage(figures, "hb"), outage(figures, "keepalived")),
-        (f"The same with a 30{BLANK}ms timeout",
+        (f"The same with a 30{BLANK}ms timeout and lease",
          outage(figures, "hb", 10, short=True), outage(figures, "keepalived", 10)),
-        (f"Of {total:,} faults with that timeout: two nodes answered",
+        (f"Of {total:,} faults with those times: two nodes answered",
          incidents(own["two_ms"]), incidents(other["two_ms"])),
         ("Of the same faults: nobody answered for over a second",
          incidents(own["nobody_ms"], 1000), incidents(other["nobody_ms"], 1000)))
@@ -74,9 +74,9 @@ def precision(figures: Figures) -> Iterator[str]:
         "- **In virtual time,** where the clock counts instructions and nothing stalls, the kernel "
         f"reports a death a median of [{late_us:.1f}{BLANK}µs]({PAGES}/detectors.rst"
         "#from-the-timeout-to-the-report) after the timeout.",
-        f"- **In real time,** on an emulator that often stalls, a 30{BLANK}ms timeout took a "
-        f"median of [{verdict(figures, 'hb')}]({PAGES}/detectors.rst#detection-time), and a "
-        f"3{BLANK}ms timeout took {verdict(figures, 'hb1')}.",
+        "- **In real time,** on an emulator that often stalls, the kernel took a median of "
+        f"[{verdict(figures, 'hb')}]({PAGES}/detectors.rst#detection-time) for a 30{BLANK}ms "
+        f"timeout, and {verdict(figures, 'hb1')} for a 3{BLANK}ms timeout.",
         "- **After a stall, hb deliberately waits longer** to avoid false alarms: [up to 11 times "
         "the timeout](Documentation/tuning.rst#virtual-machines-that-pause), plus the stalls of "
         "its own machine."))
