@@ -268,6 +268,8 @@ def test_the_example_survives_a_mass_death(net):
         process.send_signal(signal.SIGCONT)
         wait_for("all deaths", lambda: sum(line.endswith(" down") for line in lines()) == count)
         check("its starts", lines().count("begin"), 1)
+        does(monitor, "peer del w0")
+        wait_for("the removal", lambda: "w0 is admin-down, removed" in lines())
 
 
 if __name__ == "__main__":

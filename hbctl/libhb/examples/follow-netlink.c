@@ -7,8 +7,9 @@
  *
  * If libhb-dev is installed, it has the header linux/hb.h, so omit the -I.
  *
- * It prints "PEER is STATE". The lines between "begin" and "end" replace all
- * that was known, so a peer that they lack is gone. Only "up" means alive.
+ * It prints "PEER is STATE", with ", removed" after a deletion. The lines
+ * between "begin" and "end" replace all that was known, so a peer that they
+ * lack was removed too. Only "up" means alive.
  */
 #include <poll.h>
 #include <stdint.h>
@@ -24,9 +25,10 @@ static int gap;		/* that event may have been dropped */
 static int unloaded;	/* the module is gone */
 
 /* Put your own code here. It has to accept a state that it knows already. Send
- * work only to a peer that is "up", and give its jobs away when it is "down".
+ * work only to a peer that is "up", and give its jobs away when it is "down" or
+ * removed.
  */
-static void on_state(struct nlattr *peer, struct nlattr *state)
+static void on_state(struct nlattr *peer, struct nlattr *state, int removed)
 {
 	static const char * const names[] = {
 		[HB_STATE_INIT] = "init", [HB_STATE_UP] = "up",
@@ -34,7 +36,8 @@ static void on_state(struct nlattr *peer, struct nlattr *state)
 		[HB_STATE_ADMIN_DOWN] = "admin-down",
 	};
 
-	printf("%s is %s\n", nla_get_string(peer), names[nla_get_u32(state)]);
+	printf("%s is %s%s\n", nla_get_string(peer), names[nla_get_u32(state)],
+	       removed ? ", removed" : "");
 }
 
 static uint64_t get_uint(struct nlattr *attr)
@@ -55,7 +58,9 @@ static void on_event(struct nlattr *nest)
 		return;
 	next++;
 	if (nla_get_u32(tb[HB_A_EVENT_TYPE]) == HB_EVENT_TYPE_STATE)
-		on_state(tb[HB_A_EVENT_PEER], tb[HB_A_EVENT_TO]);
+		on_state(tb[HB_A_EVENT_PEER], tb[HB_A_EVENT_TO],
+			 nla_get_u32(tb[HB_A_EVENT_REASON]) ==
+			 HB_REASON_REMOVED);
 }
 
 static struct nlattr *find(struct nlmsghdr *nlh, int type)
@@ -77,7 +82,8 @@ static int on_message(struct nl_msg *msg, void *unused)
 	} else if (cmd == HB_CMD_EVENT_GET && !next) {
 		next = get_uint(find(nlh, HB_A_EVENTS_NEXT));
 	} else if (cmd == HB_CMD_PEER_GET) {
-		on_state(find(nlh, HB_A_PEER_NAME), find(nlh, HB_A_PEER_STATE));
+		on_state(find(nlh, HB_A_PEER_NAME), find(nlh, HB_A_PEER_STATE),
+			 0);
 	} else if (cmd == HB_CMD_EVENT_NTF || cmd == HB_CMD_EVENT_GET) {
 		nlmsg_for_each_attr(attr, nlh, GENL_HDRLEN, left)
 			if (nla_type(attr) == HB_A_EVENTS_EVENT)
