@@ -23,7 +23,7 @@
 /* Two nodes that have spoilt each other's claim try again at other times. */
 #define BACK_OFF_MS	2000
 #define CLAIM_ENDS \
-	"A reboot or 'hbctl node maintenance end' ends it sooner."
+	"A reboot, a reload of the module or 'hbctl node maintenance end' ends it sooner."
 #define NO_TAKEOVER \
 	"During its ordinary maintenance, this node will not take over a virtual IP."
 #define MOVE_FIRST	"first move the application to another node"
