@@ -196,6 +196,10 @@ def test_ok_to_stop_with_a_lease(net):
     net.apply(*net.nodes)
     n1, n2, _ = net.nodes
     wait_for("a lease", lambda: not n1.hbctl("lease", "web", "request", 7)[0])
+    # The lease can begin with n2 alone, but must later rest on the witness.
+    wait_for("the witness's confirmation", lambda: any(
+        member["name"] == "n3" and member.get("unconfirmed") == 0
+        for member in n1.ynl.dump("member-get", {})))
     for node in n1, n2:
         will_say(node, "ok-to-stop n3", 0, "ok to stop n3")
     says(n2, "ok-to-stop n1", 3, "n1 leads, with lease 7")
