@@ -72,6 +72,9 @@ class Run:
     def finish_one(self) -> None:
         with progress.meanwhile(self.doing):
             pid, status, usage = os.wait4(-1, 0)
+            # As the first process of a container, the runner also inherits each orphan.
+            while pid not in self.running:
+                pid, status, usage = os.wait4(-1, 0)
         job, sources, began = self.running.pop(pid)
         result = Result(sources.fingerprint(job), time.monotonic() - began,
                         usage.ru_utime + usage.ru_stime)

@@ -144,6 +144,14 @@ def test_a_broken_judge_is_a_failure():
     check(run("one"), ([], 1, "0 passed, 1 failed, 0 skipped"))
 
 
+def test_a_child_that_is_no_stage_may_end():
+    os.mkfifo("build/go")
+    write("build/one.sh", "echo > build/go; while kill -0 $(< build/pid); do sleep 0.01; done")
+    said = subprocess.check_output("cat build/go & echo $! > build/pid; exec tests/run one",
+                                   shell=True, env=ENV, text=True)
+    check(said.splitlines()[-1], "1 passed, 0 failed, 0 skipped")
+
+
 def test_a_stopped_run_continues():
     for number in signal.SIGINT, signal.SIGTERM, signal.SIGHUP, signal.SIGQUIT:
         os.mkfifo("build/alive")
