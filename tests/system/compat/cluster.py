@@ -191,7 +191,8 @@ def deaf_holder():
             machines = [Machine(stack, number, version, twin=version == "old")
                         for number, version in enumerate(versions, 1)]
             configure(machines, sections=f"[Group web]\nAddress={FLOATING}/24\nHolders=n1 n2")
-            machines[2].hbctl("ok-to-stop --timeout 30s")
+            # The hbctl of 0.3.0 lacks this command.
+            machines[2].hbctl("ok-to-stop --timeout 30s", "new")
             wait_for("the move", lambda one=machines[0]:
                      not one.call("hbctl", "move", "web", "n1")[0])
             with machines[0].deaf():
