@@ -6,14 +6,21 @@
 #include <stddef.h>
 #include <linux/types.h>
 
+#define HB_SETTINGS_MAX 128
+
+/* A bit for each setting. Only settings.c knows their numbers. */
+struct hb_given {
+	__u64 bits[HB_SETTINGS_MAX / 64];
+};
+
 /*
  * @index: its place in the array of its kind.
- * @given: a bit for each setting it has.
+ * @given: the settings that it has.
  */
 struct hb_named {
 	const char *name;
 	size_t index;
-	__u64 given;
+	struct hb_given given;
 };
 
 /* A hash table that begins as zeros. The owner frees @v. */

@@ -20,7 +20,7 @@
 struct reader {
 	struct hb_block block;
 	struct hb_ini ini;
-	__u64 common;
+	struct hb_given common;
 	unsigned int addresses;
 	const char *unit;
 };
@@ -162,7 +162,8 @@ static int block_begin(struct reader *r, const struct hb_place *at)
 	if (code)
 		return code;
 	r->block = (struct hb_block){
-		cluster, { at->file, at->line }, kind, cluster, 0, &r->common,
+		cluster, { at->file, at->line }, kind, cluster,
+		.ever = &r->common,
 	};
 	r->addresses = 0;
 	r->unit = NULL;

@@ -107,7 +107,22 @@ static const struct setting settings[] = {
 
 #define FIRST_OF_GROUP	(ARRAY_SIZE(settings) + HB_TUNABLES)
 #define SETTINGS	(FIRST_OF_GROUP + HB_GROUP_SETTINGS)
-static_assert(SETTINGS <= 64, "each setting has a bit in 'given'");
+static_assert(SETTINGS <= HB_SETTINGS_MAX, "each setting needs a bit");
+
+static bool given_has(const struct hb_given *given, size_t i)
+{
+	return given->bits[i / 64] & 1ULL << i % 64;
+}
+
+static void given_add(struct hb_given *given, size_t i)
+{
+	given->bits[i / 64] |= 1ULL << i % 64;
+}
+
+static void given_remove(struct hb_given *given, size_t i)
+{
+	given->bits[i / 64] &= ~(1ULL << i % 64);
+}
 
 static struct setting setting_of_group(const struct hb_group_setting *s)
 {
@@ -280,16 +295,16 @@ static int setting_reset(struct hb_block *block, const struct hb_line *line,
 	struct setting setting = setting_get(i);
 	void *field = (char *)block->section + setting.field[block->kind];
 
-	if (!(*block->ever & 1ULL << i) &&
+	if (!given_has(block->ever, i) &&
 	    line->at.file == block->cluster->file)
 		return hb_fail_at(&line->at, HB_EXIT_USAGE,
 				  "'%s' needs a value", line->key);
-	if (block->given & 1ULL << i)
+	if (given_has(&block->given, i))
 		block->cluster->emptied = line->at;
 	if (setting.type->clear)
 		setting.type->clear(field);
 	memset(field, 0, setting.type->size);
-	block->given &= ~(1ULL << i);
+	given_remove(&block->given, i);
 	return 0;
 }
 
@@ -332,16 +347,16 @@ int hb_setting_take(struct hb_block *block, const struct hb_ini *ini)
 		return hb_fail_at(&line.at, HB_EXIT_USAGE, "%s", why);
 	/* For version 0.2.0, User="" named a user. */
 	if (!*ini->val && ini->literal && setting.type == &hb_type_text &&
-	    !(*block->ever & 1ULL << i))
+	    !given_has(block->ever, i))
 		line.text = hb_cluster_printf(block->cluster, "%s",
 					      ini->literal);
 	if (!*line.text)
 		return setting_reset(block, &line, i);
-	if (block->given & 1ULL << i && !setting.type->is_list)
+	if (given_has(&block->given, i) && !setting.type->is_list)
 		return hb_fail_at(&at, HB_EXIT_USAGE, "'%s' is there twice",
 				  setting.key);
-	block->given |= 1ULL << i;
-	*block->ever |= 1ULL << i;
+	given_add(&block->given, i);
+	given_add(block->ever, i);
 	if (!ini->literal)
 		return setting.type->parse(&line, field);
 	line.literal = hb_cluster_printf(block->cluster, "%s", ini->literal);

@@ -14,7 +14,7 @@
  * @at: its first line
  * @kind: the kind of its section
  * @section: a structure of sections.h, or NULL before the first section
- * @given: a bit for each setting that this block has had
+ * @given: the settings that this block has had
  * @ever: the same for all blocks of the section
  */
 struct hb_block {
@@ -22,8 +22,8 @@ struct hb_block {
 	struct hb_place at;
 	enum hb_section_kind kind;
 	void *section;
-	__u64 given;
-	__u64 *ever;
+	struct hb_given given;
+	struct hb_given *ever;
 };
 
 extern const struct hb_names hb_section_kinds;
