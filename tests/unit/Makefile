@@ -10,7 +10,7 @@ OBJS	:= $(patsubst %.c,$(O)/%.o,core.c election.c floats.c kunit.c machines.c \
 	rounds.c world.c $(wildcard *_kunit.c))
 SANITIZE := -fsanitize=address,undefined -fno-sanitize-recover=all
 # GCC replaces string functions, and AddressSanitizer does not see the result.
-FLAGS	:= -g -O1 -std=gnu11 -fno-builtin -Wall -Wno-pointer-sign \
+FLAGS	:= -g1 -O1 -std=gnu11 -fno-builtin -Wall -Wno-pointer-sign \
 	-MMD -MP $(SANITIZE)
 
 $(O)/kunit: $(OBJS)

@@ -4,7 +4,7 @@
 # tests/unit/hbctl and tests/fuzz run it with sanitizers.
 
 O	:= $(CURDIR)/../../../build/sanitized
-SANITIZE := -O1 -g -fsanitize=address,undefined -fno-sanitize-recover=all
+SANITIZE := -O1 -g1 -fsanitize=address,undefined -fno-sanitize-recover=all
 # With two shared libraries, each sanitizer would have its own way to print.
 LINK	:= -static-libasan -static-libubsan $(O)/report.o
 
