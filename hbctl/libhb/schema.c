@@ -187,10 +187,11 @@ static const struct hb_names release_reason_names = {
 } };
 
 static const struct hb_names feature_names = {
-	"feature", 16, (const char *const[]){
+	"feature", 17, (const char *const[]){
 	"base", "networks", "fences", "peer-keys", "bfd", "extra-since",
 	"addresses", "removal", "forecast", "removal-events", "reclaim",
-	"lossy", "override", "claims", "absent", "any-address"
+	"lossy", "override", "claims", "absent", "any-address",
+	"change-numbers"
 } };
 
 static const struct hb_set key_set = {
@@ -434,7 +435,7 @@ static const struct hb_set peer_set = {
 } };
 
 static const struct hb_set service_set = {
-	"service", 10, (const struct hb_attr[]){
+	"service", 11, (const struct hb_attr[]){
 	{ },
 	{ "name", HB_KIND_STRING },
 	{ "node", HB_KIND_STRING },
@@ -447,6 +448,7 @@ static const struct hb_set service_set = {
 	{ "pid", HB_KIND_UINT },
 	{ "unit", HB_KIND_STRING },
 	{ "listed", HB_KIND_BOOL, 4 },
+	{ "change-number", HB_KIND_UINT },
 } };
 
 static const struct hb_set services_set = {
@@ -603,7 +605,7 @@ static const struct hb_set change_set = {
 } };
 
 static const struct hb_set event_set = {
-	"event", 46, (const struct hb_attr[]){
+	"event", 47, (const struct hb_attr[]){
 	{ },
 	{ "seq", HB_KIND_UINT },
 	{ "type", HB_KIND_ENUM, 4, .names = &event_type_names },
@@ -652,6 +654,7 @@ static const struct hb_set event_set = {
 	{ "rival", HB_KIND_MAC },
 	{ "move-reason", HB_KIND_ENUM, 4, .names = &move_reason_names },
 	{ "postponed-ns", HB_KIND_NS },
+	{ "change-number", HB_KIND_UINT },
 } };
 
 static const struct hb_set events_set = {

@@ -81,7 +81,8 @@ static int hb_nl_put_service(struct sk_buff *skb, const char *node,
 	    nla_put_u32(skb, HB_A_SERVICE_STATE, service->state) ||
 	    nla_put_u32(skb, HB_A_SERVICE_REASON, service->reason) ||
 	    nla_put_uint(skb, HB_A_SERVICE_SINCE_NS,
-			 ktime_get_ns() - service->since_ns))
+			 ktime_get_ns() - service->since_ns) ||
+	    nla_put_uint(skb, HB_A_SERVICE_CHANGE_NUMBER, service->change))
 		return -EMSGSIZE;
 	return 0;
 }

@@ -41,7 +41,10 @@ struct hb_event {
 	u64 silence_ns;
 	u64 detect_ns;		/* 0 if the peer was never heard */
 	u64 late_ns;
-	u64 last_seq;
+	union {
+		u64 last_seq;		/* of a heartbeat */
+		u64 change;		/* of a service */
+	};
 	union {
 		u64 duration_ns;	/* of a mistake, or a service's age */
 		u64 postponed_ns;	/* of a timeout */

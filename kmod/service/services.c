@@ -16,6 +16,7 @@ void hb_service_log_event(struct hb_net *hn, const char *node, u64 id,
 		.type = HB_EVENT_TYPE_SERVICE,
 		.monotonic_ns = ktime_get_ns(),
 		.peer_id = id,
+		.change = service->change,
 		.from = from,
 		.to = service->state,
 		.reason = service->reason,
@@ -117,10 +118,10 @@ bool hb_services_update_locked(struct hb_net *hn, u8 slot)
 		return false;
 	service->since_ns = ktime_get_ns();
 	service->reason = reason;
+	service->change = atomic64_read(&services->changes) + 1;
 	hb_service_log_event(hn, hn->name, hn->id, service, was);
 	if (!service->state)
 		service->name_len = 0;
-	service->change = atomic64_read(&services->changes) + 1;
 	*hb_services_logged(services, service->change) = *service;
 	atomic64_set(&services->changes, service->change);
 	return true;

@@ -77,7 +77,12 @@ def peers_learn(a, b):
             ("web", "up", "none")]
     check("news at b", news(b, since), want)
     check("news at a", news(a, at_home), want)
-    for node in a, b:
+    for node, first in (a, at_home), (b, since):
+        numbers = [event.get("change-number") for event in node.events(first)
+                   if event["type"] == "service"]
+        check("change numbers", numbers, [numbers[0], numbers[0] + 1, numbers[0] + 2, None])
+        check("the last change", [item["change-number"] for item in
+                                  node.ynl.dump("service-get", {})], [numbers[2]])
         event = [event for event in node.events() if event["type"] == "service"][-1]
         check("node", (event["peer"], event["peer-id"]), ("a", a.do("node-get")["id"]))
         assert event["age-ns"] < 10 ** 9, event

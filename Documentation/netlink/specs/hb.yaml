@@ -964,6 +964,9 @@ definitions:
       -
         name: any-address
         doc: A path can lead to wherever the heartbeats of its peer come from.
+      -
+        name: change-numbers
+        doc: A service and its events have the number of its last change.
 
 attribute-sets:
   -
@@ -2154,6 +2157,12 @@ attribute-sets:
           By how much stalls of this node have postponed the deadline, in
           nanoseconds. Neither detect-ns nor late-ns includes this time. Omitted
           if it is 0.
+      -
+        name: change-number
+        type: uint
+        doc: |
+          Number of this change of the service, as service-get reports it.
+          Omitted if the service is gone.
   -
     name: service
     doc: A service of a node.
@@ -2213,6 +2222,13 @@ attribute-sets:
         name: listed
         type: u32
         doc: 1 if the service comes from the cluster file; for this node only.
+      -
+        name: change-number
+        type: uint
+        doc: |
+          Number of the last change of the service. A node counts the changes of
+          all its services together, from 1 in each incarnation. So a service
+          with the same number has not restarted, except during its maintenance.
   -
     name: service-change
     subset-of: service
@@ -3464,6 +3480,7 @@ operations:
             - pid
             - unit
             - listed
+            - change-number
     -
       name: group-get
       doc: Read the groups of this node, with its leases.

@@ -654,6 +654,8 @@ enum hb_release_reason {
  *   down.
  * @HB_FEATURE_ANY_ADDRESS: A path can lead to wherever the heartbeats of its
  *   peer come from.
+ * @HB_FEATURE_CHANGE_NUMBERS: A service and its events have the number of its
+ *   last change.
  */
 enum hb_feature {
 	HB_FEATURE_BASE = 1,
@@ -672,9 +674,10 @@ enum hb_feature {
 	HB_FEATURE_CLAIMS = 8192,
 	HB_FEATURE_ABSENT = 16384,
 	HB_FEATURE_ANY_ADDRESS = 32768,
+	HB_FEATURE_CHANGE_NUMBERS = 65536,
 
 	/* private: */
-	HB_FEATURE_MASK = 65535,
+	HB_FEATURE_MASK = 131071,
 };
 
 enum {
@@ -917,6 +920,7 @@ enum {
 	HB_A_EVENT_RIVAL,
 	HB_A_EVENT_MOVE_REASON,
 	HB_A_EVENT_POSTPONED_NS,
+	HB_A_EVENT_CHANGE_NUMBER,
 
 	__HB_A_EVENT_MAX,
 	HB_A_EVENT_MAX = (__HB_A_EVENT_MAX - 1)
@@ -933,6 +937,7 @@ enum {
 	HB_A_SERVICE_PID,
 	HB_A_SERVICE_UNIT,
 	HB_A_SERVICE_LISTED,
+	HB_A_SERVICE_CHANGE_NUMBER,
 
 	__HB_A_SERVICE_MAX,
 	HB_A_SERVICE_MAX = (__HB_A_SERVICE_MAX - 1)
