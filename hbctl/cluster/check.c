@@ -271,6 +271,9 @@ static int monitors_check(const struct hb_cluster *cluster)
 	enum hb_engine engine = cluster->members.engine;
 	const struct hb_node_section *node;
 
+	if (!hb_is_pool(cluster) && cluster->workers_roam.val)
+		return refuse(&cluster->at,
+			      "WorkerAddress needs Monitors; without an engine, write Address=any in the section of each worker");
 	if (!hb_is_pool(cluster))
 		return 0;
 	if (engine != HB_ENGINE_SERF && engine != HB_ENGINE_ETCD)

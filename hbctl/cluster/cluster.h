@@ -89,6 +89,9 @@ const char *hb_address_refuse(const struct hb_addr *addr);
  * nodes if there is a ring.
  */
 void hb_ring_make(struct hb_cluster *cluster, const struct hb_roster *roster);
+/* The address of a member without a section: the engine's, or any */
+void hb_member_address(const struct hb_cluster *cluster,
+		       const struct hb_listed *listed, struct hb_addrs *addrs);
 /* Fill @near with a node and its observers. Returns their number. */
 size_t hb_ring_around(const struct hb_cluster *cluster,
 		      const struct hb_node_section *node,

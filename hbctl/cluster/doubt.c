@@ -227,8 +227,13 @@ static const struct hb_action *addressed(const struct hb_actions *actions)
 static void roaming_doubt(const struct hb_cluster *cluster)
 {
 	const struct hb_node_section *v;
-	const struct hb_action *action;
+	const struct hb_action *action = addressed(&cluster->actions);
 
+	if (action && cluster->workers_roam.val) {
+		hb_warn_at(&action->at,
+			   "with WorkerAddress=any, this action skips the workers without a section, because their address may be that of a whole site");
+		return;
+	}
 	hb_for_each_node(v, cluster) {
 		action = addressed(&v->actions) ?: addressed(&cluster->actions);
 		if (!action || !hb_node_roams(v))

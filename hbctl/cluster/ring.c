@@ -18,16 +18,24 @@ static int compare(const void *a, const void *b)
 	return x == y ? strcmp((*va)->name, (*vb)->name) : x < y ? -1 : 1;
 }
 
+void hb_member_address(const struct hb_cluster *cluster,
+		       const struct hb_listed *listed, struct hb_addrs *addrs)
+{
+	addrs->v[0] = (struct hb_addr){ .any = cluster->workers_roam.val };
+	addrs->n = addrs->v[0].any || !hb_parse_addr(listed->address, addrs->v);
+}
+
 /* A section of the file overrides what the engine says about a node. */
 static void node_add(struct hb_cluster *cluster, const struct hb_listed *listed)
 {
 	struct hb_node_section node = { listed->name, { cluster->file } };
 
 	if (!listed->seated || hb_cluster_find(cluster, listed->name) ||
-	    hb_router_find(cluster, listed->name) ||
-	    hb_parse_addr(listed->address, &node.addresses.v[0]))
+	    hb_router_find(cluster, listed->name))
 		return;
-	node.addresses.n = 1;
+	hb_member_address(cluster, listed, &node.addresses);
+	if (!node.addresses.n)
+		return;
 	node.addresses.v[0].at = node.at;
 	hb_node_inherit(cluster, &node);
 	hb_named_add(&cluster->names[HB_SECTION_NODE], node.name);

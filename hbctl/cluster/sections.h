@@ -208,6 +208,7 @@ struct hb_cluster {
 	struct hb_value ring;
 	struct hb_members_setting members;
 	struct hb_node_list monitors;
+	struct hb_value workers_roam;
 	struct hb_value endpoint_slices;
 	const char *ignore_pods;
 	struct hb_value dry_run;

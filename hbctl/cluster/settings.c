@@ -34,6 +34,10 @@ static const struct hb_names sources = {
 	"source", 2, (const char *const[]){ "address", "routing" },
 };
 
+static const struct hb_names worker_addresses = {
+	"worker address", 2, (const char *const[]){ "engine", "any" },
+};
+
 static const struct hb_attr number = { .kind = HB_KIND_UINT };
 static const struct hb_attr port = {
 	.kind = HB_KIND_UINT, .min = 1, .max = UINT16_MAX,
@@ -41,6 +45,7 @@ static const struct hb_attr port = {
 
 static const struct hb_attr profile = { .names = &hb_profiles };
 static const struct hb_attr source = { .names = &sources };
+static const struct hb_attr worker_address = { .names = &worker_addresses };
 static const struct hb_attr service_time = {
 	.kind = HB_KIND_US,
 	.min = HB_SERVICE_DETECT_MIN_US, .max = HB_SERVICE_DETECT_MAX_US,
@@ -70,6 +75,8 @@ static const struct setting settings[] = {
 	{ "Watch", &hb_type_ring, { CLUSTER(ring) } },
 	{ "Members", &hb_type_members, { CLUSTER(members) } },
 	{ "Monitors", &hb_type_nodes, { CLUSTER(monitors) } },
+	{ "WorkerAddress", &hb_type_value, { CLUSTER(workers_roam) },
+	  &worker_address },
 	{ "EndpointSlices", &hb_type_yes, { CLUSTER(endpoint_slices) } },
 	{ "IgnorePods", &hb_type_labels, { CLUSTER(ignore_pods) } },
 	{ "ExternalPort", &hb_type_value, { 0, NODE(external_port) }, &port },

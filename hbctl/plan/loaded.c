@@ -129,6 +129,8 @@ __u64 hb_act_settings(struct hb_writer *w, const struct hb_cluster *cluster)
 	const struct hb_node_section *node;
 
 	rules_add(w, cluster);
+	if (cluster->workers_roam.val)
+		line_add(w, 0, "[Cluster] WorkerAddress=any");
 	leave_add(w, cluster, NULL);
 	actions_add(w, "Cluster", "", &cluster->actions);
 	hb_for_each_node(node, cluster) {

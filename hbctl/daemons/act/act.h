@@ -250,8 +250,6 @@ void marks_event_save(struct act *act);
 const struct hb_roster *members_roster(struct act *act);
 /* As table_find(), but a router or a member of the roster enters the table. */
 struct node *members_need(struct act *act, const char *name);
-void members_address(const struct hb_listed *listed,
-		     struct hb_node_section *section);
 void members_watch(struct act *act);
 
 /* journal.c: messages about a node; see hb-act(8) */

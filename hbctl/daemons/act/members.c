@@ -30,14 +30,6 @@ const struct hb_roster *members_roster(struct act *act)
 	return &act->roster;
 }
 
-/* The reader of the roster has checked the address. */
-void members_address(const struct hb_listed *listed,
-		     struct hb_node_section *section)
-{
-	section->addresses.n = !hb_parse_addr(listed->address,
-					      section->addresses.v);
-}
-
 struct node *members_need(struct act *act, const char *name)
 {
 	struct node *node = table_find(act, name);
@@ -58,7 +50,7 @@ struct node *members_need(struct act *act, const char *name)
 		return NULL;
 	section = hb_need(calloc(1, sizeof(*section)));
 	section->name = hb_need(strdup(name));
-	members_address(listed, section);
+	hb_member_address(&act->cluster, listed, &section->addresses);
 	hb_node_inherit(&act->cluster, section);
 	node = table_add(act, section);
 	node->member = section;

@@ -49,7 +49,7 @@ static void member_update(const struct hb_roster *roster, struct node *node)
 			   listed->state != HB_ROSTER_UP) &&
 			  is_displaced(roster, node);
 	if (listed)
-		members_address(listed, &now);
+		hb_member_address(&node->act->cluster, listed, &now.addresses);
 	if (!node->displaced &&
 	    hb_addr_same(now.addresses.v, node->member->addresses.v))
 		return;

@@ -106,7 +106,8 @@ int addresses_find_self(struct act *all) { return 0; }
 const struct hb_roster *members_roster(struct act *all) { return &all->roster; }
 struct node *members_need(struct act *all, const char *name) { return &node; }
 struct node *table_find(const struct act *all, const char *name) { return NULL; }
-void members_address(const struct hb_listed *listed, struct hb_node_section *to) { }
+void hb_member_address(const struct hb_cluster *cluster, const struct hb_listed *listed,
+		       struct hb_addrs *to) { }
 void __wrap_hb_list_free(struct hb_list *list) { }
 int hb_groups_read(struct hb_conn *conn, const char *verb, struct hb_groups *groups) { return 0; }
 void hb_groups_free(struct hb_groups *groups) { }

@@ -147,6 +147,7 @@ static void cluster_print(struct hb_cluster *cluster)
 	number("Watch", cluster->ring);
 	text("Members", cluster->members.place);
 	list("Monitors", &cluster->monitors);
+	number("WorkerAddress", cluster->workers_roam);
 	number("EndpointSlices", cluster->endpoint_slices);
 	text("IgnorePods", cluster->ignore_pods);
 	number("DryRun", cluster->dry_run);
