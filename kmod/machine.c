@@ -257,7 +257,7 @@ static int hb_machine_netdev(struct notifier_block *nb, unsigned long event,
 		hb_machine_tell_port(info);
 		break;
 	case NETDEV_CHANGEADDR:
-		hb_gasp_stale(hb_net_of(dev_net(dev)));
+		hb_gasp_all_stale(hb_net_of(dev_net(dev)));
 		break;
 	}
 	return NOTIFY_DONE;

@@ -55,6 +55,7 @@ static void hb_change_use(struct hb_change *c)
 	if (c->has_groups)
 		hb_change_use_groups(c);
 	list_for_each_entry_safe(next, safe, &c->peers, list) {
+		hb_gasp_stale(next->peer);
 		hb_change_use_peer(next);
 		kfree(next);
 		cond_resched();
@@ -67,7 +68,6 @@ static void hb_change_use(struct hb_change *c)
 		hb_news_spread(c->hn);
 	hb_change_follow_peers(c->hn);
 	c->hn->generation++;
-	hb_gasp_stale(c->hn);
 	if (c->loses_member)
 		hb_change_tell_members(c);
 }

@@ -173,7 +173,8 @@ struct hb_path_index {
  * @vrf_work: opens and closes these sockets
  * @peers: table of peers by id; written under @lock, read under RCU
  * @index: the same peers by number, in the order they were added, for dumps;
- *	written under @lock, read under RCU
+ *	written under @lock, read under RCU. Its own lock protects the marks of
+ *	peer/gasp.c, which softirq sets.
  * @index_next: number that the next peer gets
  * @npeers: number of peers
  * @path_index: finds the paths of a device or an address; has its own lock
@@ -194,7 +195,7 @@ struct hb_path_index {
  * @share: whose time the timers take; constant once there are @events
  * @memcg: who pays for memory in softirq; likewise
  * @address_goes: an IPv4 address is being removed; written under RTNL
- * @gasps_stale: the frames for a panic must be made again; without a lock
+ * @gasps_stale: all frames for a panic must be made again; without a lock
  * @services: services of the node, from the first one on; has its own lock
  * @groups: groups of the node; written under @lock, read under RCU
  * @floating: addresses of these groups; likewise

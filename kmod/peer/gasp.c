@@ -71,6 +71,9 @@ MODULE_PARM_DESC(gasp_all,
 /* And looked for so often, if nobody tells */
 #define HB_GASP_LOOK		HZ
 
+/* In hb_net.index: the frames of this peer must be made again. */
+#define HB_GASP_STALE		XA_MARK_1
+
 /* Numbers of beats count up from 1. */
 #define HB_GASP_SEQ		BIT_ULL(63)
 
@@ -129,7 +132,7 @@ static void hb_gasp_free(struct hb_gasp *gasp)
 	unsigned int i;
 
 	for (i = 0; i < HB_GASPS; i++)
-		kfree_skb(gasp->frame[i]);
+		consume_skb(gasp->frame[i]);
 	netdev_put(gasp->dev, &gasp->tracker);
 	kfree(gasp);
 }
@@ -322,7 +325,7 @@ static void hb_gasp_refresh_way(struct hb_path *path, const struct hb_way *way)
 		gasp = hb_gasp_new(path, frame, safe);
 	if (gasp)
 		hb_gasp_publish(path, gasp);
-	kfree_skb(frame);
+	consume_skb(frame);
 	return;
 
 drop:
@@ -345,24 +348,34 @@ static void hb_gasp_refresh(struct hb_path *path)
 	local_bh_enable();
 }
 
+static void hb_gasp_refresh_peer(struct hb_peer *peer)
+{
+	struct hb_path *path;
+
+	hb_for_each_path(path, peer) {
+		if (!hb_path_is_bfd(path))
+			hb_gasp_refresh(path);
+	}
+	cond_resched();
+}
+
+/* A change after a mark or the flag is cleared is seen, or sets it again. */
 static void hb_gasp_refresh_node(struct hb_net *hn, unsigned long always)
 {
-	struct mem_cgroup *before;
+	struct mem_cgroup *before = set_active_memcg(hn->memcg);
 	struct hb_peer *peer;
-	struct hb_path *path;
 	unsigned long i;
 
-	if (!always && !READ_ONCE(hn->gasps_stale))
-		return;
-	/* A change from now on is seen below, or sets the flag again. */
-	smp_store_mb(hn->gasps_stale, false);
-	before = set_active_memcg(hn->memcg);
-	xa_for_each(&hn->index, i, peer) {
-		hb_for_each_path(path, peer) {
-			if (!hb_path_is_bfd(path))
-				hb_gasp_refresh(path);
-		}
-		cond_resched();
+	xa_for_each_marked(&hn->index, i, peer, HB_GASP_STALE) {
+		xa_lock_bh(&hn->index);
+		__xa_clear_mark(&hn->index, i, HB_GASP_STALE);
+		xa_unlock_bh(&hn->index);
+		hb_gasp_refresh_peer(peer);
+	}
+	if (always || READ_ONCE(hn->gasps_stale)) {
+		smp_store_mb(hn->gasps_stale, false);
+		xa_for_each(&hn->index, i, peer)
+			hb_gasp_refresh_peer(peer);
 	}
 	set_active_memcg(before);
 }
@@ -374,11 +387,26 @@ static void hb_gasp_work(struct work_struct *work)
 		schedule_delayed_work(&hb_gasp_look, HB_GASP_LOOK);
 }
 
-void hb_gasp_stale(struct hb_net *hn)
+static void hb_gasp_schedule(void)
 {
-	WRITE_ONCE(hn->gasps_stale, true);
 	if (!READ_ONCE(hb_gasp_closed))
 		schedule_delayed_work(&hb_gasp_soon, HB_GASP_SOON);
+}
+
+void hb_gasp_stale(struct hb_peer *peer)
+{
+	struct xarray *index = &peer->hn->index;
+
+	xa_lock_bh(index);
+	__xa_set_mark(index, peer->index, HB_GASP_STALE);
+	xa_unlock_bh(index);
+	hb_gasp_schedule();
+}
+
+void hb_gasp_all_stale(struct hb_net *hn)
+{
+	WRITE_ONCE(hn->gasps_stale, true);
+	hb_gasp_schedule();
 }
 
 static bool hb_gasp_try(struct sk_buff *skb, struct net_device *dev,

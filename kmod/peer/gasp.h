@@ -5,7 +5,9 @@
 
 #include <linux/types.h>
 
+struct hb_net;
 struct hb_path;
+struct hb_peer;
 struct net_device;
 
 /**
@@ -25,16 +27,24 @@ int hb_gasp_init(void);
 void hb_gasp_exit(void);
 
 /**
- * hb_gasp_stale() - something changed that frames are made from
- * @hn: the namespace
+ * hb_gasp_stale() - something changed that the frames of a peer are made from
+ * @peer: the peer
  *
  * A session, a key, a path: the frames are made again within some milliseconds.
  * New routes and neighbours are looked for every second: in a large network
  * they change all the time, and rarely what a frame is made from.
  *
+ * Context: process or softirq; with or without the peer's lock.
+ */
+void hb_gasp_stale(struct hb_peer *peer);
+
+/**
+ * hb_gasp_all_stale() - as hb_gasp_stale(), for all peers of a node
+ * @hn: the namespace
+ *
  * Context: any.
  */
-void hb_gasp_stale(struct hb_net *hn);
+void hb_gasp_all_stale(struct hb_net *hn);
 
 /**
  * hb_gasp_is_ready() - would a panic be told on a path now?

@@ -417,7 +417,7 @@ static void hb_hear_new_session(struct hb_path *path, struct hb_effects *fx,
 	hb_verdict_watch(path, now);
 	/* The peer judges this node from now on. */
 	hb_timer_arm(&path->tx_timer, now);
-	hb_gasp_stale(path->hn);
+	hb_gasp_stale(path->peer);
 	hb_hear_take_life(path, fx, pdu, now);
 	/* Older modules answer with a number of their last session. */
 	path->remote.heard_seq = 0;

@@ -60,7 +60,7 @@ void hb_peer_cache_exit(void)
 int hb_peer_table_init(struct hb_net *hn)
 {
 	spin_lock_init(&hn->path_index.lock);
-	xa_init_flags(&hn->index, XA_FLAGS_ALLOC1);
+	xa_init_flags(&hn->index, XA_FLAGS_ALLOC1 | XA_FLAGS_LOCK_BH);
 	return rhashtable_init(&hn->peers, &hb_peer_params);
 }
 
@@ -177,8 +177,8 @@ int hb_peer_add(struct hb_peer *peer)
 					    hb_peer_params);
 	if (err)
 		return err;
-	err = xa_alloc_cyclic(&hn->index, &peer->index, peer, xa_limit_31b,
-			      &hn->index_next, GFP_KERNEL_ACCOUNT);
+	err = xa_alloc_cyclic_bh(&hn->index, &peer->index, peer, xa_limit_31b,
+				 &hn->index_next, GFP_KERNEL_ACCOUNT);
 	if (err < 0) {
 		rhashtable_remove_fast(&hn->peers, &peer->node, hb_peer_params);
 		return err;
@@ -194,7 +194,7 @@ void hb_peer_del(struct hb_peer *peer)
 
 	lockdep_assert_held(&hn->lock);
 	rhashtable_remove_fast(&hn->peers, &peer->node, hb_peer_params);
-	xa_erase(&hn->index, peer->index);
+	xa_erase_bh(&hn->index, peer->index);
 	WRITE_ONCE(hn->npeers, hn->npeers - 1);
 	hn->generation++;
 }

@@ -49,7 +49,7 @@ static void hb_roam_move(struct hb_path *path, const struct hb_addr *to,
 	hb_route_lead(&path->route, to, &(struct hb_local) {});
 	hb_route_hold_source(&path->route, source);
 	hb_clues_moved(path);
-	hb_gasp_stale(path->hn);
+	hb_gasp_stale(path->peer);
 }
 
 int hb_roam_hear(struct hb_path *path, struct hb_effects *fx,
