@@ -183,6 +183,28 @@ struct hb_path *hb_rx_guess_path(struct hb_peer *peer,
 	return best.path;
 }
 
+/* Anybody can replay a question, but then the peer's clock in it is old. */
+static bool hb_rx_is_new(const struct hb_path *path, const struct hb_pdu *pdu)
+{
+	return (s32)(path->rx_sent_us - pdu->sent_us) < (s32)pdu->interval_us;
+}
+
+bool hb_rx_is_spare(const struct hb_peer *peer, const struct sk_buff *skb,
+		    const struct hb_pdu *pdu, bool authenticated)
+{
+	const struct hb_path *path;
+
+	if (pdu->type != HB_WIRE_BEAT || pdu->echo)
+		return false;
+	hb_for_each_path(path, peer) {
+		if (path->rivalry == HB_RX_REFUSALS &&
+		    hb_rx_fits(skb, path, authenticated) &&
+		    hb_rx_is_busy(peer, path, pdu) && hb_rx_is_new(path, pdu))
+			return true;
+	}
+	return false;
+}
+
 struct hb_path *hb_rx_nearest_path(struct hb_peer *peer,
 				   const struct sk_buff *skb)
 {

@@ -112,6 +112,8 @@ static __always_inline int hb_rx_peer(struct hb_peer *peer,
 				hb_drain_note(&path->drain, skb);
 				path->crossed = path->rx_elsewhere;
 			}
+		} else if (hb_rx_is_spare(peer, skb, pdu, keys)) {
+			hb_stats_add(peer->hn->counters, HB_A_STATS_RX_ASKS);
 		} else {
 			hb_rx_note_stray(skb, peer);
 			drop = HB_A_STATS_RX_DROP_ADDRESS;

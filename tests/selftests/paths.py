@@ -347,8 +347,11 @@ def one_address_is_enough_for_two_paths(a, b):
     heartbeat is late by half an interval, so the interval is long in real time.
     """
     def b_refuses_a_question():
-        before = b.do("stats-get")["rx-drop-address"]
-        wait_for("a refusal", lambda: b.do("stats-get")["rx-drop-address"] > before)
+        def refusals():
+            stats = b.do("stats-get")
+            return stats["rx-drop-address"] + stats["rx-asks"] - stats["tx-answers"]
+        before = refusals()
+        wait_for("a refusal", lambda: refusals() > before)
 
     signed = {"key": [key(1)], "multiplier": 3,
               "interval-us": 10000 if os.environ.get("HB_ICOUNT") else 5000000}
