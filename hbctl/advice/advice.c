@@ -167,7 +167,7 @@ static void find_refused(struct hb_exam *exam, struct hb_symptom advice)
 			  AGE(age));
 		hb_advise_how(&advice,
 			      "keep UDP port %llu open, and load its rules in one step, or set ReloadPolicy for firewalld",
-			      hb_uint(path, HB_A_PATH_PORT));
+			      hb_path_port(path));
 	}
 	add_once(exam, &advice, true);
 }

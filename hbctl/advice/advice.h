@@ -147,8 +147,22 @@ bool hb_conntrack_was_full(struct hb_exam *exam);
 /* Whether a path that has a route finds no room for its next hop */
 bool hb_neighbours_explain(struct hb_exam *exam, const struct hb_way *way,
 			   struct hb_symptom *advice);
+/* Whether a table has no room for a next hop that is not known yet */
+bool hb_neighbours_are_full(struct hb_exam *exam, struct hb_symptom *advice);
 
-/* spare.c: whether a path is not up because its peer has no path left for it */
+/* roam.c: the parts of hb_cause_find() that differ for Address=any. The link is
+ * the device on which the peer's packets should arrive; it is never NULL.
+ */
+const struct hb_link *hb_roam_link(struct hb_exam *exam,
+				   const struct hb_way *way);
+bool hb_roam_by_carrier(const struct hb_link *link, struct hb_symptom *advice);
+bool hb_roam_by_route(const struct hb_way *way, struct hb_symptom *advice);
+bool hb_roam_by_neighbours(struct hb_exam *exam, const struct hb_way *way,
+			   struct hb_symptom *advice);
+
+/* spare.c: the cluster file, which is empty if it cannot be read */
+const struct hb_cluster *hb_exam_cluster(struct hb_exam *exam);
+/* Whether a path is not up because its peer has no path left for it */
 bool hb_path_is_spare(struct hb_exam *exam, const struct hb_rec *path);
 void hb_spare_advise(struct hb_symptom *advice);
 

@@ -88,6 +88,8 @@ static const struct hb_link *meant_link(const struct hb_net *net,
 {
 	const struct hb_own *own = hb_net_own(net, &way->local, 0);
 
+	if (hb_path_roams(way->path))
+		return hb_net_link(net, way->in);
 	if (way->to.ifindex)
 		return hb_net_link(net, way->to.ifindex);
 	if (!own && (has_obstacle(way->path, HB_OBSTACLE_NO_ROUTE) ||
@@ -113,6 +115,22 @@ bool hb_path_is_switched_off(const struct hb_rec *path)
 	return off;
 }
 
+static bool by_link(const struct hb_link *link, const struct hb_way *way,
+		    struct hb_symptom *advice)
+{
+	const char *name = HB_TEXT(link->name);
+
+	if (is_off(link)) {
+		hb_advise(advice, HB_CAUSE_DEVICE_DOWN,
+			  "the device %s is down on this machine", name);
+		return hb_advise_how(advice, "run 'ip link set %s up'", name);
+	}
+	if (hb_uint(way->path, HB_A_PATH_REASON) != HB_REASON_CARRIER)
+		return false;
+	hb_advise(advice, HB_CAUSE_CARRIER, "this machine has no link there");
+	return hb_advise_how(advice, "check its cable");
+}
+
 static bool by_device(const struct hb_net *net, const struct hb_way *way,
 		      struct hb_symptom *advice)
 {
@@ -134,16 +152,8 @@ static bool by_device(const struct hb_net *net, const struct hb_way *way,
 		return hb_advise_how(advice,
 				     "create it, and run 'hbctl apply'");
 	}
-	if (is_off(link)) {
-		hb_advise(advice, HB_CAUSE_DEVICE_DOWN,
-			  "the device %s is down on this machine", name);
-		return hb_advise_how(advice, "run 'ip link set %s up'", name);
-	}
-	if (hb_uint(way->path, HB_A_PATH_REASON) == HB_REASON_CARRIER) {
-		hb_advise(advice, HB_CAUSE_CARRIER,
-			  "this machine has no link there");
-		return hb_advise_how(advice, "check its cable");
-	}
+	if (by_link(link, way, advice))
+		return true;
 	if (way->to.ifindex || way->out == link->index ||
 	    strcmp(master->kind, "vrf") != 0)
 		return false;
@@ -197,7 +207,7 @@ static bool by_firewall(struct hb_exam *exam, const struct hb_rec *path,
 		  "this machine's own firewall refuses the heartbeats");
 	return hb_advise_how(advice,
 			     "let it send to UDP port %llu, see 'nft list ruleset', 'firewall-cmd --list-all' or 'ufw status verbose'",
-			     hb_uint(path, HB_A_PATH_PORT));
+			     hb_path_port(path));
 }
 
 static bool by_mtu(const struct hb_way *way, struct hb_symptom *advice)
@@ -415,14 +425,29 @@ static bool of_node(struct hb_exam *exam, const struct hb_way *way,
 	       by_one_way(way, advice);
 }
 
-/* What goes wrong at its last address may concern another machine by now. */
+/* The other obstacles come from packets, and can be old or of another session.
+ */
+static bool is_obstacle_here(const struct hb_rec *path)
+{
+	return has_obstacle(path, HB_OBSTACLE_NO_ROUTE) ||
+	       has_obstacle(path, HB_OBSTACLE_VRF);
+}
+
+/* What comes back from its last address may concern another machine by now. */
 static void of_roaming(struct hb_exam *exam, const struct hb_way *way,
 		       struct hb_symptom *advice)
 {
-	if (by_firewall(exam, way->path, advice) ||
-	    (has_obstacle(way->path, HB_OBSTACLE_KEY) &&
+	const struct hb_link *link = hb_roam_link(exam, way);
+
+	if (by_link(link, way, advice) || hb_roam_by_carrier(link, advice) ||
+	    by_firewall(exam, way->path, advice) ||
+	    (has_obstacle(way->path, HB_OBSTACLE_NO_ROUTE) &&
+	     hb_roam_by_route(way, advice)) ||
+	    ((is_obstacle_here(way->path) ||
+	      has_obstacle(way->path, HB_OBSTACLE_GATE) ||
+	      has_obstacle(way->path, HB_OBSTACLE_KEY)) &&
 	     by_obstacle(way->path, advice)) ||
-	    by_one_way(way, advice))
+	    hb_roam_by_neighbours(exam, way, advice) || by_one_way(way, advice))
 		return;
 	advice->guess = true;
 	hb_advise(advice, HB_CAUSE_SILENCE,
@@ -430,14 +455,6 @@ static void of_roaming(struct hb_exam *exam, const struct hb_way *way,
 	hb_advise_how(advice,
 		      "run 'hbctl' there, and let it reach UDP port %u here",
 		      own_port(exam, way->path));
-}
-
-/* The other obstacles come from packets, and can be old or of another session.
- */
-static bool is_obstacle_here(const struct hb_rec *path)
-{
-	return has_obstacle(path, HB_OBSTACLE_NO_ROUTE) ||
-	       has_obstacle(path, HB_OBSTACLE_VRF);
 }
 
 static bool of_router(struct hb_exam *exam, const struct hb_way *way,

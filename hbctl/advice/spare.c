@@ -9,7 +9,7 @@
 #include "advice/advice.h"
 
 /* Other parts of hbctl report a file that is wrong. */
-static const struct hb_cluster *cluster_of(struct hb_exam *exam)
+const struct hb_cluster *hb_exam_cluster(struct hb_exam *exam)
 {
 	struct hb_listener nobody = { };
 
@@ -31,7 +31,7 @@ static const struct hb_cluster *cluster_of(struct hb_exam *exam)
 static unsigned int own_addresses(struct hb_exam *exam,
 				  const struct hb_rec *peer)
 {
-	const struct hb_cluster *cluster = cluster_of(exam);
+	const struct hb_cluster *cluster = hb_exam_cluster(exam);
 	const struct hb_node_section *self, *other;
 	const struct hb_rec *node;
 

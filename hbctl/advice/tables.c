@@ -72,6 +72,15 @@ static struct hb_addr next_hop(const struct hb_net *net,
 	return hop;
 }
 
+static bool full_advise(const struct hb_neighbours *table,
+			struct hb_symptom *advice)
+{
+	hb_advise(advice, HB_CAUSE_NEIGHBOURS,
+		  "the neighbour table of this machine is full at %zu entries, so no heartbeat leaves",
+		  table->limit);
+	return hb_advise_how(advice, "raise the sysctl %s", table->sysctl);
+}
+
 /* Each packet makes an entry if there is room, even for a dead neighbour. */
 bool hb_neighbours_explain(struct hb_exam *exam, const struct hb_way *way,
 			   struct hb_symptom *advice)
@@ -87,8 +96,14 @@ bool hb_neighbours_explain(struct hb_exam *exam, const struct hb_way *way,
 	table = neighbours_of(exam, hop.len);
 	if (!is_full(table) || hb_neighbour_find(table, &hop))
 		return false;
-	hb_advise(advice, HB_CAUSE_NEIGHBOURS,
-		  "the neighbour table of this machine is full at %zu entries, so no heartbeat leaves",
-		  table->limit);
-	return hb_advise_how(advice, "raise the sysctl %s", table->sysctl);
+	return full_advise(table, advice);
+}
+
+bool hb_neighbours_are_full(struct hb_exam *exam, struct hb_symptom *advice)
+{
+	const struct hb_neighbours *table = neighbours_of(exam, 4);
+
+	if (!is_full(table))
+		table = neighbours_of(exam, 16);
+	return is_full(table) && full_advise(table, advice);
 }

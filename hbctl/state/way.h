@@ -32,6 +32,15 @@ struct hb_addr hb_path_to(const struct hb_rec *path);
 struct hb_way hb_way_of(const struct hb_rec *path);
 /* Whether no gateway lies between both ends */
 bool hb_way_is_direct(const struct hb_way *way);
+/* The port of the peer. Before its first session, one that roams has only that
+ * of its question.
+ */
+static inline __u64 hb_path_port(const struct hb_rec *path)
+{
+	return hb_uint(path, HB_A_PATH_PORT) ?:
+	       hb_uint(path, HB_A_PATH_FROM_PORT);
+}
+
 /* The port at which the packets of the peer arrive, if the node has @port */
 static inline unsigned int hb_path_own_port(const struct hb_rec *path,
 					    unsigned int port)

@@ -86,6 +86,14 @@ void hb_clues_gated(struct hb_path *path, u64 now)
 		clues->gated_ns = now;
 }
 
+void hb_clues_unrouted(struct hb_path *path, u64 now)
+{
+	struct hb_clues *clues = hb_clues_get(path);
+
+	if (clues)
+		clues->unrouted_ns = now;
+}
+
 void hb_clues_other_life(struct hb_path *path, const struct hb_pdu *pdu,
 			 u64 heard_ns, u64 now)
 {
@@ -166,6 +174,9 @@ int hb_clues_obstacle(const struct hb_path *path, u64 now)
 		return HB_OBSTACLE_GATE;
 	if (hb_clues_is_recent(path, clues->refused_ns, now))
 		return HB_OBSTACLE_FIREWALL;
+	if (clues->unrouted_ns > path->rx_ns &&
+	    hb_clues_is_recent(path, clues->unrouted_ns, now))
+		return HB_OBSTACLE_NO_ROUTE;
 	if (filtered_ns > path->rx_ns &&
 	    hb_clues_is_recent(path, min(filtered_ns, now), now))
 		return HB_OBSTACLE_FIREWALL_IN;

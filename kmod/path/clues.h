@@ -33,6 +33,7 @@ struct hb_rival {
  * @refused: packets that the firewall of this node refused
  * @refused_ns: when it last did so
  * @gated_ns: when the gate of a floating address last dropped a packet
+ * @unrouted_ns: when the answer to a roaming peer last had no route to @from
  * @dropped: packets that a device of this node, or its queue, dropped
  * @rival: another life that asks beside the present one
  * @former: incarnation of the life before the present one, or 0
@@ -53,6 +54,7 @@ struct hb_clues {
 	u64 refused;
 	u64 refused_ns;
 	u64 gated_ns;
+	u64 unrouted_ns;
 	u64 dropped;
 	struct hb_rival rival;
 	u64 former;
@@ -135,6 +137,13 @@ void hb_clues_unsent(struct hb_path *path, bool refused, u64 now);
  * @now: CLOCK_MONOTONIC in ns
  */
 void hb_clues_gated(struct hb_path *path, u64 now);
+
+/**
+ * hb_clues_unrouted() - there is no route back to the sender of a question
+ * @path: the path, which roams
+ * @now: CLOCK_MONOTONIC in ns
+ */
+void hb_clues_unrouted(struct hb_path *path, u64 now);
 
 /**
  * hb_clues_other_life() - another life of the peer asks for a session

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /* A peer without a fixed address. At first its path leads nowhere. The peer
  * asks for a session, and the answer goes back to the sender of the question.
- * Anybody can replay a question, so nothing of that address is kept. Then the
- * peer's first heartbeat proves the address, and each later one can move it.
+ * Anybody can replay a question, so the path does not take that address. Then
+ * the peer's first heartbeat proves it, and each later one can move it.
  */
 #include <linux/timekeeping.h>
 
@@ -82,16 +82,34 @@ int hb_roam_hear(struct hb_path *path, struct hb_effects *fx,
 	return drop;
 }
 
+/* The path does not lead to this address, so only a clue can name it. */
+static void hb_roam_note_unanswered(struct hb_path *path,
+				    const struct hb_addr *to, bool unrouted)
+{
+	struct in6_addr addr = hb_addr_mapped(to);
+
+	spin_lock(&path->peer->lock);
+	hb_clues_sender(path, &addr, to->port);
+	if (unrouted)
+		hb_clues_unrouted(path, ktime_get_ns());
+	spin_unlock(&path->peer->lock);
+}
+
 void hb_roam_answer(struct hb_effects *fx, const struct sk_buff *skb)
 {
 	struct hb_local local = { .v6 = hb_rx_receiver(skb) };
 	struct hb_path *path = fx->path;
+	enum hb_tx_result result;
 	struct sk_buff *answer;
 	struct hb_addr to;
 
 	to = hb_roam_sender(path->hn->net, skb);
 	answer = hb_native_write(fx);
-	if (!answer || hb_tx_send_to(path, &to, &local, answer))
-		hb_stats_add(path->hn->counters, HB_A_STATS_TX_ERRORS);
+	result = answer ? hb_tx_send_to(path, &to, &local, answer) :
+			  HB_TX_FAILED;
+	if (result)
+		hb_step_unsent(path->peer, path, result);
+	if (result && answer)
+		hb_roam_note_unanswered(path, &to, result == HB_TX_FAILED);
 	fx->path = NULL;
 }

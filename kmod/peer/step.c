@@ -11,8 +11,8 @@
 #include "rules/fsm.h"
 #include "upcall.h"
 
-static noinline void hb_step_unsent(struct hb_peer *peer, struct hb_path *path,
-				    enum hb_tx_result result)
+noinline void hb_step_unsent(struct hb_peer *peer, struct hb_path *path,
+			     enum hb_tx_result result)
 {
 	static const u8 counters[] = {
 		[HB_TX_FAILED] = HB_A_STATS_TX_ERRORS,

@@ -4,6 +4,7 @@
 #define _HB_STEP_H
 
 #include "node/event.h"
+#include "path/tx.h"
 #include "peer/report.h"
 
 /**
@@ -82,6 +83,17 @@ void hb_step_cut(struct hb_path *path, struct hb_effects *fx, u64 now);
  * Return: ns; 0 if it is not held.
  */
 u64 hb_step_held_ns(const struct hb_peer *peer, u64 now);
+
+/**
+ * hb_step_unsent() - count a packet that has not left, and note the clue
+ * @peer: the peer
+ * @path: the path of the packet
+ * @result: why it has not left
+ *
+ * Context: as hb_step_apply().
+ */
+void hb_step_unsent(struct hb_peer *peer, struct hb_path *path,
+		    enum hb_tx_result result);
 
 /* The part of hb_step_apply() that sends the packet */
 void hb_step_transmit(struct hb_peer *peer, struct hb_effects *fx);

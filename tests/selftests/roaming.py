@@ -5,6 +5,7 @@
 # subnet plays an attacker who replays what he has recorded, or a router with NAT.
 
 import contextlib
+import os
 import socket
 import struct
 import subprocess
@@ -13,7 +14,7 @@ import time
 from pathlib import Path
 
 import subnet
-from nodes import HBCTL, HEADER, Node, check, wait_for
+from nodes import HBCTL, HEADER, Node, Skip, check, index_of, wait_for
 from subnet import batch, inside, says, socket_in, will_say
 
 PORT = 7694
@@ -76,6 +77,10 @@ def meet(monitor, *workers, at=None):
 def story(node, name="n2"):
     return [f"{event['to']} {event['reason']}" for event in node.events()
             if event["type"] == "state" and event["peer"] == name][1:]
+
+
+def drops(node):
+    return sum(count for name, count in node.do("stats-get").items() if name.startswith("rx-drop"))
 
 
 def test_workers_know_only_the_monitor(net):
@@ -158,13 +163,117 @@ def test_a_monitor_with_two_networks(net):
     net.add_network()
     monitor, worker = start(net, "10.0.0.1 10.1.0.1")
     time.sleep(5)
-    first = where(monitor)[0]
+    first, before = where(monitor)[0], drops(monitor)
     time.sleep(15)
-    check("the address", where(monitor)[0], first)
+    check("the address and the drops", (where(monitor)[0], drops(monitor)), (first, before))
     batch(net.switch, f"link set {'port2' if first == '10.0.0.2' else 'back2'} nomaster")
     time.sleep(5)
     check("the other address", {first, where(monitor)[0]}, {"10.0.0.2", "10.1.0.2"})
     check("the events", story(monitor), ["up none"])
+
+
+def test_a_move_takes_the_device_along(net):
+    """The worker moves to the other network, where it calls another address of the monitor. From
+    then on, only the cable of that network concerns it."""
+    net.add_network()
+    monitor, worker = start(net)
+    does(worker, "path set n1 0 addr 10.1.0.1")
+    meet(monitor, worker, at="10.1.0.2")
+    path, eth1 = monitor.path("n2"), index_of(monitor, "eth1")
+    check("its way", (path["source4"], path["out-ifindex"], path["in-ifindex"]),
+          ("10.1.0.1", eth1, eth1))
+    batch(net.switch, "link set port1 down")
+    monitor.ip("link set eth0 down")
+    time.sleep(5)
+    check("the events", (story(monitor), story(worker, "n1")), (["up none"], ["up none"]))
+    batch(net.switch, "link set back1 down")
+    wait_for("the death", lambda: monitor.peer("n2")["state"] == "down")
+    check("the blame", [event.get("blame") for event in monitor.events()
+                        if event["type"] == "state"][-1], "local")
+    says(monitor, "", 0, "this machine has no link there")
+
+
+def test_the_monitor_changes(net):
+    """The worker calls its second address, and later a third. Meanwhile, the monitor's route back,
+    its key and its file change. The answers always come from the address that the worker calls."""
+    def stays(source, device):
+        time.sleep(3)
+        path = monitor.path("n2")
+        check("its way", (path["source4"], path["out-ifindex"]),
+              (source, index_of(monitor, device)))
+        check("the events", (story(monitor), story(worker, "n1")), (["up none"], ["up none"]))
+
+    net.add_network()
+    batch(net.nodes[0], "addr add 10.0.0.11/24 dev eth0", "addr add 10.0.0.12/24 dev eth0")
+    monitor, worker = start(net, "10.0.0.11")
+    stays("10.0.0.11", "eth0")
+    monitor.ip("route add 10.0.0.2 via 10.1.0.2")
+    stays("10.0.0.11", "eth1")
+    monitor.ip("route del 10.0.0.2")
+    subprocess.run((HBCTL, "key", "generate", f"{net.file}.key"), check=True)
+    write(net, "10.0.0.11", f"[Node db]\nAddress=10.0.0.9\n[Cluster]\nKey={net.file}.key\n")
+    boot(net, monitor)
+    stays("10.0.0.11", "eth0")
+    does(worker, "path set n1 0 addr 10.0.0.12")
+    stays("10.0.0.12", "eth0")
+
+
+def test_the_monitor_names_its_own_link(net):
+    """Also for n3, which it has never heard"""
+    def both_have(cause):
+        time.sleep(4)
+        for subject in "n2 at 10.0.0.2", "n3":
+            will_say(monitor, "", 0, f"{subject}: {cause}")
+
+    monitor, worker = start(net)
+    batch(net.switch, "link set port1 down")
+    both_have("this machine has no link")
+    batch(net.switch, "link set port1 up")
+    meet(monitor, worker)
+    monitor.ip("link set eth0 down")
+    both_have("the device eth0 is down")
+    monitor.ip("link set eth0 up")
+    meet(monitor, worker)
+    crash(net, worker)
+    both_have("it has no fixed address")
+
+
+def test_the_monitor_cannot_answer(net):
+    """The questions come from an address that the path does not know yet."""
+    monitor, worker = net.nodes[:2]
+    batch(worker, "addr add 192.0.2.2 dev lo", "route add 10.0.0.1 dev eth0 src 192.0.2.2",
+          f"neigh replace 10.0.0.1 lladdr {subnet.card(1).hex(':')} dev eth0")
+    write(net)
+    boot(net, monitor)
+    boot(net, worker)
+    will_say(monitor, "", 0, "the peer sends from 192.0.2.2, but this node has no route")
+    inside(monitor, "nft", "table ip f { chain c { type filter hook output priority 0; drop; }; }")
+    monitor.ip("route add 192.0.2.2 via 10.0.0.2")
+    will_say(monitor, "", 0, "own firewall refuses the heartbeats; let it send to UDP port 7694")
+    assert monitor.do("stats-get")["tx-refused"], "the refusals have no counter"
+    with full_neighbour_table(monitor):
+        inside(monitor, "nft", "delete table ip f")
+        will_say(monitor, "", 0, "n2: the neighbour table of this machine is full")
+        says(monitor, "", 0, "n3: the neighbour table of this machine is full")
+    meet(monitor, worker)
+
+
+@contextlib.contextmanager
+def full_neighbour_table(node):
+    """It is the table of the whole guest."""
+    if not os.environ.get("HB_VEHICLE"):
+        raise Skip("this would fill a table of the whole machine")
+    limit = Path("/proc/sys/net/ipv4/neigh/default/gc_thresh3")
+    usual = limit.read_text(encoding="ascii")
+    subnet.sysctl(node, "ipv4/neigh/eth0/base_reachable_time_ms", 9999999)
+    batch(node, "neigh flush dev eth0", *(
+        f"neigh add 10.0.0.{i} lladdr 02:00:00:00:01:01 dev eth0 nud reachable"
+        for i in range(100, 120)))
+    limit.write_text("10", encoding="ascii")
+    try:
+        yield
+    finally:
+        limit.write_text(usual, encoding="ascii")
 
 
 @contextlib.contextmanager
