@@ -80,7 +80,8 @@ def test_fixed_names():
 
 def test_serf():
     """hb tells serf nothing of a death, so the same agents show serf alone."""
-    trials("serf", f"Monitors=monitor\n{MONITOR}", {"hb-serf": hb_says, "serf": serf_says})
+    trials("serf", f"Monitors=monitor\nWorkerAddress=any\n{MONITOR}",
+           {"hb-serf": hb_says, "serf": serf_says})
 
 
 sys.exit(main(globals()))

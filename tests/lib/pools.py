@@ -141,12 +141,16 @@ class Host:
         self.stop_serf()
         self.crash()
 
-    def move(self, number):
-        """It gets another address while it runs. An agent of serf has to start again."""
+    def readdress(self, number):
+        """It gets another address while it runs."""
         self.number = number
         self.run(f"""printf '%s\\n' 'address flush dev eth0' \\
             'link set eth0 address 2:0:0:0:0:{number:x}' \\
             'address add {self.address}/24 dev eth0' | ip -b -""")
+
+    def move(self, number):
+        """An agent of serf has to start again."""
+        self.readdress(number)
         if "serf" in self.programs:
             self.stop("serf")
             self.start_serf()

@@ -80,6 +80,11 @@ void observe_all(struct engine *engine, const struct hb_groups *groups,
 
 /* pool.c: refuse a worker that has the address of a monitor. */
 int pool_check_self(const struct nodes *nodes);
+/* Let a worker leave if the engine has another name for it than the kernel. The
+ * file must be applied next. Returns an exit code.
+ */
+int pool_drop_old_name(const struct nodes *nodes, struct hb_conn *conn,
+		       const struct hb_list *peers);
 /* On a monitor, tell the engine who has left in order, and who is back. */
 void pool_watch(struct engine *engine, const struct hb_list *peers);
 

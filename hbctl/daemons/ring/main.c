@@ -119,6 +119,8 @@ static int ring_round(struct daemon *daemon)
 	code = hb_list_read(daemon->conn, HB_CMD_PEER_GET, "peers", NULL,
 			    &peers) ?:
 	       hb_groups_read(daemon->conn, "groups", &groups);
+	if (!code && !ring->nodes.backlog.applied_ns)
+		code = pool_drop_old_name(&ring->nodes, daemon->conn, &peers);
 	if (!code)
 		pool_watch(&ring->engine, &peers);
 	daemon_wake_at(daemon, nodes_settle(&ring->nodes, daemon->now_ns));

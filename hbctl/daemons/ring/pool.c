@@ -8,7 +8,10 @@
  *     the engine misses it. So the monitor publishes that it has left.
  *  4. These news end its seat, and each monitor deletes the peer.
  */
+#include <string.h>
+
 #include "base/array.h"
+#include "base/text.h"
 #include "daemons/ring/engine.h"
 #include "state/peers.h"
 
@@ -31,6 +34,46 @@ int pool_check_self(const struct nodes *nodes)
 				       "this machine has the address of the monitor %s, but the engine calls it %s; name a monitor after its host",
 				       node->name, nodes->self);
 	return 0;
+}
+
+static bool sends_heartbeats(const struct hb_list *peers)
+{
+	struct hb_rec **peer;
+
+	hb_for_each(peer, peers->v, peers->n)
+		if (hb_uint(*peer, HB_A_PEER_ENABLED) &&
+		    !hb_peer_is_bfd(*peer) && !hb_peer_is_owned(*peer))
+			return true;
+	return false;
+}
+
+/* hb starts before the engine answers, so it takes the name of its last run.
+ * The kernel changes a name only after the node has left. A node with a section
+ * may hold a lease or an address, so only its operator makes it leave.
+ */
+int pool_drop_old_name(const struct nodes *nodes, struct hb_conn *conn,
+		       const struct hb_list *peers)
+{
+	const struct hb_cluster *cluster = nodes->cluster;
+	struct hb_list node = { };
+	const char *old;
+	int code;
+
+	if (!hb_is_pool(cluster) || hb_cluster_find(cluster, nodes->self) ||
+	    !sends_heartbeats(peers))
+		return 0;
+	hb_request(conn, HB_CMD_NODE_GET);
+	code = hb_request_send(conn, &node, "node", NULL);
+	old = code ? nodes->self : hb_str(node.v[0], HB_A_NODE_NAME);
+	if (strcmp(old, nodes->self) != 0 && !hb_cluster_find(cluster, old)) {
+		hb_warn("this worker is now called %s, so it leaves as %s",
+			nodes->self, HB_TEXT(old));
+		hb_request(conn, HB_CMD_NODE_SET);
+		hb_put_uint(conn, HB_A_NODE_LEAVE_REASON, HB_REASON_LEAVE);
+		code = hb_request_send(conn, NULL, "leave", NULL);
+	}
+	hb_list_free(&node);
+	return code;
 }
 
 static void watch(struct engine *engine, struct node *node,

@@ -20,6 +20,9 @@
 #define CHUNK	65536
 /* For each address */
 #define DIAL_S	3
+/* systemd starts hb-ring with the agent, which needs a moment to listen. */
+#define LISTEN_NS	(5 * NS_PER_SEC)
+#define REDIAL_US	100000
 
 /**
  * struct serf - the connection to the agent
@@ -192,39 +195,56 @@ static const char *place_split(char *place, const char **port)
 	return strtok_r(place, "[]", &bracket);
 }
 
-/* Returns NULL, or why there is no connection. */
-static const char *dial_one(struct serf *serf, const struct addrinfo *to)
+/* Returns 0 or an errno. */
+static int dial_one(struct serf *serf, const struct addrinfo *to)
 {
 	const struct timeval limit = { DIAL_S };
 	int fd = socket(to->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
 	int err, on = 1;
 
 	if (fd < 0)
-		return strerror(errno);
+		return errno;
 	setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
 	setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof(limit));
 	if (!connect(fd, to->ai_addr, to->ai_addrlen)) {
 		serf->fd = fd;
-		return NULL;
+		return 0;
 	}
 	err = errno == EINPROGRESS ? ETIMEDOUT : errno;
 	close(fd);
-	return strerror(err);
+	return err;
 }
 
-/* In a thread, because getaddrinfo() waits for the name server. The agent often
- * listens on only one address of a name such as localhost.
+/* The agent often listens on only one address of a name such as localhost.
+ * Returns whether it may yet begin to listen.
  */
+static bool dial_all(struct serf *serf, const struct addrinfo *to)
+{
+	bool closed = false;
+	int err;
+
+	for (; to; to = to->ai_next) {
+		err = dial_one(serf, to);
+		serf->refusal = err ? strerror(err) : NULL;
+		if (!err)
+			return false;
+		closed |= err == ECONNREFUSED;
+	}
+	return closed;
+}
+
+/* In a thread, because getaddrinfo() waits for the name server. */
 static void *dial(void *data)
 {
-	struct addrinfo *all, *to, hints = { .ai_socktype = SOCK_STREAM };
+	struct addrinfo *all, hints = { .ai_socktype = SOCK_STREAM };
 	struct serf *serf = data;
 	const char *port, *host = place_split(strdupa(serf->place), &port);
 	int err = getaddrinfo(host, port, &hints, &all);
+	__u64 end_ns = hb_deadline(LISTEN_NS);
 
 	serf->refusal = gai_strerror(err);
-	for (to = err ? NULL : all; to && serf->refusal; to = to->ai_next)
-		serf->refusal = dial_one(serf, to);
+	while (!err && dial_all(serf, all) && hb_time_left(end_ns))
+		usleep(REDIAL_US);
 	if (!err)
 		freeaddrinfo(all);
 	eventfd_write(serf->dialed, 1);

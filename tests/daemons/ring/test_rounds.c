@@ -126,6 +126,21 @@ void __wrap_hb_list_free(struct hb_list *list)
 {
 }
 
+/* Only a pool sends requests of its own, and pool_moves.py has the real ones. */
+void hb_request(struct hb_conn *conn, unsigned int cmd)
+{
+}
+
+void hb_put_uint(struct hb_conn *conn, unsigned int attr, __u64 val)
+{
+}
+
+int hb_request_send(struct hb_conn *conn, struct hb_list *reply,
+		    const char *verb, const char *name)
+{
+	return HB_EXIT_KERNEL;
+}
+
 __u64 hb_peer_interval_ns(const struct hb_rec *peer)
 {
 	return 100 * NS_PER_MS;
