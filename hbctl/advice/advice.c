@@ -14,13 +14,6 @@
 /* The kernel notices a twin only now and then. */
 #define TWIN_NS		(30 * NS_PER_SEC)
 
-bool hb_path_has_failed(const struct hb_rec *path)
-{
-	enum hb_state state = hb_uint(path, HB_A_PATH_STATE);
-
-	return state == HB_STATE_INIT || state == HB_STATE_DOWN;
-}
-
 static void add(struct hb_exam *exam, const struct hb_symptom *advice)
 {
 	if (advice->cause)

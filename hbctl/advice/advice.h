@@ -103,8 +103,13 @@ const char *hb_advice_text(const struct hb_symptom *advice, char *buf,
 #define HB_ADVICE_TEXT(advice) \
 	hb_advice_text(advice, (char[2 * HB_ADVICE_SIZE]) { }, \
 		       2 * HB_ADVICE_SIZE)
-/* Whether the state of a path is init or down */
-bool hb_path_has_failed(const struct hb_rec *path);
+
+static inline bool hb_path_has_failed(const struct hb_rec *path)
+{
+	enum hb_state state = hb_uint(path, HB_A_PATH_STATE);
+
+	return state == HB_STATE_INIT || state == HB_STATE_DOWN;
+}
 
 /* cause.c: fill @advice with the reason why nothing is heard on a path. Its
  * cause stays HB_CAUSE_NONE if there is nothing to say.

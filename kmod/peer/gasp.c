@@ -359,7 +359,6 @@ static void hb_gasp_refresh_peer(struct hb_peer *peer)
 	cond_resched();
 }
 
-/* A change after a mark or the flag is cleared is seen, or sets it again. */
 static void hb_gasp_refresh_node(struct hb_net *hn, unsigned long always)
 {
 	struct mem_cgroup *before = set_active_memcg(hn->memcg);
@@ -373,6 +372,7 @@ static void hb_gasp_refresh_node(struct hb_net *hn, unsigned long always)
 		hb_gasp_refresh_peer(peer);
 	}
 	if (always || READ_ONCE(hn->gasps_stale)) {
+		/* A change from now on is seen, or sets the flag again. */
 		smp_store_mb(hn->gasps_stale, false);
 		xa_for_each(&hn->index, i, peer)
 			hb_gasp_refresh_peer(peer);

@@ -294,7 +294,8 @@ definitions:
         name: no-route
         doc: |
           This node has no route to the address. If the path has an ifname but
-          no ifindex, the reason is that its device is missing.
+          no ifindex, the reason is that its device is missing. With
+          any-address, it can be the address in from4 or from6.
       -
         name: unreachable
         doc: A router or the host reports that the address is unreachable.

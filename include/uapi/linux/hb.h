@@ -127,6 +127,7 @@ enum hb_reason {
  *   nothing else.
  * @HB_OBSTACLE_NO_ROUTE: This node has no route to the address. If the path
  *   has an ifname but no ifindex, the reason is that its device is missing.
+ *   With any-address, it can be the address in from4 or from6.
  * @HB_OBSTACLE_UNREACHABLE: A router or the host reports that the address is
  *   unreachable.
  * @HB_OBSTACLE_PORT_CLOSED: The host reports that nothing listens on the port.
