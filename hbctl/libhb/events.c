@@ -47,6 +47,8 @@ static int join(struct hb_conn *conn)
 	if (ctrl < 0 || events < 0)
 		return ctrl < 0 ? ctrl : events;
 	nl_socket_disable_seq_check(conn->events);
+	/* Its buffer fits each message, so libnl need not ask for the size. */
+	nl_socket_disable_msg_peek(conn->events);
 	nl_socket_modify_cb(conn->events, NL_CB_VALID, NL_CB_CUSTOM, on_message,
 			    conn);
 	return nl_socket_add_memberships(conn->events, ctrl, events, 0) ?:

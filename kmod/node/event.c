@@ -22,6 +22,8 @@
 
 /* Events that a message is made for; more follow in the next one */
 #define HB_EVENTS_PER_MESSAGE	12
+/* libhb reads a message into libnl's buffer of four pages. */
+static_assert(HB_EVENTS_PER_MESSAGE * HB_EVENT_MAX_SIZE < 3 * 4096);
 
 /* The ring is indexed by the low bits of the number. */
 static_assert(!(HB_EVENTS_KEPT & (HB_EVENTS_KEPT - 1)));
