@@ -7,9 +7,9 @@
  * device, because a request for a veth would load its driver.
  *
  * The program plays the peer that dies: it answers one question of the node,
- * and then sleeps until the event comes. The peers that live must not depend on
- * a process. So they are the two ends of a BFD session, which is the only way
- * for the kernel to be its own peer.
+ * and then sleeps until the event comes. That peer tells of no stalls, so the
+ * node learns no pauses from it. The node's own packets wait in the socket
+ * meanwhile, and their times show the pauses that a real peer would see.
  */
 #include <endian.h>
 #include <err.h>
@@ -39,8 +39,6 @@
 #define MORTAL_PORT	7000
 #define MORTAL_MS	1
 #define DETECT		(MS * MORTAL_MS * MULTIPLIER)
-#define LIVING_MS	10
-#define LIVING		2
 
 #define SECONDS_USUAL	30
 #define SECONDS_MAX	3600
@@ -58,8 +56,9 @@ struct delays {
  * @conn: configures the node, and is its subscriber
  * @fd: the socket of the mortal peer
  * @lives: how often that peer has answered
- * @living: how many of the other peers are up
- * @false_deaths: how often one of those was declared dead for its silence
+ * @seq: the number of the node's last packet, or 0
+ * @sent_us: when the node has sent it
+ * @pause_us: the longest time between two of its packets
  * @verdict: until the kernel's verdict
  * @subscriber: until this process has the event
  */
@@ -67,8 +66,9 @@ struct run {
 	struct hb_conn *conn;
 	int fd;
 	uint64_t lives;
-	unsigned int living;
-	unsigned int false_deaths;
+	uint64_t seq;
+	uint32_t sent_us;
+	uint32_t pause_us;
 	struct delays verdict, subscriber;
 };
 
@@ -112,12 +112,12 @@ static const char *file_line(const char *path, const char *key)
 
 /* Set-up */
 
-static struct sockaddr_in loopback(unsigned int host, unsigned int port)
+static struct sockaddr_in mortal_address(void)
 {
 	return (struct sockaddr_in){
 		.sin_family = AF_INET,
-		.sin_port = htons(port),
-		.sin_addr.s_addr = htonl((IN_LOOPBACKNET << 24) + host),
+		.sin_port = htons(MORTAL_PORT),
+		.sin_addr.s_addr = htonl(INADDR_LOOPBACK),
 	};
 }
 
@@ -125,7 +125,7 @@ static struct sockaddr_in loopback(unsigned int host, unsigned int port)
 static int namespace_enter(void)
 {
 	struct ifreq lo = { .ifr_name = "lo", .ifr_flags = IFF_UP };
-	struct sockaddr_in address = loopback(1, MORTAL_PORT);
+	struct sockaddr_in address = mortal_address();
 	int fd;
 
 	if (unshare(CLONE_NEWNET))
@@ -140,29 +140,13 @@ static int namespace_enter(void)
 static void mortal_add(struct hb_change *change)
 {
 	struct hb_peer_config *peer = hb_peer_config_new(MORTAL);
-	struct sockaddr_in to = loopback(1, MORTAL_PORT);
+	struct sockaddr_in to = mortal_address();
 
 	if (!peer ||
 	    hb_peer_config_add_path(peer, (struct sockaddr *)&to, NULL, NULL))
 		errx(1, "out of memory");
 	hb_peer_config_set_timing(peer, MORTAL_MS * MS / US, MULTIPLIER);
 	hb_peer_config_set_auth(peer, HB_AUTH_NONE);
-	if (hb_change_add_peer(change, peer))
-		errx(1, "out of memory");
-	hb_peer_config_free(peer);
-}
-
-static void living_add(struct hb_change *change, const char *name,
-		       unsigned int host, unsigned int own)
-{
-	struct sockaddr_in to = loopback(host, 0), from = loopback(own, 0);
-	struct hb_peer_config *peer = hb_peer_config_new(name);
-
-	if (!peer || hb_peer_config_add_path(peer, (struct sockaddr *)&to,
-					     (struct sockaddr *)&from, NULL))
-		errx(1, "out of memory");
-	hb_peer_config_set_protocol(peer, HB_PROTOCOL_BFD);
-	hb_peer_config_set_timing(peer, LIVING_MS * MS / US, MULTIPLIER);
 	if (hb_change_add_peer(change, peer))
 		errx(1, "out of memory");
 	hb_peer_config_free(peer);
@@ -176,8 +160,6 @@ static struct hb_conn *node_start(void)
 	if (!conn || !change || hb_change_set_node(change, "latency", 0))
 		errx(1, "out of memory");
 	mortal_add(change);
-	living_add(change, "living-2", 2, 3);
-	living_add(change, "living-3", 3, 2);
 	if (hb_commit(conn, change) || hb_subscribe(conn, 1))
 		errx(1, "%s", hb_strerror(conn));
 	hb_change_free(change);
@@ -194,18 +176,36 @@ static bool wait_for(int fd)
 	return poll(&readable, 1, 1000) > 0;
 }
 
+/* Returns false if there is no packet. A full socket has dropped those that
+ * are missing between two numbers, so the time between these is no pause.
+ */
+static bool packet_take(struct run *run, struct hb_wire_hdr *packet,
+			struct sockaddr_in *from)
+{
+	socklen_t len = sizeof(*from);
+	uint32_t gap_us;
+
+	if (recvfrom(run->fd, packet, sizeof(*packet), 0,
+		     (struct sockaddr *)from, &len) != sizeof(*packet))
+		return false;
+	gap_us = be32toh(packet->sent_us) - run->sent_us;
+	if (run->seq && be64toh(packet->seq) == run->seq + 1 &&
+	    gap_us > run->pause_us)
+		run->pause_us = gap_us;
+	run->seq = be64toh(packet->seq);
+	run->sent_us = be32toh(packet->sent_us);
+	return true;
+}
+
 /* Each answer begins a new life, so the node learns nothing from the last. */
 static void mortal_answer(struct run *run)
 {
 	struct hb_wire_hdr asked, answer;
 	struct sockaddr_in from;
-	socklen_t len = sizeof(from);
 
-	while (recv(run->fd, NULL, 0, 0) >= 0)
+	while (packet_take(run, &asked, &from))
 		;
-	if (!wait_for(run->fd) ||
-	    recvfrom(run->fd, &asked, sizeof(asked), 0,
-		     (struct sockaddr *)&from, &len) != sizeof(asked) ||
+	if (!wait_for(run->fd) || !packet_take(run, &asked, &from) ||
 	    asked.echo)
 		return;
 	run->lives++;
@@ -226,7 +226,7 @@ static void mortal_answer(struct run *run)
 		.hold_us = htobe32(HB_WIRE_HOLD_NONE),
 	};
 	if (sendto(run->fd, &answer, sizeof(answer), 0,
-		   (struct sockaddr *)&from, len) < 0)
+		   (struct sockaddr *)&from, sizeof(from)) < 0)
 		err(1, "cannot answer the node");
 }
 
@@ -245,27 +245,11 @@ static void death_note(struct run *run, const struct hb_event *event,
 	run->subscriber.ns[run->subscriber.n++] = now - deadline;
 }
 
-/* Returns true for the death of the mortal peer. */
-static bool event_take(struct run *run, const struct hb_event *event,
-		       uint64_t now)
+static bool is_death(const struct hb_event *event)
 {
-	bool died = hb_event_state_id(event) == HB_STATE_DOWN &&
-		    hb_event_reason_id(event) == HB_REASON_TIMEOUT;
-
-	if (hb_event_type_id(event) != HB_EVENT_TYPE_STATE)
-		return false;
-	if (strcmp(hb_event_peer(event), MORTAL) == 0) {
-		if (died)
-			death_note(run, event, now);
-		return died;
-	}
-	if (hb_event_state_id(event) == HB_STATE_UP)
-		run->living++;
-	if (hb_event_old_state_id(event) == HB_STATE_UP)
-		run->living--;
-	if (died)
-		run->false_deaths++;
-	return false;
+	return hb_event_type_id(event) == HB_EVENT_TYPE_STATE &&
+	       hb_event_state_id(event) == HB_STATE_DOWN &&
+	       hb_event_reason_id(event) == HB_REASON_TIMEOUT;
 }
 
 /* Takes events until the mortal peer dies, or until none comes any more. */
@@ -280,22 +264,12 @@ static void events_take(struct run *run)
 			errx(1, "%s", hb_strerror(run->conn));
 		if (ret == HB_READ_PEERS)
 			errx(1, "events were lost");
-		if (ret == HB_EVENT && event_take(run, event, now_ns()))
+		if (ret == HB_EVENT && is_death(event)) {
+			death_note(run, event, now_ns());
 			return;
+		}
 		if (ret == HB_NONE && !wait_for(hb_fd(run->conn)))
 			return;
-	}
-}
-
-/* A session of BFD begins with one packet a second. */
-static void living_await(struct run *run)
-{
-	uint64_t end = now_ns() + 10 * SECOND;
-
-	while (run->living < LIVING && !interrupted) {
-		if (now_ns() > end)
-			errx(1, "the living peers do not come up");
-		events_take(run);
 	}
 }
 
@@ -312,7 +286,6 @@ static uint64_t measure(struct run *run, unsigned int seconds)
 	/* As in hbctl monitor */
 	if (hb_protect(run->conn, HB_ROLE_SUBSCRIBER))
 		printf("warning     %s\n", hb_strerror(run->conn));
-	living_await(run);
 	begin = now_ns();
 	while (!interrupted && run->verdict.n < most &&
 	       now_ns() - begin < seconds * SECOND) {
@@ -416,8 +389,11 @@ static void report(struct run *run, uint64_t took)
 	qsort(run->subscriber.ns, n, sizeof(uint64_t), delay_compare);
 	printf("\n%zu deaths in %.1f s, of a peer with %d ms x %d\n", n,
 	       (double)took / SECOND, MORTAL_MS, MULTIPLIER);
-	printf("%u false deaths, of %d living peers with BFD at %d ms x %d\n",
-	       run->false_deaths, LIVING, LIVING_MS, MULTIPLIER);
+	puts("This measures the timers of this machine. It excludes the pauses of a peer,\n"
+	     "after which hb waits longer for some seconds, unless it is strict.");
+	printf("\nlongest pause %.1f ms between two heartbeats of this machine\n",
+	       (double)run->pause_us * US / MS);
+	puts("That is a lower bound for the timeout with which other nodes watch it.");
 	printf("\n%-24s%12s%12s%12s\n", "us after the deadline", "median",
 	       "99 %", "maximum");
 	summary_print("verdict", &run->verdict);

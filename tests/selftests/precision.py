@@ -52,6 +52,9 @@ class Measurement:
     def count(self, what):
         return int(re.search(rf"^(\d+) {what}", self.text, re.M)[1])
 
+    def pause(self):
+        return float(re.search(r"^longest pause (\S+) ms", self.text, re.M)[1]) * MS
+
     def figures(self, name):
         """The median, the 99th percentile and the maximum"""
         return [float(word) for word in re.search(rf"^{name} (.*)", self.text, re.M)[1].split()]
@@ -78,7 +81,7 @@ def a_calm_machine_is_precise(_a, _b):
     assert 400 < deaths < 667, calm.text
     assert verdict == sorted(verdict) and verdict[0] < 50 and verdict[2] < MS, calm.text
     assert verdict[0] < subscriber[0] < MS, calm.text
-    check("false deaths", calm.count("false deaths"), 0)
+    assert 0.9 * MS <= calm.pause() < 2 * MS, calm.text
     check("histogram", [sum(column) for column in zip(*calm.histogram())][1:], [deaths, deaths])
 
 
@@ -96,7 +99,7 @@ def a_stall_shows_in_the_verdict(_a, _b):
     assert median < MS and 47 * MS < longest < 56 * MS, stalled.text
     below, verdicts, _ = stalled.histogram()[-1]
     assert below == 65536 and 1 <= verdicts <= 8, stalled.text
-    check("false deaths", stalled.count("false deaths"), 0)
+    assert 50 * MS <= stalled.pause() < 53 * MS, stalled.text
 
 
 def a_stopped_process_shows_only_in_the_subscriber(_a, _b):
@@ -104,24 +107,13 @@ def a_stopped_process_shows_only_in_the_subscriber(_a, _b):
     stopped = Measurement(60).begun()
     for pause in PAUSES:
         stopped.process.send_signal(signal.SIGSTOP)
-        time.sleep(0.2)
+        time.sleep(0.5)         # Its socket overflows.
         stopped.process.send_signal(signal.SIGCONT)
         time.sleep(pause)
     stopped.interrupt()
     assert stopped.figures("verdict")[2] < 5 * MS, stopped.text
-    assert 195 * MS < stopped.figures("subscriber")[2] < 210 * MS, stopped.text
-    check("false deaths", stopped.count("false deaths"), 0)
-
-
-def false_deaths_are_counted(_a, _b):
-    """A firewall takes the heartbeats of one living peer."""
-    need_virtual_time()
-    lossy = Measurement(60).begun()
-    time.sleep(2)
-    lossy.inside("nft", "table ip t { chain c { type filter hook input priority 0; "
-                 "ip saddr 127.0.0.2 drop; }; }")
-    time.sleep(0.2)
-    check("false deaths", lossy.interrupt().count("false deaths"), 1)
+    assert 495 * MS < stopped.figures("subscriber")[2] < 510 * MS, stopped.text
+    assert stopped.pause() < 5 * MS, stopped.text
 
 
 def a_cluster_is_left_alone(a, b):
@@ -206,6 +198,5 @@ def nothing_is_loaded(_a, _b):
 
 
 sys.exit(run_tests((a_calm_machine_is_precise, a_stall_shows_in_the_verdict,
-                    a_stopped_process_shows_only_in_the_subscriber, false_deaths_are_counted,
-                    a_cluster_is_left_alone, nothing_remains, wrong_words_are_refused,
-                    nothing_is_loaded)))
+                    a_stopped_process_shows_only_in_the_subscriber, a_cluster_is_left_alone,
+                    nothing_remains, wrong_words_are_refused, nothing_is_loaded)))
