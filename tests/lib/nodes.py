@@ -43,6 +43,8 @@ SPEC = os.path.join(ROOT, "Documentation/netlink/specs/hb.yaml")
 HBCTL = os.environ.get("HBCTL") or shutil.which("hbctl") or \
     os.path.join(ROOT, "build/hbctl/hbctl")
 WAIT = 20               # s, for what has to happen
+# A wait fails with its own message before isolate.sh ends the file.
+LAST_WAIT = time.monotonic() + 0.97 * float(os.environ.get("HB_TIME_LIMIT", "inf"))
 HEADER = struct.Struct(">BBHHBBQQQQQQIIIIQIIIBBH")      # struct hb_wire_hdr
 BEAT, GOODBYE = 1, 2                                    # enum hb_wire_type
 
@@ -89,7 +91,7 @@ def run(*words):
 
 def wait_for(what, condition):
     """An emulator sleeps for free, but each look is slow."""
-    end, pause = time.monotonic() + WAIT, 0.01
+    end, pause = min(time.monotonic() + WAIT, LAST_WAIT), 0.01
     while not condition():
         assert time.monotonic() < end, f"{what} does not happen"
         time.sleep(pause)

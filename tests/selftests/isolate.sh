@@ -10,13 +10,15 @@
 # test, and with a freshly loaded module. ALONE=1 does so after every test, which shows
 # whether a test needs the tests before it.
 #
-# HB_FIRST tells the file the number of its first test. The file keeps one line in the file
-# HB_PROGRESS: the number of the next result, the number of tests, and the test that runs.
+# HB_FIRST tells the file the number of its first test, and HB_TIME_LIMIT its seconds. The file keeps
+# one line in the file HB_PROGRESS: the number of the next result, the number of tests, and the
+# test that runs.
 
 PATH=$PATH:/usr/sbin:/sbin
 KSFT_SKIP=4
 NO_AUTOLOAD=/run/modprobe.d/hb-selftests.conf
 timeout=${TIMEOUT:-900}
+export HB_TIME_LIMIT=$timeout
 
 skip()
 {

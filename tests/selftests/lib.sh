@@ -35,6 +35,8 @@ esac
 
 # The longest time to wait for something that has to happen, in seconds
 : "${WAIT:=$((60 * SLOW))}"
+# All waits end shortly before the time that isolate.sh gives the file.
+LAST_WAIT=$((${HB_TIME_LIMIT:-1000000} * 97 / 100))
 
 # jq 1.6 needs 0.35 s of virtual time to start, gojq a hundredth of that.
 ! command -v gojq > /dev/null || jq() { gojq "$@"; }
@@ -301,12 +303,14 @@ pause_ms()
 }
 
 # busywait COMMAND...: until it succeeds, or else the test fails. The pauses grow: each
-# question costs CPU time.
+# question costs CPU time. A wait ends before the time limit of its file, so that the test can
+# still say what it has waited for.
 busywait()
 {
-	local end=$((SECONDS + WAIT)) ms=5
+	local began=$SECONDS ms=5
 	until "$@"; do
-		((SECONDS < end)) || fail "no success within $WAIT s: $*" || return
+		((SECONDS < began + WAIT && SECONDS < LAST_WAIT)) ||
+			fail "no success within $((SECONDS - began)) s: $*" || return
 		pause_ms $((ms = ms < 300 ? ms * 2 : ms))
 	done
 }
