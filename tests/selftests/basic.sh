@@ -28,10 +28,10 @@ test_both_up()
 # check_death NS: the evidence of the last death there
 check_death()
 {
-	local reason detect_ns silence_ns missed last_seq late_ns
-	read -r reason detect_ns silence_ns missed last_seq late_ns < <(
+	local reason detect_ns silence_ns missed last_seq late_ns postponed_ns
+	read -r reason detect_ns silence_ns missed last_seq late_ns postponed_ns < <(
 		events "$1" 'map(select(.to == "down" and .event == "state"))' |
-			pick reason detect_ns silence_ns missed last_seq late_ns |
+			pick reason detect_ns silence_ns missed last_seq late_ns postponed_ns |
 			tail -n 1)
 	check_eq "reason" "$reason" timeout
 	# A peer that said it was late gets up to twice the time.
@@ -40,7 +40,7 @@ check_death()
 	check_num "silence" "$silence_ns" -ge "$detect_ns"
 	check_num "missed" "$missed" -ge $K
 	check_num "last sequence number" "$last_seq" -gt 0
-	check_num "lateness" "$late_ns" -le "$silence_ns"
+	check_num "lateness" "$late_ns" -eq $((silence_ns - detect_ns - ${postponed_ns/null/0}))
 }
 
 # anew: a and b are up, and have no past with each other
