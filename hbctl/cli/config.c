@@ -185,6 +185,8 @@ static void print_self(const struct hb_rec *node, const struct hb_list *peers)
 		printf("Port=%llu\n", port);
 	if (hb_uint(node, HB_A_NODE_REPORT_ABSENT))
 		puts("ReportAbsent=yes");
+	if (hb_uint(node, HB_A_NODE_STRICT))
+		puts("Strict=yes");
 	if (!print_own(peers, false) && !print_own(peers, true))
 		printf("# Address= is unknown, because there is no %s.\n",
 		       peers->n ? "route" : "peer");

@@ -53,7 +53,7 @@ _hbctl_value()
 	protocol)
 		_hbctl_reply "native bfd"
 		;;
-	multihop | passive | c-bit | withdraw | report-absent)
+	multihop | passive | c-bit | withdraw | report-absent | strict)
 		_hbctl_reply "yes no"
 		;;
 	bfd-auth)
@@ -107,7 +107,7 @@ _hbctl_words()
 	node) _hbctl_reply "show set del maintenance yield machine" ;;
 	"node yield") _hbctl_reply "end" ;;
 	"node maintenance" | "peer maintenance "*) _hbctl_reply "for end" ;;
-	"node set"*) _hbctl_reply "name port $keys key-clear report-absent" ;;
+	"node set"*) _hbctl_reply "name port $keys key-clear report-absent strict" ;;
 	peer) _hbctl_reply "show add set del enable disable maintenance" ;;
 	"peer show") _hbctl_reply "state $(_hbctl_peers)" ;;
 	"peer show "*) _hbctl_reply "state" ;;

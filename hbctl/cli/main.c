@@ -45,7 +45,7 @@ static const struct hb_cmd commands[] = {
 	{ "status", NULL, hb_overview, "", "the same", SHOWS },
 	{ "node", "show", hb_node_show, "", "show the node in full", SHOWS },
 	{ "node", "set", hb_node_set,
-	  "[name NAME] [port PORT] [key-file FILE|-] [key-slot 1|2] [key-send 1|2] [key-clear 1|2] [report-absent yes|no] [--force]",
+	  "[name NAME] [port PORT] [key-file FILE|-] [key-slot 1|2] [key-send 1|2] [key-clear 1|2] [report-absent yes|no] [strict yes|no] [--force]",
 	  "name and start the node, or change its keys",
 	  HB_OPT_FORCE | SILENT, 0, ANY },
 	{ "node", "del", hb_node_del, "",

@@ -110,6 +110,7 @@ static const struct {
 	{ HB_WORDS_NODE_SET, { "name", hb_param_text, FIELD(name) } },
 	{ HB_WORDS_NODE_SET,
 	  { "report-absent", read_value, FIELD(report_absent), 0, &yes } },
+	{ HB_WORDS_NODE_SET, { "strict", read_value, FIELD(strict), 0, &yes } },
 	{ PATH_CMDS,
 	  { "addr", read_addr, FIELD(peer.paths), HB_PARAM_REPEATS } },
 	{ PATH_CMDS,
@@ -390,6 +391,8 @@ void hb_words_put_node(const struct hb_words *words, struct hb_conn *conn)
 	if (words->report_absent.set)
 		hb_put_uint(conn, HB_A_NODE_REPORT_ABSENT,
 			    words->report_absent.val);
+	if (words->strict.set)
+		hb_put_uint(conn, HB_A_NODE_STRICT, words->strict.val);
 	put_keys(words, conn, HB_A_NODE_KEY, HB_A_NODE_KEY_SEND);
 }
 

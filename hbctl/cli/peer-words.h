@@ -17,6 +17,7 @@ struct hb_words {
 	struct hb_peer_spec peer;
 	struct hb_value profile;
 	struct hb_value report_absent;
+	struct hb_value strict;
 	const char *name;
 	const char *owner;
 	char dev[IF_NAMESIZE];

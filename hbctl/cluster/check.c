@@ -347,5 +347,6 @@ int hb_cluster_check(struct hb_cluster *cluster)
 	for (i = 0; !code && i < cluster->n_routers; i++)
 		code = router_check(cluster, &cluster->routers[i]);
 	return code ?: hb_sessions_check(cluster, NULL) ?:
-	       services_count(cluster) ?: hb_groups_check(cluster);
+	       services_count(cluster) ?: hb_groups_check(cluster) ?:
+	       hb_strict_check(cluster);
 }

@@ -113,6 +113,7 @@ void hb_node_inherit(const struct hb_cluster *cluster,
 	inherit(&own->act_on_leave, &common->act_on_leave);
 	inherit(&own->source_by_routing, &common->source_by_routing);
 	inherit(&own->report_absent, &common->report_absent);
+	inherit(&own->strict, &common->strict);
 }
 
 void hb_cluster_free(struct hb_cluster *cluster)

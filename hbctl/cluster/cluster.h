@@ -55,6 +55,14 @@ int hb_sessions_check(const struct hb_cluster *cluster,
 /* doubt.c: warn of what is allowed, but probably a mistake. */
 void hb_cluster_doubt(const struct hb_cluster *cluster);
 
+/* strict.c: refuse what contradicts Strict. */
+int hb_strict_check(const struct hb_cluster *cluster);
+/* If @self is strict: name its exempt peers, and warn of an action. */
+void hb_strict_warn_exempt(const struct hb_cluster *cluster,
+			   const struct hb_node_section *self);
+void hb_strict_doubt(const struct hb_cluster *cluster,
+		     const struct hb_node_section *self);
+
 /* cluster.c */
 void hb_cluster_free(struct hb_cluster *cluster);
 /* The node with exactly this name, or NULL */
@@ -105,6 +113,8 @@ void hb_roster_recall(struct hb_roster *roster,
 bool hb_pair_is_linked(const struct hb_cluster *cluster,
 		       const struct hb_node_section *a,
 		       const struct hb_node_section *b);
+bool hb_pair_shares_group(const struct hb_node_section *a,
+			  const struct hb_node_section *b);
 /* Warn if its routers give a node too many peers. */
 void hb_peers_doubt(const struct hb_cluster *cluster);
 /* Refuse @node, or any node for NULL, if it has too many peers. A ring must be

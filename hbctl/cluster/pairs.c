@@ -20,6 +20,16 @@ static bool watches(const struct hb_cluster *cluster,
 	return !cluster->seats && !hb_is_pool(cluster);
 }
 
+bool hb_pair_shares_group(const struct hb_node_section *a,
+			  const struct hb_node_section *b)
+{
+	for (size_t i = 0; i < a->n_groups; i++)
+		for (size_t j = 0; j < b->n_groups; j++)
+			if (a->groups[i] == b->groups[j])
+				return true;
+	return false;
+}
+
 bool hb_pair_is_linked(const struct hb_cluster *cluster,
 		       const struct hb_node_section *a,
 		       const struct hb_node_section *b)
@@ -30,10 +40,8 @@ bool hb_pair_is_linked(const struct hb_cluster *cluster,
 	/* Neither of two roaming nodes could send the first packet. */
 	if (a == b || (hb_node_roams(a) && hb_node_roams(b)))
 		return false;
-	for (i = 0; i < a->n_groups; i++)
-		for (size_t j = 0; j < b->n_groups; j++)
-			if (a->groups[i] == b->groups[j])
-				return true;
+	if (hb_pair_shares_group(a, b))
+		return true;
 	for (i = hb_ring_around(cluster, a, near); i--; )
 		if (near[i] == b)
 			return true;

@@ -76,6 +76,7 @@ struct hb_node_options {
 	struct hb_value act_on_leave;
 	struct hb_value source_by_routing;
 	struct hb_value report_absent;
+	struct hb_value strict;
 };
 
 /* @seat: its place in the ring. @groups: the numbers of its groups, and @views

@@ -85,6 +85,8 @@ static const struct setting settings[] = {
 	    ROUTER(node.own.source_by_routing) }, &source },
 	{ "ReportAbsent", &hb_type_yes,
 	  { CLUSTER(defaults.report_absent), NODE(own.report_absent) } },
+	{ "Strict", &hb_type_yes,
+	  { CLUSTER(defaults.strict), NODE(own.strict) } },
 	{ "Address", &hb_type_addresses,
 	  { 0, NODE(addresses), ROUTER(node.addresses) } },
 	{ "Key", &hb_type_keys, { CLUSTER(keys), 0, 0, 0, PAIR(keys) } },

@@ -85,6 +85,11 @@ void hb_change_set_report_absent(struct hb_change *change, bool report)
 	hb_values_set(&change->node, HB_A_NODE_REPORT_ABSENT, report);
 }
 
+void hb_change_set_strict(struct hb_change *change, bool strict)
+{
+	hb_values_set(&change->node, HB_A_NODE_STRICT, strict);
+}
+
 static int step_add(struct hb_change *change, unsigned int op,
 		    const struct hb_peer_config *peer)
 {
@@ -181,7 +186,8 @@ static void blame(struct hb_error *error, const struct step *step, size_t i)
 int hb_commit(struct hb_conn *conn, const struct hb_change *change)
 {
 	bool has_node = *change->name || change->n_keys ||
-			change->node.v[HB_A_NODE_REPORT_ABSENT].set;
+			change->node.v[HB_A_NODE_REPORT_ABSENT].set ||
+			change->node.v[HB_A_NODE_STRICT].set;
 	int err;
 
 	hb_request(conn, HB_CMD_CHANGE);

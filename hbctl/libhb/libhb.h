@@ -353,6 +353,12 @@ bool hb_path_any_address(const struct hb_path *path);
 uint64_t hb_event_incarnation(const struct hb_event *event);
 enum hb_blame hb_event_blame_id(const struct hb_event *event);
 
+/* The functions below have the version HB_0.8. */
+
+/* Deadlines without a grace for stalls and queues */
+void hb_change_set_strict(struct hb_change *change, bool strict);
+bool hb_node_is_strict(const struct hb_node *node);
+
 #ifdef __cplusplus
 }
 #endif

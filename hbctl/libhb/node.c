@@ -44,6 +44,11 @@ bool hb_node_reports_absent(const struct hb_node *node)
 	return hb_uint(rec_of(node), HB_A_NODE_REPORT_ABSENT);
 }
 
+bool hb_node_is_strict(const struct hb_node *node)
+{
+	return hb_uint(rec_of(node), HB_A_NODE_STRICT);
+}
+
 int hb_set_node_maintenance(struct hb_conn *conn, uint64_t duration_us)
 {
 	hb_request(conn, HB_CMD_NODE_SET);

@@ -187,11 +187,11 @@ static const struct hb_names release_reason_names = {
 } };
 
 static const struct hb_names feature_names = {
-	"feature", 17, (const char *const[]){
+	"feature", 18, (const char *const[]){
 	"base", "networks", "fences", "peer-keys", "bfd", "extra-since",
 	"addresses", "removal", "forecast", "removal-events", "reclaim",
 	"lossy", "override", "claims", "absent", "any-address",
-	"change-numbers"
+	"change-numbers", "strict"
 } };
 
 static const struct hb_set key_set = {
@@ -227,7 +227,7 @@ static const struct hb_set bfd_key_set = {
 } };
 
 static const struct hb_set node_set = {
-	"node", 17, (const struct hb_attr[]){
+	"node", 18, (const struct hb_attr[]){
 	{ },
 	{ "name", HB_KIND_STRING },
 	{ "port", HB_KIND_UINT, 2 },
@@ -251,6 +251,9 @@ static const struct hb_set node_set = {
 	  .needs = HB_FEATURE_CLAIMS },
 	{ "report-absent", HB_KIND_BOOL, 4,
 	  .needs = HB_FEATURE_ABSENT,
+	  .min = 0, .max = 1 },
+	{ "strict", HB_KIND_BOOL, 4,
+	  .needs = HB_FEATURE_STRICT,
 	  .min = 0, .max = 1 },
 } };
 

@@ -225,6 +225,8 @@ static int plan_apply(struct work *w, struct hb_conn *conn, unsigned int flags)
 	if (!diff) {
 		hb_cluster_doubt(&w->cluster);
 		hb_self_doubt(&w->cluster, w->spec.self);
+		hb_strict_warn_exempt(&w->cluster, w->spec.self);
+		hb_strict_doubt(&w->cluster, w->spec.self);
 	}
 	if (w->now.features & HB_FEATURE_NETWORKS)
 		hb_plan_warn_devices(&w->plan, &w->cluster);

@@ -246,6 +246,12 @@ bool hb_report_absent_differs(const struct hb_plan *plan)
 	       plan->spec->self->own.report_absent.val;
 }
 
+bool hb_strict_differs(const struct hb_plan *plan)
+{
+	return hb_uint(plan->now->node.v[0], HB_A_NODE_STRICT) !=
+	       plan->spec->self->own.strict.val;
+}
+
 void hb_plan_compare(struct hb_plan *plan)
 {
 	const struct hb_node_spec *spec = plan->spec;
@@ -253,7 +259,8 @@ void hb_plan_compare(struct hb_plan *plan)
 	size_t i;
 
 	plan->node = hb_plan_renames(plan);
-	if (!spec->early && (!now->same_keys || hb_report_absent_differs(plan)))
+	if (!spec->early && (!now->same_keys || hb_report_absent_differs(plan) ||
+			     hb_strict_differs(plan)))
 		plan->node = true;
 	peers_compare(plan);
 	plan->services = spec->n_services != now->services.n;

@@ -143,6 +143,9 @@ static void print_node(const struct hb_plan *plan)
 		hb_diff_uint(&from->set->attrs[HB_A_NODE_REPORT_ABSENT],
 			     hb_uint(from, HB_A_NODE_REPORT_ABSENT),
 			     spec->self->own.report_absent.val);
+		hb_diff_uint(&from->set->attrs[HB_A_NODE_STRICT],
+			     hb_uint(from, HB_A_NODE_STRICT),
+			     spec->self->own.strict.val);
 		if (!plan->now->same_keys && keys != spec->n_keys)
 			printf(" keys %u -> %u", keys, spec->n_keys);
 		else if (!plan->now->same_keys)

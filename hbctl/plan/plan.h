@@ -68,6 +68,7 @@ struct hb_plan {
 void hb_plan_compare(struct hb_plan *plan);
 bool hb_plan_renames(const struct hb_plan *plan);
 bool hb_report_absent_differs(const struct hb_plan *plan);
+bool hb_strict_differs(const struct hb_plan *plan);
 bool hb_tunable_differs(const struct hb_peer_change *change,
 			const struct hb_tunable *t);
 bool hb_service_differs(const struct hb_peer_change *change);

@@ -129,6 +129,8 @@ static __u64 digest_of(const struct hb_rec *node, const struct hb_list *peers,
 
 	if (node->tb[HB_A_NODE_REPORT_ABSENT])
 		sum = DIGEST(sum, node, HB_A_NODE_REPORT_ABSENT);
+	if (node->tb[HB_A_NODE_STRICT])
+		sum = mix(sum, HB_A_NODE_STRICT);
 	hb_for_each(rec, peers->v, peers->n)
 		sum += peer_digest(*rec, optional);
 	hb_for_each(rec, services->v, services->n)

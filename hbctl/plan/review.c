@@ -99,6 +99,8 @@ static void self_review(struct hb_review *r)
 	hb_sessions_check(r->cluster, spec->self);
 	hb_review_topic(r, HB_CAUSE_SELF, HB_WARNING);
 	hb_self_doubt(r->cluster, spec->self);
+	hb_review_topic(r, HB_CAUSE_DOUBT, HB_WARNING);
+	hb_strict_doubt(r->cluster, spec->self);
 	hb_review_topic(r, HB_CAUSE_ADDRESS, HB_WARNING);
 	if (spec->n_peers > spec->n_routers)
 		addresses_review(spec->self);

@@ -27,6 +27,8 @@ static void put_node(struct hb_conn *conn, const struct hb_plan *plan)
 	if (hb_report_absent_differs(plan))
 		hb_put_uint(conn, HB_A_NODE_REPORT_ABSENT,
 			    spec->self->own.report_absent.val);
+	if (hb_strict_differs(plan))
+		hb_put_uint(conn, HB_A_NODE_STRICT, spec->self->own.strict.val);
 	/* A file with only routers needs none. */
 	if (spec->n_keys) {
 		hb_put_keys(conn, HB_A_NODE_KEY, spec->keys, spec->n_keys);

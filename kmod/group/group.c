@@ -322,7 +322,10 @@ static enum hb_contact hb_group_contact_of(struct hb_peer *peer, bool silent)
 		return HB_CONTACT_NONE;
 	if (hb_peer_is_heard(peer))
 		return HB_CONTACT_HEARD;
-	if (silent)
+	/* A strict verdict is older than the group, and a pause of this node
+	 * may have caused it. So the group listens for its own time.
+	 */
+	if (silent && !peer->strict_verdict)
 		return HB_CONTACT_SILENT;
 	if (peer->state == HB_STATE_DOWN && (peer->reason == HB_REASON_PANIC ||
 					     peer->reason == HB_REASON_OVERDUE))

@@ -114,12 +114,51 @@ static int hb_change_check_roaming(const struct hb_change *c,
 	return -EINVAL;
 }
 
+static bool hb_change_adapts(const struct hb_peer *peer)
+{
+	if (peer->next && peer->next->op == HB_CHANGE_DEL)
+		return false;
+	return !hb_peer_is_bfd(peer) &&
+	       hb_change_cfg(peer)->policy.detect == HB_DETECT_ADAPTIVE;
+}
+
+/* A node that is strict already has to check only the peers that change. */
+static bool hb_change_has_adaptive(const struct hb_change *c)
+{
+	const struct hb_peer_next *next;
+	struct hb_peer *peer;
+	unsigned long i;
+
+	list_for_each_entry(next, &c->peers, list) {
+		if (hb_change_adapts(next->peer))
+			return true;
+	}
+	if (c->hn->strict)
+		return false;
+	xa_for_each(&c->hn->index, i, peer) {
+		if (hb_change_adapts(peer))
+			return true;
+	}
+	return false;
+}
+
+static int hb_change_check_strict(const struct hb_change *c,
+				  struct netlink_ext_ack *extack)
+{
+	if (!c->strict || !hb_change_has_adaptive(c))
+		return 0;
+	NL_SET_ERR_MSG(extack,
+		       "a strict node can't have a peer with adaptive detection");
+	return -EINVAL;
+}
+
 int hb_change_check(struct hb_change *c, struct netlink_ext_ack *extack)
 {
 	return hb_change_check_name(c, extack) ?:
 	       hb_change_check_last_key(c, extack) ?:
 	       hb_change_check_rate(c, extack) ?:
 	       hb_change_check_roaming(c, extack) ?:
+	       hb_change_check_strict(c, extack) ?:
 	       hb_change_check_bfd(c, extack) ?:
 	       hb_change_check_members(c, extack);
 }

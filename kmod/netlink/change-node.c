@@ -154,6 +154,7 @@ static int hb_change_port(struct hb_change *c, const struct hb_nl_attrs *attrs)
 int hb_change_node(struct hb_change *c, const struct hb_nl_attrs *attrs)
 {
 	const struct nlattr *absent = attrs->tb[HB_A_NODE_REPORT_ABSENT];
+	const struct nlattr *strict = attrs->tb[HB_A_NODE_STRICT];
 	const struct nlattr *name = attrs->tb[HB_A_NODE_NAME];
 	struct hb_key_change change;
 	int err;
@@ -170,6 +171,8 @@ int hb_change_node(struct hb_change *c, const struct hb_nl_attrs *attrs)
 	c->claim = attrs->tb[HB_A_NODE_CLAIM_US];
 	if (absent)
 		c->report_absent = nla_get_u32(absent);
+	if (strict)
+		c->strict = nla_get_u32(strict);
 	err = hb_nl_parse_keys(attrs, HB_A_NODE_KEY,
 			       attrs->tb[HB_A_NODE_KEY_SEND], &change) ?:
 	      hb_change_secrets(c, attrs, &change) ?:

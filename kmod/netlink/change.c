@@ -23,6 +23,7 @@ void hb_change_begin(struct hb_change *c, struct hb_net *hn)
 		.has_ip6 = rcu_access_pointer(listener->sock6),
 		.secrets = hn->secrets,
 		.report_absent = hn->report_absent,
+		.strict = hn->strict,
 	};
 	INIT_LIST_HEAD(&c->peers);
 	INIT_LIST_HEAD(&c->groups);
@@ -63,6 +64,8 @@ static void hb_change_use(struct hb_change *c)
 	/* After the peers, so that their new times count */
 	if (c->report_absent && !c->hn->report_absent)
 		hb_maintenance_report_absent(c->hn, true);
+	/* After the groups, because their members are exempt */
+	WRITE_ONCE(c->hn->strict, c->strict);
 	/* After the peers, because a session may have given up its service. */
 	if (c->services)
 		hb_news_spread(c->hn);

@@ -75,6 +75,7 @@ struct hb_peer_next {
  * @maintenance: of the node, or NULL
  * @claim: its claim to stop, or NULL
  * @report_absent: the node will report absent peers
+ * @strict: the node will be strict
  * @services: the new list of services, or NULL
  * @has_groups: @groups replaces the groups of the node
  * @group: name of the only group that @groups replaces, or NULL
@@ -98,6 +99,7 @@ struct hb_change {
 	const struct nlattr *maintenance;
 	const struct nlattr *claim;
 	bool report_absent;
+	bool strict;
 	struct hb_services_next *services;
 	bool has_groups;
 	const char *group;

@@ -132,6 +132,7 @@ static int hb_nl_put_node(struct sk_buff *skb, struct hb_net *hn,
 				  hb_maintenance_claim_ns(hn)) ||
 	    (hn->report_absent &&
 	     nla_put_u32(skb, HB_A_NODE_REPORT_ABSENT, 1)) ||
+	    (hn->strict && nla_put_u32(skb, HB_A_NODE_STRICT, 1)) ||
 	    nla_put_string(skb, HB_A_NODE_NAME, hn->name) ||
 	    nla_put_u16(skb, HB_A_NODE_PORT, hn->port) ||
 	    nla_put_uint(skb, HB_A_NODE_KEYS_SET, hn->secrets.set) ||

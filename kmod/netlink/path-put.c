@@ -100,7 +100,7 @@ static int hb_nl_put_sender(struct sk_buff *skb, const struct hb_clues *clues,
 static int hb_nl_put_patience(struct sk_buff *skb, const struct hb_path *path,
 			      u64 now)
 {
-	u64 extra = hb_clues_patience_ns(path, hb_detect_ns(path));
+	u64 extra = hb_detect_queue_ns(path, hb_detect_ns(path));
 
 	if (!extra)
 		return 0;

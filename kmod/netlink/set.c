@@ -246,6 +246,7 @@ static void hb_nl_node_forget(struct hb_net *hn)
 	WRITE_ONCE(hn->id, 0);
 	hb_maintenance_set_own(hn, 0);
 	hb_maintenance_report_absent(hn, false);
+	WRITE_ONCE(hn->strict, false);
 	memzero_explicit(&hn->secrets, sizeof(hn->secrets));
 	hn->generation++;
 }

@@ -111,13 +111,14 @@ const struct nla_policy hb_member_change_nl_policy[HB_A_MEMBER_RANK + 1] = {
 	[HB_A_MEMBER_RANK] = NLA_POLICY_RANGE(NLA_U32, 1, HB_MEMBERS_MAX),
 };
 
-const struct nla_policy hb_node_change_nl_policy[HB_A_NODE_REPORT_ABSENT + 1] = {
+const struct nla_policy hb_node_change_nl_policy[HB_A_NODE_STRICT + 1] = {
 	[HB_A_NODE_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
 	[HB_A_NODE_PORT] = NLA_POLICY_MIN(NLA_U16, 1),
 	[HB_A_NODE_KEY] = NLA_POLICY_NESTED(hb_key_nl_policy),
 	[HB_A_NODE_KEY_SEND] = NLA_POLICY_RANGE(NLA_U32, 1, HB_KEY_SLOTS),
 	[HB_A_NODE_MAINTENANCE_US] = { .type = NLA_UINT, },
 	[HB_A_NODE_REPORT_ABSENT] = NLA_POLICY_MAX(NLA_U32, 1),
+	[HB_A_NODE_STRICT] = NLA_POLICY_MAX(NLA_U32, 1),
 };
 
 const struct nla_policy hb_path_nl_policy[HB_A_PATH_ANY_ADDRESS + 1] = {
@@ -221,7 +222,7 @@ static const struct nla_policy hb_node_get_nl_policy[HB_A_NODE_BFD_KEY + 1] = {
 };
 
 /* HB_CMD_NODE_SET - do */
-static const struct nla_policy hb_node_set_nl_policy[HB_A_NODE_REPORT_ABSENT + 1] = {
+static const struct nla_policy hb_node_set_nl_policy[HB_A_NODE_STRICT + 1] = {
 	[HB_A_NODE_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
 	[HB_A_NODE_PORT] = NLA_POLICY_MIN(NLA_U16, 1),
 	[HB_A_NODE_KEY] = NLA_POLICY_NESTED(hb_key_nl_policy),
@@ -231,6 +232,7 @@ static const struct nla_policy hb_node_set_nl_policy[HB_A_NODE_REPORT_ABSENT + 1
 	[HB_A_NODE_LEAVE_REASON] = NLA_POLICY_MAX(NLA_U32, 22),
 	[HB_A_NODE_CLAIM_US] = { .type = NLA_UINT, },
 	[HB_A_NODE_REPORT_ABSENT] = NLA_POLICY_MAX(NLA_U32, 1),
+	[HB_A_NODE_STRICT] = NLA_POLICY_MAX(NLA_U32, 1),
 };
 
 /* HB_CMD_PEER_NEW - do */
@@ -473,7 +475,7 @@ static const struct genl_split_ops hb_nl_ops[] = {
 		.cmd		= HB_CMD_NODE_SET,
 		.doit		= hb_nl_node_set_doit,
 		.policy		= hb_node_set_nl_policy,
-		.maxattr	= HB_A_NODE_REPORT_ABSENT,
+		.maxattr	= HB_A_NODE_STRICT,
 		.flags		= GENL_UNS_ADMIN_PERM | GENL_CMD_CAP_DO,
 	},
 	{

@@ -20,7 +20,7 @@ extern const struct nla_policy hb_groups_nl_policy[HB_A_GROUPS_GROUP + 1];
 extern const struct nla_policy hb_key_nl_policy[HB_A_KEY_SECRET + 1];
 extern const struct nla_policy hb_lateness_nl_policy[HB_A_LATENESS_LOCAL_NS + 1];
 extern const struct nla_policy hb_member_change_nl_policy[HB_A_MEMBER_RANK + 1];
-extern const struct nla_policy hb_node_change_nl_policy[HB_A_NODE_REPORT_ABSENT + 1];
+extern const struct nla_policy hb_node_change_nl_policy[HB_A_NODE_STRICT + 1];
 extern const struct nla_policy hb_path_nl_policy[HB_A_PATH_ANY_ADDRESS + 1];
 extern const struct nla_policy hb_peer_change_nl_policy[HB_A_PEER_BFD_KEY_SEND + 1];
 extern const struct nla_policy hb_service_change_nl_policy[HB_A_SERVICE_UNIT + 1];

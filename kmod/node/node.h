@@ -188,6 +188,7 @@ struct hb_path_index {
  * @stall_told_ns: end of the last stall that was reported, CLOCK_MONOTONIC
  * @report_absent: peers that stay in init or left are reported as down; written
  *	under @lock, read without one
+ * @strict: stalls and queues add nothing to detection times; likewise
  * @refusals: why packets were refused lately
  * @counters: counters on each CPU; this CPU's, without a lock
  * @events: events of the namespace, from the naming of the node on; has its
@@ -226,6 +227,7 @@ struct hb_net {
 	atomic64_t abstains_ns;
 	atomic64_t stall_told_ns;
 	bool report_absent;
+	bool strict;
 	struct hb_refusals refusals;
 	struct hb_counters __percpu *counters;
 	struct hb_event_ring *events;

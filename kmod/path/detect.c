@@ -49,6 +49,21 @@ u64 hb_detect_memory_ns(const struct hb_path *path)
 	return HB_SILENCE_FOREVER_NS;
 }
 
+/* A router has its own rules, and a pause of this node must not become a vote.
+ */
+bool hb_detect_is_strict(const struct hb_path *path)
+{
+	return READ_ONCE(path->hn->strict) && !hb_path_is_bfd(path) &&
+	       !hb_upcall_is_member(path);
+}
+
+u64 hb_detect_queue_ns(const struct hb_path *path, u64 detect_ns)
+{
+	if (hb_detect_is_strict(path))
+		return 0;
+	return hb_clues_patience_ns(path, detect_ns);
+}
+
 struct hb_silence_terms hb_detect_terms(const struct hb_path *path)
 {
 	u64 detect = hb_detect_ns(path);
@@ -69,6 +84,8 @@ u64 __hb_detect_allowed_ns(const struct hb_path *path)
 {
 	const struct hb_silence_terms terms = hb_detect_terms(path);
 
+	if (hb_detect_is_strict(path))
+		return terms.detect_ns;
 	return hb_silence_wait_ns(&path->silence, &terms);
 }
 

@@ -76,6 +76,26 @@ static inline u64 hb_detect_ns(const struct hb_path *path)
 }
 
 /**
+ * hb_detect_is_strict() - is the detection time all that the path gets?
+ * @path: the path
+ *
+ * Such a path still learns of stalls and queues, because it can become a
+ * member's at any time.
+ *
+ * Return: true if neither stalls nor a queue may put a verdict off.
+ */
+bool hb_detect_is_strict(const struct hb_path *path);
+
+/**
+ * hb_detect_queue_ns() - what a queue adds to the detection time
+ * @path: the path
+ * @detect_ns: its detection time
+ *
+ * Return: ns.
+ */
+u64 hb_detect_queue_ns(const struct hb_path *path, u64 detect_ns);
+
+/**
  * hb_detect_terms() - what decides how long the path may be silent
  * @path: the path
  *

@@ -174,7 +174,7 @@ static void hb_verdict_find_blame(const struct hb_path *path, u64 now,
 	ev->postponed_ns = path->postponed_ns;
 	if (path->one_way)
 		ev->blame.most = HB_BLAME_NETWORK;
-	if ((s->excuses || s->listening_ns > path->rx_ns) &&
+	if ((ev->strict || s->excuses || s->listening_ns > path->rx_ns) &&
 	    hb_verdict_stalled(path, path->rx_ns, &stall)) {
 		ev->blame.local_ns = min(stall.len_ns, now - path->rx_ns);
 		ev->blame.most = HB_BLAME_LOCAL;
@@ -196,7 +196,8 @@ enum hb_verdict hb_verdict_due(struct hb_path *path, u64 now,
 		return HB_VERDICT_WAIT;
 	}
 	hb_stall_catch_up(now);
-	if (hb_verdict_excused(path, now, ev)) {
+	ev->strict = hb_detect_is_strict(path);
+	if (!ev->strict && hb_verdict_excused(path, now, ev)) {
 		hb_verdict_schedule(path, now);
 		return HB_VERDICT_EXCUSED;
 	}

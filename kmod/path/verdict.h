@@ -25,6 +25,7 @@ enum hb_verdict {
  * @postponed_ns: by how much own stalls have moved the deadline before that
  * @cpu: CPU that does not answer
  * @cpu_known: there is such a CPU
+ * @strict: the verdict makes no allowance for stalls
  * @diagnostic: 1 + the enum hb_bfd_diagnostic that a BFD peer gave, or 0
  * @blame: where the time was spent, if that is known
  */
@@ -33,6 +34,7 @@ struct hb_evidence {
 	u64 postponed_ns;
 	int cpu;
 	bool cpu_known;
+	bool strict;
 	u8 diagnostic;
 	struct hb_parts blame;
 };

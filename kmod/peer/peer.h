@@ -94,6 +94,7 @@ struct hb_peer_cfg {
  *	@lock. Nothing is sent, cancelled or multicast under @lock.
  * @dead: removed; nothing may be armed any more
  * @returned: the mistake of the last death was counted
+ * @strict_verdict: its last timeout made no allowance for stalls
  * @serves: the service of @cfg.bfd was up when its state was last known, and
  *	no session has been due to begin since
  * @state: enum hb_state
@@ -131,6 +132,7 @@ struct hb_peer {
 	spinlock_t lock;	/* protects all that follows, and the paths */
 	bool dead;
 	bool returned;
+	bool strict_verdict;
 	bool serves;
 	u8 state;
 	u8 reason;
@@ -221,7 +223,7 @@ static inline u64 hb_peer_detect_ns(const struct hb_peer *peer)
 	hb_for_each_path(path, peer) {
 		detect = hb_detect_ns(path);
 		if (path->watched)
-			detect += hb_clues_patience_ns(path, detect);
+			detect += hb_detect_queue_ns(path, detect);
 		longest = max(longest, detect);
 	}
 	return longest;

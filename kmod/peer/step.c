@@ -171,6 +171,8 @@ void hb_step(struct hb_peer *peer, struct hb_effects *fx,
 		if (step.act & HB_ACT_END)
 			hb_step_end(peer, fact->now);
 	} while (step.act & HB_ACT_AGAIN);
+	if (fact->event == HB_FSM_EXPIRED)
+		peer->strict_verdict = fact->ev.strict;
 	if (fact->event != HB_FSM_BEAT)
 		hb_upcall_peer_changed(peer, fact->event == HB_FSM_EXPIRED);
 }

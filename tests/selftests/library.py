@@ -377,6 +377,17 @@ def test_absent_peers(_fleet):
         hb.close(conn)
 
 
+def test_a_strict_node(_fleet):
+    with contextlib.closing(Node("lone")) as node:
+        conn = connect(node)
+        node.do("node-set", {"name": "lone"})
+        for strict in True, False:
+            with change(conn) as new:
+                hb.change_set_strict(new, strict)
+            check("the setting", hb.node_is_strict(get(hb.get_node, conn)), strict)
+        hb.close(conn)
+
+
 def test_any_address(_fleet):
     with contextlib.closing(Node("lone")) as node:
         conn = connect(node)

@@ -24,7 +24,7 @@ REQUESTS = ("node-set", "peer-new", "peer-set")
 # hbctl names some attributes in another way.
 JSON = {"path": "paths", "addr4": "addr", "addr6": "addr"}
 WORDS = {"addr4": "addr", "addr6": "addr"}
-FLAGS = ("multihop", "passive", "c-bit", "withdraw", "report-absent")
+FLAGS = ("multihop", "passive", "c-bit", "withdraw", "report-absent", "strict")
 
 
 def merged(attrs, more):

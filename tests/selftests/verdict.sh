@@ -307,6 +307,18 @@ test_queued_beats_are_heard()
 	dies stall_receiver
 }
 
+test_a_strict_node_hears_queued_beats()
+{
+	steer "$A" eth0 0 2> /dev/null ||
+		skip "this kernel can't steer packets to a CPU" || return
+	with
+	hb "$A" node set strict yes
+	hb "$B" node set strict yes
+	averts stall_receiver
+	hb "$A" node set strict no
+	hb "$B" node set strict no
+}
+
 # A real-time task takes CPU 1: softirqs run there, the thread that receives does not. The
 # kernel allows this for 0.95 s. The task ends by itself, as others may wait for that CPU.
 starve_thread()

@@ -483,7 +483,10 @@ definitions:
     entries:
       -
         name: fixed
-        doc: Multiplier times interval.
+        doc: |
+          Multiplier times interval. Unless the node is strict, recent stalls
+          of either node or a queue on the path can add up to ten times as
+          much, and the stalls of this node during the silence add their length.
       -
         name: adaptive
         doc: |
@@ -968,6 +971,9 @@ definitions:
       -
         name: change-numbers
         doc: A service and its events have the number of its last change.
+      -
+        name: strict
+        doc: A node can judge its peers without a grace for stalls and queues.
 
 attribute-sets:
   -
@@ -1115,6 +1121,18 @@ attribute-sets:
           1 makes a peer that stays in init or left down after its
           return-within-us, with the reason absent. BFD peers stay as they are.
           A reply lacks a 0. Needs the feature absent.
+        checks:
+          max: 1
+      -
+        name: strict
+        type: u32
+        doc: |
+          1 makes a peer down after multiplier times interval without a
+          heartbeat, whatever stalls and queues there were. So each longer pause
+          of either machine can be a death. Packets that have arrived are still
+          read first. BFD peers and the members of this node's groups are
+          exempt, and only BFD peers can have adaptive detection. A reply lacks
+          a 0. Needs the feature strict.
         checks:
           max: 1
   -
@@ -1837,6 +1855,8 @@ attribute-sets:
         name: maintenance-us
       -
         name: report-absent
+      -
+        name: strict
   -
     name: peer-change
     subset-of: peer
@@ -3110,6 +3130,7 @@ operations:
             - key-found
             - claim-us
             - report-absent
+            - strict
     -
       name: node-set
       doc: |
@@ -3129,6 +3150,7 @@ operations:
             - leave-reason
             - claim-us
             - report-absent
+            - strict
     -
       name: peer-new
       doc: Add a peer and start to beat to it.

@@ -271,7 +271,10 @@ enum hb_event_type {
 
 /**
  * enum hb_detect - How the time after which a peer is declared down is found.
- * @HB_DETECT_FIXED: Multiplier times interval.
+ * @HB_DETECT_FIXED: Multiplier times interval. Unless the node is strict,
+ *   recent stalls of either node or a queue on the path can add up to ten
+ *   times as much, and the stalls of this node during the silence add their
+ *   length.
  * @HB_DETECT_ADAPTIVE: From the arrivals so far, between a floor and a
  *   ceiling; for paths whose delay varies.
  */
@@ -657,6 +660,8 @@ enum hb_release_reason {
  *   peer come from.
  * @HB_FEATURE_CHANGE_NUMBERS: A service and its events have the number of its
  *   last change.
+ * @HB_FEATURE_STRICT: A node can judge its peers without a grace for stalls
+ *   and queues.
  */
 enum hb_feature {
 	HB_FEATURE_BASE = 1,
@@ -676,9 +681,10 @@ enum hb_feature {
 	HB_FEATURE_ABSENT = 16384,
 	HB_FEATURE_ANY_ADDRESS = 32768,
 	HB_FEATURE_CHANGE_NUMBERS = 65536,
+	HB_FEATURE_STRICT = 131072,
 
 	/* private: */
-	HB_FEATURE_MASK = 131071,
+	HB_FEATURE_MASK = 262143,
 };
 
 enum {
@@ -715,6 +721,7 @@ enum {
 	HB_A_NODE_BFD_KEY,
 	HB_A_NODE_CLAIM_US,
 	HB_A_NODE_REPORT_ABSENT,
+	HB_A_NODE_STRICT,
 
 	__HB_A_NODE_MAX,
 	HB_A_NODE_MAX = (__HB_A_NODE_MAX - 1)

@@ -116,7 +116,8 @@ static void put_any(struct hb_conn *c, unsigned int type, unsigned int n)
 }
 
 #define NOT_FILLED \
-	(HB_FEATURE_BFD | HB_FEATURE_ABSENT | HB_FEATURE_ANY_ADDRESS)
+	(HB_FEATURE_BFD | HB_FEATURE_ABSENT | HB_FEATURE_ANY_ADDRESS | \
+	 HB_FEATURE_STRICT)
 
 static void fill(struct hb_conn *c, __u64 seen, unsigned int n)
 {

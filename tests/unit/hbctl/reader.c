@@ -60,6 +60,7 @@ static void options(const struct hb_node_options *own)
 	number("ActOnLeave", own->act_on_leave);
 	number("Source", own->source_by_routing);
 	number("ReportAbsent", own->report_absent);
+	number("Strict", own->strict);
 	hb_for_each_tunable(t)
 		number(t->key, *hb_tuned(&own->tuning, t));
 }
