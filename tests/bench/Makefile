@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0
-# Builds the two helpers in C: a program for the guest, and a plugin for its emulator.
+# Builds the helpers in C: a program for the guest, and a plugin for its emulator. `subscribers` are
+# those of precision.py and killed.py.
 
 O	:= $(CURDIR)/../../build/bench-helpers
 all: $(O)/mirror $(O)/count.so
@@ -14,3 +15,16 @@ $(O)/mirror: $(MIRROR) $(wildcard ../../kmod/wire/*.h) Makefile | $(KERNEL_HEADE
 
 $(O)/count.so: count.c Makefile | $(KERNEL_HEADERS)
 	@$(CC) -O2 -std=gnu11 -Wall -shared -fPIC -o $@ $<
+
+subscribers: $(O)/cutter $(O)/duty $(O)/killed
+
+LIBHB	:= $(CURDIR)/../../hbctl/../build/hbctl/libhb.a
+
+$(LIBHB): FORCE
+	@$(MAKE) -C ../../hbctl $@
+
+$(O)/cutter $(O)/duty $(O)/killed: $(O)/%: %.c $(LIBHB) Makefile | $(KERNEL_HEADERS)
+	@$(CC) -O2 -std=gnu11 -Wall -D_GNU_SOURCE -I../../hbctl/libhb -I../../include/uapi -o $@ $< \
+		$(LIBHB) $(shell pkg-config --cflags --libs libnl-genl-3.0) -pthread
+
+.PHONY: all subscribers FORCE

@@ -35,7 +35,7 @@ def name_hb(node):
     nodes.run("hbctl", "-n", node.name, "node", "set", "name", node.name, "key-file", KEY)
 
 
-def start_bird(node, interval_ms, multiplier, neighbours, priority=0):
+def start_bird(node, interval_ms, multiplier, neighbours, priority=0, idle_ms=300):
     """BIRD's user's guide, 6.3 BFD. Each neighbour has a pair of addresses: the node's and
     its own."""
     interval = f"{int(interval_ms * 1000)} us"
@@ -43,6 +43,7 @@ def start_bird(node, interval_ms, multiplier, neighbours, priority=0):
                        for own, other in neighbours)
     node.write("/etc/bird.conf", f"""
         log stderr all;
+        timeformat log "%s.%6f";
         router id {node.addr};
         protocol device {{ }}
         protocol bfd {{
@@ -50,7 +51,7 @@ def start_bird(node, interval_ms, multiplier, neighbours, priority=0):
             interface "eth0" {{
                 min rx interval {interval};
                 min tx interval {interval};
-                idle tx interval 300 ms;
+                idle tx interval {idle_ms} ms;
                 multiplier {multiplier};
             }};
             {sessions}
