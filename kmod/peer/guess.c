@@ -197,8 +197,7 @@ bool hb_rx_is_spare(const struct hb_peer *peer, const struct sk_buff *skb,
 	if (pdu->type != HB_WIRE_BEAT || pdu->echo)
 		return false;
 	hb_for_each_path(path, peer) {
-		if (path->rivalry == HB_RX_REFUSALS &&
-		    hb_rx_fits(skb, path, authenticated) &&
+		if (hb_rx_fits(skb, path, authenticated) &&
 		    hb_rx_is_busy(peer, path, pdu) && hb_rx_is_new(path, pdu))
 			return true;
 	}

@@ -22,7 +22,7 @@ struct hb_path *hb_rx_guess_path(struct hb_peer *peer,
 				 const struct hb_pdu *pdu, bool authenticated);
 
 /**
- * hb_rx_is_spare() - is a packet the question of a spare path of the peer?
+ * hb_rx_is_spare() - can a packet be the question of a spare path of the peer?
  * @peer: who has sent it; its lock is held
  * @skb: the packet, which no path may hear
  * @pdu: what it says

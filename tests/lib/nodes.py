@@ -222,6 +222,11 @@ class Node:
     def path(self, name, index=0):
         return self.peer(name)["path"][index]
 
+    def unanswered(self):
+        """Packets that no path has taken, and questions that have got no answer"""
+        stats = self.do("stats-get")
+        return stats["rx-drop-address"] + stats["rx-asks"] - stats["tx-answers"]
+
     def events(self, since=1):
         return [event for page in self.ynl.dump("event-get", {"since": since})
                 for event in page.get("event", [])]

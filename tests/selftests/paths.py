@@ -329,14 +329,14 @@ def a_question_waits_for_its_own_path(a, b):
         wait_for("up", lambda: states(a, "b")[0] == "up")
         with b.silent():
             b.do("peer-set", {"name": "a", "enabled": 0})
-        before = a.do("stats-get")["rx-drop-address"]
+        before = a.unanswered()
         b.do("peer-set", {"name": "a", "enabled": 1})
         wait_for("an answer", lambda: states(b, "a") == ["up"])
-        check("refusals", a.do("stats-get")["rx-drop-address"], before)
+        check("refusals", a.unanswered(), before)
         with b.silent():
             b.do("peer-del", {"name": "a"})
         b.do("peer-new", {"name": "a", "path": both(1)[:1], **slow})
-        wait_for("a refusal", lambda: a.do("stats-get")["rx-drop-address"] > before)
+        wait_for("a refusal", lambda: a.unanswered() > before)
 
 
 @in_virtual_time
@@ -347,11 +347,8 @@ def one_address_is_enough_for_two_paths(a, b):
     heartbeat is late by half an interval, so the interval is long in real time.
     """
     def b_refuses_a_question():
-        def refusals():
-            stats = b.do("stats-get")
-            return stats["rx-drop-address"] + stats["rx-asks"] - stats["tx-answers"]
-        before = refusals()
-        wait_for("a refusal", lambda: refusals() > before)
+        before = b.unanswered()
+        wait_for("a refusal", lambda: b.unanswered() > before)
 
     signed = {"key": [key(1)], "multiplier": 3,
               "interval-us": 10000 if os.environ.get("HB_ICOUNT") else 5000000}

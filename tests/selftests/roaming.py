@@ -164,6 +164,7 @@ def test_a_monitor_with_two_networks(net):
     monitor, worker = start(net, "10.0.0.1 10.1.0.1")
     time.sleep(5)
     first, before = where(monitor)[0], drops(monitor)
+    check("refused questions", monitor.do("stats-get")["rx-drop-address"], 0)
     time.sleep(15)
     check("the address and the drops", (where(monitor)[0], drops(monitor)), (first, before))
     batch(net.switch, f"link set {'port2' if first == '10.0.0.2' else 'back2'} nomaster")

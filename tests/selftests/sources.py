@@ -265,8 +265,9 @@ def test_an_idle_path_on_the_same_device_does_not_answer(a, b):
     with b.silent():
         b.do("peer-del", {"name": "a"})
         a.do("path-new", {"name": "b", "path": [{"addr6": "fd00::2"}]})
+    before = a.unanswered()
     watch(b, a, {"addr4": "10.0.0.1"}, **slow)
-    wait_for("a refusal", lambda: a.do("stats-get")["rx-drop-address"])
+    wait_for("a refusal", lambda: a.unanswered() > before)
 
 
 def keeps_its_session(node, other, meanwhile):
