@@ -162,7 +162,8 @@ static void hb_floating_set_devices(struct hb_installer *in,
 }
 
 /* Returns the members that are heard, and have a path on the device. */
-static u64 hb_floating_reached(struct hb_floating *f, int ifindex, u64 *up)
+static u64 hb_floating_reached(struct hb_floating *f, int ifindex, u64 *up,
+			       u64 *lost)
 {
 	enum hb_reach reach;
 	u64 known = 0;
@@ -173,6 +174,7 @@ static u64 hb_floating_reached(struct hb_floating *f, int ifindex, u64 *up)
 		reach = hb_member_reach(f->hn, f->b.member[i].id, ifindex);
 		known |= (u64)(reach != HB_REACH_UNKNOWN) << i;
 		*up |= (u64)(reach == HB_REACH_UP) << i;
+		*lost |= (u64)(reach == HB_REACH_LOST) << i;
 	}
 	return known;
 }
@@ -184,14 +186,15 @@ static u64 hb_floating_reached(struct hb_floating *f, int ifindex, u64 *up)
 static void hb_floating_survey(struct hb_installer *in)
 {
 	struct hb_floating *f = container_of(in, struct hb_floating, installer);
-	u64 known, up, reaches = 0, on_all = U64_MAX;
+	u64 known, up, lost = 0, reaches = 0, on_all = U64_MAX;
 	const struct hb_gate_address *each;
 	bool paths_down = false, refused;
+	u8 i;
 
 	hb_for_each_address(each, &f->gate) {
 		if (each > f->gate.address && each->ifindex == each[-1].ifindex)
 			continue;
-		known = hb_floating_reached(f, each->ifindex, &up);
+		known = hb_floating_reached(f, each->ifindex, &up, &lost);
 		if (!known)
 			continue;
 		on_all &= known;
@@ -203,6 +206,8 @@ static void hb_floating_survey(struct hb_installer *in)
 		  hb_member_is_refused(f->hn, f->b.member[!f->b.terms.self].id);
 	spin_lock_bh(&f->lock);
 	f->pair.refused = refused;
+	for (i = 0; i < hb_backing_own(&f->b)->n; i++)
+		f->b.member[i].lost = lost & BIT_ULL(i);
 	hb_backing_survey(&f->b, paths_down, paths_down ? 0 : reaches & on_all,
 			  ktime_get_raw_ns());
 	hb_floating_step_locked(f);

@@ -58,10 +58,13 @@ static enum hb_reach hb_member_reach_locked(struct hb_peer *peer, int ifindex)
 		if (hb_tx_link(path) != ifindex)
 			continue;
 		/* A path that is one-way stays up for a detection time. */
-		if (path->state == HB_STATE_UP && !path->one_way)
+		if (path->state == HB_STATE_UP && !path->one_way) {
+			path->has_worked = true;
 			return HB_REACH_UP;
-		if (!hb_member_is_spare(peer, path))
-			reach = HB_REACH_DOWN;
+		}
+		if (reach != HB_REACH_LOST && !hb_member_is_spare(peer, path))
+			reach = path->has_worked ? HB_REACH_LOST :
+						    HB_REACH_DOWN;
 	}
 	return reach;
 }

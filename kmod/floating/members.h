@@ -9,6 +9,7 @@
 enum hb_reach {
 	HB_REACH_UNKNOWN,	/* none but spares, or the member is unheard */
 	HB_REACH_DOWN,
+	HB_REACH_LOST,		/* down, and one of them has worked */
 	HB_REACH_UP,
 };
 

@@ -160,6 +160,7 @@ struct hb_told {
  * @drain_told: hb reported the CPU that does not answer; likewise
  * @refused: the firewall of this node has refused the last packet. Written
  *	under the peer's lock, and read without it after each packet.
+ * @has_worked: a group with addresses has seen it up in both directions
  * @one_way: the peer is heard, but says that it hears nothing
  * @begins: no heartbeat was sent since the path was enabled
  * @reached: the peer heard another heartbeat since the last packet to it
@@ -236,6 +237,7 @@ struct hb_path {
 	bool draining;
 	bool drain_told;
 	bool refused;
+	bool has_worked;
 	bool one_way;
 	bool begins;
 	bool reached;

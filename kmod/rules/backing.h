@@ -106,6 +106,8 @@ enum hb_support {
  * @seen_to_begin: this node has heard it ever since before it began to hold
  * @timely_ns: when a ballot last came over a path that is short enough, or 0
  * @late: the last ballot came over a longer one
+ * @lost: the paths to it on the device of an address are down, and one of them
+ *	has worked; the caller sets this
  * @cut_ns: when it last gave the addresses up because its paths were down; 0 if
  *	that cut has lasted, so that no overload can have caused it
  * @trial_ns: this node has yielded to it for its rank, which has not helped if
@@ -127,6 +129,7 @@ struct hb_backer {
 	bool seen_to_begin;
 	u64 timely_ns;
 	bool late;
+	bool lost;
 	u64 cut_ns;
 	u64 trial_ns;
 	u64 until_ns[HB_SUPPORTS];

@@ -30,6 +30,8 @@
 #define HB_CHOICE_STAY_NS	(60000000ULL * NSEC_PER_USEC)
 /* A preemption that fails is two moves, so it gets twice the time. */
 #define HB_CHOICE_TRIAL_NS	(2 * HB_CHOICE_STAY_NS)
+/* Spanning tree blocks a port for up to 50 seconds. */
+#define HB_CHOICE_PORT_NS	(60000000ULL * NSEC_PER_USEC)
 
 /* Distance */
 
@@ -54,8 +56,9 @@ bool hb_backing_is_urgent(const struct hb_backing *b, u8 member,
 {
 	u64 usual_us = (multiplier + 2ULL) * interval_us;
 
+	/* A distant candidate can claim only if the answers come in time. */
 	if (b->backs != member)
-		return false;
+		return b->member[member].late && b->member[member].says.rank;
 	return b->member[member].late ||
 	       hb_backing_grant_us(b, member) < usual_us;
 }
@@ -410,6 +413,13 @@ static struct hb_release hb_choice_for_rank(const struct hb_backing *b,
 		return hb_choice_for_demotion(b, member);
 	if (!wait || it->says.rank >= hb_backing_own(b)->rank)
 		return hb_choice_never();
+	/* Its switch port may not forward yet. But a path that has never worked
+	 * may never do so, although the clients reach the member.
+	 */
+	if (it->says.paths_down && it->lost)
+		return hb_choice_never();
+	if (it->says.paths_down)
+		wait = max(wait, HB_CHOICE_PORT_NS);
 	if (wait < HB_CHOICE_TRIAL_NS && hb_choice_has_failed(b, member))
 		return hb_choice_release(since + HB_CHOICE_TRIAL_NS,
 					 HB_RELEASE_REASON_FAILED_MOVE, member);

@@ -444,6 +444,37 @@ def test_a_router_that_is_cut_off_from_one_network(net):
     wait_for("one holder", lambda: holders(net) == [n1])
 
 
+def prefer_n1(net):
+    """The pair also has a direct link, with slow heartbeats because the tests last for minutes."""
+    net.add_network()
+    net.settings["Interval"] = "500ms"
+    return start(net, Preempt="1s")
+
+
+@with_nodes(2)
+def test_preempt_waits_for_a_port_that_does_not_forward(net):
+    n1, n2 = prefer_n1(net)
+    time.sleep(2)
+    batch(net.switch, "link set port1 down", "link set port1 nomaster")
+    wait_for("the failover", lambda: holders(net) == [n2])
+    time.sleep(3)
+    net.switch.ip("link set port1 up")
+    time.sleep(70)
+    check("the holders", holders(net), [n2])
+    net.switch.ip("link set port1 master br0")
+    wait_for("the return", lambda: holders(net) == [n1])
+
+
+@with_nodes(2)
+def test_a_path_that_never_worked_only_delays_preempt(net):
+    with no_heartbeats(net):
+        n1, n2 = prefer_n1(net)
+        move_to(net, n2)
+        time.sleep(50)
+        check("the holders", holders(net), [n2])
+        wait_for("the return", lambda: holders(net) == [n1])
+
+
 @with_nodes(2)
 def test_a_deaf_holder_loses_its_clients(net):
     """It goes on announcing the address."""

@@ -173,6 +173,27 @@ static void hb_choice_preempts_in_time_for_a_better_rank(struct kunit *test)
 	HB_LIMIT_IS(hb_holders_after(NOW + 20 * SECOND), BIT(1));
 }
 
+static void hb_limit_dead_port(struct kunit *test, bool has_worked)
+{
+	hb_limit_preempt(test, SECOND);
+	hb_limit_survey(0, true);
+	RULES(1)->member[0].lost = has_worked;
+}
+
+static void hb_choice_preempts_into_no_dead_port(struct kunit *test)
+{
+	hb_limit_dead_port(test, true);
+	HB_LIMIT_IS(hb_holders_after(NOW + 200 * SECOND), BIT(1));
+	hb_limit_survey(0, false);
+	HB_LIMIT_IS(hb_holders_after(NOW + MS), BIT(0));
+}
+
+static void hb_choice_waits_a_minute_for_a_new_path(struct kunit *test)
+{
+	hb_limit_dead_port(test, false);
+	HB_MOVES_AT(NOW + 60 * SECOND, BIT(1), BIT(0));
+}
+
 /* Nodes 0 and 1 have waited equally long, and both rank before the holder. */
 static void hb_choice_preempts_for_the_best_rank(struct kunit *test)
 {
@@ -286,6 +307,15 @@ static void hb_choice_hurries_only_a_short_backing(struct kunit *test)
 	HB_LIMIT_IS(hb_backing_is_urgent(RULES(1), 0, fits_us, 3), false);
 	HB_LIMIT_IS(hb_backing_is_urgent(RULES(1), 0, fits_us + 1, 3), true);
 	HB_LIMIT_IS(hb_backing_is_urgent(RULES(1), 2, fits_us + 1, 3), false);
+}
+
+static void hb_choice_hurries_for_a_distant_candidate(struct kunit *test)
+{
+	hb_rounds_settle(test, 0x07);
+	RULES(1)->member[2].late = true;
+	HB_LIMIT_IS(hb_backing_is_urgent(RULES(1), 2, 1000, 3), true);
+	RULES(1)->member[2].says.rank = 0;
+	HB_LIMIT_IS(hb_backing_is_urgent(RULES(1), 2, 1000, 3), false);
 }
 
 /* Node 1 gets an answer of node 0 after this round trip. Returns whether it
@@ -425,7 +455,10 @@ static struct kunit_case hb_limits_choice_cases[] = {
 	KUNIT_CASE(hb_choice_overrides_from_the_end_of_the_start),
 	KUNIT_CASE(hb_choice_begins_a_proof_again_after_s),
 	KUNIT_CASE(hb_choice_preempts_in_time_for_a_better_rank),
+	KUNIT_CASE(hb_choice_preempts_into_no_dead_port),
+	KUNIT_CASE(hb_choice_waits_a_minute_for_a_new_path),
 	KUNIT_CASE(hb_choice_preempts_for_the_best_rank),
+	KUNIT_CASE(hb_choice_hurries_for_a_distant_candidate),
 	KUNIT_CASE(hb_choice_knows_a_command_by_the_ranks),
 	KUNIT_CASE(hb_choice_tries_a_preemption_for_two_minutes),
 	KUNIT_CASE(hb_choice_lets_go_when_the_cut_is_proven),
