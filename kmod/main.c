@@ -24,6 +24,7 @@
 #include "peer/peer.h"
 #include "peer/sock.h"
 #include "peer/vrf.h"
+#include "service/deadline.h"
 #include "service/device.h"
 #include "service/services.h"
 
@@ -79,6 +80,7 @@ static void __net_exit hb_net_pre_exit(struct net *net)
 
 	mutex_lock(&hn->lock);
 	had_peers = !xa_empty(&hn->index);
+	hb_deadline_stop_all(hn);
 	hb_floating_stop_all(hn);
 	hb_maintenance_claim(hn, 0);
 	list_for_each_entry_safe(group, safe, &hn->groups, list) {

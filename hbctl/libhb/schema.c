@@ -187,11 +187,11 @@ static const struct hb_names release_reason_names = {
 } };
 
 static const struct hb_names feature_names = {
-	"feature", 18, (const char *const[]){
+	"feature", 19, (const char *const[]){
 	"base", "networks", "fences", "peer-keys", "bfd", "extra-since",
 	"addresses", "removal", "forecast", "removal-events", "reclaim",
 	"lossy", "override", "claims", "absent", "any-address",
-	"change-numbers", "strict"
+	"change-numbers", "strict", "deadlines"
 } };
 
 static const struct hb_set key_set = {
@@ -438,7 +438,7 @@ static const struct hb_set peer_set = {
 } };
 
 static const struct hb_set service_set = {
-	"service", 11, (const struct hb_attr[]){
+	"service", 13, (const struct hb_attr[]){
 	{ },
 	{ "name", HB_KIND_STRING },
 	{ "node", HB_KIND_STRING },
@@ -452,6 +452,11 @@ static const struct hb_set service_set = {
 	{ "unit", HB_KIND_STRING },
 	{ "listed", HB_KIND_BOOL, 4 },
 	{ "change-number", HB_KIND_UINT },
+	{ "deadline-us", HB_KIND_US, 4,
+	  .needs = HB_FEATURE_DEADLINES,
+	  .min = HB_SERVICE_DETECT_MIN_US, .max = HB_SERVICE_DETECT_MAX_US },
+	{ "renew", HB_KIND_NONE,
+	  .needs = HB_FEATURE_DEADLINES },
 } };
 
 static const struct hb_set services_set = {

@@ -62,6 +62,8 @@ static int hb_nl_put_served(struct sk_buff *skb, struct hb_services *services,
 			 from_kuid_munged(current_user_ns(), served.user))) ||
 	    (served.detect_us &&
 	     nla_put_u32(skb, HB_A_SERVICE_DETECT_US, served.detect_us)) ||
+	    (served.deadline_us &&
+	     nla_put_u32(skb, HB_A_SERVICE_DEADLINE_US, served.deadline_us)) ||
 	    (*served.unit &&
 	     nla_put_string(skb, HB_A_SERVICE_UNIT, served.unit)) ||
 	    (served.listed && nla_put_u32(skb, HB_A_SERVICE_LISTED, 1)) ||

@@ -82,6 +82,23 @@ static int hb_nl_parse_service_unit(const struct hb_nl_attrs *attrs,
 	return 0;
 }
 
+static int hb_nl_parse_service_deadline(const struct hb_nl_attrs *attrs,
+					struct hb_served *served)
+{
+	const struct nlattr *deadline = attrs->tb[HB_A_SERVICE_DEADLINE_US];
+
+	if (!deadline)
+		return 0;
+	if (served->by_process || attrs->tb[HB_A_SERVICE_STATE])
+		return hb_nl_refuse(attrs->extack, deadline, -EINVAL,
+				    "with a deadline, omit state, user, detect and unit");
+	served->deadline_us = nla_get_u32(deadline);
+	served->by_process = true;
+	served->state = HB_SERVICE_STATE_UNKNOWN;
+	served->reason = HB_SERVICE_REASON_NO_FOLLOWER;
+	return 0;
+}
+
 /* Fills @served with a new service. */
 static int hb_nl_parse_service(const struct hb_nl_attrs *attrs, struct net *net,
 			       struct hb_served *served)
@@ -108,7 +125,8 @@ static int hb_nl_parse_service(const struct hb_nl_attrs *attrs, struct net *net,
 	       hb_nl_parse_name(attrs->tb[HB_A_SERVICE_NAME], attrs->extack) ?:
 	       hb_nl_parse_service_user(user, net, attrs->extack,
 					&served->user) ?:
-	       hb_nl_parse_service_unit(attrs, served);
+	       hb_nl_parse_service_unit(attrs, served) ?:
+	       hb_nl_parse_service_deadline(attrs, served);
 }
 
 /* Makes the table, unless the node has no name or no room for @attr. */
@@ -171,11 +189,38 @@ static int hb_nl_report_unit(struct genl_info *info, struct hb_net *hn, u8 slot)
 	return 0;
 }
 
+/* Without a state, the service keeps the one that it has. */
+static int hb_nl_renew_service(struct genl_info *info, struct hb_net *hn,
+			       u8 slot)
+{
+	const struct nlattr *reason = info->attrs[HB_A_SERVICE_REASON];
+	const struct nlattr *state = info->attrs[HB_A_SERVICE_STATE];
+	const struct nlattr *renew = info->attrs[HB_A_SERVICE_RENEW];
+
+	if (!hn->services->served[slot].deadline_us)
+		return hb_nl_refuse(info->extack, renew, -ENOENT,
+				    "this service has no deadline");
+	if (info->attrs[HB_A_SERVICE_UNIT] || (reason && !state))
+		return hb_nl_refuse(info->extack, renew, -EINVAL,
+				    "a renewal has no unit, and a reason only with a state");
+	if (state && nla_get_u32(state) != HB_SERVICE_STATE_UP &&
+	    nla_get_u32(state) != HB_SERVICE_STATE_FAILED)
+		return hb_nl_refuse(info->extack, state, -EINVAL,
+				    "a renewal says up or failed");
+	hb_deadline_renew(hn, slot);
+	if (state)
+		hb_services_report(hn, slot, nla_get_u32(state),
+				   reason ? nla_get_u32(reason) : 0);
+	return 0;
+}
+
 static int hb_nl_set_service(struct genl_info *info, struct hb_net *hn, u8 slot)
 {
 	const struct nlattr *attr = info->attrs[HB_A_SERVICE_STATE];
 	int state;
 
+	if (info->attrs[HB_A_SERVICE_RENEW])
+		return hb_nl_renew_service(info, hn, slot);
 	if (!attr) {
 		NL_SET_ERR_MSG(info->extack, "say the state of the service");
 		NL_SET_ERR_ATTR_MISS(info->extack, NULL, HB_A_SERVICE_STATE);
@@ -199,11 +244,14 @@ int hb_nl_service_set_doit(struct sk_buff *skb, struct genl_info *info)
 {
 	struct hb_net *hn = hb_net_of(genl_info_net(info));
 	int slot, err;
+	u64 changes;
 
 	mutex_lock(&hn->lock);
+	changes = hn->services ? atomic64_read(&hn->services->changes) : 0;
 	slot = hb_nl_find_service(info, hn);
 	err = slot < 0 ? slot : hb_nl_set_service(info, hn, slot);
-	if (!err)
+	/* Most renewals change nothing, and need not visit each peer. */
+	if (!err && atomic64_read(&hn->services->changes) != changes)
 		hb_news_spread(hn);
 	mutex_unlock(&hn->lock);
 	return err;
@@ -272,6 +320,15 @@ static int hb_change_service(struct hb_change *c, const struct nlattr *nest,
 	return 0;
 }
 
+/* A service that gets a deadline keeps its state, which is then bounded. */
+static bool hb_change_replaces_service(const struct hb_served *old,
+				       const struct hb_served *next)
+{
+	if (next->deadline_us)
+		return false;
+	return old->deadline_us || strcmp(old->unit, next->unit);
+}
+
 /* Finds the services that go. Returns how many services there will be. */
 static unsigned int hb_change_count_services(struct hb_change *c)
 {
@@ -286,7 +343,8 @@ static unsigned int hb_change_count_services(struct hb_change *c)
 		if (slot < 0)
 			continue;
 		named |= BIT_ULL(slot);
-		if (strcmp(services->served[slot].unit, next->served[i].unit))
+		if (hb_change_replaces_service(&services->served[slot],
+					       &next->served[i]))
 			next->gone |= BIT_ULL(slot);
 	}
 	for (i = 0; services && i < HB_SERVICES_MAX; i++) {
@@ -347,6 +405,28 @@ static void hb_change_use_service(struct hb_net *hn, u8 slot,
 	spin_unlock_bh(&hn->services->lock);
 }
 
+/* The process or the unit that has reported so far no longer counts. */
+static void hb_change_use_deadline(struct hb_net *hn, u8 slot,
+				   const struct hb_served *next)
+{
+	struct hb_served *served = &hn->services->served[slot], old;
+
+	if (served->deadline_us == next->deadline_us && served->listed)
+		return;
+	hb_owner_dismiss(hn, slot);
+	spin_lock_bh(&hn->services->lock);
+	old = *served;
+	*served = *next;
+	served->maintenance = old.maintenance;
+	if (old.state != HB_SERVICE_STATE_STOPPED) {
+		served->state = old.state;
+		served->reason = old.reason;
+	}
+	hb_deadline_renew_locked(hn, slot);
+	hb_services_update_locked(hn, slot);
+	spin_unlock_bh(&hn->services->lock);
+}
+
 void hb_change_use_services(struct hb_change *c)
 {
 	const struct hb_services_next *next = c->services;
@@ -362,6 +442,8 @@ void hb_change_use_services(struct hb_change *c)
 		slot = hb_services_find(hn, next->name[i]);
 		if (slot < 0)
 			hb_services_add(hn, next->name[i], &next->served[i]);
+		else if (next->served[i].deadline_us)
+			hb_change_use_deadline(hn, slot, &next->served[i]);
 		else
 			hb_change_use_service(hn, slot, &next->served[i]);
 	}

@@ -35,6 +35,11 @@ static const struct netlink_range_validation hb_a_service_detect_us_range = {
 	.max	= HB_SERVICE_DETECT_MAX_US,
 };
 
+static const struct netlink_range_validation hb_a_service_deadline_us_range = {
+	.min	= HB_SERVICE_DETECT_MIN_US,
+	.max	= HB_SERVICE_DETECT_MAX_US,
+};
+
 static const struct netlink_range_validation hb_a_group_lease_time_us_range = {
 	.min	= HB_GROUP_TIME_MIN_US,
 	.max	= HB_GROUP_TIME_MAX_US,
@@ -203,11 +208,12 @@ const struct nla_policy hb_peer_change_nl_policy[HB_A_PEER_BFD_KEY_SEND + 1] = {
 	[HB_A_PEER_BFD_KEY_SEND] = NLA_POLICY_MAX(NLA_U32, 255),
 };
 
-const struct nla_policy hb_service_change_nl_policy[HB_A_SERVICE_UNIT + 1] = {
+const struct nla_policy hb_service_change_nl_policy[HB_A_SERVICE_DEADLINE_US + 1] = {
 	[HB_A_SERVICE_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
 	[HB_A_SERVICE_USER] = { .type = NLA_U32, },
 	[HB_A_SERVICE_DETECT_US] = NLA_POLICY_FULL_RANGE(NLA_U32, &hb_a_service_detect_us_range),
 	[HB_A_SERVICE_UNIT] = { .type = NLA_NUL_STRING, .len = HB_UNIT_MAX, },
+	[HB_A_SERVICE_DEADLINE_US] = NLA_POLICY_FULL_RANGE(NLA_U32, &hb_a_service_deadline_us_range),
 };
 
 const struct nla_policy hb_services_nl_policy[HB_A_SERVICES_SERVICE + 1] = {
@@ -358,20 +364,22 @@ static const struct nla_policy hb_path_stats_get_nl_policy[HB_A_PATH_STATS_PEER 
 };
 
 /* HB_CMD_SERVICE_NEW - do */
-static const struct nla_policy hb_service_new_nl_policy[HB_A_SERVICE_UNIT + 1] = {
+static const struct nla_policy hb_service_new_nl_policy[HB_A_SERVICE_DEADLINE_US + 1] = {
 	[HB_A_SERVICE_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
 	[HB_A_SERVICE_STATE] = NLA_POLICY_MAX(NLA_U32, 7),
 	[HB_A_SERVICE_USER] = { .type = NLA_U32, },
 	[HB_A_SERVICE_DETECT_US] = NLA_POLICY_FULL_RANGE(NLA_U32, &hb_a_service_detect_us_range),
 	[HB_A_SERVICE_UNIT] = { .type = NLA_NUL_STRING, .len = HB_UNIT_MAX, },
+	[HB_A_SERVICE_DEADLINE_US] = NLA_POLICY_FULL_RANGE(NLA_U32, &hb_a_service_deadline_us_range),
 };
 
 /* HB_CMD_SERVICE_SET - do */
-static const struct nla_policy hb_service_set_nl_policy[HB_A_SERVICE_UNIT + 1] = {
+static const struct nla_policy hb_service_set_nl_policy[HB_A_SERVICE_RENEW + 1] = {
 	[HB_A_SERVICE_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
 	[HB_A_SERVICE_STATE] = NLA_POLICY_MAX(NLA_U32, 7),
 	[HB_A_SERVICE_REASON] = NLA_POLICY_MAX(NLA_U32, 8),
 	[HB_A_SERVICE_UNIT] = { .type = NLA_NUL_STRING, .len = HB_UNIT_MAX, },
+	[HB_A_SERVICE_RENEW] = { .type = NLA_FLAG, },
 };
 
 /* HB_CMD_SERVICE_DEL - do */
@@ -564,14 +572,14 @@ static const struct genl_split_ops hb_nl_ops[] = {
 		.cmd		= HB_CMD_SERVICE_NEW,
 		.doit		= hb_nl_service_new_doit,
 		.policy		= hb_service_new_nl_policy,
-		.maxattr	= HB_A_SERVICE_UNIT,
+		.maxattr	= HB_A_SERVICE_DEADLINE_US,
 		.flags		= GENL_UNS_ADMIN_PERM | GENL_CMD_CAP_DO,
 	},
 	{
 		.cmd		= HB_CMD_SERVICE_SET,
 		.doit		= hb_nl_service_set_doit,
 		.policy		= hb_service_set_nl_policy,
-		.maxattr	= HB_A_SERVICE_UNIT,
+		.maxattr	= HB_A_SERVICE_RENEW,
 		.flags		= GENL_UNS_ADMIN_PERM | GENL_CMD_CAP_DO,
 	},
 	{

@@ -23,7 +23,7 @@ extern const struct nla_policy hb_member_change_nl_policy[HB_A_MEMBER_RANK + 1];
 extern const struct nla_policy hb_node_change_nl_policy[HB_A_NODE_STRICT + 1];
 extern const struct nla_policy hb_path_nl_policy[HB_A_PATH_ANY_ADDRESS + 1];
 extern const struct nla_policy hb_peer_change_nl_policy[HB_A_PEER_BFD_KEY_SEND + 1];
-extern const struct nla_policy hb_service_change_nl_policy[HB_A_SERVICE_UNIT + 1];
+extern const struct nla_policy hb_service_change_nl_policy[HB_A_SERVICE_DEADLINE_US + 1];
 extern const struct nla_policy hb_services_nl_policy[HB_A_SERVICES_SERVICE + 1];
 
 int hb_nl_node_get_doit(struct sk_buff *skb, struct genl_info *info);

@@ -438,7 +438,7 @@ static int hb_owner_begin(struct hb_owner *owner, int slot)
 	int err = 0;
 
 	spin_lock_bh(&services->lock);
-	if (served->owner || *served->unit)
+	if (served->owner || *served->unit || served->deadline_us)
 		err = -EBUSY;
 	else if (!hb_owner_pay_locked(served, 0))
 		err = -EAGAIN;

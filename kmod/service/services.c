@@ -159,6 +159,8 @@ void hb_services_add(struct hb_net *hn, const char *name,
 	service->name_len = strlen(name);
 	memcpy(service->name, name, service->name_len);
 	services->served[slot] = *served;
+	if (served->deadline_us)
+		hb_deadline_renew_locked(hn, slot);
 	hb_services_update_locked(hn, slot);
 	spin_unlock_bh(&services->lock);
 }

@@ -7,6 +7,7 @@
 #include <linux/uidgid.h>
 
 #include "node/node.h"
+#include "service/deadline.h"
 #include "wire/services.h"
 
 struct hb_owner;
@@ -18,22 +19,24 @@ struct hb_owner;
  * struct hb_served - what only this node knows of a service
  * @user: may report for the service, like root
  * @detect_us: time in which a process has to report, or 0
+ * @deadline_us: time in which a request has to renew the state, or 0
  * @state: enum hb_service_state, whether there is a maintenance or not
  * @reason: enum hb_service_reason
  * @maintenance: an operator works on the service
  * @by_process: processes report for the service: one has done so, or there is a
- *	user, a detection time or a unit
+ *	user, a detection time, a unit or a deadline
  * @listed: the service comes from the cluster file
  * @owner: this process, or NULL
  * @paid_ns: its registrations are paid for up to this time
  * @unit: systemd unit whose state the service has, or ""
  *
- * Writers of @user, @detect_us, @by_process, @listed and @unit also hold the
- * namespace's lock. So either lock protects a reader of these fields.
+ * Writers of @user, @detect_us, @deadline_us, @by_process, @listed and @unit
+ * also hold the namespace's lock. So either lock protects a reader of these.
  */
 struct hb_served {
 	kuid_t user;
 	u32 detect_us;
+	u32 deadline_us;
 	u8 state;
 	u8 reason;
 	bool maintenance;
@@ -51,6 +54,7 @@ struct hb_served {
  * @changes: number of the last change; read without @lock, too
  * @slot: the services as the peers know them, by their number
  * @served: the same services, by their number
+ * @deadline: their deadlines, likewise
  * @log: the last changes, by the low bits of their number
  */
 struct hb_services {
@@ -58,6 +62,7 @@ struct hb_services {
 	atomic64_t changes;
 	struct hb_service slot[HB_SERVICES_MAX];
 	struct hb_served served[HB_SERVICES_MAX];
+	struct hb_deadline deadline[HB_SERVICES_MAX];
 	struct hb_service log[HB_CHANGES_KEPT];
 };
 
@@ -149,7 +154,7 @@ void hb_services_add(struct hb_net *hn, const char *name,
 void hb_services_set(struct hb_net *hn, u8 slot, u8 state);
 
 /**
- * hb_services_report() - say what became of the unit of a service
+ * hb_services_report() - say what became of the unit or check of a service
  * @hn: the node
  * @slot: number of the service
  * @state: enum hb_service_state; during a maintenance, it applies afterwards

@@ -119,7 +119,9 @@ def good_requests(node):
     requests += [("node-set", {"leave": True}), ("peer-set", {"all": True, "enabled": 1}),
                  ("peer-get", {"name": "p"}), ("event-get", {"since": 1})]
     unit, process = {"name": "u", "unit": "u.service"}, {"name": "s", "detect-us": 10000, "user": 1}
-    requests += [("change", {"services": {"service": [unit, process]}}),
+    checked = {"name": "c", "deadline-us": 10000}
+    requests += [("change", {"services": {"service": [unit, process, checked]}}),
+                 ("service-set", {"name": "c", "renew": True, "state": "up"}),
                  ("service-set", {**unit, "state": "exited", "reason": "error"}),
                  ("service-del", {"name": "s"}), ("service-new", process)]
     requests += [(name, {}) for name in node.ynl.ops if name.endswith("-get")]

@@ -440,6 +440,22 @@ def services(a, _b):
     check("services", a.ynl.dump("service-get", {}), [])
 
 
+def deadlines(a, _b):
+    for more in {"user": 0}, {"detect-us": 10000}, {"state": "up"}, {"unit": "u"}:
+        no(a, "EINVAL", "deadline-us", "with a deadline, omit state, user, detect and unit",
+           "service-new", name="pg", deadline_us=10000, **more)
+    yes(a, "service-new", name="pg", deadline_us=3600000000)
+    yes(a, "service-new", name="web")
+    no(a, "ENOENT", "renew", "this service has no deadline", "service-set", name="web", renew=True)
+    for more in {"unit": "u"}, {"reason": "error"}:
+        no(a, "EINVAL", "renew", "a renewal has no unit, and a reason only with a state",
+           "service-set", name="pg", renew=True, **more)
+    no(a, "EINVAL", "state", "a renewal says up or failed", "service-set", name="pg", renew=True,
+       state="stopped")
+    for name in "pg", "web":
+        yes(a, "service-del", name=name)
+
+
 def units(a, _b):
     for more in {"user": 0}, {"detect-us": 10000}, {"state": "up"}:
         no(a, "EINVAL", "unit", "systemd judges a unit: omit state, user and detect",
@@ -829,6 +845,7 @@ def every_text_has_a_test(_a, _b):
 sys.exit(run_tests((
     node_without_a_name, end_of_a_node, another_name, pair_is_up, node, keys_of_the_node, peers,
     keys_of_a_peer, addresses, paths, detection, bfd_peers, keys_of_bfd, transactions,
-    packets_of_a_new_peer, user_namespace, services, units, groups, floating_addresses,
+    packets_of_a_new_peer, user_namespace, services, units, deadlines, groups,
+    floating_addresses,
     bfd_and_groups, any_address, ports_of_bfd, leases, attributes_of_replies, privileges,
     privileges_of_hbctl, every_text_has_a_test)))

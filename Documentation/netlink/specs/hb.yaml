@@ -537,7 +537,7 @@ definitions:
         doc: An operator works on it.
       -
         name: unknown
-        doc: Its node is not up, or hb cannot follow its unit.
+        doc: Its node is not up, or hb cannot follow its unit or its check.
   -
     type: enum
     name: service-reason
@@ -562,7 +562,9 @@ definitions:
         doc: A signal ended the process.
       -
         name: no-follower
-        doc: The service has a unit, but hb-units does not run.
+        doc: |
+          The service has a unit, but hb-units does not run. Or it has a
+          deadline, and its first state or a renewal is missing.
       -
         name: no-unit
         doc: systemd does not know the unit.
@@ -974,6 +976,9 @@ definitions:
       -
         name: strict
         doc: A node can judge its peers without a grace for stalls and queues.
+      -
+        name: deadlines
+        doc: A service can have a deadline, which requests renew.
 
 attribute-sets:
   -
@@ -2250,6 +2255,23 @@ attribute-sets:
           Number of the last change of the service. A node counts the changes of
           all its services together, from 1 in each incarnation. So a service
           with the same number has not restarted, except during its maintenance.
+      -
+        name: deadline-us
+        type: u32
+        doc: |
+          Time after which the service fails with the reason no-follower, unless
+          a request renews it, in microseconds; for this node only. The time
+          also runs before the first renewal, while the state is unknown. Needs
+          the feature deadlines.
+        checks:
+          min: service-detect-min-us
+          max: service-detect-max-us
+      -
+        name: renew
+        type: flag
+        doc: |
+          The deadline begins anew. The request can also give the state up or
+          failed, with a reason. Needs the feature deadlines.
   -
     name: service-change
     subset-of: service
@@ -2262,6 +2284,8 @@ attribute-sets:
         name: detect-us
       -
         name: unit
+      -
+        name: deadline-us
   -
     name: services
     attributes:
@@ -3462,12 +3486,14 @@ operations:
             - user
             - detect-us
             - unit
+            - deadline-us
     -
       name: service-set
       doc: |
         Say what became of a service of this node. If a process reports for it,
         only a maintenance can begin, and end with the state up. A request with
         the unit of the service reports for this unit, and can give a reason.
+        A request with renew reports for a service that has a deadline.
       attribute-set: service
       flags: [uns-admin-perm]
       do:
@@ -3477,6 +3503,7 @@ operations:
             - state
             - reason
             - unit
+            - renew
     -
       name: service-del
       doc: Remove a service from this node.
@@ -3504,6 +3531,7 @@ operations:
             - unit
             - listed
             - change-number
+            - deadline-us
     -
       name: group-get
       doc: Read the groups of this node, with its leases.

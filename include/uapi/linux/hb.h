@@ -306,7 +306,8 @@ enum hb_blame {
  * @HB_SERVICE_STATE_FAILED: Somebody found out that it does not work.
  * @HB_SERVICE_STATE_STOPPED: It was stopped on purpose, or never started.
  * @HB_SERVICE_STATE_MAINTENANCE: An operator works on it.
- * @HB_SERVICE_STATE_UNKNOWN: Its node is not up, or hb cannot follow its unit.
+ * @HB_SERVICE_STATE_UNKNOWN: Its node is not up, or hb cannot follow its unit
+ *   or its check.
  */
 enum hb_service_state {
 	HB_SERVICE_STATE_NONE,
@@ -331,7 +332,8 @@ enum hb_service_state {
  *   0.
  * @HB_SERVICE_REASON_KILLED: A signal ended the process.
  * @HB_SERVICE_REASON_NO_FOLLOWER: The service has a unit, but hb-units does
- *   not run.
+ *   not run. Or it has a deadline, and its first state or a renewal is
+ *   missing.
  * @HB_SERVICE_REASON_NO_UNIT: systemd does not know the unit.
  * @HB_SERVICE_REASON_NO_PROCESS: The unit is active, but has no process that
  *   could fail.
@@ -662,6 +664,7 @@ enum hb_release_reason {
  *   last change.
  * @HB_FEATURE_STRICT: A node can judge its peers without a grace for stalls
  *   and queues.
+ * @HB_FEATURE_DEADLINES: A service can have a deadline, which requests renew.
  */
 enum hb_feature {
 	HB_FEATURE_BASE = 1,
@@ -682,9 +685,10 @@ enum hb_feature {
 	HB_FEATURE_ANY_ADDRESS = 32768,
 	HB_FEATURE_CHANGE_NUMBERS = 65536,
 	HB_FEATURE_STRICT = 131072,
+	HB_FEATURE_DEADLINES = 262144,
 
 	/* private: */
-	HB_FEATURE_MASK = 262143,
+	HB_FEATURE_MASK = 524287,
 };
 
 enum {
@@ -946,6 +950,8 @@ enum {
 	HB_A_SERVICE_UNIT,
 	HB_A_SERVICE_LISTED,
 	HB_A_SERVICE_CHANGE_NUMBER,
+	HB_A_SERVICE_DEADLINE_US,
+	HB_A_SERVICE_RENEW,
 
 	__HB_A_SERVICE_MAX,
 	HB_A_SERVICE_MAX = (__HB_A_SERVICE_MAX - 1)
