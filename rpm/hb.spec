@@ -185,7 +185,7 @@ fi
 # The kernel would keep the rules of the older version until the next boot.
 ! %{booted} || systemctl try-reload-or-restart hb-patroni-rules.service || :
 if %{module_fits}; then
-    systemctl try-restart hb-units.service || :
+    systemctl try-restart hb-units.service 'hb-check@*.service' || :
     ! systemctl -q is-active hb.service || systemctl --no-block start hb-yield.service || :
     if %{file_is_good}; then
         systemctl try-restart hb-act.service hb-ring.service || :
@@ -202,7 +202,7 @@ fi
 %{keep_for_the_kubelet}
 if %{booted}; then
     systemctl stop hb.service hb-act.service hb-units.service hb-ring.service \
-        hb-act-cleanup.service hb-yield.service || :
+        hb-act-cleanup.service hb-yield.service 'hb-check@*' || :
     # Without hbctl, nobody could disarm the fence.
     %{keep_for_a_lease}
     %{leave_the_addresses}

@@ -36,6 +36,7 @@ enum hb_level {
 	X(ENDLESS, "endless-maintenance", "maintenance")		\
 	X(MAINTENANCE, "maintenance", "maintenance")			\
 	X(YIELD, "yield", "yield")					\
+	X(FILE_OPEN, "file-open", "file")				\
 	X(FILE_REFUSED, "file-refused", "file")				\
 	X(FILE_DIFFERS, "file-differs", "file")				\
 	X(FILE_MISSING, "file-missing", "file")				\
@@ -124,6 +125,7 @@ enum hb_problem { HB_PROBLEMS(HB_PROBLEM_ID) };
 	/* Parts of the review of a file, besides key and neighbours */	\
 	X(ACTION, "action")						\
 	X(ADDRESS, "address")						\
+	X(CHECK, "check")						\
 	X(DEVICE, "device")						\
 	X(DOUBT, "doubt")						\
 	X(FENCE, "fence")						\

@@ -169,8 +169,13 @@ int hb_systemctl(const char *verb, const char *unit)
 	return command("--quiet", verb, unit);
 }
 
+int hb_unit_do(const char *verb, const char *unit)
+{
+	return command(getenv("INVOCATION_ID") ? "--no-block" : "--quiet", verb,
+		       unit);
+}
+
 int hb_unit_start(const char *unit)
 {
-	return command(getenv("INVOCATION_ID") ? "--no-block" : "--quiet",
-		       "start", unit);
+	return hb_unit_do("start", unit);
 }

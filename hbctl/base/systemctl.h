@@ -28,7 +28,8 @@ struct hb_unit_states hb_unit_states_read(char *const *patterns, size_t n);
 void hb_unit_states_free(struct hb_unit_states *states);
 /* These print the command, and return an exit code. @unit can be NULL. */
 int hb_systemctl(const char *verb, const char *unit);
-/* Inside a unit, this does not wait, because @unit may wait for that one. */
+/* Inside a unit, these do not wait, because @unit may wait for that one. */
+int hb_unit_do(const char *verb, const char *unit);
 int hb_unit_start(const char *unit);
 
 #endif

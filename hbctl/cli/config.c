@@ -10,6 +10,7 @@
 #include "cli/cmd.h"
 #include "cluster/group-settings.h"
 #include "print/fmt.h"
+#include "state/checks.h"
 #include "state/way.h"
 
 /* A time in the largest unit that expresses it exactly */
@@ -263,6 +264,23 @@ static void print_service_holders(const struct hb *hb, const char *service)
 	}
 }
 
+static void print_check(const char *service)
+{
+	struct hb_check check;
+
+	if (hb_check_read(service, &check) || !*check.command) {
+		puts("# Its Check is unknown, or only root can read it.");
+	} else {
+		printf("Check=%s\n", check.command);
+		print_time("CheckInterval", check.interval_us);
+		print_time("CheckTimeout", check.timeout_us);
+		printf("CheckFailures=%llu\n", check.failures);
+		if (*check.user)
+			printf("User=%s\n", check.user);
+	}
+	hb_check_free(&check);
+}
+
 /* The kernel knows the settings only for the services of this node. */
 static void print_service(const struct hb *hb, const struct hb_rec *service,
 			  bool with_nodes)
@@ -274,6 +292,8 @@ static void print_service(const struct hb *hb, const struct hb_rec *service,
 	print_attr(service, HB_A_SERVICE_UNIT, "Unit");
 	print_attr(service, HB_A_SERVICE_USER, "User");
 	print_attr(service, HB_A_SERVICE_DETECT_US, "Detect");
+	if (service->tb[HB_A_SERVICE_DEADLINE_US])
+		print_check(hb_str(service, HB_A_SERVICE_NAME));
 }
 
 /* The kernel knows the tokens only for the members of groups. */

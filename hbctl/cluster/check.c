@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "cluster/command.h"
 #include "cluster/cluster.h"
 #include "cluster/groups.h"
 
@@ -103,6 +104,25 @@ static int files_check(const struct hb_place *at,
 	return 0;
 }
 
+/* The times may stay if a drop-in takes the Check back. */
+static int command_check(const struct hb_service_section *service)
+{
+	if (!service->check)
+		return 0;
+	if (service->unit || service->detect.set)
+		return refuse(&service->at,
+			      "service %s: its Check judges it, so omit Unit and Detect",
+			      service->name);
+	if (hb_check_deadline_us(service->check_interval.val,
+				 service->check_timeout.val,
+				 service->check_failures.val) >
+	    HB_SERVICE_DETECT_MAX_US)
+		return refuse(&service->at,
+			      "service %s could take more than an hour to fail; lower CheckInterval, CheckTimeout or CheckFailures",
+			      service->name);
+	return 0;
+}
+
 static int service_check(const struct hb_cluster *cluster,
 			 const struct hb_service_section *service)
 {
@@ -117,7 +137,7 @@ static int service_check(const struct hb_cluster *cluster,
 		return refuse(&service->at,
 			      "service %s needs a Port, or its actions would hit the whole node",
 			      service->name);
-	return list_check(cluster, &service->nodes) ?:
+	return command_check(service) ?: list_check(cluster, &service->nodes) ?:
 	       files_check(&service->at, &service->actions, nodes);
 }
 

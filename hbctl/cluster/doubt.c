@@ -258,6 +258,20 @@ static void only_roaming_doubt(const struct hb_cluster *cluster)
 		   "all nodes have Address=any, so none can find another; give the monitor a fixed address");
 }
 
+/* A drop-in may have taken the Check back, so this is no error. */
+static void checks_doubt(const struct hb_cluster *cluster)
+{
+	const struct hb_service_section *it;
+
+	hb_for_each(it, cluster->services, cluster->n_services)
+		if (!it->check && (it->check_interval.set ||
+				   it->check_timeout.set ||
+				   it->check_failures.set))
+			hb_warn_at(&it->at,
+				   "service %s has no Check, so CheckInterval, CheckTimeout and CheckFailures do nothing",
+				   it->name);
+}
+
 void hb_cluster_doubt(const struct hb_cluster *cluster)
 {
 	const struct hb_node_section *v, *ip4 = NULL, *ip6 = NULL;
@@ -272,6 +286,7 @@ void hb_cluster_doubt(const struct hb_cluster *cluster)
 		only_routers_doubt(cluster);
 	hb_peers_doubt(cluster);
 	hb_fences_doubt(cluster);
+	checks_doubt(cluster);
 	roaming_doubt(cluster);
 	only_roaming_doubt(cluster);
 	if (cluster->literal.file)

@@ -64,7 +64,7 @@ static char *literal_make(const char *line)
 }
 
 /* A comment fills a line, or follows a blank or a section. */
-static char *comment_cut(char *s)
+static char *comment_cut(struct hb_ini *ini, char *s)
 {
 	const char *quoted;
 	bool after_blank;
@@ -78,6 +78,7 @@ static char *comment_cut(char *s)
 		} else if ((*c == '#' || *c == ';') &&
 			   (after_blank || (*s == '[' && c[-1] == ']'))) {
 			*c = 0;
+			ini->commented = true;
 			break;
 		}
 	}
@@ -117,7 +118,7 @@ static void lines_join(struct hb_ini *ini, char *s)
 	while (end > s && end[-1] == '\\' && is_continued(ini)) {
 		end[-1] = ' ';
 		do
-			more = comment_cut(hb_typed_plain(line_cut(ini)));
+			more = comment_cut(ini, hb_typed_plain(line_cut(ini)));
 		while (!*more && *ini->next);
 		memmove(end, more, strlen(more) + 1);
 		end += strlen(end);
@@ -182,7 +183,8 @@ bool hb_ini_next(struct hb_ini *ini, const char **why)
 		line = line_cut(ini);
 		ini->line = ini->lines;
 		ini->literal = literal_make(line);
-		s = comment_cut(hb_typed_plain(line));
+		ini->commented = false;
+		s = comment_cut(ini, hb_typed_plain(line));
 	} while (!*s);
 	lines_join(ini, s);
 	s = hb_typed_trim(s);

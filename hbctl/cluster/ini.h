@@ -19,6 +19,7 @@
  * @key: word before the equals sign; NULL in the line of a section
  * @val: text after the equals sign, without blanks and quotes around it
  * @val_col: number of the byte at which @val or @name starts
+ * @commented: a comment has ended the line, or one that continues it
  * @literal: @val as version 0.2.0 read it, if it has a character that can have
  *	a meaning; or NULL. Whoever stops before the end of the text frees it.
  */
@@ -33,6 +34,7 @@ struct hb_ini {
 	char *key;
 	char *val;
 	unsigned int val_col;
+	bool commented;
 	char *literal;
 };
 

@@ -7,6 +7,7 @@
 
 #include "base/text.h"
 #include "base/typed.h"
+#include "cluster/command.h"
 #include "cluster/settings.h"
 
 /**
@@ -16,6 +17,7 @@
  * @common: the settings that [Cluster] has
  * @addresses: how many the node had from the same file when the block began
  * @unit: the Unit that the service had from the same file when the block began
+ * @check: likewise, its Check
  */
 struct reader {
 	struct hb_block block;
@@ -23,6 +25,7 @@ struct reader {
 	struct hb_given common;
 	unsigned int addresses;
 	const char *unit;
+	const char *check;
 };
 
 static const char *const words[] = {
@@ -167,6 +170,7 @@ static int block_begin(struct reader *r, const struct hb_place *at)
 	};
 	r->addresses = 0;
 	r->unit = NULL;
+	r->check = NULL;
 	if (kind == HB_SECTION_CLUSTER) {
 		if (!cluster->at.line)
 			cluster->at = r->block.at;
@@ -179,9 +183,11 @@ static int block_begin(struct reader *r, const struct hb_place *at)
 	    node->at.file == at->file)
 		r->addresses = node->addresses.n;
 	service = r->block.section;
-	if (!code && kind == HB_SECTION_SERVICE && service->at.file == at->file)
-		r->unit = service->unit;
-	return code;
+	if (code || kind != HB_SECTION_SERVICE || service->at.file != at->file)
+		return code;
+	r->unit = service->unit;
+	r->check = service->check;
+	return 0;
 }
 
 /* Whoever copies a section and forgets its name would get one node for two
@@ -197,6 +203,12 @@ static int copy_check(struct reader *r)
 	if (r->unit && strcmp(r->unit, service->unit) != 0)
 		return hb_fail_at(&r->block.at, HB_EXIT_USAGE,
 				  "service %s is in line %u too, with another Unit; give each service its own name",
+				  service->name, service->at.line);
+	if (r->check && !service->check)
+		r->check = NULL;
+	if (r->check && strcmp(r->check, service->check) != 0)
+		return hb_fail_at(&r->block.at, HB_EXIT_USAGE,
+				  "service %s is in line %u too, with another Check; give each service its own name",
 				  service->name, service->at.line);
 	if (r->addresses && !node->addresses.n)
 		r->addresses = 0;
@@ -268,6 +280,9 @@ static int sections_finish(struct hb_cluster *cluster)
 	hb_for_each(service, cluster->services, cluster->n_services) {
 		hb_list_finish(&service->nodes);
 		default_give(&service->act_on_leave, common->act_on_leave.val);
+		default_give(&service->check_interval, HB_CHECK_TIME_US);
+		default_give(&service->check_timeout, HB_CHECK_TIME_US);
+		default_give(&service->check_failures, HB_CHECK_FAILURES);
 	}
 	hb_for_each(group, cluster->groups, cluster->n_groups) {
 		hb_list_finish(&group->nodes);

@@ -109,6 +109,8 @@ struct hb_service_section {
 	struct hb_node_list nodes;
 	const char *unit;
 	const char *user;
+	const char *check;
+	struct hb_value check_interval, check_timeout, check_failures;
 	struct hb_value detect;
 	struct hb_value port;
 	struct hb_value act_on_leave;

@@ -43,6 +43,10 @@ static const struct hb_attr port = {
 	.kind = HB_KIND_UINT, .min = 1, .max = UINT16_MAX,
 };
 
+static const struct hb_attr failures = {
+	.kind = HB_KIND_UINT, .min = 1, .max = 1000,
+};
+
 static const struct hb_attr profile = { .names = &hb_profiles };
 static const struct hb_attr source = { .names = &sources };
 static const struct hb_attr worker_address = { .names = &worker_addresses };
@@ -99,6 +103,13 @@ static const struct setting settings[] = {
 	{ "Unit", &hb_type_unit, { 0, 0, SERVICE(unit) } },
 	/* Only the nodes with the service need to know this user. */
 	{ "User", &hb_type_text, { 0, 0, SERVICE(user) } },
+	{ "Check", &hb_type_command, { 0, 0, SERVICE(check) } },
+	{ "CheckInterval", &hb_type_value, { 0, 0, SERVICE(check_interval) },
+	  &service_time },
+	{ "CheckTimeout", &hb_type_value, { 0, 0, SERVICE(check_timeout) },
+	  &service_time },
+	{ "CheckFailures", &hb_type_value, { 0, 0, SERVICE(check_failures) },
+	  &failures },
 	{ "Site", &hb_type_site, { 0, NODE(site) } },
 	{ "ExternalAddress", &hb_type_addresses, { 0, NODE(external) } },
 	{ "Machine", &hb_type_machine, { 0, NODE(machine) } },
@@ -327,7 +338,8 @@ static const char *template_refuse(const struct hb_type *type, const char *text)
 		return NULL;
 	if (!strncmp(text, "{{", 2))
 		return HB_INI_TEMPLATE;
-	if (*text != '[' || !strpbrk(text, "'\"") || strchr(text, '%'))
+	if (type == &hb_type_command || *text != '[' ||
+	    !strpbrk(text, "'\"") || strchr(text, '%'))
 		return NULL;
 	if (type == &hb_type_actions)
 		return LIST "each action needs a line of its own";
@@ -349,6 +361,7 @@ int hb_setting_take(struct hb_block *block, const struct hb_ini *ini)
 	field = (char *)block->section + setting.field[block->kind];
 	line = (struct hb_line){
 		block, setting.key, setting.attr, ini->val,
+		.commented = ini->commented,
 		.at = { at.file, at.line, ini->val_col },
 	};
 	why = template_refuse(setting.type, ini->val);
@@ -366,7 +379,8 @@ int hb_setting_take(struct hb_block *block, const struct hb_ini *ini)
 				  setting.key);
 	given_add(&block->given, i);
 	given_add(block->ever, i);
-	if (!ini->literal)
+	/* Version 0.2.0 had no commands. */
+	if (!ini->literal || setting.type == &hb_type_command)
 		return setting.type->parse(&line, field);
 	line.literal = hb_cluster_printf(block->cluster, "%s", ini->literal);
 	return parse_either_way(setting.type, line, field);

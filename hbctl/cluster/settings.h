@@ -42,6 +42,7 @@ int hb_setting_take(struct hb_block *block, const struct hb_ini *ini);
  * @text: the value, which the parser may cut up and keep
  * @literal: the value as version 0.2.0 read it, if that differs; or NULL
  * @is_literal: @text is such a value, in which quotes mean nothing
+ * @commented: a comment follows it
  * @at: where the value stands
  */
 struct hb_line {
@@ -51,6 +52,7 @@ struct hb_line {
 	char *text;
 	const char *literal;
 	bool is_literal;
+	bool commented;
 	struct hb_place at;
 };
 
@@ -74,7 +76,7 @@ struct hb_type {
 extern const struct hb_type hb_type_value, hb_type_yes, hb_type_text,
 	hb_type_site, hb_type_machine, hb_type_unit, hb_type_plain,
 	hb_type_leader_key, hb_type_fence, hb_type_ring, hb_type_members,
-	hb_type_delay, hb_type_labels;
+	hb_type_delay, hb_type_labels, hb_type_command;
 
 /* lists.c */
 extern const struct hb_type hb_type_nodes, hb_type_addresses, hb_type_keys,

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The settings that have one value. A later block replaces it. */
 #include <ctype.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/typed.h"
+#include "cluster/command.h"
 #include "cluster/settings.h"
 #include "print/fmt.h"
 #include "state/token.h"
@@ -73,6 +75,21 @@ static int parse_text(const struct hb_line *line, void *field)
 	*(const char **)field = line->text;
 	return 0;
 }
+
+/* A comment could as well be the rest of the command. */
+static int parse_command(const struct hb_line *line, void *field)
+{
+	char **words;
+	const char *why = hb_command_split(line->text, &words);
+
+	free(words);
+	if (line->commented)
+		return refuse(line, line->text,
+			      "is cut short by a # or ; outside quotes; give a comment its own line, put that word in quotes, or write sh -c 'COMMAND; COMMAND'");
+	return refuse(line, line->text, why) ?: parse_text(line, field);
+}
+
+const struct hb_type hb_type_command = { parse_command, sizeof(char *) };
 
 static int parse_site(const struct hb_line *line, void *field)
 {

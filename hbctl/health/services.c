@@ -29,12 +29,16 @@ static const char *remedy_of(const struct hb_rec *service)
 {
 	static const char *const remedies[] = {
 		[HB_SERVICE_REASON_NO_FOLLOWER] =
-			"hb-units does not follow its unit. If that lasts, see 'systemctl status hb-units' on its node.",
+			"hb-check has no result for it, or hb-units does not follow its unit. If that lasts, see \"systemctl status 'hb-check@*' hb-units\" on its node.",
 		[HB_SERVICE_REASON_NO_UNIT] =
 			"Its node has no such unit. Correct Unit=, or limit the service with Nodes=.",
 	};
 	enum hb_service_reason reason = hb_uint(service, HB_A_SERVICE_REASON);
 
+	if (hb_uint(service, HB_A_SERVICE_STATE) == HB_SERVICE_STATE_FAILED &&
+	    service->tb[HB_A_SERVICE_DEADLINE_US] &&
+	    reason != HB_SERVICE_REASON_NO_FOLLOWER)
+		return "Its Check fails. See \"journalctl -u 'hb-check@*'\".";
 	return (reason < ARRAY_SIZE(remedies) ? remedies[reason] : NULL) ?:
 	       "See 'hbctl service show -d'.";
 }

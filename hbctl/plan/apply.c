@@ -10,6 +10,7 @@
 #include "base/clock.h"
 #include "base/text.h"
 #include "plan/apply.h"
+#include "plan/checks.h"
 #include "plan/daemons.h"
 #include "plan/floated.h"
 #include "plan/record.h"
@@ -215,6 +216,8 @@ static int plan_apply(struct work *w, struct hb_conn *conn, unsigned int flags)
 		refusals_warn(w, conn, flags, &(struct hb_symptoms){ });
 	if (flags & HB_APPLY_DAEMONS)
 		hb_plan_warn_leftovers(&w->plan, &w->cluster);
+	if (flags & HB_APPLY_DAEMONS || w->plan.services)
+		hb_checks_warn(&w->plan);
 	if (!diff && sets_keys(&w->plan) &&
 	    !hb_cluster_is_default(w->cluster.file))
 		hb_record_key_set(conn, NULL);
@@ -375,6 +378,7 @@ int hb_plan_apply(struct hb_conn *conn, const char *file,
 	struct work w = { };
 	int code = hb_cluster_read(&w.cluster, file);
 	bool whole = !code, applied;
+	int checks = 0;
 
 	if (code && !(flags & HB_APPLY_DIFF) && w.cluster.can_skip_drop_ins &&
 	    !is_running(conn) && hb_cluster_skip_drop_ins(&w.cluster))
@@ -388,10 +392,12 @@ int hb_plan_apply(struct hb_conn *conn, const char *file,
 	if (!code && !roster && !(flags & HB_APPLY_DIFF) &&
 	    hb_cluster_is_default(file))
 		hb_plan_foresee(&w.cluster, &w.spec);
-	if (!code && whole)
+	if (!code && !(flags & HB_APPLY_DIFF) && w.plan.spec)
+		checks = hb_checks_apply(&w.plan, flags & HB_APPLY_DAEMONS);
+	if (!code && !checks && whole && !*w.spec.open_file)
 		hb_record_write(conn, &w.cluster, &w.needs, begin_ns);
 	applied = !code;
-	code = daemons_apply(&w.cluster, flags, code);
+	code = daemons_apply(&w.cluster, flags, code) ?: checks;
 	if (applied && flags & HB_APPLY_LOOK &&
 	    holders_are_lost(&w, conn, flags) && flags & HB_APPLY_ASSERT)
 		code = code ?: HB_EXIT_FOUND;

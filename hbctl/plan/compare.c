@@ -138,8 +138,10 @@ char hb_service_sign(const struct hb_present *now,
 	if (!from)
 		return '+';
 	if (hb_uint(from, HB_A_SERVICE_USER) == spec->user &&
-	    hb_uint(from, HB_A_SERVICE_DETECT_US) == to->detect.val &&
-	    !strcmp(hb_str(from, HB_A_SERVICE_UNIT), to->unit ?: ""))
+	    hb_uint(from, HB_A_SERVICE_DETECT_US) == spec->detect_us &&
+	    hb_uint(from, HB_A_SERVICE_DEADLINE_US) == spec->deadline_us &&
+	    !strcmp(hb_str(from, HB_A_SERVICE_UNIT), spec->unit ?: "") &&
+	    !hb_check_differs(spec))
 		return 0;
 	return '~';
 }
@@ -265,7 +267,8 @@ void hb_plan_compare(struct hb_plan *plan)
 	peers_compare(plan);
 	plan->services = spec->n_services != now->services.n;
 	for (i = 0; i < spec->n_services; i++)
-		if (hb_service_sign(now, &spec->services[i]))
+		if (hb_service_sign(now, &spec->services[i]) ||
+		    spec->services[i].withheld)
 			plan->services = true;
 	plan->groups = !spec->early && spec->n_groups != now->groups.list.n;
 	/* With a new name, this node is another member. */

@@ -14,7 +14,9 @@ int hb_daemons_diff(const struct hb_cluster *cluster);
 /* Print the same, let them load the file, and wait until they have. */
 int hb_daemons_reload(const struct hb_cluster *cluster);
 
-/* units.c: start the units that are enabled, and that this file needs. */
+/* units.c: whether systemd runs the daemons of this network namespace */
+bool hb_units_are_usable(void);
+/* Start the units that are enabled, and that this file needs. */
 int hb_units_start(const struct hb_cluster *cluster);
 
 #endif

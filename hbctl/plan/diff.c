@@ -61,13 +61,17 @@ static void print_service_change(const struct hb_rec *from,
 {
 	const struct hb_attr *attrs = from->set->attrs;
 
-	hb_diff_text("unit", hb_str(from, HB_A_SERVICE_UNIT),
-		     spec->section->unit ?: "");
+	hb_diff_text("unit", hb_str(from, HB_A_SERVICE_UNIT), spec->unit ?: "");
 	hb_diff_uint(&attrs[HB_A_SERVICE_USER],
 		     hb_uint(from, HB_A_SERVICE_USER), spec->user);
 	hb_diff_uint(&attrs[HB_A_SERVICE_DETECT_US],
-		     hb_uint(from, HB_A_SERVICE_DETECT_US),
-		     spec->section->detect.val);
+		     hb_uint(from, HB_A_SERVICE_DETECT_US), spec->detect_us);
+	hb_diff_uint(&attrs[HB_A_SERVICE_DEADLINE_US],
+		     hb_uint(from, HB_A_SERVICE_DEADLINE_US),
+		     spec->deadline_us);
+	/* The command may contain a password. */
+	if (hb_check_differs(spec))
+		fputs(" check", stdout);
 }
 
 static void print_services(const struct hb_node_spec *spec,

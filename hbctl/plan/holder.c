@@ -49,34 +49,50 @@ static bool devices_run(struct step *s)
 	return !*s->own;
 }
 
-static const struct hb_service_section *
-service_of(const struct hb_node_spec *spec, const char *name)
+static const struct hb_service_spec *service_of(const struct hb_node_spec *spec,
+						const char *name)
 {
 	const struct hb_service_spec *each;
 
 	hb_for_each(each, spec->services, spec->n_services)
 		if (!strcmp(each->section->name, name))
-			return each->section;
+			return each;
 	return NULL;
 }
 
-/* A service keeps its state, unless it gets another unit. */
+/* As in the kernel, a service keeps its state, unless it gets another unit or
+ * loses its deadline. A new check begins as unknown.
+ */
+static enum hb_service_state state_after(const struct hb_service_spec *next,
+					 const struct hb_rec *now)
+{
+	enum hb_service_state state = now ? hb_uint(now, HB_A_SERVICE_STATE) :
+					    HB_SERVICE_STATE_STOPPED;
+
+	if (next->deadline_us)
+		return state == HB_SERVICE_STATE_STOPPED ?
+		       HB_SERVICE_STATE_UNKNOWN : state;
+	if (now && !now->tb[HB_A_SERVICE_DEADLINE_US] &&
+	    !strcmp(hb_str(now, HB_A_SERVICE_UNIT), next->unit ?: ""))
+		return state;
+	return next->unit && hb_unit_is_active(next->unit) ?
+	       HB_SERVICE_STATE_UP : HB_SERVICE_STATE_STOPPED;
+}
+
 static bool would_be_up(const struct step *s, const struct hb_list *services,
 			const char *name)
 {
 	const struct hb_node_spec *spec = s->plan->spec;
-	const struct hb_service_section *section = service_of(spec, name);
-	const struct hb_rec *now;
+	const struct hb_service_spec *next = service_of(spec, name);
+	enum hb_service_state state;
 
-	if (!section)
+	if (!next)
 		return false;
-	now = hb_service_find(services, spec->self->name, name);
-	if (!now || strcmp(hb_str(now, HB_A_SERVICE_UNIT),
-			   section->unit ?: "") != 0)
-		return section->unit && hb_unit_is_active(section->unit);
-	if (hb_uint(now, HB_A_SERVICE_STATE) == HB_SERVICE_STATE_UNKNOWN)
+	state = state_after(next,
+			    hb_service_find(services, spec->self->name, name));
+	if (state == HB_SERVICE_STATE_UNKNOWN)
 		return s->f.holder == s->f.self;
-	return hb_uint(now, HB_A_SERVICE_STATE) == HB_SERVICE_STATE_UP;
+	return state == HB_SERVICE_STATE_UP;
 }
 
 static bool service_runs(struct step *s, struct hb_conn *conn)

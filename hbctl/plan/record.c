@@ -12,7 +12,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-#include <sys/socket.h>
 #include <sys/stat.h>
 
 #include "base/clock.h"
@@ -21,6 +20,7 @@
 #include "plan/record.h"
 #include "plan/review.h"
 #include "state/peers.h"
+#include "state/process.h"
 
 #define FOLDER		"/run/hb"
 #define PREFIX		FOLDER "/applied."
@@ -116,6 +116,15 @@ static __u64 floating_digest(const struct hb_rec *group,
 	return sum;
 }
 
+static __u64 service_digest(const struct hb_rec *service)
+{
+	__u64 hash = DIGEST(0, service, HB_A_SERVICE_NAME, HB_A_SERVICE_USER,
+			    HB_A_SERVICE_DETECT_US, HB_A_SERVICE_UNIT);
+
+	return service->tb[HB_A_SERVICE_DEADLINE_US] ?
+	       DIGEST(hash, service, HB_A_SERVICE_DEADLINE_US) : hash;
+}
+
 /* A sum does not depend on the order of the lists. The @optional settings count
  * only if the file names one, because a command may change them otherwise.
  */
@@ -135,9 +144,7 @@ static __u64 digest_of(const struct hb_rec *node, const struct hb_list *peers,
 		sum += peer_digest(*rec, optional);
 	hb_for_each(rec, services->v, services->n)
 		if (hb_uint(*rec, HB_A_SERVICE_LISTED))
-			sum += DIGEST(0, *rec, HB_A_SERVICE_NAME,
-				      HB_A_SERVICE_USER, HB_A_SERVICE_DETECT_US,
-				      HB_A_SERVICE_UNIT);
+			sum += service_digest(*rec);
 	hb_for_each(rec, groups->list.v, groups->list.n)
 		sum += settings_digest(DIGEST(0, *rec, HB_A_GROUP_NAME,
 					      HB_A_GROUP_MEMBERS,
@@ -202,24 +209,9 @@ static bool kernel_digest(struct hb_conn *conn, bool optional, __u64 *digest)
 	return ok;
 }
 
-/* Unlike its inode, the cookie of a namespace is never used again. Kernels
- * before 5.14 do not tell it.
- */
 static void record_path(char path[PATH_MAX])
 {
-	int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_GENERIC);
-	socklen_t len = sizeof(__u64);
-	__u64 cookie = 0;
-	struct stat st;
-
-	if (fd >= 0) {
-		if (getsockopt(fd, SOL_SOCKET, SO_NETNS_COOKIE, &cookie,
-			       &len) &&
-		    errno == ENOPROTOOPT && !stat("/proc/self/ns/net", &st))
-			cookie = st.st_ino;
-		close(fd);
-	}
-	snprintf(path, PATH_MAX, PREFIX "%llu", cookie);
+	snprintf(path, PATH_MAX, PREFIX "%llu", hb_process_netns_cookie());
 }
 
 static __u64 ns_of(const struct timespec *time)

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "plan/plan.h"
+#include "plan/checks.h"
 #include "plan/reviewer.h"
 #include "state/services.h"
 
@@ -113,6 +113,8 @@ static void self_review(struct hb_review *r)
 	hb_review_topic(r, HB_CAUSE_USER, HB_WARNING);
 	hb_for_each(service, spec->services, spec->n_services)
 		user_review(service->section);
+	hb_review_topic(r, HB_CAUSE_CHECK, HB_WARNING);
+	hb_checks_review(spec);
 	hb_review_programs(r);
 	hb_review_neighbours(r);
 }

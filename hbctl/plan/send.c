@@ -124,12 +124,14 @@ static void put_service(struct hb_conn *conn,
 
 	hb_nest_begin(conn, HB_A_SERVICES_SERVICE);
 	hb_put_str(conn, HB_A_SERVICE_NAME, section->name);
-	if (section->unit)
-		hb_put_str(conn, HB_A_SERVICE_UNIT, section->unit);
-	if (section->user)
+	if (spec->unit)
+		hb_put_str(conn, HB_A_SERVICE_UNIT, spec->unit);
+	if (spec->user || (section->user && !section->check))
 		hb_put_uint(conn, HB_A_SERVICE_USER, spec->user);
-	if (section->detect.set)
-		hb_put_uint(conn, HB_A_SERVICE_DETECT_US, section->detect.val);
+	if (spec->detect_us)
+		hb_put_uint(conn, HB_A_SERVICE_DETECT_US, spec->detect_us);
+	if (spec->deadline_us)
+		hb_put_uint(conn, HB_A_SERVICE_DEADLINE_US, spec->deadline_us);
 	hb_nest_end(conn);
 }
 

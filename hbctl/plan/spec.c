@@ -6,7 +6,7 @@
 #include "base/file.h"
 #include "base/text.h"
 #include "cluster/key.h"
-#include "plan/plan.h"
+#include "plan/checks.h"
 #include "state/services.h"
 #include "state/token.h"
 
@@ -176,6 +176,7 @@ void hb_spec_make(struct hb_node_spec *spec, const struct hb_cluster *cluster,
 	const struct hb_node_section *node;
 
 	spec->self = self;
+	spec->file = cluster->file;
 	hb_for_each_router(router, cluster)
 		if (hb_list_names(&router->nodes, self->name))
 			router_add(spec, router);
@@ -189,7 +190,10 @@ void hb_spec_make(struct hb_node_spec *spec, const struct hb_cluster *cluster,
 	hb_for_each(service, cluster->services, cluster->n_services)
 		if (hb_list_names(&service->nodes, self->name))
 			*hb_append(spec->services, spec->n_services) =
-				(struct hb_service_spec){ service };
+				(struct hb_service_spec){
+					service, .unit = service->unit,
+					.detect_us = service->detect.val,
+				};
 	if (!spec->early)
 		spec->n_groups = hb_groups_of(cluster, self, spec->groups);
 }
@@ -276,7 +280,8 @@ static void user_find(struct hb_service_spec *service,
 						 HB_A_SERVICE_NAME,
 						 section->name);
 
-	if (!section->user ||
+	/* The user of a Check runs the test, and does not report. */
+	if (!section->user || section->check ||
 	    !hb_service_user(&section->at, section->user, &service->user))
 		return;
 	hb_warn_at(&section->at, "service %s keeps its last user, or else root",
@@ -292,6 +297,7 @@ int hb_spec_fit(struct hb_node_spec *spec, const struct hb_present *now)
 
 	for (i = 0; i < spec->n_services; i++)
 		user_find(&spec->services[i], now);
+	hb_checks_fit(spec, now);
 	if (now->features & HB_FEATURE_NETWORKS)
 		err = hb_net_read(&net);
 	if (err)
@@ -319,6 +325,10 @@ void hb_spec_free(struct hb_node_spec *spec)
 		explicit_bzero(spec->peers,
 			       spec->n_peers * sizeof(*spec->peers));
 	free(spec->peers);
+	for (size_t i = 0; i < spec->n_services; i++) {
+		hb_check_free(&spec->services[i].check);
+		hb_check_free(&spec->services[i].last_check);
+	}
 	free(spec->services);
 	explicit_bzero(spec, sizeof(*spec));
 }

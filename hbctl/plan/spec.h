@@ -3,7 +3,9 @@
 #ifndef HB_PLAN_SPEC_H
 #define HB_PLAN_SPEC_H
 
+#include "base/text.h"
 #include "cluster/groups.h"
+#include "state/checks.h"
 
 /**
  * struct hb_peer_spec - a peer, from the cluster file or from a command
@@ -36,18 +38,42 @@ struct hb_peer_spec {
 	struct hb_bfd_keys bfd_keys;
 };
 
-/* @user: the number of the section's User, or 0 */
+/**
+ * struct hb_service_spec - a service of this node
+ * @section: its section
+ * @user: the number of the user who may report, or 0
+ * @unit: its unit, or NULL
+ * @detect_us: its detection time, or 0
+ * @deadline_us: its deadline, or 0
+ * @check: what its checker should do
+ * @last_check: what was last applied
+ * @is_hidden: this user may not read @last_check
+ * @withheld: @check lacks the section's command, as others can write the file
+ */
 struct hb_service_spec {
 	const struct hb_service_section *section;
 	__u64 user;
+	const char *unit;
+	__u64 detect_us, deadline_us;
+	struct hb_check check, last_check;
+	bool is_hidden, withheld;
 };
+
+static inline bool hb_check_differs(const struct hb_service_spec *service)
+{
+	return !service->is_hidden &&
+	       !hb_check_is_same(&service->check, &service->last_check);
+}
 
 /* The node signs with the first key. The peers are in the order of names, and
  * @n_routers of them speak BFD. @early: the members of the ring are unknown, so
- * all but routers and services stays as it is.
+ * all but routers and services stays as it is. @open_file: if this node has a
+ * Check, a part of @file that others than root can write; or "".
  */
 struct hb_node_spec {
 	const struct hb_node_section *self;
+	const char *file;
+	char open_file[HB_FMT_SIZE];
 	bool early;
 	unsigned char keys[HB_KEY_SLOTS][HB_KEY_LEN];
 	unsigned int n_keys;

@@ -88,14 +88,19 @@ static int service_start(const struct hb_cluster *cluster)
 	return code;
 }
 
+bool hb_units_are_usable(void)
+{
+	return !getenv("HB_DAEMONS") && !access("/run/systemd/system", F_OK) &&
+	       hb_process_is_here(1);
+}
+
 int hb_units_start(const struct hb_cluster *cluster)
 {
 	bool inside = hb_process_is_in_unit("hb.service");
 	const struct hb_daemon_kind *kind;
 	int code = 0;
 
-	if (getenv("HB_DAEMONS") || access("/run/systemd/system", F_OK) ||
-	    !hb_process_is_here(1))
+	if (!hb_units_are_usable())
 		return 0;
 	if (!inside && !hb_unit_is_active("hb.service") &&
 	    hb_unit_is_enabled("hb.service", HB_UNIT_NOW))

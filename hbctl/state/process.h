@@ -8,9 +8,13 @@
 
 /* The number of the namespace, as in "lsns" */
 unsigned long long hb_process_netns(void);
+/* A number for the files of this namespace in /run/hb */
+unsigned long long hb_process_netns_cookie(void);
 bool hb_process_is_here(pid_t pid);
 /* Whether a program of this name runs */
 bool hb_process_exists(const char *name);
+/* Send SIGKILL to the children of this process. */
+void hb_process_kill_children(void);
 /* The main process of a daemon of hb, or 0. It belongs to root and has no
  * option. Its first word is @instance, unless that is NULL.
  */

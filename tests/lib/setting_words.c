@@ -22,6 +22,7 @@ static const struct example {
 	{ &hb_type_yes, VALUES("yes", "no") },
 	{ &hb_type_delay, VALUES("30s", "1min", "no") },
 	{ &hb_type_text, VALUES("s", "daemon") },
+	{ &hb_type_command, VALUES("true", "curl -f http://localhost/") },
 	{ &hb_type_site, VALUES("north", "south") },
 	{ &hb_type_machine, VALUES("0123456789abcdef0123456789abcdef",
 				   "fedcba9876543210fedcba9876543210") },

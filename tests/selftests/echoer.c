@@ -3,6 +3,8 @@
  * one byte to each new connection, and answers each request with it.
  *
  * After SIGTERM, it needs 0.2 s to stop, as a server that finishes its work.
+ *
+ * Without NUMBER, it is a health check, which waits for that byte.
  */
 #include <netinet/in.h>
 #include <poll.h>
@@ -42,16 +44,25 @@ static bool answers(int fd, char number)
 	       send(fd, &number, 1, MSG_NOSIGNAL) == 1;
 }
 
-int main(int argc, char **argv)
+static bool is_greeted(void)
+{
+	struct sockaddr_in local = {
+		.sin_family = AF_INET, .sin_port = htons(7000),
+		.sin_addr.s_addr = htonl(INADDR_LOOPBACK),
+	};
+	int fd = socket(AF_INET, SOCK_STREAM, 0);
+	char number;
+
+	return fd >= 0 && !connect(fd, (void *)&local, sizeof(local)) &&
+	       read(fd, &number, 1) == 1;
+}
+
+static int serve(char number)
 {
 	struct pollfd fds[MOST] = { { .fd = listener(), .events = POLLIN } };
 	unsigned int n = 1;
-	char number;
 	int fd;
 
-	if (argc != 2 || signal(SIGTERM, stop) == SIG_ERR)
-		return 2;
-	number = (char)strtol(argv[1], NULL, 10);
 	while (poll(fds, n, -1) > 0) {
 		for (unsigned int i = n - 1; i; i--) {
 			if (!fds[i].revents || answers(fds[i].fd, number))
@@ -68,4 +79,13 @@ int main(int argc, char **argv)
 		fds[n++] = (struct pollfd){ .fd = fd, .events = POLLIN };
 	}
 	return 1;
+}
+
+int main(int argc, char **argv)
+{
+	if (argc == 1)
+		return !is_greeted();
+	if (argc != 2 || signal(SIGTERM, stop) == SIG_ERR)
+		return 2;
+	return serve((char)strtol(argv[1], NULL, 10));
 }

@@ -4,6 +4,7 @@
 # A floating address under systemd, with the shipped units and the recipes of its page. n1 is this
 # guest, and the other members are namespaces.
 
+import contextlib
 import http.server
 import os
 import pathlib
@@ -26,7 +27,22 @@ CONF, UNITS, CALLS = "/etc/hb/hb.conf", "/etc/systemd/system", pathlib.Path("/ru
 FOLLOWS, = blocks("address", "Run a unit on the holder only")
 TWO_NODES, = blocks("address", "Only two machines")
 NOTIFY, NOTIFY_AT_START, ROUTE = blocks("keepalived", "Recipes")
-CHECKED, HTTP_TEST, CHECK = blocks("services", "Ask a server that cannot report")
+CHECKED, = blocks("address", "Add a health check")
+CHECKED = CHECKED.replace("web-", "n")
+# The manual of 0.7.0 had users copy this unit.
+OLD_CHECK = """[Unit]
+After=hb.service
+StartLimitIntervalSec=0
+[Service]
+Environment=NAME=www
+ExecStart=/bin/sh -c 'ok() { sleep 1; timeout -s KILL 1 /bin/true; }; \\
+    until ok && ok; do :; done; \\
+    exec 3> /dev/hb/service; echo "$$NAME" >&3 || exit; \\
+    while ok || ok || ok; do echo >&3 || exit; done'
+Restart=always
+[Install]
+WantedBy=multi-user.target
+"""
 RECORD = pathlib.Path("/var/lib/hb/floating.n1")
 ENTER, net = [], None
 
@@ -42,12 +58,6 @@ def enable(name, text):
 
 def disable(name):
     do("systemctl", "disable", "--now", name)
-
-
-def enable_check(script):
-    pathlib.Path("/etc/hb/check").write_text(script)
-    os.chmod("/etc/hb/check", 0o755)
-    enable("www-check.service", CHECK)
 
 
 def apply(**changes):
@@ -169,97 +179,135 @@ class Page(http.server.BaseHTTPRequestHandler):
         pass
 
 
-def an_http_check_rises_and_falls(*_):
-    n2 = net.nodes[1]
+def service_becomes(state):
+    wait_for(state, lambda: [each["state"] for each in net.nodes[0].ynl.dump("service-get", {})
+                             if each["node"] == "n1"] == [state])
+
+
+def checker():
+    return do("systemctl", "show", "--value", "--property", "MainPID", "hb-check@www").strip()
+
+
+def declare(text):
+    """Only for n1"""
+    net.more = text
+    net.write()
+    shutil.copy(net.file, CONF)
+    return do("hbctl", "apply")
+
+
+def with_check(command):
+    return re.sub("Check=.*", f"Check={command}", CHECKED)
+
+
+@contextlib.contextmanager
+def group_follows_www():
+    """n2 holds at first. Its service is a process that does not report."""
     net.more = "[Service www]\nNodes=n1 n2"
     apply()
-    other = serve(n2)
-    move_to(n2)
+    other = serve(net.nodes[1])
+    move_to(net.nodes[1])
     apply(Service="www")
+    try:
+        yield
+    finally:
+        net.more = ""
+        apply(Service=None)
+        end(other)
+    check("the checker afterwards", checker(), "0")
+
+
+def an_http_check_rises_and_falls(*_):
     Page.plan = [200, 500, 200, 200, 500, 500, 200, 500, 500, 500]
-    with http.server.HTTPServer(("127.0.0.1", 80), Page) as server:
+    with group_follows_www(), http.server.HTTPServer(("127.0.0.1", 80), Page) as server:
         threading.Thread(target=server.serve_forever).start()
         try:
-            enable_check(HTTP_TEST)
-            do("systemctl", "start", "www-check")
+            declare(CHECKED + "CheckTimeout=10s")
             time.sleep(10)
             wait_for("the answers", lambda: len(Page.states) > 10)
         finally:
             server.shutdown()
     check("the service", Page.states[:11], 4 * [False] + 6 * [True] + [False])
-    disable("www-check.service")
-    apply(Service=None)
-    end(other)
 
 
-def a_check_does_not_find_itself_and_reports_again(*_):
+def upgrade_with_a_typo():
+    """The guest has the files of its host, which in a container forbid packages to start units."""
+    pathlib.Path(CONF).write_text("a typo")
+    do("unshare", "--mount", "sh", "-c", "mount --bind /bin/true /usr/sbin/policy-rc.d; "
+       f"sh {ROOT}/debian/hbctl.postinst configure")
+
+
+def no_work_on_the_checker_moves_the_address(*_):
     """The server's command line has the name of its service."""
-    def becomes(state):
-        wait_for(state, lambda: [each["state"] for each in net.nodes[0].ynl.dump("service-get", {})
-                                 if each["name"] == "www"] == [state])
-
-    def declare(text):
-        net.more = text
-        apply()
-
+    n1, n2, _ = net.nodes
     enable("www.service", "[Service]\nExecStart=@/bin/sleep www 1d\n"
            "[Install]\nWantedBy=multi-user.target\n")
-    declare(CHECKED.replace("web-1", "n1"))
-    for test in "pgrep -f www", "ps ax | grep '[w]ww'":
-        enable_check(re.sub("curl .*", test, HTTP_TEST))
+    enable("www-check.service", OLD_CHECK)
+    with group_follows_www():
+        declare("[Service www]\nNodes=n1 n2\nDetect=10s")
         do("systemctl", "start", "www", "www-check")
-        becomes("up")
+        move_to(n1)
+        declare(with_check("true"))
+        disable("www-check.service")
+        for work, replaces in (
+                (lambda: do("systemctl", "reload", "hb"), False),
+                (lambda: do("systemctl", "kill", "--signal", "KILL", "hb-check@www"), True),
+                (lambda: (do("systemctl", "stop", "hb-check@www"), do("hbctl", "apply")), True),
+                (lambda: declare(with_check("pgrep -f www")), True),
+                (upgrade_with_a_typo, True)):
+            before = checker()
+            work()
+            net.stays_on(n1, 2)
+            check("a new checker", checker() not in (before, "0"), replaces)
+        net.stays_on(n1, 9)
         do("systemctl", "stop", "www")
-        began = time.monotonic()
-        becomes("exited")
-        check_within("the end", (time.monotonic() - began) * 1000, 7000)
-    do("systemctl", "start", "www")
-    becomes("up")
-    for seconds in 0, 15:
-        declare("")
-        time.sleep(seconds)
-        declare(CHECKED.replace("web-1", "n1"))
-        becomes("up")
-    disable("www-check.service")
+        service_becomes("failed")
+        net.settles_on(n2)
     disable("www.service")
-    declare("")
 
 
 def a_check_rides_out_a_restart_and_finds_a_hang(*_):
-    """The check is a script without a timeout of its own."""
+    """First the server hangs, and then systemd with all its units."""
     n1, n2, _ = net.nodes
     enable("www.service", f"[Service]\nExecStartPre=/bin/sleep 1.5\nExecStart={HELPERS}/echoer 1\n"
            "StandardOutput=null\n[Install]\nWantedBy=multi-user.target\n")
-    enable_check("#!/bin/bash\nexec 4<> /dev/tcp/127.0.0.1/7000 && read -rn 1 <&4\n")
-    # The service of the standby is a process that does not report.
-    net.more = "[Service www]\nNodes=n1 n2"
-    net.write(Service="www")
-    net.apply(*net.nodes[1:])
-    other = serve(n2)
-    net.more = CHECKED.replace("web-1", "n1 n2")
-    net.write()
-    shutil.copy(net.file, CONF)
-    do("hbctl", "apply", "--force")
-    do("systemctl", "start", "www", "www-check")
-    move_to(n1)
-    with socket_in(net.client) as idle:
-        idle.settimeout(5)
-        idle.connect((ADDRESS, 7000))
-        check("the greeting", idle.recv(1), b"\1")
-        do("systemctl", "restart", "www")
-        check("the end of the idle connection", idle.recv(1), b"")
-    net.stays_on(n1, 12)
-    do("systemctl", "kill", "--signal", "STOP", "www")
-    began = time.monotonic()
-    net.settles_on(n2)
-    check_within("a hang", (time.monotonic() - began) * 1000, 6500)
-    do("systemctl", "kill", "--signal", "CONT", "www")
-    await_candidate()
-    disable("www-check.service")
+    with group_follows_www():
+        do("systemctl", "start", "www")
+        declare(with_check(f"{HELPERS}/echoer"))
+        move_to(n1)
+        with socket_in(net.client) as idle:
+            idle.settimeout(5)
+            idle.connect((ADDRESS, 7000))
+            check("the greeting", idle.recv(1), b"\1")
+            do("systemctl", "restart", "www")
+            check("the end of the idle connection", idle.recv(1), b"")
+        net.stays_on(n1, 12)
+        for groups, most_ms in (("system.slice/www.service",), 4500), \
+                (("init.scope", "system.slice"), 10000):
+            move_to(n1)
+            with frozen(*groups):
+                began = time.monotonic()
+                net.settles_on(n2)
+                check_within(f"a hang of {groups}", (time.monotonic() - began) * 1000, most_ms)
+            await_candidate()
+        do("systemctl", "stop", "hb")
+        check("the checker without hb", checker(), "0")
+        service_becomes("failed")
+        do("systemctl", "start", "hb")
+        await_candidate()
     disable("www.service")
-    net.more = ""
-    apply(Service=None)
-    end(other)
+
+
+@contextlib.contextmanager
+def frozen(*groups):
+    files = [pathlib.Path("/sys/fs/cgroup", name, "cgroup.freeze") for name in groups]
+    for file in files:
+        file.write_text("1")
+    try:
+        yield
+    finally:
+        for file in files:
+            file.write_text("0")
 
 
 def boot(*commands):
@@ -424,7 +472,7 @@ if not os.environ.get("HB_VEHICLE", "").startswith("uml"):
     skip("this test replaces the units and programs of its machine")
 sys.exit(run_tests([start, notify_scripts_run_only_on_the_holder, a_route_follows,
                     conntrackd_keeps_the_connections_after_a_reboot_of_the_standby,
-                    a_check_does_not_find_itself_and_reports_again,
+                    no_work_on_the_checker_moves_the_address,
                     a_check_rides_out_a_restart_and_finds_a_hang,
                     an_http_check_rises_and_falls, a_node_boots_with_the_address,
                     the_heartbeats_need_the_address, a_mistyped_address_stays_across_a_reboot,

@@ -213,7 +213,7 @@ project_part()
 			"$root$YNL/lib" "$root/hb/tests/lib"
 	fi
 	# The other daemons need many libraries, so they come only with HB_ALL_DAEMONS.
-	daemons=(hb-act hb-frr hb-units ${HB_ALL_DAEMONS:+hb-etcd hb-kube hb-ring})
+	daemons=(hb-act hb-check hb-frr hb-units ${HB_ALL_DAEMONS:+hb-etcd hb-kube hb-ring})
 	# These guests have built no daemon, so any that is there is left from another build.
 	[[ ! ${HB_DEMO:-}${HB_LEAN:-} ]] || daemons=()
 	for program in build/hbctl/hbctl "${daemons[@]/#/build/hbctl/}"; do

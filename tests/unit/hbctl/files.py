@@ -199,6 +199,28 @@ def test_ambiguous_values_name_their_cause():
         says(SMALL + line, 2, cause)
 
 
+def test_commands_of_checks():
+    def service(*texts):
+        return SMALL + "[Service www]\n" + "\n".join(texts)
+
+    for command in "a; b", "a | b", "a && b", "a 2>&1", "a <b", "a $B", "a `b`", "(a)", "a /b/*", \
+            "a ~/b", "a b\\ c", "a http://b/?c&d", '"a | b"':
+        says(service(f"Check={command}"), 2, "outside quotes, but no shell runs", "sh -c")
+    for command in "a ; b", "a # b", "a \\\n b ;c", "a \\\n; b\n c":
+        says(service(f"Check={command}"), 2, "is cut short", "its own line")
+    for command, cause in ("a 'b", "partner"), ("A=1 b", "env"), ("! a", "sh -c"), \
+            ("./a", "relative"), ("'' a", "no program"):
+        says(service(f"Check={command}"), 2, cause)
+    for command in "sh -c 'a ; b # c | d'", 'a --b="c ;d" e#f', "[ -e /a ]", "curl -w '%{a}' b?c":
+        assert f"<{command}>" in meaning(service("# note", f"Check={command}")), command
+    for other in "Unit=a", "Detect=1s":
+        says(service("Check=a", other), 2, "omit Unit and Detect")
+    says(service("CheckTimeout=2s"), 0, "has no Check")
+    says(service("Check=a", "CheckFailures=0"), 2, "CheckFailures")
+    says(service("Check=a", "CheckInterval=20min"), 2, "more than an hour")
+    says(service("Check=a", "[Service www]", "Check=b"), 2, "its own name")
+
+
 def test_any_address():
     pool = SMALL + "[Node w]\nAddress=any\n[Node x]\nAddress=ANY\n"
     says(pool, 0)
@@ -298,7 +320,8 @@ def test_drop_ins():
 Setting = collections.namedtuple("Setting", "head key is_list values")
 HEADS = {"Cluster": "[Cluster]", "Node": "[Node a]", "Service": "[Service s]", "Group": "[Group g]",
          "Pair": "[Pair a b]", "Router": "[Router r]"}
-IDENTITIES = ("[Node a]", "Address"), ("[Router r]", "Address"), ("[Service s]", "Unit")
+IDENTITIES = (("[Node a]", "Address"), ("[Router r]", "Address"), ("[Service s]", "Unit"),
+              ("[Service s]", "Check"))
 # Stand between two lines: they are in one block, in two, or in the file and its drop-in.
 SAME_BLOCK, LATER_BLOCK, DROP_IN = "\n", "\n{head}\n", "\0{head}\n"
 
@@ -337,7 +360,7 @@ def test_each_setting_repeated_or_continued():
         both = (one, two) if setting.is_list else (two,)
         pairs = [(lines(setting, one), lines(setting, form)) for form in (
             f"{one} ; note", f'"{one}"', f"\\\n# note\n  {one}", one.replace(" ", " \\\n"),
-            f"{one} \\", f"{one}\xa0")]
+            f"{one} \\", f"{one}\xa0") if setting.key != "Check" or "note" not in form]
         for between in LATER_BLOCK, DROP_IN:
             # In one file, another Address or Unit means that a copy lacks its own name.
             if between == DROP_IN or (setting.head, setting.key) not in IDENTITIES:

@@ -84,6 +84,10 @@ static void service_print(const struct hb_service_section *service)
 	list("Nodes", &service->nodes);
 	text("Unit", service->unit);
 	text("User", service->user);
+	text("Check", service->check);
+	number("CheckInterval", service->check_interval);
+	number("CheckTimeout", service->check_timeout);
+	number("CheckFailures", service->check_failures);
 	number("Detect", service->detect);
 	number("Port", service->port);
 	number("ActOnLeave", service->act_on_leave);

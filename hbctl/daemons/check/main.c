@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: GPL-2.0
+/* hb-check: run the Check of one service, and tell the kernel its results.
+ *
+ * The kernel keeps the state and its deadline, so the end of this process moves
+ * nothing. Unlike the other daemons, it takes no priority, because its tests
+ * would inherit it. The name of the service is in a variable, where "pgrep -f"
+ * does not look.
+ */
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/array.h"
+#include "base/clock.h"
+#include "base/text.h"
+#include "base/typed.h"
+#include "cluster/command.h"
+#include "daemons/check/rules.h"
+#include "daemons/check/test.h"
+#include "state/checks.h"
+#include "state/request.h"
+
+/* @last: the result that the journal has; at first, a success is no news */
+struct checker {
+	const char *name;
+	struct hb_conn *conn;
+	struct hb_check check;
+	struct tester tester;
+	struct streak streak;
+	struct result last;
+};
+
+static bool has_passed(const struct result *result)
+{
+	return result->ending == ENDING_EXIT && !result->number;
+}
+
+static void result_log(const struct checker *c, struct result *result)
+{
+	char text[4 * OUTPUT_MAX + 8];
+	const char *said = hb_fmt_text(hb_typed_trim(result->output), text,
+				       sizeof(text));
+	const char *colon = *said ? ": " : "";
+
+	if (has_passed(result))
+		hb_warn("the test of %s passes again", c->name);
+	else if (result->ending == ENDING_EXIT)
+		hb_warn("the test of %s exits with %d%s%s", c->name,
+			result->number, colon, said);
+	else if (result->ending == ENDING_SIGNAL)
+		hb_warn("the test of %s is killed by signal %d%s%s", c->name,
+			result->number, colon, said);
+	else if (result->ending == ENDING_TIMEOUT)
+		hb_warn("the test of %s times out after %s%s%s", c->name,
+			HB_DURATION(c->tester.timeout_ns), colon, said);
+	else if (result->ending == ENDING_STUCK)
+		hb_warn("the test of %s cannot start, because a killed process of the last one has not ended",
+			c->name);
+	else
+		hb_warn("the test of %s cannot start: %s", c->name, said);
+}
+
+static enum hb_service_reason reason_of(const struct result *result)
+{
+	switch (result->ending) {
+	case ENDING_SIGNAL:
+		return HB_SERVICE_REASON_KILLED;
+	case ENDING_TIMEOUT:
+	case ENDING_STUCK:
+		return HB_SERVICE_REASON_SILENT;
+	default:
+		return HB_SERVICE_REASON_ERROR;
+	}
+}
+
+/* Returns 0 or a negative errno. */
+static int verdict_send(const struct checker *c, enum verdict verdict)
+{
+	if (verdict == VERDICT_NONE)
+		return 0;
+	hb_request(c->conn, HB_CMD_SERVICE_SET);
+	hb_put_str(c->conn, HB_A_SERVICE_NAME, c->name);
+	hb_put_flag(c->conn, HB_A_SERVICE_RENEW);
+	if (verdict == VERDICT_UP)
+		hb_put_uint(c->conn, HB_A_SERVICE_STATE, HB_SERVICE_STATE_UP);
+	if (verdict == VERDICT_FAILED) {
+		hb_put_uint(c->conn, HB_A_SERVICE_STATE,
+			    HB_SERVICE_STATE_FAILED);
+		hb_put_uint(c->conn, HB_A_SERVICE_REASON, reason_of(&c->last));
+	}
+	return hb_send(c->conn, NULL);
+}
+
+static enum verdict test_take(struct checker *c)
+{
+	const struct hb_check *check = &c->check;
+	struct result result;
+
+	test_run(&c->tester, &result);
+	if (result.ending != c->last.ending || result.number != c->last.number)
+		result_log(c, &result);
+	c->last = result;
+	return rules_count(&c->streak, has_passed(&result), check->failures,
+			   hb_check_deadline_us(check->interval_us,
+						check->timeout_us,
+						check->failures),
+			   hb_clock_ns(CLOCK_MONOTONIC) / NS_PER_US);
+}
+
+/* A request would load the module again. */
+static bool has_module(void)
+{
+	return !access("/sys/module/hb", F_OK);
+}
+
+/* Without the service, the work is done. "hbctl apply" starts the next checker.
+ */
+static int checker_run(struct checker *c)
+{
+	enum verdict verdict;
+	__u64 next_ns;
+	int err = 0;
+
+	while (!err && has_module()) {
+		next_ns = hb_deadline(c->check.interval_us * NS_PER_US);
+		verdict = test_take(c);
+		err = has_module() ? verdict_send(c, verdict) : -ENOPKG;
+		if (!err)
+			test_rest(&c->tester, next_ns);
+	}
+	if (err && err != -ENOENT && err != -ENOPKG)
+		return hb_request_fail(c->conn, "service", c->name);
+	hb_warn("the kernel no longer has the check of %s", c->name);
+	return 0;
+}
+
+static int checker_prepare(struct checker *c)
+{
+	int err = -hb_check_read(c->name, &c->check);
+
+	if (err && err != ENOENT)
+		return hb_fail(err == EACCES ? HB_EXIT_PERM : HB_EXIT_KERNEL,
+			       "cannot read the Check of service %s: %s",
+			       HB_TEXT(c->name), strerror(err));
+	if (err || hb_command_split(c->check.command, &c->tester.words))
+		return hb_fail(HB_EXIT_NOSUCH,
+			       "no Check of service %s is applied; run 'hbctl apply'",
+			       HB_TEXT(c->name));
+	c->tester.user.name = c->check.user;
+	c->tester.timeout_ns = c->check.timeout_us * NS_PER_US;
+	c->conn = hb_need(hb_open());
+	err = test_prepare(&c->tester);
+	return err ? hb_fail(HB_EXIT_KERNEL, "cannot follow processes: %s",
+			     strerror(err)) : 0;
+}
+
+int main(int argc, char **argv)
+{
+	static struct checker c;
+
+	if (argc == 2 && !strcmp(argv[1], "--version"))
+		return printf("hb-check " HB_VERSION "\n") < 0;
+	c.name = getenv("HB_SERVICE");
+	if (argc > 1 || !c.name || strchr(c.name, '/'))
+		return hb_fail(HB_EXIT_USAGE,
+			       "usage: HB_SERVICE=NAME hb-check");
+	return checker_prepare(&c) ?: checker_run(&c);
+}
