@@ -294,6 +294,13 @@ static int routers_apply(struct work *w, struct hb_conn *conn,
 	return hb_spec_read_router_keys(&w->spec) ?: plan_apply(w, conn, flags);
 }
 
+/* The program of a worker starts after hb.service, and needs its service. */
+static bool has_early_parts(const struct hb_cluster *cluster)
+{
+	return cluster->n_routers ||
+	       (cluster->workers_roam.val && cluster->n_services);
+}
+
 /* hb-ring starts later, and does nothing for a node that has left. */
 static int members_await(struct work *w, struct hb_conn *conn,
 			 unsigned int flags)
@@ -303,7 +310,7 @@ static int members_await(struct work *w, struct hb_conn *conn,
 
 	hb_warn("no members are known yet; hb-ring applies the file when its engine answers");
 	code = diff ? 0 : peers_enable(conn);
-	if (!code && w->cluster.n_routers)
+	if (!code && has_early_parts(&w->cluster))
 		return routers_apply(w, conn, flags);
 	if (!code && !diff)
 		hb_cluster_doubt(&w->cluster);
