@@ -80,8 +80,7 @@ int hb_file_replace(const char *path, struct hb_draft *draft, int *locked)
 	return err;
 }
 
-/* Returns 0 or an errno. */
-static int path_sync(const char *path)
+int hb_path_sync(const char *path)
 {
 	int fd = open(path, O_RDONLY | O_CLOEXEC);
 	int err = fd < 0 || fsync(fd) ? errno : 0;
@@ -95,8 +94,8 @@ int hb_file_store(const char *path, struct hb_draft *draft)
 {
 	if (!mkdir(HB_STORE_FOLDER, 0755))
 		chmod(HB_STORE_FOLDER, 0755);
-	return hb_file_replace(path, draft, NULL) ?: path_sync(path) ?:
-	       path_sync(HB_STORE_FOLDER);
+	return hb_file_replace(path, draft, NULL) ?: hb_path_sync(path) ?:
+	       hb_path_sync(HB_STORE_FOLDER);
 }
 
 int hb_file_refuse(const struct hb_place *at, int code, const char *path,

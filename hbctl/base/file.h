@@ -32,6 +32,8 @@ FILE *hb_draft_open(struct hb_draft *draft);
 int hb_file_replace(const char *path, struct hb_draft *draft, int *locked);
 /* The same for a file in HB_STORE_FOLDER, which must outlast a loss of power */
 int hb_file_store(const char *path, struct hb_draft *draft);
+/* Wait until a file or a folder is on its disk. Returns 0 or an errno. */
+int hb_path_sync(const char *path);
 
 /* These print "PATH: why", and return an exit code. The second reads errno. */
 int hb_file_refuse(const struct hb_place *at, int code, const char *path,

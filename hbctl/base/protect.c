@@ -58,6 +58,16 @@ void hb_protect_if_allowed(struct hb_conn *conn)
 	hb_protect(conn, HB_ROLE_SUBSCRIBER);
 }
 
+void hb_shell_exec(const char *command)
+{
+	if (is_protected && getpriority(PRIO_PROCESS, 0) != nice_before)
+		setpriority(PRIO_PROCESS, 0, nice_before);
+	execl("/bin/sh", "sh", "-c", command, NULL);
+	dprintf(STDERR_FILENO, "%s: /bin/sh: %s\n",
+		program_invocation_short_name, strerror(errno));
+	_exit(EXIT_FAILURE);
+}
+
 /* posix_spawn() returns only when the child has run. The child is an ordinary
  * process, so real-time load would then delay the parent too.
  */
@@ -70,10 +80,5 @@ int hb_shell_start(const char *command)
 	pid = fork();
 	if (pid)
 		return pid < 0 ? errno : 0;
-	if (is_protected && getpriority(PRIO_PROCESS, 0) != nice_before)
-		setpriority(PRIO_PROCESS, 0, nice_before);
-	execl("/bin/sh", "sh", "-c", command, NULL);
-	dprintf(STDERR_FILENO, "%s: /bin/sh: %s\n",
-		program_invocation_short_name, strerror(errno));
-	_exit(EXIT_FAILURE);
+	hb_shell_exec(command);
 }

@@ -64,7 +64,7 @@ hb_cmd_fn hb_path_show, hb_path_add, hb_path_set, hb_path_del;
 hb_cmd_fn hb_service_show, hb_service_wait, hb_service_run, hb_service_add,
 	hb_service_set, hb_service_del;
 hb_cmd_fn hb_group, hb_lease, hb_members, hb_apply, hb_config, hb_key_generate;
-hb_cmd_fn hb_events, hb_monitor, hb_wait, hb_move, hb_top;
+hb_cmd_fn hb_events, hb_monitor, hb_workers, hb_wait, hb_move, hb_top;
 hb_cmd_fn hb_stats, hb_check, hb_metrics, hb_tune, hb_doctor, hb_patroni_setup;
 
 int hb_netns_enter(const char *name);
@@ -122,6 +122,7 @@ int hb_events_read(struct hb *hb, __u64 since, struct hb_list *pages);
 /* monitor.c. HB_NOW begins with a snapshot. */
 int hb_monitor_from(struct hb *hb, __u64 since);
 void hb_subscriber_protect(struct hb *hb);
+void hb_subscriber_buffer(struct hb *hb);
 
 /* move.c */
 int hb_yield_set(struct hb *hb, const char *group, bool yields);

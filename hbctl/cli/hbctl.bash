@@ -41,7 +41,7 @@ _hbctl_value()
 	-n | --netns)
 		_hbctl_reply "$(ip netns list 2>/dev/null | cut -d' ' -f1)"
 		;;
-	key-file | bfd-key)
+	key-file | bfd-key | state-file)
 		mapfile -t COMPREPLY < <(compgen -f -- "$cur")
 		;;
 	key-slot | key-send | key-clear)
@@ -61,8 +61,14 @@ _hbctl_value()
 		;;
 	service)
 		# as the first word, it is an object
-		[[ ${COMP_WORDS[*]} == *" peer "* ]] || return 1
+		[[ ${COMP_WORDS[*]} == *" "@(peer|workers)" "* ]] || return 1
 		_hbctl_reply "$(_hbctl_services)"
+		;;
+	skip)
+		_hbctl_reply "$(_hbctl_peers)"
+		;;
+	handler)
+		mapfile -t COMPREPLY < <(compgen -c -- "$cur")
 		;;
 	profile)
 		_hbctl_reply "default lan-fast wan"
@@ -86,7 +92,7 @@ _hbctl_value()
 		mapfile -t COMPREPLY < <(compgen -u -- "$cur")
 		;;
 	name | addr | local | device-return | port | interval | multiplier | floor | ceiling | hold-up | return-within | for | within | unit | mistakes | since | \
-		owner | rx-interval | min-ttl | bfd-key-send | \
+		owner | rx-interval | min-ttl | bfd-key-send | grace | handler-timeout | \
 		--since | --lines | --count | --duration | --rcvbuf | --exec | --timeout) ;;
 	*)
 		return 1
@@ -103,7 +109,7 @@ _hbctl_words()
 	peer+=" withdraw bfd-auth bfd-key bfd-key-send"
 
 	case ${words[*]} in
-	"") _hbctl_reply "status apply config node peer path service group lease move patroni members ok-to-stop leave top monitor events wait check metrics stats tune doctor key help" ;;
+	"") _hbctl_reply "status apply config node peer path service group lease move patroni members ok-to-stop leave top monitor events workers wait check metrics stats tune doctor key help" ;;
 	node) _hbctl_reply "show set del maintenance yield machine" ;;
 	"node yield") _hbctl_reply "end" ;;
 	"node maintenance" | "peer maintenance "*) _hbctl_reply "for end" ;;
@@ -138,6 +144,7 @@ _hbctl_words()
 	apply) mapfile -t COMPREPLY < <(compgen -f -- "$cur") ;;
 	leave) _hbctl_reply "reboot shutdown" ;;
 	events | monitor) _hbctl_reply "since" ;;
+	workers*) _hbctl_reply "service grace skip state-file handler handler-timeout" ;;
 	wait) _hbctl_reply "up down left confirmed takeover" ;;
 	"wait "*) _hbctl_reply "all $(_hbctl_peers)" ;;
 	check*) _hbctl_reply "$(_hbctl_peers)" ;;

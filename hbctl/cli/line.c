@@ -109,13 +109,23 @@ static bool affirm(struct hb_line *line, int at, const char *syntax)
 	return value;
 }
 
+/* A shell command can begin with a variable, as in "SERVICE=web ./handler". */
+static bool is_command(const struct hb_line *line, int at, const char *syntax)
+{
+	const char *word = at ? line->v[at - 1] : "";
+	const char *value = value_syntax(syntax, word, strlen(word));
+
+	return value && !strncmp(value, "COMMAND", 7);
+}
+
 void hb_line_tidy(struct hb_line *line, int from, const char *syntax)
 {
 	/* The first word is the name of a peer. */
 	bool is_value = true;
 
 	for (int at = from; at < line->n; at++) {
-		split(line, at, syntax);
+		if (!is_command(line, at, syntax))
+			split(line, at, syntax);
 		join(line, at, syntax);
 		is_value = !is_value && affirm(line, at, syntax);
 	}

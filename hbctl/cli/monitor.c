@@ -302,6 +302,11 @@ static void set_rcvbuf(int fd, __u64 size)
 		setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &bytes, sizeof(bytes));
 }
 
+void hb_subscriber_buffer(struct hb *hb)
+{
+	set_rcvbuf(hb_fd(hb->conn), hb->opts.rcvbuf);
+}
+
 /* Most users may not, and the command works all the same. */
 void hb_subscriber_protect(struct hb *hb)
 {
@@ -340,7 +345,7 @@ int hb_monitor_from(struct hb *hb, __u64 since)
 	__u64 next;
 
 	hb_subscriber_protect(hb);
-	set_rcvbuf(hb_fd(hb->conn), hb->opts.rcvbuf);
+	hb_subscriber_buffer(hb);
 	hb_on_gap(hb->conn, gap_print, &m);
 	if (hb_subscribe(hb->conn, since))
 		return hb_request_fail(hb->conn, "monitor", NULL);

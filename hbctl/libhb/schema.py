@@ -197,6 +197,11 @@ def print_json():
                       "description": "A line of the monitor that is about its events."}
     defs["snapshot"] = json_object(sets["peer"], event={"const": "snapshot"},
                                    peer={"type": "string", "description": "Name of the peer."})
+    defs["worker"] = {
+        "type": "object", "additionalProperties": False, "required": ["worker", "state"],
+        "description": "A line of 'hbctl workers'.", "properties": {
+            "worker": TEXT, "state": {"enum": ["ready", "paused", "lost"]}, "reason": TEXT,
+            "incarnation": defs["event"]["properties"]["incarnation"], "realtime_ns": NUMBER}}
     defs.update((name, {"type": "object", "additionalProperties": False, "properties": keys})
                 for name, keys in COMPUTED.items())
     lists = ["node", "peer", "path", "service", "group", "member", "event", "stats",
@@ -208,8 +213,9 @@ def print_json():
     print(json.dumps({
         "$schema": "https://json-schema.org/draft/2020-12/schema",
         "title": "What hbctl -j prints",
-        "description": "The monitor prints an object a line, other commands print an array.",
-        "anyOf": [{"$ref": f"#/$defs/{name}"} for name in ("event", "snapshot", "notice")] +
+        "description": "monitor and workers print an object a line, other commands print an array.",
+        "anyOf": [{"$ref": f"#/$defs/{name}"}
+                  for name in ("event", "snapshot", "notice", "worker")] +
                  [{"type": "array", "items": {"$ref": f"#/$defs/{name}"}} for name in lists] +
                  [{"type": "array", "items": overview}],
         "$defs": defs}, indent=1))

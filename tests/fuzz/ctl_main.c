@@ -36,7 +36,8 @@ static void words_take(struct words *words)
 	while (replies.size && words->argc < 24) {
 		word = (const char *)replies.data;
 		len = strnlen(word, replies.size);
-		if (len)
+		/* That command would run its words, and write to them. */
+		if (len && (len != 7 || strncasecmp(word, "workers", len)))
 			word_add(words, word, len);
 		fuzz_take(&replies, len + 1);
 		if (!len)

@@ -16,6 +16,7 @@
 #include <dirent.h>
 #include <ifaddrs.h>
 #include <poll.h>
+#include <signal.h>
 #include <time.h>
 
 #include "cluster/key.h"
@@ -23,6 +24,7 @@
 #include "played_kernel.h"
 #include "fuzz.h"
 #include "health/symptom.h"
+#include "state/module.h"
 #include "state/net.h"
 
 /* 2026-01-01 */
@@ -40,6 +42,7 @@ int __wrap_clock_gettime(clockid_t clock, struct timespec *ts);
 int __wrap_poll(struct pollfd *pfd, nfds_t n, int timeout);
 int __wrap_hb_shell_start(const char *command);
 void __wrap_hb_protect_if_allowed(struct hb_conn *conn);
+bool __wrap_hb_module_is_loaded(void);
 int __wrap_genl_ctrl_resolve(struct nl_sock *sk, const char *name);
 int __wrap_genl_ctrl_resolve_grp(struct nl_sock *sk, const char *family,
 				 const char *group);
@@ -188,6 +191,14 @@ int __wrap_poll(struct pollfd *pfd, nfds_t n, int timeout)
 void __wrap_hb_protect_if_allowed(struct hb_conn *conn)
 {
 	(void)conn;
+}
+
+/* 'hbctl workers' would wait for the next module. */
+bool __wrap_hb_module_is_loaded(void)
+{
+	if (unloaded)
+		raise(SIGTERM);
+	return !unloaded;
 }
 
 int __wrap_hb_shell_start(const char *command)
