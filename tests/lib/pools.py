@@ -67,6 +67,10 @@ class Host:
     def run(self, command):
         return shell(command, *self.enter())
 
+    def attempt(self, command):
+        return subprocess.run((*self.enter(), "sh", "-ec", command), text=True, check=False,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+
     def json(self, words):
         return json.loads(self.run(f"exec hbctl -j {words}"))
 
@@ -154,6 +158,14 @@ class Host:
         if "serf" in self.programs:
             self.stop("serf")
             self.start_serf()
+
+
+@contextlib.contextmanager
+def cut_off(host):
+    """The switch drops its packets, but its card keeps the carrier."""
+    run("ip", "link", "set", host.name, "nomaster")
+    yield
+    run("ip", "link", "set", host.name, "master", "switch")
 
 
 class Pool(contextlib.ExitStack):

@@ -214,16 +214,15 @@ def running(node, script):
 
 
 def test_the_guide(net):
-    """Its loop keeps the order with a slow command, and tells a restart from an outage."""
-    setting, loop = pages.blocks("events", r"Who is dead\?")
+    """Its setting reports an absent peer, and --exec can tell a restart from an outage."""
+    setting, = pages.blocks("events", r"Who is dead\?")
     worker = net.nodes[1]
     monitor = start(net, worker, lines=setting.replace("2m", f"{WITHIN}s").split()[1:])
-    commands = """send-work-to() { echo "work $*"; }; give-jobs-away() { echo "away $1"; }
-                  send-no-work-to() { sleep 0.3; echo "idle $1"; }\n"""
     by_exec = "hbctl monitor --exec 'echo $HB_PEER $HB_STATE $HB_INCARNATION $HB_BLAME'"
-    with running(monitor, commands + loop) as (lines, _), running(monitor, by_exec) as (execs, _):
+    with running(monitor, by_exec) as (lines, _):
         first = f"{worker.do('node-get')['incarnation']:#018x}"
-        wait_for("the absent worker", lambda: "away n3" in lines())
+        becomes(monitor, "n3", "down")
+        wait_for("the snapshot", lambda: any(" sync " in line for line in lines()))
         batch(net.switch, "link set port1 down")
         becomes(monitor, "n2", "down")
         batch(net.switch, "link set port1 up")
@@ -232,14 +231,8 @@ def test_the_guide(net):
             does(worker, "node del")
         net.apply(worker)
         second = f"{worker.do('node-get')['incarnation']:#018x}"
-        wait_for("the restart", lambda: f"work n2 {second}" in lines())
-        does(monitor, "peer del n2")
-        wait_for("the removal", lambda: lines().count("away n2") == 3)
-        gone = ["idle n2", "away n2"]
-        check("the loop", [line for line in lines() if "n2" in line],
-              [f"work n2 {first}", *gone, f"work n2 {first}", *gone, f"work n2 {second}", *gone])
-        check("--exec", {f"n2 down {first} local", f"n2 up {first}", f"n2 up {second}"} -
-              set(execs()), set())
+        wait_for("the commands", lambda: set(lines()) >=
+                 {f"n2 down {first} local", f"n2 up {first}", f"n2 up {second}"})
 
 
 def test_the_monitor_misses_its_node(net):

@@ -5,27 +5,35 @@
 # subscriber without a timer must have exactly the living workers as up, and each dead member as
 # down. It must never get a death or a removal of a worker that the step has left alone.
 #
+# A scheduler with real jobs follows `hbctl workers`. Exactly the workers whose program works must
+# be ready, and each job must run where the scheduler has sent it. A worker must keep its jobs
+# unless its program has ended, or has been frozen for longer than the grace.
+#
 # HISTORIES=FIRST-LAST selects the histories by their numbers, which decide all their steps.
 
 import os
 import random
+import signal
 import sys
 import time
 
 from nodes import run
-from pools import Pool, Subscriber, main
+from pools import Pool, Subscriber, cut_off, main
+from schedulers import SERVICE, Scheduler, signal_program, start_program
 
 FIRST, LAST = map(int, os.environ.get("HISTORIES", "1-1").split("-"))
 WORKERS = 30
-DETECT, RETURN_WITHIN = 3, 15
+DETECT, RETURN_WITHIN, GRACE = 3, 15, 5
 SETTINGS = f"Interval=1s\nMultiplier={DETECT}\nReportAbsent=yes\nReturnWithin={RETURN_WITHIN}s\n"
-MONITOR = "[Node monitor]\nAddress=10.0.0.1\n"
+MONITOR = f"{SERVICE}[Node monitor]\nAddress=10.0.0.1\n"
 # serf takes the new address of a name only after it has given up the old one.
 PATIENCE = 150
 
 
 class History:
-    """`members` must be peers. So may the `doubtful` ones, whose goodbye the monitor has missed."""
+    """`members` must be peers. So may the `doubtful` ones, whose goodbye the monitor has missed.
+    The programs of the `broken` workers are dead or frozen. The `ruined` ones may lose their jobs
+    in this step."""
 
     def __init__(self, pool, number):
         self.pool, self.random = pool, random.Random(number)
@@ -34,7 +42,8 @@ class History:
         self.numbers = iter(range(11 + WORKERS, 250))
         self.members = set() if pool.engine else set(self.workers)
         self.doubtful, self.touched, self.told = set(), set(), []
-        self.subscriber = Subscriber(self.monitor)
+        self.broken, self.ruined = set(), set()
+        self.subscriber, self.scheduler = Subscriber(self.monitor), None
 
     def living(self):
         return [worker for worker in self.workers if worker.kernel]
@@ -42,9 +51,14 @@ class History:
     def dead(self):
         return [worker for worker in self.workers if not worker.kernel]
 
-    def pick(self, workers, what):
+    def working(self):
+        return [worker for worker in self.living() if worker not in self.broken]
+
+    def pick(self, workers, what, ruins=True):
         worker = self.random.choice([each for each in workers if each not in self.touched])
         self.touched.add(worker)
+        if ruins:
+            self.ruined.add(worker)
         self.told.append(f"{worker.name} {what}")
         return worker
 
@@ -57,6 +71,8 @@ class History:
         if number or any(other.number == worker.number for other in self.living()):
             worker.number = number or next(self.numbers)
         worker.boot()
+        start_program(worker)
+        self.broken.discard(worker)
         self.members.add(worker)
         self.doubtful.discard(worker)
 
@@ -90,7 +106,35 @@ class History:
         self.pick(self.living(), "does not return from a reboot").shut_down("reboot")
 
     def move(self):
-        self.pick(self.living(), "gets another address").move(next(self.numbers))
+        self.pick(self.living(), "gets another address", False).move(next(self.numbers))
+
+    def kill_program(self):
+        worker = self.pick(self.working(), "loses its program")
+        worker.stop("job")
+        self.broken.add(worker)
+
+    def restart_program(self):
+        worker = self.pick(self.living(), "restarts its program")
+        worker.stop("job", signal.SIGKILL if worker in self.broken else
+                    self.random.choice((signal.SIGKILL, signal.SIGTERM)))
+        start_program(worker)
+        self.broken.discard(worker)
+
+    def freeze_program(self):
+        worker = self.pick(self.working(), "hangs")
+        signal_program(worker, signal.SIGSTOP)
+        self.broken.add(worker)
+
+    def stall_program(self):
+        """Where the events are gone, the monitor cannot tell this from a restart."""
+        worker = self.pick(self.working(), "hangs briefly", self.monitor in self.touched)
+        signal_program(worker, signal.SIGSTOP)
+        time.sleep(DETECT + 1)
+        signal_program(worker, signal.SIGCONT)
+
+    def blip(self):
+        with cut_off(self.pick(self.living(), "is cut off briefly", False)):
+            time.sleep(DETECT + 1)
 
     def restart_monitor(self, meanwhile):
         self.subscriber.stop()
@@ -102,15 +146,42 @@ class History:
         self.monitor.crash()
         meanwhile()
         self.monitor.boot()
+        self.scheduler.command.start()
+
+    def cut_monitor_off(self, meanwhile):
+        """The switch drops its packets briefly, or its cable is out for longer than the grace."""
+        self.subscriber.stop()
+        if self.random.random() < 0.5:
+            with cut_off(self.monitor):
+                time.sleep(self.random.uniform(1, DETECT + 1.5))
+        else:
+            run("ip", "link", "set", self.monitor.name, "down")
+            time.sleep(DETECT + GRACE + 2)
+            run("ip", "link", "set", self.monitor.name, "up")
+        meanwhile()
+
+    def kill_command(self, meanwhile):
+        """A handler is killed too, and the command dies while the next one runs."""
+        self.subscriber.stop()
+        handler = self.scheduler.await_handler(self.kill_program)
+        self.scheduler.await_handler(lambda: os.kill(handler, signal.SIGKILL))
+        self.scheduler.command.stop()
+        meanwhile()
+        self.scheduler.command.start()
 
     def reload_module(self, meanwhile):
         """All hosts share the module, so the workers get their files again before the monitor."""
         self.subscriber.stop()
         self.monitor.stop_hb()
+        for worker in self.living():
+            worker.stop("job")
+        self.ruined.update(self.workers)
+        self.broken.clear()
         run("rmmod", "hb")
         run("insmod", os.environ["HB_KO"])
         for worker in self.living():
             worker.run("exec hbctl apply")
+            start_program(worker)
         meanwhile()
         self.monitor.start_hb()
 
@@ -121,6 +192,12 @@ class History:
                      {"down", None} if worker in self.doubtful else {None})
             if states.get(worker.name) not in right:
                 yield f"{worker.name} is {states.get(worker.name)}, not {right}"
+        self.scheduler.work()
+        if wrong := self.scheduler.ready ^ {worker.name for worker in self.working()}:
+            yield f"the scheduler is wrong about {sorted(wrong)}"
+        for job, name in self.scheduler.jobs.items():
+            if not self.scheduler.runs(job) or name not in self.scheduler.ready:
+                yield f"{job} does not run on {name}"
 
     def settle(self):
         """It is right for longer than a detection time."""
@@ -130,7 +207,13 @@ class History:
             if errors := list(self.errors()):
                 right_since = time.monotonic()
                 assert right_since < began + PATIENCE, \
-                    f"{errors} after {self.told}\n{self.monitor.run('hbctl || :')}"
+                    f"{errors} after {self.told}\n{self.monitor.run('hbctl || :')}" \
+                    f"{self.scheduler.command.stories()}"
+        robbed = self.scheduler.given_away - {worker.name for worker in self.ruined}
+        assert not robbed, \
+            f"{robbed} lost jobs after {self.told}\n{self.scheduler.command.stories()}"
+        self.scheduler.given_away.clear()
+        self.ruined.clear()
         spared = {each.name for each in self.living() if each not in self.touched}
         false = [(name, state) for name, state in self.subscriber.news()
                  if name in spared and state in ("down", "removed")]
@@ -156,17 +239,18 @@ class History:
         """Each history has each fate and each outage. Returns the longest wait."""
         self.monitor.boot()
         self.subscriber.start()
+        self.scheduler = Scheduler(self.monitor, self.workers)
         for worker in self.random.sample(self.workers, WORKERS - 5):
             self.boot(worker)
         self.settle()
         fates = [self.start, self.reuse, self.crash, self.stop, self.reboot, self.hang]
-        fates += self.random.choices(fates[2:], k=3) + [self.start]
-        outages = [self.restart_monitor, self.reboot_monitor, self.reload_module, None]
+        fates += [self.kill_program, self.restart_program, self.freeze_program, self.stall_program]
+        fates += self.random.choices(fates[2:], k=3) + [self.start, self.blip, self.move, self.move]
+        outages = [self.restart_monitor, self.reboot_monitor, self.reload_module,
+                   self.cut_monitor_off, self.kill_command, None]
         self.random.shuffle(fates)
         self.random.shuffle(outages)
         steps = [fates[i::len(outages)] for i in range(len(outages))]
-        # Each step with a move has to wait for serf, so only one step has them.
-        self.random.choice(steps).extend((self.move, self.move))
         return max(map(self.step, steps, outages))
 
 
@@ -175,7 +259,8 @@ def histories(engine, settings):
         print(f"# history {number}", flush=True)
         with Pool(engine, settings) as pool:
             history = History(pool, number)
-            print(f"# right after at most {history.live():.0f} s:", *history.told, flush=True)
+            print(f"# right after at most {history.live():.0f} s,",
+                  f"{history.scheduler.moved} jobs given away:", *history.told, flush=True)
 
 
 def test_fixed_names():
@@ -184,7 +269,7 @@ def test_fixed_names():
 
 
 def test_serf():
-    histories("serf", f"{SETTINGS}Monitors=monitor\n{MONITOR}")
+    histories("serf", f"{SETTINGS}Monitors=monitor\nWorkerAddress=any\n{MONITOR}")
 
 
 if __name__ == "__main__":

@@ -1,0 +1,431 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: GPL-2.0
+#
+# hbctl workers with the module: each kind of end, the monitor's own trouble, the state file, and
+# handlers that fail. No file here has ReportAbsent.
+
+import contextlib
+import os
+import signal
+import subprocess
+import sys
+import time
+
+import nodes
+from nodes import check, run, wait_for
+from pools import Pool, cut_off, end, main, write
+from schedulers import SERVICE, STATE_FILE, Command, lines_of, signal_program, start_program
+
+nodes.WAIT = 40
+GRACE = 5
+STORED = f"service job state-file {STATE_FILE}"
+
+
+def each(workers, story):
+    return {worker.name: story for worker in workers}
+
+
+def boot(worker):
+    worker.boot()
+    start_program(worker)
+
+
+def all_work(monitor, workers):
+    wait_for("the programs", lambda: {worker.name for worker in workers} == {
+        service["node"] for service in monitor.json("service") if service["state"] == "up"})
+
+
+@contextlib.contextmanager
+def working(count, words="service job", prefix=""):
+    """The command, its monitor and the workers w1 to wN, which are ready"""
+    with Pool(None, "Interval=250ms\nMultiplier=4\n[Node monitor]\nAddress=10.0.0.1\n" + SERVICE +
+              "".join(f"[Node w{i}]\nAddress=any\n" for i in range(1, count + 1))) as pool:
+        monitor = pool.add("monitor", 1)
+        monitor.boot()
+        workers = [pool.add(f"w{i}", 10 + i) for i in range(1, count + 1)]
+        for worker in workers:
+            boot(worker)
+        all_work(monitor, workers)
+        command = Command(monitor, words, prefix)
+        command.tells(**each(workers, "ready"))
+        yield command, monitor, *workers
+
+
+def restart_program(worker, number=signal.SIGKILL):
+    worker.stop("job", number)
+    start_program(worker)
+
+
+def stays_silent(command, seconds=4 * GRACE):
+    time.sleep(seconds)
+    command.tells()
+
+
+def seconds_between(first, last):
+    return (last["realtime_ns"] - first["realtime_ns"]) / 10 ** 9
+
+
+def after_return(command, **stories):
+    """A worker's node is heard before its program has started, so this skips a pause."""
+    wait_for("the return", lambda: all(command.stories().get(name, "").endswith("ready")
+                                       for name in stories))
+    check("changes", {name: ", ".join(change for change in story.split(", ")
+                                      if not change.startswith("paused"))
+                      for name, story in command.stories().items()}, stories)
+    command.seen += len(command.changes())
+
+
+def test_certain_ends():
+    """They wait for no grace, also in maintenance."""
+    with working(6, "service job grace 1h") as (command, monitor, w1, w2, w3, w4, w5, w6):
+        for worker in w1, w2:
+            worker.run("hbctl node maintenance for 1h")
+        w1.stop_hb("shutdown")
+        w2.stop_hb("reboot")
+        monitor.run("hbctl peer del w3")
+        w4.stop("job")
+        w5.stop("job", signal.SIGTERM)
+        w6.stop("job", signal.SIGTERM)
+        command.tells(w1="lost shutdown", w2="lost reboot", w3="lost removed",
+                      w4="lost service-exited", w5="paused service-stopped",
+                      w6="paused service-stopped")
+        start_program(w4)
+        start_program(w5)
+        end(w6.kernel)
+        w6.kernel = None
+        command.tells(w4="ready", w5="lost service-restart, ready", w6="lost namespace")
+        old = w4.json("node show")[0]["incarnation"]
+        w4.crash()
+        command.tells(w4="paused timeout")
+        boot(w4)
+        lost, ready = command.tells(w4="lost restart, ready")
+        check("incarnations", (lost["incarnation"], ready["incarnation"]),
+              (old, w4.json("node show")[0]["incarnation"]))
+
+
+def test_doubts():
+    with working(5) as (command, monitor, w1, w2, w3, w4, w5):
+        with cut_off(monitor):
+            time.sleep(2)
+        after_return(command, **each((w1, w2, w3, w4, w5), "ready"))
+        w1.crash()
+        w2.stop_hb()
+        signal_program(w3, signal.SIGSTOP)
+        w4.stop("job", signal.SIGTERM)
+        w5.run("hbctl service del job")
+        reasons = {"w1": "timeout", "w2": "leave", "w3": "service-frozen", "w4": "service-stopped",
+                   "w5": "service-missing"}
+        changes = command.tells(**{name: f"paused {reason}, lost {reason}"
+                                   for name, reason in reasons.items()})
+        for name in reasons:
+            waited = seconds_between(*(change for change in changes if change["worker"] == name))
+            assert GRACE - 0.1 < waited < GRACE + 1, f"{name} is lost after {waited} s"
+        w2.start_hb()
+        signal_program(w3, signal.SIGCONT)
+        command.tells(w2="ready", w3="ready")
+
+
+def test_maintenance():
+    with working(4) as (command, monitor, w1, w2, w3, w4):
+        for worker in w1, w2:
+            worker.run("hbctl node maintenance for 40s")
+        time.sleep(1)
+        w1.crash()
+        w2.stop_hb()
+        w3.run("hbctl service set job state maintenance")
+        monitor.run("hbctl peer disable w4")
+        command.tells(w1="paused maintenance", w2="paused leave", w3="paused service-maintenance",
+                      w4="paused disabled")
+        stays_silent(command, 30)
+        w3.run("hbctl service set job state up")
+        monitor.run("hbctl peer enable w4")
+        command.tells(w1="lost overdue", w2="lost leave", w3="ready", w4="ready")
+
+
+def test_the_monitors_own_trouble():
+    """Each trouble lasts, and a worker dies during it. That one is lost only afterwards."""
+    troubles = (
+        ("hbctl leave shutdown", "hbctl apply"),
+        ("hbctl node del", "hbctl apply"),
+        ("nsenter -t 1 -n ip link set monitor down", "nsenter -t 1 -n ip link set monitor up"),
+        # The packets then follow the default route, whose device has a carrier.
+        ("ip link set eth0 down", "ip link set eth0 up"))
+    with working(len(troubles) + 1) as (command, monitor, *workers):
+        monitor.run("ip link add eth1 up type veth peer name eth2; ip link set eth2 up; "
+                    "ip route add default dev eth1")
+        for begin, finish in troubles:
+            monitor.run(begin)
+            wait_for("the pause", lambda: len(command.changes()) == len(workers))
+            dead = workers.pop()
+            dead.crash()
+            time.sleep(4 * GRACE)
+            check(begin, {change["state"] for change in command.changes()}, {"paused"})
+            command.seen += len(workers) + 1
+            over = {"realtime_ns": time.time_ns()}
+            monitor.run(finish)
+            wait_for("the loss", lambda: len(command.changes()) > len(workers))
+            *ready, lost = command.changes()
+            check(finish, ({change["state"] for change in ready}, lost["worker"], lost["state"]),
+                  ({"ready"}, dead.name, "lost"))
+            assert seconds_between(over, lost) > GRACE, finish
+            command.seen += len(workers) + 1
+
+
+def test_a_carrier_that_returns_just_in_time():
+    with working(1) as (command, monitor, w1):
+        run("ip", "link", "set", monitor.name, "down")
+        w1.crash()
+        command.tells(w1="paused timeout")
+        time.sleep(GRACE - 1)
+        run("ip", "link", "set", monitor.name, "up")
+        stays_silent(command, GRACE - 1)
+        command.tells(w1="lost timeout")
+
+
+def test_a_withdrawn_route_is_no_excuse():
+    with working(1) as (command, monitor, w1):
+        w1.crash()
+        monitor.run(f"ip route add unreachable {w1.address}")
+        command.tells(w1="paused timeout, lost timeout")
+
+
+def test_a_reboot_of_the_monitor():
+    """It boots without a node, and then without a cable. Another device has a carrier."""
+    with working(4, STORED) as (command, monitor, w1, w2, w3, w4):
+        monitor.crash()
+        restart_program(w2)
+        w3.crash()
+        w4.crash()
+        boot(w4)
+        monitor.power_on()
+        monitor.run("ip link add eth1 up type veth peer name eth2; ip link set eth2 up")
+        run("ip", "link", "set", monitor.name, "down")
+        command.start()
+        command.tells(**each((w1, w2, w3, w4), "paused no-node"))
+        stays_silent(command)
+        monitor.start_hb()
+        stays_silent(command)
+        run("ip", "link", "set", monitor.name, "up")
+        command.tells(w1="ready", w2="lost service-restart, ready", w3="lost init",
+                      w4="lost restart, ready")
+
+
+def test_it_needs_neither_root_nor_the_module():
+    """The workers share the module, so its reload is their restart too."""
+    with working(1, "", "setpriv --reuid=nobody --clear-groups") as (command, monitor, w1):
+        w1.stop("job", signal.SIGTERM)
+        write("/tmp/modprobe", "#!/bin/sh\necho \"$*\" >> /tmp/loaded\n")
+        os.chmod("/tmp/modprobe", 0o755)
+        with open("/proc/sys/kernel/modprobe", encoding="ascii") as file:
+            modprobe = file.read()
+        write("/proc/sys/kernel/modprobe", "/tmp/modprobe")
+        try:
+            run("rmmod", "hb")
+            command.tells(w1="paused no-module")
+            stays_silent(command, 2 * GRACE)
+            second = Command(w1, "")
+            wait_for("its warning", lambda: "module hb is not loaded" in second.warnings())
+            time.sleep(1)
+            check("attempts to load it", os.path.exists("/tmp/loaded"), False)
+            monitor.attempt("hbctl peer show")
+            check("an attempt of another command", os.path.exists("/tmp/loaded"), True)
+        finally:
+            write("/proc/sys/kernel/modprobe", modprobe)
+            run("insmod", os.environ["HB_KO"])
+        for host in monitor, w1:
+            host.start_hb()
+        command.tells(w1="lost restart, ready")
+
+
+def flood(monitor):
+    """So many events that the kernel forgets the earlier ones"""
+    node = nodes.Node("flood", monitor.kernel.pid)
+    node.do("service-new", {"name": "noise"})
+    node.do("change", {"peer-new": [{"name": f"r{i}", "protocol": "bfd", "enabled": 0,
+                                     "interval-us": 10 ** 7,
+                                     "path": [{"addr4": f"192.0.2.{i}"}]} for i in range(1, 201)]})
+    for _ in range(21):
+        for enabled in 1, 0:
+            node.do("peer-set", {"all": True, "enabled": enabled})
+    node.do("peer-set", {"all": True, "enabled": 1})
+    node.ynl.sock.close()
+    node.close()
+
+
+def test_it_resumes():
+    with working(5, STORED) as (command, monitor, w1, w2, w3, w4, w5):
+        def freeze_briefly(worker):
+            signal_program(worker, signal.SIGSTOP)
+            monitor.run("hbctl service wait job state frozen --timeout 30s")
+            signal_program(worker, signal.SIGCONT)
+
+        command.stop()
+        freeze_briefly(w1)
+        restart_program(w2)
+        monitor.run("hbctl peer del w3")
+        all_work(monitor, (w1, w2, w4, w5))
+        command.start()
+        command.tells(w1="ready", w2="lost service-exited, ready", w3="lost removed", w4="ready",
+                      w5="ready")
+        # Without the events, a freeze cannot be told from a restart.
+        command.stop(signal.SIGTERM)
+        freeze_briefly(w1)
+        restart_program(w2)
+        monitor.run("hbctl peer del w4")
+        all_work(monitor, (w1, w2, w5))
+        flood(monitor)
+        all_work(monitor, (w1, w2, w5))
+        command.start()
+        command.tells(w1="lost service-restart, ready", w2="lost service-restart, ready",
+                      w4="lost removed", w5="ready")
+        command.stop(signal.SIGTERM)
+        check("workers in the file", [line.split()[1] for line in lines_of(monitor, "workers")
+                                      if line.startswith("worker ")], ["w1", "w2", "w5"])
+
+
+def test_it_starts_during_an_outage():
+    """The kernel then hides the state of the service, and tells it without an event."""
+    with working(1) as (command, monitor, w1):
+        command.stop()
+        with cut_off(w1):
+            monitor.run("hbctl wait down w1")
+            command.start()
+            command.tells(w1="paused timeout")
+        command.tells(w1="ready")
+
+
+def test_state_files_that_it_refuses():
+    with working(2, STORED) as (command, monitor, *_):
+        def refusal(words=STORED):
+            done = monitor.attempt(f"timeout 20 hbctl workers {words}")
+            check(done.stdout, done.returncode, 1)
+            return done.stdout
+
+        assert "another 'hbctl workers' uses this state file" in refusal()
+        assert "/none/file.lock: No such file" in refusal("state-file /none/file")
+        command.stop(signal.SIGTERM)
+        lines = lines_of(monitor, "workers")
+        for damaged, why in (([], "1 is missing"), (lines[:-1], "5 is missing"),
+                             (lines[:2] + lines[3:], "4 is wrong"), (lines * 2, "6 is wrong"),
+                             (["\0" * 999], "1 is wrong"),
+                             ([*lines[:3], lines[3][:12], lines[4]], "4 is wrong")):
+            write(monitor.path("workers"), "".join(f"{line}\n" for line in damaged))
+            assert f"line {why}, so this state file is damaged" in refusal(), damaged
+            check("the file", lines_of(monitor, "workers"), damaged)
+
+
+def test_a_full_disk_delays_no_verdict():
+    with working(1, STORED) as (command, monitor, w1):
+        os.mkdir(monitor.path("workers.new"))
+        w1.stop("job")
+        command.tells(w1="lost service-exited")
+        assert "until it can be written" in command.warnings()
+        before = lines_of(monitor, "workers")
+        os.rmdir(monitor.path("workers.new"))
+        wait_for("the next try", lambda: lines_of(monitor, "workers") != before)
+
+
+# A file with the name of a state says what the handler does in it, after it has noted its start.
+HANDLER = """cd /var/lib; echo "$HB_WORKER $HB_STATE" >> started
+    for pid in $(cat pids 2> /dev/null); do [ ! -e /proc/$pid ] || echo overlap >> told; done
+    [ ! -e $HB_STATE ] || . ./$HB_STATE
+    echo "$HB_WORKER $HB_STATE $HB_REASON" >> told"""
+HANG = "sleep 1d & echo $! >> pids; timeout 1d sleep 1d & echo $! $$ >> pids; wait"
+
+
+def handled(monitor, *want):
+    with contextlib.suppress(AssertionError):
+        wait_for("the handler", lambda: len(lines_of(monitor, "told")) >= len(want))
+    check("what the handler was told", [line.strip() for line in lines_of(monitor, "told")],
+          list(want))
+    os.unlink(monitor.path("told"))
+
+
+def runs_again(monitor, times):
+    before = len(lines_of(monitor, "started"))
+    wait_for("the handler's start", lambda: len(lines_of(monitor, "started")) >= before + times)
+
+
+def test_handlers_that_fail():
+    with working(1, f"{STORED} handler-timeout 4s handler '{HANDLER}'") as (command, monitor, w1):
+        handled(monitor, "w1 ready")
+        # A slow one misses nothing.
+        write(monitor.path("paused"), "sleep 2")
+        for state, story in (("maintenance", "paused service-maintenance"), ("up", "ready")) * 2:
+            w1.run(f"hbctl service set job state {state}")
+            command.tells(w1=story)
+        handled(monitor, *("w1 paused service-maintenance", "w1 ready") * 2)
+        for script, logged in ("exit 3", "failed with exit code 3"), (HANG, "not ended within 4"):
+            write(monitor.path("lost"), script)
+            restart_program(w1)
+            runs_again(monitor, 3)
+            os.unlink(monitor.path("lost"))
+            handled(monitor, "w1 lost service-exited", "w1 ready")
+            assert f"the handler for 'w1 lost' has {logged}" in command.warnings()
+        # A dead worker cannot be paused, but its jobs are given away.
+        write(monitor.path("paused"), "exit 1")
+        w1.crash()
+        handled(monitor, "w1 lost timeout")
+
+
+def test_a_crash_during_a_handler():
+    with working(1, f"{STORED} handler '{HANDLER}'") as (command, monitor, w1):
+        handled(monitor, "w1 ready")
+        write(monitor.path("lost"), HANG)
+        with cut_off(w1):
+            handled(monitor, "w1 paused timeout")
+            wait_for("the handler", lambda: len(lines_of(monitor, "pids")) == 2)
+        monitor.run("hbctl wait up w1")
+        os.unlink(monitor.path("lost"))
+        command.stop()
+        command.start()
+        handled(monitor, "w1 lost timeout", "w1 ready")
+        command.stop(signal.SIGTERM)
+        command.start()
+        handled(monitor, "w1 ready")
+
+
+def test_64_handlers_run_at_once():
+    """They are ordinary processes, whether the command has taken its priority or was given one."""
+    with Pool(None, "[Node monitor]\nAddress=10.0.0.1\n" +
+              "".join(f"[Node w{i}]\nAddress=any\n" for i in range(70))) as pool:
+        monitor = pool.add("monitor", 1)
+        monitor.boot()
+        command = Command(monitor, "grace 1h handler 'echo $$ >> /var/lib/told; exec sleep 1d'",
+                          "chrt -f 5")
+        wait_for("the handlers", lambda: len(lines_of(monitor, "told")) >= 64)
+        time.sleep(2)
+        pids = list(map(int, lines_of(monitor, "told")))
+        check("policies", list(map(os.sched_getscheduler, pids)), [os.SCHED_OTHER] * 64)
+        os.kill(pids[0], signal.SIGKILL)
+        wait_for("the next one", lambda: len(lines_of(monitor, "told")) == 65)
+        command.stop(signal.SIGTERM)
+        check("survivors", [pid for pid in pids if os.path.exists(f"/proc/{pid}")], [])
+        skipped = " ".join(f"skip w{i}" for i in range(1, 70))
+        command = Command(monitor, f"{skipped} handler 'SERVICE=x env > /var/lib/env; "
+                          "chrt -p $$ > /var/lib/policy' service job")
+        wait_for("the handler", lambda: len(lines_of(monitor, "policy")) > 1)
+        command.tells(w0="paused init")
+        check("policies", (os.sched_getscheduler(command.pid) & ~os.SCHED_RESET_ON_FORK,
+                           lines_of(monitor, "policy")[0].split()[-1]),
+              (os.SCHED_FIFO, "SCHED_OTHER"))
+        check("missing variables", {"HB_WORKER=w0", "HB_STATE=paused", "HB_REASON=init",
+                                    "HB_INCARNATION=", "HB_SERVICE=job", "SERVICE=x"} -
+              set(lines_of(monitor, "env")), set())
+
+
+def test_it_skips_routers_and_monitors():
+    with working(1, "skip db") as (command, monitor, _):
+        write("/etc/hb/hb.conf", "[Cluster]\nKey=/etc/hb/key\nMembers=serf\nMonitors=monitor m2\n"
+              "[Node monitor]\nAddress=10.0.0.1\n[Node m2]\nAddress=10.0.0.2\n")
+        monitor.run("""hbctl peer add router 10.0.0.3 protocol bfd
+                       for name in m2 db new; do hbctl peer add $name addr any; done""")
+        paused, lost = command.tells(new="paused init, lost init")
+        assert seconds_between(paused, lost) > GRACE + 2, "it had no time for a session"
+        # A closed pipe ends it without the next change.
+        check("its end", subprocess.call((*monitor.enter(), "sh", "-c",
+                                          "timeout 30 hbctl workers | sleep 1"), timeout=20), 0)
+
+
+if __name__ == "__main__":
+    sys.exit(main(globals()))
