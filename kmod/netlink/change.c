@@ -53,8 +53,12 @@ static void hb_change_use(struct hb_change *c)
 	if (c->services)
 		hb_change_use_services(c);
 	/* Before the peers, so that their first heartbeats have views */
-	if (c->has_groups)
+	if (c->has_groups) {
+		/* While a group is replaced, its members seem to have none. */
+		WRITE_ONCE(c->hn->strict, false);
 		hb_change_use_groups(c);
+	}
+	WRITE_ONCE(c->hn->strict, c->strict);
 	list_for_each_entry_safe(next, safe, &c->peers, list) {
 		hb_gasp_stale(next->peer);
 		hb_change_use_peer(next);
@@ -64,8 +68,6 @@ static void hb_change_use(struct hb_change *c)
 	/* After the peers, so that their new times count */
 	if (c->report_absent && !c->hn->report_absent)
 		hb_maintenance_report_absent(c->hn, true);
-	/* After the groups, because their members are exempt */
-	WRITE_ONCE(c->hn->strict, c->strict);
 	/* After the peers, because a session may have given up its service. */
 	if (c->services)
 		hb_news_spread(c->hn);

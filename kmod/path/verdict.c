@@ -146,7 +146,9 @@ static bool hb_verdict_drained(struct hb_path *path, u64 deadline, int *cpu)
 static enum hb_verdict hb_verdict_heard_all(struct hb_path *path, u64 now,
 					    struct hb_evidence *ev)
 {
-	u64 deadline = hb_verdict_deadline(path), waited = now - deadline;
+	/* A request may have moved it since the caller has looked. */
+	u64 deadline = min(hb_verdict_deadline(path), now);
+	u64 waited = now - deadline;
 
 	ev->late_ns = waited;
 	if (hb_verdict_drained(path, deadline, &ev->cpu))
@@ -191,12 +193,13 @@ enum hb_verdict hb_verdict_due(struct hb_path *path, u64 now,
 	/* While our own device goes down, the silence is ours. */
 	if (path->hushed)
 		path->silence.observed_ns = now;
+	/* First, because a group can come meanwhile, without the peer's lock */
+	ev->strict = hb_detect_is_strict(path);
 	if (hb_verdict_deadline(path) > now) {
 		hb_verdict_schedule(path, now);
 		return HB_VERDICT_WAIT;
 	}
 	hb_stall_catch_up(now);
-	ev->strict = hb_detect_is_strict(path);
 	if (!ev->strict && hb_verdict_excused(path, now, ev)) {
 		hb_verdict_schedule(path, now);
 		return HB_VERDICT_EXCUSED;

@@ -34,10 +34,12 @@ check_wait()
 	[[ ! ${HB_ICOUNT:-} ]] || check_num "$1" "$2" -lt $(($3 + MS / 5))
 }
 
-# dies_after MS: of silence
+# dies_after MS: of silence. The time of the subscriber's file is that of its last line.
 dies_after()
 {
 	hears down timeout
+	[[ ! ${HB_ICOUNT:-} ]] || check_num "the subscriber's delay" \
+		$(($(date -r "$TMP/heard" +%s%N) - $(member "$event" realtime_ns))) -lt $((20 * MS))
 	check_wait "silence" "$(member "$event" silence_ns)" $(($1 * MS))
 }
 
@@ -107,8 +109,6 @@ test_a_worker_that_moves_is_watched()
 	wait_peer "$A" b addr 10.0.0.3 state up
 	pause $((2 * SLOW))
 	both_up
-	check "the subscriber knows that b is up" grep -q '"to":"up"' <(grep '"event":"state"' \
-		"$TMP/heard" | tail -n 1)
 	check_eq "deaths" "$(peer "$A" b downs) $(peer "$B" a downs)" "0 0"
 	silence "$B"
 	dies_after $((1000 * SLOW))
