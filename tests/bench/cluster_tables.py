@@ -53,6 +53,25 @@ def workers(figures):
                  for detector, name in names.items()])
 
 
+@in_page
+def workers_ends(figures):
+    def cell(end, key, otherwise):
+        times = [each[key] for each in trials if each["end"] == end and key in each]
+        return f"{statistics.median(times):.1f} ({span(times, 1)})" if times else otherwise
+    trials = figures.comments("workers-ends", "end")
+    yield table(("end", "``paused``, s", "``lost``, s", "serf alone, s"),
+                [(end, cell(end, "paused", "skipped"), cell(end, "lost", ""),
+                  cell(end, "serf", "not in 30"))
+                 for end in dict.fromkeys(each["end"] for each in trials)])
+
+
+@in_page
+def workers_cpu(figures):
+    yield table(("format", "``hbctl workers``, ms", "``hbctl monitor``, ms"),
+                [(each["format"], str(each["workers_ms"]), str(each["monitor_ms"]))
+                 for each in figures.records("workers-cpu")])
+
+
 def both(records, what):
     """Without hb, and with it"""
     for record in sorted((each for each in records if each["what"] == what),
