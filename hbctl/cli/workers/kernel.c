@@ -428,6 +428,8 @@ static int subscribe(struct workers *ws)
 	struct hb_conn *conn = ws->hb->conn;
 	int ret;
 
+	/* The state file can have a name that is skipped now. */
+	forget_all(ws, "no-module");
 	hb_ignore_absence(conn);
 	hb_subscriber_buffer(ws->hb);
 	ret = hb_subscribe(conn, HB_NOW) ?: node_read(ws);
