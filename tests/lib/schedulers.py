@@ -13,8 +13,8 @@ from nodes import wait_for
 from pools import write
 
 SERVICE = "[Service job]\nDetect=3s\n"
-# It starts a process for each empty file in its folder, and notes the process there. The FIFO
-# makes it sleep without a child.
+# It starts a process for each empty file in its folder, and notes the process there.
+# The FIFO makes it sleep without a child.
 PROGRAM = """exec bash -c 'rm -rf /run/jobs; mkdir /run/jobs; cd /run/jobs; mkfifo idle
     shopt -s nullglob; exec 4<> idle 3> /dev/hb/service; echo job >&3; trap "echo stop >&3; exit" TERM
     while echo >&3; do

@@ -210,37 +210,9 @@ def test_a_reboot_of_the_monitor():
                       w4="lost restart, ready")
 
 
-def test_it_needs_neither_root_nor_the_module():
-    """The workers share the module, so its reload is their restart too."""
-    with working(1, "", "setpriv --reuid=nobody --clear-groups") as (command, monitor, w1):
-        w1.stop("job", signal.SIGTERM)
-        write("/tmp/modprobe", "#!/bin/sh\necho \"$*\" >> /tmp/loaded\n")
-        os.chmod("/tmp/modprobe", 0o755)
-        with open("/proc/sys/kernel/modprobe", encoding="ascii") as file:
-            modprobe = file.read()
-        write("/proc/sys/kernel/modprobe", "/tmp/modprobe")
-        try:
-            run("rmmod", "hb")
-            command.tells(w1="paused no-module")
-            stays_silent(command, 2 * GRACE)
-            second = Command(w1, "")
-            wait_for("its warning", lambda: "module hb is not loaded" in second.warnings())
-            time.sleep(1)
-            check("attempts to load it", os.path.exists("/tmp/loaded"), False)
-            monitor.attempt("hbctl peer show")
-            check("an attempt of another command", os.path.exists("/tmp/loaded"), True)
-        finally:
-            write("/proc/sys/kernel/modprobe", modprobe)
-            run("insmod", os.environ["HB_KO"])
-        for host in monitor, w1:
-            host.start_hb()
-        command.tells(w1="lost restart, ready")
-
-
 def flood(monitor):
     """So many events that the kernel forgets the earlier ones"""
     node = nodes.Node("flood", monitor.kernel.pid)
-    node.do("service-new", {"name": "noise"})
     node.do("change", {"peer-new": [{"name": f"r{i}", "protocol": "bfd", "enabled": 0,
                                      "interval-us": 10 ** 7,
                                      "path": [{"addr4": f"192.0.2.{i}"}]} for i in range(1, 201)]})
@@ -425,6 +397,34 @@ def test_it_skips_routers_and_monitors():
         # A closed pipe ends it without the next change.
         check("its end", subprocess.call((*monitor.enter(), "sh", "-c",
                                           "timeout 30 hbctl workers | sleep 1"), timeout=20), 0)
+
+
+def test_it_needs_neither_root_nor_the_module():
+    """The workers share the module, so its reload is their restart too. This test comes last,
+    because YNL keeps the netlink number of the old module."""
+    with working(1, "", "setpriv --reuid=nobody --clear-groups") as (command, monitor, w1):
+        w1.stop("job", signal.SIGTERM)
+        write("/tmp/modprobe", "#!/bin/sh\necho \"$*\" >> /tmp/loaded\n")
+        os.chmod("/tmp/modprobe", 0o755)
+        with open("/proc/sys/kernel/modprobe", encoding="ascii") as file:
+            modprobe = file.read()
+        write("/proc/sys/kernel/modprobe", "/tmp/modprobe")
+        try:
+            run("rmmod", "hb")
+            command.tells(w1="paused no-module")
+            stays_silent(command, 2 * GRACE)
+            second = Command(w1, "")
+            wait_for("its warning", lambda: "module hb is not loaded" in second.warnings())
+            time.sleep(1)
+            check("attempts to load it", os.path.exists("/tmp/loaded"), False)
+            monitor.attempt("hbctl peer show")
+            check("an attempt of another command", os.path.exists("/tmp/loaded"), True)
+        finally:
+            write("/proc/sys/kernel/modprobe", modprobe)
+            run("insmod", os.environ["HB_KO"])
+        for host in monitor, w1:
+            host.start_hb()
+        command.tells(w1="lost restart, ready")
 
 
 if __name__ == "__main__":
