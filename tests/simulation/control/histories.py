@@ -51,6 +51,8 @@ def explain(steps, verdicts, hb):
 def passes(number):
     draw = Setup.draw_pair if os.environ.get("PAIRS") else Setup.draw
     setup = draw(random.Random(f"sites {number}"))
+    if number % 4 == 1:
+        setup = dataclasses.replace(setup, service="check")
     with contextlib.closing(programs.Hb(setup)) as hb, \
             contextlib.closing(programs.Keepalived(setup)) as control:
         steps = History(number, setup, (hb, control)).play()

@@ -11,7 +11,7 @@ import itertools
 from client import ROUND_S
 from programs import START_S
 from sites import FIREWALLS, SERVERS, WITNESS, other_than
-from steps import SILENCES
+from steps import HANG_S, SILENCES
 
 MORE_S = 2
 MAJORITY, START, MAINTENANCE = "lost majority", "wait after a start", "maintenance"
@@ -20,6 +20,7 @@ REPORTS = "end of a server that reports"
 NO_THIRD = "lost majority in the clients' network"
 PROOF = "cut of the clients' network"
 DEAF = "deaf machine of a pair"
+HANG = "holder whose processes hang"
 DETECTION_S = 1
 # This is no exception, because hb's client has lost no more connections up to that step. A pair
 # also moves back only when it has its heartbeats again.
@@ -41,6 +42,14 @@ def talk(facts, one, other, networks):
                    facts[this].unheard or
                    facts[this].fault in ("cable", *CUTS) and networks == 1
                    for this, that in ((one, other), (other, one)))
+
+
+def opened_alone(hb, control):
+    """The connections that hb's client could open anew while keepalived's had no server until the
+    end of the step. If it loses these again, it has still fared better."""
+    last = max((when for when, number in control.rounds if number), default=0)
+    return 2 * sum(when > last + ROUND_S and not before and bool(number)
+                   for (_, before), (when, number) in itertools.pairwise(hb.rounds))
 
 
 class Judge:
@@ -113,9 +122,12 @@ class Judge:
             return MAINTENANCE
         if not any(each in voters and self.has_majority(facts, each, voters) for each in able):
             return START
+        holder = self.holder(when)
+        if facts[holder].fault == "freeze" and self.facts(when - HANG_S)[holder].fault != "freeze":
+            return HANG
         if self.setup.pair and not talk(facts, *SERVERS, self.setup.networks):
             return DEAF if self.setup.cache and facts[1].fault == "loss inwards" else None
-        if facts[self.holder(when)].fault in CUTS and not any(
+        if facts[holder].fault in CUTS and not any(
                 talk(facts, each, third, 1) for each in able for third in facts.keys() - SERVERS):
             return NO_THIRD
         return OVERLOAD if self.stays_after_overload(when) else None
@@ -185,7 +197,7 @@ class Judge:
         causes = [*outages[:1], *filter(None, (
             self.why_it_moves(move) or self.why_it_returns_late(move, step) for move in self.moves
             if hb.rounds[0][0] <= move[0] <= hb.rounds[-1][0]))]
-        more = hb.lost - control.lost - control.lacked
+        more = hb.lost - control.lost - control.lacked - opened_alone(hb, control)
         # A server that ends on the holder can still tell its clients.
         strands = step.action in ("crash", "restart") and hb.stranded and \
             not control.stranded and not control.lacked

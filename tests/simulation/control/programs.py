@@ -12,12 +12,13 @@ import unittest.mock
 
 import bfd_speakers
 from manager import Manager
-from nodes import HBCTL, run, wait_for
+from nodes import HBCTL, HELPERS, run, wait_for
 from sites import NEWCOMER, SERVERS, WITNESS, Machine, Site
 from subnet import end, inside
 from witnesses import HB_WITNESS, slew
 
 KEY, WRONG_KEY = "/run/control.key", "/run/wrong.key"
+TEST = f"{HELPERS}/echoer"
 START_S = 5.101     # A member of hb does not vote for so long after its start.
 WITNESS_FAULTS = "pause", "kill", "restart loop", "slewed clock"
 
@@ -90,6 +91,13 @@ class HbMachine(Machine):
         if self.has_unit():
             self.follower = self.spawn(f"{os.path.dirname(HBCTL)}/hb-units",
                                        stderr=subprocess.DEVNULL)
+        if self.setup.service == "check" and self.number in SERVERS:
+            self.restart_checker()
+
+    def restart_checker(self):
+        self.kill()
+        self.follower = self.spawn(f"{os.path.dirname(HBCTL)}/hb-check", stderr=subprocess.DEVNULL,
+                                   env=dict(os.environ, HB_SERVICE="www"))
 
     def stop(self, *reason):
         self.kill()
@@ -109,7 +117,7 @@ class HbMachine(Machine):
     def start_server(self):
         if self.has_unit():
             self.server = self.unit.start()
-        elif self.setup.service:
+        elif self.setup.service == "process":
             self.server = self.spawn(HBCTL, "service", "run", "www", "--", *self.server_words())
         else:
             super().start_server()
@@ -212,7 +220,8 @@ class Hb(Site):
             yield f"[Node {machine.name}]"
             yield from (f"Address={setup.address(number, each)}" for each in range(networks))
         if setup.service:
-            yield from ("[Service www]", "Nodes=n1 n2", f"Unit={unit}" * (setup.service == "unit"))
+            yield from ("[Service www]", "Nodes=n1 n2", f"Unit={unit}" * (setup.service == "unit"),
+                        f"Check={TEST}" * (setup.service == "check"))
         yield from ("[Group web]", f"Address={' '.join(self.addresses())}",
                     "Holders=" + " ".join(f"n{number}" for number in self.order),
                     f"LeaseTime={setup.timeout_s}s", "Preempt=1s" * setup.preempt,
@@ -250,11 +259,16 @@ class KeepalivedMachine(Machine):
         """It takes over after three intervals, and 156/256 of one at the priority 100. Without the
         advert to a higher priority, its client can keep the wrong card after a split brain."""
         setup, folder, newline = self.setup, self.daemon.folder, "\n"
+        checks = setup.service == "check"
+        script = f"vrrp_script www {{\nscript {TEST}\ninterval 1\ntimeout 1\nrise 2\nfall 3\n}}"
+        tracks = "track_script {\nwww\n}"
         self.write("conf", f"""
             global_defs {{
+                script_user root
                 vrrp_version 3
                 vrrp_higher_prio_send_advert true
             }}
+            {script * checks}
             track_file failed {{
                 file {folder}/failed
             }}
@@ -270,6 +284,7 @@ class KeepalivedMachine(Machine):
                 virtual_ipaddress {{
                     {newline.join(self.site.addresses())}
                 }}
+                {tracks * checks}
                 track_file {{
                     failed weight 0
                     drained weight -10
@@ -277,12 +292,16 @@ class KeepalivedMachine(Machine):
             }}""")
 
     def track(self):
-        self.write("failed", f"{int(bool(self.setup.service) and not self.server)}\n")
+        tracked = self.setup.service in ("process", "unit")
+        self.write("failed", f"{int(tracked and not self.server)}\n")
         self.write("drained", f"{int(bool(self.facts.mark) and self.setup.preempt)}\n")
 
     def apply(self):
         self.configure()
         self.daemon.processes[0].send_signal(signal.SIGHUP)
+
+    def restart_checker(self):
+        self.apply()
 
     def start(self, boots=False):
         self.daemon = bfd_speakers.Speaker(self.node)

@@ -7,6 +7,8 @@
 
 import contextlib
 import dataclasses
+import os
+import signal
 import subprocess
 import time
 
@@ -26,7 +28,8 @@ def other_than(server):
 @dataclasses.dataclass(frozen=True)
 class Setup:
     """The timeout is hb's default or keepalived's. With `service`, the address follows the server,
-    which hb knows as a "process" or as a "unit". A `pair` has no witness. With `cache`, the switch
+    which hb knows as a "process", as a "unit", or by a "check", which keepalived runs as a
+    vrrp_script. A `pair` has no witness. With `cache`, the switch
     answers ARP and neighbour solicitations for n1, as a leaf of EVPN does, also after its death.
     With `daemon`, the witness is hb-witness, which uses only the clients' network."""
 
@@ -176,8 +179,15 @@ class Machine:
                f"table inet {table} {{ chain c {{ type filter hook input priority 0; "
                f"ether saddr {{ {cards} }} meta l4proto {{ udp, 112 }} drop; }}; }}")
 
+    def signal_all(self, number):
+        """The second round gets the processes that were born during the first."""
+        for _ in range(2):
+            for pid in subprocess.check_output(("ip", "netns", "pids", self.node.space)).split():
+                with contextlib.suppress(ProcessLookupError):
+                    os.kill(int(pid), number)
+
     def faults(self):
-        """How each fault of the network begins and ends. The first four hit only eth0."""
+        """How each other fault begins and ends. The first four hit only eth0."""
         def link(words):
             def change():
                 batch(self.site.switch, f"link set {self.port} {words}")
@@ -203,6 +213,8 @@ class Machine:
                 "loss outwards": loss(self.node, "eth0"),
                 "deaf to all": firewall((*SERVERS, WITNESS, NEWCOMER)),
                 "deaf to servers": firewall(SERVERS),
+                "freeze": (lambda: self.signal_all(signal.SIGSTOP),
+                           lambda: self.signal_all(signal.SIGCONT)),
                 **{fault: shut(hooks) for fault, hooks in FIREWALLS.items()}}
 
     def suffer(self, fault):
@@ -220,7 +232,7 @@ class Machine:
     def holds(self):
         """It has the address, and the clients' network."""
         with contextlib.suppress(OSError, AttributeError):
-            return self.facts.fault not in ("power", "cable", "cut", *FIREWALLS) and \
+            return self.facts.fault not in ("power", "cable", "cut", "freeze", *FIREWALLS) and \
                 has(self.node, self.setup.address(100))
         return False
 

@@ -32,6 +32,13 @@ PLOTS = (
     (("blip", "holder"), ("cut", "holder")),
     (("cut", "holder"), ("power", "holder"), MEND, MEND, ("cut", "holder")),
 )
+# With a health check. A freeze stops all processes of a machine, but not its kernel.
+CHECK_ACTIONS = "freeze", "restart the checker"
+CHECK_PLOTS = (
+    (("restart the checker", "holder"), ("freeze", "holder"), MEND),
+    (("freeze", "standby"), ("restart the checker", "holder"), MEND, ("freeze", "holder")),
+    (("crash", "holder"), ("restart the checker", "holder"), MEND, ("restart", "holder")),
+)
 # What keeps a pair from hearing each other, although both work. The role is whose fault it is.
 SILENCES = "lost heartbeats", "all heartbeats lost", "wrong key"
 PAIR_PLOTS = (
@@ -47,6 +54,8 @@ PAIR_PLOTS = (
 )
 # This is longer than each wait of hb.
 LONG_S = 130
+# With a health check, the address leaves a machine that hangs within this time.
+HANG_S = 10
 
 
 @dataclasses.dataclass
@@ -78,6 +87,9 @@ class History:
         if self.setup.pair:
             actions = *(each for each in actions if not each.startswith(("deaf", "add"))), \
                 *SILENCES, *SILENCES, *FIREWALLS, "late port"
+        if self.setup.service == "check":
+            actions = *actions, *CHECK_ACTIONS, *CHECK_ACTIONS
+            yield from CHECK_PLOTS[self.number // 4 % len(CHECK_PLOTS)]
         yield from plots[self.number % len(plots)]
         while True:
             if self.dice.random() < (0, 0.5, 0.85, 1)[len(self.open)]:
@@ -107,15 +119,16 @@ class History:
             return False
         if action in SILENCES:
             return len(self.open) < 3 and all(each not in SILENCES for each, _ in self.open)
-        if action in ("crash", "restart") and (not self.setup.service or role == "witness"):
+        if action in ("crash", "restart", *CHECK_ACTIONS) and \
+                (not self.setup.service or role == "witness"):
             return False
         if action in MARKS and role == "witness" and self.setup.daemon:
             return False
-        if action in (*FAULTS, *FIREWALLS, *WITNESS_FAULTS):
+        if action in (*FAULTS, *FIREWALLS, *WITNESS_FAULTS, "freeze"):
             return len(self.open) < 3 and not (action == "stop" and facts[0].mark)
         if action in MARKS:
             return self.is_calm()
-        if action in ("reboot", "restart", "blip", "late port"):
+        if action in ("reboot", "restart", "restart the checker", "blip", "late port"):
             return True
         if action in ("move", "change the order"):
             return role == "holder" and self.is_calm() and not self.setup.preempt
@@ -136,6 +149,8 @@ class History:
                              machine if action == "wrong key" else None)
             else:
                 (machine.mark if action in MARKS else machine.suffer)(action)
+        if action == "freeze":
+            time.sleep(HANG_S)
 
     def mend(self, action, machines):
         self.open.remove((action, machines))
@@ -169,6 +184,12 @@ class History:
     def restart(self, machines):
         for machine in machines:
             machine.restart_server()
+
+    def restart_the_checker(self, machines):
+        """A checker that had not come back would show after the deadline."""
+        for machine in machines:
+            machine.restart_checker()
+        time.sleep(HANG_S)
 
     def blip(self, machines):
         fault = self.dice.choice(("cable", "cut"))
@@ -244,7 +265,7 @@ class History:
             what, machines = self.dice.choice(self.open)
             action = f"end of {what}"
             self.mend(what, machines)
-        elif action in (*WORK, "late port"):
+        elif action in (*WORK, "late port", "restart the checker"):
             getattr(self, action.replace(" ", "_"))(machines := self.playing(role))
         else:
             self.begin(action, machines := self.playing(role))
