@@ -108,6 +108,13 @@ class Judge:
             0 < when - move[0] < (TRIAL_S if move[1] == holder else STAY_S) and
             self.recovered_from(move) for move in self.releases)
 
+    def held_while_cut_off(self, when):
+        """n1 of a pair has been cut off since a time without heartbeats. So it has held too, and
+        stays as the preferred machine when they return over the other network."""
+        before = (facts for at, facts in reversed(self.timeline) if at <= when)
+        cut = itertools.takewhile(lambda facts: facts[1].fault in CUTS, before)
+        return self.setup.pair and any(facts[2].unheard for facts in cut)
+
     def why_nobody_serves(self, when):
         """The exception that covers this moment, or None"""
         facts = self.facts(when)
@@ -129,6 +136,8 @@ class Judge:
             return DEAF if self.setup.cache and facts[1].fault == "loss inwards" else None
         if facts[holder].fault in CUTS and not any(
                 talk(facts, each, third, 1) for each in able for third in facts.keys() - SERVERS):
+            return NO_THIRD
+        if self.held_while_cut_off(when):
             return NO_THIRD
         return OVERLOAD if self.stays_after_overload(when) else None
 
