@@ -629,6 +629,17 @@ def units_stopped():
 
 
 @breaks
+def open_file():
+    """``chmod g+w /etc/hb``, with a ``Check``"""
+    apply(more="[Service www]\nCheck=true\nCheckInterval=3s\nNodes=web-1\n")
+    is_well()
+    do("chmod g+w /etc/hb")
+    yield
+    do("chmod g-w /etc/hb")
+    apply()
+
+
+@breaks
 def kept_out():
     """web-3 dies, and has an action and a unit that follows it"""
     write(f"{UNITS}/client.service", "[Service]\nExecStart=/bin/sleep 1d\n")

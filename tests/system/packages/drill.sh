@@ -248,6 +248,41 @@ cluster()
 	ok "hb-units runs" wait_active hb-units
 	ok "a reload changes nothing" sh -c 'systemctl reload hb && hbctl apply --diff'
 	daemons
+	health_check
+}
+
+# add_check COMMAND USER: an emulated machine needs more than a second to start a program.
+add_check()
+{
+	{
+		block services.rst "[Service www]" | sed "s|^Check=.*|Check=$1|"
+		printf '%s\n' "User=$2" CheckInterval=3s CheckTimeout=10s
+	} >> /etc/hb/hb.conf
+	systemctl reload hb
+}
+
+checker()
+{
+	systemctl show --value -p MainPID hb-check@www
+}
+
+# hb.service starts the checker from within its sandbox. An upgrade runs the same script of the package.
+health_check()
+{
+	local old
+	cp /etc/hb/hb.conf /drill/unchecked.conf
+	ok "a file with a check" add_check "test ! -e /run/sick" nobody
+	ok "the check passes" sees www up
+	old=$(checker)
+	ok "the package is configured again" /var/lib/dpkg/info/hbctl.postinst configure 0.7.0
+	ok "that restarts the checker" test "$(checker)" -ne "$old" -a "$(checker)" -ne 0
+	ok "and keeps the state" sh -c '! hbctl events | grep "www.*up ->"'
+	touch /run/sick
+	ok "the check fails" sees www failed
+	ok "the journal says how" sh -c 'journalctl -u hb-check@www | grep "exits with 1"'
+	cp /drill/unchecked.conf /etc/hb/hb.conf
+	ok "a file without the check" hbctl apply
+	ok "the checker stops" test "$(checker)" -eq 0
 }
 
 # is_protected DAEMON: in the sandbox of its unit
@@ -330,7 +365,7 @@ actions()
 sees()
 {
 	hbctl -n web-2 service wait "$1" state "$2" --timeout 2m ||
-		{ hbctl service; journalctl -n 20 -u hb-units; return 1; }
+		{ hbctl service; journalctl -n 20 -u hb-units -u 'hb-check@*'; return 1; }
 }
 
 # signal NAME UNIT: to its main process
@@ -344,10 +379,7 @@ services()
 {
 	local pg pair
 	pg=postgresql@$(ls /etc/postgresql)-main.service
-	{
-		block services.rst "[Service web]"
-		block services.rst "[Service www]"
-	} >> /etc/hb/hb.conf
+	block services.rst "[Service web]" >> /etc/hb/hb.conf
 	ok "a file with services" hbctl apply
 	hbctl service add all unit postgresql.service
 	hbctl service add pg unit "$pg"
@@ -361,20 +393,15 @@ services()
 		systemctl restart "${pair#*:}"
 		ok "$pair restarts" sees "${pair%:*}" up
 	done
-	# An emulated machine needs more than a second to start a program.
-	block services.rst "#!/bin/sh" | sed 's|^curl .*|pg_isready|' > /etc/hb/check
-	chmod +x /etc/hb/check
-	block services.rst "[Unit]" | sed 's|KILL 1|KILL 3|' \
-		> /etc/systemd/system/www-check.service
-	systemctl enable --quiet --now www-check
+	cp /etc/hb/hb.conf /drill/unchecked.conf
+	ok "a file with a check" add_check pg_isready postgres
 	ok "PostgreSQL answers" sees www up
 	signal STOP "$pg"
-	ok "PostgreSQL hangs" sees www exited
+	ok "PostgreSQL hangs" sees www failed
 	signal CONT "$pg"
 	ok "PostgreSQL answers again" sees www up
-	systemctl disable --quiet --now www-check
-	rm /etc/hb/check
-	systemctl daemon-reload
+	cp /drill/unchecked.conf /etc/hb/hb.conf
+	hbctl apply
 	systemctl stop postgresql
 	ok "a planned stop" sees pg stopped
 	systemctl stop hb-units
