@@ -116,12 +116,11 @@ static void __attribute__((noreturn)) child_run(const struct tester *tester,
 static ssize_t output_read(int fd, char *kept)
 {
 	char text[OUTPUT_MAX + 4096];
-	size_t len = strlen(kept), from;
+	size_t len = stpcpy(text, kept) - text, from;
 	ssize_t n = read(fd, text + len, sizeof(text) - len);
 
 	if (n <= 0)
 		return n;
-	memcpy(text, kept, len);
 	len += n;
 	from = len > OUTPUT_MAX ? len - OUTPUT_MAX : 0;
 	for (size_t i = from; i < len; i++)
