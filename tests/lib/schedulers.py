@@ -16,7 +16,8 @@ SERVICE = "[Service job]\nDetect=3s\n"
 # It starts a process for each empty file in its folder, and notes the process there.
 # The FIFO makes it sleep without a child.
 PROGRAM = """exec bash -c 'rm -rf /run/jobs; mkdir /run/jobs; cd /run/jobs; mkfifo idle
-    shopt -s nullglob; exec 4<> idle 3> /dev/hb/service; echo job >&3; trap "echo stop >&3; exit" TERM
+    shopt -s nullglob; exec 4<> idle 3> /dev/hb/service; echo job >&3
+    trap "echo stop >&3; exit" TERM
     while echo >&3; do
         for job in job-*; do [ -s $job ] || { sleep 100d 3>&- & echo $! > $job; }; done
         read -t 1 <&4

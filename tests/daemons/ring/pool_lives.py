@@ -133,6 +133,8 @@ class History:
         signal_program(worker, signal.SIGCONT)
 
     def blip(self):
+        """It first has time to be heard, because two outages in a row can outlast the grace."""
+        time.sleep(DETECT)
         with cut_off(self.pick(self.living(), "is cut off briefly", False)):
             time.sleep(DETECT + 1)
 
