@@ -261,8 +261,8 @@ void hb_plan_compare(struct hb_plan *plan)
 	size_t i;
 
 	plan->node = hb_plan_renames(plan);
-	if (!spec->early && (!now->same_keys || hb_report_absent_differs(plan) ||
-			     hb_strict_differs(plan)))
+	if (!spec->early && (!now->same_keys || hb_strict_differs(plan) ||
+			     hb_report_absent_differs(plan)))
 		plan->node = true;
 	peers_compare(plan);
 	plan->services = spec->n_services != now->services.n;
