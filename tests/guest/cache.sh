@@ -15,8 +15,8 @@ HB_CACHE=${HB_CACHE:-${XDG_CACHE_HOME:-~/.cache}/hb}
 for ccache_folder in /usr/lib/ccache{,/bin} /usr/lib64/ccache; do
 	[[ ! -x $ccache_folder/gcc || $PATH == "$ccache_folder":* ]] || PATH=$ccache_folder:$PATH
 done
-# Without the depend mode, each miss runs the preprocessor twice, which slows a cold build by a third.
-export CCACHE_DIR=$HB_CACHE/ccache CCACHE_MAXSIZE=1G CCACHE_SLOPPINESS= CCACHE_DEPEND=1
+# Without the depend mode, each miss runs the preprocessor twice, which slows a cold build.
+export CCACHE_DIR=$HB_CACHE/ccache CCACHE_MAXSIZE=1G CCACHE_DEPEND=1 CCACHE_SLOPPINESS=
 
 die()
 {

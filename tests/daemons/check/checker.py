@@ -79,9 +79,6 @@ def pair_is_up(a, b):
     FOLDER.mkdir(exist_ok=True)
     run("mount", "-t", "tmpfs", "-o", "mode=755", "none", str(FOLDER))
     run(HBCTL, "key", "generate", f"{FOLDER}/key")
-    # The debug kernel has a static hbctl, which cannot load the modules of the host for users.
-    (FOLDER / "nsswitch").write_text("passwd: files\ngroup: files\n")
-    run("mount", "--bind", f"{FOLDER}/nsswitch", "/etc/nsswitch.conf")
     OTHER.write_text(NODES)
     check("apply", b.hbctl("apply", OTHER)[0], 0)
     apply(a)

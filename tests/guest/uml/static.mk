@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: GPL-2.0
-# Adds a static hbctl to hbctl/Makefile. The tests start hbctl very often, and the debug kernel needs
-# twice as long for a program with shared libraries. All other guests run the program that users get.
+# Adds to hbctl/Makefile an hbctl that contains its libraries. The tests start hbctl very often, and
+# each shared library is slow on the debug kernel. All other guests run the program that users get.
 
 all: $(O)/static/hbctl
 
-# The linker warns that dlopen() and getpwnam() need this glibc at run time. The guest has it.
-$(O)/static/hbctl: $(O)/hbctl
+# glibc stays shared, because a static one crashes in libsystemd and in the modules of NSS.
+$(O)/static/hbctl: $(O)/hbctl ../tests/guest/uml/static.mk
 	@mkdir -p $(@D)
-	@said=$$($(CC) -static -o $@ $(call objects,cli) $(ARCHIVES) \
-		$(shell $(PKG_CONFIG) --static --libs $(call packages,$(LIBS))) -lresolv -lm 2>&1) || \
-		{ echo "$$said" >&2; exit 1; }
+	@$(CC) -no-pie -o $@ $(call objects,cli) $(ARCHIVES) \
+		-Wl,-Bstatic $(filter-out -lpthread -ldl -lm,$(call libs,$(call packages,$(LIBS)))) \
+		-Wl,-Bdynamic,--as-needed -lresolv -lm -lrt -ldl -pthread
