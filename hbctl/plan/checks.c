@@ -39,16 +39,83 @@ static void service_keep(struct hb_service_spec *service,
 	service->deadline_us = hb_uint(last, HB_A_SERVICE_DEADLINE_US);
 }
 
-/* Another user makes a new command too. */
+/* Why no checker can run here, or NULL */
+static const char *obstacle_of(const struct hb_present *now)
+{
+	if (!(now->features & HB_FEATURE_DEADLINES))
+		return "the loaded module lacks the feature deadlines";
+	if (!hb_units_are_usable())
+		return "systemd does not manage this node";
+	if (!hb_unit_is_installed(TEMPLATE))
+		return TEMPLATE " is not installed";
+	return NULL;
+}
+
+/* Where hb-check finds a program, or NULL. Needs free(). */
+static char *program_find(const char *name)
+{
+	char folders[] = UNIT_PATH, *rest = folders, *folder, *path;
+
+	if (*name == '/')
+		return hb_file_is_missing(name) ? NULL : hb_printed("%s", name);
+	while ((folder = strsep(&rest, ":"))) {
+		path = hb_printed("%s/%s", folder, name);
+		if (!access(path, F_OK))
+			return path;
+		free(path);
+	}
+	return NULL;
+}
+
+/* The program of a check, as program_find() */
+static char *program_of(const struct hb_service_section *section)
+{
+	char **words, *path;
+
+	hb_command_split(section->check, &words);
+	path = program_find(*words);
+	free(words);
+	return path;
+}
+
+/* Returns false if this machine lacks the user of the check. */
+static bool user_find(const struct hb_service_section *section, __u64 *user)
+{
+	struct hb_listener silent = { };
+	int code = 0;
+
+	*user = 0;
+	hb_listen(&silent);
+	if (section->user)
+		code = hb_service_user(NULL, section->user, user);
+	hb_unlisten(&silent);
+	return !code;
+}
+
+static bool can_start(const struct hb_service_section *section)
+{
+	char *path = program_of(section);
+	bool found = path;
+	__u64 user;
+
+	free(path);
+	return found && user_find(section, &user);
+}
+
+/* Another user makes a new command too. A typo in either must not replace a
+ * check that works.
+ */
 static void command_fit(struct hb_service_spec *service, bool trusted)
 {
 	const char *command = service->section->check;
 	const char *user = service->section->user ?: "";
 	const struct hb_check *last = &service->last_check;
+	bool is_new = !last->command || strcmp(last->user, user) != 0 ||
+		      strcmp(last->command, command) != 0;
 
-	service->withheld = !trusted &&
-			    (!last->command || strcmp(last->user, user) != 0 ||
-			     strcmp(last->command, command) != 0);
+	service->cannot_start = is_new && last->command && *last->command &&
+				!can_start(service->section);
+	service->withheld = (is_new && !trusted) || service->cannot_start;
 	if (service->withheld) {
 		command = last->command ?: "";
 		user = last->user ?: "";
@@ -72,7 +139,8 @@ static void check_fit(struct hb_service_spec *service,
 	check->interval_us = section->check_interval.val;
 	check->timeout_us = section->check_timeout.val;
 	check->failures = section->check_failures.val;
-	if (last && (!supported || !*check->command))
+	if (last && (!*check->command ||
+		     (obstacle_of(now) && !last->tb[HB_A_SERVICE_DEADLINE_US])))
 		service_keep(service, last);
 	else if (supported)
 		service->deadline_us = hb_check_deadline_us(check->interval_us,
@@ -100,37 +168,20 @@ void hb_checks_fit(struct hb_node_spec *spec, const struct hb_present *now)
 			check_fit(service, now, trusted);
 }
 
-/* Where hb-check finds a program, or NULL. Needs free(). */
-static char *program_find(const char *name)
-{
-	char folders[] = UNIT_PATH, *rest = folders, *folder, *path;
-
-	if (*name == '/')
-		return hb_file_is_missing(name) ? NULL : hb_printed("%s", name);
-	while ((folder = strsep(&rest, ":"))) {
-		path = hb_printed("%s/%s", folder, name);
-		if (!access(path, F_OK))
-			return path;
-		free(path);
-	}
-	return NULL;
-}
-
 static void program_review(const struct hb_service_section *section)
 {
 	char **words, *path, open[HB_FMT_SIZE];
-	struct hb_listener silent = { };
-	__u64 user = 0;
+	__u64 user;
 
-	hb_listen(&silent);
-	if (section->user)
-		hb_service_user(NULL, section->user, &user);
-	hb_unlisten(&silent);
+	if (!user_find(section, &user))
+		hb_warn_at(&section->at,
+			   "there is no user '%s' on this machine, so the Check of service %s cannot start",
+			   HB_TEXT(section->user), section->name);
 	hb_command_split(section->check, &words);
 	path = program_find(*words);
 	if (!path)
 		hb_warn_at(&section->at,
-			   "there is no program '%s' on this machine, so the Check of service %s fails; install it, or name the nodes of the service in Nodes",
+			   "there is no program '%s' on this machine, so the Check of service %s cannot start; install it, or name the nodes of the service in Nodes",
 			   HB_TEXT(*words), section->name);
 	else if (hb_path_is_open(path, user, open, sizeof(open)))
 		hb_warn_at(&section->at,
@@ -163,18 +214,6 @@ void hb_checks_review(const struct hb_node_spec *spec)
 	programs_review(spec);
 }
 
-/* Why no checker can run here, or NULL */
-static const char *obstacle_of(const struct hb_present *now)
-{
-	if (!(now->features & HB_FEATURE_DEADLINES))
-		return "the loaded module lacks the feature deadlines";
-	if (!hb_units_are_usable())
-		return "systemd does not manage this node";
-	if (!hb_unit_is_installed(TEMPLATE))
-		return TEMPLATE " is not installed";
-	return NULL;
-}
-
 void hb_checks_warn(const struct hb_plan *plan)
 {
 	const struct hb_node_spec *spec = plan->spec;
@@ -183,12 +222,17 @@ void hb_checks_warn(const struct hb_plan *plan)
 	if (*spec->open_file)
 		open_file_warn(spec->open_file);
 	programs_review(spec);
-	hb_for_each(service, spec->services, spec->n_services)
+	hb_for_each(service, spec->services, spec->n_services) {
+		if (service->cannot_start)
+			hb_warn_at(&service->section->at,
+				   "service %s keeps its last Check and User",
+				   service->section->name);
 		if (service->section->check && obstacle_of(plan->now))
 			hb_warn_at(&service->section->at,
 				   "the Check of service %s will not run, because %s",
 				   service->section->name,
 				   obstacle_of(plan->now));
+	}
 }
 
 static const char *unit_text(const char *service, char *buf, size_t size)

@@ -48,7 +48,9 @@ struct hb_peer_spec {
  * @check: what its checker should do
  * @last_check: what was last applied
  * @is_hidden: this user may not read @last_check
- * @withheld: @check lacks the section's command, as others can write the file
+ * @withheld: @check lacks the section's command, as others can write the file,
+ *	or because of @cannot_start
+ * @cannot_start: the section has a new program or user that this machine lacks
  */
 struct hb_service_spec {
 	const struct hb_service_section *section;
@@ -56,7 +58,7 @@ struct hb_service_spec {
 	const char *unit;
 	__u64 detect_us, deadline_us;
 	struct hb_check check, last_check;
-	bool is_hidden, withheld;
+	bool is_hidden, withheld, cannot_start;
 };
 
 static inline bool hb_check_differs(const struct hb_service_spec *service)

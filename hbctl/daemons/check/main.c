@@ -114,6 +114,17 @@ static bool has_module(void)
 	return !access("/sys/module/hb", F_OK);
 }
 
+/* "hbctl apply" restarts the checker, but that can fail or be interrupted. */
+static bool is_outdated(const struct checker *c)
+{
+	struct hb_check applied;
+	bool differs = !hb_check_read(c->name, &applied) &&
+		       !hb_check_is_same(&applied, &c->check);
+
+	hb_check_free(&applied);
+	return differs;
+}
+
 /* Without the service, the work is done. "hbctl apply" starts the next checker.
  */
 static int checker_run(struct checker *c)
@@ -123,6 +134,10 @@ static int checker_run(struct checker *c)
 	int err = 0;
 
 	while (!err && has_module()) {
+		if (is_outdated(c))
+			return hb_fail(HB_EXIT_KERNEL,
+				       "the Check of %s has changed, so it needs a restart",
+				       c->name);
 		next_ns = hb_deadline(c->check.interval_us * NS_PER_US);
 		verdict = test_take(c);
 		err = has_module() ? verdict_send(c, verdict) : -ENOPKG;

@@ -198,15 +198,35 @@ def the_test_runs_as_its_user_without_a_priority(a, b):
     check("the journal", logged(), ["cannot start: no-such-user: this machine has no such user"])
 
 
-def the_switch_from_a_process_and_back(a, b):
+def a_typo_replaces_no_check(a, b):
+    anew(a, HEALTHY)
+    with checking(a) as checker:
+        becomes(b, "up")
+        with undisturbed(b):
+            for lines, text in ((HEALTHY, "User=nobdy"), "no user 'nobdy'"), \
+                    (("Check=tets 1",), "no program 'tets'"):
+                out = apply(a, *lines)
+                assert text in out and "keeps its last Check" in out, out
+                time.sleep(5)
+        apply(a, "Check=true")
+        check("the end of an outdated checker", checker.wait(), 1)
+
+
+def a_check_that_will_not_run_ends_no_process(a, b):
+    """holder.py has the switch under systemd."""
     anew(a, "Detect=1min")
     with serve(a) as old:
         becomes(b, "up")
         with undisturbed(b):
-            apply(a, HEALTHY)
-            old.kill()
-            with checking(a):
-                time.sleep(10)
+            assert NO_SYSTEMD in apply(a, HEALTHY)
+            time.sleep(15)
+        old.kill()
+
+
+def the_switch_back_to_a_process(a, b):
+    anew(a, HEALTHY)
+    with checking(a):
+        becomes(b, "up")
     assert f"{HEALTHY}\nCheckInterval=1s\n" in a.hbctl("config")[1]
     check("no difference", a.hbctl("apply", "--diff")[0], 0)
     write("Check=true")
@@ -247,7 +267,7 @@ def others_choose_no_command(a, b):
         check("the checker", checker.wait(), 6)
     os.chown(CONF, 0, 0)
     assert "does not do what" in a.hbctl("check")[1]
-    apply(a, HEALTHY)
+    anew(a, HEALTHY)
     with checking(a):
         becomes(b, "up")
 
@@ -267,5 +287,6 @@ sys.exit(run_tests([pair_is_up, only_a_renewal_moves_the_deadline,
                     a_restart_keeps_the_state_but_a_death_does_not,
                     a_loop_of_restarts_hides_no_failure, slow_failures_all_count,
                     a_timeout_kills_the_children_too, the_test_runs_as_its_user_without_a_priority,
-                    the_switch_from_a_process_and_back, others_choose_no_command,
+                    a_typo_replaces_no_check, a_check_that_will_not_run_ends_no_process,
+                    the_switch_back_to_a_process, others_choose_no_command,
                     a_doubtful_program_gets_a_warning]))
