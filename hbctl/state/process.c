@@ -190,6 +190,21 @@ void hb_process_kill_children(void)
 		closedir(dir);
 }
 
+/* A signal to a whole process group cannot miss a new child. */
+void hb_process_kill_session(pid_t session)
+{
+	DIR *dir = opendir("/proc");
+	pid_t pid, group;
+
+	while ((pid = pid_next(dir))) {
+		group = getsid(pid) == session ? getpgid(pid) : -1;
+		if (group > 1)
+			kill(-group, SIGKILL);
+	}
+	if (dir)
+		closedir(dir);
+}
+
 pid_t hb_process_daemon(const char *name, const char *instance)
 {
 	DIR *dir = opendir("/proc");

@@ -15,6 +15,8 @@ bool hb_process_is_here(pid_t pid);
 bool hb_process_exists(const char *name);
 /* Send SIGKILL to the children of this process. */
 void hb_process_kill_children(void);
+/* Likewise to all processes of a session */
+void hb_process_kill_session(pid_t session);
 /* The main process of a daemon of hb, or 0. It belongs to root and has no
  * option. Its first word is @instance, unless that is NULL.
  */

@@ -8,6 +8,7 @@
 #include <sys/wait.h>
 
 #include "cli/workers/workers.h"
+#include "state/process.h"
 
 /* The pause after a failure begins at a second, and doubles this often. */
 #define DOUBLINGS	4
@@ -80,9 +81,11 @@ static void handler_end(struct workers *ws, size_t place, int status)
 
 	ws->running[place].entry = NULL;
 	e->is_running = false;
-	if (WIFSIGNALED(status))
+	if (WIFSIGNALED(status)) {
 		hb_warn("the process that watched the handler for %s was killed; it will be tried again",
 			e->name);
+		hb_process_kill_session(ws->running[place].pid);
+	}
 	if (status) {
 		retry_plan(ws, e);
 		return;

@@ -174,7 +174,7 @@ static void removal_tell(struct workers *ws, struct hb_entry *e)
 /* A new peer may be a router, and a new life may be behind another device. */
 static bool is_to_meet(const struct hb_entry *e, const struct node_fact *fact)
 {
-	if (!e || fact->reason == HB_REASON_ADDED)
+	if (!e || !e->was_peer || fact->reason == HB_REASON_ADDED)
 		return true;
 	return fact->state == HB_STATE_UP &&
 	       (!*e->dev || fact->incarnation != e->worker.incarnation);
@@ -292,13 +292,26 @@ static int buffer_read(struct workers *ws)
 	return err < 0 ? err : 0;
 }
 
+/* The events that follow a snapshot must find its workers. */
+static void peers_note(struct workers *ws, const struct hb_list *peers)
+{
+	struct hb_rec **peer;
+	const char *name;
+
+	file_read(&ws->kernel);
+	hb_for_each(peer, peers->v, peers->n) {
+		name = hb_str(*peer, HB_A_PEER_NAME);
+		peer_note(ws, entry_find(ws, name) ?: entry_add(ws, name),
+			  *peer);
+	}
+}
+
 /* The functions below skip what an event after @seq has told, because that can
  * be newer than the snapshot.
  */
 static void peer_take(struct workers *ws, const struct hb_rec *peer, __u64 seq)
 {
-	const char *name = hb_str(peer, HB_A_PEER_NAME);
-	struct hb_entry *e = entry_find(ws, name) ?: entry_add(ws, name);
+	struct hb_entry *e = entry_find(ws, hb_str(peer, HB_A_PEER_NAME));
 	const struct node_fact fact = {
 		.state = hb_uint(peer, HB_A_PEER_STATE),
 		.reason = hb_uint(peer, HB_A_PEER_REASON),
@@ -308,7 +321,6 @@ static void peer_take(struct workers *ws, const struct hb_rec *peer, __u64 seq)
 
 	if (e->node_seq > seq)
 		return;
-	peer_note(ws, e, peer);
 	node_tell(ws, e, &fact);
 	e->node_seq = seq + 1;
 }
@@ -319,7 +331,6 @@ static void peers_take(struct workers *ws, const struct hb_list *peers,
 	struct hb_rec **peer;
 	struct hb_entry *e;
 
-	file_read(&ws->kernel);
 	hb_for_each(peer, peers->v, peers->n)
 		peer_take(ws, *peer, seq);
 	TAILQ_FOREACH(e, &ws->all, all)
@@ -390,6 +401,8 @@ static int snapshot_read(struct workers *ws, struct hb_list *peers,
 		return ret;
 	k->needs_peers = false;
 	k->needs_services = false;
+	if (with_peers)
+		peers_note(ws, peers);
 	marks_clear(ws);
 	ret = buffer_read(ws);
 	/* After another gap or another node, the snapshot is out of date. */

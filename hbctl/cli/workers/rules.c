@@ -149,9 +149,9 @@ bool worker_hear_node(struct worker *w, const struct node_fact *fact)
 	return changed;
 }
 
-/* A process that was stopped or has failed does not come back, but another one
- * takes its place. Changes that nobody saw may have been a restart too. A node
- * that has skipped changes can tell of one from up to up.
+/* After a stop or a failure, no event tells whether the process is a new one.
+ * Changes that nobody saw may have been a restart too. A node that has skipped
+ * changes can tell of one from up to up.
  */
 static bool has_restarted(const struct worker *w,
 			  const struct service_fact *fact)

@@ -115,7 +115,8 @@ static void entry_expire(struct workers *ws, struct hb_entry *e, __u64 now)
 		e->retry_ns = 0;
 		handler_queue(ws, e);
 	}
-	if (is_due(e, now)) {
+	/* The worker may have returned during a gap in the events. */
+	if (is_due(e, now) && !ws->kernel.needs_peers) {
 		excuse = excuse_find(ws, e);
 		entry_touch(ws, e, worker_expire(&e->worker, &excuse, now));
 	}

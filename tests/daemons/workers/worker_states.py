@@ -357,6 +357,18 @@ def test_a_crash_during_a_handler():
         handled(monitor, "w1 ready")
 
 
+def test_a_killed_guard_leaves_no_handler():
+    with working(1, "handler 'timeout 1d sleep 1d & echo $PPID $! >> /var/lib/told; wait'") as (
+            _, monitor, _w1):
+        wait_for("the handler", lambda: lines_of(monitor, "told"))
+        guard, child = map(int, lines_of(monitor, "told")[0].split())
+        os.kill(guard, signal.SIGKILL)
+        wait_for("the next one", lambda: len(lines_of(monitor, "told")) == 2)
+        state = subprocess.run(("ps", "-o", "state=", str(child)), stdout=subprocess.PIPE,
+                               check=False).stdout.strip()
+        assert state in (b"", b"Z"), state
+
+
 def test_64_handlers_run_at_once():
     """They are ordinary processes, whether the command has taken its priority or was given one."""
     with Pool(None, "[Node monitor]\nAddress=10.0.0.1\n" +
