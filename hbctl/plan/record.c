@@ -19,8 +19,8 @@
 #include "libhb/uapi.h"
 #include "plan/record.h"
 #include "plan/review.h"
+#include "state/cookie.h"
 #include "state/peers.h"
-#include "state/process.h"
 
 #define FOLDER		"/run/hb"
 #define PREFIX		FOLDER "/applied."
@@ -211,7 +211,7 @@ static bool kernel_digest(struct hb_conn *conn, bool optional, __u64 *digest)
 
 static void record_path(char path[PATH_MAX])
 {
-	snprintf(path, PATH_MAX, PREFIX "%llu", hb_process_netns_cookie());
+	snprintf(path, PATH_MAX, PREFIX "%llu", hb_netns_cookie());
 }
 
 static __u64 ns_of(const struct timespec *time)

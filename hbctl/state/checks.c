@@ -13,7 +13,7 @@
 #include "base/file.h"
 #include "base/text.h"
 #include "state/checks.h"
-#include "state/process.h"
+#include "state/cookie.h"
 
 #define RUN	"/run/hb"
 /* A service can be called "..", and a pattern would skip a leading dot. */
@@ -21,8 +21,7 @@
 
 static const char *folder_text(char *buf, size_t size)
 {
-	return hb_fmt_printf(buf, size, RUN "/checks.%llu",
-			     hb_process_netns_cookie());
+	return hb_fmt_printf(buf, size, RUN "/checks.%llu", hb_netns_cookie());
 }
 
 #define FOLDER	folder_text((char[HB_FMT_SIZE]) { }, HB_FMT_SIZE)

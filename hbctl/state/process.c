@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Find processes in /proc. */
 #include <dirent.h>
-#include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <signal.h>
@@ -9,11 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-#include <sys/socket.h>
 #include <sys/stat.h>
-#include <linux/netlink.h>
 
-#include "libhb/uapi.h"
 #include "state/process.h"
 
 /* The size of the name of a process in the kernel */
@@ -46,26 +42,6 @@ static char *proc_read(pid_t pid, const char *file, char *buf, size_t size)
 /* Only who may trace a process can look at ns/net. But each namespace has its
  * own files below net/.
  */
-/* Unlike its inode, the cookie of a namespace is never used again. Kernels
- * before 5.14 do not tell it.
- */
-unsigned long long hb_process_netns_cookie(void)
-{
-	int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_GENERIC);
-	socklen_t len = sizeof(__u64);
-	__u64 cookie = 0;
-	struct stat st;
-
-	if (fd >= 0) {
-		if (getsockopt(fd, SOL_SOCKET, SO_NETNS_COOKIE, &cookie,
-			       &len) &&
-		    errno == ENOPROTOOPT && !stat("/proc/self/ns/net", &st))
-			cookie = st.st_ino;
-		close(fd);
-	}
-	return cookie;
-}
-
 bool hb_process_is_here(pid_t pid)
 {
 	struct stat its, own;

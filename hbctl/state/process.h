@@ -8,8 +8,6 @@
 
 /* The number of the namespace, as in "lsns" */
 unsigned long long hb_process_netns(void);
-/* A number for the files of this namespace in /run/hb */
-unsigned long long hb_process_netns_cookie(void);
 bool hb_process_is_here(pid_t pid);
 /* Whether a program of this name runs */
 bool hb_process_exists(const char *name);
