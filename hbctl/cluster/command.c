@@ -15,7 +15,7 @@
 #define RESTART_US	2000000
 
 #define CURE \
-	", but no shell runs; put that word in quotes, or write a script, or sh -c 'COMMAND'"
+	", but no shell runs; put that word in single quotes, or write a script, or sh -c 'COMMAND'"
 
 /* URLs have ? and [, and a shell leaves them alone unless a file fits. */
 static const char *syntax_refuse(char c, bool begins_word)
@@ -31,18 +31,22 @@ static const char *syntax_refuse(char c, bool begins_word)
 	return NULL;
 }
 
-/* Copy what the quote at @from encloses. Returns its partner, or the end. */
-static const char *quoted_copy(const char *from, char **to)
+/* Copy what the quote at *@text encloses, and move *@text to its partner. */
+static const char *quoted_copy(const char **text, char **to)
 {
+	const char *from = *text;
 	char quote = *from++;
 
 	for (; *from && *from != quote; from++) {
 		if (quote == '"' && *from == '\\' && from[1] &&
 		    strchr("\"\\$`", from[1]))
 			from++;
+		else if (quote == '"' && strchr("$`", *from))
+			return "has $ or ` in double quotes" CURE;
 		*(*to)++ = *from;
 	}
-	return from;
+	*text = from;
+	return *from ? NULL : "has a quote that lacks its partner";
 }
 
 static const char *word_copy(const char **text, char **to)
@@ -51,9 +55,9 @@ static const char *word_copy(const char **text, char **to)
 
 	for (; *from && !strchr(HB_BLANKS, *from); from++) {
 		if (*from == '"' || *from == '\'') {
-			from = quoted_copy(from, to);
-			if (!*from)
-				return "has a quote that lacks its partner";
+			why = quoted_copy(&from, to);
+			if (why)
+				return why;
 			continue;
 		}
 		why = syntax_refuse(*from, from == *text);

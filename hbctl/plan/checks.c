@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
+#include <sys/stat.h>
 
 #include "base/file.h"
 #include "base/systemctl.h"
@@ -51,16 +52,26 @@ static const char *obstacle_of(const struct hb_present *now)
 	return NULL;
 }
 
+/* A user who cannot see the file must not call it wrong. */
+static bool is_program(const char *path)
+{
+	struct stat st;
+
+	if (stat(path, &st))
+		return errno == EACCES;
+	return S_ISREG(st.st_mode) && st.st_mode & 0111;
+}
+
 /* Where hb-check finds a program, or NULL. Needs free(). */
 static char *program_find(const char *name)
 {
 	char folders[] = UNIT_PATH, *rest = folders, *folder, *path;
 
 	if (*name == '/')
-		return hb_file_is_missing(name) ? NULL : hb_printed("%s", name);
+		return is_program(name) ? hb_printed("%s", name) : NULL;
 	while ((folder = strsep(&rest, ":"))) {
 		path = hb_printed("%s/%s", folder, name);
-		if (!access(path, F_OK))
+		if (is_program(path))
 			return path;
 		free(path);
 	}
@@ -181,7 +192,7 @@ static void program_review(const struct hb_service_section *section)
 	path = program_find(*words);
 	if (!path)
 		hb_warn_at(&section->at,
-			   "there is no program '%s' on this machine, so the Check of service %s cannot start; install it, or name the nodes of the service in Nodes",
+			   "there is no program '%s' on this machine, so the Check of service %s cannot start; install it, make it executable, or name the nodes of the service in Nodes",
 			   HB_TEXT(*words), section->name);
 	else if (hb_path_is_open(path, user, open, sizeof(open)))
 		hb_warn_at(&section->at,

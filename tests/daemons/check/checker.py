@@ -274,6 +274,7 @@ def others_choose_no_command(a, b):
 
 def a_doubtful_program_gets_a_warning(a, _b):
     (program := FOLDER / "test").touch()
+    assert "make it executable" in anew(a, f"Check={program}")
     program.chmod(0o777)
     assert f"others can write {program}" in anew(a, f"Check={program}")
     program.chmod(0o755)

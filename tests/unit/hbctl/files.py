@@ -209,7 +209,7 @@ def test_commands_of_checks():
     for command in "a ; b", "a # b", "a \\\n b ;c", "a \\\n; b\n c":
         says(service(f"Check={command}"), 2, "is cut short", "its own line")
     for command, cause in ("a 'b", "partner"), ("A=1 b", "env"), ("! a", "sh -c"), \
-            ("./a", "relative"), ("'' a", "no program"):
+            ("./a", "relative"), ("'' a", "no program"), ('test -n "$(pidof a)"', "double quotes"):
         says(service(f"Check={command}"), 2, cause)
     for command in "sh -c 'a ; b # c | d'", 'a --b="c ;d" e#f', "[ -e /a ]", "curl -w '%{a}' b?c":
         assert f"<{command}>" in meaning(service("# note", f"Check={command}")), command
