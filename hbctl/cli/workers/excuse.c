@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Why a living worker may be silent: it is in maintenance, or this machine has
- * no carrier towards it. hb has no event for either.
+ * lost its carrier or its address towards it. hb has no event for these.
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -29,38 +29,67 @@ static const struct hb_link *link_of(const struct excuses *x,
 	return hb_net_link(&x->net, hb_uint(path, attr));
 }
 
-static __u64 plugged_ns_of(const struct excuses *x, const struct hb_link *link)
+static struct way way_of(const struct excuses *x, const struct hb_link *link,
+			 bool ip6)
 {
-	return link->index ? x->plugged_ns[link - x->net.links] : 0;
+	if (!link->index)
+		return (struct way){ };
+	return x->ways[2 * (link - x->net.links) + ip6];
+}
+
+static bool has_address(const struct hb_net *net, const struct hb_link *link,
+			bool ip6)
+{
+	const struct hb_own *own;
+
+	hb_for_each(own, net->own, net->n_own)
+		if (own->addr.ifindex == link->index &&
+		    own->addr.len == (ip6 ? 16 : 4) &&
+		    !hb_addr_is_link_local(&own->addr))
+			return true;
+	return false;
+}
+
+/* @x still has the last reading, if there was one. */
+static struct way way_read(const struct excuses *x, const struct hb_net *net,
+			   const struct hb_link *link, bool ip6)
+{
+	struct way old = way_of(x, hb_net_link(&x->net, link->index), ip6), way;
+	bool has = has_address(net, link, ip6);
+
+	way.had_address = has || old.had_address;
+	way.works = is_plugged(link) && (has || !way.had_address);
+	way.since_ns = old.works || !x->ways ? old.since_ns :
+					       hb_clock_ns(CLOCK_MONOTONIC);
+	return way;
 }
 
 void excuses_read_devices(struct workers *ws)
 {
-	__u64 now = hb_clock_ns(CLOCK_MONOTONIC), *plugged_ns;
 	struct excuses *x = &ws->excuses;
-	const struct hb_link *old;
 	struct hb_net net;
+	struct way *ways;
 
 	while (recv(x->fd, NULL, 0, MSG_DONTWAIT) >= 0 || errno == ENOBUFS)
 		;
 	/* A change that disturbs the list makes the socket readable again. */
 	if (hb_net_read(&net))
 		return;
-	plugged_ns = hb_need(calloc(net.n_links + 1, sizeof(*plugged_ns)));
-	for (size_t i = 0; x->plugged_ns && i < net.n_links; i++) {
-		old = hb_net_link(&x->net, net.links[i].index);
-		plugged_ns[i] = is_plugged(old) ? plugged_ns_of(x, old) : now;
-	}
+	ways = hb_need(calloc(2 * net.n_links + 1, sizeof(*ways)));
+	for (size_t i = 0; i < 2 * net.n_links; i++)
+		ways[i] = way_read(x, &net, &net.links[i / 2], i % 2);
 	hb_net_free(&x->net);
-	free(x->plugged_ns);
+	free(x->ways);
 	x->net = net;
-	x->plugged_ns = plugged_ns;
+	x->ways = ways;
 }
 
 int excuses_open(struct workers *ws)
 {
 	const struct sockaddr_nl links = {
-		.nl_family = AF_NETLINK, .nl_groups = RTMGRP_LINK,
+		.nl_family = AF_NETLINK,
+		.nl_groups = RTMGRP_LINK | RTMGRP_IPV4_IFADDR |
+			     RTMGRP_IPV6_IFADDR,
 	};
 	int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE);
 
@@ -79,7 +108,7 @@ void excuses_close(struct workers *ws)
 	if (x->fd >= 0)
 		close(x->fd);
 	hb_net_free(&x->net);
-	free(x->plugged_ns);
+	free(x->ways);
 	hb_list_free(&x->peers);
 }
 
@@ -121,10 +150,12 @@ void excuses_prepare(struct workers *ws, size_t n, __u64 now)
 }
 
 static struct worker_excuse link_excuse(const struct excuses *x,
-					const struct hb_link *link)
+					const struct hb_link *link, bool ip6)
 {
+	struct way way = way_of(x, link, ip6);
+
 	return (struct worker_excuse){
-		.lasts = !is_plugged(link), .ended_ns = plugged_ns_of(x, link),
+		.lasts = !way.works, .ended_ns = way.since_ns,
 	};
 }
 
@@ -139,7 +170,7 @@ static void excuse_limit(struct worker_excuse *all, struct worker_excuse one)
  * that was never heard at all can be behind any device.
  */
 static struct worker_excuse device_excuse(const struct excuses *x,
-					  const char *dev)
+					  const char *dev, bool ip6)
 {
 	struct worker_excuse all = { .lasts = true };
 	const struct hb_link *link;
@@ -147,7 +178,7 @@ static struct worker_excuse device_excuse(const struct excuses *x,
 	hb_for_each(link, x->net.links, x->net.n_links)
 		if (*dev ? !strcmp(link->name, dev) :
 			   !(link->flags & IFF_LOOPBACK))
-			excuse_limit(&all, link_excuse(x, link));
+			excuse_limit(&all, link_excuse(x, link, ip6));
 	return all;
 }
 
@@ -161,17 +192,19 @@ static struct worker_excuse path_excuse(const struct excuses *x,
 {
 	const struct hb_link *in = link_of(x, path, HB_A_PATH_IN_IFINDEX);
 	const struct hb_link *out = link_of(x, path, HB_A_PATH_OUT_IFINDEX);
+	bool ip6 = path->tb[HB_A_PATH_ADDR6];
+	struct way way = way_of(x, out, ip6);
 	struct worker_excuse excuse = { };
 
 	if (in->index)
-		excuse = link_excuse(x, in);
+		excuse = link_excuse(x, in, ip6);
 	else if (is_only_path)
-		excuse = device_excuse(x, dev);
+		excuse = device_excuse(x, dev, ip6);
 	else
 		excuse.lasts = !out->index;
 	if (out->index) {
-		excuse.lasts |= !is_plugged(out);
-		excuse.ended_ns = MAX(excuse.ended_ns, plugged_ns_of(x, out));
+		excuse.lasts |= !way.works;
+		excuse.ended_ns = MAX(excuse.ended_ns, way.since_ns);
 	}
 	return excuse;
 }
@@ -190,6 +223,7 @@ static struct worker_excuse peer_excuse(struct workers *ws, struct hb_entry *e,
 	hb_for_each_path(path, peer)
 		excuse_limit(&all, path_excuse(&ws->excuses, path, e->dev,
 					       has_one_path));
+	all.ended_ns = MAX(all.ended_ns, ws->excuses.stalled_ns);
 	return all;
 }
 

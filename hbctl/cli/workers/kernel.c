@@ -18,6 +18,8 @@
 #define ASK_NS		(2 * NS_PER_SEC)
 /* 'hbctl node del' deletes the node within this time after its peers. */
 #define NODE_DEL_MS	250
+/* A busy host has many shorter stalls, which must not prolong every grace. */
+#define LONG_STALL_NS	NS_PER_SEC
 
 static int list_read(struct workers *ws, unsigned int cmd, struct hb_list *list)
 {
@@ -45,6 +47,11 @@ static void file_read(struct kernel *k)
 	hb_listen(&nobody);
 	code = hb_cluster_start(cluster, HB_CLUSTER_FILE);
 	hb_unlisten(&nobody);
+	if (code == HB_EXIT_USAGE && !k->cluster && !k->has_blamed_file) {
+		hb_warn("%s has a mistake, so its Monitors count as workers; see 'hbctl apply --syntax'",
+			HB_CLUSTER_FILE);
+		k->has_blamed_file = true;
+	}
 	cluster_free(code ? cluster : k->cluster);
 	if (!code)
 		k->cluster = cluster;
@@ -255,6 +262,9 @@ static int event_take(struct workers *ws, const struct hb_rec *event)
 		err = state_take(ws, event);
 	else if (type == HB_EVENT_TYPE_SERVICE)
 		service_take(ws, event);
+	else if (type == HB_EVENT_TYPE_STALL &&
+		 hb_uint(event, HB_A_EVENT_LATE_NS) >= LONG_STALL_NS)
+		ws->excuses.stalled_ns = hb_clock_ns(CLOCK_MONOTONIC);
 	if (!err)
 		ws->kernel.seq = seq;
 	return err;

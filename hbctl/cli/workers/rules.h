@@ -83,8 +83,8 @@ struct service_fact {
 
 /**
  * struct worker_excuse - why a living worker may be silent
- * @lasts: it is in maintenance, or the monitor has no carrier towards it
- * @ended_ns: when the monitor's carrier last came back, or 0
+ * @lasts: it is in maintenance, or the monitor has no way to it
+ * @ended_ns: when that way last came back, or a stall ended; or 0
  */
 struct worker_excuse {
 	bool lasts;

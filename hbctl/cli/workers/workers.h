@@ -89,28 +89,42 @@ struct settings {
  * @needs_services: likewise the services
  * @is_node_read: @incarnation is as new as the events at hand
  * @is_file_read: likewise @cluster
+ * @has_blamed_file: it has said that the cluster file has a mistake
  * @cluster: the last cluster file that could be read, or NULL
  */
 struct kernel {
 	bool is_connected, has_warned;
 	__u64 incarnation, seq;
 	bool needs_peers, needs_services;
-	bool is_node_read, is_file_read;
+	bool is_node_read, is_file_read, has_blamed_file;
 	struct hb_cluster *cluster;
 };
 
 /**
+ * struct way - a device, for one version of IP
+ * @had_address: it has had such an address, so it is not unnumbered
+ * @works: it has a carrier, and has not lost its last address
+ * @since_ns: when it last began to work, or 0
+ */
+struct way {
+	bool had_address, works;
+	__u64 since_ns;
+};
+
+/**
  * struct excuses - what tells whether a silence counts
- * @fd: becomes readable when a device changes
+ * @fd: becomes readable when a device or an address changes
  * @net: the devices
- * @plugged_ns: for each of them, when its carrier last came back, or 0
+ * @ways: for each of them IPv4, and then IPv6
+ * @stalled_ns: when the last long stall of this machine was reported, or 0
  * @peers: the records to which &hb_entry.peer points
  * @peers_ns: when they were read
  */
 struct excuses {
 	int fd;
 	struct hb_net net;
-	__u64 *plugged_ns;
+	struct way *ways;
+	__u64 stalled_ns;
 	struct hb_list peers;
 	__u64 peers_ns;
 };

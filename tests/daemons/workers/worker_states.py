@@ -149,7 +149,8 @@ def test_the_monitors_own_trouble():
         ("hbctl node del", "hbctl apply"),
         ("nsenter -t 1 -n ip link set monitor down", "nsenter -t 1 -n ip link set monitor up"),
         # The packets then follow the default route, whose device has a carrier.
-        ("ip link set eth0 down", "ip link set eth0 up"))
+        ("ip link set eth0 down", "ip link set eth0 up"),
+        ("ip addr flush dev eth0", "ip addr add 10.0.0.1/24 dev eth0"))
     with working(len(troubles) + 1) as (command, monitor, *workers):
         monitor.run("ip link add eth1 up type veth peer name eth2; ip link set eth2 up; "
                     "ip route add default dev eth1")
@@ -180,6 +181,15 @@ def test_a_carrier_that_returns_just_in_time():
         run("ip", "link", "set", monitor.name, "up")
         stays_silent(command, GRACE - 1)
         command.tells(w1="lost timeout")
+
+
+def test_a_stall_uses_up_no_grace():
+    with working(1) as (command, _, w1), nodes.stalls() as stall:
+        with cut_off(w1):
+            command.tells(w1="paused timeout")
+            stall("all", 1000 * (GRACE + 1))
+            time.sleep(1)
+        command.tells(w1="ready")
 
 
 def test_a_withdrawn_route_is_no_excuse():
@@ -409,6 +419,10 @@ def test_it_skips_routers_and_monitors():
         # A closed pipe ends it without the next change.
         check("its end", subprocess.call((*monitor.enter(), "sh", "-c",
                                           "timeout 30 hbctl workers | sleep 1"), timeout=20), 0)
+        write("/etc/hb/hb.conf", "Typo")
+        command.stop()
+        command.start()
+        wait_for("a warning", lambda: "so its Monitors count as workers" in command.warnings())
 
 
 def test_it_needs_neither_root_nor_the_module():
