@@ -655,6 +655,17 @@ def bfd_and_groups(a, _b):
     yes(a, "change", groups={})
 
 
+def strict(a, _b):
+    adaptive = "EINVAL", None, "a strict node can't have a peer with adaptive detection"
+    new = {"name": "x", "path": AT, "auth": "none", "detect": "adaptive"}
+    tested.add(adaptive[2])
+    yes(a, "peer-new", **new)
+    check_refusal(a, "node-set", {"strict": 1}, adaptive)
+    yes(a, "change", node={"strict": 1}, peer_del=[{"name": "x"}])
+    check_refusal(a, "peer-new", new, adaptive)
+    yes(a, "node-set", strict=0)
+
+
 def any_address(a, _b):
     roams = [{"any-address": 1}]
     new = {"name": "x", "path": roams, "key": [key(1)]}
@@ -847,5 +858,5 @@ sys.exit(run_tests((
     keys_of_a_peer, addresses, paths, detection, bfd_peers, keys_of_bfd, transactions,
     packets_of_a_new_peer, user_namespace, services, units, deadlines, groups,
     floating_addresses,
-    bfd_and_groups, any_address, ports_of_bfd, leases, attributes_of_replies, privileges,
+    bfd_and_groups, strict, any_address, ports_of_bfd, leases, attributes_of_replies, privileges,
     privileges_of_hbctl, every_text_has_a_test)))

@@ -38,7 +38,7 @@ def merged(attrs, more):
 def fresh(node, request, bfd=False):
     """Make what the request changes as it was at first; what the request needs."""
     node.do("peer-del", {"all": True})
-    node.do("node-set", {"name": "a", "key": [key(1)], "key-send": 1})
+    node.do("node-set", {"name": "a", "key": [key(1)], "key-send": 1, "strict": 0})
     if request == "peer-set":
         node.do("peer-new", {**PEER, "protocol": "bfd"} if bfd else PEER)
         return {"name": PEER["name"]}
@@ -214,6 +214,7 @@ def transaction(node, _other):
     """One request starts the node with two peers. Another one changes all there is."""
     node.do("peer-del", {"all": True})
     settings_of = {request: all_at_once(request) for request in REQUESTS}
+    settings_of["node-set"]["strict"] = 0       # The peers are adaptive.
     node.do("change", {"node": settings_of["node-set"],
                        "peer-new": [{**settings_of["peer-new"], "name": name}
                                     for name in ("p", "gone")]})
