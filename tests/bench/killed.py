@@ -49,8 +49,8 @@ def on_this_machine():
     if "[never]" in pathlib.Path("/sys/kernel/mm/transparent_hugepage/enabled").read_text():
         sys.exit("This machine has switched transparent huge pages off.")
     for mib in SIZES_MIB:
-        measure("tcp", mib, 11)
-        measure("tcp", mib, 11, "huge")
+        measure("tcp", mib, 5)
+        measure("tcp", mib, 5, "huge")
 
 
 def main():

@@ -12,6 +12,7 @@ import contextlib
 import json
 import os
 import pathlib
+import signal
 import subprocess
 import sys
 import threading
@@ -63,9 +64,17 @@ def favour(kernel, done, host):
     host.update(seconds=time.monotonic() - began, stolen=stolen_s() - stolen)
 
 
+def await_end(guest, kernel):
+    """In real time, User-Mode Linux sometimes hangs after it has powered down."""
+    try:
+        guest.wait(2)
+    except subprocess.TimeoutExpired:
+        os.kill(kernel, signal.SIGKILL)
+
+
 def run_guest(interval_ms, load, host):
     with subprocess.Popen(
-            ("tests/guest/run", "--quiet", "--mem", "512M", "uml-fast", "--", "env",
+            ("tests/guest/run", "--quiet", "--timeout", "90", "--mem", "512M", "uml-fast", "--", "env",
              f"RIVALS={os.environ['RIVALS']}", "tests/bench/precision_guest.py", str(interval_ms),
              load), stdout=subprocess.PIPE, text=True) as guest:
         said = guest.stdout.readline()
@@ -79,10 +88,11 @@ def run_guest(interval_ms, load, host):
         said = guest.stdout.readline()
         done.set()
         thread.join()
-        rest = guest.stdout.read()
-    if guest.returncode:
-        sys.exit(said + rest)
-    return json.loads(rest)
+        samples = guest.stdout.readline()
+        await_end(guest, kernel)
+        if guest.wait():
+            sys.exit(said + samples[:1000] + guest.stdout.read())
+    return json.loads(samples)
 
 
 def summary(samples):
@@ -123,8 +133,8 @@ def measure(interval_ms, load):
 def main():
     os.chdir(pathlib.Path(__file__).resolve().parents[2])
     subprocess.run(("make", "-s", "-C", "tests/bench", "subscribers"), check=True)
-    cases = [(interval_ms, load) for interval_ms in map(int, sys.argv[1:] or precision_guest.TIMINGS)
-             for load in ("idle", "load")]
+    intervals = map(int, sys.argv[1:] or precision_guest.TIMINGS)
+    cases = [(interval_ms, load) for interval_ms in intervals for load in ("idle", "load")]
     print(f"KTAP version 1\n1..{len(cases)}", flush=True)
     failed = False
     for number, (interval_ms, load) in enumerate(cases, 1):

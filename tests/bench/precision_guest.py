@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0
 #
-# precision_guest.py INTERVAL_MS idle|load: one measurement of precision.py, in a guest in real time.
+# precision_guest.py INTERVAL_MS idle|load: what precision.py runs in each guest.
 #
 # The node b has a bridge, to which each observer has a cable. Half of the nodes of hb are strict.
 # cutter.c silences the bridge, so all observers see the same deaths. This prints READY and DONE
@@ -28,9 +28,12 @@ import tap
 MS = 10 ** 6
 SECONDS = 28
 # `each`: the nodes of hb of each kind. A cut begins every `pace_ms`, which is a prime, so that the
-# deaths meet each phase of the load. At 1 ms, BIRD would keep the only CPU busy.
-Timing = collections.namedtuple("Timing", "multiplier each bird_sessions pace_ms")
-TIMINGS = {100: Timing(10, 7, 7, 1601), 10: Timing(3, 5, 1, 211), 1: Timing(3, 1, 0, 47)}
+# deaths meet each phase of the load. It lasts for at least `least_ms`, because the cutter does not
+# hear of BIRD's verdict. At 1 ms, BIRD would keep the only CPU busy.
+Timing = collections.namedtuple("Timing", "multiplier each bird_sessions pace_ms least_ms")
+TIMINGS = {100: Timing(10, 7, 7, 1601, 1100), 10: Timing(3, 5, 1, 211, 130),
+           1: Timing(3, 1, 0, 47, 0)}
+PRIORITY = 98           # of hb's subscribers, and so of BIRD
 VICTIM, VICTIM_CARD = "10.0.0.1", "02:00:0a:00:00:01"
 BARE = pathlib.Path("/sys/kernel/debug/hb_bare")
 BIRD_ADDRESSES = 100
@@ -79,7 +82,7 @@ class Bird:
         for node, sessions in (self.node, zip(own, theirs)), (victim, zip(theirs, own)):
             node.make_root()
             detectors.start_bird(node, interval_ms, timing.multiplier, sessions,
-                                 detectors.REALTIME, idle_ms=interval_ms)
+                                 PRIORITY, idle_ms=interval_ms)
             fcntl.fcntl(node.logs[0], fcntl.F_SETPIPE_SZ, 1 << 20)
         self.tap = tap.Tap(self.node.name)
 
@@ -118,13 +121,11 @@ def samples_of(said, bird, detect_ns):
 
 def measure(victim, observers, interval_ms, helpers):
     timing = TIMINGS[interval_ms]
-    # BIRD has its verdict by then, and this program does not hear of it.
-    least_ms = (timing.multiplier + 1) * interval_ms if timing.bird_sessions else 0
     nodes.run("insmod", f"{helpers}/hb_bare.ko")
     with nodes.within(victim.name):
         cutter = subprocess.Popen(
             (f"{helpers}/cutter", *map(str, (SECONDS, interval_ms, timing.multiplier,
-                                             timing.pace_ms, least_ms)),
+                                             timing.pace_ms, timing.least_ms)),
              *(node.name for node in observers)), stdin=subprocess.PIPE, stdout=subprocess.PIPE)
     time.sleep(2)
     print("READY", flush=True)

@@ -8,7 +8,7 @@
 import statistics
 from collections.abc import Iterator
 
-import tables
+import precision_tables
 from figures import Figures
 from layout import paragraph
 
@@ -62,24 +62,20 @@ def address(figures: Figures) -> Iterator[str]:
                     "[one paused VM](#limits) nor a stopped keepalived.")
 
 
-def verdict(figures: Figures, detector: str) -> str:
-    """The median from the last heartbeat to the kernel's verdict, without load"""
-    deaths = tables.true_deaths(figures.one("deaths", detector=detector, load="idle"))
-    return duration(statistics.median(decided / 1e6 for _, decided in deaths if decided))
-
-
 def precision(figures: Figures) -> Iterator[str]:
-    _, late_us = tables.lateness(figures)
+    usual = figures.one("precision", detector="usual", interval_ms=100, load="idle")
+    verdict, subscriber = (f"{usual[key][0]:.0f}{BLANK}µs"
+                           for key in ("verdict_us", "subscriber_us"))
+    killed = precision_tables.killed_ms(figures, "killed", "hb", 1024)
     yield "\n".join(paragraph(text, "  ") for text in (
-        "- **In virtual time,** where the clock counts instructions and nothing stalls, the kernel "
-        f"reports a death a median of [{late_us:.1f}{BLANK}µs]({PAGES}/detectors.rst"
-        "#from-the-timeout-to-the-report) after the timeout.",
-        "- **In real time,** on an emulator that often stalls, the kernel took a median of "
-        f"[{verdict(figures, 'hb')}]({PAGES}/detectors.rst#detection-time) for a 30{BLANK}ms "
-        f"timeout, and {verdict(figures, 'hb1')} for a 3{BLANK}ms timeout.",
+        f"- **With the default settings,** the kernel declares a death [{verdict}]({PAGES}/"
+        f"detectors.rst#precision-in-real-time) after the timeout, and a subscriber knows after "
+        f"{subscriber}. These are medians in real time, in User-Mode Linux.",
+        f"- **A killed process** is known on another node after [{killed:.1f}{BLANK}ms]({PAGES}/"
+        "detectors.rst#a-killed-process) of virtual time, even with 1 GiB of memory.",
         "- **After a stall, hb deliberately waits longer** to avoid false alarms: [up to 11 times "
         "the timeout](Documentation/tuning.rst#virtual-machines-that-pause), plus the stalls of "
-        "its own machine."))
+        "its own machine. `Strict=yes` turns that off."))
 
 
 PARTS = {"scale": scale, "address": address, "precision": precision}

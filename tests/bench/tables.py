@@ -21,13 +21,6 @@ def false_alarms(records):
     yield paragraph(f"Each row lasted {span(values(records, 'seconds'))} seconds.")
 
 
-def lateness(figures):
-    """How many deaths at 10 ms x 3, and their median in microseconds"""
-    (deaths, median), = figures.matches(
-        "latency", r"(\d+) deaths, ns: least \d+, median (\d+),.*\n.*ok \d+ at_10ms")
-    return int(deaths), int(median) / 1000
-
-
 def true_deaths(record):
     """A verdict before the last packet was a false alarm, so the session was not up."""
     return [death for death in record["deaths"] if (death[1] or 0) >= 0]
@@ -47,23 +40,6 @@ def detection(figures):
     yield paragraph("The rivals are these packages: " + ", ".join(
         word.replace("=", " ") for word in figures.used["idle"]["rivals"].split()
         if word.startswith(("bird", "frr", "keepalived"))) + ".")
-
-
-@in_page
-def detection_under_load(figures):
-    rows = []
-    for name in "hb", "hb1":
-        for record in figures.records("deaths", detector=name):
-            deaths = true_deaths(record)
-            told = [report / 1e6 for report, _ in deaths if report]
-            decided = [verdict / 1e6 for _, verdict in deaths if verdict]
-            load = LOADS.get(record["load"], record["load"])
-            rows.append((f"{record['interval_ms']:g} ms x 3", load,
-                         len(deaths), len(deaths) - len(told),
-                         *(ms(pick(times)) for times in (decided, told)
-                           for pick in (statistics.median, max))))
-    yield table(("setting", "load", "failures", "missed", "verdict,\nmedian", "verdict,\nslowest",
-                 "report,\nmedian", "report,\nslowest"), rows)
 
 
 @in_page
