@@ -659,6 +659,8 @@ def strict(a, _b):
     adaptive = "EINVAL", None, "a strict node can't have a peer with adaptive detection"
     new = {"name": "x", "path": AT, "auth": "none", "detect": "adaptive"}
     tested.add(adaptive[2])
+    for peer in a.peers():
+        yes(a, "peer-set", name=peer["name"], detect="fixed")
     yes(a, "peer-new", **new)
     check_refusal(a, "node-set", {"strict": 1}, adaptive)
     yes(a, "change", node={"strict": 1}, peer_del=[{"name": "x"}])
