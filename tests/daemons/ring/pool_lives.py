@@ -161,6 +161,8 @@ class History:
             time.sleep(DETECT + GRACE + 2)
             run("ip", "link", "set", self.monitor.name, "up")
         meanwhile()
+        # The subscriber must not begin while the workers are still rightly down.
+        time.sleep(DETECT)
 
     def kill_command(self, meanwhile):
         """A handler is killed too, and the command dies while the next one runs."""
