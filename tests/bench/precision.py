@@ -74,9 +74,9 @@ def await_end(guest, kernel):
 
 def run_guest(interval_ms, load, host):
     with subprocess.Popen(
-            ("tests/guest/run", "--quiet", "--timeout", "90", "--mem", "512M", "uml-fast", "--", "env",
-             f"RIVALS={os.environ['RIVALS']}", "tests/bench/precision_guest.py", str(interval_ms),
-             load), stdout=subprocess.PIPE, text=True) as guest:
+            ("tests/guest/run", "--quiet", "--timeout", "90", "--mem", "512M", "uml-fast", "--",
+             "env", f"RIVALS={os.environ['RIVALS']}", "tests/bench/precision_guest.py",
+             str(interval_ms), load), stdout=subprocess.PIPE, text=True) as guest:
         said = guest.stdout.readline()
         if said.strip() != "READY":
             sys.exit(said + guest.stdout.read())

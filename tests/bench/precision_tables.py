@@ -20,14 +20,13 @@ def precision(figures):
     records, rows = figures.records("precision"), []
     for record in records:
         kind = record["detector"]
-        first = kind == "bare"
-        rows.append((f"{record['interval_ms']} ms x {record['multiplier']}" * first,
-                     record["load"] * first, DETECTORS[kind], record["samples"],
-                     "" if first else record["false"],
+        rows.append((f"{record['interval_ms']} ms x {record['multiplier']}", record["load"],
+                     DETECTORS[kind], record["samples"], "" if kind == "bare" else record["false"],
                      *microseconds(record["verdict_us"]),
                      *microseconds(() if kind == "bird" else record["subscriber_us"])))
-    yield table(("setting", "load", "detector", "samples", "false\nalarms", "verdict,\nmedian",
-                 "\n99 %", "\nmaximum", "subscriber,\nmedian", "\n99 %", "\nmaximum"), rows)
+    yield table(("setting", "load", "detector", "samples", "false\nalarms",
+                 *(f"{point},\n{rank}" for point in ("verdict", "subscriber")
+                   for rank in ("median", "99 %", "maximum"))), rows)
     yield paragraph(
         f"The hypervisor took {span(values(records, 'steal_percent'), 1)} % of the guest's core "
         f"(steal time). BIRD is {figures.used['precision']['rivals'].split()[0].split('=')[1]}.")

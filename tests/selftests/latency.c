@@ -379,6 +379,13 @@ static void histogram_print(const struct run *run)
 	}
 }
 
+static const char meaning[] =
+	"This measures the timers of this machine. It excludes the pauses of a peer,\n"
+	"after which hb waits longer for some seconds, unless it is strict.\n"
+	"\n"
+	"longest pause %.1f ms between two heartbeats of this machine\n"
+	"That is a lower bound for the timeout with which other nodes watch it.\n";
+
 static void report(struct run *run, uint64_t took)
 {
 	size_t n = run->verdict.n;
@@ -389,11 +396,7 @@ static void report(struct run *run, uint64_t took)
 	qsort(run->subscriber.ns, n, sizeof(uint64_t), delay_compare);
 	printf("\n%zu deaths in %.1f s, of a peer with %d ms x %d\n", n,
 	       (double)took / SECOND, MORTAL_MS, MULTIPLIER);
-	puts("This measures the timers of this machine. It excludes the pauses of a peer,");
-	puts("after which hb waits longer for some seconds, unless it is strict.");
-	printf("\nlongest pause %.1f ms between two heartbeats of this machine\n",
-	       (double)run->pause_us * US / MS);
-	puts("That is a lower bound for the timeout with which other nodes watch it.");
+	printf(meaning, (double)run->pause_us * US / MS);
 	printf("\n%-24s%12s%12s%12s\n", "us after the deadline", "median",
 	       "99 %", "maximum");
 	summary_print("verdict", &run->verdict);
