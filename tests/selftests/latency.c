@@ -384,7 +384,7 @@ static const char meaning[] =
 	"after which hb waits longer for some seconds, unless it is strict.\n"
 	"\n"
 	"longest pause %.1f ms between two heartbeats of this machine\n"
-	"That is a lower bound for the timeout with which other nodes watch it.\n";
+	"That is a lower bound for the timeout of its peers.\n";
 
 static void report(struct run *run, uint64_t took)
 {
