@@ -427,6 +427,19 @@ static int answer_find(struct hb *hb, const char *node,
 	return hb_claim(hb, losses_find, losses);
 }
 
+/* The others survive the reboot, so the answer stays. */
+static void next_kernel_warn(void)
+{
+	struct hb_health health = { .flags = HB_HEALTH_REBOOT };
+	const struct hb_symptom *symptom;
+	struct hb_machine machine;
+
+	hb_machine_examine(&health, &machine);
+	hb_for_each_symptom(symptom, &health.found)
+		hb_warn("%s. %s", symptom->what, symptom->how);
+	hb_symptoms_free(&health.found);
+}
+
 int hb_ok_to_stop(struct hb *hb, int argc, char **argv)
 {
 	bool claimed, waits = hb->opts.given & HB_OPT_TIMEOUT;
@@ -446,6 +459,8 @@ int hb_ok_to_stop(struct hb *hb, int argc, char **argv)
 		json_print(&hb->out, &losses, claimed);
 	else if (!code)
 		text_print(hb, node, &losses, claimed);
+	if (!code && is_self(hb, node))
+		next_kernel_warn();
 	if (!code && losses.n)
 		code = waits ? HB_EXIT_TIMEOUT : HB_EXIT_FOUND;
 	hb_symptoms_free(&losses);

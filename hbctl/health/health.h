@@ -22,6 +22,8 @@ enum hb_health_flag {
 	HB_HEALTH_THOROUGH = 0x4,
 	/* The caller renews the metrics, so their age does not count. */
 	HB_HEALTH_METRICS = 0x8,
+	/* For hb_machine_examine(): only the next kernel counts. */
+	HB_HEALTH_REBOOT = 0x10,
 };
 
 /**

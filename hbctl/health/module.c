@@ -16,7 +16,6 @@
 #include "health/symptom.h"
 
 #define VERSION_SIZE	32
-#define DKMS		"/var/lib/dkms/hb"
 #define IMAGE		"/boot/vmlinuz-"
 /* Each version from 0.3 on begins like this, see kmod/main.c. */
 #define DISGUISE	"0.2.99+"
@@ -54,7 +53,8 @@ static void version_in_dkms(const char *release, char version[VERSION_SIZE])
 	char pattern[PATH_MAX];
 	glob_t found = { };
 
-	snprintf(pattern, sizeof(pattern), DKMS "/kernel-%s-*", release);
+	snprintf(pattern, sizeof(pattern), HB_DKMS_FOLDER "/kernel-%s-*",
+		 release);
 	glob(pattern, 0, NULL, &found);
 	for (size_t i = 0; i < found.gl_pathc && !*version; i++) {
 		char target[PATH_MAX] = "", *rest = target;
@@ -110,9 +110,30 @@ static bool can_boot_next(const char *release)
 		       FNM_EXTMATCH);
 }
 
+/**
+ * struct kernels - the newest releases, or empty strings
+ * @own: of the running kernel's flavour
+ * @any: of all flavours
+ */
+struct kernels {
+	char own[NAME_MAX + 1], any[NAME_MAX + 1];
+};
+
+static void kernel_offer(struct kernels *newest, const char *release,
+			 const char *running)
+{
+	if (!can_boot_next(release))
+		return;
+	if (is_newer(release, newest->any))
+		snprintf(newest->any, sizeof(newest->any), "%s", release);
+	if (!strcmp(hb_kernel_flavour(release), hb_kernel_flavour(running)) &&
+	    is_newer(release, newest->own))
+		snprintf(newest->own, sizeof(newest->own), "%s", release);
+}
+
 /* The paths are @prefix, a release, and @suffix. */
-static void newest_release(const char *prefix, const char *suffix, char *newest,
-			   size_t size)
+static void kernels_offer(struct kernels *newest, const char *prefix,
+			  const char *suffix, const char *running)
 {
 	char pattern[64], release[NAME_MAX + 1];
 	glob_t found = { };
@@ -124,37 +145,55 @@ static void newest_release(const char *prefix, const char *suffix, char *newest,
 		name = found.gl_pathv[i] + strlen(prefix);
 		snprintf(release, sizeof(release), "%.*s",
 			 (int)strcspn(name, "/"), name);
-		if (can_boot_next(release) && is_newer(release, newest))
-			snprintf(newest, size, "%s", release);
+		kernel_offer(newest, release, running);
 	}
 	globfree(&found);
 }
 
-/* The newest kernel boots next. Some machines keep their images elsewhere, and
- * a container has none. There, DKMS shows that the kernels need a file.
+/* Some machines keep their images elsewhere, and a container has none. There,
+ * DKMS shows that the kernels need a file.
  */
-static bool next_kernel(char *newest, size_t size)
+static void kernels_find(struct kernels *newest)
 {
 	struct utsname name;
 
-	*newest = 0;
-	newest_release(IMAGE, "", newest, size);
-	if (*newest || access(DKMS, F_OK) || uname(&name))
-		return *newest;
-	snprintf(newest, size, "%s", name.release);
-	newest_release("/lib/modules/", "/kernel", newest, size);
-	return true;
+	uname(&name);
+	kernels_offer(newest, IMAGE, "", name.release);
+	if (*newest->any || access(HB_DKMS_FOLDER, F_OK))
+		return;
+	kernel_offer(newest, name.release, name.release);
+	kernels_offer(newest, "/lib/modules/", "/kernel", name.release);
 }
 
+static bool differ_in_flavour_alone(const char *a, const char *b)
+{
+	long len = hb_kernel_flavour(a) - a;
+
+	return len == hb_kernel_flavour(b) - b && !strncmp(a, b, len);
+}
+
+static bool lacks_module(const char *release)
+{
+	char file[1024];
+
+	return *release && !hb_module_find(release, file, sizeof(file));
+}
+
+/* The running flavour boots again, unless another one has a later version. */
 void hb_next_kernel_examine(struct hb_health *health)
 {
-	char next[256], file[1024], command[300], how[640];
+	struct kernels newest = { };
+	char command[600], how[960];
+	const char *next = newest.own;
 
-	if (!next_kernel(next, sizeof(next)) ||
-	    hb_module_find(next, file, sizeof(file)))
+	kernels_find(&newest);
+	if (!differ_in_flavour_alone(newest.any, newest.own) &&
+	    lacks_module(newest.any))
+		next = newest.any;
+	if (!lacks_module(next))
 		return;
 	snprintf(how, sizeof(how), "%s '%s', then 'dkms autoinstall -k %s'.",
-		 access(DKMS, F_OK) ? "Install hb-dkms, run" : "Run",
+		 access(HB_DKMS_FOLDER, F_OK) ? "Install hb-dkms, run" : "Run",
 		 hb_headers_command(next, command, sizeof(command)), next);
 	hb_symptom_add(health, HB_WARNING, HB_PROBLEM_NEXT_KERNEL, "", how,
 		       "Kernel %s has no module hb, and probably boots next",
@@ -164,10 +203,9 @@ void hb_next_kernel_examine(struct hb_health *health)
 static bool is_installed(void)
 {
 	struct utsname name;
-	char file[1024];
 
 	uname(&name);
-	return hb_module_find(name.release, file, sizeof(file));
+	return !lacks_module(name.release);
 }
 
 /* A missing module matters if something is meant to configure hb again at the

@@ -198,27 +198,56 @@ test_the_next_boot_finds_no_module()
 		mkdir -p /lib/modules/99.1/kernel /lib/modules/99.2; hbctl check"
 	refuse 1 "Kernel 99-4.13.el9 has no" with_a_file "cd /boot
 		touch vmlinuz-99-4.el9 vmlinuz-99-4.13.el9 vmlinuz-99-4.13.el9.old; hbctl check"
+	refuse 0 "$text" with_a_file "hbctl ok-to-stop"
+	check_not "without a file" grep "boots next" <(after_insmod "hbctl ok-to-stop 2>&1")
 	# A container
 	refuse 0 "HB OK" with_a_file "rm /boot/*; hbctl check"
 	refuse 0 "HB OK" with_a_file "$dkms; mkdir /lib/modules/$running
 		echo dkms/hb.ko: > /lib/modules/$running/modules.dep; hbctl check"
 }
 
+# with_kernels RELEASE...: commands that install them, and the module for those with a + before it
+with_kernels()
+{
+	local release
+	for release; do
+		echo "touch /boot/vmlinuz-${release#+}; mkdir /lib/modules/${release#+}"
+		[[ $release != +* ]] || echo "echo hb/hb.ko: > /lib/modules/${release#+}/modules.dep"
+	done
+}
+
+# The other flavour sorts last.
+test_the_running_flavour_boots_again()
+{
+	local own other=99.1-2-zz
+	own=$(uname -r | sed -E 's/^[^-]*(-[0-9][^-]*)?/99.1-2/')
+	hb "$B" node set name b key-file "$TMP/key"
+	hb "$B" peer add a addr 10.0.0.1
+	refuse 1 "Kernel $own has no" with_a_file "$(with_kernels "$own" "+$other"); hbctl check"
+	refuse 1 "Kernel 99.1-3-zz has no" \
+		with_a_file "$(with_kernels "+$own" 99.1-3-zz); hbctl check"
+	refuse 0 "HB OK" with_a_file "$(with_kernels "+$own" 99.1-2-zz); hbctl check"
+}
+
 test_secure_boot()
 {
-	local folder
+	local folder dkms="mount -t tmpfs none /lib/modules; mount -t tmpfs none /var/lib
+		mkdir -p /var/lib/dkms/hb"
+	local enforce="mount -t tmpfs none /sys/module; mkdir -p /sys/module/module/parameters
+		echo Y > /sys/module/module/parameters/sig_enforce"
 	folder=/lib/modules/$(uname -r)
 	pretend "mkdir -p /lib/modules /var/lib; mount -t tmpfs none /lib/modules; mkdir $folder
 		echo dkms/hb.ko: > $folder/modules.dep
 		mount -t tmpfs none /var/lib; mkdir /var/lib/dkms; touch /var/lib/dkms/mok.pub
-		mount -t tmpfs none /sys/module; mkdir -p /sys/module/module/parameters
-		echo Y > /sys/module/module/parameters/sig_enforce" > /dev/null
+		$enforce" > /dev/null
 	check remedy grep "mokutil --import /var/lib/dkms/mok.pub" "$TMP/json"
-	pretend "mount -t tmpfs none /lib/modules
-		mount -t tmpfs none /sys/module; mkdir -p /sys/module/module/parameters
-		echo Y > /sys/module/module/parameters/sig_enforce" > /dev/null
+	pretend "mount -t tmpfs none /lib/modules; mount -t tmpfs none /var/lib; $enforce" > /dev/null
 	check "in a checkout" grep "needs a signed module.*dkms autoinstall" "$TMP/json"
 	check_not insmod grep insmod "$TMP/json"
+	pretend "$dkms; $enforce" > /dev/null
+	check "DKMS lacks the headers" grep "DKMS has not built it.*dkms autoinstall" "$TMP/json"
+	pretend "$dkms; $enforce; mkdir $folder; echo dkms/hb.ko: > $folder/modules.dep" > /dev/null
+	check "a site's own key" grep mok_certificate "$TMP/json"
 }
 
 # remedy_with PROGRAM [RELEASE]: for a kernel without hb, where this program installs packages
@@ -235,8 +264,13 @@ remedy_with()
 
 test_remedies_fit_the_distribution()
 {
-	check apt grep -q "'apt install linux-headers-9.1-2-azure'" <(remedy_with apt)
-	check Proxmox grep -q "'apt install proxmox-headers-9.1-2-pve'" <(remedy_with apt 9.1-2-pve)
+	check apt grep -q "'apt install linux-headers-9.1-2-azure linux-headers-azure'" \
+		<(remedy_with apt)
+	check "Debian 13" grep -q "deb13-cloud-amd64 linux-headers-cloud-amd64'" \
+		<(remedy_with apt 9.1.2+deb13-cloud-amd64)
+	check "no flavour" grep -q "'apt install linux-headers-9.1.2'" <(remedy_with apt 9.1.2)
+	check Proxmox grep -q "'apt install proxmox-headers-9.1-2-pve proxmox-default-headers'" \
+		<(remedy_with apt 9.1-2-pve)
 	check dnf grep -q 'dnf install .*kernel-devel-uname-r = 9.1-2-azure' <(remedy_with dnf)
 	check zypper grep -q "'zypper install kernel-azure-devel'" <(remedy_with zypper)
 }
