@@ -18,6 +18,9 @@
 #include "state/peers.h"
 #include "state/port.h"
 
+/* hb.service makes it, and the units of the daemons look for it. */
+#define FAILED_MARK	"/run/hb/failed"
+
 /* Everything that a plan points to. Without members, @spec has no node, except
  * that @early can stand in for it.
  */
@@ -325,6 +328,7 @@ static int daemons_apply(const struct hb_cluster *cluster, unsigned int flags,
 		return code;
 	if (flags & HB_APPLY_DIFF)
 		return hb_daemons_diff(cluster) ?: code;
+	unlink(FAILED_MARK);
 	code = hb_daemons_reload(cluster);
 	if (code || !(flags & HB_APPLY_UNITS))
 		return code;

@@ -1,0 +1,92 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: GPL-2.0
+#
+# The shipped units at a boot without the module, and at one with a wrong file.
+
+import contextlib
+import os
+import subprocess
+import sys
+import time
+from pathlib import Path
+
+from manager import Manager, install_hb
+from nodes import HBCTL, check, run, run_tests, sets_up, skip, wait_for
+
+CONF, SAID = Path("/etc/hb/hb.conf"), Path("/run/said")
+FILE = "[Cluster]\nKey=/etc/hb/key\n[Node n1]\nAddress=10.0.0.1\n[Node n2]\nAddress=10.0.0.2\n"
+ENTER = []
+
+
+def do(line):
+    return subprocess.run((*ENTER, *line.split()), check=False, text=True,
+                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout
+
+
+def said_after_start(unit):
+    """What hb's programs say in 19 seconds, in which four tries fit"""
+    SAID.write_text("")
+    do(f"systemctl --no-block start {unit}")
+    time.sleep(19)
+    return SAID.read_text().splitlines()
+
+
+def await_active(*units):
+    wait_for(f"the units {units}", lambda: do(f"systemctl is-active {' '.join(units)}").split() ==
+             ["active"] * len(units))
+
+
+@contextlib.contextmanager
+def without_the_module():
+    """This guest does not load it on demand."""
+    do("systemctl stop hb hb-frr")
+    wait_for("the end of the module", lambda: not subprocess.call(("rmmod", "hb")))
+    yield
+    run("insmod", os.environ["HB_KO"])
+
+
+@sets_up
+def start(*_):
+    install_hb()
+    run(HBCTL, "key", "generate", "/etc/hb/key")
+    run("ip", "address", "add", "10.0.0.1/24", "dev", "lo")
+    CONF.write_text(FILE)
+    manager = Manager()
+    for name in "hb.service", "hb-.service":
+        manager.write(f"{name}.d/log.conf", f"[Service]\nStandardError=append:{SAID}\n")
+    ENTER[:] = "nsenter", "--mount", "--pid", "--target", subprocess.getoutput("pgrep -xn systemd")
+    do("systemctl enable hb hb-act hb-units hb-ring hb-kube hb-etcd@db")
+
+
+def only_hb_service_misses_the_module(*_):
+    with without_the_module():
+        said = said_after_start("hb")
+        check(f"the lines {said}", (1 < len(said) <= 4, len(set(said))), (True, 1))
+    do("systemctl disable hb-etcd@db")
+    await_active("hb", "hb-act", "hb-act-cleanup", "hb-units")
+
+
+def hb_frr_tries_as_seldom(*_):
+    with without_the_module():
+        said = said_after_start("hb-frr")
+        check(f"the lines {said}", 1 < len(said) <= 4, True)
+    await_active("hb-frr")
+
+
+def only_hb_service_refuses_the_file(*_):
+    do("systemctl disable hb-etcd@db")
+    do("systemctl stop hb hb-frr")
+    CONF.write_text(f"{FILE}Intervall=50ms\n")
+    said = said_after_start("hb")
+    check(f"the lines {said}", len(said), 1)
+    do("systemctl stop hb")
+    wait_for("the cleanup", lambda: do("systemctl is-active hb-act-cleanup") == "inactive\n")
+    CONF.write_text(FILE)
+    do("hbctl apply")
+    await_active("hb", "hb-act", "hb-act-cleanup", "hb-units")
+
+
+if not os.environ.get("HB_VEHICLE", "").startswith("uml"):
+    skip("this test replaces the units and programs of its machine")
+sys.exit(run_tests([start, only_hb_service_misses_the_module, hb_frr_tries_as_seldom,
+                    only_hb_service_refuses_the_file]))
