@@ -77,6 +77,8 @@ static const struct habit {
 	{ "set", .advice =
 	  "'hbctl peer set NAME' changes a peer, and 'hbctl node set' this node"
 	},
+	{ "subscribe", .advice =
+	  "'hbctl monitor' prints events as they happen" },
 	{ "ping", .advice =
 	  "'hbctl path show PEER' shows the round trip time and the losses" },
 	{ "test", .advice = CHECK_FILE ", and 'hbctl check' the cluster" },

@@ -157,6 +157,30 @@ _hbctl_words()
 	esac
 }
 
+# The options that only this command takes
+_hbctl_options()
+{
+	local time="--timestamp --no-timestamp"
+
+	case "${words[*]} " in
+	" " | "status "* | "node " | "peer " | "path " | "node show "* | "peer show "* | "path show "*)
+		echo --details --stats
+		;;
+	"node set "* | "peer set "* | "peer del "* | "peer disable "* | "path del "* | "move "*)
+		echo --force
+		;;
+	"service " | "service show "* | "tune "*) echo --details ;;
+	"service wait "* | "wait "*) echo --timeout ;;
+	"apply "*) echo --check --syntax --diff --force --assert-holder ;;
+	"ok-to-stop "*) echo --claim --timeout ;;
+	"monitor "*) echo "$time" --count --duration --rcvbuf --exec ;;
+	"events "*) echo "$time" --lines --follow ;;
+	"workers "*) echo "$time" ;;
+	"stats "*) echo --histogram --details ;;
+	"doctor "*) echo --report ;;
+	esac
+}
+
 _hbctl()
 {
 	local cur=${COMP_WORDS[COMP_CWORD]} prev=${COMP_WORDS[COMP_CWORD - 1]}
@@ -164,13 +188,6 @@ _hbctl()
 
 	COMPREPLY=()
 	_hbctl_value && return
-	if [[ $cur == -* ]]; then
-		_hbctl_reply "--json --netns --details --stats --timestamp
-			--no-timestamp --color --version --help --histogram --lines --follow
-			--count --duration --rcvbuf --exec --check --syntax --diff
-			--report --timeout --force --assert-holder --claim"
-		return
-	fi
 	for ((i = 1; i < COMP_CWORD; i++)); do
 		case ${COMP_WORDS[i]} in
 		-n | --netns | --since | --lines | --count | --duration | --rcvbuf | --exec | --timeout)
@@ -180,7 +197,11 @@ _hbctl()
 		*) words+=("${COMP_WORDS[i]}") ;;
 		esac
 	done
-	_hbctl_words
+	if [[ $cur == -* ]]; then
+		_hbctl_reply "--json --netns --color --version --help $(_hbctl_options)"
+	else
+		_hbctl_words
+	fi
 }
 
 complete -F _hbctl hbctl

@@ -21,6 +21,8 @@
 /* With --json, a command prints JSON itself, or it has one of these. */
 #define SILENT		0x40000000	/* it has nothing to show */
 #define TEXT		0x80000000	/* it has a format of its own */
+/* It changes something, although it is not SILENT. */
+#define CHANGES		0x20000000
 #define ANY		INT_MAX
 #define PLUGIN_UNKNOWN	3
 #define NO_PEER		"the name of a peer is missing"
@@ -95,7 +97,7 @@ static const struct hb_cmd commands[] = {
 	  "tell all nodes what became of a service of this node",
 	  SILENT, 1, ANY, { NO_SERVICE } },
 	{ "service", "run", hb_service_run, "SERVICE -- COMMAND...",
-	  "run a program as a service of this node", TEXT, 2, ANY,
+	  "run a program as a service of this node", TEXT | CHANGES, 2, ANY,
 	  { NO_PROGRAM } },
 	{ "service", "wait", hb_service_wait,
 	  "SERVICE state STATE [--timeout DUR]",
@@ -115,14 +117,15 @@ static const struct hb_cmd commands[] = {
 	  HB_OPT_FORCE | SILENT, 1, 2,
 	  { "the name of a group is missing" } },
 	{ "patroni", "setup", hb_patroni_setup, "",
-	  "put Patroni under the fence that the cluster file names", TEXT },
+	  "put Patroni under the fence that the cluster file names",
+	  TEXT | CHANGES },
 	{ "members", NULL, hb_members, "[TEXT]",
 	  "show the problems of a whole ring, or search its nodes", 0, 0, 1 },
 	{ "apply", NULL, hb_apply,
 	  "[FILE] [--check | --syntax | --diff] [--force] [--assert-holder]",
 	  "configure this node as the cluster file says",
 	  HB_OPT_CHECK | HB_OPT_SYNTAX | HB_OPT_DIFF | HB_OPT_FORCE |
-	  HB_OPT_ASSERT_HOLDER | TEXT, 0, 1 },
+	  HB_OPT_ASSERT_HOLDER | TEXT | CHANGES, 0, 1 },
 	{ "config", NULL, hb_config, "",
 	  "print the present configuration as a cluster file", TEXT },
 	{ "ok-to-stop", NULL, hb_ok_to_stop, "[NODE | --claim] [--timeout DUR]",
@@ -213,6 +216,23 @@ static void help_print(void)
 		"\n'man hbctl' explains the commands, and 'man hb.conf' the cluster file.\n");
 }
 
+/* A command that changes something is a guess only for a word that has none
+ * but its letters. "save" is another word, and not a slip of "move".
+ */
+static void command_try(struct hb_guess *guess, const struct hb_cmd *cmd,
+			const char *name)
+{
+	unsigned int distance = guess->distance;
+	const char *best = guess->best;
+
+	hb_guess_try(guess, name);
+	if (cmd->opts & (SILENT | CHANGES) &&
+	    guess->word[strspn(guess->word, name)]) {
+		guess->distance = distance;
+		guess->best = best;
+	}
+}
+
 /* Users of ip abbreviate, but a later command could make that ambiguous. */
 static int unknown_object(const char *word)
 {
@@ -224,7 +244,7 @@ static int unknown_object(const char *word)
 	for (cmd = commands; cmd->run; cmd++) {
 		if (!cmd->object || is_object(&cmd[-1], cmd->object))
 			continue;
-		hb_guess_try(&guess, cmd->object);
+		command_try(&guess, cmd, cmd->object);
 		if (*word && !strncasecmp(cmd->object, word, strlen(word)))
 			hb_guess_try(&longer, cmd->object);
 	}
@@ -247,7 +267,7 @@ static int unknown_verb(const char *object, const char *word)
 	for (cmd = commands; cmd->run; cmd++) {
 		if (!is_object(cmd, object))
 			continue;
-		hb_guess_try(&guess, cmd->verb);
+		command_try(&guess, cmd, cmd->verb);
 		shows_one |= is_verb(cmd, "show") && cmd->most;
 	}
 	snprintf(kind, sizeof(kind), "verb of %s", object);

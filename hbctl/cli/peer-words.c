@@ -13,6 +13,7 @@
 #define PEER_CMDS	(HB_WORDS_PEER_ADD | HB_WORDS_PEER_SET)
 #define PATH_CMDS	(HB_WORDS_PATH | PEER_CMDS)
 #define KEY_CMDS	(HB_WORDS_NODE_SET | PEER_CMDS)
+#define NEEDS_ADDR	(HB_WORDS_PEER_ADD | HB_WORDS_PATH)
 #define KEY_WORDS	" [key-file FILE|-] [key-slot 1|2] [key-send 1|2]"
 #define FIELD(name)	offsetof(struct hb_words, name)
 
@@ -196,6 +197,26 @@ bool hb_word_is_address(const char *word)
 	       (strpbrk(word, ".:") && !strchr(word, '='));
 }
 
+static bool is_known(const struct hb_param *table, const char *word)
+{
+	while (table->name && strcasecmp(table->name, word) != 0)
+		table++;
+	return table->name;
+}
+
+/* As in "peer add web-2 web-2": an unknown word without a value stands where
+ * the address belongs, and no address follows.
+ */
+static bool begins_with_host(const struct hb_param *table, int argc,
+			     char **argv)
+{
+	for (int i = 1; i < argc; i++)
+		if (!strncasecmp(argv[i], "addr", 4))
+			return false;
+	return argc && !strchr(argv[0], '=') && !is_known(table, argv[0]) &&
+	       (argc == 1 || is_known(table, argv[1]));
+}
+
 static int words_read(struct hb_words *words, enum hb_words_of cmd, int argc,
 		      char **argv)
 {
@@ -216,6 +237,10 @@ static int words_read(struct hb_words *words, enum hb_words_of cmd, int argc,
 				.arg = hb_tunable_attr(t),
 			};
 	table[n].arg = usage_of(cmd);
+	if (cmd & NEEDS_ADDR && !words->peer.paths.n &&
+	    begins_with_host(table, argc, argv))
+		return read_addr(&(struct hb_param){ "addr" }, argv[0],
+				 &words->peer.paths);
 	code = hb_params_parse(table, argc, argv, words, &given);
 	for (i = 0; i < n; i++) {
 		if (!(given & 1ULL << i))
@@ -310,7 +335,7 @@ static int devices_find(struct hb_words *words)
 int hb_words_parse(struct hb_words *words, enum hb_words_of cmd, int argc,
 		   char **argv)
 {
-	bool needs_addr = cmd & (HB_WORDS_PEER_ADD | HB_WORDS_PATH);
+	bool needs_addr = cmd & NEEDS_ADDR;
 	int code = 0, bare = 0;
 
 	/* An address that is required can come first, without its word. */

@@ -17,6 +17,8 @@ static const char everyday[] =
 	"\n"
 	"Configure it:\n"
 	"  hbctl key generate FILE generate the key that all nodes share\n"
+	"  hbctl node set          give this node its name and key, without a file\n"
+	"  hbctl peer add NAME IP  watch another node, without a file\n"
 	"  hbctl apply             load /etc/hb/hb.conf into the kernel\n"
 	"\n"
 	"Do planned work:\n"
@@ -26,7 +28,8 @@ static const char everyday[] =
 	"\n"
 	"Follow failures:\n"
 	"  hbctl monitor           print events as they happen\n"
-	"  hbctl events            print earlier events\n";
+	"  hbctl events            print earlier events\n"
+	"  hbctl workers           say who is ready, paused or lost\n";
 
 static const char further[] =
 	"'hbctl help COMMAND' prints its syntax, and 'hbctl help' that of all commands.\n"

@@ -73,6 +73,7 @@ static const struct hb_field event_brief[] = {
 	{ HB_A_EVENT_RIVAL, "with" },
 	{ HB_A_EVENT_DURATION_NS, "alive, back after" },
 	{ HB_A_EVENT_SILENCE_NS, "silent" },
+	{ HB_A_EVENT_LATE_NS, "late" },
 	{ HB_A_EVENT_MISSED, "missed" },
 	{ HB_A_EVENT_BLAME, "blame" },
 	{ }

@@ -25,10 +25,26 @@ while read -ra COMP_WORDS; do
 done"""
 MEANING = {"NAME": "PEER", "PEER": "PEER", "SERVICE": "PEER", "NUMBER": "PATH"}
 LONG = r"--[a-z][a-z-]+"
+EVERYWHERE = {"--json", "--netns", "--color", "--version", "--help"}
+TIMES = {"--timeout", "--duration"}
 
 
 def words(text):
     return set(re.findall(r"(?<![\w-])[a-z][a-z-]*", text))
+
+
+def options():
+    """Each command gets each option, and then so many words that it does not run."""
+    names = re.findall(r"^hbctl ([a-z][a-z-]*(?: [a-z]+(?= |$))?)", HELP, re.MULTILINE)
+    every = set(re.findall(LONG, HELP))
+    tries = [(name, option) for name in names for option in sorted(every - EVERYWHERE)]
+    lines = "".join(f"$ {name} {option} {'1s' if option in TIMES else 1}{' /' * 4}\n"
+                    for name, option in tries if name != "service run")
+    said = subprocess.run("build/ctl/golden", input=lines, text=True, check=True,
+                          stdout=subprocess.PIPE).stdout
+    taken = re.findall(r"^\$ (.*) (--\S+).*\n(?!.*has no option)", said, re.MULTILINE)
+    for name in names:
+        yield f"{name} -", EVERYWHERE | {option for its, option in taken if its == name}
 
 
 def completions():
@@ -36,7 +52,7 @@ def completions():
     for before, _, known in re.findall(UNKNOWN, OUTPUT, re.MULTILINE):
         if not before.startswith("help"):
             yield f"{before}_", set(known.split(", "))
-    yield "-", set(re.findall(LONG, HELP))
+    yield from options()
     for line in re.findall("^hbctl (.+)", HELP, re.MULTILINE):
         name = re.match(r"[a-z][a-z-]*( [a-z]+(?= |$))*", line)[0]
         rest = line[len(name):].split()
