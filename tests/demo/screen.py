@@ -43,6 +43,7 @@ class Pane:
         self.row = row
         self.columns = columns
         self.note = note
+        self.slow = " (slow motion)" if note.startswith("Slow motion") else ""
         self.client = Client(PERIOD)
         self.marks = ""         # the number of the node that answered, or x
         self.changed = False
@@ -63,8 +64,8 @@ class Pane:
         if not client.holder:
             return PLAIN, "No answer yet: new nodes wait for 5 s before they choose a holder."
         if client.unanswered > GAP:
-            return BAD, f"No answer for {time.monotonic() - client.answered:.1f} s"
-        return GOOD, client.news
+            return BAD, f"No answer for {time.monotonic() - client.answered:.1f} s{self.slow}"
+        return GOOD, client.news + (self.slow if "gap" in client.news else "")
 
     def draw(self) -> bytes:
         self.changed = False

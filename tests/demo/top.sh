@@ -10,9 +10,16 @@ cd "$(dirname "$0")"
 # shellcheck source-path=SCRIPTDIR
 . ./nodes.sh
 
-# toggle NUMBER: silence one of the nodes n1 to n4, or let it speak again
+# toggle NUMBER: silence one of the nodes n1 to n4, or start it again. As after a loss of power, it
+# then has a new incarnation. Otherwise its peers would rightly call their verdict a mistake.
 if [[ ${1:-} == toggle ]]; then
-	unsilence $(($2 + 1)) "n$2" 2> /dev/null || silence $(($2 + 1)) "n$2"
+	if [[ $(tc -n "n$2" qdisc show dev eth0) == *netem* ]]; then
+		hbctl -n "n$2" node del
+		unsilence $(($2 + 1)) "n$2"
+		hbctl -n "n$2" apply "$files/hb.conf" > /dev/null
+	else
+		silence $(($2 + 1)) "n$2"
+	fi
 	exit
 fi
 
@@ -42,6 +49,7 @@ interval=${INTERVAL:-1s}
 note="The nodes send a heartbeat every $interval."
 [[ ${INTERVAL:-} ]] || note="Slow motion: a heartbeat every $interval. For a short gap: make demo INTERVAL=100ms"
 files=$(mktemp -d)
+export files
 trap clean_up EXIT
 
 load_module

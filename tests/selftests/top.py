@@ -143,6 +143,7 @@ def the_demo_stops_nodes(_a, _b):
     terminal = Terminal(f"{ROOT}/tests/demo/top.sh")
     for count, state in ("4 up", "up"), ("1 down, 3 up", "down, timeout"), ("4 up", "up"):
         shows(terminal, f"4 peers, {count}", f"n2             {state}")
+        check("a mistake", "MISTAKE" in "".join(terminal.screen.display), False)
         terminal.press("2")
     terminal.press("/n1\n")
     shows(terminal, "filter: n1")
@@ -169,7 +170,8 @@ def the_demo_moves_an_address(_a, _b):
         terminal.press(f"\x1b[1~\x1b[3~{old}")
         shows(terminal, "4 peers, 1 down, 3 up", f"n{old}             down, timeout",
               f"DOWN       n{old} timeout", f"10.7.0.100/24 is on n{new}")
-        gap, = finds(terminal, rf"{old}x+{new}.*n{new} answers, after a gap of (\d+) ms")
+        gap, = finds(terminal, rf"{old}x+{new}.*n{new} answers, after a gap of (\d+) ms \(slow")
+        finds(terminal, rf"DOWN +n{old} timeout silent \S+ late \d")
         if os.environ.get("HB_ICOUNT"):
             # A lease lasts for five intervals, of which one can have passed.
             check(f"a gap of {gap} ms is one lease", 3900 < int(gap) < 6000, True)
