@@ -24,12 +24,9 @@ def duration(ms: float) -> str:
 
 
 def scale(figures: Figures) -> Iterator[str]:
-    cost = figures.one("counted", detector="hb", cpus=1)["per_beat"]
     most = max(figures.records("monitor"), key=lambda run: run["peers"])
-    yield paragraph(
-        f"A heartbeat [costs]({PAGES}/cost.rst) about {round(cost, -3):,} instructions. A monitor "
-        f"with one CPU has watched {most['peers']:,} simulated peers, at an interval of "
-        f"{duration(most['interval_ms'])}.")
+    yield paragraph(f"One CPU has watched [{most['peers']:,} simulated peers]({PAGES}/cost.rst), "
+                    f"at an interval of {duration(most['interval_ms'])}.")
 
 
 def outage(figures: Figures, tool: str, interval_ms: int | None = None, short: bool = False) -> str:
@@ -51,31 +48,36 @@ def address(figures: Figures) -> Iterator[str]:
         ("---", "---", "---"),
         ("Mean outage after a power loss, default interval",
          outage(figures, "hb"), outage(figures, "keepalived")),
-        (f"The same with a 30{BLANK}ms timeout and lease",
+        (f"The same, tuned to 30{BLANK}ms",
          outage(figures, "hb", 10, short=True), outage(figures, "keepalived", 10)),
-        (f"Of {total:,} faults with those times: two nodes answered",
+        (f"Tuned, in {total:,} random cuts, pauses and restarts: two nodes answered",
          incidents(own["two_ms"]), incidents(other["two_ms"])),
-        ("Of the same faults: nobody answered for over a second",
+        ("In the same: nobody answered for over a second",
          incidents(own["nobody_ms"], 1000), incidents(other["nobody_ms"], 1000)))
     yield "\n".join(f"| {words} | {with_hb} | {without} |" for words, with_hb, without in rows)
-    yield paragraph("hb would rather have no node answer than two. The faults include neither "
-                    "[one paused VM](#limits) nor a stopped keepalived.")
+    yield paragraph("hb prefers no answer to two. The test never pauses a single VM or stops "
+                    "keepalived.")
 
 
 def precision(figures: Figures) -> Iterator[str]:
-    usual = figures.one("precision", detector="usual", interval_ms=100, load="idle")
-    verdict, subscriber = (f"{usual[key][0]:.0f}{BLANK}µs"
-                           for key in ("verdict_us", "subscriber_us"))
-    killed = precision_tables.killed_ms(figures, "killed", "hb", 1024)
+    page = f"{PAGES}/detectors.rst"
+    late = {name: figures.one("precision", detector=name, interval_ms=100, load="idle")
+            ["verdict_us"][0] for name in ("usual", "bird")}
+    alarms = {name: sum(run["false"] for run in figures.records("realtime")
+                        if run["detector"] == name) for name in ("hb", "bird")}
+    killed, closed, on_host = (
+        precision_tables.killed_ms(figures, part, way, 1024)
+        for part, way in (("killed", "hb"), ("killed", "tcp"), ("killed-host", "tcp")))
     yield "\n".join(paragraph(text, "  ") for text in (
-        f"- **With the default settings,** the kernel declares a death [{verdict}]({PAGES}/"
-        f"detectors.rst#precision-in-real-time) after the timeout, and a subscriber knows after "
-        f"{subscriber}. These are medians in real time, in User-Mode Linux.",
-        f"- **A killed process** is known on another node after [{killed:.1f}{BLANK}ms]({PAGES}/"
-        "detectors.rst#a-killed-process) of virtual time, even with 1 GiB of memory.",
-        "- **After a stall, hb deliberately waits longer** to avoid false alarms: [up to 11 times "
-        "the timeout](Documentation/tuning.rst#virtual-machines-that-pause), plus the stalls of "
-        "its own machine. `Strict=yes` turns that off."))
+        f"- hb declares a death [{late['usual']:.0f}{BLANK}µs]({page}#precision-in-real-time) "
+        f"after its default timeout; BIRD, a routing daemon with BFD, needs {late['bird']:.0f}"
+        f"{BLANK}µs (real-time medians in User-Mode Linux).",
+        f"- Under load, with a 30{BLANK}ms timeout, hb raised [{alarms['hb']} false alarms]({page}"
+        f"#false-alarms); BIRD raised {alarms['bird']} despite a real-time priority (in an "
+        "emulator, which favours hb).",
+        f"- Another node learns of a killed 1{BLANK}GiB process after [{killed:.1f}{BLANK}ms]"
+        f"({page}#a-killed-process) through hb, and {duration(closed)} through TCP (emulated; "
+        f"TCP needs {duration(on_host)} natively, and far less for small processes)."))
 
 
 PARTS = {"scale": scale, "address": address, "precision": precision}

@@ -186,6 +186,7 @@ worker()
 	ok "README.md: a worker" trial \
 		"$(block README.md "hbctl peer add" | sed '/# on worker-1/s/^hbctl/& -n web-3/')"
 	ok "the monitor hears it" wait_up worker-1
+	ok "README.md: hbctl workers" shows "$ hbctl workers" "timeout 5 hbctl workers"
 	ok "the worker ends" trial 'hbctl -n web-3 node del'
 }
 
@@ -193,6 +194,8 @@ worker()
 virtual_ip()
 {
 	block README.md "[Cluster]" > /drill/trial/etc/hb/hb.conf
+	{ block README.md "[Cluster]" && block README.md "Service="; } > /drill/checked.conf
+	ok "README.md: a health check" hbctl apply --syntax /drill/checked.conf
 	ok "README.md: a group" trial 'hbctl apply; hbctl -n web-2 apply'
 	ok "the file has replaced the commands" sh -c '! hbctl peer show worker-1'
 	dpkg-deb --extract /drill/hb-witness_*.deb /drill/checkout/build
