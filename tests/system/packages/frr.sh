@@ -64,7 +64,7 @@ routes()
 # page NUMBER DEVICE: tests/system/packages/disk has put the module in the place of DKMS.
 page()
 {
-	on "$1" "$(block frr.rst "apt install" | sed -E 's/ (linux-headers|..hb-dkms)[^ ]*//g')
+	on "$1" "$(block frr.rst "apt install" | sed -E 's/ ..hb-dkms[^ ]*//')
 		$(block frr.rst "sed -i")
 		$(block frr.rst "vtysh -c configure" | sed "s/10.0.0.2/10.0.0.$((3 - $1))/; s/eth0/$2/")"
 }
