@@ -223,7 +223,7 @@ ADVICE = {
 }
 
 
-def probe_test(mine, its, cause, text, prepare):
+def probe_test(mine, its, cause, text, prepare, healthy=None):
     """The module cannot tell why the router is silent, but doctor sees its packets."""
     @fresh
     def test(x, y):
@@ -232,6 +232,8 @@ def probe_test(mine, its, cause, text, prepare):
             does(y, f"peer add idle-{hops} protocol bfd addr 10.0.0.9 passive multihop {hops}")
         prepare(x)
         does(y, "peer add r protocol bfd " + its)
+        if healthy:
+            becomes(x, healthy, "up")
         does(x, "peer add r protocol bfd " + mine)
         assert "no answer yet" in (said := does(x, "peer show")), said
         found = [item for item in json.loads(does(x, "-j doctor", 3)) if "cause" in item]
@@ -270,7 +272,7 @@ PROBES = {
                                    other_link),
     "device": probe_test("addr 10.0.0.2%eth1", BACK, "other-device", "arrive on eth0", other_link),
     "other_session": probe_test(TO + "multihop", BACK, "silence", "a multihop BFD session",
-                                other_session),
+                                other_session, healthy="good"),
 }
 
 
