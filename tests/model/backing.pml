@@ -8,6 +8,11 @@
  * while its clock runs. A release can also come in a question. release.pml checks that
  * the stamps tell which releases are old. Time and drift are as in lease.pml.
  *
+ * With FENCE, a holder may also run a program, which works until its fence has acted.
+ * The fence takes up to FENCE intervals on node 0, and OTHER_FENCE on node 1, whose
+ * file may differ. A node whose file lacks Run is one that never begins. A suspend, an
+ * unloaded module and a removed group are restarts, which wait for the fence.
+ *
  * MUTANT_...: bugs, and a machine that the rules can't bear. The checks find each.
  */
 #ifndef NODES
@@ -21,6 +26,12 @@
 #endif
 #ifndef LATE
 #define LATE	1
+#endif
+#ifndef FENCE
+#define FENCE	0
+#endif
+#ifndef OTHER_FENCE
+#define OTHER_FENCE	FENCE
 #endif
 
 #define QUORUM	(NODES / 2 + 1)
@@ -54,11 +65,35 @@ member node[NODES];
 packet late;
 bit claims[2];
 byte lease[2];
+bit leads[2];	/* the program has its lease */
+byte fence[2];	/* that lease has ended, and the program can work for so long */
 byte steady;
 byte i, n, who;	/* 0 between steps */
 
 #define less(x)		x = (x > 0 -> x - 1 : 0)
 #define raise(x, y)	x = (x > (y) -> x : (y))
+
+#define works(x)	(leads[x] || fence[x] > 0)
+#define fence_time(x)	(x == 0 -> FENCE : OTHER_FENCE)
+#if defined(MUTANT_LATE_FENCE)
+#define may_lead(x)	(lease[x] > 0)
+#elif defined(MUTANT_ANY_CLAIM)
+#define may_lead(x)	(claims[x])
+#else
+#define may_lead(x)	(lease[x] > fence_time(x))
+#endif
+#ifdef MUTANT_EARLY_RELEASE
+#define may_release(x)	(!leads[x])
+#else
+#define may_release(x)	(!works(x))
+#endif
+
+inline end_lease(x)
+{
+	printf("the fence of %d begins\n", x);
+	leads[x] = 0;
+	fence[x] = fence_time(x)
+}
 
 inline tick(x)
 {
@@ -69,6 +104,11 @@ inline tick(x)
 	if
 	:: x < 2 ->
 		less(lease[x]);
+		less(fence[x]);
+		if
+		:: leads[x] && !may_lead(x) -> end_lease(x)
+		:: else
+		fi;
 		for (i : 0 .. NODES - 1) {
 			less(node[i].heard[x]);
 			less(node[i].backs[x])
@@ -109,7 +149,11 @@ inline restart(x)
 #endif
 	}
 	if
+#ifdef MUTANT_OUTLIVES
 	:: x < 2 -> release(x); lease[x] = 0
+#else
+	:: x < 2 -> release(x); lease[x] = 0; leads[x] = 0; fence[x] = 0
+#endif
 	:: else
 	fi;
 	late.old = (late.kind == RELEASE && (late.candidate == x || late.backer == x) ->
@@ -192,6 +236,7 @@ inline renew(x)
 inline check()
 {
 	assert(lease[0] == 0 || lease[1] == 0);
+	assert(!works(0) || !works(1));
 	i = 0;
 	n = 0;
 	who = 0
@@ -252,7 +297,22 @@ active [NODES] proctype nodes()
 			check()
 		}
 	:: d_step { _pid < 2 -> printf("%d claims\n", _pid); claims[_pid] = 1 }
-	:: d_step { _pid < 2 -> printf("%d releases\n", _pid); release(_pid); check() }
+	:: d_step {
+			_pid < 2 && may_release(_pid % 2) ->
+			printf("%d releases\n", _pid);
+			release(_pid);
+			check()
+		}
+#if FENCE
+	:: d_step {
+			_pid < 2 && !works(_pid % 2) && may_lead(_pid % 2) ->
+			printf("%d starts the program\n", _pid);
+			leads[_pid] = 1;
+			check()
+		}
+	:: d_step { _pid < 2 && leads[_pid % 2] -> end_lease(_pid) }
+	:: d_step { _pid < 2 && fence[_pid % 2] -> printf("%d is fenced\n", _pid); fence[_pid] = 0 }
+#endif
 	:: d_step { _pid < 2 && claims[_pid % 2] && is_free(_pid, _pid % 2) -> renew(_pid); check() }
 	:: d_step { restart(_pid); check() }
 	:: d_step { DRIFT && steady == STEADY -> steady = 0; pass(who != _pid) }
