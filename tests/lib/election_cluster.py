@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0
 #
-# Documentation/failover.rst on three machines with systemd. web-1 and web-2 can lead, and web-3
+# The election of hb-etcd(8) on three machines with systemd. web-1 and web-2 can lead, and web-3
 # runs Debian's etcd. The machines share a tree of cgroups, so their slices are app1.slice and
 # app2.slice. RELEASED names the installed programs of a release, see
 # tests/system/compat/programs.sh.

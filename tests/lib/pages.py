@@ -10,13 +10,16 @@ from fnmatch import fnmatch
 from nodes import ROOT
 
 
-def text_of(page):
+def read_page(path):
     """`tests/run --resume` has to know which stages an edit of this page can break."""
-    path = f"Documentation/{page}.rst"
     assert any(fnmatch(path, each) for each in os.environ.get("HB_PAGES", "*").split()), \
         f"add {path} to what this stage reads, in tests/stages.ini"
     with open(f"{ROOT}/{path}", encoding="utf-8") as file:
         return file.read()
+
+
+def text_of(page):
+    return read_page(f"Documentation/{page}.rst")
 
 
 def blocks(page, title=None):
@@ -27,8 +30,15 @@ def blocks(page, title=None):
     return [textwrap.dedent(block) for block in re.findall(r"::\n\n((?:    .*\n|\n)+)", text)]
 
 
+def man_blocks(page, title):
+    """The literal blocks of one section of a man page"""
+    text = re.search(rf"^\.Sh {title}\n(.*?)^\.Sh ", read_page(f"hbctl/man/{page}"), re.M | re.S)[1]
+    return [block.replace(r"\e", "\\")
+            for block in re.findall(r"^\.Bd -literal[^\n]*\n(.*?)^\.Ed$", text, re.M | re.S)]
+
+
 def election_recipe():
-    return blocks("failover", "Leader election for your own program")
+    return man_blocks("hb-etcd.8", "LEADER ELECTION")
 
 
 def patroni_recipe(fast=False, dry_run=False):

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0
 #
-# The form of Documentation/failover.rst for a container, with Debian's Docker on web-1. web-2 runs
+# The election of hb-etcd(8) for a container, with Debian's Docker on web-1. web-2 runs
 # the same program without a container. DOCKER names the unpacked packages, see docker.sh.
 
 import contextlib

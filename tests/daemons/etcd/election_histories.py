@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0
 #
-# Random faults in the election of Documentation/failover.rst. The control is `etcdctl lock` with a
+# Random faults in the election of hb-etcd(8). The control is `etcdctl lock` with a
 # TTL of 10 s. It runs on the same machines at the same time, and each step begins with both leaders
 # on one machine, so both meet the same fault. The rules:
 #

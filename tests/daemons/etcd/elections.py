@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0
 #
-# What Documentation/failover.rst promises for a lost key, a hang and mixed versions, with real
+# What hb-etcd(8) promises for a lost key, a hang and mixed versions, with real
 # units. In each test, two programs never work at once, unless the page says that they can.
 
 import contextlib

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0
 #
-# Documentation/failover.rst, with Debian's etcd. n1 and n2 can lead, and n3 runs etcd.
+# The election of hb-etcd(8), with Debian's etcd. n1 and n2 can lead, and n3 runs etcd.
 
 import json
 import os

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0
 #
-# How soon hb-etcd acts, with a real etcd and the files of Documentation/failover.rst. It reads
+# How soon hb-etcd acts, with a real etcd and the files of hb-etcd(8). It reads
 # the key twice a second, but a takeover must not wait for that. Needs virtual time.
 
 import sys

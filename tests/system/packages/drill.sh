@@ -499,16 +499,16 @@ soon()
 		{ hbctl; journalctl -n 30 -u app -u 'hb*' -u serf; return 1; }
 }
 
-# Documentation/failover.rst, with the units of the package
+# The election of hb-etcd(8), with the units of the package
 election()
 {
 	local node
-	run failover.rst "install /usr/share/doc"
+	run hb-etcd.8 "install /usr/share/doc"
 	printf '#!/bin/sh\necho >> /drill/led\nexec sleep 1d\n' |
 		install /dev/stdin /usr/local/bin/my-program
-	block failover.rst "LEADER_KEY" | sed s/10.0.0.3/127.0.0.1/ > /etc/hb/etcd-app.env
-	block failover.rst "[Unit]" > /etc/systemd/system/app.service
-	{ block failover.rst "[Group app]" && echo LeaseTime=5s; } >> /etc/hb/hb.conf
+	block hb-etcd.8 "LEADER_KEY" | sed s/10.0.0.3/127.0.0.1/ > /etc/hb/etcd-app.env
+	block hb-etcd.8 "[Unit]" > /etc/systemd/system/app.service
+	{ block hb-etcd.8 "[Group app]" && echo LeaseTime=5s; } >> /etc/hb/hb.conf
 	for node in 2 3; do
 		hbctl -n web-$node apply > /dev/null
 	done
