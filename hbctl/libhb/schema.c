@@ -168,10 +168,11 @@ static const struct hb_names bfd_auth_names = {
 } };
 
 static const struct hb_names candidacy_names = {
-	"candidacy", 15, (const char *const[]){
+	"candidacy", 18, (const char *const[]){
 	"candidate", "not-listed", "starting", "no-device", "no-link",
 	"cannot-install", "service", "maintenance", "stopped", "not-leader",
-	"in-use", "no-quorum", "unheard", "other-members", "cut-off"
+	"in-use", "no-quorum", "unheard", "other-members", "cut-off",
+	"no-follower", "no-unit", "unit-failed"
 } };
 
 static const struct hb_names move_reason_names = {
@@ -187,11 +188,11 @@ static const struct hb_names release_reason_names = {
 } };
 
 static const struct hb_names feature_names = {
-	"feature", 19, (const char *const[]){
+	"feature", 20, (const char *const[]){
 	"base", "networks", "fences", "peer-keys", "bfd", "extra-since",
 	"addresses", "removal", "forecast", "removal-events", "reclaim",
 	"lossy", "override", "claims", "absent", "any-address",
-	"change-numbers", "strict", "deadlines"
+	"change-numbers", "strict", "deadlines", "programs"
 } };
 
 static const struct hb_set key_set = {
@@ -472,7 +473,7 @@ static const struct hb_set witness_set = {
 } };
 
 static const struct hb_set member_set = {
-	"member", 33, (const struct hb_attr[]){
+	"member", 34, (const struct hb_attr[]){
 	{ },
 	{ "name", HB_KIND_STRING },
 	{ "group", HB_KIND_STRING },
@@ -510,6 +511,7 @@ static const struct hb_set member_set = {
 	{ "lives", HB_KIND_BOOL, 4 },
 	{ "holds", HB_KIND_UINT, 4 },
 	{ "rolled-back", HB_KIND_BOOL, 4 },
+	{ "leads", HB_KIND_BOOL, 4 },
 } };
 
 static const struct hb_set address_set = {
@@ -527,7 +529,7 @@ static const struct hb_set address_set = {
 } };
 
 static const struct hb_set group_set = {
-	"group", 40, (const struct hb_attr[]){
+	"group", 45, (const struct hb_attr[]){
 	{ },
 	{ "name", HB_KIND_STRING },
 	{ "member", HB_KIND_LIST, .nest = &member_set },
@@ -589,6 +591,13 @@ static const struct hb_set group_set = {
 	{ "release-to", HB_KIND_STRING },
 	{ "force", HB_KIND_NONE,
 	  .needs = HB_FEATURE_OVERRIDE },
+	{ "run", HB_KIND_STRING,
+	  .needs = HB_FEATURE_PROGRAMS },
+	{ "recalled", HB_KIND_BOOL, 4 },
+	{ "candidacy", HB_KIND_ENUM, 4, .names = &candidacy_names },
+	{ "failed", HB_KIND_BOOL, 4,
+	  .min = 0, .max = 1 },
+	{ "stop-time-us", HB_KIND_US },
 } };
 
 static const struct hb_set groups_set = {
@@ -794,4 +803,5 @@ const struct hb_operation hb_operations[] = {
 	[HB_CMD_ADDRESS_MOVE] = { &group_set, .needs = HB_FEATURE_ADDRESSES },
 	[HB_CMD_LEADERSHIP_SET] = { &group_set, .needs = HB_FEATURE_ADDRESSES },
 	[HB_CMD_NODE_DEL] = { &node_set, .needs = HB_FEATURE_REMOVAL },
+	[HB_CMD_PROGRAM_SET] = { &group_set, .needs = HB_FEATURE_PROGRAMS },
 };

@@ -19,6 +19,7 @@
 #include "floating/floating.h"
 #include "floating/hail.h"
 #include "floating/members.h"
+#include "group/lease.h"
 #include "node/event.h"
 #include "service/services.h"
 #include "wire/ballot.h"
@@ -82,6 +83,51 @@ static void hb_floating_tell_installer(struct hb_floating *f, bool moved)
 	f->b.contested = false;
 }
 
+/* The group's lock keeps a lease from beginning during the step. */
+static u64 hb_floating_step_program(struct hb_floating *f,
+				    struct hb_group *group, u64 now)
+{
+	struct hb_quorum *q = &group->q;
+	struct hb_backing *b = &f->b;
+	u64 next, end;
+
+	spin_lock(&group->lock);
+	b->leads = q->lease_state == HB_LEASE_STATE_VALID ||
+		   q->lease_state == HB_LEASE_STATE_FENCING;
+	b->demoted = f->program.failed;
+	if (b->machine_candidacy == HB_CANDIDACY_CANDIDATE)
+		b->machine_candidacy = hb_program_candidacy(&f->program, b,
+							    now);
+	next = hb_backing_step(b, now);
+	end = hb_program_step(&f->program, b, hb_quorum_recalls(q, now), now);
+	hb_group_elect_locked(group, end, b->stops);
+	spin_unlock(&group->lock);
+	return next;
+}
+
+/* While a request replaces the group, no lease exists, and none can begin. */
+static u64 hb_floating_step_rules(struct hb_floating *f, u64 now)
+{
+	struct hb_group *group, *found = NULL;
+	u64 next;
+
+	if (!f->runs)
+		return hb_backing_step(&f->b, now);
+	rcu_read_lock();
+	list_for_each_entry_rcu(group, &f->hn->groups, list) {
+		if (group->q.elects && !strcmp(group->name, f->name))
+			found = group;
+	}
+	if (found) {
+		next = hb_floating_step_program(f, found, now);
+	} else {
+		f->b.leads = false;
+		next = hb_backing_step(&f->b, now);
+	}
+	rcu_read_unlock();
+	return next;
+}
+
 void hb_floating_step_locked(struct hb_floating *f)
 {
 	u64 maintenance = atomic64_read(&f->hn->maintenance_ns);
@@ -104,7 +150,7 @@ void hb_floating_step_locked(struct hb_floating *f)
 				test_bit(HB_INSTALL_BARE, &f->installer.flags);
 		hb_pair_step(&f->pair, &f->b, now);
 	}
-	next = hb_backing_step(&f->b, now);
+	next = hb_floating_step_rules(f, now);
 	if (hb_floating_hails(f))
 		next = min(next, hb_pair_ask_ns(&f->pair, &f->b));
 	/* A full barrier: the gate is closed before a release can leave. */
@@ -240,6 +286,11 @@ struct hb_floating *hb_floating_new(const struct hb_group *group, bool dry_run)
 	f->b.member = (void *)f + size;
 	f->b.terms.self = group->q.self;
 	*hb_backing_own(&f->b) = hb_terms_begin_ballot(terms);
+	f->runs = group->q.elects;
+	if (f->runs) {
+		f->b.terms.fence_us = terms->fence_us;
+		hb_terms_add_program(hb_backing_own(&f->b), group->run);
+	}
 	/* Another CPU takes the step if this CPU is stuck. */
 	f->timer.grace_ns = (u64)hb_backing_own(&f->b)->lease_us *
 			    (NSEC_PER_USEC / 8);
@@ -282,6 +333,11 @@ static void hb_floating_inherit_rules(struct hb_floating *f,
 	u64 now = ktime_get_raw_ns();
 
 	hb_backing_inherit(&f->b, &old->b, now);
+	f->b.leads &= f->runs;
+	f->program = old->program;
+	/* A holder that gets Run stays, while hb-units learns of it. */
+	if (!old->runs)
+		f->program.reported_ns = now;
 	hb_pair_inherit(&f->pair, &f->b, &old->pair);
 	if (hb_gate_is_lifted(&old->gate) &&
 	    hb_backing_own(&f->b)->members != hb_backing_own(&old->b)->members)
@@ -369,8 +425,19 @@ struct hb_floating *hb_floating_find(struct list_head *list, const char *name)
 	return NULL;
 }
 
+/* No heartbeat will renew the lease, so the program has no time to stop. */
+static void hb_floating_end_program(struct hb_floating *f)
+{
+	struct hb_group *group = hb_group_find(&f->hn->groups, f->name);
+
+	if (group)
+		hb_lease_end(group);
+}
+
 void hb_floating_stop(struct hb_floating *f, bool stopped)
 {
+	if (stopped && f->runs)
+		hb_floating_end_program(f);
 	spin_lock_bh(&f->lock);
 	f->stopped = stopped;
 	if (stopped)

@@ -10,6 +10,7 @@
 #include "group/group.h"
 #include "rules/backing.h"
 #include "rules/pair.h"
+#include "rules/program.h"
 
 /* A member: its name, its rank in the settings here, and the key of its
  * ballots
@@ -28,11 +29,12 @@ struct hb_floating_member {
  * @name: name of the group
  * @service: must be up on a candidate, or ""
  * @service_optional: without @service, this node is only demoted
+ * @runs: the holder runs a program
  * @gate: the addresses; &hb_gate.until_ns is written under @lock
  * @installer: the thread, which has its own lock
  * @lock: protects all that follows but the settings of the members. Taken in
- *	softirq, under a peer's lock, and before the locks of services and
- *	events.
+ *	softirq, under a peer's lock, and before the locks of its group,
+ *	of services and of events.
  * @dead: removed or replaced; it says nothing, and arms no timer
  * @stopped: this node has left, or is about to
  * @device_candidacy: what the installer has last found on the devices
@@ -40,6 +42,7 @@ struct hb_floating_member {
  * @timer: takes the next step, and sends what a step has noted
  * @b: the rules
  * @pair: those for a silent partner, with AllowSplitBrain
+ * @program: those for the program, with @runs
  * @member: the members, in the same order as in the group
  */
 struct hb_floating {
@@ -49,6 +52,7 @@ struct hb_floating {
 	char name[HB_NAME_MAX + 1];
 	char service[HB_NAME_MAX + 1];
 	bool service_optional;
+	bool runs;
 	struct hb_gate gate;
 	struct hb_installer installer;
 
@@ -60,6 +64,7 @@ struct hb_floating {
 	struct hb_timer timer;
 	struct hb_backing b;
 	struct hb_pair pair;
+	struct hb_program program;
 	struct hb_floating_member member[];
 };
 
@@ -132,9 +137,10 @@ void hb_floating_step_locked(struct hb_floating *f);
  * @f: the addresses
  * @stopped: which of the two
  *
- * The gate is closed on return, and the next packets carry the release.
+ * The gate is closed on return, and the next packets carry the release. A
+ * program is fenced first.
  *
- * Context: process.
+ * Context: process, under the namespace's lock.
  */
 void hb_floating_stop(struct hb_floating *f, bool stopped);
 

@@ -71,6 +71,9 @@ static enum hb_move_reason hb_move_why(const struct hb_floating *f, u8 member,
 			return HB_MOVE_REASON_COMMAND;
 		return HB_MOVE_REASON_LINK;
 	case HB_CANDIDACY_SERVICE:
+	case HB_CANDIDACY_NO_FOLLOWER:
+	case HB_CANDIDACY_NO_UNIT:
+	case HB_CANDIDACY_UNIT_FAILED:
 		/* If nobody could follow the yield, the servers stop first. */
 		if (b->member[member].says.yields)
 			return HB_MOVE_REASON_REBOOT;

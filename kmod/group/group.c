@@ -66,9 +66,16 @@ static void hb_group_report(struct hb_quorum *q, u8 type, u8 member, u64 now)
 	struct hb_group *group = container_of(q, struct hb_group, q);
 	struct hb_event ev = { .type = type, .group = {} };
 
+	if (type == HB_EVENT_TYPE_EXPIRED && group->released)
+		return;
 	if (type == HB_EVENT_TYPE_EXPIRED)
 		now = atomic64_read(&group->fencer.begun_ns) ?: now;
 	hb_group_log(group, &ev, member, now);
+}
+
+static bool hb_group_fence_is_news(const struct hb_group *group)
+{
+	return !group->released || atomic_read(&group->fencer.processes);
 }
 
 static void hb_group_report_fence(struct hb_group *group, u64 done)
@@ -77,7 +84,8 @@ static void hb_group_report_fence(struct hb_group *group, u64 done)
 	const struct hb_terms *terms = &group->q.terms;
 
 	ev.group.processes = atomic_read(&group->fencer.processes);
-	if (terms->fence == HB_FENCE_CGROUP || terms->dry_run)
+	if ((terms->fence == HB_FENCE_CGROUP || terms->dry_run) &&
+	    hb_group_fence_is_news(group))
 		hb_group_log(group, &ev, group->q.self, done);
 	complete_all(&group->struck);
 }
@@ -115,7 +123,9 @@ static u64 hb_group_follow_fence_locked(struct hb_group *group, u64 *next)
 	if (hb_fence_resets(fencer))
 		return 0;
 	q->lease_state = HB_LEASE_STATE_EXPIRED;
-	return hb_terms_fence(&q->terms) ? done - q->lease_ns : 0;
+	if (!hb_terms_fence(&q->terms) || !hb_group_fence_is_news(group))
+		return 0;
+	return done - q->lease_ns;
 }
 
 void hb_group_move_fence_locked(struct hb_group *group, u64 end_ns)
@@ -132,9 +142,21 @@ void hb_group_move_fence_locked(struct hb_group *group, u64 end_ns)
 	}
 }
 
+/* The strikers sleep until the former end, so the timer takes an earlier one. */
+void hb_group_elect_locked(struct hb_group *group, u64 end_ns, bool stops)
+{
+	struct hb_quorum *q = &group->q;
+
+	if (hb_quorum_elect(q, end_ns, ktime_get_raw_ns()) || stops != q->stops)
+		hb_group_wake_locked(group);
+	q->stops = stops;
+	hb_group_move_fence_locked(group, q->lease_ns);
+}
+
 static void hb_group_extend_locked(struct hb_group *group)
 {
-	if (group->q.lease_state == HB_LEASE_STATE_VALID && !group->q.lapsed)
+	if (group->q.lease_state == HB_LEASE_STATE_VALID && !group->q.lapsed &&
+	    !group->q.elects)
 		hb_group_move_fence_locked(group, hb_quorum_safe_ns(&group->q));
 }
 

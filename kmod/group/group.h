@@ -24,6 +24,7 @@ struct hb_peer;
  * @id: hash of @name
  * @name: name
  * @target: cgroup or watchdog of the fence, or ""
+ * @run: the unit that the holder runs, or ""
  * @armed: the fence keeps the module loaded; under the namespace's lock
  * @watchdog: the watchdog of an armed fence; likewise
  * @fencer: the fence, which needs no lock
@@ -34,6 +35,7 @@ struct hb_peer;
  * @mute: heartbeats omit the view; also read without @lock
  * @woken: @timer is due
  * @overran: the overrun of this fence was reported
+ * @released: a release has caused this fence, which is news only if it kills
  * @timer: takes the next step
  * @q: votes and lease
  * @member: the members, by name
@@ -45,6 +47,7 @@ struct hb_group {
 	u32 id;
 	char name[HB_NAME_MAX + 1];
 	char target[HB_FENCE_TARGET_MAX + 1];
+	char run[HB_UNIT_MAX + 1];
 	bool armed;
 	struct hb_watchdog watchdog;
 	struct hb_fencer fencer;
@@ -55,6 +58,7 @@ struct hb_group {
 	bool mute;
 	bool woken;
 	bool overran;
+	bool released;
 	struct hb_timer timer;
 	struct hb_quorum q;
 	struct hb_member member[];
@@ -127,6 +131,16 @@ void hb_group_wake_locked(struct hb_group *group);
  * Context: under the group's lock.
  */
 void hb_group_move_fence_locked(struct hb_group *group, u64 end_ns);
+
+/**
+ * hb_group_elect_locked() - give a group with a program the result of a step
+ * @group: the group
+ * @end_ns: its lease ends at this time, and the fence begins
+ * @stops: the holder wants the lease back
+ *
+ * Context: under the group's lock.
+ */
+void hb_group_elect_locked(struct hb_group *group, u64 end_ns, bool stops);
 
 /**
  * hb_groups_have() - is a peer a member of a group of this node?

@@ -144,6 +144,10 @@ static int hb_lease_check_locked(struct hb_group *group, u64 lease, u64 now,
 			       "a member has recalled the leases, because the group is about to change");
 		return err;
 	}
+	if (err == -EAGAIN && group->q.elects) {
+		NL_SET_ERR_MSG(extack, "only the holder gets the lease");
+		return err;
+	}
 	return hb_lease_refuse(err, extack);
 }
 
@@ -161,6 +165,7 @@ static int hb_lease_prepare(struct hb_group *group, u64 lease, bool *watches,
 	if (!err && group->q.lease_state != HB_LEASE_STATE_VALID) {
 		hb_fence_forget(&group->fencer);
 		group->overran = false;
+		group->released = false;
 	}
 	spin_unlock_bh(&group->lock);
 	return err;
@@ -210,11 +215,31 @@ int hb_lease_request(struct hb_group *group, u64 lease, int fd,
 	return err;
 }
 
+/* Another member starts the program after the release, so nothing of it may be
+ * left. Returns whether something was, which systemd may then start again.
+ */
+static bool hb_lease_fence_program(struct hb_group *group)
+{
+	bool valid;
+
+	spin_lock_bh(&group->lock);
+	valid = hb_quorum_lease_state(&group->q, ktime_get_raw_ns()) ==
+		HB_LEASE_STATE_VALID;
+	group->released |= valid;
+	spin_unlock_bh(&group->lock);
+	if (!valid)
+		return false;
+	hb_lease_end(group);
+	return atomic_read(&group->fencer.processes);
+}
+
 int hb_lease_release(struct hb_group *group, struct netlink_ext_ack *extack)
 {
 	u64 now;
 	int err;
 
+	if (group->q.elects && hb_lease_fence_program(group))
+		return 0;
 	spin_lock_bh(&group->lock);
 	now = ktime_get_raw_ns();
 	if (hb_quorum_lease_state(&group->q, now) == HB_LEASE_STATE_VALID)

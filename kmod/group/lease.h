@@ -27,6 +27,9 @@ int hb_lease_request(struct hb_group *group, u64 lease, int fd,
  * @group: the group
  * @extack: says what is wrong
  *
+ * The valid lease of a program gets its fence first. If that finds a process,
+ * the lease stays expired, and the fence armed.
+ *
  * Return: 0, or -EBUSY while the fence is at work.
  */
 int hb_lease_release(struct hb_group *group, struct netlink_ext_ack *extack);

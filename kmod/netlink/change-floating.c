@@ -158,12 +158,18 @@ static u32 hb_nl_setting(const struct hb_nl_attrs *attrs, int type)
 	return attrs->tb[type] ? nla_get_u32(attrs->tb[type]) : 0;
 }
 
+/* The attribute that gives a group a holder, or NULL */
+static const struct nlattr *hb_nl_elects(const struct hb_nl_attrs *attrs)
+{
+	return attrs->tb[HB_A_GROUP_ADDRESS] ?: attrs->tb[HB_A_GROUP_RUN];
+}
+
 static int hb_nl_parse_backing(const struct hb_nl_attrs *attrs,
 			       const struct hb_group *group,
 			       struct hb_floating *f)
 {
 	const struct nlattr *service = attrs->tb[HB_A_GROUP_SERVICE];
-	const struct nlattr *blame = attrs->tb[HB_A_GROUP_ADDRESS];
+	const struct nlattr *blame = hb_nl_elects(attrs);
 	struct hb_ballot *own = hb_backing_own(&f->b);
 	struct hb_backing_terms *terms = &f->b.terms;
 
@@ -176,6 +182,11 @@ static int hb_nl_parse_backing(const struct hb_nl_attrs *attrs,
 	    f->hn->net->user_ns != &init_user_ns)
 		return hb_nl_refuse(attrs->extack, blame, -EINVAL,
 				    "a group has no addresses in a user namespace, or with a subject");
+	if (f->runs && (terms->alone || terms->follows || service ||
+			f->installer.dry_run))
+		return hb_nl_refuse(attrs->extack, attrs->tb[HB_A_GROUP_RUN],
+				    -EINVAL,
+				    "run excludes allow-split-brain, follow-leader, service and address-dry-run");
 	if (terms->alone ? group->q.terms.n != 2 : group->q.terms.n == 2)
 		return hb_nl_refuse(attrs->extack, blame, -EINVAL,
 				    "addresses need a third member, or else exactly two and allow-split-brain");
@@ -206,7 +217,7 @@ static int hb_change_check_step(const struct hb_change *c,
 				const struct hb_nl_attrs *attrs,
 				const struct hb_floating *f)
 {
-	const struct nlattr *blame = attrs->tb[HB_A_GROUP_ADDRESS];
+	const struct nlattr *blame = hb_nl_elects(attrs);
 	struct hb_floating *old = hb_floating_find(&c->hn->floating, f->name);
 	int err;
 
@@ -312,7 +323,7 @@ int hb_change_floating(struct hb_change *c, const struct hb_nl_attrs *attrs,
 {
 	struct hb_floating *f;
 
-	if (!attrs->tb[HB_A_GROUP_ADDRESS])
+	if (!hb_nl_elects(attrs))
 		return hb_change_check_no_floating(attrs);
 	f = hb_floating_new(group,
 			    hb_nl_setting(attrs, HB_A_GROUP_ADDRESS_DRY_RUN));

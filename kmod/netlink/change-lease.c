@@ -51,7 +51,7 @@ bool hb_change_has_member(const struct hb_change *c,
 static bool hb_members_is_slow(const struct hb_group *group,
 			       struct hb_peer *peer)
 {
-	u32 longest = group->q.terms.lease_us / 2;
+	u32 longest = hb_quorum_lease_us(&group->q) / 2;
 	struct hb_path *path;
 	bool slow = true;
 
@@ -150,7 +150,7 @@ static bool hb_change_slows(const struct hb_peer_next *next,
 
 	return next->op != HB_CHANGE_NEW &&
 	       interval > next->peer->cfg.policy.interval_us &&
-	       interval * HB_LEASE_INTERVALS > group->q.terms.lease_us;
+	       interval * HB_LEASE_INTERVALS > hb_quorum_lease_us(&group->q);
 }
 
 /**

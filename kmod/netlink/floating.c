@@ -87,6 +87,8 @@ static bool hb_nl_put_holder_locked(struct sk_buff *skb,
 	       nla_put_u32(skb, HB_A_GROUP_HOLDS, hb_gate_is_open(&f->gate)) ||
 	       nla_put_uint(skb, HB_A_GROUP_HOLDER_CHANGES, f->move.count) ||
 	       hb_nl_put_unless_0(skb, HB_A_GROUP_YIELDS, b->yields) ||
+	       hb_nl_put_unless_0(skb, HB_A_GROUP_STOP_TIME_US,
+				  f->runs ? f->program.stop_us : 0) ||
 	       nla_put_uint(skb, HB_A_GROUP_GATE_DROPS,
 			    atomic64_read(&f->gate.drops));
 }
@@ -312,6 +314,29 @@ static int hb_nl_lead_locked(struct genl_info *info, struct hb_floating *f)
 	return 0;
 }
 
+static int hb_nl_report_locked(struct genl_info *info, struct hb_floating *f)
+{
+	const struct nlattr *stop = info->attrs[HB_A_GROUP_STOP_TIME_US];
+	const struct nlattr *failed = info->attrs[HB_A_GROUP_FAILED];
+	const struct nlattr *attr = info->attrs[HB_A_GROUP_CANDIDACY];
+	u32 candidacy = attr ? nla_get_u32(attr) : HB_CANDIDACY_CANDIDATE;
+
+	if (!f->runs)
+		return hb_nl_refuse(info->extack, info->attrs[HB_A_GROUP_NAME],
+				    -ENOENT, "this group runs no unit");
+	if (candidacy != HB_CANDIDACY_CANDIDATE &&
+	    candidacy != HB_CANDIDACY_STOPPED &&
+	    candidacy != HB_CANDIDACY_NO_UNIT &&
+	    candidacy != HB_CANDIDACY_UNIT_FAILED)
+		return hb_nl_refuse(info->extack, attr, -EINVAL,
+				    "a report says candidate, stopped, no-unit or unit-failed");
+	f->program.reported_ns = ktime_get_raw_ns();
+	f->program.candidacy = candidacy;
+	f->program.failed = failed && nla_get_u32(failed);
+	f->program.stop_us = stop ? nla_get_uint(stop) : 0;
+	return 0;
+}
+
 static int hb_nl_floating_locked(struct genl_info *info, struct hb_net *hn)
 {
 	const struct nlattr *name = info->attrs[HB_A_GROUP_NAME];
@@ -324,6 +349,8 @@ static int hb_nl_floating_locked(struct genl_info *info, struct hb_net *hn)
 	spin_lock_bh(&f->lock);
 	if (info->genlhdr->cmd == HB_CMD_ADDRESS_MOVE)
 		err = hb_nl_move_locked(info, f);
+	else if (info->genlhdr->cmd == HB_CMD_PROGRAM_SET)
+		err = hb_nl_report_locked(info, f);
 	else
 		err = hb_nl_lead_locked(info, f);
 	hb_floating_step_locked(f);
@@ -346,6 +373,11 @@ int hb_nl_address_move_doit(struct sk_buff *skb, struct genl_info *info)
 }
 
 int hb_nl_leadership_set_doit(struct sk_buff *skb, struct genl_info *info)
+{
+	return hb_nl_address_move_doit(skb, info);
+}
+
+int hb_nl_program_set_doit(struct sk_buff *skb, struct genl_info *info)
 {
 	return hb_nl_address_move_doit(skb, info);
 }

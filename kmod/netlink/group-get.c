@@ -21,6 +21,17 @@ static bool hb_nl_is_changing(const struct hb_quorum *q, u64 now)
 	       (hb_quorum_recalls(q, now) || q->says.alive & ~q->agreed);
 }
 
+static bool hb_nl_put_run(struct sk_buff *skb, const struct hb_group *group,
+			  u64 now)
+{
+	const struct hb_quorum *q = &group->q;
+	bool recalled = q->lease_state == HB_LEASE_STATE_VALID &&
+			(q->stops || hb_quorum_recalls(q, now));
+
+	return q->elects && (nla_put_string(skb, HB_A_GROUP_RUN, group->run) ||
+			     hb_nl_put_some(skb, HB_A_GROUP_RECALLED, recalled));
+}
+
 static bool hb_nl_put_group(struct sk_buff *skb, const struct hb_group *group,
 			    u64 now)
 {
@@ -46,6 +57,7 @@ static bool hb_nl_put_group(struct sk_buff *skb, const struct hb_group *group,
 	       hb_nl_put_some(skb, HB_A_GROUP_CHANGING,
 			      hb_nl_is_changing(q, now)) ||
 	       hb_nl_put_some(skb, HB_A_GROUP_LEASE, q->lease) ||
+	       hb_nl_put_run(skb, group, now) ||
 	       ((!hb_quorum_observes(q) || q->subject == q->self) &&
 		nla_put_u32(skb, HB_A_GROUP_STATE, q->state)) ||
 	       nla_put_uint(skb, HB_A_GROUP_MEMBERS, q->terms.n) ||
@@ -124,6 +136,8 @@ static bool hb_nl_put_member(struct sk_buff *skb, const struct hb_group *group,
 		hb_nl_put_witnesses(skb, group, by.alive)) ||
 	       hb_nl_put_some(skb, HB_A_MEMBER_LEASE,
 			      hb_nl_member_lease(q, i, now)) ||
+	       hb_nl_put_some(skb, HB_A_MEMBER_LEADS, q->elects &&
+			      hb_quorum_holders(q, now) & BIT_ULL(i)) ||
 	       hb_nl_put_unconfirmed(skb, q, i, now) ||
 	       hb_nl_put_some(skb, HB_A_MEMBER_ROLLED_BACK,
 			      hb_nl_is_rolled_back(q, i)) ||

@@ -115,6 +115,28 @@ static int hb_nl_parse_subject(const struct hb_nl_attrs *attrs,
 	return 0;
 }
 
+static int hb_nl_parse_run(const struct hb_nl_attrs *attrs,
+			   struct hb_group *group)
+{
+	const struct nlattr *run = attrs->tb[HB_A_GROUP_RUN];
+	const struct hb_terms *terms = &group->q.terms;
+
+	if (!run)
+		return 0;
+	if (strscpy(group->run, nla_data(run), sizeof(group->run)) < 1)
+		return hb_nl_refuse(attrs->extack, run, -EINVAL,
+				    "the name of a unit has 1 to 255 bytes");
+	if (terms->fence != HB_FENCE_CGROUP || terms->dry_run)
+		return hb_nl_refuse(attrs->extack, run, -EINVAL,
+				    "run needs a cgroup fence, and no dry run");
+	if (terms->fence_us >= min_t(u32, terms->lease_us,
+				     HB_ADDRESS_LEASE_MAX_US))
+		return hb_nl_refuse(attrs->extack, run, -EINVAL,
+				    "with run, the fence time must be below the lease time and 5 seconds");
+	group->q.elects = true;
+	return 0;
+}
+
 static u32 hb_nl_u32(const struct nlattr *attr, u32 fallback)
 {
 	return attr ? nla_get_u32(attr) : fallback;
@@ -141,7 +163,8 @@ static int hb_nl_parse_terms(const struct hb_nl_attrs *attrs,
 				    -EINVAL,
 				    "a quorum is more than half of the members, and at most all members");
 	return hb_nl_parse_subject(attrs, group) ?:
-	       hb_nl_check_fence(attrs, group);
+	       hb_nl_check_fence(attrs, group) ?:
+	       hb_nl_parse_run(attrs, group);
 }
 
 int hb_nl_need_group_name(const struct hb_nl_attrs *attrs)
@@ -228,6 +251,7 @@ static bool hb_change_keeps(const struct hb_group *old,
 	return new && !hb_terms_compare(&old->q.terms, &new->q.terms) &&
 	       old->q.self == new->q.self &&
 	       !strcmp(old->target, new->target) &&
+	       !strcmp(old->run, new->run) &&
 	       old->fencer.overrun == new->fencer.overrun;
 }
 
@@ -368,7 +392,7 @@ void hb_change_use_groups(struct hb_change *c)
 		/* Only the number stays. The new fence has not acted, so no
 		 * takeover may name an expired lease.
 		 */
-		if (new)
+		if (new && !new->q.elects)
 			new->q.lease = old->q.lease;
 		hb_group_del(old, new ? HB_EVENT_TYPE_REPLACED :
 					HB_EVENT_TYPE_REMOVED);

@@ -3,6 +3,7 @@
 #include <linux/pid_namespace.h>
 #include <net/genetlink.h>
 
+#include "floating/floating.h"
 #include "group/lease.h"
 #include "netlink/change.h"
 #include "node/family.h"
@@ -12,8 +13,12 @@ static int hb_nl_request_lease(struct genl_info *info, struct hb_group *group)
 	const struct nlattr *lease = info->attrs[HB_A_GROUP_LEASE];
 	const struct nlattr *fd = info->attrs[HB_A_GROUP_WATCHDOG_FD];
 	const struct nlattr *name = info->attrs[HB_A_GROUP_NAME];
+	u64 number = lease ? nla_get_uint(lease) : 0;
 
-	if (!lease || !nla_get_uint(lease))
+	if (group->q.elects && lease)
+		return hb_nl_refuse(info->extack, lease, -EINVAL,
+				    "this group runs a unit, so only hb-units requests its lease");
+	if (!group->q.elects && !number)
 		return hb_nl_refuse(info->extack, lease ?: name, -EINVAL,
 				    "a lease needs a number, 1 or higher");
 	if (group->q.terms.quorum == group->q.terms.n)
@@ -27,8 +32,8 @@ static int hb_nl_request_lease(struct genl_info *info, struct hb_group *group)
 	if (hb_lease_lacks(group, hb_members_slow(group)))
 		return hb_nl_refuse(info->extack, name, -EAGAIN,
 				    "the intervals of too many members are above half of the lease time");
-	return hb_lease_request(group, nla_get_uint(lease),
-				fd ? nla_get_u32(fd) : -1, info->extack);
+	return hb_lease_request(group, number, fd ? nla_get_u32(fd) : -1,
+				info->extack);
 }
 
 static int hb_nl_may_fence(struct sk_buff *skb, struct genl_info *info,
@@ -75,6 +80,8 @@ static int hb_nl_lease_locked(struct sk_buff *skb, struct genl_info *info,
 	else
 		err = hb_nl_may_fence(skb, info, group) ?:
 		      hb_nl_request_lease(info, group);
+	if (!err && group->q.elects)
+		hb_floating_step_all(hn);
 	if (!err)
 		hb_members_hasten(group);
 	return err;

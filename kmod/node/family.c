@@ -71,7 +71,7 @@ const struct nla_policy hb_bfd_key_nl_policy[HB_A_BFD_KEY_SECRET + 1] = {
 	[HB_A_BFD_KEY_SECRET] = NLA_POLICY_MAX_LEN(HB_BFD_SECRET_MAX),
 };
 
-const struct nla_policy hb_group_change_nl_policy[HB_A_GROUP_SERVICE_OPTIONAL + 1] = {
+const struct nla_policy hb_group_change_nl_policy[HB_A_GROUP_RUN + 1] = {
 	[HB_A_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
 	[HB_A_GROUP_MEMBER] = NLA_POLICY_NESTED(hb_member_change_nl_policy),
 	[HB_A_GROUP_QUORUM] = NLA_POLICY_RANGE(NLA_U32, 2, HB_MEMBERS_MAX),
@@ -89,6 +89,7 @@ const struct nla_policy hb_group_change_nl_policy[HB_A_GROUP_SERVICE_OPTIONAL + 
 	[HB_A_GROUP_ALLOW_SPLIT_BRAIN] = NLA_POLICY_MAX(NLA_U32, 1),
 	[HB_A_GROUP_FOLLOW_LEADER] = NLA_POLICY_MAX(NLA_U32, 1),
 	[HB_A_GROUP_SERVICE_OPTIONAL] = NLA_POLICY_MAX(NLA_U32, 1),
+	[HB_A_GROUP_RUN] = { .type = NLA_NUL_STRING, .len = HB_UNIT_MAX, },
 };
 
 const struct nla_policy hb_groups_nl_policy[HB_A_GROUPS_GROUP + 1] = {
@@ -400,7 +401,7 @@ static const struct nla_policy hb_lease_del_nl_policy[HB_A_GROUP_NAME + 1] = {
 };
 
 /* HB_CMD_GROUP_NEW - do */
-static const struct nla_policy hb_group_new_nl_policy[HB_A_GROUP_SERVICE_OPTIONAL + 1] = {
+static const struct nla_policy hb_group_new_nl_policy[HB_A_GROUP_RUN + 1] = {
 	[HB_A_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
 	[HB_A_GROUP_MEMBER] = NLA_POLICY_NESTED(hb_member_change_nl_policy),
 	[HB_A_GROUP_QUORUM] = NLA_POLICY_RANGE(NLA_U32, 2, HB_MEMBERS_MAX),
@@ -418,10 +419,11 @@ static const struct nla_policy hb_group_new_nl_policy[HB_A_GROUP_SERVICE_OPTIONA
 	[HB_A_GROUP_ALLOW_SPLIT_BRAIN] = NLA_POLICY_MAX(NLA_U32, 1),
 	[HB_A_GROUP_FOLLOW_LEADER] = NLA_POLICY_MAX(NLA_U32, 1),
 	[HB_A_GROUP_SERVICE_OPTIONAL] = NLA_POLICY_MAX(NLA_U32, 1),
+	[HB_A_GROUP_RUN] = { .type = NLA_NUL_STRING, .len = HB_UNIT_MAX, },
 };
 
 /* HB_CMD_GROUP_SET - do */
-static const struct nla_policy hb_group_set_nl_policy[HB_A_GROUP_SERVICE_OPTIONAL + 1] = {
+static const struct nla_policy hb_group_set_nl_policy[HB_A_GROUP_RUN + 1] = {
 	[HB_A_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
 	[HB_A_GROUP_MEMBER] = NLA_POLICY_NESTED(hb_member_change_nl_policy),
 	[HB_A_GROUP_QUORUM] = NLA_POLICY_RANGE(NLA_U32, 2, HB_MEMBERS_MAX),
@@ -439,6 +441,7 @@ static const struct nla_policy hb_group_set_nl_policy[HB_A_GROUP_SERVICE_OPTIONA
 	[HB_A_GROUP_ALLOW_SPLIT_BRAIN] = NLA_POLICY_MAX(NLA_U32, 1),
 	[HB_A_GROUP_FOLLOW_LEADER] = NLA_POLICY_MAX(NLA_U32, 1),
 	[HB_A_GROUP_SERVICE_OPTIONAL] = NLA_POLICY_MAX(NLA_U32, 1),
+	[HB_A_GROUP_RUN] = { .type = NLA_NUL_STRING, .len = HB_UNIT_MAX, },
 };
 
 /* HB_CMD_GROUP_DEL - do */
@@ -468,6 +471,14 @@ static const struct nla_policy hb_leadership_set_nl_policy[HB_A_GROUP_LEADERSHIP
 /* HB_CMD_NODE_DEL - do */
 static const struct nla_policy hb_node_del_nl_policy[HB_A_NODE_NAME + 1] = {
 	[HB_A_NODE_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
+};
+
+/* HB_CMD_PROGRAM_SET - do */
+static const struct nla_policy hb_program_set_nl_policy[HB_A_GROUP_STOP_TIME_US + 1] = {
+	[HB_A_GROUP_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
+	[HB_A_GROUP_CANDIDACY] = NLA_POLICY_MAX(NLA_U32, 17),
+	[HB_A_GROUP_FAILED] = NLA_POLICY_MAX(NLA_U32, 1),
+	[HB_A_GROUP_STOP_TIME_US] = { .type = NLA_UINT, },
 };
 
 /* Ops table for hb */
@@ -622,14 +633,14 @@ static const struct genl_split_ops hb_nl_ops[] = {
 		.cmd		= HB_CMD_GROUP_NEW,
 		.doit		= hb_nl_group_new_doit,
 		.policy		= hb_group_new_nl_policy,
-		.maxattr	= HB_A_GROUP_SERVICE_OPTIONAL,
+		.maxattr	= HB_A_GROUP_RUN,
 		.flags		= GENL_UNS_ADMIN_PERM | GENL_CMD_CAP_DO,
 	},
 	{
 		.cmd		= HB_CMD_GROUP_SET,
 		.doit		= hb_nl_group_set_doit,
 		.policy		= hb_group_set_nl_policy,
-		.maxattr	= HB_A_GROUP_SERVICE_OPTIONAL,
+		.maxattr	= HB_A_GROUP_RUN,
 		.flags		= GENL_UNS_ADMIN_PERM | GENL_CMD_CAP_DO,
 	},
 	{
@@ -670,6 +681,13 @@ static const struct genl_split_ops hb_nl_ops[] = {
 		.doit		= hb_nl_node_del_doit,
 		.policy		= hb_node_del_nl_policy,
 		.maxattr	= HB_A_NODE_NAME,
+		.flags		= GENL_UNS_ADMIN_PERM | GENL_CMD_CAP_DO,
+	},
+	{
+		.cmd		= HB_CMD_PROGRAM_SET,
+		.doit		= hb_nl_program_set_doit,
+		.policy		= hb_program_set_nl_policy,
+		.maxattr	= HB_A_GROUP_STOP_TIME_US,
 		.flags		= GENL_UNS_ADMIN_PERM | GENL_CMD_CAP_DO,
 	},
 };

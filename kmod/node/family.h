@@ -15,7 +15,7 @@
 /* Common nested types */
 extern const struct nla_policy hb_address_nl_policy[HB_A_ADDRESS_RECLAIM + 1];
 extern const struct nla_policy hb_bfd_key_nl_policy[HB_A_BFD_KEY_SECRET + 1];
-extern const struct nla_policy hb_group_change_nl_policy[HB_A_GROUP_SERVICE_OPTIONAL + 1];
+extern const struct nla_policy hb_group_change_nl_policy[HB_A_GROUP_RUN + 1];
 extern const struct nla_policy hb_groups_nl_policy[HB_A_GROUPS_GROUP + 1];
 extern const struct nla_policy hb_key_nl_policy[HB_A_KEY_SECRET + 1];
 extern const struct nla_policy hb_lateness_nl_policy[HB_A_LATENESS_LOCAL_NS + 1];
@@ -57,6 +57,7 @@ int hb_nl_lease_recall_doit(struct sk_buff *skb, struct genl_info *info);
 int hb_nl_address_move_doit(struct sk_buff *skb, struct genl_info *info);
 int hb_nl_leadership_set_doit(struct sk_buff *skb, struct genl_info *info);
 int hb_nl_node_del_doit(struct sk_buff *skb, struct genl_info *info);
+int hb_nl_program_set_doit(struct sk_buff *skb, struct genl_info *info);
 
 enum {
 	HB_NLGRP_EVENTS,

@@ -436,12 +436,15 @@ bool hb_backing_has_quorum(const struct hb_backing *b, u64 now)
 	return hb_backing_quorum_ns(b, HB_SUPPORT_HEARS, now) > now;
 }
 
+/* A member that leads only gives its lease up, which starts the fence. Its
+ * claim keeps the others to their promises until the fence has acted.
+ */
 static void hb_backing_release(struct hb_backing *b)
 {
 	u8 i;
 
 	b->lease_ns = 0;
-	hb_backing_own(b)->claims = false;
+	hb_backing_own(b)->claims = b->leads;
 	hb_backing_own(b)->holds = false;
 	hb_for_each_member(i, b) {
 		if (i != b->terms.self)

@@ -141,12 +141,14 @@ struct hb_backer {
 /**
  * struct hb_backing_terms - settings of this node, beyond those in its ballot
  * @preempt_us: the holder yields to a better candidate after this time; or 0
+ * @fence_us: the holder's program loses its lease so much earlier; or 0
  * @self: number of this member
  * @alone: one of two members needs no quorum if it does not hear the other one
  * @follows: only a member with a leadership is a candidate
  */
 struct hb_backing_terms {
 	u32 preempt_us;
+	u32 fence_us;
 	u8 self;
 	bool alone;
 	bool follows;
@@ -163,6 +165,9 @@ struct hb_backing_terms {
  *	before candidates that cannot serve. The caller sets this.
  * @defers: it is no candidate, because the silent other member of its pair
  *	still holds; the caller sets this
+ * @leads: its program has a lease, or is being fenced, so this member releases
+ *	nothing; the caller sets this
+ * @stops: it leads, and would let go otherwise
  * @was_cut_off: all others come first, as its paths have not returned since
  * @began_demoted: it has been demoted since before it became the holder
  * @reaches: the members whose ballots get &hb_ballot.reaches
@@ -197,6 +202,8 @@ struct hb_backing {
 	bool yields;
 	bool may_stop;
 	bool defers;
+	bool leads;
+	bool stops;
 	bool was_cut_off;
 	bool began_demoted;
 	u64 reaches;

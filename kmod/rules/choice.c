@@ -42,7 +42,8 @@
 void hb_backing_time(struct hb_backing *b, u8 member, u32 hold_us,
 		     u32 interval_us, u64 now)
 {
-	u64 ahead_us = 2ULL * interval_us - min(hold_us, interval_us);
+	u64 ahead_us = 2ULL * interval_us - min(hold_us, interval_us) +
+		       b->terms.fence_us;
 	struct hb_backer *it = &b->member[member];
 
 	it->late = now + ahead_us * NSEC_PER_USEC >
@@ -54,7 +55,7 @@ void hb_backing_time(struct hb_backing *b, u8 member, u32 hold_us,
 bool hb_backing_is_urgent(const struct hb_backing *b, u8 member,
 			  u32 interval_us, u8 multiplier)
 {
-	u64 usual_us = (multiplier + 2ULL) * interval_us;
+	u64 usual_us = (multiplier + 2ULL) * interval_us + b->terms.fence_us;
 
 	/* A distant candidate can claim only if the answers come in time. */
 	if (b->backs != member)
@@ -413,6 +414,9 @@ static struct hb_release hb_choice_for_rank(const struct hb_backing *b,
 		return hb_choice_for_demotion(b, member);
 	if (!wait || it->says.rank >= hb_backing_own(b)->rank)
 		return hb_choice_never();
+	/* A program that works here would move to where it has failed. */
+	if (b->leads && hb_choice_is_demoted(b, member))
+		return hb_choice_never();
 	/* Its switch port may not forward yet. But a path that has never worked
 	 * may never do so, although the clients reach the member.
 	 */
@@ -461,6 +465,20 @@ struct hb_release hb_backing_lets_go(const struct hb_backing *b, u64 now)
 	return first;
 }
 
+/* The program stops first. A request for a move ends after a lease time, so the
+ * holder repeats it meanwhile. The ranks need no such memory.
+ */
+static void hb_choice_stop_for(struct hb_backing *b,
+			       const struct hb_release *next, u64 now)
+{
+	bool send_now = b->send_now;
+
+	if (next->reason != HB_RELEASE_REASON_COMMAND ||
+	    hb_backing_move(b, next->successor, now))
+		b->stops = true;
+	b->send_now = send_now;
+}
+
 /* The release names the successor, as not all may have heard the request. A
  * holder that is cut off lets go even without one, as it is no candidate.
  */
@@ -478,6 +496,10 @@ bool hb_choice_hands_over(struct hb_backing *b, u64 now)
 	own->by_command = next.reason == HB_RELEASE_REASON_COMMAND;
 	if (now < next.at_ns || next.successor == HB_NOBODY)
 		return false;
+	if (b->leads) {
+		hb_choice_stop_for(b, &next, now);
+		return false;
+	}
 	if (!own->by_command && !b->yields)
 		b->member[next.successor].trial_ns = now + HB_CHOICE_TRIAL_NS;
 	return hb_backing_move(b, next.successor, now);
@@ -615,6 +637,11 @@ void hb_choice_step_own(struct hb_backing *b, u64 now)
 		b->member[b->terms.self].yields_ns = now;
 	own->yields = b->yields || b->may_stop;
 	own->candidacy = hb_choice_own_candidacy(b, now);
+	/* The members back only a candidate, and the program needs its time. */
+	b->stops = b->leads && own->holds &&
+		   own->candidacy != HB_CANDIDACY_CANDIDATE;
+	if (b->stops)
+		own->candidacy = HB_CANDIDACY_CANDIDATE;
 	hb_choice_step_cut(b, now);
 	hb_choice_step_rank(b, near, now);
 }

@@ -66,11 +66,19 @@ void hb_quorum_start(struct hb_quorum *q, u64 life, u64 now)
 
 /* The lease */
 
+/* How many other members does a lease need? */
+static unsigned int hb_quorum_need(const struct hb_quorum *q)
+{
+	return q->elects ? q->terms.quorum - 1 : q->terms.n - q->terms.quorum;
+}
+
 u64 hb_quorum_safe_ns(const struct hb_quorum *q)
 {
 	unsigned int need = q->terms.n - q->terms.quorum, i, j, later;
 	u64 safe = 0;
 
+	if (q->elects)
+		return q->elected_ns;
 	for (i = 0; need && i < q->terms.n; i++) {
 		if (q->voter[i].confirms_ns <= safe)
 			continue;
@@ -109,6 +117,19 @@ void hb_quorum_lapse(struct hb_quorum *q, u64 end)
 	q->lapsed = true;
 }
 
+bool hb_quorum_elect(struct hb_quorum *q, u64 until, u64 now)
+{
+	u64 was = q->elected_ns;
+
+	hb_quorum_extend(q, now);
+	q->elected_ns = until;
+	if (q->lease_state != HB_LEASE_STATE_VALID || q->lapsed)
+		return false;
+	q->lease_ns = max(until, now);
+	q->lapsed = until <= now;
+	return until < was;
+}
+
 u64 hb_quorum_holders(const struct hb_quorum *q, u64 now)
 {
 	u64 holders = 0;
@@ -142,7 +163,7 @@ static u64 hb_quorum_backers(const struct hb_quorum *q, u8 holder, u64 now)
 
 bool hb_quorum_rests_on(const struct hb_quorum *q, u64 some, u64 now)
 {
-	unsigned int need = q->terms.n - q->terms.quorum, i;
+	unsigned int need = hb_quorum_need(q), i;
 	u64 confirming = 0;
 
 	for (i = 0; i < q->terms.n; i++)
@@ -153,7 +174,7 @@ bool hb_quorum_rests_on(const struct hb_quorum *q, u64 some, u64 now)
 
 bool hb_quorum_needs(const struct hb_quorum *q, u64 lost, u64 now)
 {
-	unsigned int need = q->terms.n - q->terms.quorum, i;
+	unsigned int need = hb_quorum_need(q), i;
 	u64 holders = hb_quorum_holders(q, now);
 
 	for (i = 0; i < q->terms.n; i++) {
@@ -178,7 +199,7 @@ u64 hb_quorum_recalls(const struct hb_quorum *q, u64 now)
 
 int hb_quorum_check(const struct hb_quorum *q, u64 lease, u64 now)
 {
-	if (lease <= q->lease)
+	if (!q->elects && lease <= q->lease)
 		return -ESTALE;
 	if (hb_quorum_lease_state(q, now) == HB_LEASE_STATE_FENCING)
 		return -EBUSY;
@@ -226,7 +247,7 @@ static u64 hb_quorum_step_lease(struct hb_quorum *q, u64 now)
 
 static void hb_quorum_step_recalls(struct hb_quorum *q, u64 now)
 {
-	u64 recalls = hb_quorum_recalls(q, now);
+	u64 recalls = hb_quorum_recalls(q, now) | (u64)q->stops << q->self;
 	unsigned int i;
 
 	for (i = 0; i < q->terms.n; i++) {
@@ -300,7 +321,8 @@ static bool hb_quorum_take(struct hb_quorum *q, struct hb_voter *voter,
 	voter->stamp = view->stamp;
 	voter->stamp_ns = now;
 	voter->lease = view->lease;
-	voter->holds = view->holds;
+	/* The lease of a program must not keep this node from getting Run. */
+	voter->holds = view->holds && (view->lease || q->elects);
 	hb_quorum_extend(q, now);
 	if (view->confirms)
 		voter->confirms_ns = max(voter->confirms_ns, until);
@@ -376,7 +398,8 @@ u8 hb_quorum_judge(const struct hb_quorum *q, u8 member, u64 now,
 		return HB_MEMBER_STATE_UP;
 	/* A member with other settings may have a longer lease, or no fence. */
 	if (hweight64(by->votes) >= q->terms.quorum &&
-	    q->says.votes & q->agreed & bit && hb_terms_fence(&q->terms))
+	    q->says.votes & q->agreed & bit && hb_terms_fence(&q->terms) &&
+	    !q->elects)
 		return HB_MEMBER_STATE_TAKEOVER;
 	if (hweight64(by->silent) >= q->terms.quorum)
 		return HB_MEMBER_STATE_CONFIRMED;

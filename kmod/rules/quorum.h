@@ -113,6 +113,10 @@ struct hb_voter {
  * @state: enum hb_group_state
  * @lease_state: enum hb_lease_state
  * @lapsed: the time of the lease has run out, whatever arrives now
+ * @elects: the group has a program, so an election grants the lease, and no
+ *	confirmation does
+ * @stops: that election wants the lease back; the caller sets this
+ * @elected_ns: it grants the lease until this time
  * @lease: number of the last lease
  * @lease_ns: the lease lasts at least until this time
  * @life: random number that tells the stamps of this life from older stamps
@@ -132,6 +136,9 @@ struct hb_quorum {
 	u8 state;
 	u8 lease_state;
 	bool lapsed;
+	bool elects;
+	bool stops;
+	u64 elected_ns;
 	u64 lease;
 	u64 lease_ns;
 	u64 life;
@@ -184,6 +191,23 @@ static inline bool hb_terms_fence(const struct hb_terms *terms)
 static inline bool hb_quorum_observes(const struct hb_quorum *q)
 {
 	return !q->terms.lease_us;
+}
+
+/**
+ * hb_quorum_lease_us() - how long does an answer extend a lease?
+ * @q: the group
+ *
+ * Return: the lease time, or what the fence leaves of a backing.
+ */
+static inline u32 hb_quorum_lease_us(const struct hb_quorum *q)
+{
+	u32 backing_us = HB_ADDRESS_LEASE_MAX_US;
+
+	if (!q->elects)
+		return q->terms.lease_us;
+	if (q->terms.lease_us < backing_us)
+		backing_us = q->terms.lease_us;
+	return backing_us - q->terms.fence_us;
 }
 
 /**
@@ -264,7 +288,8 @@ u8 hb_quorum_judge(const struct hb_quorum *q, u8 member, u64 now,
  * @q: the group
  *
  * Return: the time until which n - quorum members confirm. 0 if the quorum
- * needs all members; such a group has no leases.
+ * needs all members; such a group has no leases. With a program, the time that
+ * hb_quorum_elect() has got.
  */
 u64 hb_quorum_safe_ns(const struct hb_quorum *q);
 
@@ -283,6 +308,17 @@ u8 hb_quorum_lease_state(const struct hb_quorum *q, u64 now);
  * @end: when it has ended; not in the future
  */
 void hb_quorum_lapse(struct hb_quorum *q, u64 end);
+
+/**
+ * hb_quorum_elect() - take the time until which the election grants the lease
+ * @q: a group with a program
+ * @until: the time, which may have passed
+ * @now: the time
+ *
+ * Return: true if a valid lease ends sooner than before, so that
+ * hb_quorum_step() must follow.
+ */
+bool hb_quorum_elect(struct hb_quorum *q, u64 until, u64 now);
 
 /**
  * hb_quorum_holders() - who holds a valid lease, as far as this member knows?
@@ -334,7 +370,7 @@ u64 hb_quorum_recalls(const struct hb_quorum *q, u64 now);
 /**
  * hb_quorum_check() - would a request succeed?
  * @q: the group
- * @lease: number from the consensus engine
+ * @lease: number from the consensus engine, or 0 for a program
  * @now: the time
  *
  * Return: 0, -ESTALE if @lease is not higher than before, -EBUSY while the

@@ -71,6 +71,11 @@ void hb_terms_add_address(struct hb_ballot *own, const u8 addr[16])
 	own->addresses += jhash2(word, ARRAY_SIZE(word), 0);
 }
 
+void hb_terms_add_program(struct hb_ballot *own, const char *unit)
+{
+	own->addresses += hb_auth_node_id(unit);
+}
+
 void hb_terms_add_rank(struct hb_ballot *own, u64 id, u8 rank)
 {
 	own->readiness.holders += jhash_2words(id, rank, 0);

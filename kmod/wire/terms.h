@@ -58,6 +58,15 @@ struct hb_ballot hb_terms_begin_ballot(const struct hb_terms *terms);
 void hb_terms_add_address(struct hb_ballot *own, const u8 addr[16]);
 
 /**
+ * hb_terms_add_program() - add a program to the hash of the addresses
+ * @own: the ballot of this member
+ * @unit: name of its unit
+ *
+ * Context: process.
+ */
+void hb_terms_add_program(struct hb_ballot *own, const char *unit);
+
+/**
  * hb_terms_add_rank() - add a member to the hash of the holders in a ballot
  * @own: the ballot of this member
  * @id: identity of any member

@@ -166,6 +166,46 @@ def test_watchdog_is_fed_and_stopped(fleet):
     time.sleep(3)
 
 
+def lead_with_run(fleet):
+    """As hb-units would. Returns the members, of which the first has the lease."""
+    def elected():
+        for node in nodes:
+            node.do("program-set", {"name": "db", "stop-time-us": 10 ** 8})
+        return group(nodes[0])["holds"]
+
+    nodes = set_group(fleet, 3, FENCE, "LeaseTime=5s", "Holders=n1 n2", "Run=db.service")
+    wait_for("a holder", elected)
+    nodes[0].do("lease-new", {"name": "db"})
+    return nodes
+
+
+def holds_after(node, fenced):
+    """The node becomes the holder after this event, and long before a lease has run out."""
+    wait_for("the next holder", lambda: group(node)["holds"])
+    began = next(event for event in reversed(news(node)) if event["type"] == "holder")
+    assert fenced["monotonic-ns"] <= began["monotonic-ns"], (fenced, began)
+    assert began["move-reason"] != "death", began
+
+
+def test_each_end_of_a_programs_lease_is_fenced(fleet):
+    one, two, _ = lead_with_run(fleet)
+    check("a standby", two.refuses("lease-new", {"name": "db"})[1]["msg"],
+          "only the holder gets the lease")
+    assert "holds a lease" in one.refuses("group-del", {"name": "db"})[1]["msg"]
+    assert "holds a lease" in one.refuses("node-set", {"leave": True})[1]["msg"]
+    check("users of the module", users(), 1)
+    process = start("exec sleep 1d")
+    one.do("lease-del", {"name": "db"})
+    check("after a release", (process.wait(20), can_start()), (-9, False))
+    one.do("lease-del", {"name": "db"})
+    one.do("lease-new", {"name": "db"})
+    process = start("exec sleep 1d")
+    news(one)
+    one.do("node-set", {"leave-reason": "reboot"})
+    check("after a goodbye", process.wait(20), -9)
+    holds_after(two, next(event for event in news(one) if event["type"] == "fenced"))
+
+
 @in_virtual_time
 def test_suspend(fleet):
     """A lease forbids a suspend. After a suspend, the group starts again."""
@@ -173,6 +213,8 @@ def test_suspend(fleet):
         raise Skip("this kernel can't test suspend")
     sleep = ("echo 0 > /sys/module/suspend/parameters/pm_test_delay; cd /sys/power; "
              "trap \"echo none > pm_test\" EXIT; echo freezer > pm_test; echo freeze > state")
+    lead_with_run(fleet)
+    assert "busy" in subprocess.getoutput(f"bash -c '{sleep}'")
     holder = set_group(fleet, 3, FENCE, "LeaseTime=5s")[1]
     take_lease(holder)
     assert "busy" in subprocess.getoutput(f"bash -c '{sleep}'")

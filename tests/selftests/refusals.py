@@ -583,6 +583,34 @@ def floating_addresses(a, _b):
     yes(a, "change", groups={})
 
 
+def programs(a, _b):
+    def group(**more):
+        return {"name": "g", "member": [{"name": name, "rank": 1} for name in "abx"],
+                "lease_time_us": 6000000, "fence": "cgroup", "fence_target": "a.slice",
+                "fence_time_us": 100000, "run": "a.service", **more}
+
+    for why, *cases in (
+            ("the name of a unit has 1 to 255 bytes", group(run="")),
+            ("run needs a cgroup fence, and no dry run", group(fence="watchdog"), group(dry_run=1)),
+            ("with run, the fence time must be below the lease time and 5 seconds",
+             group(lease_time_us=100000), group(fence_time_us=5000000)),
+            ("run excludes allow-split-brain, follow-leader, service and address-dry-run",
+             group(allow_split_brain=1), group(follow_leader=1), group(service="x"),
+             group(address_dry_run=1))):
+        for case in cases:
+            no(a, "EINVAL", "run", why, "group-new", **case)
+    yes(a, "group-new", **group())
+    no(a, "EINVAL", "lease", "this group runs a unit, so only hb-units requests its lease",
+       "lease-new", name="g", lease=1)
+    no(a, "EINVAL", "candidacy", "a report says candidate, stopped, no-unit or unit-failed",
+       "program-set", name="g", candidacy="no-follower")
+    plain = group(address=[{"addr4": "10.0.0.100"}])
+    del plain["run"]
+    yes(a, "group-set", **plain)
+    no(a, "ENOENT", "name", "this group runs no unit", "program-set", name="g")
+    yes(a, "change", groups={})
+
+
 def bfd_peers(a, _b):
     new = {"name": "r", "protocol": "bfd", "path": AT}
     for setting in settings("peer-set", bfd=True):
@@ -859,6 +887,6 @@ sys.exit(run_tests((
     node_without_a_name, end_of_a_node, another_name, pair_is_up, node, keys_of_the_node, peers,
     keys_of_a_peer, addresses, paths, detection, bfd_peers, keys_of_bfd, transactions,
     packets_of_a_new_peer, user_namespace, services, units, deadlines, groups,
-    floating_addresses,
+    floating_addresses, programs,
     bfd_and_groups, strict, any_address, ports_of_bfd, leases, attributes_of_replies, privileges,
     privileges_of_hbctl, every_text_has_a_test)))

@@ -19,6 +19,7 @@
 #include "rules/quorum.c"
 #include "rules/backing.c"
 #include "rules/pair.c"
+#include "rules/program.c"
 #include "rules/damping.c"
 #include "rules/estimator.c"
 #include "rules/patience.c"

@@ -479,13 +479,13 @@ static void hb_quorum_member_knows_that_it_is_needed(struct kunit *test)
 	struct hb_quorum *q = &one.q;
 
 	hb_one_start(test, 3, HB_FENCE_CGROUP);
-	HB_ONE_HEARS(1010, 1, BIT(0) | BIT(2), .holds = true);
+	HB_ONE_HEARS(1010, 1, BIT(0) | BIT(2), .lease = 1, .holds = true);
 	KUNIT_EXPECT_EQ(test, hb_quorum_holders(q, 1010 * MS), BIT(1));
 	KUNIT_EXPECT_FALSE(test, hb_quorum_needs(q, U64_MAX, 1010 * MS));
-	HB_ONE_HEARS(1020, 1, BIT(0), .holds = true);
+	HB_ONE_HEARS(1020, 1, BIT(0), .lease = 1, .holds = true);
 	KUNIT_EXPECT_TRUE(test, hb_quorum_needs(q, BIT(1), 1020 * MS));
 	KUNIT_EXPECT_FALSE(test, hb_quorum_needs(q, BIT(2), 1020 * MS));
-	HB_ONE_HEARS(1030, 1, BIT(0) | BIT(2), .holds = true);
+	HB_ONE_HEARS(1030, 1, BIT(0) | BIT(2), .lease = 1, .holds = true);
 	HB_ONE_HEARS(1030, 2, BIT(0));
 	KUNIT_EXPECT_TRUE(test, hb_quorum_needs(q, BIT(1), 1030 * MS));
 	HB_ONE_HEARS(1040, 2, BIT(0) | BIT(1));

@@ -453,7 +453,7 @@ definitions:
         name: recall
         doc: |
           A member wants to change the group, and asks this node to give its
-          lease back.
+          lease back. With run, a holder that should let go asks itself.
       -
         name: holder
         doc: A member holds the addresses of a group now.
@@ -825,6 +825,15 @@ definitions:
         doc: |
           All its paths on the device of an address are down, and another
           candidate still reaches a third member there.
+      -
+        name: no-follower
+        doc: The group has run, and hb-units does not report there.
+      -
+        name: no-unit
+        doc: It lacks the unit of run, or has it outside the fence.
+      -
+        name: unit-failed
+        doc: That unit has just failed there.
   -
     type: enum
     name: move-reason
@@ -841,7 +850,7 @@ definitions:
         doc: It lost the device of an address, its carrier, or its network.
       -
         name: service
-        doc: The service of the group was no longer up there.
+        doc: The service or the unit of the group was no longer up there.
       -
         name: command
         doc: Somebody asked for the move.
@@ -979,6 +988,9 @@ definitions:
       -
         name: deadlines
         doc: A service can have a deadline, which requests renew.
+      -
+        name: programs
+        doc: The holder of a group can run a program.
 
 attribute-sets:
   -
@@ -2476,6 +2488,12 @@ attribute-sets:
         doc: |
           1 if the member is heard, but has no vote because its clock has gone
           back, as after a rollback to a snapshot. Omitted otherwise.
+      -
+        name: leads
+        type: u32
+        doc: |
+          1 if the member has the lease for the unit of run, as far as this node
+          knows. Omitted otherwise.
   -
     name: member-change
     subset-of: member
@@ -2786,6 +2804,42 @@ attribute-sets:
           This node is the new holder, and ignores another machine that answers
           for an address. In a pair, it also takes the addresses from a holder
           that only answers hails. Needs the feature override.
+      -
+        name: run
+        type: string
+        doc: |
+          The systemd unit that the holder runs; the group then needs no
+          address. Only the holder gets a lease, which has no number, and whose
+          every end runs the fence. The kernel only stores the name. Needs the
+          feature programs.
+        checks:
+          min-len: 1
+          max-len: unit-max
+      -
+        name: recalled
+        type: u32
+        doc: |
+          1 if this node has to stop the unit of run, and release its lease.
+          Omitted otherwise.
+      -
+        name: candidacy
+        type: u32
+        enum: candidacy
+        doc: |
+          What speaks against running the unit here: stopped, no-unit or
+          unit-failed. The default is candidate.
+      -
+        name: failed
+        type: u32
+        doc: 1 demotes this node, because the unit has failed here.
+        checks:
+          max: 1
+      -
+        name: stop-time-us
+        type: uint
+        doc: |
+          How long the unit may take to stop after a recall, in microseconds.
+          Then the lease ends.
   -
     name: group-change
     subset-of: group
@@ -2824,6 +2878,8 @@ attribute-sets:
         name: follow-leader
       -
         name: service-optional
+      -
+        name: run
   -
     name: groups
     attributes:
@@ -3576,6 +3632,9 @@ operations:
             - release-reason
             - release-in-ns
             - release-to
+            - run
+            - recalled
+            - stop-time-us
     -
       name: member-get
       doc: Read the members of all groups.
@@ -3616,13 +3675,15 @@ operations:
             - lives
             - holds
             - rolled-back
+            - leads
     -
       name: lease-new
       doc: |
         Request a lease with a higher number than before, and arm the fence. A
         cgroup fence needs CAP_KILL. A watchdog or reboot fence needs
         CAP_SYS_BOOT, and so does overrun reset. This fails with ETIME if the
-        machine cannot keep the fence time.
+        machine cannot keep the fence time. In a group with run, the request
+        has no number.
       attribute-set: group
       flags: [uns-admin-perm]
       do:
@@ -3636,7 +3697,9 @@ operations:
       doc: |
         End the lease without a fence, or free a fenced cgroup. The application
         must have stopped, or its engine must ignore a takeover with the number
-        of this lease. This needs the same capability as lease-new.
+        of this lease. This needs the same capability as lease-new. In a group
+        with run, the fence acts first. If it finds a process, the cgroup stays
+        fenced until the next release.
       attribute-set: group
       flags: [uns-admin-perm]
       do:
@@ -3671,6 +3734,7 @@ operations:
             - allow-split-brain
             - follow-leader
             - service-optional
+            - run
     -
       name: group-set
       doc: |
@@ -3753,6 +3817,22 @@ operations:
         request:
           attributes:
             - name
+    -
+      name: program-set
+      doc: |
+        Report whether this node could run the unit of a group. hb-units does
+        so each second. After 9.5 seconds without a report, the node is no
+        candidate, and its lease ends if another member is one. Needs the
+        feature programs.
+      attribute-set: group
+      flags: [uns-admin-perm]
+      do:
+        request:
+          attributes:
+            - name
+            - candidacy
+            - failed
+            - stop-time-us
 
 mcast-groups:
   list:

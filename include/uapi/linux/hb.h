@@ -231,7 +231,8 @@ enum hb_auth {
  * @HB_EVENT_TYPE_FENCE_OVERRUN: The fence was not done within its time, so the
  *   application may have worked on after a takeover.
  * @HB_EVENT_TYPE_RECALL: A member wants to change the group, and asks this
- *   node to give its lease back.
+ *   node to give its lease back. With run, a holder that should let go asks
+ *   itself.
  * @HB_EVENT_TYPE_HOLDER: A member holds the addresses of a group now.
  * @HB_EVENT_TYPE_NO_HOLDER: This member no longer holds the addresses of a
  *   group, and this node knows no other holder. Or this node has got settings
@@ -546,6 +547,11 @@ enum hb_bfd_auth {
  *   node by two or more.
  * @HB_CANDIDACY_CUT_OFF: All its paths on the device of an address are down,
  *   and another candidate still reaches a third member there.
+ * @HB_CANDIDACY_NO_FOLLOWER: The group has run, and hb-units does not report
+ *   there.
+ * @HB_CANDIDACY_NO_UNIT: It lacks the unit of run, or has it outside the
+ *   fence.
+ * @HB_CANDIDACY_UNIT_FAILED: That unit has just failed there.
  */
 enum hb_candidacy {
 	HB_CANDIDACY_CANDIDATE,
@@ -563,6 +569,9 @@ enum hb_candidacy {
 	HB_CANDIDACY_UNHEARD,
 	HB_CANDIDACY_OTHER_MEMBERS,
 	HB_CANDIDACY_CUT_OFF,
+	HB_CANDIDACY_NO_FOLLOWER,
+	HB_CANDIDACY_NO_UNIT,
+	HB_CANDIDACY_UNIT_FAILED,
 };
 
 /**
@@ -572,7 +581,8 @@ enum hb_candidacy {
  * @HB_MOVE_REASON_DEATH: It fell silent, while this node still heard a quorum.
  * @HB_MOVE_REASON_LINK: It lost the device of an address, its carrier, or its
  *   network.
- * @HB_MOVE_REASON_SERVICE: The service of the group was no longer up there.
+ * @HB_MOVE_REASON_SERVICE: The service or the unit of the group was no longer
+ *   up there.
  * @HB_MOVE_REASON_COMMAND: Somebody asked for the move.
  * @HB_MOVE_REASON_REBOOT: It yielded, as a node does before a reboot or a
  *   shutdown.
@@ -665,6 +675,7 @@ enum hb_release_reason {
  * @HB_FEATURE_STRICT: A node can judge its peers without a grace for stalls
  *   and queues.
  * @HB_FEATURE_DEADLINES: A service can have a deadline, which requests renew.
+ * @HB_FEATURE_PROGRAMS: The holder of a group can run a program.
  */
 enum hb_feature {
 	HB_FEATURE_BASE = 1,
@@ -686,9 +697,10 @@ enum hb_feature {
 	HB_FEATURE_CHANGE_NUMBERS = 65536,
 	HB_FEATURE_STRICT = 131072,
 	HB_FEATURE_DEADLINES = 262144,
+	HB_FEATURE_PROGRAMS = 524288,
 
 	/* private: */
-	HB_FEATURE_MASK = 524287,
+	HB_FEATURE_MASK = 1048575,
 };
 
 enum {
@@ -1005,6 +1017,7 @@ enum {
 	HB_A_MEMBER_LIVES,
 	HB_A_MEMBER_HOLDS,
 	HB_A_MEMBER_ROLLED_BACK,
+	HB_A_MEMBER_LEADS,
 
 	__HB_A_MEMBER_MAX,
 	HB_A_MEMBER_MAX = (__HB_A_MEMBER_MAX - 1)
@@ -1064,6 +1077,11 @@ enum {
 	HB_A_GROUP_RELEASE_IN_NS,
 	HB_A_GROUP_RELEASE_TO,
 	HB_A_GROUP_FORCE,
+	HB_A_GROUP_RUN,
+	HB_A_GROUP_RECALLED,
+	HB_A_GROUP_CANDIDACY,
+	HB_A_GROUP_FAILED,
+	HB_A_GROUP_STOP_TIME_US,
 
 	__HB_A_GROUP_MAX,
 	HB_A_GROUP_MAX = (__HB_A_GROUP_MAX - 1)
@@ -1211,6 +1229,7 @@ enum {
 	HB_CMD_ADDRESS_MOVE,
 	HB_CMD_LEADERSHIP_SET,
 	HB_CMD_NODE_DEL,
+	HB_CMD_PROGRAM_SET,
 
 	__HB_CMD_MAX,
 	HB_CMD_MAX = (__HB_CMD_MAX - 1)
