@@ -3,10 +3,16 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
+#include "base/clock.h"
 #include "base/file.h"
 #include "base/guess.h"
 #include "state/groups.h"
+
+/* The default of systemd, for a member without hb-units */
+#define STOP_DEFAULT_US	90000000ULL
+#define STOP_MAX_US	86400000000ULL
 
 int hb_groups_read(struct hb_conn *conn, const char *verb,
 		   struct hb_groups *groups)
@@ -68,6 +74,18 @@ const struct hb_rec *hb_member_find(const struct hb_list *members,
 		    !strcmp(hb_str(members->v[i], HB_A_MEMBER_NAME), name))
 			return members->v[i];
 	return NULL;
+}
+
+bool hb_group_elects(const struct hb_rec *group)
+{
+	return group->tb[HB_A_GROUP_ADDRESS] || group->tb[HB_A_GROUP_RUN];
+}
+
+__u64 hb_group_stop_ns(const struct hb_rec *group)
+{
+	__u64 us = hb_uint(group, HB_A_GROUP_STOP_TIME_US) ?: STOP_DEFAULT_US;
+
+	return group->tb[HB_A_GROUP_RUN] ? MIN(us, STOP_MAX_US) * NS_PER_US : 0;
 }
 
 bool hb_group_fences(const struct hb_rec *group)

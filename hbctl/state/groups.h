@@ -20,6 +20,10 @@ struct hb_rec *hb_group_find(const struct hb_groups *groups, const char *name);
 struct hb_rec *hb_group_need(const struct hb_groups *groups, const char *name);
 const struct hb_rec *hb_member_find(const struct hb_list *members,
 				    const char *group, const char *name);
+/* Whether the group has a holder, for its addresses or for its unit */
+bool hb_group_elects(const struct hb_rec *group);
+/* How long its unit may take to stop, or 0 without one */
+__u64 hb_group_stop_ns(const struct hb_rec *group);
 /* Whether the end of a lease stops the application */
 bool hb_group_fences(const struct hb_rec *group);
 bool hb_watchdog_is_missing(const char *path);

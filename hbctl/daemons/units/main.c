@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* hb-units: give each service with a systemd unit the state of this unit. The
- * kernel has the list of these services. systemd announces each change.
+ * kernel has the list of these services. systemd announces each change. run.c
+ * has the daemon's other job, the units of groups.
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -8,6 +9,7 @@
 
 #include "clients/systemd.h"
 #include "daemons/units/rules.h"
+#include "daemons/units/run.h"
 #include "runtime/daemon.h"
 #include "state/services.h"
 
@@ -52,6 +54,7 @@ struct unit {
  * @asked: number of those that systemd has answered for. D-Bus limits the open
  *	calls, so hb-units asks for one unit after the other.
  * @stale: the services or the units have changed
+ * @runs: the groups with Run
  */
 struct units {
 	struct daemon *daemon;
@@ -60,6 +63,7 @@ struct units {
 	struct unit v[HB_SERVICES_MAX];
 	size_t n, asked;
 	bool stale;
+	struct runs runs;
 };
 
 /* An operator may have removed the service meanwhile. */
@@ -258,7 +262,7 @@ static int units_read(struct units *all)
 	return 0;
 }
 
-static int units_round(struct daemon *daemon)
+static int services_round(struct daemon *daemon)
 {
 	struct units *all = daemon->data;
 	size_t i;
@@ -278,6 +282,15 @@ static int units_round(struct daemon *daemon)
 		report_send(&all->v[i], &abandoned);
 	daemon_exit(daemon, 0);
 	return 0;
+}
+
+/* A unit of a group goes on while systemd is slow to answer. */
+static int units_round(struct daemon *daemon)
+{
+	struct units *all = daemon->data;
+	int code = daemon->option ? 0 : runs_round(&all->runs);
+
+	return code ?: services_round(daemon);
 }
 
 /* Does a service of this node wait for its first report? */
@@ -300,6 +313,14 @@ static void units_event(struct daemon *daemon, const struct hb_event *event)
 	struct units *all = daemon->data;
 
 	all->stale |= !event || is_new(daemon->conn, hb_event_rec(event));
+	all->runs.look |= !event || hb_event_rec(event)->tb[HB_A_EVENT_GROUP];
+}
+
+static void units_stop(struct daemon *daemon)
+{
+	struct units *all = daemon->data;
+
+	runs_stop(&all->runs);
 }
 
 static void units_changed(void *data)
@@ -307,6 +328,7 @@ static void units_changed(void *data)
 	struct units *all = data;
 
 	all->stale = true;
+	runs_reloaded(&all->runs);
 	all->daemon->starting = false;
 	daemon_wake(all->daemon);
 }
@@ -320,6 +342,8 @@ static int units_start(struct daemon *daemon)
 	daemon->starting = !daemon->option;
 	all->systemd.changed = units_changed;
 	all->systemd.data = all;
+	all->runs.daemon = daemon;
+	all->runs.systemd = &all->systemd;
 	if (!daemon->option)
 		daemon_must(systemd_open(&all->systemd, daemon->loop));
 	return 0;
@@ -334,6 +358,7 @@ int main(int argc, char **argv)
 		.start = units_start,
 		.event = units_event,
 		.round = units_round,
+		.stop = units_stop,
 	};
 	static struct units all;
 

@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The rules for the unit that the holder of a group runs, which only decide
+ *
+ * An ordinary run: this node becomes the holder, requests the lease, and starts
+ * the unit. When the kernel recalls the lease, the node stops the unit, and
+ * releases the lease as soon as the unit is idle.
+ *
+ * If the unit fails, the node rests: it is no candidate for ten seconds, so
+ * another one takes over. It then comes last while systemd shows the failure,
+ * and for a minute more.
+ */
+#include <stdio.h>
+#include <string.h>
+
+#include "base/array.h"
+#include "base/clock.h"
+#include "daemons/units/run-rules.h"
+
+#define MINUTE_NS	(60 * NS_PER_SEC)
+#define REST_NS		(10 * NS_PER_SEC)
+/* No event tells that a recall has ended, and the kernel is cheap to ask. */
+#define KERNEL_REPEAT_NS	(100 * NS_PER_MS)
+#define SYSTEMD_REPEAT_NS	NS_PER_SEC
+
+static void give_up(struct run_memory *m, __u64 now)
+{
+	m->rests_ns = now + REST_NS;
+	m->demoted_ns = m->rests_ns + MINUTE_NS;
+	memset(m->ends_ns, 0, sizeof(m->ends_ns));
+}
+
+void run_count_end(struct run_memory *m, __u64 now)
+{
+	bool third = m->ends_ns[0] && now < m->ends_ns[0] + MINUTE_NS;
+
+	m->ends_ns[0] = m->ends_ns[1];
+	m->ends_ns[1] = now;
+	if (third)
+		give_up(m, now);
+}
+
+/* The unit has its lease, and hb has not stopped it. */
+static void ends_take(struct run_memory *m, const struct run_facts *f,
+		      __u64 now)
+{
+	for (__u32 i = m->was.restarts; m->started && i < f->restarts; i++)
+		run_count_end(m, now);
+	if (f->failed && now >= m->rests_ns)
+		give_up(m, now);
+	else if (f->idle && m->started)
+		run_count_end(m, now);
+	m->started = !f->idle;
+}
+
+static void facts_take(struct run_memory *m, const struct run_facts *f,
+		       __u64 now)
+{
+	m->stopped |= f->lease > HB_LEASE_STATE_VALID;
+	if (f->lease == HB_LEASE_STATE_VALID && !m->stopped)
+		ends_take(m, f, now);
+	else
+		m->started = false;
+	if (m->stopped && f->idle && (!f->failed || now < m->rests_ns)) {
+		m->stopped = false;
+		if (m->step == RUN_STOP || m->step == RUN_KILL)
+			m->step = RUN_WAIT;
+	}
+	if (f->failed && !m->stopped && m->demoted_ns < now + MINUTE_NS)
+		m->demoted_ns = now + MINUTE_NS;
+	/* An operator has run "systemctl reset-failed". */
+	if (m->was.failed && f->idle && !f->failed && m->step != RUN_RESET) {
+		m->rests_ns = 0;
+		m->demoted_ns = 0;
+	}
+	m->was = *f;
+}
+
+enum hb_candidacy run_candidacy(const struct run_memory *m,
+				const struct run_facts *f, __u64 now)
+{
+	if (f->leaving)
+		return HB_CANDIDACY_STOPPED;
+	if (!f->fits)
+		return HB_CANDIDACY_NO_UNIT;
+	if (now < m->rests_ns)
+		return HB_CANDIDACY_UNIT_FAILED;
+	return HB_CANDIDACY_CANDIDATE;
+}
+
+/* Only an idle unit gives its lease back, because that also ends the ban on new
+ * programs. Under a valid lease, each failure must be a new one.
+ */
+static enum run_step step_find(const struct run_memory *m,
+			       const struct run_facts *f, __u64 now)
+{
+	bool able = run_candidacy(m, f, now) == HB_CANDIDACY_CANDIDATE;
+
+	if (f->failed && m->stopped)
+		return RUN_RESET;
+	if (f->lease == HB_LEASE_STATE_VALID && able && !f->recalled)
+		return f->idle ? RUN_START : RUN_WAIT;
+	if (!f->idle)
+		return f->elsewhere ? RUN_KILL : RUN_STOP;
+	if (f->lease != HB_LEASE_STATE_NONE)
+		return RUN_RELEASE;
+	if (!f->holds || !able)
+		return RUN_WAIT;
+	return f->failed ? RUN_RESET : RUN_REQUEST;
+}
+
+enum run_step run_decide(struct run_memory *m, const struct run_facts *f,
+			 __u64 now)
+{
+	enum run_step step;
+
+	facts_take(m, f, now);
+	step = step_find(m, f, now);
+	if (step == RUN_WAIT || (step == m->step && now < m->repeat_ns))
+		return RUN_WAIT;
+	m->step = step;
+	if (step == RUN_REQUEST || step == RUN_RELEASE)
+		m->repeat_ns = now + KERNEL_REPEAT_NS;
+	else
+		m->repeat_ns = now + SYSTEMD_REPEAT_NS;
+	m->started |= step == RUN_START;
+	m->stopped |= step == RUN_STOP || step == RUN_KILL;
+	return step;
+}
+
+bool run_is_fenced(const char *cgroup, const char *fence)
+{
+	size_t length = strlen(fence);
+
+	return !strncmp(cgroup, fence, length) &&
+	       (!cgroup[length] || cgroup[length] == '/');
+}
+
+/* systemd puts a-b.slice into a.slice. */
+char *run_slice_cgroup(const char *root, const char *slice)
+{
+	char *path = NULL;
+	size_t size;
+	FILE *fp = hb_need(open_memstream(&path, &size));
+
+	root += *root == '/';
+	if (*root)
+		fprintf(fp, "%s/", root);
+	for (const char *at = slice; *at; at++)
+		if (*at == '-')
+			fprintf(fp, "%.*s.slice/", (int)(at - slice), slice);
+	fputs(slice, fp);
+	fclose(fp);
+	return hb_need(path);
+}
