@@ -144,8 +144,8 @@ static int yields_begin(struct claim *c)
 		return 0;
 	hb_for_each(group, groups->v, groups->n) {
 		name = hb_str(*group, HB_A_GROUP_NAME);
-		signs |= !!(*group)->tb[HB_A_GROUP_ADDRESS];
-		if (!(*group)->tb[HB_A_GROUP_ADDRESS] ||
+		signs |= hb_group_elects(*group);
+		if (!hb_group_elects(*group) ||
 		    hb_uint(*group, HB_A_GROUP_YIELDS) ||
 		    c->n_yielded == ARRAY_SIZE(c->yielded))
 			continue;

@@ -172,7 +172,7 @@ static int groups_read(struct hb *hb)
 	struct hb_rec **group;
 
 	hb_for_each(group, hb->groups.list.v, code ? 0 : hb->groups.list.n)
-		if ((*group)->tb[HB_A_GROUP_ADDRESS])
+		if (hb_group_elects(*group))
 			return hb_read(hb, HB_NODE | HB_PEERS, "group", NULL);
 	return code;
 }

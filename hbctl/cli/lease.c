@@ -31,7 +31,7 @@ static bool guards_application(const struct hb_rec *group)
 {
 	char path[HB_FMT_SIZE];
 
-	if (!hb_group_fences(group) ||
+	if (!hb_group_fences(group) || group->tb[HB_A_GROUP_RUN] ||
 	    hb_uint(group, HB_A_GROUP_LEASE_STATE) != HB_LEASE_STATE_VALID)
 		return false;
 	snprintf(path, sizeof(path), "/sys/fs/cgroup/%s/cgroup.events",

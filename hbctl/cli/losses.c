@@ -53,11 +53,11 @@ static void useless_move_foresee(struct hb_symptoms *losses,
 	    f->v[f->holder].demotion == HB_DEMOTION_SERVICE)
 		return;
 	hb_symptoms_add(losses, HB_WARNING, HB_PROBLEM_FLOATING, "", "",
-			"from now on nobody serves %s of group %s, because it goes to %s, and %s is not up there",
+			"from now on nobody serves %s of group %s, because it goes to %s, and %s",
 			HB_FMT(hb_addresses_text, f->group),
 			HB_ATTR(f->group, HB_A_GROUP_NAME),
 			HB_NAME_OF(f, next),
-			HB_FMT(hb_service_text, f->group));
+			HB_FMT(hb_demotion_text, f->group));
 }
 
 /* People begin a maintenance to silence alerts, and then lack a standby. */

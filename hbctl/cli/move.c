@@ -16,6 +16,8 @@ static int refusal_explain(struct hb *hb, const struct hb_rec *group,
 			   const char *node)
 {
 	const char *name = hb_str(group, HB_A_GROUP_NAME);
+	const char *stays = group->tb[HB_A_GROUP_RUN] ? "the unit stays" :
+							"the addresses stay";
 	const struct hb_rec *member;
 
 	member = node ? hb_member_find(&hb->groups.members, name, node) : NULL;
@@ -35,9 +37,12 @@ static int refusal_explain(struct hb *hb, const struct hb_rec *group,
 			       HB_FMT(hb_in_use_text, member));
 	if (member)
 		return hb_fail(HB_EXIT_KERNEL,
-			       "the addresses stay, because %s %s",
-			       HB_TEXT(node),
+			       "%s, because %s %s", stays, HB_TEXT(node),
 			       HB_CANDIDACY(group, member));
+	if (group->tb[HB_A_GROUP_RUN])
+		return hb_fail(HB_EXIT_KERNEL,
+			       "%s, because no other member can run it; see 'hbctl group %s'",
+			       stays, HB_TEXT(name));
 	return hb_fail(HB_EXIT_KERNEL,
 		       "the addresses stay, because %s; see 'hbctl group %s'",
 		       group->tb[HB_A_GROUP_HOLDER] ?
@@ -65,12 +70,14 @@ static int holder_await(struct hb *hb, const struct hb_rec *group,
 			const char *node)
 {
 	struct pollfd pfd = { hb_fd(hb->conn), POLLIN };
-	__u64 deadline = hb_deadline(WAIT_NS);
+	__u64 deadline = hb_deadline(WAIT_NS + hb_group_stop_ns(group));
 
 	while (!has_moved(hb, group, node)) {
 		if (!poll(&pfd, 1, hb_time_left(deadline)))
 			return hb_fail(HB_EXIT_TIMEOUT,
-				       "the addresses have not moved; see 'hbctl group %s'",
+				       "%s not moved; see 'hbctl group %s'",
+				       group->tb[HB_A_GROUP_RUN] ?
+				       "the unit has" : "the addresses have",
 				       HB_TEXT(hb_str(group, HB_A_GROUP_NAME)));
 		if (hb_events_skip(hb->conn))
 			return hb_request_fail(hb->conn, "move", NULL);
@@ -117,7 +124,7 @@ int hb_move(struct hb *hb, int argc, char **argv)
 	group = hb_group_need(&hb->groups, argv[0]);
 	if (!group)
 		return HB_EXIT_NOSUCH;
-	if (!group->tb[HB_A_GROUP_ADDRESS])
+	if (!hb_group_elects(group))
 		return hb_fail(HB_EXIT_NOSUCH, "group %s has no Address",
 			       HB_TEXT(argv[0]));
 	if (hb->opts.given & HB_OPT_FORCE)
@@ -167,7 +174,7 @@ int hb_node_yield(struct hb *hb, int argc, char **argv)
 		code = hb_request_fail(hb->conn, "node yield", NULL);
 	hb_for_each(group, hb->groups.list.v, hb->groups.list.n) {
 		name = hb_str(*group, HB_A_GROUP_NAME);
-		if (code || !(*group)->tb[HB_A_GROUP_ADDRESS])
+		if (code || !hb_group_elects(*group))
 			continue;
 		code = hb_yield_set(hb, name, !argc);
 	}

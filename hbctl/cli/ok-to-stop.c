@@ -126,8 +126,8 @@ static void addresses_foresee(const struct question *q)
 		why = why_stopping(q);
 	else
 		why = hb_forecast_why(f, it, NULL);
-	loss_add(q, "%snobody would hold %s, because %s",
-		 hb_partner_lives(f) ? "perhaps " : "",
+	loss_add(q, "%snobody would %s %s, because %s",
+		 hb_partner_lives(f) ? "perhaps " : "", hb_hold_verb(f->group),
 		 HB_FMT(hb_addresses_text, f->group), why);
 	free(why);
 }
@@ -281,7 +281,9 @@ static void group_foresee(const struct question *q)
 	}
 	if (hb_group_needs_votes(&q->f))
 		quorum_foresee(q);
-	leases_foresee(q);
+	/* The lease of a unit moves with the holder. */
+	if (!q->f.group->tb[HB_A_GROUP_RUN])
+		leases_foresee(q);
 	unknown_leader_foresee(q);
 }
 
@@ -362,7 +364,8 @@ static bool has_fence(const struct hb *hb)
 	struct hb_rec **group;
 
 	hb_for_each(group, hb->groups.list.v, hb->groups.list.n)
-		if (hb_uint(*group, HB_A_GROUP_FENCE))
+		if (hb_uint(*group, HB_A_GROUP_FENCE) &&
+		    !(*group)->tb[HB_A_GROUP_RUN])
 			return true;
 	return false;
 }
@@ -390,6 +393,22 @@ static void claim_print(const struct hb *hb)
 		puts(NO_TAKEOVER);
 }
 
+/* Unlike the move of an address, that of a unit is a restart. */
+static void units_print(const struct hb *hb, const char *node)
+{
+	struct hb_forecast f;
+	struct hb_rec **group;
+
+	hb_for_each(group, hb->groups.list.v, hb->groups.list.n) {
+		hb_forecast_of(hb, *group, &f);
+		if ((*group)->tb[HB_A_GROUP_RUN] && f.holder != HB_NO_MEMBER &&
+		    f.holder == (node ? hb_forecast_find(&f, node) : f.self))
+			printf("%s will stop on %s, and then start on another member.\n",
+			       HB_ATTR(*group, HB_A_GROUP_RUN),
+			       HB_NAME_OF(&f, f.holder));
+	}
+}
+
 static void text_print(const struct hb *hb, const char *node,
 		       const struct hb_symptoms *losses, bool claimed)
 {
@@ -399,6 +418,8 @@ static void text_print(const struct hb *hb, const char *node,
 	       node ? HB_TEXT(node) : "this node");
 	hb_for_each_symptom(loss, losses)
 		printf("  group %s: %s\n", loss->subject, loss->what);
+	if (!losses->n)
+		units_print(hb, node);
 	if (claimed)
 		claim_print(hb);
 	if (has_fence(hb))

@@ -184,7 +184,7 @@ int hb_floating_check(const struct hb_cluster *cluster,
 			   group->name);
 	if (group->service_optional.val && !group->service)
 		return group_refuse(group, "ServiceOptional needs a Service");
-	if (group->addresses.n)
+	if (hb_section_elects(group))
 		return settings_check(group, spec->n, interval_us) ?:
 		       holders_check(cluster, group);
 	return no_addresses_check(group);

@@ -45,6 +45,7 @@ const struct hb_group_setting hb_group_settings[] = {
 	  &hb_type_text },
 	{ "ServiceOptional", FIELD(service_optional),
 	  HB_A_GROUP_SERVICE_OPTIONAL, HB_OF_ADDRESSES, &hb_type_yes },
+	{ "Run", FIELD(run), HB_A_GROUP_RUN, 0, &hb_type_unit },
 };
 
 static_assert(ARRAY_SIZE(hb_group_settings) == HB_GROUP_SETTINGS,
@@ -61,7 +62,7 @@ __u64 hb_group_value(const struct hb_group_section *group,
 {
 	const void *field = field_of(group, s);
 
-	if (s->type == &hb_type_text)
+	if (s->type == &hb_type_text || s->type == &hb_type_unit)
 		return !!*(const char *const *)field;
 	if (s->type == &hb_type_fence)
 		return ((const struct hb_fence_setting *)field)->method;

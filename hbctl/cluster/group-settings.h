@@ -12,7 +12,7 @@ struct hb_attr;
 struct hb_type;
 
 enum hb_group_setting_flag {
-	/* It needs an Address, and changes without a recall of the leases. */
+	/* It needs a holder, and changes without a recall of the leases. */
 	HB_OF_ADDRESSES = 0x1,
 	/* The record counts it even while it is absent. No new setting has this
 	 * flag, so that the record of a release stays valid.
@@ -39,7 +39,7 @@ struct hb_group_setting {
 };
 
 /* The compiler refuses a table with another number of rows. */
-#define HB_GROUP_SETTINGS	12
+#define HB_GROUP_SETTINGS	13
 extern const struct hb_group_setting hb_group_settings[];
 
 #define hb_for_each_group_setting(s) \

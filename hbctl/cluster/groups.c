@@ -74,16 +74,20 @@ static __u64 spec_make(const struct hb_cluster *cluster,
 		lease = MAX(lease, hb_lease_default_us(its->interval.val,
 						       its->multiplier.val));
 	}
-	spec->floats = group->addresses.n ? group : NULL;
+	spec->floats = hb_section_elects(group) ? group : NULL;
 	hb_for_each_group_setting(s)
 		if (spec->floats || !(s->flags & HB_OF_ADDRESSES))
 			val[s->attr] = hb_group_value(group, s);
 	if (!group->quorum.set)
 		val[HB_A_GROUP_QUORUM] = spec->n / 2 + 1;
-	if (!group->lease_time.val)
-		val[HB_A_GROUP_LEASE_TIME_US] = lease;
 	if (!group->fence_time.val)
 		val[HB_A_GROUP_FENCE_TIME_US] = fence_us[group->fence.method];
+	/* The lease of a unit ends so much before that of its holder. */
+	if (group->run)
+		lease = MIN(lease + val[HB_A_GROUP_FENCE_TIME_US],
+			    HB_GROUP_TIME_MAX_US);
+	if (!group->lease_time.val)
+		val[HB_A_GROUP_LEASE_TIME_US] = lease;
 	val[HB_A_GROUP_DRY_RUN] = hb_group_is_dry(group);
 	return longest;
 }
@@ -116,6 +120,8 @@ static int spec_check(const struct hb_cluster *cluster,
 		return hb_fail_at(&group->at, HB_EXIT_USAGE,
 				  "group %s has %zu nodes, so Quorum must be %zu to %zu",
 				  spec.name, spec.n, spec.n / 2 + 1, spec.n);
+	if (group->run && hb_run_check(group, &spec, interval))
+		return HB_EXIT_USAGE;
 	if (fence && quorum == spec.n)
 		return hb_fail_at(&group->at, HB_EXIT_USAGE,
 				  "group %s: the quorum needs all %zu nodes, so nobody could take over; add a node, or omit Fence",
@@ -267,7 +273,7 @@ static void members_tell(struct hb_cluster *cluster, unsigned int group)
 	for (size_t i = 0; i < n; i++) {
 		node = &cluster->nodes[spec.member[i] - cluster->nodes];
 		node->views += 48 + (n + 7) / 8 * 2;
-		node->ballots += cluster->groups[group].addresses.n > 0;
+		node->ballots += hb_section_elects(&cluster->groups[group]);
 		if (node->n_groups < HB_NODE_GROUPS)
 			node->groups[node->n_groups++] = group;
 	}
@@ -286,7 +292,7 @@ static int room_check(const struct hb_cluster *cluster,
 		return 0;
 	if (v->ballots > 3)
 		return hb_fail_at(&v->at, HB_EXIT_USAGE,
-				  "node %s is in more than three groups with an Address, and no more fit into a heartbeat; put addresses that can move together into one group",
+				  "node %s is in more than three groups with an Address or Run, and no more fit into a heartbeat; put addresses that can move together into one group",
 				  v->name);
 	return hb_fail_at(&v->at, HB_EXIT_USAGE,
 			  "node %s is in too many groups; they need %zu bytes of a heartbeat, but the limit is %u; see 'man hb.conf'",

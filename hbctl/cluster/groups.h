@@ -16,7 +16,7 @@
  * @n: number of nodes
  * @val: hb_group_value() or its default, by HB_A_GROUP_...; 0 is omitted
  * @target: cgroup or watchdog of the fence, or ""
- * @floats: its section if it has addresses, or else NULL
+ * @floats: its section if it has addresses or Run, or else NULL
  */
 struct hb_group_spec {
 	char name[HB_NAME_MAX + 1];
@@ -45,6 +45,10 @@ unsigned int hb_group_rank(const struct hb_group_spec *spec, size_t i);
 int hb_floating_check(const struct hb_cluster *cluster,
 		      const struct hb_group_section *group,
 		      const struct hb_group_spec *spec, __u64 interval_us);
+
+/* run.c: likewise for a group with Run */
+int hb_run_check(const struct hb_group_section *group,
+		 const struct hb_group_spec *spec, __u64 interval_us);
 
 /* fences.c: whether two cgroups are equal or nested; "" is no cgroup */
 bool hb_cgroups_overlap(const char *a, const char *b);

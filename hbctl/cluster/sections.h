@@ -148,7 +148,14 @@ struct hb_group_section {
 	struct hb_value address_dry_run;
 	struct hb_value allow_split_brain;
 	struct hb_value service_optional;
+	const char *run;
 };
+
+/* Whether the members elect a holder */
+static inline bool hb_section_elects(const struct hb_group_section *group)
+{
+	return group->addresses.n || group->run;
+}
 
 /* @literal: the path as version 0.2.0 read it, if that can differ.
  * @located: hb_keys_locate() has put where the files are into @path.

@@ -105,7 +105,7 @@ const struct hb_rec *hb_living_partner(const struct hb_groups *groups,
 bool hb_partner_lives(const struct hb_forecast *f);
 /* That member if it holds, and this node does not; or HB_NO_MEMBER */
 int hb_unheard_holder(const struct hb_forecast *f);
-/* Whether the group has addresses, and is in no dry run */
+/* Whether the group has addresses or a unit, and is in no dry run */
 bool hb_group_floats(const struct hb_rec *group);
 /* Whether nobody holds them, because this node hears at most half of the
  * members
@@ -135,8 +135,13 @@ const char *hb_candidacy_text(const struct hb_rec *group,
 #define HB_CANDIDACY(group, member)	HB_FMT(hb_candidacy_text, group, member)
 /* What to do about a member that finds an address on another machine */
 const char *hb_in_use_text(const struct hb_rec *member, char *buf, size_t size);
-/* The name of the service of the group */
-const char *hb_service_text(const struct hb_rec *group, char *buf, size_t size);
+/* The reason for HB_DEMOTION_SERVICE, as in "web is not up there" */
+const char *hb_demotion_text(const struct hb_rec *group, char *buf,
+			     size_t size);
+/* "hold" for addresses, and "run" for a unit */
+const char *hb_hold_verb(const struct hb_rec *group);
+/* The settings that say what the holder gets: "Address", or "Run or Address" */
+const char *hb_held_settings(const struct hb_rec *group);
 /* As in "only 1 of 3 members of group web is heard" */
 const char *hb_heard_text(const struct hb_rec *group,
 			  const struct hb_groups *groups, char *buf,
@@ -157,7 +162,7 @@ char *hb_forecast_why(const struct hb_forecast *f, __u64 lost,
 		      enum hb_blocker *worst);
 /* The same for the members that could not vote */
 char *hb_forecast_why_no_votes(const struct hb_forecast *f, __u64 lost);
-/* The first address of a group, as in "10.0.0.100/24 and 2 more" */
+/* The unit of a group, or else as in "10.0.0.100/24 and 2 more" */
 const char *hb_addresses_text(const struct hb_rec *group, char *buf,
 			      size_t size);
 /* As in "is on web-1, and web-2 would take over" */

@@ -73,6 +73,9 @@ const char *hb_release_text(const struct hb_rec *group, char *buf, size_t size)
 	const char *to = HB_ATTR(group, HB_A_GROUP_RELEASE_TO);
 	const char *in = HB_SECONDS(ns);
 
+	if (hb_uint(group, HB_A_GROUP_RECALLED))
+		return hb_fmt_printf(buf, size, "is stopping %s",
+				     HB_ATTR(group, HB_A_GROUP_RUN));
 	switch (hb_uint(group, HB_A_GROUP_RELEASE_REASON)) {
 	case HB_RELEASE_REASON_NONE:
 		return NULL;

@@ -14,7 +14,7 @@
 
 bool hb_group_floats(const struct hb_rec *group)
 {
-	return group->tb[HB_A_GROUP_ADDRESS] &&
+	return hb_group_elects(group) &&
 	       !hb_uint(group, HB_A_GROUP_ADDRESS_DRY_RUN);
 }
 
@@ -22,6 +22,8 @@ static bool uses_leases(const struct hb_forecast *f)
 {
 	bool held = false;
 
+	if (f->group->tb[HB_A_GROUP_RUN])
+		return false;
 	for (int i = 0; i < f->n; i++)
 		held |= hb_uint(f->v[i].rec, HB_A_MEMBER_LEASE) != 0;
 	return held || hb_uint(f->group, HB_A_GROUP_FENCE) != HB_FENCE_EVENT;
@@ -37,7 +39,7 @@ bool hb_group_needs_votes(const struct hb_forecast *f)
 	if (*subject)
 		return (int)f->quorum < f->n &&
 		       hb_forecast_find(f, subject) == f->self;
-	return !f->group->tb[HB_A_GROUP_ADDRESS] || uses_leases(f);
+	return !hb_group_elects(f->group) || uses_leases(f);
 }
 
 int hb_forecast_find(const struct hb_forecast *f, const char *name)
@@ -224,7 +226,7 @@ static void members_read(struct hb_forecast *f, const struct hb_list *peers)
 		it->quorum = hb_uint(it->rec, HB_A_MEMBER_ITS_QUORUM) ?:
 			     f->quorum;
 		it->list = all & ~hb_uint(it->rec, HB_A_MEMBER_OMITS);
-		if (f->group->tb[HB_A_GROUP_ADDRESS])
+		if (hb_group_elects(f->group))
 			candidacy_read(it, peers);
 		outsider_read(f, i);
 	}

@@ -13,7 +13,7 @@
 #define LIVES		"lives, but is not heard"
 #define ROLLED_BACK	"needs a restart after its rollback"
 #define OTHER_ADDRESS \
-	"may be on no node, because the holder %s has another Address"
+	"may be on no node, because the holder %s has another %s"
 
 static const char *candidacy_words(const struct hb_rec *member)
 {
@@ -34,6 +34,11 @@ static const char *candidacy_words(const struct hb_rec *member)
 		[HB_CANDIDACY_OTHER_MEMBERS] = "has very different Nodes",
 		[HB_CANDIDACY_CUT_OFF] =
 			"is cut off from the network of an address",
+		[HB_CANDIDACY_NO_FOLLOWER] = "has no working hb-units",
+		[HB_CANDIDACY_NO_UNIT] =
+			"lacks the unit, or has it outside the fence",
+		[HB_CANDIDACY_UNIT_FAILED] =
+			"waits after a failure of the unit",
 	};
 	enum hb_candidacy candidacy = hb_uint(member, HB_A_MEMBER_CANDIDACY);
 
@@ -81,8 +86,8 @@ const char *hb_candidacy_text(const struct hb_rec *group,
 	case HB_DEMOTION_CUT_OFF:
 		return LAST "it was cut off from the network of an address";
 	case HB_DEMOTION_SERVICE:
-		return hb_fmt_printf(buf, size, LAST "%s is not up there",
-				     HB_FMT(hb_service_text, group));
+		return hb_fmt_printf(buf, size, LAST "%s",
+				     HB_FMT(hb_demotion_text, group));
 	default:
 		return candidacy_words(member);
 	}
@@ -98,10 +103,25 @@ const char *hb_in_use_text(const struct hb_rec *member, char *buf, size_t size)
 }
 
 /* Only the file of another member may name one. */
-const char *hb_service_text(const struct hb_rec *group, char *buf, size_t size)
+const char *hb_demotion_text(const struct hb_rec *group, char *buf, size_t size)
 {
-	return *hb_fmt_attr(group, HB_A_GROUP_SERVICE, buf, size) ? buf :
-	       "its Service";
+	const char *service = HB_ATTR(group, HB_A_GROUP_SERVICE);
+
+	if (group->tb[HB_A_GROUP_RUN])
+		return hb_fmt_printf(buf, size, "%s has failed there",
+				     HB_ATTR(group, HB_A_GROUP_RUN));
+	return hb_fmt_printf(buf, size, "%s is not up there",
+			     *service ? service : "its Service");
+}
+
+const char *hb_hold_verb(const struct hb_rec *group)
+{
+	return group->tb[HB_A_GROUP_RUN] ? "run" : "hold";
+}
+
+const char *hb_held_settings(const struct hb_rec *group)
+{
+	return group->tb[HB_A_GROUP_RUN] ? "Run or Address" : "Address";
 }
 
 const char *hb_heard_text(const struct hb_rec *group,
@@ -276,9 +296,12 @@ const char *hb_addresses_text(const struct hb_rec *group, char *buf,
 			      size_t size)
 {
 	const struct hb_rec *first = hb_nested(group, HB_A_GROUP_ADDRESS, NULL);
-	struct hb_addr addr = hb_floating_of(first);
 	unsigned int more = 0;
+	struct hb_addr addr;
 
+	if (group->tb[HB_A_GROUP_RUN])
+		return hb_fmt_attr(group, HB_A_GROUP_RUN, buf, size);
+	addr = hb_floating_of(first);
 	hb_for_each_nested(address, group, HB_A_GROUP_ADDRESS)
 		more += address != first;
 	if (!more)
@@ -307,7 +330,8 @@ const char *hb_forecast_text(const struct hb_forecast *f, char *buf,
 		return hb_fmt_printf(buf, size, "%s on no node", is);
 	if (has_other_addresses(f))
 		return hb_fmt_printf(buf, size, OTHER_ADDRESS,
-				     HB_NAME_OF(f, f->holder));
+				     HB_NAME_OF(f, f->holder),
+				     hb_held_settings(f->group));
 	if (hb_partner_lives(f))
 		return hb_fmt_printf(buf, size, "is on %s, and %s " LIVES,
 				     HB_NAME_OF(f, f->self),
@@ -333,7 +357,8 @@ const char *hb_standby_text(const struct hb_forecast *f, char *buf, size_t size)
 				     addresses);
 	if (has_other_addresses(f))
 		return hb_fmt_printf(buf, size, "%s " OTHER_ADDRESS, addresses,
-				     HB_NAME_OF(f, f->holder));
+				     HB_NAME_OF(f, f->holder),
+				     hb_held_settings(f->group));
 	return hb_fmt_printf(buf, size, "%s is on %s, %s%s", addresses,
 			     HB_NAME_OF(f, f->holder),
 			     next == HB_NO_MEMBER ? "without a standby" :

@@ -168,12 +168,17 @@ static void roster_examine(struct hb_health *health, const struct instance *it)
 	free(roster.v);
 }
 
-static bool has_units(const struct hb_list *services)
+static bool has_units(const struct hb_health *health)
 {
-	struct hb_rec **service;
+	const struct hb_groups *groups = health->groups;
+	struct hb_rec **rec;
 
-	hb_for_each(service, services->v, services->n)
-		if (*hb_str(*service, HB_A_SERVICE_UNIT))
+	hb_for_each(rec, health->services->v, health->services->n)
+		if (*hb_str(*rec, HB_A_SERVICE_UNIT))
+			return true;
+	hb_for_each(rec, groups->list.v, groups->list.n)
+		if ((*rec)->tb[HB_A_GROUP_RUN] &&
+		    hb_is_among_holders(health, *rec))
 			return true;
 	return false;
 }
@@ -188,7 +193,7 @@ static bool has_work(const struct hb_health *health,
 	return it->need->work ||
 	       (kind->flags & HB_FOR_TARGETS && machine->managed &&
 		machine->systemd && hb_targets_are_used()) ||
-	       (kind->flags & HB_FOR_UNITS && has_units(health->services)) ||
+	       (kind->flags & HB_FOR_UNITS && has_units(health)) ||
 	       (kind->flags & HB_IF_ENABLED && machine->systemd &&
 		hb_unit_is_enabled(it->unit, HB_UNIT_AT_BOOT) &&
 		!(it->group && hb_patroni_is_set_up(it->group))) ||

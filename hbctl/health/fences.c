@@ -100,7 +100,7 @@ void hb_fences_examine(struct hb_health *health)
 
 	hb_shared_fences_check(health->groups, &health->found);
 	hb_for_each(group, health->groups->list.v, health->groups->list.n) {
-		if (!hb_group_fences(*group))
+		if (!hb_group_fences(*group) || (*group)->tb[HB_A_GROUP_RUN])
 			continue;
 		hb_health_forecast(health, *group, &f);
 		fence = hb_uint(*group, HB_A_GROUP_FENCE);

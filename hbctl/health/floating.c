@@ -25,6 +25,10 @@ void hb_holder_print(FILE *fp, const char *indent, const struct hb_forecast *f)
 	const char *move = HB_FMT(hb_move_text, f->group);
 	struct hb_addr addr;
 
+	if (f->group->tb[HB_A_GROUP_RUN])
+		fprintf(fp, "%sunit %s %s\n", indent,
+			HB_ATTR(f->group, HB_A_GROUP_RUN),
+			HB_FMT(hb_forecast_text, f));
 	hb_for_each_nested(address, f->group, HB_A_GROUP_ADDRESS) {
 		addr = hb_floating_of(address);
 		fprintf(fp, "%saddress %s %s\n", indent, HB_FLOATING(&addr),
@@ -64,10 +68,20 @@ static const char *vacancy_remedy(const struct hb_groups *groups,
 	return vetoed ? hb_in_use_text(vetoed, buf, size) : SEE;
 }
 
+/* The unit, or else the first address */
+static const char *vacant_text(const struct hb_rec *group, char *buf,
+			       size_t size)
+{
+	struct hb_addr addr;
+
+	if (group->tb[HB_A_GROUP_RUN])
+		return hb_fmt_attr(group, HB_A_GROUP_RUN, buf, size);
+	addr = hb_floating_of(hb_nested(group, HB_A_GROUP_ADDRESS, NULL));
+	return hb_fmt_printf(buf, size, "%s", HB_FLOATING(&addr));
+}
+
 static void vacancy_add(struct hb_health *health, const struct hb_rec *group)
 {
-	const struct hb_rec *first = hb_nested(group, HB_A_GROUP_ADDRESS, NULL);
-	struct hb_addr addr = hb_floating_of(first);
 	const struct hb_list *members = &health->groups->members;
 	const char *name = HB_ATTR(group, HB_A_GROUP_NAME), *before = ":";
 	struct hb_rec **member;
@@ -89,8 +103,9 @@ static void vacancy_add(struct hb_health *health, const struct hb_rec *group)
 	hb_symptom_add(health, hb_uint(group, HB_A_GROUP_ADDRESS_DRY_RUN) ?
 		       HB_WARNING : HB_CRITICAL, HB_PROBLEM_FLOATING, name,
 		       HB_FMT(vacancy_remedy, health->groups, group),
-		       "nobody holds %s of group %s, as far as this node knows%s",
-		       HB_FLOATING(&addr), name, (char *)hb_need(text));
+		       "nobody %ss %s of group %s, as far as this node knows%s",
+		       hb_hold_verb(group), HB_FMT(vacant_text, group), name,
+		       (char *)hb_need(text));
 	free(text);
 }
 
@@ -109,6 +124,10 @@ static const char *remedy_of(const struct hb_rec *member)
 		       UNTIL_THEN;
 	case HB_CANDIDACY_SERVICE:
 		return "See 'hbctl service'." UNTIL_THEN;
+	case HB_CANDIDACY_NO_FOLLOWER:
+	case HB_CANDIDACY_NO_UNIT:
+	case HB_CANDIDACY_UNIT_FAILED:
+		return "See 'journalctl -u hb-units' there." UNTIL_THEN;
 	case HB_CANDIDACY_UNHEARD:
 		if (hb_uint(member, HB_A_MEMBER_STATE) != HB_MEMBER_STATE_UP ||
 		    hb_uint(member, HB_A_MEMBER_ROLLED_BACK))
@@ -192,7 +211,8 @@ static void release_examine(struct hb_health *health,
 	const char *holder = HB_ATTR(group, HB_A_GROUP_HOLDER);
 	const char *name = HB_ATTR(group, HB_A_GROUP_NAME);
 
-	if (!release || !hb_group_floats(group))
+	if (!release || !hb_group_floats(group) ||
+	    hb_uint(group, HB_A_GROUP_RECALLED))
 		return;
 	if (waits_for_a_cut(group))
 		hb_symptom_add(health, HB_CRITICAL, HB_PROBLEM_UNREACHABLE,
@@ -249,8 +269,9 @@ static void member_examine(struct hb_health *health, const struct hb_rec *group,
 			       strcmp(HB_ATTR(group, HB_A_GROUP_HOLDER), node) ?
 			       HB_WARNING : HB_CRITICAL, HB_PROBLEM_FLOATING,
 			       name, SAME_FILE,
-			       "group %s: %s %s, but has another Address", name,
-			       node, HB_CANDIDACY(group, member));
+			       "group %s: %s %s, but has another %s", name,
+			       node, HB_CANDIDACY(group, member),
+			       hb_held_settings(group));
 }
 
 static bool carries_heartbeats(struct hb_health *health,
@@ -271,8 +292,8 @@ static bool carries_heartbeats(struct hb_health *health,
 	return false;
 }
 
-static bool is_among_holders(const struct hb_health *health,
-			     const struct hb_rec *group)
+bool hb_is_among_holders(const struct hb_health *health,
+			 const struct hb_rec *group)
 {
 	const struct hb_rec *self = NULL;
 
@@ -289,7 +310,7 @@ static bool is_watched(struct hb_health *health, const struct hb_rec *group,
 {
 	unsigned int ifindex = hb_uint(address, HB_A_ADDRESS_IFINDEX);
 
-	return !is_among_holders(health, group) ||
+	return !hb_is_among_holders(health, group) ||
 	       ifindex <= HB_LOOPBACK_IFINDEX ||
 	       carries_heartbeats(health, group, ifindex);
 }
@@ -352,7 +373,7 @@ static void devices_examine(struct hb_health *health,
 	char doubt[HB_FMT_SIZE];
 	struct hb_addr addr;
 
-	if (!is_among_holders(health, group))
+	if (!hb_is_among_holders(health, group))
 		return;
 	others_find(health, hb_str(group, HB_A_GROUP_NAME), &users);
 	hb_subnet_users_add_floating(&users, health->groups);
@@ -415,6 +436,6 @@ void hb_floating_examine(struct hb_health *health)
 	struct hb_rec **group;
 
 	hb_for_each(group, health->groups->list.v, health->groups->list.n)
-		if ((*group)->tb[HB_A_GROUP_ADDRESS])
+		if (hb_group_elects(*group))
 			group_examine(health, *group);
 }

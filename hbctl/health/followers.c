@@ -121,7 +121,7 @@ static bool kernel_knows(const struct hb_health *health, bool holder,
 	const struct hb_rec *group = hb_group_find(health->groups, name);
 
 	if (holder)
-		return group && group->tb[HB_A_GROUP_ADDRESS];
+		return group && hb_group_elects(group);
 	return hb_list_find(health->peers, HB_A_PEER_NAME, name);
 }
 
@@ -136,7 +136,7 @@ static bool file_knows(const struct hb_cluster *cluster, bool holder,
 
 	hb_for_each(group, cluster->groups, cluster->n_groups)
 		if (holder && !strcmp(group->name, name))
-			return group->addresses.n;
+			return hb_section_elects(group);
 	if (holder)
 		return false;
 	hb_for_each_router(router, cluster)

@@ -62,16 +62,19 @@ static void standby_examine(struct hb_health *health,
 			    const struct hb_forecast *f, bool planned)
 {
 	const char *name = HB_ATTR(f->group, HB_A_GROUP_NAME);
+	const char *how = "See 'hbctl service', and start it.";
 
 	if (is_protected(f))
 		return;
+	if (f->group->tb[HB_A_GROUP_RUN])
+		how = "Correct the cause, and run 'systemctl reset-failed' for the unit there.";
 	hb_symptom_add(health, planned ? HB_NOTE : HB_WARNING,
 		       HB_PROBLEM_NO_FAILOVER, name,
-		       planned ? PLANNED : "See 'hbctl service', and start it.",
-		       "group %s: %s would take over %s, but %s is not up there",
+		       planned ? PLANNED : how,
+		       "group %s: %s would take over %s, but %s",
 		       name, HB_NAME_OF(f, hb_forecast_successor(f)),
 		       HB_FMT(hb_addresses_text, f->group),
-		       HB_FMT(hb_service_text, f->group));
+		       HB_FMT(hb_demotion_text, f->group));
 }
 
 static void addresses_examine(struct hb_health *health,
@@ -100,8 +103,9 @@ static void addresses_examine(struct hb_health *health,
 			       name, addresses, HB_NAME_OF(f, critical), why);
 	else
 		hb_symptom_add(health, level, HB_PROBLEM_NO_FAILOVER, name, how,
-			       "group %s: nobody would hold %s after the death of %s, because %s",
-			       name, addresses, HB_NAME_OF(f, critical), why);
+			       "group %s: nobody would %s %s after the death of %s, because %s",
+			       name, hb_hold_verb(f->group), addresses,
+			       HB_NAME_OF(f, critical), why);
 	free(why);
 }
 

@@ -68,6 +68,7 @@ void hb_health_examine(struct hb_health *health)
 		if (!health->idle) {
 			hb_ring_examine(health, &machine);
 			hb_floating_examine(health);
+			hb_runs_examine(health);
 			hb_starts_examine(health);
 			hb_yields_examine(health);
 			hb_forecast_examine(health);

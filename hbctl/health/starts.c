@@ -74,7 +74,7 @@ static __u64 wait_ns(const struct hb_rec *group)
 {
 	__u64 us = hb_uint(group, HB_A_GROUP_LEASE_TIME_US);
 
-	if (group->tb[HB_A_GROUP_ADDRESS])
+	if (hb_group_elects(group))
 		us = MAX(us, HB_ADDRESS_LEASE_MAX_US);
 	return us * HB_QUORUM_DRIFT;
 }
@@ -192,7 +192,7 @@ static void own_start_examine(struct hb_health *health,
 	bool planned = hb_uint(health->node, HB_A_NODE_MAINTENANCE_US);
 	bool waits = hb_member_waits(self);
 
-	if (!group->tb[HB_A_GROUP_ADDRESS])
+	if (!hb_group_elects(group))
 		waits = confirms_no_lease(health, group);
 	if (waits)
 		hb_symptom_add(health, planned ? HB_NOTE : HB_WARNING,

@@ -77,6 +77,9 @@ void hb_ring_examine(struct hb_health *health,
 void hb_members_examine(struct hb_health *health,
 			const struct hb_roster *roster);
 void hb_floating_examine(struct hb_health *health);
+void hb_runs_examine(struct hb_health *health);
+bool hb_is_among_holders(const struct hb_health *health,
+			 const struct hb_rec *group);
 void hb_starts_examine(struct hb_health *health);
 void hb_yields_examine(struct hb_health *health);
 void hb_forecast_examine(struct hb_health *health);

@@ -29,7 +29,7 @@ static void witnesses_print(FILE *fp, const struct hb_rec *member)
 
 bool hb_group_only_floats(const struct hb_forecast *f)
 {
-	return f->group->tb[HB_A_GROUP_ADDRESS] && !hb_group_needs_votes(f) &&
+	return hb_group_elects(f->group) && !hb_group_needs_votes(f) &&
 	       !hb_uint(f->group, HB_A_GROUP_FOLLOW_LEADER);
 }
 
@@ -94,6 +94,8 @@ void hb_verdict_print(FILE *fp, const struct hb_forecast *f,
 		attr_print(fp, " lease ", member, HB_A_MEMBER_ENDED_LEASE);
 	}
 	attr_print(fp, ", holds lease ", member, HB_A_MEMBER_LEASE);
+	if (hb_uint(member, HB_A_MEMBER_LEADS))
+		attr_print(fp, ", has the lease for ", f->group, HB_A_GROUP_RUN);
 	difference_print(fp, f, member);
 	if (hb_uint(member, HB_A_MEMBER_ROLLED_BACK))
 		fprintf(fp,

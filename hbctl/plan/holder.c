@@ -201,7 +201,8 @@ static int loss_tell(const struct step *s, struct hb_conn *conn, bool force)
 	if (code)
 		return code;
 	others = hb_forecast_why(f, *s->own ? HB_MEMBER(f->self) : 0, NULL);
-	text = hb_printed("nobody would hold %s of group %s, because %s%s%s",
+	text = hb_printed("nobody would %s %s of group %s, because %s%s%s",
+			  hb_hold_verb(f->group),
 			  HB_FMT(hb_addresses_text, f->group),
 			  HB_ATTR(f->group, HB_A_GROUP_NAME), s->own,
 			  *s->own ? ", and " : "", others);
@@ -222,7 +223,7 @@ static bool is_meant(const struct hb_cluster *cluster, const char *name)
 
 	hb_for_each(group, cluster->groups, cluster->n_groups)
 		if (!strcmp(group->name, name))
-			return !group->addresses.n ||
+			return !hb_section_elects(group) ||
 			       group->address_dry_run.val;
 	return true;
 }

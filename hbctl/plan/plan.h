@@ -149,9 +149,13 @@ int hb_plan_rehearse(struct hb_conn *conn, const struct hb_plan *plan,
 int hb_plan_port_fail(const struct hb_plan *plan);
 
 /* recall.c: ask the holders of the groups that change to give their leases
- * back. Returns whether there was a holder to ask.
+ * back. Returns whether there was a holder to ask. @stop_ns grows to the time
+ * that their units may take; with NULL, the recall is a silent repeat.
  */
-bool hb_plan_recall(struct hb_conn *conn, const struct hb_plan *plan);
+bool hb_plan_recall(struct hb_conn *conn, const struct hb_plan *plan,
+		    __u64 *stop_ns);
+/* Returns an exit code, and prints why, if a lease keeps a group from Run. */
+int hb_plan_check_run(struct hb_conn *conn, const struct hb_plan *plan);
 
 /* review.c: warn of what works now, but not in the services: files that they
  * cannot read, and actions that can never work.

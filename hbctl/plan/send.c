@@ -11,6 +11,7 @@
 
 /* A recall lasts for 10 seconds. */
 #define RECALL_WAIT_NS	(8 * NS_PER_SEC)
+#define RECALL_AGAIN_NS	(4 * NS_PER_SEC)
 #define RECALL_STEP_MS	50
 /* Bytes of a peer with the longest name, all keys and all paths, rounded up */
 #define PEER_BYTES	1280
@@ -271,7 +272,8 @@ static int refusal_explain(struct hb_conn *conn, const struct hb_plan *plan,
 		return hb_plan_port_fail(plan);
 	if (!error->attr)
 		return hb_request_fail(conn, "apply", NULL);
-	if (strstr(error->path, "group.address"))
+	if (strstr(error->path, "group.address") ||
+	    strstr(error->path, "group.run"))
 		return addresses_explain(plan, error);
 	if (error->item >= plan->node)
 		to = peer_at(plan, error->item - plan->node);
@@ -343,27 +345,46 @@ int hb_plan_rehearse(struct hb_conn *conn, const struct hb_plan *plan,
 		return 0;
 	if (!is_leased(hb_error(conn)))
 		return refusal_explain(conn, plan, flags);
+	if (hb_plan_check_run(conn, plan))
+		return HB_EXIT_KERNEL;
 	hb_warn("a group with a lease changes, so 'hbctl apply' would recall the lease, and fail unless its holder gives it back");
 	return 0;
 }
 
+/* Only the kernel knows when the last lease has gone. A unit may take longer to
+ * stop than a recall lasts.
+ */
+static int recall_await(struct hb_conn *conn, const struct hb_plan *plan,
+			unsigned int flags)
+{
+	__u64 stop_ns = 0, again = hb_deadline(RECALL_AGAIN_NS), deadline;
+	bool wait = hb_plan_recall(conn, plan, &stop_ns);
+	int err;
+
+	deadline = hb_deadline(RECALL_WAIT_NS + stop_ns);
+	do {
+		poll(NULL, 0, RECALL_STEP_MS);
+		if (stop_ns && !hb_time_left(again)) {
+			hb_plan_recall(conn, plan, NULL);
+			again = hb_deadline(RECALL_AGAIN_NS);
+		}
+		err = plan_try(conn, plan, flags);
+	} while (wait && is_leased(hb_error(conn)) && hb_time_left(deadline));
+	return err;
+}
+
 /* The groups come last in the request, so all else has passed when the kernel
- * refuses them. Only the kernel knows when the last lease has gone.
+ * refuses them.
  */
 int hb_plan_send(struct hb_conn *conn, const struct hb_plan *plan,
 		 unsigned int flags)
 {
-	__u64 deadline = hb_deadline(RECALL_WAIT_NS);
 	int err = plan_try(conn, plan, flags);
-	bool wait;
 
 	if (is_leased(hb_error(conn)) && can_recall(plan, flags)) {
-		wait = hb_plan_recall(conn, plan);
-		do {
-			poll(NULL, 0, RECALL_STEP_MS);
-			err = plan_try(conn, plan, flags);
-		} while (wait && is_leased(hb_error(conn)) &&
-			 hb_time_left(deadline));
+		if (hb_plan_check_run(conn, plan))
+			return HB_EXIT_KERNEL;
+		err = recall_await(conn, plan, flags);
 	}
 	return err < 0 ? refusal_explain(conn, plan, flags) :
 			 deferred_send(conn, plan);

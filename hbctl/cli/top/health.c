@@ -36,7 +36,7 @@ static void holders_keep(struct hb_top *top, const struct hb_groups *groups)
 
 	top->n_holders = 0;
 	hb_for_each(group, groups->list.v, groups->list.n) {
-		if (!(*group)->tb[HB_A_GROUP_ADDRESS] ||
+		if (!hb_group_elects(*group) ||
 		    top->n_holders == HB_TOP_HOLDERS)
 			continue;
 		hb_forecast_read(&f, *group, groups, &top->peers, top->node);

@@ -48,8 +48,9 @@ static bool group_fits(const struct hb_node_section *self,
 		if (spec->member[i] != self || !hb_group_rank(spec, i))
 			continue;
 		hb_warn_at(&spec->floats->at,
-			   "%s could hold the Address of group %s, but hb-witness only votes; write Holders= with the servers alone, on all nodes",
-			   self->name, spec->name);
+			   "%s could %s of group %s, but hb-witness only votes; write Holders= with the servers alone, on all nodes",
+			   self->name, spec->floats->run ? "run the unit" :
+			   "hold the Address", spec->name);
 		return false;
 	}
 	if (!spec->val[HB_A_GROUP_ALLOW_SPLIT_BRAIN])
@@ -76,6 +77,7 @@ static void group_add(struct config *config, const struct hb_group_spec *spec)
 	if (!spec->floats)
 		return;
 	group->service = spec->floats->service;
+	group->run = spec->floats->run;
 	hb_for_each(addr, spec->floats->addresses.v, spec->floats->addresses.n)
 		group->address[group->n_addresses++] = mapped(addr);
 }

@@ -37,9 +37,9 @@ struct config_member {
 	unsigned int rank;
 };
 
-/* @val: the settings, by HB_A_GROUP_... @service can be NULL. */
+/* @val: the settings, by HB_A_GROUP_... @service and @run can be NULL. */
 struct config_group {
-	const char *name, *service;
+	const char *name, *service, *run;
 	__u64 val[HB_A_GROUP_MAX + 1];
 	struct config_member member[HB_MEMBERS_MAX];
 	unsigned int n_members;

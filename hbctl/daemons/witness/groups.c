@@ -68,6 +68,10 @@ static void ballot_make(struct group *g)
 	}
 	for (i = 0; i < config->n_addresses; i++)
 		hb_terms_add_address(own, config->address[i].s6_addr);
+	if (config->run) {
+		g->b.terms.fence_us = g->q.terms.fence_us;
+		hb_terms_add_program(own, config->run);
+	}
 	if (config->service)
 		hb_terms_set_service(own, config->service,
 				     config->val[HB_A_GROUP_SERVICE_OPTIONAL]);

@@ -153,7 +153,7 @@ static const char *const differences[] = {
 	[HB_DIFFERENCE_LEASE_TIME] = "has another LeaseTime",
 	[HB_DIFFERENCE_FENCE_TIME] = "has another FenceTime",
 	[DIFFERENCE_BALLOT] = "has no Address, or another AddressDryRun",
-	[DIFFERENCE_ADDRESS] = "has another Address",
+	[DIFFERENCE_ADDRESS] = "has another Address or Run",
 	[DIFFERENCE_HOLDERS] = "has other Holders",
 	[DIFFERENCE_SERVICE] = "has another Service",
 	[DIFFERENCE_PREEMPT] = "has another Preempt",
@@ -236,6 +236,9 @@ static const char *const candidacies[] = {
 	[HB_CANDIDACY_UNHEARD] = "is not heard",
 	[HB_CANDIDACY_OTHER_MEMBERS] = "has other Nodes",
 	[HB_CANDIDACY_CUT_OFF] = "is cut off from the clients' network",
+	[HB_CANDIDACY_NO_FOLLOWER] = "has no working hb-units",
+	[HB_CANDIDACY_NO_UNIT] = "lacks the unit, or has it outside the fence",
+	[HB_CANDIDACY_UNIT_FAILED] = "waits after a failure of the unit",
 };
 
 static const char *candidacy_text(const struct group *g, u8 i, u64 now)

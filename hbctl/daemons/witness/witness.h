@@ -153,7 +153,7 @@ struct witness {
 
 static inline bool group_floats(const struct group *g)
 {
-	return g->config->n_addresses;
+	return g->config->n_addresses || g->config->run;
 }
 
 /* witness.c: begin a life. Call this after the port is bound, because the port

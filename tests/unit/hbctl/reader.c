@@ -119,6 +119,7 @@ static void group_print(const struct hb_group_section *group)
 	number("AddressDryRun", group->address_dry_run);
 	number("AllowSplitBrain", group->allow_split_brain);
 	number("ServiceOptional", group->service_optional);
+	text("Run", group->run);
 }
 
 static void router_print(const struct hb_router_section *router)
