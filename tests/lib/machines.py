@@ -15,8 +15,7 @@ import time
 from nodes import HBCTL, ROOT, wait_for
 
 UNITS = "/opt/units"
-PRIVATE = ("/run /etc/hb /etc/systemd /etc/default /etc/patroni /etc/postgresql /var/log "
-           "/var/lib/postgresql /var/lib/etcd")
+PRIVATE = "/run /etc/hb /etc/systemd /etc/default /var/log"
 ENV = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL": "C.UTF-8", "HOME": "/",
        "SYSTEMD_IGNORE_CHROOT": "1", "PYTHONPATH": "/opt/patroni"}
 
@@ -41,7 +40,7 @@ def install(*units):
         mount -t tmpfs none /boot
         mount -t tmpfs none /lib/modules
         cp {programs}/hb{{ctl,-act,-etcd}} /usr/sbin
-        cp {os.path.dirname(HBCTL)}/hb-witness /usr/sbin
+        cp {os.path.dirname(HBCTL)}/hb-{{witness,units}} /usr/sbin
         cp {ROOT}/hbctl/patroni/* {ROOT}/hbctl/systemd/systemd-jobs /usr/share/hb
         cp {ROOT}/hbctl/systemd/*.* {UNITS}
         for target in default basic shutdown; do
@@ -59,6 +58,15 @@ def install(*units):
 class Machine:
     """Its files outlast a loss of power, but its network namespace, and so hb's state, does not."""
 
+    SET_UP = """for folder in /etc/{patroni,postgresql} /var/lib/{postgresql,etcd}; do
+            mount -t tmpfs -o mode=755 none $folder
+        done
+        mkdir /var/log/postgresql
+        chown postgres: /var/{lib,log}/postgresql /etc/postgresql
+        chown etcd: /var/lib/etcd"""
+    BOOT = "mkdir /run/postgresql; chown postgres: /run/postgresql"
+    SLICE = "Slice=system{}.slice\n"
+
     def __init__(self, number, name):
         self.number, self.name, self.address = number, name, f"10.0.0.{number}"
         self.disk = subprocess.Popen(("unshare", "-mu", "sh", "-c", "echo; exec sleep 100d"),
@@ -67,11 +75,10 @@ class Machine:
         self.root, self.kernel = f"/proc/{self.disk.pid}/root", None
         must(shell(f"""hostname {name}
             for folder in {PRIVATE}; do mount -t tmpfs -o mode=755 none $folder; done
-            mkdir -p /var/log/postgresql /etc/systemd/system/service.d
-            chown postgres: /var/{{lib,log}}/postgresql /etc/postgresql
-            chown etcd: /var/lib/etcd""", "nsenter", "-t", str(self.disk.pid), "-m", "-u"))
+            mkdir -p /etc/systemd/system/service.d
+            {self.SET_UP}""", "nsenter", "-t", str(self.disk.pid), "-m", "-u"))
         self.write("/etc/systemd/system/service.d/00-machine.conf",
-                   f"[Service]\nSlice=system{number}.slice\n"
+                   f"[Service]\n{self.SLICE.format(number)}"
                    "StandardOutput=append:/var/log/units\nStandardError=inherit\n")
         self.write("/var/log/units", "")
         self.power_on()
@@ -86,10 +93,10 @@ class Machine:
         self.run(f"""printf '%s\\n' 'link set lo up' 'link set eth0 up' \\
                 'address add {self.address}/24 dev eth0' | ip -b -
             rm -rf /run/*
-            mkdir -p /run/{{postgresql,hb,systemd/system}}
-            chown postgres: /run/postgresql
+            mkdir -p /run/{{hb,systemd/system}}
             mount -t sysfs sysfs /sys
             mount -t cgroup2 none /sys/fs/cgroup
+            {self.BOOT}
             export XDG_RUNTIME_DIR=/run XDG_CONFIG_HOME=/etc SYSTEMD_GENERATOR_PATH=/none
             export SYSTEMD_ENVIRONMENT_GENERATOR_PATH=/none
             export SYSTEMD_UNIT_PATH=/etc/systemd/system:/etc/systemd/user:{UNITS}

@@ -1,0 +1,260 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: GPL-2.0
+#
+# The guide for a program on exactly one node, with the shipped units and hb-witness. Each test also
+# fails if two programs have ever worked at once. Time is virtual.
+
+import sys
+import time
+
+import run_cluster
+from nodes import check, run_tests, wait_for
+from run_cluster import Cluster, until
+
+
+def says(server, command, code, *words):
+    def said():
+        answers.append(done := server.attempt(command))
+        return done.returncode == code and all(word in done.stdout for word in words)
+    answers = []
+    assert until(said, 30), f"{command}: {answers[-1].returncode} {answers[-1].stdout}"
+
+
+def leads(cluster, server):
+    wait_for(f"a program on {server.name}", lambda: cluster.leader() is server)
+
+
+def a_dead_or_cut_off_leader_is_replaced(*_):
+    with Cluster(group="Address=10.0.0.100/24\n") as cluster:
+        one, two = cluster.start()
+        check("leader", cluster.settle(), one)
+        says(one, "hbctl check", 0, "app.service is on web-1, with the standby web-2")
+        says(two, "hbctl group", 0, "unit app.service is on web-1, and web-2 would take over",
+             "web-1  up, has the lease for app.service")
+        began = time.time()
+        one.cut()
+        start = cluster.start_after(began)
+        assert start.name == "web-2" and start.time - began < 2.5, (began, start)
+        says(two, "ip address", 0, "10.0.0.100")
+        says(one, "hbctl events", 0, "EXPIRED", "FENCED")
+        one.cut(False)
+        check("leader", cluster.settle(), two)
+        says(one, "hbctl check", 0)
+        began = time.time()
+        two.power_off()
+        start = cluster.start_after(began)
+        assert start.name == "web-1" and start.time - began < 2.5, (began, start)
+        # A blackout, after which the last leader stays off
+        for machine in cluster.all[::2]:
+            machine.power_off()
+        for machine in cluster.all[1:]:
+            machine.boot()
+        began = time.time()
+        start = cluster.start_after(began)
+        assert start.name == "web-2" and start.time - began < 8, (began, start)
+
+
+def planned_work_stops_the_unit_in_order(*_):
+    """Each stop takes longer than a lease, and the last two than an absence of hb-units."""
+    with Cluster() as cluster:
+        one, two = cluster.servers
+
+        def moves(old, new, action):
+            check("leader", cluster.settle(), old)
+            began = time.time()
+            action()
+            leads(cluster, new)
+            check("story", cluster.story(began), [f"{old.name} stop", f"{new.name} start"])
+
+        for server in one, two:
+            server.habit("linger", 3)
+        cluster.start()
+        cluster.settle()
+        says(one, "hbctl ok-to-stop", 0, "app.service will stop on web-1")
+        moves(one, two, lambda: two.run("hbctl move app"))
+        one.habit("linger", 12)
+        moves(two, one, lambda: two.run("hbctl node maintenance for 1h"))
+        says(one, "hbctl ok-to-stop", 3, "nobody would run app.service")
+        two.run("hbctl node maintenance end")
+        two.habit("linger", 12)
+        moves(one, two, lambda: one.run("systemctl stop hb"))
+        one.start()
+        assert "EXPIRED" not in one.run("hbctl events") and "FENCED" not in one.run("hbctl events")
+        moves(two, one, two.shut_down)
+
+
+def a_stop_that_takes_too_long_ends_with_the_fence(*_):
+    """systemd would wait for ExecStop, and then as long again for the program."""
+    unit = "TimeoutStopSec=4\nExecStop=/bin/sleep 3\n"
+    with Cluster(group="Preempt=2s\n", unit=unit) as cluster:
+        one, two, witness = cluster.all
+        two.habit("linger", 1000)
+        two.start()
+        witness.start()
+        leads(cluster, two)
+        one.start()
+        says(two, "hbctl group", 0, "web-2 is stopping app.service")
+        began = time.time()
+        start = cluster.start_after(began)
+        assert start.name == "web-1" and 3 < start.time - began < 5, (began, start)
+        says(two, "hbctl check", 0)
+
+
+def a_release_kills_what_the_unit_has_left(*_):
+    with Cluster(unit="KillMode=process\n") as cluster:
+        one, two = cluster.servers
+        one.habit("fork")
+        cluster.start()
+        check("leader", cluster.settle(), one)
+        one.run("hbctl move app")
+        leads(cluster, two)
+        assert not one.works()
+        says(one, "hbctl check", 0)
+
+
+def only_a_long_absence_fences_and_only_with_a_standby(*_):
+    with Cluster() as cluster:
+        one, two = cluster.start()
+        check("leader", cluster.settle(), one)
+        began = time.time()
+        one.run("systemctl restart hb-units")
+        one.freeze()
+        time.sleep(7.9)
+        one.freeze(False)
+        two.run("systemctl stop hb-units")
+        says(one, "hbctl check", 1, "web-2 has no working hb-units")
+        one.run("systemctl stop hb-units")
+        time.sleep(15)
+        one.run("systemctl start hb-units")
+        two.run("systemctl start hb-units")
+        check("leader", cluster.settle(), one)
+        check("story", cluster.story(began), [])
+        began = time.time()
+        one.freeze()
+        start = cluster.start_after(began)
+        assert start.name == "web-2" and 8 < start.time - began < 10.5, (began, start)
+        one.freeze(False)
+        check("leader", cluster.settle(), two)
+        says(one, "hbctl check", 0)
+        # A node whose systemd hangs cannot start the unit, so it does not keep its turn.
+        one.freeze(below="init.scope")
+        began = time.time()
+        two.run("hbctl move app")
+        check("start", cluster.start_after(began).name, "web-2")
+        one.freeze(False, "init.scope")
+        cluster.settle()
+
+
+def a_failing_unit_gives_way(*_):
+    with Cluster(group="Preempt=1s\n") as cluster:
+        one, two = cluster.servers
+        one.habit("exit", 0)
+        cluster.start()
+        leads(cluster, two)
+        check("story", cluster.story(0), 3 * ["web-1 start"] + ["web-2 start"])
+        for server in one, two:
+            server.habit("exit", 1)
+            server.set_unit("Restart=no\n")
+        two.run("systemctl kill -s KILL app")
+        time.sleep(15)
+        began = time.time()
+        for _ in range(10):
+            check("check", one.check()[0], 2)
+            time.sleep(2.1)
+        tries = len(cluster.notes("start", began))
+        assert 3 <= tries <= 6, cluster.story(began)
+        two.habit("exit", None)
+        leads(cluster, two)
+        began = time.time()
+        time.sleep(75)
+        says(two, "hbctl check", 1, "app.service has failed there")
+        check("story", cluster.story(began), [])
+        one.habit("exit", None)
+        one.run("systemctl reset-failed app")
+        says(two, "hbctl check", 0)
+        two.run("hbctl move app")
+        leads(cluster, one)
+
+
+def no_unit_runs_without_the_lease_or_outside_the_fence(*_):
+    with Cluster() as cluster:
+        one, two = cluster.servers
+        one.set_unit("Slice=other.slice\n")
+        one.run("cd /etc/systemd/system; mkdir boot.target.wants; "
+                "ln -s ../app.service boot.target.wants")
+        cluster.start()
+        leads(cluster, two)
+        says(one, "hbctl check", 1, "app.service is enabled", "has it outside the fence")
+        assert "other.slice, outside the fence" in one.log()
+        check("story", cluster.story(0), ["web-2 start"])
+        one.run("rm -r /etc/systemd/system/boot.target.wants")
+        # This program does not ask the judge.
+        one.set_unit("ExecStart=\nExecStart=/bin/sh -c \"trap '' TERM; sleep 1000\"\n")
+        cluster.settle()
+        one.attempt("systemctl start app")
+        wait_for("the end of the unit", lambda: "killing app.service" in one.log())
+        says(one, "hbctl check", 0)
+        assert not one.works()
+        says(one, "hbctl lease app request 7", 1, "only hb-units requests its lease")
+
+
+def a_new_file_restarts_the_unit_in_order(*_):
+    with Cluster(candidates=3) as cluster:
+        one, two, three = cluster.servers
+        one.habit("linger", 12)
+        cluster.start()
+        check("leader", cluster.settle(), one)
+        one.habit("linger", 0.01)
+        began = time.time()
+        cluster.file += "LeaseTime=2s\n"
+        two.copy_file()
+        assert "app.service stops on web-1, and starts again afterwards" in two.run("hbctl apply")
+        leads(cluster, one)
+        check("story", cluster.story(began), ["web-1 stop", "web-1 start"])
+        for server in one, three:
+            server.copy_file()
+            server.run("hbctl apply")
+        says(three, "hbctl check", 0)
+        cluster.file = cluster.file.replace("Run=app", "Run=other")
+        three.copy_file()
+        three.run("hbctl apply")
+        says(two, "hbctl check", 1, "web-3 lacks the unit", "has another Run or Address")
+        says(three, "hbctl check", 2, "web-1 is the holder, but has another Run or Address")
+        assert not [note for note in cluster.notes() if note.name != "web-1"]
+
+
+def a_group_with_a_lease_does_not_get_run(*_):
+    with Cluster(candidates=3, group="LeaseTime=2s\n") as cluster:
+        one, two, three = cluster.servers
+        new = cluster.file
+        cluster.file = "".join(line for line in new.splitlines(True)
+                               if not line.startswith(("Run", "Holders")))
+        for server in cluster.servers:
+            server.copy_file()
+        cluster.start()
+        two.run("systemctl start app.slice")
+        says(two, "hbctl lease app request 5", 0)
+        says(one, "hbctl group", 0, "holds lease 5")
+        cluster.file = new
+        one.copy_file()
+        says(one, "hbctl apply", 1, "cannot get Run while web-2 has a lease")
+        assert "RECALL" not in two.run("hbctl events")
+        two.run("hbctl lease app release")
+        for server in one, two:
+            server.copy_file()
+            says(server, "hbctl apply", 0)
+        leads(cluster, one)
+        # The lease of the unit does not keep the last member from following.
+        three.copy_file()
+        three.run("hbctl apply")
+        says(three, "hbctl check", 0)
+        check("story", cluster.story(0), ["web-1 start"])
+
+
+sys.exit(run_tests((a_dead_or_cut_off_leader_is_replaced, planned_work_stops_the_unit_in_order,
+                    a_stop_that_takes_too_long_ends_with_the_fence,
+                    a_release_kills_what_the_unit_has_left,
+                    only_a_long_absence_fences_and_only_with_a_standby, a_failing_unit_gives_way,
+                    no_unit_runs_without_the_lease_or_outside_the_fence,
+                    a_new_file_restarts_the_unit_in_order, a_group_with_a_lease_does_not_get_run),
+                   run_cluster.install))
