@@ -60,9 +60,12 @@ static void numbers_print(void)
 	       HB_CANDIDACY_MAINTENANCE);
 	printf("%d stopped, %d not-leader,\n",
 	       HB_CANDIDACY_STOPPED, HB_CANDIDACY_NOT_LEADER);
-	printf("           %d in-use, %d no-quorum, %d cut-off\n",
+	printf("           %d in-use, %d no-quorum, %d cut-off, ",
 	       HB_CANDIDACY_IN_USE, HB_CANDIDACY_NO_QUORUM,
 	       HB_CANDIDACY_CUT_OFF);
+	printf("%d no-follower, %d no-unit,\n           %d unit-failed\n",
+	       HB_CANDIDACY_NO_FOLLOWER, HB_CANDIDACY_NO_UNIT,
+	       HB_CANDIDACY_UNIT_FAILED);
 }
 
 static struct hb_ballot ballot_make(void)
