@@ -403,7 +403,7 @@ static void units_print(const struct hb *hb, const char *node)
 		hb_forecast_of(hb, *group, &f);
 		if ((*group)->tb[HB_A_GROUP_RUN] && f.holder != HB_NO_MEMBER &&
 		    f.holder == (node ? hb_forecast_find(&f, node) : f.self))
-			printf("%s will stop on %s, and then start on another member.\n",
+			printf("%s will stop on %s, and start elsewhere.\n",
 			       HB_ATTR(*group, HB_A_GROUP_RUN),
 			       HB_NAME_OF(&f, f.holder));
 	}

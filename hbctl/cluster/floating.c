@@ -120,7 +120,7 @@ static int holders_check(const struct hb_cluster *cluster,
 	return 0;
 }
 
-static int group_refuse(const struct hb_group_section *group, const char *why)
+int hb_group_refuse(const struct hb_group_section *group, const char *why)
 {
 	return refuse(&group->at, "group %s: %s", group->name, why);
 }
@@ -131,26 +131,26 @@ static int settings_check(const struct hb_group_section *group, size_t members,
 	bool split = group->allow_split_brain.val;
 
 	if (members == 2 && !split)
-		return group_refuse(group,
-				    "two nodes have no quorum, so both could hold the Address; add a third member, which needs only the small daemon hb-witness, or accept that with AllowSplitBrain=yes");
+		return hb_group_refuse(group,
+				       "two nodes have no quorum, so both could hold the Address; add a third member, which needs only the small daemon hb-witness, or accept that with AllowSplitBrain=yes");
 	if (split && (members != 2 || group->leader_key))
-		return group_refuse(group,
-				    "AllowSplitBrain is only for a group of two nodes without a LeaderKey");
+		return hb_group_refuse(group,
+				       "AllowSplitBrain is only for a group of two nodes without a LeaderKey");
 	if (members > 2 && group->quorum.val == members)
-		return group_refuse(group,
-				    "the Quorum needs all nodes, so no node could take the Address over");
+		return hb_group_refuse(group,
+				       "the Quorum needs all nodes, so no node could take the Address over");
 	if (group->holders.text && !group->holders.n)
-		return group_refuse(group,
-				    "Holders names no node");
+		return hb_group_refuse(group,
+				       "Holders names no node");
 	if (group->preempt.val && group->patroni)
-		return group_refuse(group,
-				    "etcd chooses the holder for Patroni, so omit Preempt");
+		return hb_group_refuse(group,
+				       "etcd chooses the holder for Patroni, so omit Preempt");
 	if (group->preempt.val && !group->holders.text)
-		return group_refuse(group,
-				    "Preempt needs Holders, which says what is preferred");
+		return hb_group_refuse(group,
+				       "Preempt needs Holders, which says what is preferred");
 	if (3 * interval_us > HB_ADDRESS_LEASE_MAX_US)
-		return group_refuse(group,
-				    "the lease for an Address lasts at most 5s, so the Interval must be at most a third of that");
+		return hb_group_refuse(group,
+				       "the lease for an Address lasts at most 5s, so the Interval must be at most a third of that");
 	return 0;
 }
 
@@ -183,7 +183,8 @@ int hb_floating_check(const struct hb_cluster *cluster,
 			   "group %s: DryRun concerns only a fence; for a trial of the addresses, write AddressDryRun=yes",
 			   group->name);
 	if (group->service_optional.val && !group->service)
-		return group_refuse(group, "ServiceOptional needs a Service");
+		return hb_group_refuse(group,
+				       "ServiceOptional needs a Service");
 	if (hb_section_elects(group))
 		return settings_check(group, spec->n, interval_us) ?:
 		       holders_check(cluster, group);

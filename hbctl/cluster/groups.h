@@ -46,7 +46,9 @@ int hb_floating_check(const struct hb_cluster *cluster,
 		      const struct hb_group_section *group,
 		      const struct hb_group_spec *spec, __u64 interval_us);
 
-/* run.c: likewise for a group with Run */
+/* Print why a group is wrong. Returns the exit code. */
+int hb_group_refuse(const struct hb_group_section *group, const char *why);
+/* run.c: the same check for a group with Run */
 int hb_run_check(const struct hb_group_section *group,
 		 const struct hb_group_spec *spec, __u64 interval_us);
 

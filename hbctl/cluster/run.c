@@ -11,29 +11,36 @@ static bool ends_with(const char *text, const char *end)
 	return !strcmp(strrchr(text, '.') ?: "", end);
 }
 
-/* Returns what is wrong, or NULL. */
-static const char *run_refuse(const struct hb_group_section *group)
+static int settings_check(const struct hb_group_section *group)
 {
 	const char *cgroup = group->fence.target;
 
 	if (!ends_with(group->run, ".service"))
-		return "Run needs a service, such as Run=app.service";
+		return hb_group_refuse(group,
+				       "Run needs a service, such as Run=app.service");
 	if (group->fence.method != HB_FENCE_CGROUP ||
 	    !ends_with(cgroup, ".slice"))
-		return "Run needs the slice of its unit as the fence, such as Fence=cgroup app.slice, because the fence acts at each move, and must not reset the machine";
+		return hb_group_refuse(group,
+				       "Run needs the slice of its unit as the fence, such as Fence=cgroup app.slice, because the fence acts at each move, and must not reset the machine");
 	if (!strcmp(cgroup, "system.slice") || !strcmp(cgroup, "user.slice"))
-		return "Run needs a slice of its own, such as app.slice, because each move kills all processes in the fence";
+		return hb_group_refuse(group,
+				       "Run needs a slice of its own, such as app.slice, because each move kills all processes in the fence");
 	if (group->allow_split_brain.val)
-		return "Run excludes AllowSplitBrain, because both nodes could then run the unit; add a third member, which needs only hb-witness";
+		return hb_group_refuse(group,
+				       "Run excludes AllowSplitBrain, because both nodes could then run the unit; add a third member, which needs only hb-witness");
 	if (group->dry_run.val || group->address_dry_run.val)
-		return "Run excludes DryRun and AddressDryRun, because the unit must not run without its fence and the real election";
+		return hb_group_refuse(group,
+				       "Run excludes DryRun and AddressDryRun, because the unit must not run without its fence and the real election");
 	if (group->service)
-		return "Run excludes Service, because hb follows the unit itself, and a standby has nothing up; give the unit a WatchdogSec instead";
+		return hb_group_refuse(group,
+				       "Run excludes Service, because hb follows the unit itself, and a standby has nothing up; give the unit a WatchdogSec instead");
 	if (group->patroni)
-		return "Run excludes Patroni, because etcd chooses the leader for Patroni";
+		return hb_group_refuse(group,
+				       "Run excludes Patroni, because etcd chooses the leader for Patroni");
 	if (group->move_pods)
-		return "Run excludes MovePods, because each member needs a lease for its pods";
-	return NULL;
+		return hb_group_refuse(group,
+				       "Run excludes MovePods, because each member needs a lease for its pods");
+	return 0;
 }
 
 int hb_run_check(const struct hb_group_section *group,
@@ -42,13 +49,12 @@ int hb_run_check(const struct hb_group_section *group,
 	__u64 lease_us = MIN(spec->val[HB_A_GROUP_LEASE_TIME_US],
 			     HB_ADDRESS_LEASE_MAX_US);
 	__u64 needed_us = spec->val[HB_A_GROUP_FENCE_TIME_US] + 3 * interval_us;
-	const char *why = run_refuse(group);
 
-	if (!why && spec->n == 2)
-		why = "two nodes have no quorum, so nobody could take the unit over; add a third member, which needs only hb-witness";
-	if (why)
-		return hb_fail_at(&group->at, HB_EXIT_USAGE, "group %s: %s",
-				  group->name, why);
+	if (settings_check(group))
+		return HB_EXIT_USAGE;
+	if (spec->n == 2)
+		return hb_group_refuse(group,
+				       "two nodes have no quorum, so nobody could take the unit over; add a third member, which needs only hb-witness");
 	if (lease_us < needed_us)
 		return hb_fail_at(&group->at, HB_EXIT_USAGE,
 				  "group %s: with Run, LeaseTime must cover FenceTime and 3 intervals, which are %s, and at most 5s of it count",

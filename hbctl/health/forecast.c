@@ -8,6 +8,7 @@
 #include "health/symptom.h"
 
 #define PLANNED	"This ends with the planned work. 'hbctl ok-to-stop' tells when another node may stop."
+#define FAILED	"Correct the cause, and run 'systemctl restart hb-units' there."
 
 static const char *const remedies[] = {
 	[HB_BLOCKER_START] = "Stop no other member until then.",
@@ -67,7 +68,7 @@ static void standby_examine(struct hb_health *health,
 	if (is_protected(f))
 		return;
 	if (f->group->tb[HB_A_GROUP_RUN])
-		how = "Correct the cause, and run 'systemctl reset-failed' for the unit there.";
+		how = FAILED;
 	hb_symptom_add(health, planned ? HB_NOTE : HB_WARNING,
 		       HB_PROBLEM_NO_FAILOVER, name,
 		       planned ? PLANNED : how,

@@ -18,7 +18,8 @@ static void enabled_examine(struct hb_health *health,
 		 "Run 'systemctl disable %s', because hb starts it.", unit);
 	hb_symptom_add(health, HB_WARNING, HB_PROBLEM_GROUP,
 		       HB_ATTR(group, HB_A_GROUP_NAME), how,
-		       "%s is enabled, so it would start without a lease", unit);
+		       "%s is enabled, so it would start without a lease",
+		       unit);
 }
 
 /* Such a holder stays only if no other candidate is better off. */

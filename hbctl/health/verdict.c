@@ -95,7 +95,8 @@ void hb_verdict_print(FILE *fp, const struct hb_forecast *f,
 	}
 	attr_print(fp, ", holds lease ", member, HB_A_MEMBER_LEASE);
 	if (hb_uint(member, HB_A_MEMBER_LEADS))
-		attr_print(fp, ", has the lease for ", f->group, HB_A_GROUP_RUN);
+		attr_print(fp, ", has the lease for ", f->group,
+			   HB_A_GROUP_RUN);
 	difference_print(fp, f, member);
 	if (hb_uint(member, HB_A_MEMBER_ROLLED_BACK))
 		fprintf(fp,

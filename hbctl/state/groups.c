@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The groups of this node, and their members */
 #include <errno.h>
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
@@ -91,6 +92,14 @@ __u64 hb_group_stop_ns(const struct hb_rec *group)
 bool hb_group_fences(const struct hb_rec *group)
 {
 	return hb_group_fence_acts((const struct hb_group *)group);
+}
+
+bool hb_cgroup_is_populated(const char *cgroup)
+{
+	char path[PATH_MAX], line[32];
+
+	snprintf(path, sizeof(path), "/sys/fs/cgroup/%s/cgroup.events", cgroup);
+	return !strcmp(hb_file_line(path, line, sizeof(line)), "populated 1");
 }
 
 /* In a sandbox, /dev lacks the device, but /sys tells of it. */

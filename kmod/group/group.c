@@ -142,7 +142,7 @@ void hb_group_move_fence_locked(struct hb_group *group, u64 end_ns)
 	}
 }
 
-/* The strikers sleep until the former end, so the timer takes an earlier one. */
+/* The strikers sleep until the former end, so the timer takes a sooner one. */
 void hb_group_elect_locked(struct hb_group *group, u64 end_ns, bool stops)
 {
 	struct hb_quorum *q = &group->q;
@@ -331,8 +331,8 @@ u64 hb_groups_lease_ns(struct hb_net *hn, u64 id)
 		if (hb_group_other(group, id) < 0 ||
 		    hb_quorum_observes(&group->q))
 			continue;
-		shortest = min(shortest,
-			       (u64)group->q.terms.lease_us * NSEC_PER_USEC);
+		shortest = min(shortest, (u64)hb_quorum_lease_us(&group->q) *
+					 NSEC_PER_USEC);
 	}
 	rcu_read_unlock();
 	return shortest;

@@ -144,6 +144,11 @@ static int hb_lease_check_locked(struct hb_group *group, u64 lease, u64 now,
 			       "a member has recalled the leases, because the group is about to change");
 		return err;
 	}
+	if (err == -EAGAIN && hb_quorum_rivals(&group->q)) {
+		NL_SET_ERR_MSG(extack,
+			       "another member has a lease, and only one of the two has run");
+		return err;
+	}
 	if (err == -EAGAIN && group->q.elects) {
 		NL_SET_ERR_MSG(extack, "only the holder gets the lease");
 		return err;

@@ -28,8 +28,10 @@ static bool hb_nl_put_run(struct sk_buff *skb, const struct hb_group *group,
 	bool recalled = q->lease_state == HB_LEASE_STATE_VALID &&
 			(q->stops || hb_quorum_recalls(q, now));
 
-	return q->elects && (nla_put_string(skb, HB_A_GROUP_RUN, group->run) ||
-			     hb_nl_put_some(skb, HB_A_GROUP_RECALLED, recalled));
+	if (!q->elects)
+		return false;
+	return nla_put_string(skb, HB_A_GROUP_RUN, group->run) ||
+	       hb_nl_put_some(skb, HB_A_GROUP_RECALLED, recalled);
 }
 
 static bool hb_nl_put_group(struct sk_buff *skb, const struct hb_group *group,

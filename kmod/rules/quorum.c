@@ -130,6 +130,18 @@ bool hb_quorum_elect(struct hb_quorum *q, u64 until, u64 now)
 	return until < was;
 }
 
+u64 hb_quorum_rivals(const struct hb_quorum *q)
+{
+	u64 rivals = 0;
+	unsigned int i;
+
+	for (i = 0; i < q->terms.n; i++) {
+		if (q->voter[i].holds && !!q->voter[i].lease == q->elects)
+			rivals |= BIT_ULL(i);
+	}
+	return rivals & q->says.alive & q->agreed;
+}
+
 u64 hb_quorum_holders(const struct hb_quorum *q, u64 now)
 {
 	u64 holders = 0;
@@ -138,6 +150,9 @@ u64 hb_quorum_holders(const struct hb_quorum *q, u64 now)
 	for (i = 0; i < q->terms.n; i++)
 		holders |= (u64)q->voter[i].holds << i;
 	holders &= q->says.alive & q->agreed;
+	/* The lease of a program must not keep this node from getting Run. */
+	if (!q->elects)
+		holders &= ~hb_quorum_rivals(q);
 	if (hb_quorum_lease_state(q, now) == HB_LEASE_STATE_VALID)
 		holders |= BIT_ULL(q->self);
 	return holders;
@@ -203,7 +218,8 @@ int hb_quorum_check(const struct hb_quorum *q, u64 lease, u64 now)
 		return -ESTALE;
 	if (hb_quorum_lease_state(q, now) == HB_LEASE_STATE_FENCING)
 		return -EBUSY;
-	if (q->lease_state != HB_LEASE_STATE_VALID && hb_quorum_recalls(q, now))
+	if (q->lease_state != HB_LEASE_STATE_VALID &&
+	    (hb_quorum_recalls(q, now) || hb_quorum_rivals(q)))
 		return -EAGAIN;
 	return hb_quorum_safe_ns(q) <= now ? -EAGAIN : 0;
 }
@@ -321,8 +337,7 @@ static bool hb_quorum_take(struct hb_quorum *q, struct hb_voter *voter,
 	voter->stamp = view->stamp;
 	voter->stamp_ns = now;
 	voter->lease = view->lease;
-	/* The lease of a program must not keep this node from getting Run. */
-	voter->holds = view->holds && (view->lease || q->elects);
+	voter->holds = view->holds;
 	hb_quorum_extend(q, now);
 	if (view->confirms)
 		voter->confirms_ns = max(voter->confirms_ns, until);

@@ -321,6 +321,17 @@ void hb_quorum_lapse(struct hb_quorum *q, u64 end);
 bool hb_quorum_elect(struct hb_quorum *q, u64 until, u64 now);
 
 /**
+ * hb_quorum_rivals() - who holds a lease of the other kind?
+ * @q: the group
+ *
+ * The lease of a program has no number. It knows nothing of a lease by votes,
+ * so neither kind begins while a member is known to have the other one.
+ *
+ * Return: a set of members.
+ */
+u64 hb_quorum_rivals(const struct hb_quorum *q);
+
+/**
  * hb_quorum_holders() - who holds a valid lease, as far as this member knows?
  * @q: the group
  * @now: the time
@@ -374,7 +385,8 @@ u64 hb_quorum_recalls(const struct hb_quorum *q, u64 now);
  * @now: the time
  *
  * Return: 0, -ESTALE if @lease is not higher than before, -EBUSY while the
- * fence is at work, or -EAGAIN if too few members confirm or one recalls.
+ * fence is at work, or -EAGAIN if too few members confirm, or if one recalls or
+ * is a rival.
  */
 int hb_quorum_check(const struct hb_quorum *q, u64 lease, u64 now);
 

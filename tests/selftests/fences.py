@@ -171,9 +171,10 @@ def lead_with_run(fleet):
     def elected():
         for node in nodes:
             node.do("program-set", {"name": "db", "stop-time-us": 10 ** 8})
+        nodes.sort(key=lambda node: not group(node)["holds"])
         return group(nodes[0])["holds"]
 
-    nodes = set_group(fleet, 3, FENCE, "LeaseTime=5s", "Holders=n1 n2", "Run=db.service")
+    nodes = set_group(fleet, 3, FENCE, "LeaseTime=5s", "Run=db.service")
     wait_for("a holder", elected)
     nodes[0].do("lease-new", {"name": "db"})
     return nodes
@@ -188,7 +189,8 @@ def holds_after(node, fenced):
 
 
 def test_each_end_of_a_programs_lease_is_fenced(fleet):
-    one, two, _ = lead_with_run(fleet)
+    one, two, three = lead_with_run(fleet)
+    time.sleep(1)
     check("a standby", two.refuses("lease-new", {"name": "db"})[1]["msg"],
           "only the holder gets the lease")
     assert "holds a lease" in one.refuses("group-del", {"name": "db"})[1]["msg"]
@@ -198,6 +200,21 @@ def test_each_end_of_a_programs_lease_is_fenced(fleet):
     one.do("lease-del", {"name": "db"})
     check("after a release", (process.wait(20), can_start()), (-9, False))
     one.do("lease-del", {"name": "db"})
+    fleet.sections.remove("Run=db.service")
+    fleet.write(fleet.keys[:1])
+    wait_for("a member without Run", lambda: not three.hbctl("apply", fleet.file)[0])
+    take_lease(three)
+    time.sleep(0.5)
+    check("next to a lease by votes", one.refuses("lease-new", {"name": "db"})[1]["msg"],
+          "another member has a lease, and only one of the two has run")
+    three.do("lease-del", {"name": "db"})
+    fleet.sections.append("Run=db.service")
+    fleet.write(fleet.keys[:1])
+    check("its file", three.hbctl("apply", fleet.file)[0], 0)
+    for _ in range(6):
+        time.sleep(1)
+        for node in one, two:
+            node.do("program-set", {"name": "db", "stop-time-us": 10 ** 8})
     one.do("lease-new", {"name": "db"})
     process = start("exec sleep 1d")
     news(one)

@@ -873,7 +873,7 @@ def every_text_has_a_test(_a, _b):
     assert len(texts) > 20, texts
     # These files have the texts that need three nodes, or another kernel.
     for name in "healthy.py", "punctual.py", "coarse.py", "floating_changes.py", \
-            "floating_pair.py", "floating_standby.py":
+            "floating_pair.py", "floating_standby.py", "fences.py":
         with open(os.path.join(os.path.dirname(__file__), name), encoding="utf-8") as source:
             joined = re.sub(r'"\s*\\?\s*"', "", source.read())
         tested.update(text for text in texts if text in joined)

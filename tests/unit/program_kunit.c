@@ -36,7 +36,7 @@ static struct hb_float_node *hb_program_begin(struct kunit *test, u8 leader)
 	return &fl.node[leader];
 }
 
-/* The leader stays for many leases, and lets go as soon as its fence is done. */
+/* The leader stays for many leases, and lets go when its fence is done. */
 static void hb_program_stops_first(struct kunit *test, u8 leader, u8 successor)
 {
 	fl.tenures = 0;
@@ -120,12 +120,13 @@ static void hb_program_ends_at_once_if_displaced(struct kunit *test)
 	b->member[2].says.grant_us = 0;
 	b->member[0].says.holds = true;
 	hb_backing_step(b, leader->clock);
-	KUNIT_EXPECT_EQ(test, hb_program_step(&p, b, false, leader->clock), 0ULL);
+	KUNIT_EXPECT_EQ(test, hb_program_step(&p, b, false, leader->clock),
+			0ULL);
 	KUNIT_EXPECT_TRUE(test, hb_backing_own(b)->claims);
 	KUNIT_EXPECT_EQ(test, b->backs, HB_NOBODY);
 }
 
-/* The round trip would fit into the lease, but not into what the fence leaves. */
+/* The round trip fits into the lease, but not into what the fence leaves. */
 static void hb_program_counts_the_fence_as_distance(struct kunit *test)
 {
 	struct hb_float_node *node = hb_program_begin(test, 0);

@@ -6,8 +6,8 @@
  * releases the lease as soon as the unit is idle.
  *
  * If the unit fails, the node rests: it is no candidate for ten seconds, so
- * another one takes over. It then comes last while systemd shows the failure,
- * and for a minute more.
+ * another one takes over. It then comes last, until the unit has run here for a
+ * minute.
  */
 #include <stdio.h>
 #include <string.h>
@@ -18,6 +18,10 @@
 
 #define MINUTE_NS	(60 * NS_PER_SEC)
 #define REST_NS		(10 * NS_PER_SEC)
+/* A job in the queue has no timeout. This is systemd's default for a start. */
+#define QUEUED_NS	(90 * NS_PER_SEC)
+/* Another daemon, such as Docker's, may still be starting a process. */
+#define BAN_NS		(3 * NS_PER_SEC)
 /* No event tells that a recall has ended, and the kernel is cheap to ask. */
 #define KERNEL_REPEAT_NS	(100 * NS_PER_MS)
 #define SYSTEMD_REPEAT_NS	NS_PER_SEC
@@ -25,7 +29,7 @@
 static void give_up(struct run_memory *m, __u64 now)
 {
 	m->rests_ns = now + REST_NS;
-	m->demoted_ns = m->rests_ns + MINUTE_NS;
+	m->demoted = true;
 	memset(m->ends_ns, 0, sizeof(m->ends_ns));
 }
 
@@ -33,6 +37,7 @@ void run_count_end(struct run_memory *m, __u64 now)
 {
 	bool third = m->ends_ns[0] && now < m->ends_ns[0] + MINUTE_NS;
 
+	m->since_ns = now;
 	m->ends_ns[0] = m->ends_ns[1];
 	m->ends_ns[1] = now;
 	if (third)
@@ -43,12 +48,16 @@ void run_count_end(struct run_memory *m, __u64 now)
 static void ends_take(struct run_memory *m, const struct run_facts *f,
 		      __u64 now)
 {
-	for (__u32 i = m->was.restarts; m->started && i < f->restarts; i++)
+	if (!m->started)
+		m->since_ns = now;
+	for (__u32 i = m->restarts; m->started && i < f->restarts; i++)
 		run_count_end(m, now);
-	if (f->failed && now >= m->rests_ns)
+	if (f->failed || (f->queued && now >= m->since_ns + QUEUED_NS))
 		give_up(m, now);
 	else if (f->idle && m->started)
 		run_count_end(m, now);
+	else if (!f->queued && now >= m->since_ns + MINUTE_NS)
+		m->demoted = false;
 	m->started = !f->idle;
 }
 
@@ -60,19 +69,16 @@ static void facts_take(struct run_memory *m, const struct run_facts *f,
 		ends_take(m, f, now);
 	else
 		m->started = false;
-	if (m->stopped && f->idle && (!f->failed || now < m->rests_ns)) {
-		m->stopped = false;
-		if (m->step == RUN_STOP || m->step == RUN_KILL)
-			m->step = RUN_WAIT;
-	}
-	if (f->failed && !m->stopped && m->demoted_ns < now + MINUTE_NS)
-		m->demoted_ns = now + MINUTE_NS;
-	/* An operator has run "systemctl reset-failed". */
-	if (m->was.failed && f->idle && !f->failed && m->step != RUN_RESET) {
-		m->rests_ns = 0;
-		m->demoted_ns = 0;
-	}
-	m->was = *f;
+	m->restarts = f->restarts;
+	if (f->lease != HB_LEASE_STATE_EXPIRED)
+		m->fenced_ns = 0;
+	else if (!m->fenced_ns)
+		m->fenced_ns = now;
+	if (!m->stopped || !f->idle || (f->failed && now >= m->rests_ns))
+		return;
+	m->stopped = false;
+	if (!f->populated && (m->step == RUN_STOP || m->step == RUN_KILL))
+		m->step = RUN_WAIT;
 }
 
 enum hb_candidacy run_candidacy(const struct run_memory *m,
@@ -101,6 +107,10 @@ static enum run_step step_find(const struct run_memory *m,
 		return f->idle ? RUN_START : RUN_WAIT;
 	if (!f->idle)
 		return f->elsewhere ? RUN_KILL : RUN_STOP;
+	if (f->populated && f->elsewhere)
+		return RUN_KILL;
+	if (m->fenced_ns && !f->holds && now < m->fenced_ns + BAN_NS)
+		return RUN_WAIT;
 	if (f->lease != HB_LEASE_STATE_NONE)
 		return RUN_RELEASE;
 	if (!f->holds || !able)

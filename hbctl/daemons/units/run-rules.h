@@ -27,12 +27,14 @@ enum run_step {
  * @fits: the unit exists, and its slice is inside the fence
  * @idle: it has no process and no job, and waits for no restart
  * @failed: it is idle, and systemd calls it failed
+ * @queued: its start waits for other units
+ * @populated: the cgroup of the fence has a process
  * @restarts: how often it has ended with a restart to follow
  */
 struct run_facts {
 	enum hb_lease_state lease;
 	bool holds, elsewhere, recalled, leaving;
-	bool fits, idle, failed;
+	bool fits, idle, failed, queued, populated;
 	__u32 restarts;
 };
 
@@ -40,18 +42,20 @@ struct run_facts {
  * struct run_memory - what has happened; times are of CLOCK_MONOTONIC, or 0
  * @started: the unit was started under this lease, and its end is not counted
  * @stopped: hb has ended it, so that is no failure
- * @was: the last facts
+ * @demoted: it has failed here, and has not run for a minute since
+ * @restarts: the last &run_facts.restarts
+ * @since_ns: when it was last started, or has last ended
  * @ends_ns: its last two ends, the earlier one first
  * @rests_ns: this node is no candidate until this time
- * @demoted_ns: it comes last until this time
+ * @fenced_ns: since when the lease has been expired
  * @step: the last step other than RUN_WAIT
  * @repeat_ns: that step is not repeated before this time
  */
 struct run_memory {
-	bool started, stopped;
-	struct run_facts was;
-	__u64 ends_ns[2];
-	__u64 rests_ns, demoted_ns;
+	bool started, stopped, demoted;
+	__u32 restarts;
+	__u64 since_ns, ends_ns[2];
+	__u64 rests_ns, fenced_ns;
 	enum run_step step;
 	__u64 repeat_ns;
 };

@@ -19,7 +19,7 @@
 #define REPORT_NS	NS_PER_SEC
 
 #define for_each_run(run, all) \
-	hb_for_each(run, (all)->v, RUNS_MAX) if (*(run)->group)
+	for (run = run_next(all, (all)->v); run; run = run_next(all, run + 1))
 #define TEXT_SET(field, text)	snprintf(field, sizeof(field), "%s", text)
 
 /* The properties of a unit. The texts belong to systemd's answer. */
@@ -28,6 +28,14 @@ struct properties {
 	uint32_t job, restarts;
 	uint64_t stop_us;
 };
+
+/* The first entry from @run on that is in use, or NULL */
+static struct run *run_next(struct runs *all, struct run *run)
+{
+	while (run < all->v + RUNS_MAX && !*run->group)
+		run++;
+	return run < all->v + RUNS_MAX ? run : NULL;
+}
 
 static int property_read(struct properties *p, const char *name,
 			 sd_bus_message *msg)
@@ -138,17 +146,19 @@ static int on_properties(sd_bus_message *msg, void *data, sd_bus_error *error)
 	struct properties p = { "", "invalid", "inactive", "", "" };
 	int err = sd_bus_message_get_errno(msg);
 	struct run *run = data;
+	bool inactive;
 
 	if (err != EINVAL && err != EBADR) {
 		systemd_expect(msg, NULL, error);
 		properties_read(&p, msg);
 	}
+	inactive = !strcmp(p.active, "inactive");
 	run->question = sd_bus_slot_unref(run->question);
 	run->stale = false;
 	run->stop_us = p.stop_us;
 	run->facts.failed = !p.job && !strcmp(p.sub, "failed");
-	run->facts.idle = run->facts.failed ||
-			  (!p.job && !strcmp(p.active, "inactive"));
+	run->facts.idle = run->facts.failed || (!p.job && inactive);
+	run->facts.queued = p.job && inactive;
 	/* systemd counts a restart only when it begins. */
 	run->facts.restarts = p.restarts + !strcmp(p.sub, "auto-restart");
 	slice_take(run, &p);
@@ -242,7 +252,7 @@ static int run_report(const struct run *run, __u64 now)
 	hb_put_str(conn, HB_A_GROUP_NAME, run->group);
 	hb_put_uint(conn, HB_A_GROUP_CANDIDACY,
 		    run_candidacy(&run->memory, &run->facts, now));
-	hb_put_uint(conn, HB_A_GROUP_FAILED, now < run->memory.demoted_ns);
+	hb_put_uint(conn, HB_A_GROUP_FAILED, run->memory.demoted);
 	hb_put_uint(conn, HB_A_GROUP_STOP_TIME_US, run->stop_us);
 	err = hb_send(conn, NULL);
 	return hb_request_result(conn, err == -ENOENT ? 0 : err, "group",
@@ -338,11 +348,12 @@ static int run_round(struct run *run, const struct hb_rec *group)
 		       f->lease == HB_LEASE_STATE_NONE;
 	f->recalled = hb_uint(group, HB_A_GROUP_RECALLED);
 	f->leaving = run->all->leaving;
+	f->populated = *run->slice && hb_cgroup_is_populated(run->fence);
 	if (known)
 		step = run_decide(&run->memory, f, now);
 	step_log(run, step, last);
 	/* If systemd hangs, a unit that runs goes on, but none can start. */
-	if (known || !f->idle)
+	if (known || (!f->idle && f->lease == HB_LEASE_STATE_VALID))
 		code = run_report(run, now);
 	if (!code)
 		step_take(run, step, now);
@@ -357,7 +368,7 @@ static int run_round(struct run *run, const struct hb_rec *group)
 /* systemd waits as long as the kernel does. */
 static void runs_leave(struct runs *all)
 {
-	const struct run *run;
+	struct run *run;
 	bool done = true;
 
 	for_each_run(run, all) {
@@ -369,15 +380,6 @@ static void runs_leave(struct runs *all)
 		daemon_exit(all->daemon, 0);
 }
 
-static bool runs_exist(const struct runs *all)
-{
-	const struct run *run;
-
-	for_each_run(run, all)
-		return true;
-	return false;
-}
-
 /* Most nodes have no such group, and read nothing for the events of peers. */
 int runs_round(struct runs *all)
 {
@@ -386,7 +388,7 @@ int runs_round(struct runs *all)
 	struct run *run;
 	int code;
 
-	if (!all->look && !runs_exist(all))
+	if (!all->look && !run_next(all, all->v))
 		return 0;
 	code = hb_groups_read(all->daemon->conn, "groups", &groups);
 	if (code) {
@@ -439,7 +441,7 @@ static int on_jobs(sd_bus_message *msg, void *data, sd_bus_error *error)
 /* systemd does not tell a unit why it stops, but it shows what is queued. */
 void runs_stop(struct runs *all)
 {
-	if (runs_exist(all))
+	if (run_next(all, all->v))
 		daemon_must(systemd_call(all->systemd, "ListJobs", on_jobs, all,
 					 ""));
 	else

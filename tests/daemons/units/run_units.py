@@ -136,12 +136,14 @@ def only_a_long_absence_fences_and_only_with_a_standby(*_):
         one.freeze(False)
         check("leader", cluster.settle(), two)
         says(one, "hbctl check", 0)
-        # A node whose systemd hangs cannot start the unit, so it does not keep its turn.
-        one.freeze(below="init.scope")
+        # A node whose systemd hangs keeps a unit that runs, but gives way when it needs a start.
+        two.freeze(below="init.scope")
         began = time.time()
-        two.run("hbctl move app")
-        check("start", cluster.start_after(began).name, "web-2")
-        one.freeze(False, "init.scope")
+        time.sleep(12)
+        check("story", cluster.story(began), [])
+        two.attempt("hbctl lease app release")
+        check("start", cluster.start_after(began).name, "web-1")
+        two.freeze(False, "init.scope")
         cluster.settle()
 
 
@@ -170,7 +172,7 @@ def a_failing_unit_gives_way(*_):
         says(two, "hbctl check", 1, "app.service has failed there")
         check("story", cluster.story(began), [])
         one.habit("exit", None)
-        one.run("systemctl reset-failed app")
+        one.run("systemctl restart hb-units")
         says(two, "hbctl check", 0)
         two.run("hbctl move app")
         leads(cluster, one)
@@ -195,6 +197,8 @@ def no_unit_runs_without_the_lease_or_outside_the_fence(*_):
         wait_for("the end of the unit", lambda: "killing app.service" in one.log())
         says(one, "hbctl check", 0)
         assert not one.works()
+        one.run("systemd-run --slice app.slice sleep 1000")
+        wait_for("the end of a stray process", lambda: not one.works())
         says(one, "hbctl lease app request 7", 1, "only hb-units requests its lease")
 
 
@@ -239,15 +243,21 @@ def a_group_with_a_lease_does_not_get_run(*_):
         one.copy_file()
         says(one, "hbctl apply", 1, "cannot get Run while web-2 has a lease")
         assert "RECALL" not in two.run("hbctl events")
+        # A node that boots knows of no lease yet.
+        for server in one, three:
+            server.power_off()
+            server.boot()
+            time.sleep(3)
+        says(one, "hbctl group", 0, "unit app.service is on web-1", "holds lease 5")
+        time.sleep(2)
+        check("story", cluster.story(0), [])
         two.run("hbctl lease app release")
-        for server in one, two:
-            server.copy_file()
-            says(server, "hbctl apply", 0)
         leads(cluster, one)
+        says(two, "hbctl lease app request 6", 1, "only one of the two has run")
         # The lease of the unit does not keep the last member from following.
-        three.copy_file()
-        three.run("hbctl apply")
-        says(three, "hbctl check", 0)
+        two.copy_file()
+        two.run("hbctl apply")
+        says(two, "hbctl check", 0)
         check("story", cluster.story(0), ["web-1 start"])
 
 

@@ -25,7 +25,7 @@ static bool rests(void)
 
 static bool is_demoted(void)
 {
-	return now < m.demoted_ns;
+	return m.demoted;
 }
 
 static void lead(void)
@@ -118,7 +118,7 @@ TEST(a_new_daemon_adopts_the_unit)
 	CHECK(after(1) == RUN_RELEASE && rests());
 }
 
-TEST(a_failure_demotes_until_somebody_resets_it)
+TEST(a_failure_demotes_until_the_unit_has_run_for_a_minute)
 {
 	lead();
 	f.idle = f.failed = true;
@@ -126,18 +126,38 @@ TEST(a_failure_demotes_until_somebody_resets_it)
 	f.lease = HB_LEASE_STATE_NONE;
 	f.holds = false;
 	CHECK(after(3600000) == RUN_WAIT && !rests() && is_demoted());
-	f.failed = false;
-	CHECK(after(1) == RUN_WAIT && !is_demoted());
-}
-
-TEST(another_try_is_demoted_for_a_minute)
-{
-	f.holds = f.failed = true;
+	f.holds = true;
 	CHECK(after(1) == RUN_RESET);
 	f.failed = false;
 	lead();
-	CHECK(after(59996) == RUN_WAIT && is_demoted());
+	f.restarts++;
+	CHECK(after(30000) == RUN_WAIT);
+	CHECK(after(59999) == RUN_WAIT && is_demoted());
 	CHECK(after(1) == RUN_WAIT && !is_demoted());
+}
+
+TEST(a_start_that_stays_in_the_queue_gives_way)
+{
+	lead();
+	f.queued = true;
+	CHECK(after(89998) == RUN_WAIT);
+	CHECK(after(1) == RUN_STOP && rests());
+}
+
+TEST(a_container_that_comes_late_is_banned_or_killed)
+{
+	lead();
+	f = (struct run_facts){
+		HB_LEASE_STATE_EXPIRED, .fits = true, .idle = true,
+	};
+	CHECK(after(1) == RUN_WAIT);
+	CHECK(after(2999) == RUN_WAIT);
+	CHECK(after(1) == RUN_RELEASE);
+	f.lease = HB_LEASE_STATE_NONE;
+	f.elsewhere = f.populated = true;
+	CHECK(after(1) == RUN_KILL);
+	CHECK(after(999) == RUN_WAIT);
+	CHECK(after(1) == RUN_KILL);
 }
 
 TEST(a_unit_without_a_lease_dies_once_another_member_holds)
