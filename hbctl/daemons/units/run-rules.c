@@ -18,8 +18,8 @@
 
 #define MINUTE_NS	(60 * NS_PER_SEC)
 #define REST_NS		(10 * NS_PER_SEC)
-/* A job in the queue has no timeout. This is systemd's default for a start. */
-#define QUEUED_NS	(90 * NS_PER_SEC)
+/* As systemd's default for a start, because a job in the queue has no limit */
+#define DOWN_NS		(90 * NS_PER_SEC)
 /* Another daemon, such as Docker's, may still be starting a process. */
 #define BAN_NS		(3 * NS_PER_SEC)
 /* No event tells that a recall has ended, and the kernel is cheap to ask. */
@@ -30,16 +30,17 @@ static void give_up(struct run_memory *m, __u64 now)
 {
 	m->rests_ns = now + REST_NS;
 	m->demoted = true;
-	memset(m->ends_ns, 0, sizeof(m->ends_ns));
+	m->ends = 0;
+	m->ends_ns[1] = m->ran_ns;
 }
 
+/* Only the time of work counts, so a long RestartSec hides no failure. */
 void run_count_end(struct run_memory *m, __u64 now)
 {
-	bool third = m->ends_ns[0] && now < m->ends_ns[0] + MINUTE_NS;
+	bool third = ++m->ends >= 3 && m->ran_ns < m->ends_ns[0] + MINUTE_NS;
 
-	m->since_ns = now;
 	m->ends_ns[0] = m->ends_ns[1];
-	m->ends_ns[1] = now;
+	m->ends_ns[1] = m->ran_ns;
 	if (third)
 		give_up(m, now);
 }
@@ -48,27 +49,35 @@ void run_count_end(struct run_memory *m, __u64 now)
 static void ends_take(struct run_memory *m, const struct run_facts *f,
 		      __u64 now)
 {
-	if (!m->started)
-		m->since_ns = now;
-	for (__u32 i = m->restarts; m->started && i < f->restarts; i++)
-		run_count_end(m, now);
-	if (f->failed || (f->queued && now >= m->since_ns + QUEUED_NS))
-		give_up(m, now);
-	else if (f->idle && m->started)
-		run_count_end(m, now);
-	else if (!f->queued && now >= m->since_ns + MINUTE_NS)
+	__u32 ends = f->restarts > m->restarts ? f->restarts - m->restarts : 0;
+
+	ends = m->started ? ends + f->idle : 0;
+	if (m->active)
+		m->ran_ns += now - m->seen_ns;
+	if (m->active || f->active || !m->up_ns)
+		m->up_ns = now;
+	if (f->active && m->ran_ns >= m->ends_ns[1] + MINUTE_NS)
 		m->demoted = false;
+	if (f->failed || ((ends || f->queued) && now >= m->up_ns + DOWN_NS))
+		give_up(m, now);
+	while (ends-- && now >= m->rests_ns)
+		run_count_end(m, now);
 	m->started = !f->idle;
+	m->active = f->active;
 }
 
 static void facts_take(struct run_memory *m, const struct run_facts *f,
 		       __u64 now)
 {
 	m->stopped |= f->lease > HB_LEASE_STATE_VALID;
-	if (f->lease == HB_LEASE_STATE_VALID && !m->stopped)
+	if (f->lease == HB_LEASE_STATE_VALID && !m->stopped) {
 		ends_take(m, f, now);
-	else
+	} else {
 		m->started = false;
+		m->active = false;
+		m->up_ns = 0;
+	}
+	m->seen_ns = now;
 	m->restarts = f->restarts;
 	if (f->lease != HB_LEASE_STATE_EXPIRED)
 		m->fenced_ns = 0;

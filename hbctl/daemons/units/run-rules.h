@@ -27,14 +27,15 @@ enum run_step {
  * @fits: the unit exists, and its slice is inside the fence
  * @idle: it has no process and no job, and waits for no restart
  * @failed: it is idle, and systemd calls it failed
- * @queued: its start waits for other units
+ * @active: it has started, and runs
+ * @queued: its start waits for other units, or for its RestartSec
  * @populated: the cgroup of the fence has a process
  * @restarts: how often it has ended with a restart to follow
  */
 struct run_facts {
 	enum hb_lease_state lease;
 	bool holds, elsewhere, recalled, leaving;
-	bool fits, idle, failed, queued, populated;
+	bool fits, idle, failed, active, queued, populated;
 	__u32 restarts;
 };
 
@@ -44,17 +45,21 @@ struct run_facts {
  * @stopped: hb has ended it, so that is no failure
  * @demoted: it has failed here, and has not run for a minute since
  * @restarts: the last &run_facts.restarts
- * @since_ns: when it was last started, or has last ended
- * @ends_ns: its last two ends, the earlier one first
+ * @active: the last &run_facts.active
+ * @seen_ns: when these facts came
+ * @up_ns: when the unit was last active, or has got its lease
+ * @ran_ns: for how long it has been active in all
+ * @ends: how often it has ended since the last rest
+ * @ends_ns: @ran_ns at its last two ends, the earlier one first
  * @rests_ns: this node is no candidate until this time
  * @fenced_ns: since when the lease has been expired
  * @step: the last step other than RUN_WAIT
  * @repeat_ns: that step is not repeated before this time
  */
 struct run_memory {
-	bool started, stopped, demoted;
-	__u32 restarts;
-	__u64 since_ns, ends_ns[2];
+	bool started, stopped, demoted, active;
+	__u32 restarts, ends;
+	__u64 seen_ns, up_ns, ran_ns, ends_ns[2];
 	__u64 rests_ns, fenced_ns;
 	enum run_step step;
 	__u64 repeat_ns;

@@ -15,6 +15,7 @@
 #include "base/text.h"
 #include "daemons/units/run.h"
 #include "state/groups.h"
+#include "state/process.h"
 
 #define REPORT_NS	NS_PER_SEC
 
@@ -25,7 +26,7 @@
 /* The properties of a unit. The texts belong to systemd's answer. */
 struct properties {
 	const char *id, *load, *active, *sub, *slice;
-	uint32_t job, restarts;
+	uint32_t job, restarts, main;
 	uint64_t stop_us;
 };
 
@@ -54,6 +55,8 @@ static int property_read(struct properties *p, const char *name,
 		return sd_bus_message_read(msg, "v", "(uo)", &p->job, NULL);
 	if (!strcmp(name, "NRestarts"))
 		return sd_bus_message_read(msg, "v", "u", &p->restarts);
+	if (!strcmp(name, "MainPID"))
+		return sd_bus_message_read(msg, "v", "u", &p->main);
 	if (!strcmp(name, "TimeoutStopUSec"))
 		return sd_bus_message_read(msg, "v", "t", &p->stop_us);
 	return sd_bus_message_skip(msg, "v");
@@ -137,7 +140,7 @@ static void slice_take(struct run *run, const struct properties *p)
 	if (fits && strcmp(run->slice, p->slice) != 0)
 		job_add(run, "StartUnit", p->slice);
 	TEXT_SET(run->slice, fits ? p->slice : "");
-	run->facts.fits = fits;
+	run->facts.fits = fits && !run->escaped;
 	free(cgroup);
 }
 
@@ -146,21 +149,25 @@ static int on_properties(sd_bus_message *msg, void *data, sd_bus_error *error)
 	struct properties p = { "", "invalid", "inactive", "", "" };
 	int err = sd_bus_message_get_errno(msg);
 	struct run *run = data;
-	bool inactive;
+	bool inactive, restarts;
 
 	if (err != EINVAL && err != EBADR) {
 		systemd_expect(msg, NULL, error);
 		properties_read(&p, msg);
 	}
 	inactive = !strcmp(p.active, "inactive");
+	restarts = !strcmp(p.sub, "auto-restart");
 	run->question = sd_bus_slot_unref(run->question);
 	run->stale = false;
 	run->stop_us = p.stop_us;
+	run->main = p.main;
 	run->facts.failed = !p.job && !strcmp(p.sub, "failed");
 	run->facts.idle = run->facts.failed || (!p.job && inactive);
-	run->facts.queued = p.job && inactive;
+	run->facts.active = !strcmp(p.active, "active") ||
+			    !strcmp(p.active, "reloading");
+	run->facts.queued = restarts || (p.job && inactive);
 	/* systemd counts a restart only when it begins. */
-	run->facts.restarts = p.restarts + !strcmp(p.sub, "auto-restart");
+	run->facts.restarts = p.restarts + restarts;
 	slice_take(run, &p);
 	if (*p.id && strcmp(run->id, p.id) != 0)
 		run_follow(run, p.id);
@@ -333,6 +340,21 @@ static void step_log(struct run *run, enum run_step step, enum run_step last)
 			run->group, unit);
 }
 
+/* A login session, as with PAMName or su, takes a process to another slice. */
+static void main_watch(struct run *run)
+{
+	char cgroup[PATH_MAX];
+
+	if (!run->main || !run->facts.fits ||
+	    !hb_process_cgroup((pid_t)run->main, cgroup, sizeof(cgroup)) ||
+	    run_is_fenced(cgroup + 1, run->fence))
+		return;
+	hb_warn("group %s: %s has moved to the cgroup %s, outside the fence; correct the unit, and run 'systemctl daemon-reload'",
+		run->group, HB_TEXT(run->unit), HB_TEXT(cgroup + 1));
+	run->escaped = true;
+	run->facts.fits = false;
+}
+
 static int run_round(struct run *run, const struct hb_rec *group)
 {
 	struct daemon *daemon = run->all->daemon;
@@ -349,8 +371,10 @@ static int run_round(struct run *run, const struct hb_rec *group)
 	f->recalled = hb_uint(group, HB_A_GROUP_RECALLED);
 	f->leaving = run->all->leaving;
 	f->populated = *run->slice && hb_cgroup_is_populated(run->fence);
-	if (known)
+	if (known) {
+		main_watch(run);
 		step = run_decide(&run->memory, f, now);
+	}
 	step_log(run, step, last);
 	/* If systemd hangs, a unit that runs goes on, but none can start. */
 	if (known || (!f->idle && f->lease == HB_LEASE_STATE_VALID))
@@ -415,8 +439,10 @@ void runs_reloaded(struct runs *all)
 {
 	struct run *run;
 
-	for_each_run(run, all)
+	for_each_run(run, all) {
 		run->stale = true;
+		run->escaped = false;
+	}
 }
 
 static int on_jobs(sd_bus_message *msg, void *data, sd_bus_error *error)

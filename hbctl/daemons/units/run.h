@@ -21,6 +21,8 @@
  * @id: the main name of the unit, under which systemd announces changes
  * @slice: the slice of the unit, or "" if it does not fit
  * @stop_us: its TimeoutStopSec
+ * @main: its main process, or 0
+ * @escaped: that has left the fence since systemd last read its units
  * @question: systemd has not yet answered for the unit
  * @match: the subscription to its changes
  * @stale: it may have changed since the last answer
@@ -36,6 +38,8 @@ struct run {
 	char id[HB_UNIT_MAX + 1];
 	char slice[HB_UNIT_MAX + 1];
 	uint64_t stop_us;
+	uint32_t main;
+	bool escaped;
 	sd_bus_slot *question, *match;
 	bool stale;
 	struct run_facts facts;

@@ -9,7 +9,7 @@ import time
 
 import run_cluster
 from nodes import check, run_tests, wait_for
-from run_cluster import Cluster, until
+from run_cluster import CGROUPS, Cluster, until
 
 
 def says(server, command, code, *words):
@@ -199,6 +199,15 @@ def no_unit_runs_without_the_lease_or_outside_the_fence(*_):
         assert not one.works()
         one.run("systemd-run --slice app.slice sleep 1000")
         wait_for("the end of a stray process", lambda: not one.works())
+        # As PAMName=login does
+        one.set_unit(f"ExecStart=\nExecStart=/bin/sh -c 'sleep 1; echo 0 > {CGROUPS}/cgroup.procs; "
+                     "exec sleep 1000'\n")
+        began = time.time()
+        one.run("hbctl move app web-1")
+        check("start", cluster.start_after(began).name, "web-2")
+        says(two, "hbctl check", 1, "web-1 lacks the unit, or has it outside the fence")
+        one.set_unit()
+        says(two, "hbctl check", 0)
         says(one, "hbctl lease app request 7", 1, "only hb-units requests its lease")
 
 

@@ -35,6 +35,7 @@ static void lead(void)
 	f.lease = HB_LEASE_STATE_VALID;
 	CHECK(after(1) == RUN_START);
 	f.idle = false;
+	f.active = true;
 	CHECK(after(1) == RUN_WAIT);
 }
 
@@ -139,9 +140,35 @@ TEST(a_failure_demotes_until_the_unit_has_run_for_a_minute)
 TEST(a_start_that_stays_in_the_queue_gives_way)
 {
 	lead();
+	f.active = false;
 	f.queued = true;
-	CHECK(after(89998) == RUN_WAIT);
+	CHECK(after(1) == RUN_WAIT);
+	CHECK(after(89999) == RUN_WAIT);
 	CHECK(after(1) == RUN_STOP && rests());
+}
+
+TEST(a_slow_start_gives_way_only_when_it_ends)
+{
+	lead();
+	f.active = false;
+	CHECK(after(1) == RUN_WAIT);
+	CHECK(after(600000) == RUN_WAIT);
+	f.restarts++;
+	CHECK(after(1) == RUN_STOP && rests());
+}
+
+TEST(a_long_wait_for_each_restart_hides_nothing)
+{
+	lead();
+	for (int i = 1; i <= 3; i++) {
+		f.restarts++;
+		f.active = false;
+		f.queued = true;
+		CHECK(after(1000) == (i < 3 ? RUN_WAIT : RUN_STOP));
+		f.active = true;
+		f.queued = false;
+		after(40000);
+	}
 }
 
 TEST(a_container_that_comes_late_is_banned_or_killed)
