@@ -10,11 +10,13 @@ import socket
 import subprocess
 import tempfile
 import threading
+from pathlib import Path
 
-from nodes import HBCTL, WAIT, enter, wait_for
+from nodes import HBCTL, WAIT, check, enter, run, wait_for
 
 ACT = os.path.join(os.path.dirname(HBCTL), "hb-act")
 JOURNAL = "/run/systemd/journal/socket"
+OFFICE = "10.0.0.9"
 
 
 class Actor:
@@ -116,3 +118,41 @@ def connection(client, server, net="10.0.0."):
     near.settimeout(20)
     with listener, near, far:
         yield near, far
+
+
+@contextlib.contextmanager
+def an_office(fleet):
+    """n3 is a worker with Address=any. For hb-act, n2 also has the address OFFICE."""
+    here, file = fleet.nodes[0], Path(fleet.file)
+    before = file.read_text()
+    file.write_text(text := before.replace("Address=10.0.0.3\n", "Address=any\n"))
+    check("apply", here.hbctl("apply", fleet.file)[0], 0)
+    wait_for("the worker", fleet.is_up)
+    file.write_text(text.replace("Address=10.0.0.2\n", f"Address=10.0.0.2\nAddress={OFFICE}\n"))
+    yield
+    file.write_text(before)
+    check("apply", here.hbctl("apply", fleet.file)[0], 0)
+    wait_for("its fixed address", fleet.is_up)
+
+
+@contextlib.contextmanager
+def in_the_office(fleet):
+    """For n1, all packets of n3 come from OFFICE, as through a router with NAT."""
+    def is_at(address):
+        peer = here.peer("n3")
+        return (peer["state"], peer["path"][0].get("addr4")) == ("up", address)
+
+    here, _, worker = fleet.nodes[:3]
+    nft = "ip", "netns", "exec", worker.space, "nft"
+    worker.ip(f"addr add {OFFICE}/16 dev eth0")
+    run(*nft, f"""table ip office {{
+        chain out {{ type filter hook postrouting priority 0;
+            ip daddr 10.0.0.1 ip saddr set {OFFICE}; }}
+        chain back {{ type filter hook prerouting priority 0;
+            ip daddr {OFFICE} ip daddr set 10.0.0.3; }}
+    }}""")
+    wait_for("its arrival", lambda: is_at(OFFICE))
+    yield
+    run(*nft, "delete table ip office")
+    worker.ip(f"addr del {OFFICE}/16 dev eth0")
+    wait_for("its departure", lambda: is_at("10.0.0.3"))

@@ -3,6 +3,8 @@
  * the private address of a node at another site can belong to anybody here.
  */
 #include "daemons/act/act.h"
+#include "state/peers.h"
+#include "state/way.h"
 
 /* In a ring, this node needs no section. */
 static struct hb_contact contact_of(const struct act *act,
@@ -35,6 +37,20 @@ static bool is_in_roster(struct act *act, const struct node *node,
 }
 
 /* A service shares an address only with the services on the same port. */
+static bool may_share(const struct node *node, const struct node *other)
+{
+	return other->host != node->host &&
+	       node_port(other) == node_port(node) &&
+	       !other->service == !node->service;
+}
+
+/* Only the kernel knows where a worker is, and only while it has the peer. */
+static bool is_heard_at(const struct node *host, const struct hb_addr *addr)
+{
+	return host->heard_at.len && host->round == host->act->round &&
+	       hb_addr_same(&host->heard_at, addr);
+}
+
 static bool is_shared(const struct node *node, const struct hb_addr *addr,
 		      enum scope scope)
 {
@@ -43,10 +59,12 @@ static bool is_shared(const struct node *node, const struct hb_addr *addr,
 	struct hb_contact its;
 
 	for_each_node(other, act) {
-		if (other->host == node->host || other->host->member ||
-		    node_port(other) != node_port(node) ||
-		    !other->service != !node->service ||
+		if (!may_share(node, other) ||
 		    (scope == SCOPE_NOW && node_is_gone(other)))
+			continue;
+		if (is_heard_at(other->host, addr))
+			return true;
+		if (other->host->member)
 			continue;
 		its = contact_of(act, other->section);
 		if (hb_addr_among(addr, its.v, its.n))
@@ -73,6 +91,41 @@ struct selector addresses_find(const struct node *node, enum scope scope)
 			sel.addresses.v[sel.addresses.n++] = all.v[i];
 	}
 	return sel;
+}
+
+void addresses_follow(struct act *act, const struct hb_list *peers)
+{
+	const struct hb_rec *peer, *path;
+	struct hb_addr from;
+	struct node *node;
+
+	for (size_t i = 0; i < peers->n; i++) {
+		peer = peers->v[i];
+		path = hb_nested(peer, HB_A_PEER_PATH, NULL);
+		if (!path || !hb_path_roams(path) || hb_peer_is_owned(peer))
+			continue;
+		node = members_need(act, hb_str(peer, HB_A_PEER_NAME));
+		if (!node)
+			continue;
+		from = hb_path_to(path);
+		node->arrived |= from.len &&
+				 (node->round + 1 < act->round ||
+				  !hb_addr_same(&from, &node->heard_at));
+		node->heard_at = from;
+		node->round = act->round;
+	}
+}
+
+bool addresses_have_arrival(const struct node *node)
+{
+	struct hb_contact all = contact_of(node->act, node->section);
+	const struct node *other;
+
+	for_each_node(other, node->act)
+		if (other->host->arrived && may_share(node, other) &&
+		    hb_addr_among(&other->host->heard_at, all.v, all.n))
+			return true;
+	return false;
 }
 
 /* The name can come after the start of hb-act, and it matters only for sites.

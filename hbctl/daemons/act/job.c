@@ -56,8 +56,11 @@ static const char *job_cause(const struct job *job)
 		return "up on only some paths";
 	if (job_is_routed(job))
 		return node->routes_cause;
+	if (!job->down && node_is_gone(node))
+		return job->yields ? "no longer alone at its address" :
+				     "no longer at this address";
 	if (!job->down)
-		return node_is_gone(node) ? "no longer at this address" : "up";
+		return "up";
 	return state_rules[node->state].dead ? "down" : "away";
 }
 
@@ -107,6 +110,8 @@ static void job_end(const struct task *task, enum outcome outcome)
 		hb_warn("%s: %s", name, task->why);
 	if (waited)
 		mark_busy_update(job->node);
+	if (job->yields)
+		daemon_wake(job->node->act->daemon);
 }
 
 /* A member that has left the ring is not expected back. */
@@ -315,6 +320,40 @@ void jobs_release(struct node *node)
 			job_start(job, false);
 }
 
+static bool job_holds_addresses(const struct job *job)
+{
+	return job->down && job->in_force && !job_kind(job)->once &&
+	       hb_action_kinds[job->action->kind].by_address &&
+	       !hb_node_roams(job->node->section);
+}
+
+/* A worker can boot or move behind the router of a node that is dead already.
+ * An action is undone for all addresses or for none, so job_tend() does it
+ * again for those that the node still has to itself.
+ */
+static void jobs_yield(struct act *act)
+{
+	bool arrivals = false;
+	struct node *node;
+	struct job *job;
+
+	for_each_node(node, act)
+		arrivals |= node->arrived;
+	if (!arrivals)
+		return;
+	for_each_node(node, act) {
+		for_each_job(job, node) {
+			if (!job_holds_addresses(job) ||
+			    !addresses_have_arrival(node))
+				continue;
+			job->yields = true;
+			job_start(job, false);
+		}
+	}
+	for_each_node(node, act)
+		node->arrived = false;
+}
+
 static bool job_is_undone(const struct job *job)
 {
 	const struct node *node = job->node;
@@ -392,6 +431,10 @@ static void job_tend(struct job *job, bool keep, bool try)
 	} else if (job->retry_ns) {
 		job_start(job, job->down);
 		mark_busy_update(job->node);
+	} else if (job->yields && !job->runs) {
+		job->yields = false;
+		if (node_is_gone(job->node))
+			job_start(job, true);
 	} else if (keep && !job->runs && job_is_kept(job)) {
 		job_keep(job);
 	}
@@ -409,6 +452,7 @@ void jobs_tend(struct act *act)
 	const struct node *node;
 	struct job *job;
 
+	jobs_yield(act);
 	if (keep)
 		act->keep_ns = now + KEEP_NS;
 	if (try)

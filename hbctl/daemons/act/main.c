@@ -9,6 +9,7 @@
 #include "daemons/act/act.h"
 #include "runtime/file.h"
 #include "runtime/status.h"
+#include "state/peers.h"
 
 #define USAGE	"[--dry-run] [FILE] | --stopped"
 
@@ -26,6 +27,26 @@ static bool is_first(void)
 
 	free(settings);
 	return first;
+}
+
+/* jobs_resume() comes before the first round, and has to spare the workers. */
+static int workers_find(struct act *act)
+{
+	bool roam = act->cluster.workers_roam.val;
+	const struct hb_node_section *section;
+	struct hb_list peers = { };
+	int code;
+
+	hb_for_each_node(section, &act->cluster)
+		roam |= hb_node_roams(section);
+	if (!roam)
+		return 0;
+	code = hb_list_read(act->daemon->conn, HB_CMD_PEER_GET, "peers", NULL,
+			    &peers);
+	if (!code)
+		addresses_follow(act, &peers);
+	hb_list_free(&peers);
+	return code;
 }
 
 static int act_start(struct daemon *daemon)
@@ -49,6 +70,9 @@ static int act_start(struct daemon *daemon)
 	table_make(act);
 	marks_load(act);
 	members_watch(act);
+	code = workers_find(act);
+	if (code)
+		return code;
 	jobs_resume(act);
 	tcp_prepare();
 	hb_on_gap(daemon->conn, events_lost, NULL);

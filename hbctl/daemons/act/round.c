@@ -78,6 +78,8 @@ static int peers_take(struct act *act)
 			    &view.peers) ?: addresses_find_self(act);
 	if (!code && (act->cluster.n_groups || act->cluster.ring.val))
 		code = hb_groups_read(conn, "groups", &view.groups);
+	if (!code)
+		addresses_follow(act, &view.peers);
 	for (i = 0; !code && i < view.peers.n; i++)
 		if (!hb_peer_is_owned(view.peers.v[i]))
 			peer_take(act, &view, i);

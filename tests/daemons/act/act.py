@@ -17,7 +17,8 @@ import tempfile
 import threading
 import time
 
-from actor import ACT, JOURNAL, Actor, acting, connection, content, dead_set
+from actor import (ACT, JOURNAL, OFFICE, Actor, acting, an_office, connection, content, dead_set,
+                   in_the_office)
 from fleet import Fleet
 from nodes import BEAT, GOODBYE, HBCTL, HELPERS, FakePeer, Node, check, run, stalls, wait_for
 
@@ -584,6 +585,41 @@ def test_a_shared_address_is_spared(fleet):
             actor.wait("tcp-abort: done")
             check("error", near.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR), errno.ECONNABORTED)
             actor.wait("nftables ip filter dead for n2 spares")
+
+
+def test_a_worker_behind_the_same_router_is_spared(fleet):
+    """Only the kernel knows its address. hb-act starts after the death, and sees n2 first."""
+    here, dead, worker = fleet.nodes[:3]
+    with an_office(fleet), in_the_office(fleet), connection(worker, here) as (near, far):
+        Actor(fleet).end()
+        with dead.silent():
+            wait_for("the death", lambda: here.peer("n2")["state"] == "down")
+            actor = Actor(fleet, ready=False)
+            for action in "tcp-abort", "nftables ip filter dead":
+                actor.wait(f"{action} for n2 spares {OFFICE}")
+                actor.wait(f"{action}: done because n2 is down")
+            check("the set", dead_set(here, "ip", "filter"), ["10.0.0.2"])
+            near.send(b"x")
+            check("its connection", far.recv(1), b"x")
+        actor.wait("filter dead: undone because n2 is up")
+        actor.end()
+
+
+def test_a_worker_arrives_at_the_address_of_a_dead_node(fleet):
+    def set_has(*addresses):
+        wait_for(addresses, lambda: dead_set(here, "ip", "filter") == list(addresses))
+
+    here, dead = fleet.nodes[:2]
+    with an_office(fleet), acting(fleet) as actor:
+        with dead.silent():
+            set_has("10.0.0.2", OFFICE)
+            with in_the_office(fleet):
+                actor.wait("undone because n2 is no longer alone at its address")
+                set_has("10.0.0.2")
+                time.sleep(3)
+                check("the set stays", dead_set(here, "ip", "filter"), ["10.0.0.2"])
+            set_has("10.0.0.2", OFFICE)
+        set_has()
 
 
 def test_a_pipe_delays_nothing(fleet):

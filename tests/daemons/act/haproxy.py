@@ -19,7 +19,7 @@ import termios
 import threading
 import time
 
-from actor import ACT, Actor, connection, faults, is_idle
+from actor import ACT, OFFICE, Actor, an_office, connection, faults, in_the_office, is_idle
 from fleet import Fleet
 from nodes import Node, check, skip, wait_for
 from servers import client, request, served, status_of, web_server
@@ -106,6 +106,10 @@ class Proxy:
                 " mute" * (int(row["srv_agent_state"]) & 6 == 2))
         states.pop("standby", None)
         return states
+
+    def downs(self, server):
+        head, *rows = (line.split(",") for line in self.ask("show stat").strip().splitlines())
+        return next(int(row[head.index("chkdown")] or 0) for row in rows if row[1] == server)
 
     def wait(self, **want):
         try:
@@ -593,6 +597,22 @@ def test_a_dead_node(fleet):
         fleet.actor.wait("undone because n2 is up")
         proxy.wait(n2=DOWN, paused="up paused", plain=UP)
         check("failures", (fleet.actor.says("failed"), faults(fleet)), (False, []))
+
+
+def test_a_worker_at_the_address_of_a_dead_node(fleet):
+    """Its server returns when it arrives, and a new hb-act does not even begin to take it out."""
+    with balancing(fleet, f"{PLAIN}server office {OFFICE}:80", None, SOCKET) as proxy, \
+            an_office(fleet):
+        restart(fleet)
+        with fleet.nodes[1].silent():
+            proxy.wait(n2=DOWN, office=DOWN)
+            with in_the_office(fleet):
+                proxy.stays(n2=DOWN, office=UP)
+                before = proxy.downs("office")
+                restart(fleet)
+                proxy.stays(n2=DOWN, office=UP)
+                check("how often it went down", proxy.downs("office"), before)
+        proxy.wait(n2=UP, office=UP)
 
 
 def test_checks_correct_a_false_death(fleet):
