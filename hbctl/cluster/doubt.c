@@ -213,36 +213,58 @@ static void only_routers_doubt(const struct hb_cluster *cluster)
 	}
 }
 
-static const struct hb_action *addressed(const struct hb_actions *actions)
+/* @v is a node that they skip, or NULL for the workers of a pool. */
+static void skips_warn(const struct hb_actions *actions,
+		       const struct hb_node_section *v)
 {
 	const struct hb_action *action;
 
-	hb_for_each(action, actions->v, actions->n)
-		if (hb_action_needs_address(action))
-			return action;
-	return NULL;
+	hb_for_each(action, actions->v, actions->n) {
+		if (!hb_action_needs_address(action))
+			continue;
+		if (v)
+			hb_warn_at(&action->at,
+				   "this action skips nodes with Address=any, such as %s, because their address may be that of a whole site",
+				   v->name);
+		else
+			hb_warn_at(&action->at,
+				   "with WorkerAddress=any, this action skips the workers without a section, because their address may be that of a whole site");
+	}
 }
 
-/* One warning stands for a whole pool. */
-static void roaming_doubt(const struct hb_cluster *cluster)
+/* One warning for an action stands for all the nodes in @list. */
+static void skips_doubt(const struct hb_cluster *cluster,
+			const struct hb_actions *actions,
+			const struct hb_node_list *list)
 {
 	const struct hb_node_section *v;
-	const struct hb_action *action = addressed(&cluster->actions);
 
-	if (action && cluster->workers_roam.val) {
-		hb_warn_at(&action->at,
-			   "with WorkerAddress=any, this action skips the workers without a section, because their address may be that of a whole site");
+	if (!list->text && cluster->workers_roam.val) {
+		skips_warn(actions, NULL);
 		return;
 	}
 	hb_for_each_node(v, cluster) {
-		action = addressed(&v->actions) ?: addressed(&cluster->actions);
-		if (!action || !hb_node_roams(v))
-			continue;
-		hb_warn_at(&action->at,
-			   "this action skips nodes with Address=any, such as %s, because their address may be that of a whole site",
-			   v->name);
-		return;
+		if (hb_node_roams(v) && hb_list_names(list, v->name)) {
+			skips_warn(actions, v);
+			return;
+		}
 	}
+}
+
+static void roaming_doubt(const struct hb_cluster *cluster)
+{
+	static const struct hb_node_list all;
+	const struct hb_service_section *service;
+	const struct hb_node_section *v;
+
+	skips_doubt(cluster, &cluster->actions, &all);
+	hb_for_each_node(v, cluster)
+		if (hb_node_roams(v))
+			skips_warn(&v->actions, v);
+	hb_for_each(service, cluster->services, cluster->n_services)
+		if (service->actions.n)
+			skips_doubt(cluster, &service->actions,
+				    &service->nodes);
 }
 
 static void only_roaming_doubt(const struct hb_cluster *cluster)

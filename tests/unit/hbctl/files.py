@@ -239,6 +239,33 @@ def test_any_address():
          "none can find another")
 
 
+def test_each_action_that_skips_a_worker():
+    def warned(text):
+        write(text)
+        code, said = reader("apply", "--syntax", "hb.conf")
+        assert code == 0, said
+        return sorted(text.splitlines()[int(number) - 1]
+                      for number in re.findall(r"hb.conf:(\d+):.* skips ", said))
+
+    def action(name):
+        return f"Action=haproxy /run/{name}"
+
+    def service(name, port, nodes=""):
+        return f"[Service {name}]\nPort={port}\n{nodes and f'Nodes={nodes}'}\n{action(name)}\n"
+
+    common = (f"[Cluster]\nKey=key\n{action('cluster')}\n"
+              "Action=tcp-abort\nAction=track-file /run/%n\n")
+    common += (f"[Node a]\nAddress=10.0.0.1\n{action('a')}\n" + service("all", 1) +
+               service("fixed", 2, "a"))
+    always = [action("all"), action("cluster"), "Action=tcp-abort"]
+    workers = "".join(f"[Node {name}]\nAddress=any\n{action(name)}\n" for name in "wx")
+    assert warned(common + workers + service("named", 3, "a x")) == \
+        sorted([*always, *map(action, ("w", "x", "named"))])
+    pool = f"{common}[Cluster]\nMembers=serf\nMonitors=a\n"
+    assert warned(f"{pool}WorkerAddress=any\n") == always
+    assert not warned(pool)
+
+
 def test_leftovers_of_templates():
     for line, cause in (
             ("Address=['10.1.0.2', '10.2.0.2']", "7:9: this is a list of Python"),
