@@ -4,6 +4,7 @@
 # that tests/tools/bfd/fetch.sh has made, which the variable RIVALS names. Their multiplier is 3.
 
 import contextlib
+import functools
 import json
 import os
 import re
@@ -29,9 +30,28 @@ def prepare():
     run("mount", "-t", "tmpfs", "tmpfs", f"{ROOT}/run")
 
 
+@functools.cache
+def frr_version():
+    """As in (10, 3, 0), or () without FRR"""
+    said = subprocess.getoutput(f"chroot {ROOT} /usr/lib/frr/bfdd --version")
+    found = re.search(r"version (\d+)\.(\d+)(?:\.(\d+))?", said)
+    assert found or not os.path.exists(f"{ROOT}/usr/lib/frr"), said
+    return tuple(int(part or 0) for part in found.groups()) if found else ()
+
+
+def frr_waits_for_bfd():
+    """Does bgpd stay away while the session is down, even without `bfd strict`?"""
+    return (10, 2, 0) <= frr_version() <= (10, 2, 2) or frr_version() == (10, 3, 0)
+
+
 def write(path, text):
     with open(ROOT + path, "w", encoding="utf-8") as file:
         file.write(text)
+
+
+def listens(path):
+    with socket.socket(socket.AF_UNIX) as sock:
+        return not sock.connect_ex(ROOT + path)
 
 
 def converse(path, commands, is_complete):
@@ -146,6 +166,9 @@ class Frr(Speaker):
                    "-z", f"{self.folder}/zserv", "-i", f"{self.folder}/{name}.pid", "-P", "0",
                    *options)
         wait_for(name, lambda: self.ask(name, "show version"))
+        # zebra 10.7 listens later, and a session that is asked for before that never reaches bfdd.
+        if name == "zebra":
+            wait_for("its socket", lambda: listens(f"{self.folder}/zserv"))
         if text:
             self.configure(name, *text.strip().splitlines())
 

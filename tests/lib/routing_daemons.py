@@ -97,12 +97,17 @@ class Router(Frr):
             no bgp network import-check
             bgp graceful-restart
             bgp graceful-restart preserve-fw-state
+            address-family ipv4 unicast
+            network {OURS if self.number == 1 else THEIRS}""")
+        # bgpd 10.7 connects at once, and would end a graceful restart before it has the route.
+        if bfd_speakers.frr_version() >= (10, 4):
+            wait_for("its route", lambda: "bestpath" in self.ask("bgpd", "show bgp ipv4 json"))
+        self.set("bgpd", f"""
+            router bgp 6500{self.number}
             neighbor {other} remote-as 6500{3 - self.number}
             neighbor {other} {"passive" if passive else "timers connect 1"}
             neighbor {other} bfd
-            neighbor {other} bfd profile fast
-            address-family ipv4 unicast
-            network {OURS if self.number == 1 else THEIRS}""")
+            neighbor {other} bfd profile fast""")
 
     def neighbor(self):
         return self.show("bgpd", "bgp neighbors")[f"10.0.0.{3 - self.number}"]

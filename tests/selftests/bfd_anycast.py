@@ -20,7 +20,7 @@ import subprocess
 import sys
 
 from bfd import Peer, now
-from bfd_speakers import ANYCAST, HAS_MGMTD, ROOT, Bird, Frr, prepare
+from bfd_speakers import ANYCAST, ROOT, Bird, Frr, frr_waits_for_bfd, prepare
 from cables import with_new_nodes
 from nodes import HELPERS, WAIT, check, enter, run_tests, wait_for
 from promptly import MS, S, need_virtual_time, sleep
@@ -146,7 +146,7 @@ def bird_and_a_reboot(a, b):
 
 
 def frr_waits(a, b):
-    """FRR 10.3 does, but 8.4 does not."""
+    """Few versions do by themselves. bfd_manual.py has the remedies."""
     with host(a, ROUTERS["bgp"][0]) as peer, Frr(b) as router:
         router.begin()
         router.daemon("bgpd", text="""
@@ -155,7 +155,7 @@ def frr_waits(a, b):
             neighbor 10.0.0.1 remote-as 65001
             neighbor 10.0.0.1 timers connect 1
             neighbor 10.0.0.1 bfd""")
-        check("the route is back", returns_too_early(peer, b), not HAS_MGMTD)
+        check("the route is back", returns_too_early(peer, b), not frr_waits_for_bfd())
 
 
 def tests():

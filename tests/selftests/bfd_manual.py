@@ -14,7 +14,8 @@ import sys
 import tempfile
 from pathlib import Path
 
-from bfd_speakers import ANYCAST, HAS_MGMTD, ROOT, Bird, Frr, prepare
+from bfd_speakers import (ANYCAST, HAS_MGMTD, ROOT, Bird, Frr, frr_version, frr_waits_for_bfd,
+                          prepare)
 from cables import with_new_nodes
 from nodes import HBCTL, check, run, run_tests, wait_for
 from pages import blocks, text_of
@@ -60,10 +61,11 @@ def serve(a):
     does(a, "service set dns state up")
 
 
-def the_route_follows(a, b, meanwhile=lambda: None):
+def the_route_follows(a, b, meanwhile=lambda: None, after=0):
     for end, back in (("service set dns state exited", "service set dns state up"),
                       ("peer set tor-1 withdraw yes", "peer set tor-1 withdraw no")):
         works(a, b)
+        sleep(after)
         does(a, end)
         wait_for("the end of the route", lambda: not is_routed(b))
         meanwhile()
@@ -126,16 +128,36 @@ def bird_router(b):
                 local 10.0.0.254 as 65002; neighbor 10.0.0.1 as 65001; bfd on; {EAGER}
                 ipv4 {{ import all; export none; }};
             }}""")
-        yield
+        yield False
 
 
 @contextlib.contextmanager
 def frr_router(b):
+    """Yields whether BGP stays away while the session is down."""
     with Frr(b) as router:
         router.begin()
         router.configure("bfdd", *example("detect-multiplier").strip().splitlines())
-        router.daemon("bgpd", text=example("router bgp"))
-        yield
+        *lines, strict = example("router bgp").strip().splitlines()
+        router.daemon("bgpd", text="\n".join(lines))
+        accepted = router.ask("bgpd", "configure terminal", lines[0], strict).endswith(4 * "\0")
+        check(f"it knows '{strict.strip()}'", accepted, frr_version() >= (10, 4))
+        yield accepted or frr_waits_for_bfd()
+
+
+def frr_strict(a, b):
+    """The node always announces the address. bgpd would take it again within two minutes."""
+    def stays_away():
+        for _ in range(150):
+            sleep(S)
+            check("the route is back", is_routed(b), False)
+
+    serve(a)
+    with Bird(a) as bird:
+        run(*shell(a, example("type dummy")))
+        bird.configure(example("protocol direct").replace("neighbor", f"{EAGER} neighbor"))
+        with frr_router(b):
+            # bgpd ignores a failure in the second in which it has connected.
+            the_route_follows(a, b, stays_away, 2 * S)
 
 
 @contextlib.contextmanager
@@ -152,14 +174,13 @@ def the_node_stops_announcing(router, a, b):
         return "Established" in bird.ask("show protocols")
 
     def bgp_returns():
-        """FRR 10.3 stays away by itself."""
         sleep(2 * S)
-        if router is bird_router or not HAS_MGMTD:
+        if not stays_away:
             wait_for("BGP", is_connected)
 
     run(*shell(a, example("type dummy")))
     serve(a)
-    with router(b), Bird(a) as bird:
+    with router(b) as stays_away, Bird(a) as bird:
         bird.configure(example("protocol direct").replace("neighbor", f"{EAGER} neighbor"))
         with script(a):
             the_route_follows(a, b, bgp_returns)
@@ -185,6 +206,8 @@ def tests():
         yield "bgp_with_frr", functools.partial(the_node_stops_announcing, frr_router)
     if HAS_MGMTD:
         yield "frr_static", frr_static
+    if frr_version() >= (10, 4):
+        yield "frr_strict", frr_strict
 
 
 need_virtual_time()

@@ -142,7 +142,7 @@ static bool message_take(struct conn *conn,
 		if (conn->state == CONN_EMPTY)
 			conn->state = CONN_USED;
 		conn->heard_ns = hb_clock_ns(CLOCK_MONOTONIC);
-		/* In FRR 10.3, sessions that have waited lack their device. */
+		/* From FRR 10.3 on, waiting sessions lack their device. */
 		if (conn->state == CONN_NEW)
 			conn_set_stale(conn);
 	}

@@ -68,8 +68,8 @@ static unsigned int version_of(const char *text)
 /* bgpd replaces its first request when it has connected, and bfdd reports the
  * new one as Down. If the first one was Up, an old bgpd then resets the
  * connection, which also ends a graceful restart. A long wait is safe only
- * before FRR 8.5: static routes would wait too, and from 10.2 on, bgpd accepts
- * no connection meanwhile.
+ * before FRR 8.5: static routes would wait too, and bgpd 10.2 or 10.3 may
+ * accept no connection meanwhile, nor does a later one with "bfd strict".
  */
 enum withholding rules_withholding(const char *version)
 {
