@@ -85,10 +85,12 @@ def both(records, what):
 
 @in_page
 def kubernetes(figures):
-    records = figures.records("kubernetes")
+    records = figures.records("kube-proxy", "kubernetes")
     moves = [each for each in records if each["hb"] and "disturbed" in each]
     yield table(("", "Kubernetes", "with hb"), [
         ("last connection to the dead node", *both(records, "client")),
+        ("... if it had kube-proxy's API server", "", *both(records, "plain balancer")),
+        ("... and the balancer ends its sessions", "", *both(records, "the page's balancer")),
         ("StatefulSets scheduled after a cut", *both(records, "partition")),
         ("... and their volumes attached", *both(records, "partition, volumes")),
         ("scheduled after ``shutdown -h``", *both(records, "shutdown")),

@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0
 #
-# What the users of a full node see, with hb and without, in real time. It prints the figures for
-# Documentation/benchmarks/kubernetes.rst, and asserts no time.
+# What the users of a full node see, with hb and without, in real time. `clients` and `replacements`
+# print the figures for Documentation/benchmarks/kubernetes.rst, and `balancer` tests the page's
+# settings for HAProxy. None asserts a time.
 #
 # kube-proxy needs NAT, which User-Mode Linux lacks here. So it runs on this machine with the
 # control plane, in namespaces whose first process is this one. Each node is a virtual machine with
@@ -10,24 +11,30 @@
 # the kubelets, the pods, and the driver of their volumes.
 
 import contextlib
+import itertools
 import json
 import os
 import pathlib
 import socket
 import subprocess
+import sys
 import tempfile
 import threading
 import time
 import types
 
-from crowd import ROUTER, batch
+import yaml
+from crowd import ROUTER, batch, write
 from kube_cluster import APPS, DAEMONS, Cluster
 from kubelets import Kubelets, is_ready
 from nodes import HBCTL, ROOT, check, run, wait_for
+from pages import blocks
 from plane import CONTROLLERS, NODES, PODS, SHARED, Plane, start
 from volumes import VOLUME_CONTROLLERS, Volumes
 
-ROUNDS, WATCHED_S = 10, 60
+ROUNDS, SLOW_ROUNDS, WATCHED_S, SERVICES = 10, 5, 60, 20
+# The API server that dies with a node
+SECOND = types.SimpleNamespace(address="10.0.255.253")
 # Kubespray's manual gives these times for a fast reaction.
 TUNED = "--node-monitor-grace-period=20s", "--node-monitor-period=2s"
 FILES = (*(f"{ROOT}/build/hbctl/{name}" for name in DAEMONS),
@@ -110,49 +117,138 @@ def record(what, cluster, node, **figures):
                       "load": round(os.getloadavg()[0], 1)}), flush=True)
 
 
-def deaths(cluster, what, measure):
-    for victim in cluster.nodes[1], cluster.plain:
-        times, count = [], cluster.endpoints(victim)
-        for turn in range(ROUNDS):
-            cluster.heal(victim, count)
-            # The deaths meet all phases of the 10 s between two renewals of the Lease.
-            time.sleep(10 * turn / ROUNDS)
-            with cluster.outage(victim) as cut:
-                times.append(measure(victim, cut))
-        cluster.heal(victim, count)
-        record(what, cluster, victim, seconds=times)
+class Client:
+    """Every 10 ms, it connects to the next of the Services. Each node has one pod behind all of
+    them, and the pods note their connections."""
 
+    def __init__(self, cluster):
+        self.cluster, self.reached = cluster, []
+        path = "/api/v1/namespaces/default/services"
+        for number in range(1, SERVICES):
+            cluster.api("POST", path, {"metadata": {"name": f"web{number}"}, "spec": {
+                "selector": {"app": "web"}, "ports": [{"port": 80}]}})
+        for node in *cluster.nodes, cluster.plain:
+            cluster.pod(f"web-{node.name}", node)
+        services = [item["spec"]["clusterIP"] for item in cluster.api("GET", path)["items"]
+                    if item["spec"].get("selector")]
+        threading.Thread(target=self.connect, args=(services,), daemon=True).start()
 
-def client(cluster):
-    """It connects to a Service every 10 ms, and the pods note their last connection."""
-    def measure(victim, cut):
-        address = cluster.view.items[PODS][f"web-{victim.name}"]["status"]["podIP"]
-        before = len(reached)
-        wait_for("its end", lambda: len(reached) > before + 200 and
-                 address not in [pod for _, pod in reached[-200:]])
-        return max(at for at, pod in reached if pod == address) - cut
-
-    def connect():
-        while not done.wait(0.01):
+    def connect(self, services):
+        pods = socket.create_server(("", 80))
+        for service in itertools.cycle(services):
+            time.sleep(0.01)
             with contextlib.suppress(OSError), socket.create_connection((service, 80), 1), \
                     pods.accept()[0] as connection:
-                reached.append((time.monotonic(), connection.getsockname()[0]))
+                self.reached.append((time.monotonic(), connection.getsockname()[0]))
 
-    reached, done, pods = [], threading.Event(), socket.create_server(("", 80))
-    service = cluster.api("GET", "/api/v1/namespaces/default/services/web")["spec"]["clusterIP"]
-    for node in *cluster.nodes, cluster.plain:
-        cluster.pod(f"web-{node.name}", node)
-    cluster.api.run(cluster.switch, "proxy", "kube-proxy", f"--kubeconfig={cluster.api.admin}",
-                    "--proxy-mode=nftables", "--hostname-override=n3", "--conntrack-max-per-core=0",
-                    "--conntrack-tcp-timeout-established=0", "--conntrack-tcp-timeout-close-wait=0")
-    threading.Thread(target=connect, daemon=True).start()
-    wait_for("all pods", lambda: len({pod for _, pod in reached}) == 4)
-    deaths(cluster, "client", measure)
-    done.set()
-    cluster.clear()
+    def pod_of(self, node):
+        return self.cluster.view.items[PODS][f"web-{node.name}"]["status"]["podIP"]
+
+    def goes_to(self, node):
+        self.cluster.heal(node, SERVICES)
+        before = len(self.reached)
+        wait_for("its share", lambda: [pod for _, pod in self.reached[before:]].count(
+            self.pod_of(node)) > SERVICES)
+
+    def leaves(self, node):
+        """When it last reached this node. 25 turns hardly miss a Service that still leads there."""
+        address, before, quiet = self.pod_of(node), len(self.reached), 25 * SERVICES
+        wait_for("its end", lambda: len(self.reached) > before + quiet and
+                 address not in [pod for _, pod in self.reached[-quiet:]])
+        return max(at for at, pod in self.reached if pod == address)
 
 
-def replacements(cluster, failure):
+def restart(cluster, label, *words):
+    if old := cluster.api.processes.get(label):
+        old.kill()
+        old.wait()
+    write(cluster.api.file(f"{label}.log"), "")
+    cluster.api.run(cluster.switch, label, *words)
+
+
+def start_proxy(cluster, kubeconfig, *variables):
+    restart(cluster, "proxy", *variables, "kube-proxy", f"--kubeconfig={kubeconfig}",
+            "--proxy-mode=nftables", "--hostname-override=n3", "--conntrack-max-per-core=0",
+            "--conntrack-tcp-timeout-established=0", "--conntrack-tcp-timeout-close-wait=0")
+    wait_for("kube-proxy", lambda: cluster.api.file_text("proxy.log").count(
+        "Caches are synced") >= 3)
+
+
+def start_balancer(cluster, settings, timeout):
+    """It prefers the second API server. Returns a kubeconfig that leads through it."""
+    api = cluster.api
+    if SECOND.address not in api.processes:
+        batch(cluster.switch, "ip", [f"addr add {SECOND.address} dev lo"])
+        api.serve(cluster.switch, SECOND.address)
+    write(api.file("haproxy.cfg"), f"""
+        global
+            maxconn 100
+        listen api
+            bind {ROUTER}:8443
+            mode tcp
+            timeout connect 5s
+            timeout client {timeout}
+            timeout server {timeout}
+            {settings}
+            server second {SECOND.address}:6443
+            server first {ROUTER}:6443 backup\n""")
+    restart(cluster, "haproxy", "haproxy", "-db", "-f", api.file("haproxy.cfg"))
+    wait_for("HAProxy", lambda: subprocess.getoutput("ss -Htln sport 8443"))
+    config = yaml.safe_load(pathlib.Path(api.admin).read_text())
+    config["clusters"][0]["cluster"].update({"server": f"https://{ROUTER}:8443",
+                                             "tls-server-name": "kubernetes.default.svc"})
+    write(api.file("balanced.conf"), yaml.safe_dump(config))
+    return api.file("balanced.conf")
+
+
+def deaths(cluster, client, victim, rounds):
+    times = []
+    for turn in range(rounds):
+        client.goes_to(victim)
+        # The deaths meet all phases of the 10 s between two renewals of the Lease.
+        time.sleep(10 * turn / rounds)
+        with cluster.outage(victim) as cut:
+            times.append(client.leaves(victim) - cut)
+    cluster.heal(victim, SERVICES)
+    return times
+
+
+def death_with_the_api_server(cluster, client, settings, timeout="35s", variables=()):
+    """kube-proxy uses the API server that falls silent with the node. etcd and the controller
+    manager live on."""
+    victim = cluster.nodes[1]
+    start_proxy(cluster, start_balancer(cluster, settings, timeout), *variables)
+    client.goes_to(victim)
+    assert "haproxy" in subprocess.getoutput(f"ss -Htnp state established dst {SECOND.address}")
+    cluster.drop([SECOND])
+    with cluster.outage(victim) as cut:
+        seconds = client.leaves(victim) - cut
+    cluster.drop([SECOND], "delete")
+    return seconds
+
+
+def settings_of_the_page():
+    return next(block for block in blocks("kubernetes") if "default-server" in block)
+
+
+def balancer(cluster):
+    """Neither a timeout nor a ping of kube-proxy ends its dead connection here."""
+    death_with_the_api_server(cluster, Client(cluster), settings_of_the_page(), "1h",
+                              ["HTTP2_READ_IDLE_TIMEOUT_SECONDS=0"])
+
+
+def clients(cluster):
+    client = Client(cluster)
+    start_proxy(cluster, cluster.api.admin)
+    for victim, rounds in (cluster.nodes[1], ROUNDS), (cluster.plain, SLOW_ROUNDS):
+        record("client", cluster, victim, seconds=deaths(cluster, client, victim, rounds))
+    for what, settings, rounds in (("the page's balancer", settings_of_the_page(), ROUNDS),
+                                   ("plain balancer", "default-server check", SLOW_ROUNDS)):
+        record(what, cluster, cluster.nodes[1], seconds=[
+            death_with_the_api_server(cluster, client, settings) for _ in range(rounds)])
+
+
+def replace_pods(cluster, failure):
     """Both nodes have 110 pods, of which five belong to StatefulSets, and have a volume."""
     def note():
         for name, (home, lives) in sets.items():
@@ -210,21 +306,24 @@ def shutdown(cluster, victims):
     cluster.kubelets.resume(*names)
 
 
-def main():
+def replacements(cluster):
+    replace_pods(cluster, partition)
+    os.truncate(f"{cluster.folder}/n1.log", 0)
+    cluster.power_on(cluster.nodes[0])
+    cluster.hears(cluster.nodes[0], "the kubelet starts")
+    replace_pods(cluster, shutdown)
+
+
+def main(name="balancer"):
+    part = {each.__name__: each for each in (balancer, clients, replacements)}[name]
     folder = tempfile.mkdtemp(dir="/run")
     try:
-        cluster = Machines(folder)
-        client(cluster)
-        replacements(cluster, partition)
-        os.truncate(f"{folder}/n1.log", 0)
-        cluster.power_on(cluster.nodes[0])
-        cluster.hears(cluster.nodes[0], "the kubelet starts")
-        replacements(cluster, shutdown)
+        part(Machines(folder))
     except Exception:
         subprocess.run(("tail", "-n", "15", *pathlib.Path(folder).glob("*.log")), check=False)
         raise
-    print("ok 1 the figures\n1..1")
+    print(f"ok 1 {name}\n1..1")
 
 
 if __name__ == "__main__":
-    main()
+    main(*sys.argv[1:])
