@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: GPL-2.0
 #
-# The tables of Documentation/benchmarks about fences, Patroni, workers and Kubernetes.
+# The tables of Documentation/benchmarks about fences, leaders, Patroni, workers and Kubernetes.
 
 import json
 import statistics
 
-from layout import in_page, span, table
+from layout import in_page, paragraph, span, table, values
 
 
 @in_page
@@ -16,6 +16,30 @@ def kills(figures):
                  "default\n``FenceTime``, ms"),
                 [(int(inside), int(outside), f"{float(late):.2f}", limit)
                  for inside, outside, late, limit in rows])
+
+
+@in_page
+def leader(figures):
+    def cell(words, tool, key):
+        times = [each[tool][key] for each in trials if each["situation"] == words]
+        ended = [time for time in times if time is not None]
+        parts = [span(ended, 1) if any(ended) else "0"] if ended else []
+        if len(ended) < len(times):
+            parts.append(f"over {trials[0]['watched']}")
+        return ", or ".join(parts)
+
+    def latest(limit):
+        return max(each["hb"]["idle"] for each in trials if each["limit"] == limit)
+    trials = figures.comments("leader-times", "trial")
+    situations = values(trials, "situation")
+    yield table(("situation", "no leader, s\n``Run``", "no leader, s\nlock", "overlap, s\n``Run``",
+                 "overlap, s\nlock"),
+                [(words, *(cell(words, tool, key) for key in ("idle", "overlap")
+                           for tool in ("hb", "lock"))) for words in situations])
+    yield paragraph(
+        f"Each row has {len(trials) // len(situations)} trials. hb's program began at most "
+        f"{latest(2.5):.1f} s after a loss of power or a cut, and {latest(8):.1f} s after hb had "
+        "started on a majority. The test allows 2.5 and 8 s.")
 
 
 def failovers(figures, *rows):
