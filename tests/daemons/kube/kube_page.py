@@ -202,6 +202,10 @@ def test_how_a_pod_of_the_chart_ends(cluster):
             hears("left", "shutdown")
             check("its end before the kubelet asks", pod.process.poll(), None)
             assert "the machine stops" in pod.end(os.kill)
+        # The announcement is not the last write to etcd when this pod begins to watch.
+        api("POST", "/api/v1/namespaces/default/configmaps", {"metadata": {"name": "later"}})
+        with Container(cluster, "c", node) as pod:
+            wait_for("its goodbye", lambda: "goodbye" in pod.said())
         announce("earlier")
         with Container(cluster, "c", node) as pod:
             hears("up")
