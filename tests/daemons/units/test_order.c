@@ -6,6 +6,7 @@
 #include <stdarg.h>
 
 #include "clients/systemd.h"
+#include "daemons/units/run.h"
 #include "state/services.h"
 #include "tests/daemons/check.h"
 #include "tests/daemons/played/loop.h"
@@ -76,6 +77,9 @@ int sd_bus_attach_event(sd_bus *bus, sd_event *loop, int priority) { return 0; }
 int sd_bus_message_get_errno(sd_bus_message *message) { return 0; }
 int sd_bus_message_enter_container(sd_bus_message *message, char type,
 				   const char *contents) { return 0; }
+int runs_round(struct runs *all) { return 0; }
+void runs_reloaded(struct runs *all) { }
+void runs_stop(struct runs *all) { }
 void __wrap_hb_list_free(struct hb_list *list) { }
 bool hb_service_is_down(const struct hb_rec *service) { return false; }
 void hb_request(struct hb_conn *conn, unsigned int cmd) { }
