@@ -24,7 +24,7 @@ struct sd_bus;
  * @runs: it waits for another program
  * @tries: a trial waits for another program
  * @routed: routes.c has decided on it since hb-act began
- * @yields: it is undone for a worker, and then has to act on what is left
+ * @yields: the journal knows that it spares the address of a worker
  * @retry_ns: when to repeat a failed action, or 0
  * @faults: the reason for each kind of fault, or NULL
  * @hold: how it keeps a node out that hb does not hear, or NULL
@@ -52,7 +52,6 @@ enum want { WANT_KEEP, WANT_START, WANT_STOP };
  * @router: the section that has @section if this is a router, or else NULL
  * @displaced: a living member has the address of this member
  * @heard_at: with Address=any, where its last heartbeat came from
- * @arrived: @heard_at is new, so actions may still be in force on it
  * @service: section of the service, or NULL
  * @state: what hb-act has last done for it
  * @left: it said goodbye, or -1 if this needs another look
@@ -84,7 +83,6 @@ struct node {
 	const struct hb_router_section *router;
 	bool displaced;
 	struct hb_addr heard_at;
-	bool arrived;
 	const struct hb_service_section *service;
 	enum node_state state;
 	int left;
@@ -240,8 +238,6 @@ void faults_touch(struct act *act);
 struct selector addresses_find(const struct node *node, enum scope scope);
 /* Note where the kernel's @peers with Address=any are. */
 void addresses_follow(struct act *act, const struct hb_list *peers);
-/* Has such a worker just arrived at an address of this node? */
-bool addresses_have_arrival(const struct node *node);
 /* Set @act->self. Returns an exit code. */
 int addresses_find_self(struct act *act);
 

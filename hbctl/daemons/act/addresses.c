@@ -73,6 +73,16 @@ static bool is_shared(const struct node *node, const struct hb_addr *addr,
 	return node->host->displaced || is_in_roster(act, node, addr);
 }
 
+static bool has_worker(const struct node *node, const struct hb_addr *addr)
+{
+	const struct node *other;
+
+	for_each_node(other, node->act)
+		if (may_share(node, other) && is_heard_at(other->host, addr))
+			return true;
+	return false;
+}
+
 struct selector addresses_find(const struct node *node, enum scope scope)
 {
 	struct selector sel = {
@@ -85,10 +95,13 @@ struct selector addresses_find(const struct node *node, enum scope scope)
 	if (hb_node_roams(node->section))
 		return sel;
 	for (i = 0; i < all.n; i++) {
-		if (scope != SCOPE_ALL && is_shared(node, &all.v[i], scope))
-			sel.spared = &all.v[i];
-		else
+		if (scope == SCOPE_ALL || !is_shared(node, &all.v[i], scope)) {
 			sel.addresses.v[sel.addresses.n++] = all.v[i];
+			continue;
+		}
+		sel.spared = &all.v[i];
+		if (has_worker(node, &all.v[i]))
+			sel.workers.v[sel.workers.n++] = all.v[i];
 	}
 	return sel;
 }
@@ -96,7 +109,6 @@ struct selector addresses_find(const struct node *node, enum scope scope)
 void addresses_follow(struct act *act, const struct hb_list *peers)
 {
 	const struct hb_rec *peer, *path;
-	struct hb_addr from;
 	struct node *node;
 
 	for (size_t i = 0; i < peers->n; i++) {
@@ -107,25 +119,9 @@ void addresses_follow(struct act *act, const struct hb_list *peers)
 		node = members_need(act, hb_str(peer, HB_A_PEER_NAME));
 		if (!node)
 			continue;
-		from = hb_path_to(path);
-		node->arrived |= from.len &&
-				 (node->round + 1 < act->round ||
-				  !hb_addr_same(&from, &node->heard_at));
-		node->heard_at = from;
+		node->heard_at = hb_path_to(path);
 		node->round = act->round;
 	}
-}
-
-bool addresses_have_arrival(const struct node *node)
-{
-	struct hb_contact all = contact_of(node->act, node->section);
-	const struct node *other;
-
-	for_each_node(other, node->act)
-		if (other->host->arrived && may_share(node, other) &&
-		    hb_addr_among(&other->host->heard_at, all.v, all.n))
-			return true;
-	return false;
 }
 
 /* The name can come after the start of hb-act, and it matters only for sites.

@@ -56,11 +56,8 @@ static const char *job_cause(const struct job *job)
 		return "up on only some paths";
 	if (job_is_routed(job))
 		return node->routes_cause;
-	if (!job->down && node_is_gone(node))
-		return job->yields ? "no longer alone at its address" :
-				     "no longer at this address";
 	if (!job->down)
-		return "up";
+		return node_is_gone(node) ? "no longer at this address" : "up";
 	return state_rules[node->state].dead ? "down" : "away";
 }
 
@@ -110,8 +107,6 @@ static void job_end(const struct task *task, enum outcome outcome)
 		hb_warn("%s: %s", name, task->why);
 	if (waited)
 		mark_busy_update(job->node);
-	if (job->yields)
-		daemon_wake(job->node->act->daemon);
 }
 
 /* A member that has left the ring is not expected back. */
@@ -256,6 +251,13 @@ static bool has_target(const struct task *task)
 	return task->sel.addresses.n;
 }
 
+static void spared_tell(const struct job *job, const struct hb_addr *addr)
+{
+	journal_say(JOURNAL_WITHHELD, job->node->name,
+		    "%s for %s spares %s, because another node has this address too",
+		    TEXT(job), job->node->name, HB_ADDR(addr));
+}
+
 void job_start(struct job *job, bool down)
 {
 	struct act *act = job->node->act;
@@ -269,10 +271,9 @@ void job_start(struct job *job, bool down)
 		return;
 	}
 	task = task_of(job, PURPOSE_ACT);
+	job->yields = task.sel.workers.n;
 	if (task.sel.spared && down)
-		journal_say(JOURNAL_WITHHELD, name,
-			    "%s for %s spares %s, because another node has this address too",
-			    TEXT(job), name, HB_ADDR(task.sel.spared));
+		spared_tell(job, task.sel.spared);
 	if (hb_node_roams(job->node->section) && !has_target(&task)) {
 		if (down)
 			journal_say(JOURNAL_WITHHELD, name,
@@ -280,8 +281,10 @@ void job_start(struct job *job, bool down)
 				    TEXT(job), name);
 		return;
 	}
-	if (!has_target(&task) && down)
+	if (!has_target(&task) && down) {
+		fault_set(job, HB_FAULT_FAILED, NULL);
 		return;
+	}
 	if (down && job_kind(job)->cuts && has_outlived(&task)) {
 		job_settle(job);
 		return;
@@ -320,40 +323,6 @@ void jobs_release(struct node *node)
 			job_start(job, false);
 }
 
-static bool job_holds_addresses(const struct job *job)
-{
-	return job->down && job->in_force && !job_kind(job)->once &&
-	       hb_action_kinds[job->action->kind].by_address &&
-	       !hb_node_roams(job->node->section);
-}
-
-/* A worker can boot or move behind the router of a node that is dead already.
- * An action is undone for all addresses or for none, so job_tend() does it
- * again for those that the node still has to itself.
- */
-static void jobs_yield(struct act *act)
-{
-	bool arrivals = false;
-	struct node *node;
-	struct job *job;
-
-	for_each_node(node, act)
-		arrivals |= node->arrived;
-	if (!arrivals)
-		return;
-	for_each_node(node, act) {
-		for_each_job(job, node) {
-			if (!job_holds_addresses(job) ||
-			    !addresses_have_arrival(node))
-				continue;
-			job->yields = true;
-			job_start(job, false);
-		}
-	}
-	for_each_node(node, act)
-		node->arrived = false;
-}
-
 static bool job_is_undone(const struct job *job)
 {
 	const struct node *node = job->node;
@@ -373,11 +342,15 @@ static bool job_is_kept(const struct job *job)
 	       (kind->submit || kind->run[PURPOSE_KEEP]);
 }
 
+/* A worker can boot or move behind the router of a node that has died. */
 static void job_keep(struct job *job)
 {
 	struct task task = task_of(job, PURPOSE_KEEP);
 
-	if (has_target(&task))
+	if (task.sel.workers.n && !job->yields)
+		spared_tell(job, task.sel.workers.v);
+	job->yields = task.sel.workers.n;
+	if (has_target(&task) || job->yields)
 		task_run(&task);
 }
 
@@ -431,10 +404,6 @@ static void job_tend(struct job *job, bool keep, bool try)
 	} else if (job->retry_ns) {
 		job_start(job, job->down);
 		mark_busy_update(job->node);
-	} else if (job->yields && !job->runs) {
-		job->yields = false;
-		if (node_is_gone(job->node))
-			job_start(job, true);
 	} else if (keep && !job->runs && job_is_kept(job)) {
 		job_keep(job);
 	}
@@ -452,7 +421,6 @@ void jobs_tend(struct act *act)
 	const struct node *node;
 	struct job *job;
 
-	jobs_yield(act);
 	if (keep)
 		act->keep_ns = now + KEEP_NS;
 	if (try)

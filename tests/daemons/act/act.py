@@ -614,12 +614,30 @@ def test_a_worker_arrives_at_the_address_of_a_dead_node(fleet):
         with dead.silent():
             set_has("10.0.0.2", OFFICE)
             with in_the_office(fleet):
-                actor.wait("undone because n2 is no longer alone at its address")
+                actor.wait(f"nftables ip filter dead for n2 spares {OFFICE}")
                 set_has("10.0.0.2")
                 time.sleep(3)
                 check("the set stays", dead_set(here, "ip", "filter"), ["10.0.0.2"])
+                check("aborts", sum("tcp-abort: done" in line for line in actor.lines), 1)
             set_has("10.0.0.2", OFFICE)
         set_has()
+
+
+def test_a_worker_arrives_at_the_only_address_of_a_dead_node(fleet):
+    here, dead = fleet.nodes[:2]
+    with an_office(fleet):
+        text = content(fleet.file).replace("Address=10.0.0.2\n", "")
+        with open(fleet.file, "w", encoding="ascii") as file:
+            print(text, file=file)
+        with acting(fleet) as actor:
+            with dead.silent():
+                wait_for("the set", lambda: dead_set(here, "ip", "filter") == [OFFICE])
+                with in_the_office(fleet):
+                    wait_for("an empty set", lambda: not dead_set(here, "ip", "filter"))
+                    time.sleep(3)
+                wait_for("the set again", lambda: dead_set(here, "ip", "filter") == [OFFICE])
+            actor.wait("filter dead: undone because n2 is up")
+            check("failures", actor.says("filter dead for n2 failed"), False)
 
 
 def test_a_pipe_delays_nothing(fleet):
@@ -627,7 +645,8 @@ def test_a_pipe_delays_nothing(fleet):
     pipe = f"{fleet.track}.pipe"
     with edited(fleet, [f"Action=track-file {pipe}", f"Action=track-file {pipe}.next"], []), \
             acting(fleet) as actor:
-        os.remove(pipe)
+        with contextlib.suppress(FileNotFoundError):
+            os.remove(pipe)
         os.mkfifo(pipe)
         with fleet.nodes[1].silent():
             actor.wait(f"{pipe}.next: done")

@@ -18,6 +18,7 @@ import tempfile
 import termios
 import threading
 import time
+from pathlib import Path
 
 from actor import ACT, OFFICE, Actor, an_office, connection, faults, in_the_office, is_idle
 from fleet import Fleet
@@ -107,9 +108,10 @@ class Proxy:
         states.pop("standby", None)
         return states
 
-    def downs(self, server):
+    def age(self, server):
+        """Seconds since its last change. Without a check, HAProxy does not count the changes."""
         head, *rows = (line.split(",") for line in self.ask("show stat").strip().splitlines())
-        return next(int(row[head.index("chkdown")] or 0) for row in rows if row[1] == server)
+        return next(int(row[head.index("lastchg")]) for row in rows if row[1] == server)
 
     def wait(self, **want):
         try:
@@ -600,19 +602,51 @@ def test_a_dead_node(fleet):
 
 
 def test_a_worker_at_the_address_of_a_dead_node(fleet):
-    """Its server returns when it arrives, and a new hb-act does not even begin to take it out."""
+    """Its server returns when it arrives, and a new hb-act does not even begin to take it out.
+    The server of the dead node is never up meanwhile."""
     with balancing(fleet, f"{PLAIN}server office {OFFICE}:80", None, SOCKET) as proxy, \
             an_office(fleet):
         restart(fleet)
         with fleet.nodes[1].silent():
             proxy.wait(n2=DOWN, office=DOWN)
+            since = {"n2": time.monotonic()}
+            time.sleep(3)
             with in_the_office(fleet):
+                proxy.wait(office=UP)
+                since["office"] = time.monotonic()
                 proxy.stays(n2=DOWN, office=UP)
-                before = proxy.downs("office")
                 restart(fleet)
                 proxy.stays(n2=DOWN, office=UP)
-                check("how often it went down", proxy.downs("office"), before)
+                check("changed", [server for server, at in since.items()
+                                  if proxy.age(server) < time.monotonic() - at - 2], [])
         proxy.wait(n2=UP, office=UP)
+
+
+def test_a_worker_arrives_together_with_the_dead_node(fleet):
+    with balancing(fleet, f"{PLAIN}server office {OFFICE}:80", None, SOCKET) as proxy, \
+            an_office(fleet):
+        restart(fleet)
+        with fleet.nodes[1].silent():
+            proxy.wait(n2=DOWN, office=DOWN)
+            wait_for("hb-act", is_idle)
+            fleet.actor.end()
+        with in_the_office(fleet):
+            wait_for("its return", fleet.is_up)
+            restart(fleet)
+            check("before the next trial", proxy.states(), {"n2": UP, "office": UP})
+
+
+def test_a_worker_at_the_only_address_of_a_dead_node(fleet):
+    with balancing(fleet, f"server office {OFFICE}:80", None, SOCKET) as proxy, an_office(fleet):
+        file = Path(fleet.file)
+        file.write_text(file.read_text().replace("Address=10.0.0.2\n", ""))
+        restart(fleet)
+        with fleet.nodes[1].silent():
+            proxy.wait(office=DOWN)
+            with in_the_office(fleet):
+                proxy.stays(office=UP)
+            proxy.wait(office=DOWN)
+        proxy.wait(office=UP)
 
 
 def test_checks_correct_a_false_death(fleet):

@@ -104,7 +104,6 @@ const char *job_text(const struct job *job, char *buf, size_t size) { return "";
 void journal_say(enum journal_kind kind, const char *name, const char *fmt, ...) { }
 int addresses_find_self(struct act *all) { return 0; }
 void addresses_follow(struct act *all, const struct hb_list *peers) { }
-bool addresses_have_arrival(const struct node *of) { return false; }
 const struct hb_roster *members_roster(struct act *all) { return &all->roster; }
 struct node *members_need(struct act *all, const char *name) { return &node; }
 struct node *table_find(const struct act *all, const char *name) { return NULL; }

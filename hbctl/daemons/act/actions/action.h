@@ -27,12 +27,15 @@ enum scope {
  * struct selector - what an action hits
  * @addresses: the addresses of the node
  * @spared: a shared address that is left out, or NULL
+ * @workers: those left out for a worker with Address=any. It can have come after
+ *	the action began, so PURPOSE_KEEP and the undo give them up.
  * @port: the port of the service, or 0 for all ports
  * @round: the present one. What the kernel says holds for one round.
  */
 struct selector {
 	struct hb_addrs addresses;
 	const struct hb_addr *spared;
+	struct hb_addrs workers;
 	unsigned int port;
 	__u64 round;
 };
@@ -73,7 +76,8 @@ enum outcome {
  * @heard: the node itself is up
  * @dry_run: change nothing
  * @sample: the other tasks cover only some of the nodes, as in a ring
- * @sel: the selector for the scope of the action; it has at least one address
+ * @sel: the selector for the scope of the action; it has at least one address,
+ *	except for an undo, or for PURPOSE_KEEP with a worker
  * @dead_paths: for TRIGGER_NOT_UP, the addresses at which a peer that is up
  *	does not answer. The action is to be in force for these.
  * @why: the reason for OUTCOME_IDLE and OUTCOME_FAILED

@@ -137,12 +137,21 @@ static unsigned int want_of(const struct request *request)
 	       (task->drains ? 0 : WANT_CUT);
 }
 
+/* Without WANT_UNDO, only a server that hb-act has taken out returns. */
+static void workers_want(struct pass *pass, const struct selector *sel)
+{
+	const struct selector theirs = { sel->workers, .port = sel->port };
+
+	servers_visit(pass, &theirs, WANT_BACK);
+}
+
 static void requests_want(struct pass *pass)
 {
 	struct request *request;
 
 	for_each_request(request, (struct proxy *)pass) {
 		servers_visit(pass, &request->task.sel, want_of(request));
+		workers_want(pass, &request->task.sel);
 		if (request->late)
 			pass->steps = 0;
 		request->fresh = false;

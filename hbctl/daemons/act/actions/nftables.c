@@ -152,19 +152,6 @@ static enum outcome set_add(struct task *task)
 	return outcome;
 }
 
-/* The rules of hb_patroni end by themselves, ten seconds after a death. */
-static enum outcome set_keep(struct task *task)
-{
-	enum outcome outcome = set_add(task);
-	const char *const *set = task->arg;
-
-	if (outcome != OUTCOME_FAILED && strcmp(set[1], "hb_patroni") != 0)
-		task_hold(task,
-			  "delete its address with 'nft delete element %s %s %s'",
-			  set[0], set[1], set[2]);
-	return outcome;
-}
-
 /* nftables 1.0.6 merges neighbours, but cannot part them again. */
 static void interval_split(struct task *task, const struct hb_addr *addr)
 {
@@ -207,6 +194,26 @@ static enum outcome set_remove(struct task *task)
 		else if (outcome == OUTCOME_NONE)
 			outcome = OUTCOME_DONE;
 	}
+	return outcome;
+}
+
+/* The rules of hb_patroni end by themselves, ten seconds after a death. */
+static enum outcome set_keep(struct task *task)
+{
+	enum outcome outcome = OUTCOME_NONE;
+	const char *const *set = task->arg;
+	struct task theirs = *task;
+
+	if (task->sel.addresses.n)
+		outcome = set_add(task);
+	theirs.sel.addresses = task->sel.workers;
+	if (theirs.sel.addresses.n && set_remove(&theirs) == OUTCOME_FAILED)
+		return task_fail(task, "%s", theirs.why);
+	if (outcome != OUTCOME_FAILED && task->sel.addresses.n &&
+	    strcmp(set[1], "hb_patroni") != 0)
+		task_hold(task,
+			  "delete its address with 'nft delete element %s %s %s'",
+			  set[0], set[1], set[2]);
 	return outcome;
 }
 
