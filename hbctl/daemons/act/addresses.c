@@ -51,6 +51,12 @@ static bool is_heard_at(const struct node *host, const struct hb_addr *addr)
 	       hb_addr_same(&host->heard_at, addr);
 }
 
+/* This round may not have come to the return of a worker yet. */
+static bool is_away(const struct node *node)
+{
+	return node_is_gone(node) && node->up_round != node->act->round;
+}
+
 static bool is_shared(const struct node *node, const struct hb_addr *addr,
 		      enum scope scope)
 {
@@ -60,7 +66,7 @@ static bool is_shared(const struct node *node, const struct hb_addr *addr,
 
 	for_each_node(other, act) {
 		if (!may_share(node, other) ||
-		    (scope == SCOPE_NOW && node_is_gone(other)))
+		    (scope == SCOPE_NOW && is_away(other)))
 			continue;
 		if (is_heard_at(other->host, addr))
 			return true;
@@ -121,6 +127,8 @@ void addresses_follow(struct act *act, const struct hb_list *peers)
 			continue;
 		node->heard_at = hb_path_to(path);
 		node->round = act->round;
+		if (hb_uint(peer, HB_A_PEER_STATE) == HB_STATE_UP)
+			node->up_round = act->round;
 	}
 }
 

@@ -640,6 +640,24 @@ def test_a_worker_arrives_at_the_only_address_of_a_dead_node(fleet):
             check("failures", actor.says("filter dead for n2 failed"), False)
 
 
+def test_a_worker_returns_in_the_round_of_the_death(fleet):
+    """hb-act sees n2 first, when the worker still counts as dead."""
+    here, dead, worker = fleet.nodes[:3]
+    with an_office(fleet), in_the_office(fleet):
+        with acting(fleet) as actor, worker.silent():
+            wait_for("its death", lambda: os.path.exists("/run/hb/dead/n3"))
+            actor.end()
+        with connection(worker, here) as (near, far), dead.silent():
+            wait_for("the death", lambda: here.peer("n2")["state"] == "down")
+            actor = Actor(fleet, ready=False)
+            actor.wait("tcp-abort: done because n2 is down")
+            actor.end()
+            near.send(b"x")
+            check("its connection", far.recv(1), b"x")
+        wait_for("its return", fleet.is_up)
+        Actor(fleet).end()
+
+
 def test_a_pipe_delays_nothing(fleet):
     """Nobody reads this track-file."""
     pipe = f"{fleet.track}.pipe"
