@@ -110,6 +110,7 @@ struct node {
  * @round: counts the rounds
  * @dry_run: print actions instead
  * @first: since the boot, at most hb-act 0.2.0 has run, which has no status
+ * @resumed: jobs_resume() has run
  * @incarnation: the incarnation of this node
  * @saved: the event that /run/hb names as the next one
  * @keep_ns: when to look whether actions have been erased
@@ -131,7 +132,7 @@ struct act {
 	void *tree;
 	struct targets *targets;
 	__u64 round;
-	bool dry_run, first;
+	bool dry_run, first, resumed;
 	__u64 incarnation, saved;
 	__u64 keep_ns, try_ns;
 	size_t trials;

@@ -49,6 +49,16 @@ static int workers_find(struct act *act)
 	return code;
 }
 
+static int act_resume(struct act *act)
+{
+	int code = workers_find(act);
+
+	act->resumed = !code;
+	if (!code)
+		jobs_resume(act);
+	return code;
+}
+
 static int act_start(struct daemon *daemon)
 {
 	const char *file = daemon->words[0] ?: HB_CLUSTER_FILE;
@@ -70,10 +80,10 @@ static int act_start(struct daemon *daemon)
 	table_make(act);
 	marks_load(act);
 	members_watch(act);
-	code = workers_find(act);
-	if (code)
+	/* After an incomplete list, the first round tries again. */
+	code = act_resume(act);
+	if (code && code != HB_EXIT_AGAIN)
 		return code;
-	jobs_resume(act);
 	tcp_prepare();
 	hb_on_gap(daemon->conn, events_lost, NULL);
 	daemon->since = marks_event_load(act);
@@ -97,8 +107,10 @@ static void act_event(struct daemon *daemon, const struct hb_event *event)
 
 static int act_round(struct daemon *daemon)
 {
-	marks_event_save(daemon->data);
-	return round_run(daemon->data);
+	struct act *act = daemon->data;
+
+	marks_event_save(act);
+	return (act->resumed ? 0 : act_resume(act)) ?: round_run(act);
 }
 
 /* If the file is right, hb-act starts again and repeats all actions, because

@@ -689,6 +689,20 @@ def test_incomplete_lists(fleet):
             wait_for("the return", lambda: content(fleet.track) == "0")
 
 
+def test_an_incomplete_list_of_workers_at_the_start(fleet):
+    with an_office(fleet):
+        with open("/run/disturb", "w", encoding="ascii") as file:
+            file.write(str(fleet.nodes[0].ynl.ops["peer-get"].req_value))
+        with acting(fleet, ready=False, LD_PRELOAD=f"{HELPERS}/disturb.so") as actor:
+            try:
+                actor.wait("so all work waits")
+            finally:
+                os.remove("/run/disturb")
+            with fleet.nodes[1].silent():
+                actor.wait("because n2 is down")
+            wait_for("the return", lambda: content(fleet.track) == "0")
+
+
 def test_the_key_is_not_read(fleet):
     fleet.write([f"{fleet.track}.missing"])
     Actor(fleet).end()
