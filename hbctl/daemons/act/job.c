@@ -388,7 +388,7 @@ static void job_try(struct job *job)
 					   "%s does not report the service %s; copy the file there, and apply it",
 					   job->node->host->name,
 					   job->node->service->name));
-	else if (has_target(&task))
+	else if (task.report && has_target(&task))
 		task_run(&task);
 	else
 		trial_end(&task, OUTCOME_NONE);

@@ -180,6 +180,16 @@ TEST(an_action_is_kept_each_second_and_tried_four_times_a_minute)
 	CHECK(MS_UNTIL(t.runs[PURPOSE_KEEP] == 2) == 2000);
 }
 
+TEST(the_actions_of_a_worker_that_is_no_peer_are_not_tried)
+{
+	section.addresses = (struct hb_addrs){ { { .any = true } }, 1 };
+	start(1, HB_STATE_UP);
+	t.peer = NULL;
+	memset(t.runs, 0, sizeof(t.runs));
+	played_pass(15000);
+	CHECK(act.round > 1 && !t.runs[PURPOSE_TRY] && !t.runs[PURPOSE_ACT]);
+}
+
 TEST(a_failed_action_repeats_after_a_pause_unless_it_has_waited_already)
 {
 	start(1, HB_STATE_UP);
