@@ -119,6 +119,8 @@ struct node {
  * @touched: publishes the faults, or NULL if none has changed
  * @unloadable: the units of targets that systemd cannot load
  * @n_unloadable: their number
+ * @strangers: where the workers are that neither the file nor the roster has
+ * @n_strangers: their number
  * @roster: the roster as it was last read
  * @roster_round: one more than the last round that has looked at its file
  * @roster_is_new: the members have not got its addresses yet
@@ -139,6 +141,8 @@ struct act {
 	sd_event_source *touched;
 	char **unloadable;
 	size_t n_unloadable;
+	struct hb_addr *strangers;
+	size_t n_strangers;
 	struct hb_roster roster;
 	__u64 roster_round;
 	bool roster_is_new, roster_is_watched;

@@ -2,6 +2,9 @@
 /* The addresses that an action may hit. Several nodes can share an address, and
  * the private address of a node at another site can belong to anybody here.
  */
+#include <stdlib.h>
+
+#include "base/array.h"
 #include "daemons/act/act.h"
 #include "state/peers.h"
 #include "state/way.h"
@@ -51,6 +54,17 @@ static bool is_heard_at(const struct node *host, const struct hb_addr *addr)
 	       hb_addr_same(&host->heard_at, addr);
 }
 
+/* After a boot, a monitor has its workers as peers before it has a roster. They
+ * run the services that name no nodes.
+ */
+static bool has_stranger(const struct node *node, const struct hb_addr *addr)
+{
+	const struct act *act = node->act;
+
+	return (!node->service || !node->service->nodes.text) &&
+	       hb_addr_among(addr, act->strangers, act->n_strangers);
+}
+
 /* This round may not have come to the return of a worker yet. */
 static bool is_away(const struct node *node)
 {
@@ -76,7 +90,8 @@ static bool is_shared(const struct node *node, const struct hb_addr *addr,
 		if (hb_addr_among(addr, its.v, its.n))
 			return true;
 	}
-	return node->host->displaced || is_in_roster(act, node, addr);
+	return node->host->displaced || has_stranger(node, addr) ||
+	       is_in_roster(act, node, addr);
 }
 
 static bool has_worker(const struct node *node, const struct hb_addr *addr)
@@ -86,7 +101,7 @@ static bool has_worker(const struct node *node, const struct hb_addr *addr)
 	for_each_node(other, node->act)
 		if (may_share(node, other) && is_heard_at(other->host, addr))
 			return true;
-	return false;
+	return has_stranger(node, addr);
 }
 
 struct selector addresses_find(const struct node *node, enum scope scope)
@@ -117,14 +132,20 @@ void addresses_follow(struct act *act, const struct hb_list *peers)
 	const struct hb_rec *peer, *path;
 	struct node *node;
 
+	free(act->strangers);
+	act->strangers = NULL;
+	act->n_strangers = 0;
 	for (size_t i = 0; i < peers->n; i++) {
 		peer = peers->v[i];
 		path = hb_nested(peer, HB_A_PEER_PATH, NULL);
 		if (!path || !hb_path_roams(path) || hb_peer_is_owned(peer))
 			continue;
 		node = members_need(act, hb_str(peer, HB_A_PEER_NAME));
-		if (!node)
+		if (!node) {
+			*hb_append(act->strangers, act->n_strangers) =
+				hb_path_to(path);
 			continue;
+		}
 		node->heard_at = hb_path_to(path);
 		node->round = act->round;
 		if (hb_uint(peer, HB_A_PEER_STATE) == HB_STATE_UP)

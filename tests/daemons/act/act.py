@@ -8,6 +8,7 @@
 import contextlib
 import errno
 import os
+import re
 import select
 import signal
 import socket
@@ -638,6 +639,23 @@ def test_a_worker_arrives_at_the_only_address_of_a_dead_node(fleet):
                 wait_for("the set again", lambda: dead_set(here, "ip", "filter") == [OFFICE])
             actor.wait("filter dead: undone because n2 is up")
             check("failures", actor.says("filter dead for n2 failed"), False)
+
+
+def test_a_worker_that_only_the_kernel_knows(fleet):
+    """So it is in a pool after the monitor's boot, until the engine answers."""
+    here, dead, worker = fleet.nodes[:3]
+    with an_office(fleet), in_the_office(fleet), connection(worker, here) as (near, far):
+        Actor(fleet).end()
+        text = re.sub(r"\bn3\b", "other", content(fleet.file))
+        with open(fleet.file, "w", encoding="ascii") as file:
+            print(text, file=file)
+        with acting(fleet, ready=False) as actor:
+            with dead.silent():
+                actor.wait("filter dead: done because n2 is down")
+                check("the set", dead_set(here, "ip", "filter"), ["10.0.0.2"])
+                near.send(b"x")
+                check("its connection", far.recv(1), b"x")
+            actor.wait("filter dead: undone because n2 is up")
 
 
 def test_a_worker_returns_in_the_round_of_the_death(fleet):

@@ -27,8 +27,8 @@ enum scope {
  * struct selector - what an action hits
  * @addresses: the addresses of the node
  * @spared: a shared address that is left out, or NULL
- * @workers: those left out for a worker with Address=any. It can have come after
- *	the action began, so PURPOSE_KEEP and the undo give them up.
+ * @workers: those left out for a worker with Address=any. It can have come
+ *	after the action began, so PURPOSE_KEEP and the undo give them up.
  * @port: the port of the service, or 0 for all ports
  * @round: the present one. What the kernel says holds for one round.
  */
