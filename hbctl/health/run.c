@@ -2,23 +2,34 @@
 /* Does the unit of a group with Run work on the holder, and only there?
  * floating.c and forecast.c judge the election.
  */
+#include <string.h>
+
+#include "base/parse.h"
 #include "health/groups.h"
 #include "health/symptom.h"
 #include "state/unit.h"
 
-static void enabled_examine(struct hb_health *health,
-			    const struct hb_rec *group)
-{
-	const char *unit = HB_ATTR(group, HB_A_GROUP_RUN);
-	char how[2 * HB_FMT_SIZE];
+/* A socket, a timer or a path starts the service that has its name. */
+static const char *const starters[] = { "service", "socket", "timer", "path" };
 
-	if (!hb_unit_is_enabled(hb_str(group, HB_A_GROUP_RUN), HB_UNIT_AT_BOOT))
+static void enabled_examine(struct hb_health *health,
+			    const struct hb_rec *group, const char *type)
+{
+	char how[2 * HB_FMT_SIZE], name[HB_UNIT_MAX + 1];
+	const char *run = hb_str(group, HB_A_GROUP_RUN);
+	const char *dot = strrchr(run, '.'), *unit;
+
+	snprintf(name, sizeof(name), "%.*s.%s", dot ? (int)(dot - run) : 0, run,
+		 type);
+	if (!hb_unit_is_enabled(name, HB_UNIT_AT_BOOT))
 		return;
+	unit = HB_TEXT(name);
 	snprintf(how, sizeof(how),
-		 "Run 'systemctl disable %s', because hb starts it.", unit);
+		 "Run 'systemctl disable %s', because hb starts the program.",
+		 unit);
 	hb_symptom_add(health, HB_WARNING, HB_PROBLEM_GROUP,
 		       HB_ATTR(group, HB_A_GROUP_NAME), how,
-		       "%s is enabled, so it would start without a lease",
+		       "%s is enabled, so the program would start without a lease",
 		       unit);
 }
 
@@ -50,7 +61,8 @@ void hb_runs_examine(struct hb_health *health)
 	hb_for_each(group, health->groups->list.v, health->groups->list.n) {
 		if (!(*group)->tb[HB_A_GROUP_RUN])
 			continue;
-		enabled_examine(health, *group);
+		for (size_t i = 0; i < ARRAY_SIZE(starters); i++)
+			enabled_examine(health, *group, starters[i]);
 		failure_examine(health, *group);
 	}
 }

@@ -94,12 +94,22 @@ bool hb_group_fences(const struct hb_rec *group)
 	return hb_group_fence_acts((const struct hb_group *)group);
 }
 
-bool hb_cgroup_is_populated(const char *cgroup)
+static bool cgroup_says(const char *cgroup, const char *state)
 {
 	char path[PATH_MAX], line[32];
 
 	snprintf(path, sizeof(path), "/sys/fs/cgroup/%s/cgroup.events", cgroup);
-	return !strcmp(hb_file_line(path, line, sizeof(line)), "populated 1");
+	return !strcmp(hb_file_line(path, line, sizeof(line)), state);
+}
+
+bool hb_cgroup_is_populated(const char *cgroup)
+{
+	return cgroup_says(cgroup, "populated 1");
+}
+
+bool hb_cgroup_is_empty(const char *cgroup)
+{
+	return cgroup_says(cgroup, "populated 0");
 }
 
 /* In a sandbox, /dev lacks the device, but /sys tells of it. */

@@ -99,7 +99,8 @@ static u64 hb_floating_step_program(struct hb_floating *f,
 		b->machine_candidacy = hb_program_candidacy(&f->program, b,
 							    now);
 	next = hb_backing_step(b, now);
-	end = hb_program_step(&f->program, b, hb_quorum_recalls(q, now), now);
+	end = hb_program_step(&f->program, b, hb_quorum_recalls(q, now),
+			      hb_quorum_heard_by_others(q), now);
 	hb_group_elect_locked(group, end, b->stops);
 	spin_unlock(&group->lock);
 	return next;

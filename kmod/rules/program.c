@@ -29,20 +29,26 @@ enum hb_candidacy hb_program_candidacy(const struct hb_program *p,
 	return HB_CANDIDACY_NO_FOLLOWER;
 }
 
-static bool hb_program_has_standby(const struct hb_backing *b, u64 now)
+/* A candidate that only the others still hear can get their backings. */
+static bool hb_program_has_standby(const struct hb_backing *b, u64 alive,
+				   u64 now)
 {
+	const struct hb_backer *it;
 	u8 i;
 
 	hb_for_each_member(i, b) {
-		if (i != b->terms.self &&
-		    hb_backing_candidacy(b, i, now) == HB_CANDIDACY_CANDIDATE)
+		it = &b->member[i];
+		if (i == b->terms.self || !it->shared ||
+		    it->says.candidacy != HB_CANDIDACY_CANDIDATE)
+			continue;
+		if (alive & BIT_ULL(i) || now < hb_backing_silent_ns(b, i))
 			return true;
 	}
 	return false;
 }
 
 u64 hb_program_step(struct hb_program *p, const struct hb_backing *b,
-		    bool recalled, u64 now)
+		    bool recalled, u64 alive, u64 now)
 {
 	u64 fence_ns = (u64)b->terms.fence_us * NSEC_PER_USEC;
 	u64 stop_ns = min(p->stop_us, HB_PROGRAM_STOP_MAX_US) * NSEC_PER_USEC;
@@ -56,7 +62,7 @@ u64 hb_program_step(struct hb_program *p, const struct hb_backing *b,
 		p->recalled_ns = now;
 	if (p->recalled_ns)
 		end = min(end, p->recalled_ns + stop_ns);
-	if (absent_ns < end && hb_program_has_standby(b, now))
+	if (absent_ns < end && hb_program_has_standby(b, alive, now))
 		end = absent_ns;
 	return end;
 }

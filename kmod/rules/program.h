@@ -39,11 +39,12 @@ enum hb_candidacy hb_program_candidacy(const struct hb_program *p,
  * @p: the program
  * @b: the election, after hb_backing_step()
  * @recalled: a member wants to change the group
+ * @alive: the members that another member hears
  * @now: the time
  *
  * Return: the time, which has passed if this node can have no such lease.
  */
 u64 hb_program_step(struct hb_program *p, const struct hb_backing *b,
-		    bool recalled, u64 now);
+		    bool recalled, u64 alive, u64 now);
 
 #endif /* _HB_PROGRAM_H */

@@ -142,6 +142,18 @@ u64 hb_quorum_rivals(const struct hb_quorum *q)
 	return rivals & q->says.alive & q->agreed;
 }
 
+u64 hb_quorum_heard_by_others(const struct hb_quorum *q)
+{
+	u64 alive = 0;
+	unsigned int i;
+
+	for (i = 0; i < q->terms.n; i++) {
+		if (q->says.alive & q->agreed & BIT_ULL(i))
+			alive |= q->voter[i].says.alive;
+	}
+	return alive;
+}
+
 u64 hb_quorum_holders(const struct hb_quorum *q, u64 now)
 {
 	u64 holders = 0;

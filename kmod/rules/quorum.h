@@ -332,6 +332,14 @@ bool hb_quorum_elect(struct hb_quorum *q, u64 until, u64 now);
 u64 hb_quorum_rivals(const struct hb_quorum *q);
 
 /**
+ * hb_quorum_heard_by_others() - whom do the other members hear?
+ * @q: the group
+ *
+ * Return: the members, by the views of those that this node hears.
+ */
+u64 hb_quorum_heard_by_others(const struct hb_quorum *q);
+
+/**
  * hb_quorum_holders() - who holds a valid lease, as far as this member knows?
  * @q: the group
  * @now: the time

@@ -120,7 +120,7 @@ static void hb_program_ends_at_once_if_displaced(struct kunit *test)
 	b->member[2].says.grant_us = 0;
 	b->member[0].says.holds = true;
 	hb_backing_step(b, leader->clock);
-	KUNIT_EXPECT_EQ(test, hb_program_step(&p, b, false, leader->clock),
+	KUNIT_EXPECT_EQ(test, hb_program_step(&p, b, false, 0, leader->clock),
 			0ULL);
 	KUNIT_EXPECT_TRUE(test, hb_backing_own(b)->claims);
 	KUNIT_EXPECT_EQ(test, b->backs, HB_NOBODY);
@@ -150,17 +150,18 @@ static void hb_program_has_three_ends(struct kunit *test)
 	u64 now = leader->clock, end = b->lease_ns - FENCE;
 	struct hb_program p = { .reported_ns = now, .stop_us = U64_MAX };
 
-	KUNIT_EXPECT_EQ(test, hb_program_step(&p, b, true, now), end);
+	KUNIT_EXPECT_EQ(test, hb_program_step(&p, b, true, 0, now), end);
 	p.stop_us = 1000;
-	KUNIT_EXPECT_EQ(test, hb_program_step(&p, b, true, now + 5), now + MS);
-	KUNIT_EXPECT_EQ(test, hb_program_step(&p, b, false, now + 6), end);
-	KUNIT_EXPECT_EQ(test, hb_program_step(&p, b, true, now + 7),
+	KUNIT_EXPECT_EQ(test, hb_program_step(&p, b, true, 0, now + 5),
+			now + MS);
+	KUNIT_EXPECT_EQ(test, hb_program_step(&p, b, false, 0, now + 6), end);
+	KUNIT_EXPECT_EQ(test, hb_program_step(&p, b, true, 0, now + 7),
 			now + 7 + MS);
 	p.reported_ns = now - 9500 * MS;
-	KUNIT_EXPECT_EQ(test, hb_program_step(&p, b, false, now), now);
+	KUNIT_EXPECT_EQ(test, hb_program_step(&p, b, false, 0, now), now);
 	b->member[1].says.candidacy = HB_CANDIDACY_NO_FOLLOWER;
 	b->member[2].says.candidacy = HB_CANDIDACY_NOT_LISTED;
-	KUNIT_EXPECT_EQ(test, hb_program_step(&p, b, false, now), end);
+	KUNIT_EXPECT_EQ(test, hb_program_step(&p, b, false, 0, now), end);
 	KUNIT_EXPECT_EQ(test, hb_program_candidacy(&p, b, now),
 			HB_CANDIDACY_CANDIDATE);
 	b->leads = false;
@@ -171,6 +172,20 @@ static void hb_program_has_three_ends(struct kunit *test)
 	p.reported_ns = 0;
 	KUNIT_EXPECT_EQ(test, hb_program_candidacy(&p, b, 1),
 			HB_CANDIDACY_NO_FOLLOWER);
+}
+
+/* The link between the two candidates is down, and then the holder hangs. */
+static void hb_program_ends_for_an_unheard_standby(struct kunit *test)
+{
+	struct hb_float_node *leader = hb_program_begin(test, 0);
+	struct hb_backing *b = &leader->b;
+	struct hb_program p = { .reported_ns = 1 };
+	u64 now = leader->clock + 10000 * MS;
+
+	b->lease_ns = now + LEASE;
+	b->member[2].says.candidacy = HB_CANDIDACY_NOT_LISTED;
+	KUNIT_EXPECT_GT(test, hb_program_step(&p, b, false, BIT(2), now), now);
+	KUNIT_EXPECT_LT(test, hb_program_step(&p, b, false, BIT(1), now), now);
 }
 
 static void hb_program_ignore(struct hb_quorum *q, u8 type, u8 member, u64 now)
@@ -250,6 +265,7 @@ static struct kunit_case hb_program_cases[] = {
 	KUNIT_CASE(hb_program_ends_at_once_if_displaced),
 	KUNIT_CASE(hb_program_counts_the_fence_as_distance),
 	KUNIT_CASE(hb_program_has_three_ends),
+	KUNIT_CASE(hb_program_ends_for_an_unheard_standby),
 	KUNIT_CASE(hb_program_lease_follows_the_election),
 	KUNIT_CASE(hb_program_lease_needs_a_quorum),
 	{}

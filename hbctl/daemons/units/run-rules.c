@@ -20,6 +20,8 @@
 #define REST_NS		(10 * NS_PER_SEC)
 /* As systemd's default for a start, because a job in the queue has no limit */
 #define DOWN_NS		(90 * NS_PER_SEC)
+/* The program has died unnoticed, or runs where the fence cannot reach it. */
+#define EMPTY_NS	(3 * NS_PER_SEC)
 /* Another daemon, such as Docker's, may still be starting a process. */
 #define BAN_NS		(3 * NS_PER_SEC)
 /* No event tells that a recall has ended, and the kernel is cheap to ask. */
@@ -58,6 +60,12 @@ static void ends_take(struct run_memory *m, const struct run_facts *f,
 		m->up_ns = now;
 	if (f->active && m->ran_ns >= m->ends_ns[1] + MINUTE_NS)
 		m->demoted = false;
+	if (!f->active || !f->empty)
+		m->empty_ns = 0;
+	else if (!m->empty_ns)
+		m->empty_ns = now;
+	if (m->empty_ns && now >= m->empty_ns + EMPTY_NS)
+		give_up(m, now);
 	if (f->failed || ((ends || f->queued) && now >= m->up_ns + DOWN_NS))
 		give_up(m, now);
 	while (ends-- && now >= m->rests_ns)
@@ -76,6 +84,7 @@ static void facts_take(struct run_memory *m, const struct run_facts *f,
 		m->started = false;
 		m->active = false;
 		m->up_ns = 0;
+		m->empty_ns = 0;
 	}
 	m->seen_ns = now;
 	m->restarts = f->restarts;
@@ -103,20 +112,22 @@ enum hb_candidacy run_candidacy(const struct run_memory *m,
 }
 
 /* Only an idle unit gives its lease back, because that also ends the ban on new
- * programs. Under a valid lease, each failure must be a new one.
+ * programs. Under a valid lease, each failure must be a new one. Another member
+ * may hold even if this node hears none, so a standby gives no time to stop.
  */
 static enum run_step step_find(const struct run_memory *m,
 			       const struct run_facts *f, __u64 now)
 {
 	bool able = run_candidacy(m, f, now) == HB_CANDIDACY_CANDIDATE;
+	bool standby = !f->holds && f->lease == HB_LEASE_STATE_NONE;
 
 	if (f->failed && m->stopped)
 		return RUN_RESET;
 	if (f->lease == HB_LEASE_STATE_VALID && able && !f->recalled)
 		return f->idle ? RUN_START : RUN_WAIT;
 	if (!f->idle)
-		return f->elsewhere ? RUN_KILL : RUN_STOP;
-	if (f->populated && f->elsewhere)
+		return standby ? RUN_KILL : RUN_STOP;
+	if (f->populated && standby)
 		return RUN_KILL;
 	if (m->fenced_ns && !f->holds && now < m->fenced_ns + BAN_NS)
 		return RUN_WAIT;

@@ -21,21 +21,21 @@ enum run_step {
  * struct run_facts - what the kernel and systemd say; the kernel's is the later
  * @lease: the lease of this node
  * @holds: this node is the holder
- * @elsewhere: another member is
  * @recalled: the kernel wants the lease back
  * @leaving: hb is about to stop on this node
- * @fits: the unit exists, and its slice is inside the fence
+ * @fits: the unit exists, and its cgroup is inside the fence
  * @idle: it has no process and no job, and waits for no restart
  * @failed: it is idle, and systemd calls it failed
  * @active: it has started, and runs
  * @queued: its start waits for other units, or for its RestartSec
  * @populated: the cgroup of the fence has a process
+ * @empty: it is known to have none
  * @restarts: how often it has ended with a restart to follow
  */
 struct run_facts {
 	enum hb_lease_state lease;
-	bool holds, elsewhere, recalled, leaving;
-	bool fits, idle, failed, active, queued, populated;
+	bool holds, recalled, leaving;
+	bool fits, idle, failed, active, queued, populated, empty;
 	__u32 restarts;
 };
 
@@ -49,6 +49,7 @@ struct run_facts {
  * @seen_ns: when these facts came
  * @up_ns: when the unit was last active, or has got its lease
  * @ran_ns: for how long it has been active in all
+ * @empty_ns: since when it has been active without a process in the fence
  * @ends: how often it has ended since the last rest
  * @ends_ns: @ran_ns at its last two ends, the earlier one first
  * @rests_ns: this node is no candidate until this time
@@ -59,7 +60,7 @@ struct run_facts {
 struct run_memory {
 	bool started, stopped, demoted, active;
 	__u32 restarts, ends;
-	__u64 seen_ns, up_ns, ran_ns, ends_ns[2];
+	__u64 seen_ns, up_ns, ran_ns, empty_ns, ends_ns[2];
 	__u64 rests_ns, fenced_ns;
 	enum run_step step;
 	__u64 repeat_ns;

@@ -23,9 +23,10 @@
 	for (run = run_next(all, (all)->v); run; run = run_next(all, run + 1))
 #define TEXT_SET(field, text)	snprintf(field, sizeof(field), "%s", text)
 
-/* The properties of a unit. The texts belong to systemd's answer. */
+/* The properties of a unit. The constant texts belong to systemd's answer. */
 struct properties {
-	const char *id, *load, *active, *sub, *slice;
+	const char *id, *load, *active, *sub, *slice, *cgroup;
+	char **triggers;
 	uint32_t job, restarts, main;
 	uint64_t stop_us;
 };
@@ -36,6 +37,20 @@ static struct run *run_next(struct runs *all, struct run *run)
 	while (run < all->v + RUNS_MAX && !*run->group)
 		run++;
 	return run < all->v + RUNS_MAX ? run : NULL;
+}
+
+static int names_read(sd_bus_message *msg, char ***names)
+{
+	daemon_must(sd_bus_message_enter_container(msg, 'v', "as"));
+	daemon_must(sd_bus_message_read_strv(msg, names));
+	return sd_bus_message_exit_container(msg);
+}
+
+static void names_free(char **names)
+{
+	for (char **name = names; name && *name; name++)
+		free(*name);
+	free(names);
 }
 
 static int property_read(struct properties *p, const char *name,
@@ -51,6 +66,10 @@ static int property_read(struct properties *p, const char *name,
 		return sd_bus_message_read(msg, "v", "s", &p->sub);
 	if (!strcmp(name, "Slice"))
 		return sd_bus_message_read(msg, "v", "s", &p->slice);
+	if (!strcmp(name, "ControlGroup"))
+		return sd_bus_message_read(msg, "v", "s", &p->cgroup);
+	if (!strcmp(name, "TriggeredBy"))
+		return names_read(msg, &p->triggers);
 	if (!strcmp(name, "Job"))
 		return sd_bus_message_read(msg, "v", "(uo)", &p->job, NULL);
 	if (!strcmp(name, "NRestarts"))
@@ -123,20 +142,27 @@ static void run_follow(struct run *run, const char *id)
 	run->stale = true;
 }
 
-/* The kernel grants a lease only if the cgroup of the slice exists. */
+/* The kernel grants a lease only if the cgroup of the slice exists. After a
+ * change of Slice, a unit keeps its old cgroup until that is empty.
+ */
 static void slice_take(struct run *run, const struct properties *p)
 {
 	char *cgroup = run_slice_cgroup(run->all->root, p->slice);
 	bool loaded = !strcmp(p->load, "loaded");
-	bool fits = loaded && run_is_fenced(cgroup, run->fence);
+	bool stays = *p->cgroup && !run_is_fenced(p->cgroup + 1, run->fence);
+	bool fenced = run_is_fenced(cgroup, run->fence);
+	bool fits = loaded && fenced && !stays;
 
 	if (run->facts.fits && !loaded)
 		hb_warn("group %s: this node cannot run %s, which is %s",
 			run->group, HB_TEXT(run->unit), HB_TEXT(p->load));
-	else if (run->facts.fits && !fits)
+	else if (run->facts.fits && !fenced)
 		hb_warn("group %s: %s would run in the cgroup %s, outside the fence %s; correct its Slice",
 			run->group, HB_TEXT(run->unit), HB_TEXT(cgroup),
 			HB_TEXT(run->fence));
+	else if (run->facts.fits && stays)
+		hb_warn("group %s: %s still has the cgroup %s, outside the fence; end the processes there, and run 'systemctl daemon-reload'",
+			run->group, HB_TEXT(run->unit), HB_TEXT(p->cgroup + 1));
 	if (fits && strcmp(run->slice, p->slice) != 0)
 		job_add(run, "StartUnit", p->slice);
 	TEXT_SET(run->slice, fits ? p->slice : "");
@@ -146,7 +172,7 @@ static void slice_take(struct run *run, const struct properties *p)
 
 static int on_properties(sd_bus_message *msg, void *data, sd_bus_error *error)
 {
-	struct properties p = { "", "invalid", "inactive", "", "" };
+	struct properties p = { "", "invalid", "inactive", "", "", "" };
 	int err = sd_bus_message_get_errno(msg);
 	struct run *run = data;
 	bool inactive, restarts;
@@ -161,6 +187,8 @@ static int on_properties(sd_bus_message *msg, void *data, sd_bus_error *error)
 	run->stale = false;
 	run->stop_us = p.stop_us;
 	run->main = p.main;
+	names_free(run->triggers);
+	run->triggers = p.triggers;
 	run->facts.failed = !p.job && !strcmp(p.sub, "failed");
 	run->facts.idle = run->facts.failed || (!p.job && inactive);
 	run->facts.active = !strcmp(p.active, "active") ||
@@ -204,6 +232,7 @@ static void run_drop(struct run *run)
 {
 	sd_bus_slot_unref(run->question);
 	sd_bus_slot_unref(run->match);
+	names_free(run->triggers);
 	*run = (struct run){ };
 }
 
@@ -290,6 +319,13 @@ static void unit_kill(struct run *run, const char *unit)
 				 "ssi", unit, "all", SIGKILL));
 }
 
+/* A socket or a timer would start the unit again, without a lease. */
+static void triggers_stop(struct run *run)
+{
+	for (char **name = run->triggers; name && *name; name++)
+		job_add(run, "StopUnit", *name);
+}
+
 static void step_take(struct run *run, enum run_step step, __u64 now)
 {
 	switch (step) {
@@ -299,15 +335,18 @@ static void step_take(struct run *run, enum run_step step, __u64 now)
 		lease_ask(run, HB_CMD_LEASE_NEW, now);
 		return;
 	case RUN_RELEASE:
+		triggers_stop(run);
 		lease_ask(run, HB_CMD_LEASE_DEL, now);
 		return;
 	case RUN_START:
 		job_add(run, "StartUnit", run->unit);
 		break;
 	case RUN_STOP:
+		triggers_stop(run);
 		job_add(run, "StopUnit", run->unit);
 		break;
 	case RUN_KILL:
+		triggers_stop(run);
 		job_add(run, "StopUnit", run->unit);
 		unit_kill(run, run->unit);
 		/* A container is not in the cgroup of its unit. */
@@ -336,7 +375,7 @@ static void step_log(struct run *run, enum run_step step, enum run_step last)
 	else if (step == RUN_STOP && step != last)
 		printf("group %s: stopping %s\n", run->group, unit);
 	else if (step == RUN_KILL && step != last)
-		hb_warn("group %s: killing %s, because another member holds",
+		hb_warn("group %s: killing %s, because this node is not the holder",
 			run->group, unit);
 }
 
@@ -366,18 +405,18 @@ static int run_round(struct run *run, const struct hb_rec *group)
 
 	f->lease = hb_uint(group, HB_A_GROUP_LEASE_STATE);
 	f->holds = hb_uint(group, HB_A_GROUP_HOLDS);
-	f->elsewhere = !f->holds && group->tb[HB_A_GROUP_HOLDER] &&
-		       f->lease == HB_LEASE_STATE_NONE;
 	f->recalled = hb_uint(group, HB_A_GROUP_RECALLED);
 	f->leaving = run->all->leaving;
 	f->populated = *run->slice && hb_cgroup_is_populated(run->fence);
+	f->empty = hb_cgroup_is_empty(run->fence);
 	if (known) {
 		main_watch(run);
 		step = run_decide(&run->memory, f, now);
 	}
 	step_log(run, step, last);
 	/* If systemd hangs, a unit that runs goes on, but none can start. */
-	if (known || (!f->idle && f->lease == HB_LEASE_STATE_VALID))
+	if (known || (!f->idle && !f->empty &&
+		      f->lease == HB_LEASE_STATE_VALID))
 		code = run_report(run, now);
 	if (!code)
 		step_take(run, step, now);

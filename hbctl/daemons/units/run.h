@@ -20,6 +20,7 @@
  * @fence: the cgroup of its fence
  * @id: the main name of the unit, under which systemd announces changes
  * @slice: the slice of the unit, or "" if it does not fit
+ * @triggers: the sockets, timers and paths that start it, or NULL
  * @stop_us: its TimeoutStopSec
  * @main: its main process, or 0
  * @escaped: that has left the fence since systemd last read its units
@@ -37,6 +38,7 @@ struct run {
 	char fence[HB_FENCE_TARGET_MAX + 1];
 	char id[HB_UNIT_MAX + 1];
 	char slice[HB_UNIT_MAX + 1];
+	char **triggers;
 	uint64_t stop_us;
 	uint32_t main;
 	bool escaped;

@@ -9,7 +9,9 @@ import time
 
 import run_cluster
 from nodes import check, run_tests, wait_for
-from run_cluster import CGROUPS, Cluster, until
+from run_cluster import CGROUPS, Cluster, until, write
+
+SOCKET = "[Unit]\nDefaultDependencies=no\n[Socket]\nSlice=system.slice\nListenStream=0.0.0.0:7000\n"
 
 
 def says(server, command, code, *words):
@@ -129,20 +131,28 @@ def only_a_long_absence_fences_and_only_with_a_standby(*_):
         two.run("systemctl start hb-units")
         check("leader", cluster.settle(), one)
         check("story", cluster.story(began), [])
+        # Only the witness tells the holder that the standby lives.
+        one.run(f"ip route add blackhole {two.address}")
+        two.run(f"ip route add blackhole {one.address}")
+        time.sleep(3)
         began = time.time()
         one.freeze()
         start = cluster.start_after(began)
         assert start.name == "web-2" and 8 < start.time - began < 10.5, (began, start)
         one.freeze(False)
+        for server in one, two:
+            server.run("ip route flush type blackhole")
         check("leader", cluster.settle(), two)
         says(one, "hbctl check", 0)
-        # A node whose systemd hangs keeps a unit that runs, but gives way when it needs a start.
+        # A node whose systemd hangs keeps a unit that runs, but gives way when that dies.
         two.freeze(below="init.scope")
         began = time.time()
         time.sleep(12)
         check("story", cluster.story(began), [])
-        two.attempt("hbctl lease app release")
-        check("start", cluster.start_after(began).name, "web-1")
+        began = time.time()
+        write(f"{CGROUPS}/{two.cgroup}/app.slice/app.service/cgroup.kill", "1")
+        start = cluster.start_after(began)
+        assert start.name == "web-1" and start.time - began < 15, (began, start)
         two.freeze(False, "init.scope")
         cluster.settle()
 
@@ -183,18 +193,33 @@ def no_unit_runs_without_the_lease_or_outside_the_fence(*_):
         one, two = cluster.servers
         one.set_unit("Slice=other.slice\n")
         one.run("cd /etc/systemd/system; mkdir boot.target.wants; "
-                "ln -s ../app.service boot.target.wants")
+                "ln -s ../app.service ../app.socket boot.target.wants")
+        one.write("/etc/systemd/system/app.socket", SOCKET)
         cluster.start()
         leads(cluster, two)
-        says(one, "hbctl check", 1, "app.service is enabled", "has it outside the fence")
+        says(one, "hbctl check", 1, "app.service is enabled", "app.socket is enabled",
+             "has it outside the fence")
         assert "other.slice, outside the fence" in one.log()
         check("story", cluster.story(0), ["web-2 start"])
         one.run("rm -r /etc/systemd/system/boot.target.wants")
+        # A process that an earlier run has left keeps the unit in its old cgroup.
+        one.run("systemctl stop hb-units")
+        one.set_unit("Slice=other.slice\nType=oneshot\nRestart=no\nKillMode=process\nExecStart=\n"
+                     "ExecStart=/bin/sh -c 'sleep 1000 &'\n")
+        one.run("systemctl start app")
         # This program does not ask the judge.
         one.set_unit("ExecStart=\nExecStart=/bin/sh -c \"trap '' TERM; sleep 1000\"\n")
+        one.run("systemctl start hb-units")
+        wait_for("the reason", lambda: "app.service still has the cgroup" in one.log())
+        says(one, "hbctl check", 1, "has it outside the fence")
+        write(f"{CGROUPS}/{one.cgroup}/other.slice/cgroup.kill", "1")
+        says(one, "systemctl show -p ControlGroup app", 0, "ControlGroup=\n")
+        one.run("systemctl daemon-reload")
         cluster.settle()
-        one.attempt("systemctl start app")
+        # The connection waits, so the socket would start the unit again and again.
+        one.run("systemctl start app.socket; echo > /dev/tcp/127.0.0.1/7000")
         wait_for("the end of the unit", lambda: "killing app.service" in one.log())
+        says(one, "systemctl is-active app app.socket", 3, "\ninactive")
         says(one, "hbctl check", 0)
         assert not one.works()
         one.run("systemd-run --slice app.slice sleep 1000")

@@ -181,17 +181,30 @@ TEST(a_container_that_comes_late_is_banned_or_killed)
 	CHECK(after(2999) == RUN_WAIT);
 	CHECK(after(1) == RUN_RELEASE);
 	f.lease = HB_LEASE_STATE_NONE;
-	f.elsewhere = f.populated = true;
+	f.populated = true;
 	CHECK(after(1) == RUN_KILL);
 	CHECK(after(999) == RUN_WAIT);
 	CHECK(after(1) == RUN_KILL);
 }
 
-TEST(a_unit_without_a_lease_dies_once_another_member_holds)
+TEST(an_active_unit_without_a_process_gives_way)
+{
+	lead();
+	f.empty = true;
+	CHECK(after(1) == RUN_WAIT && after(2999) == RUN_WAIT);
+	f.empty = false;
+	CHECK(after(1) == RUN_WAIT);
+	f.empty = true;
+	CHECK(after(1) == RUN_WAIT && after(2999) == RUN_WAIT);
+	CHECK(after(1) == RUN_STOP && rests());
+}
+
+TEST(a_unit_without_a_lease_dies_unless_this_node_holds)
 {
 	f.idle = false;
+	f.holds = true;
 	CHECK(after(1) == RUN_STOP);
-	f.elsewhere = true;
+	f.holds = false;
 	CHECK(after(1) == RUN_KILL);
 	f.idle = true;
 	CHECK(after(1) == RUN_WAIT);
