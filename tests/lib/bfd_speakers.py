@@ -49,9 +49,10 @@ def write(path, text):
         file.write(text)
 
 
-def listens(path):
-    with socket.socket(socket.AF_UNIX) as sock:
-        return not sock.connect_ex(ROOT + path)
+def listens(process, path):
+    """It does not connect, because zebra 10.3 then installs no route."""
+    with open(f"/proc/{process.pid}/net/unix", encoding="utf-8") as file:
+        return re.search(f" 00010000 .* {path}$", file.read(), re.M)
 
 
 def converse(path, commands, is_complete):
@@ -168,7 +169,7 @@ class Frr(Speaker):
         wait_for(name, lambda: self.ask(name, "show version"))
         # zebra 10.7 listens later, and a session that is asked for before that never reaches bfdd.
         if name == "zebra":
-            wait_for("its socket", lambda: listens(f"{self.folder}/zserv"))
+            wait_for("its socket", lambda: listens(self.processes[-1], f"{self.folder}/zserv"))
         if text:
             self.configure(name, *text.strip().splitlines())
 
