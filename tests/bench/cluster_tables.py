@@ -20,26 +20,21 @@ def kills(figures):
 
 @in_page
 def leader(figures):
-    def cell(words, tool, key):
-        times = [each[tool][key] for each in trials if each["situation"] == words]
+    def cell(words, tool):
+        times = [each[tool]["idle"] for each in trials if each["situation"] == words]
         ended = [time for time in times if time is not None]
         parts = [span(ended, 1) if any(ended) else "0"] if ended else []
         if len(ended) < len(times):
             parts.append(f"over {trials[0]['watched']}")
         return ", or ".join(parts)
 
-    def latest(limit):
-        return max(each["hb"]["idle"] for each in trials if each["limit"] == limit)
     trials = figures.comments("leader-times", "trial")
     situations = values(trials, "situation")
-    yield table(("situation", "no leader, s\n``Run``", "no leader, s\nlock", "overlap, s\n``Run``",
-                 "overlap, s\nlock"),
-                [(words, *(cell(words, tool, key) for key in ("idle", "overlap")
-                           for tool in ("hb", "lock"))) for words in situations])
-    yield paragraph(
-        f"Each row has {len(trials) // len(situations)} trials. hb's program began at most "
-        f"{latest(2.5):.1f} s after a loss of power or a cut, and {latest(8):.1f} s after hb had "
-        "started on a majority. The test allows 2.5 and 8 s.")
+    yield table(("seconds without a leader", "``Run``", "lock"),
+                [(words, cell(words, "hb"), cell(words, "lock")) for words in situations])
+    overlaps = sum(bool(each[tool]["overlap"]) for each in trials for tool in ("hb", "lock"))
+    yield paragraph(f"Each row has {len(trials) // len(situations)} trials. "
+                    f"Two copies of a program overlapped in {overlaps} of them.")
 
 
 def failovers(figures, *rows):
