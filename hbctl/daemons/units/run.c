@@ -20,7 +20,8 @@
 #define REPORT_NS	NS_PER_SEC
 
 #define for_each_run(run, all) \
-	for (run = run_next(all, (all)->v); run; run = run_next(all, run + 1))
+	for ((run) = run_next(all, (all)->v); (run); \
+	     (run) = run_next(all, (run) + 1))
 #define TEXT_SET(field, text)	snprintf(field, sizeof(field), "%s", text)
 
 /* The properties of a unit. The constant texts belong to systemd's answer. */
