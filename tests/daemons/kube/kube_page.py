@@ -193,7 +193,16 @@ def test_how_a_pod_of_the_chart_ends(cluster):
             hears("up")
             announce("earlier")
             assert "the heartbeats go on" in pod.end(os.kill)
+        # When this pod begins to watch, no Node changes any more, and etcd has a later write.
+        announce(BOOT)
+        wait_for("the controller's last taint",
+                 lambda: "NoExecute" in str(api("GET", f"{NODES}/{node.name}")["spec"]))
+        api("POST", "/api/v1/namespaces/default/configmaps", {"metadata": {"name": "later"}})
+        with Container(cluster, "c", node):
+            hears("left", "shutdown")
+        announce("earlier")
         with Container(cluster, "c", node) as pod:
+            hears("up")
             assert "the machine stops" in pod.end(os.killpg)
             hears("left", "shutdown")
         with Container(cluster, "c", node) as pod:
@@ -202,10 +211,6 @@ def test_how_a_pod_of_the_chart_ends(cluster):
             hears("left", "shutdown")
             check("its end before the kubelet asks", pod.process.poll(), None)
             assert "the machine stops" in pod.end(os.kill)
-        # The announcement is not the last write to etcd when this pod begins to watch.
-        api("POST", "/api/v1/namespaces/default/configmaps", {"metadata": {"name": "later"}})
-        with Container(cluster, "c", node) as pod:
-            wait_for("its goodbye", lambda: "goodbye" in pod.said())
         announce("earlier")
         with Container(cluster, "c", node) as pod:
             hears("up")
