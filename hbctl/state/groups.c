@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The groups of this node, and their members */
 #include <errno.h>
-#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
@@ -92,24 +91,6 @@ __u64 hb_group_stop_ns(const struct hb_rec *group)
 bool hb_group_fences(const struct hb_rec *group)
 {
 	return hb_group_fence_acts((const struct hb_group *)group);
-}
-
-static bool cgroup_says(const char *cgroup, const char *state)
-{
-	char path[PATH_MAX], line[32];
-
-	snprintf(path, sizeof(path), "/sys/fs/cgroup/%s/cgroup.events", cgroup);
-	return !strcmp(hb_file_line(path, line, sizeof(line)), state);
-}
-
-bool hb_cgroup_is_populated(const char *cgroup)
-{
-	return cgroup_says(cgroup, "populated 1");
-}
-
-bool hb_cgroup_is_empty(const char *cgroup)
-{
-	return cgroup_says(cgroup, "populated 0");
 }
 
 /* In a sandbox, /dev lacks the device, but /sys tells of it. */

@@ -26,9 +26,6 @@ bool hb_group_elects(const struct hb_rec *group);
 __u64 hb_group_stop_ns(const struct hb_rec *group);
 /* Whether the end of a lease stops the application */
 bool hb_group_fences(const struct hb_rec *group);
-bool hb_cgroup_is_populated(const char *cgroup);
-/* Both are false if its state cannot be read. */
-bool hb_cgroup_is_empty(const char *cgroup);
 bool hb_watchdog_is_missing(const char *path);
 /* Observers judge only their subject. */
 bool hb_group_judges(const struct hb_rec *group, const struct hb_rec *member);

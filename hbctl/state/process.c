@@ -194,22 +194,3 @@ pid_t hb_process_daemon(const char *name, const char *instance)
 		closedir(dir);
 	return pid;
 }
-
-bool hb_process_cgroup(pid_t pid, char *buf, size_t size)
-{
-	char line[PATH_MAX];
-	bool found = false;
-	FILE *fp;
-
-	snprintf(line, sizeof(line), "/proc/%d/cgroup", pid);
-	fp = fopen(line, "re");
-	if (!fp)
-		return false;
-	while (!found && fgets(line, sizeof(line), fp))
-		found = !strncmp(line, "0::/", 4);
-	fclose(fp);
-	if (found)
-		snprintf(buf, size, "%.*s", (int)strcspn(line + 3, "\n"),
-			 line + 3);
-	return found;
-}

@@ -23,8 +23,6 @@ pid_t hb_process_daemon(const char *name, const char *instance);
 bool hb_process_has_signal(pid_t pid, const char *mask, int number);
 /* As by SIGSTOP */
 bool hb_process_is_stopped(pid_t pid);
-/* The path of its cgroup of version 2, with a slash in front */
-bool hb_process_cgroup(pid_t pid, char *buf, size_t size);
 /* Whether this process belongs to a unit of systemd */
 bool hb_process_is_in_unit(const char *unit);
 

@@ -1,38 +1,20 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Read the files of a cgroup. */
 #include <fts.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/file.h"
 #include "daemons/etcd/cgroup.h"
-
-bool cgroup_is_populated(const char *cgroup)
-{
-	char path[256], line[64];
-
-	snprintf(path, sizeof(path), "/sys/fs/cgroup/%s/cgroup.events", cgroup);
-	return !strcmp(hb_file_line(path, line, sizeof(line)), "populated 1");
-}
+#include "state/cgroup.h"
 
 bool cgroup_has(const char *cgroup, pid_t pid)
 {
-	size_t length = strlen(cgroup), size = 0;
-	char path[64], *line = NULL;
-	bool has = false;
-	FILE *fp;
+	char own[PATH_MAX];
 
-	snprintf(path, sizeof(path), "/proc/%d/cgroup", pid);
-	fp = fopen(path, "re");
-	if (!fp)
-		return false;
-	while (!has && getline(&line, &size, fp) > 0)
-		has = !strncmp(line, "0::/", 4) &&
-		      !strncmp(line + 4, cgroup, length) &&
-		      strchr("/\n", line[4 + length]);
-	free(line);
-	fclose(fp);
-	return has;
+	return hb_cgroup_of(pid, own, sizeof(own)) &&
+	       hb_cgroup_is_within(own, cgroup);
 }
 
 static bool list_search(const char *procs, cgroup_match_fn *match, void *data)

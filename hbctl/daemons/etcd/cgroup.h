@@ -8,7 +8,6 @@
 
 typedef bool cgroup_match_fn(pid_t pid, void *data);
 
-bool cgroup_is_populated(const char *cgroup);
 bool cgroup_has(const char *cgroup, pid_t pid);
 /* Calls @match for each process, until it returns true. */
 bool cgroup_search(const char *cgroup, cgroup_match_fn *match, void *data);

@@ -18,6 +18,7 @@
 #include "daemons/etcd/fence.h"
 #include "daemons/etcd/watchdog.h"
 #include "runtime/log.h"
+#include "state/cgroup.h"
 
 /* For Patroni to remove its key after it has stopped PostgreSQL */
 #define RESIGN_NS	(5 * NS_PER_SEC)
@@ -145,7 +146,7 @@ void fence_look(struct fence *fence, const struct hb_group *group,
 	} else if (has_database) {
 		database_look(fence, cgroup, patroni, facts);
 	}
-	facts->populated = facts->cgroup && cgroup_is_populated(cgroup);
+	facts->populated = facts->cgroup && hb_cgroup_is_populated(cgroup);
 	if (facts->cgroup)
 		fence_finish(fence, facts);
 }

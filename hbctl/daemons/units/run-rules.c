@@ -10,7 +10,6 @@
  * minute.
  */
 #include <stdio.h>
-#include <string.h>
 
 #include "base/array.h"
 #include "base/clock.h"
@@ -155,14 +154,6 @@ enum run_step run_decide(struct run_memory *m, const struct run_facts *f,
 	m->started |= step == RUN_START;
 	m->stopped |= step == RUN_STOP || step == RUN_KILL;
 	return step;
-}
-
-bool run_is_fenced(const char *cgroup, const char *fence)
-{
-	size_t length = strlen(fence);
-
-	return !strncmp(cgroup, fence, length) &&
-	       (!cgroup[length] || cgroup[length] == '/');
 }
 
 /* systemd puts a-b.slice into a.slice. */

@@ -73,8 +73,6 @@ enum run_step run_decide(struct run_memory *m, const struct run_facts *f,
 			 __u64 now);
 enum hb_candidacy run_candidacy(const struct run_memory *m,
 				const struct run_facts *f, __u64 now);
-/* Whether @cgroup is @fence, or lies below it */
-bool run_is_fenced(const char *cgroup, const char *fence);
 /* The cgroup of a slice, without a slash in front. The caller frees it. */
 char *run_slice_cgroup(const char *root, const char *slice);
 

@@ -14,8 +14,8 @@
 #include "base/array.h"
 #include "base/text.h"
 #include "daemons/units/run.h"
+#include "state/cgroup.h"
 #include "state/groups.h"
-#include "state/process.h"
 
 #define REPORT_NS	NS_PER_SEC
 
@@ -150,8 +150,9 @@ static void slice_take(struct run *run, const struct properties *p)
 {
 	char *cgroup = run_slice_cgroup(run->all->root, p->slice);
 	bool loaded = !strcmp(p->load, "loaded");
-	bool stays = *p->cgroup && !run_is_fenced(p->cgroup + 1, run->fence);
-	bool fenced = run_is_fenced(cgroup, run->fence);
+	bool stays = *p->cgroup &&
+		     !hb_cgroup_is_within(p->cgroup + 1, run->fence);
+	bool fenced = hb_cgroup_is_within(cgroup, run->fence);
 	bool fits = loaded && fenced && !stays;
 
 	if (run->facts.fits && !loaded)
@@ -386,11 +387,11 @@ static void main_watch(struct run *run)
 	char cgroup[PATH_MAX];
 
 	if (!run->main || !run->facts.fits ||
-	    !hb_process_cgroup((pid_t)run->main, cgroup, sizeof(cgroup)) ||
-	    run_is_fenced(cgroup + 1, run->fence))
+	    !hb_cgroup_of((pid_t)run->main, cgroup, sizeof(cgroup)) ||
+	    hb_cgroup_is_within(cgroup, run->fence))
 		return;
 	hb_warn("group %s: %s has moved to the cgroup %s, outside the fence; correct the unit, and run 'systemctl daemon-reload'",
-		run->group, HB_TEXT(run->unit), HB_TEXT(cgroup + 1));
+		run->group, HB_TEXT(run->unit), HB_TEXT(cgroup));
 	run->escaped = true;
 	run->facts.fits = false;
 }

@@ -12,7 +12,7 @@ trap 'rm -rf "$tree"' EXIT
 echo 1..1
 mkdir -p build
 flock build/.tools make -s -C hbctl install-lib DESTDIR="$tree" PREFIX=/usr >&2
-(cd hbctl && cp -r --parents daemons/etcd runtime clients base state/{daemons,process}.[ch] \
+(cd hbctl && cp -r --parents daemons/etcd runtime clients base state/{cgroup,daemons,process}.[ch] \
 	"$tree")
 cd "$tree"
 rm runtime/file.c

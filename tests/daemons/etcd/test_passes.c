@@ -19,6 +19,7 @@
 #include "daemons/etcd/fence.h"
 #include "daemons/etcd/status.h"
 #include "daemons/etcd/watchdog.h"
+#include "state/cgroup.h"
 #include "tests/daemons/check.h"
 #include "tests/daemons/played/http.h"
 #include "tests/daemons/played/loop.h"
@@ -115,7 +116,7 @@ int database_connect(struct database *db) { return t.postmaster; }
 bool database_began_before(const struct database *db, __u64 ns) { return true; }
 bool database_quit(const struct database *db) { return true; }
 
-bool cgroup_is_populated(const char *cgroup)
+bool hb_cgroup_is_populated(const char *cgroup)
 {
 	t.looks++;
 	return t.place == DATABASE_INSIDE;

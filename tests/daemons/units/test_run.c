@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 // Links: daemons/units/run-rules.c base/array.c base/message.c
-// Links: base/text.c base/typed.c
+// Links: base/text.c base/typed.c state/cgroup.c
 /* What hb-units does with the unit of a group, in orders that are hard to cause */
 #include <string.h>
 
 #include "base/clock.h"
 #include "daemons/units/run-rules.h"
+#include "state/cgroup.h"
 #include "tests/daemons/check.h"
 
 static struct run_memory m;
@@ -215,7 +216,7 @@ TEST(a_unit_without_a_lease_dies_unless_this_node_holds)
 static bool fences(const char *fence, const char *root, const char *slice)
 {
 	char *cgroup = run_slice_cgroup(root, slice);
-	bool fenced = run_is_fenced(cgroup, fence);
+	bool fenced = hb_cgroup_is_within(cgroup, fence);
 
 	free(cgroup);
 	return fenced;
