@@ -277,7 +277,9 @@ signing_remedy()
 test_secure_boot()
 {
 	local dkms="mkdir -p /var/lib/dkms/hb" built signed settings=/etc/dkms/framework.conf
+	local ubuntu=/var/lib/shim-signed/mok/MOK.der on_ubuntu
 	built="$dkms; $(with_module "$(uname -r)")"
+	on_ubuntu="$built; mkdir -p ${ubuntu%/*}; touch $ubuntu"
 	signed="$built; touch /var/lib/dkms/mok.pub"
 	check "in a checkout" grep "needs a signed module.*dkms autoinstall" <(signing_remedy :)
 	check_not insmod grep insmod <(signing_remedy :)
@@ -285,6 +287,9 @@ test_secure_boot()
 		<(signing_remedy "$dkms")
 	check "the key of DKMS" grep "mokutil --import /var/lib/dkms/mok.pub" \
 		<(signing_remedy "$signed; echo '# mok_certificate=/site.der' > $settings")
+	check "the key of Ubuntu" grep "mokutil --import $ubuntu" <(signing_remedy "$on_ubuntu")
+	check "both keys" grep "mokutil --import /var/lib/dkms/mok.pub" \
+		<(signing_remedy "$on_ubuntu; touch /var/lib/dkms/mok.pub")
 	check "a site's own key" grep mok_certificate <(signing_remedy "$built")
 	check "a site's later key" grep mok_certificate <(signing_remedy "$signed
 		mkdir $settings.d; echo mok_certificate=/site.der > $settings.d/site.conf")

@@ -31,6 +31,12 @@ def said_after_start(unit):
     return SAID.read_text().splitlines()
 
 
+def check_tries(said, *programs):
+    for name in programs:
+        lines = [line for line in said if line.startswith(f"{name}:")]
+        check(f"the lines of {name} in {said}", 1 < len(lines) <= 4, True)
+
+
 def await_active(*units):
     wait_for(f"the units {units}", lambda: do(f"systemctl is-active {' '.join(units)}").split() ==
              ["active"] * len(units))
@@ -79,10 +85,13 @@ def also_if_the_key_or_the_address_is_missing(*_):
         await_active("hb")
 
 
-def hb_frr_tries_as_seldom(*_):
+def hb_frr_and_hb_kube_try_as_seldom(*_):
     with without_the_module():
-        said = said_after_start("hb-frr")
-        check(f"the lines {said}", 1 < len(said) <= 4, True)
+        CONF.write_text("[Cluster]\nKey=/etc/hb/key\nWatch=ring 8\nMembers=kubernetes\n")
+        said = said_after_start("hb-frr hb-kube")
+        do("systemctl stop hb-kube")
+        CONF.write_text(FILE)
+        check_tries(said, "hb-frr", "hb-kube")
     await_active("hb-frr")
 
 
@@ -97,9 +106,7 @@ def the_daemons_try_as_seldom_after_a_failed_upgrade(*_):
     do("systemctl --no-block stop hb-etcd@db")
     run("insmod", os.environ["HB_KO"])
     check("the return", "hbctl:" in (applied := do("hbctl apply")) and applied, False)
-    for name in "hb-act", "hb-units", "hb-etcd":
-        lines = [line for line in said if line.startswith(f"{name}:")]
-        check(f"the lines of {name} in {said}", 1 < len(lines) <= 4, True)
+    check_tries(said, "hb-act", "hb-units", "hb-etcd")
     await_active("hb", "hb-act", "hb-units")
 
 
@@ -119,6 +126,6 @@ def only_hb_service_refuses_the_file(*_):
 if not os.environ.get("HB_VEHICLE", "").startswith("uml"):
     skip("this test replaces the units and programs of its machine")
 sys.exit(run_tests([start, only_hb_service_misses_the_module,
-                    also_if_the_key_or_the_address_is_missing, hb_frr_tries_as_seldom,
+                    also_if_the_key_or_the_address_is_missing, hb_frr_and_hb_kube_try_as_seldom,
                     the_daemons_try_as_seldom_after_a_failed_upgrade,
                     only_hb_service_refuses_the_file]))
