@@ -63,8 +63,9 @@ def precision(figures: Figures) -> Iterator[str]:
     page = f"{PAGES}/detectors.rst"
     late = {name: figures.one("precision", detector=name, interval_ms=100, load="idle")
             ["verdict_us"][0] for name in ("usual", "bird")}
-    alarms = {name: sum(run["false"] for run in figures.records("realtime")
-                        if run["detector"] == name) for name in ("hb", "bird")}
+    own, ordinary, realtime = (
+        figures.one(part, detector=name, load="fifo-all")["false"]
+        for part, name in (("loads", "hb"), ("loads", "bird"), ("realtime", "bird")))
     killed, closed, on_host = (
         precision_tables.killed_ms(figures, part, way, 1024)
         for part, way in (("killed", "hb"), ("killed", "tcp"), ("killed-host", "tcp")))
@@ -72,9 +73,9 @@ def precision(figures: Figures) -> Iterator[str]:
         f"- hb declares a death [{late['usual']:.0f}{BLANK}µs]({page}#precision-in-real-time) "
         f"after its default timeout; BIRD, a routing daemon with BFD, needs {late['bird']:.0f}"
         f"{BLANK}µs (real-time medians in User-Mode Linux).",
-        f"- Under load, with a 30{BLANK}ms timeout, hb raised [{alarms['hb']} false alarms]({page}"
-        f"#false-alarms); BIRD raised {alarms['bird']} despite a real-time priority (in an "
-        "emulator, which favours hb).",
+        f"- With real-time loops on all CPUs and a 30{BLANK}ms timeout, hb raised [{own} false "
+        f"alarms]({page}#false-alarms); BIRD raised {ordinary}, but {realtime} once its priority "
+        "was above theirs (in an emulator, which favours hb).",
         f"- Another node learns of a killed 1{BLANK}GiB process after [{killed:.1f}{BLANK}ms]"
         f"({page}#a-killed-process) through hb, and {duration(closed)} through TCP (emulated; "
         f"TCP needs {duration(on_host)} natively, and far less for small processes)."))

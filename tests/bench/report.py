@@ -60,7 +60,11 @@ def origin(figures):
     for part, header in figures.used.items():
         # What measures only rivals has no version of hb.
         facts = [] if part.endswith("-rivals") else [f"hb {header['version'].partition(',')[0]}"]
-        facts += [header[key] for key in ("host", "note") if header.get(key, usual) != usual]
+        if header["host"] != usual:
+            # The CPUs and the memory need no mention if they are as usual.
+            facts.append(header["host"].removesuffix("," + usual.partition(",")[2]))
+        if "note" in header:
+            facts.append(header["note"])
         if figures.failed(part):
             facts.append("a test failed")
         runs.setdefault(f" ({'; '.join(facts)})" if facts else "", []).append(part)
