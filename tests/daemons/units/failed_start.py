@@ -92,6 +92,7 @@ def hb_frr_and_hb_kube_try_as_seldom(*_):
         do("systemctl stop hb-kube")
         CONF.write_text(FILE)
         check_tries(said, "hb-frr", "hb-kube")
+        check("who speaks", {line.partition(":")[0] for line in said}, {"hb-frr", "hb-kube"})
     await_active("hb-frr")
 
 
