@@ -73,9 +73,9 @@ def precision(figures: Figures) -> Iterator[str]:
         f"- hb declares a death [{late['usual']:.0f}{BLANK}µs]({page}#precision-in-real-time) "
         f"after its default timeout; BIRD, a routing daemon with BFD, needs {late['bird']:.0f}"
         f"{BLANK}µs (real-time medians in User-Mode Linux).",
-        f"- With real-time loops on all CPUs and a 30{BLANK}ms timeout, hb raised [{own} false "
-        f"alarms]({page}#false-alarms); BIRD raised {ordinary}, but {realtime} once its priority "
-        "was above theirs (in an emulator, which favours hb).",
+        f"- With unthrottled real-time loops on all CPUs and a 30{BLANK}ms timeout, hb raised "
+        f"[{own} false alarms]({page}#false-alarms); BIRD raised {ordinary}, but {realtime} once "
+        "its priority was above theirs (in an emulator, which favours hb).",
         f"- Another node learns of a killed 1{BLANK}GiB process after [{killed:.1f}{BLANK}ms]"
         f"({page}#a-killed-process) through hb, and {duration(closed)} through TCP (emulated; "
         f"TCP needs {duration(on_host)} natively, and far less for small processes)."))
