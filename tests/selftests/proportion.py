@@ -46,10 +46,11 @@ def traced(*events):
     if not all(switch.exists() for switch in switches):
         raise Skip(f"this kernel has no tracepoint {events[0]}")
     found = []
-    (TRACING / "trace").write_text("")
     for switch in switches:
         switch.write_text("1")
     try:
+        # Only now, or the trace could begin with a call whose return was not traced yet.
+        (TRACING / "trace").write_text("")
         yield found
     finally:
         for switch in switches:
@@ -81,7 +82,7 @@ def short_passes():
     longest = max(end - begin for (begin, name), (end, _) in zip(events, events[1:])
                   if name == "begin")
     print(f"# the longest pass took {longest / MS:.2f} ms")
-    assert longest < LONGEST_NS
+    assert longest < LONGEST_NS, f"a pass took {longest / MS} ms"
 
 
 def visits(*functions):
@@ -116,11 +117,10 @@ def test_service_freezes(a, _b):
     enter(f"/run/netns/{a.space}")
     with open("/dev/hb/service", "wb", buffering=0) as device:
         enter("/proc/1/ns/net")
-        device.write(b"dns")
-        before = a.do("stats-get")["events"]
-        sleep(4900 * MS)
         with short_passes():
-            sleep(300 * MS)
+            device.write(b"dns")
+            before = a.do("stats-get")["events"]
+            sleep(5200 * MS)
         check("events of the service and the sessions", a.do("stats-get")["events"] - before,
               1 + SESSIONS)
 
