@@ -49,7 +49,7 @@ def traced(*events):
     for switch in switches:
         switch.write_text("1")
     try:
-        # Only now, or the trace could begin with a call whose return was not traced yet.
+        # The trace is cleared last, or it could begin with a call whose return probe was still off.
         (TRACING / "trace").write_text("")
         yield found
     finally:
