@@ -20,6 +20,7 @@ class Terminal:
     def __init__(self, *words, columns=80, lines=24, **env):
         self.screen = pyte.Screen(columns, lines)
         self.stream = pyte.ByteStream(self.screen)
+        self.ended = False
         self.pid, self.fd = pty.fork()
         if not self.pid:
             # The program starts with the right size. pyte plays this terminal.
@@ -40,6 +41,7 @@ class Terminal:
         try:
             self.stream.feed(os.read(self.fd, 65536))
         except OSError:         # the program has ended
+            self.ended = True
             return False
         return True
 
@@ -47,8 +49,10 @@ class Terminal:
         """Wait until the lines on the screen are as the condition says, and return them."""
         end = time.monotonic() + WAIT
         while not condition(self.screen.display):
-            assert time.monotonic() < end, "\n".join([f"{what} does not happen:",
-                                                      *self.screen.display])
+            # After the program's end, read() does not sleep. The clock of User-Mode Linux
+            # hardly moves during such a loop, so no time limit would end it.
+            assert not self.ended and time.monotonic() < end, "\n".join(
+                [f"{what} does not happen:", *self.screen.display])
             self.read(1)
         return self.screen.display
 
