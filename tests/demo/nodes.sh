@@ -67,6 +67,8 @@ del_nodes()
 {
 	local node
 	for node in "${nodes[@]}"; do
+		# The kernel removes a namespace in the background, too late for a demo that follows.
+		ip -n "$node" link del eth0 2> /dev/null || true
 		ip netns del "$node" 2> /dev/null || true
 	done
 	ip link del hbdemo 2> /dev/null || true

@@ -149,8 +149,12 @@ def the_demo_stops_nodes(_a, _b):
     shows(terminal, "filter: n1")
     time.sleep(5)
     shows(terminal, "4 peers, 1 down, 3 up")
-    terminal.press("q")
-    check("exit code", terminal.status(), 0)
+    # The kernel removes a namespace in the background. The open file makes it late every time.
+    with open("/run/netns/n1", "rb"):
+        terminal.press("q")
+        check("exit code", terminal.status(), 0)
+        check("devices in the way of the next demo",
+              [name for name in os.listdir("/sys/class/net") if name.startswith("hb")], [])
 
 
 def finds(terminal, pattern):
