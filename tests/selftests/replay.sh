@@ -22,6 +22,13 @@ settle()
 	wait_peer "$B" a remote_defect false
 }
 
+# more_beats NUMBER: both nodes hear that many more heartbeats
+more_beats()
+{
+	wait_stat "$A" rx_beats -ge $(($(stat "$A" rx_beats) + $1))
+	wait_stat "$B" rx_beats -ge $(($(stat "$B" rx_beats) + $1))
+}
+
 test_record_a_session()
 {
 	capture "$A" "$TMP/session"
@@ -31,6 +38,8 @@ test_record_a_session()
 	wait_stat "$B" rx_beats -ge 5
 	hb "$A" peer del b
 	wait_for "$B" a left
+	# The recording ends with b's question for a new session.
+	wait_stat "$A" rx_drop_peer -ge 1
 	hb "$B" peer del a
 	end_capture
 	grep '^out' "$TMP/session" > "$TMP/to_b"
@@ -107,6 +116,8 @@ test_replay_into_the_next_session()
 	local recorded
 	watch_each_other "${timing[@]}"
 	settle
+	# A question of the last interval could be that of a spare path, so it is no drop.
+	more_beats 4
 	recorded=$(cat "$TMP/to_a" "$TMP/to_b" | wc -l)
 	attack_both "$TMP/to_b" "$TMP/to_a" --repeat $(((REPLAYS + recorded - 1) / recorded))
 	check_num "sent" $((to_a + to_b)) -ge "$REPLAYS"
@@ -116,8 +127,7 @@ test_replay_into_the_next_session()
 test_replay_into_the_same_session()
 {
 	capture "$A" "$TMP/same"
-	wait_stat "$A" rx_beats -ge $(($(stat "$A" rx_beats) + 4))
-	wait_stat "$B" rx_beats -ge $(($(stat "$B" rx_beats) + 4))
+	more_beats 4
 	end_capture
 	grep '^out' "$TMP/same" > "$TMP/same_to_b"
 	grep '^in' "$TMP/same" > "$TMP/same_to_a"
