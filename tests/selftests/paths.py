@@ -424,6 +424,8 @@ def a_spare_path_keeps_a_lease(a, b):
     the_spare_path_takes_over(a, b)
     state = group()["lease-state"]
     b.do("lease-del", {"name": "g"})
+    wait_for("the news of the release",
+             lambda: not any(member.get("lease") for member in a.ynl.dump("member-get", {})))
     for node in a, b:
         node.do("group-del", {"name": "g"})
     if os.environ.get("HB_ICOUNT"):
