@@ -501,6 +501,7 @@ test_paths()
 	hb "$A" peer del two
 	AT_B="10.0.0.2%eth0 addr 10.0.1.2%eth1" AT_A="10.0.0.1 addr 10.0.1.1" \
 		meet interval 10ms multiplier $((20 * SLOW)) auth none
+	busywait path_is "$A" b 0 up || fail "the first path is $(path_state "$A" b 0)"
 	busywait path_is "$A" b 1 up || fail "the second path is $(path_state "$A" b 1)"
 	check_eq "paths" "$(where "$A" b)" "paths 2/2"
 	ip -n "$A" link set eth1 down
