@@ -27,6 +27,7 @@ AT = [{"addr4": "10.0.0.9"}]
 NO_NAME = "name this node first: hbctl node set name NAME"
 NO_KEY = ("the node has no key: run 'hbctl node set key-file FILE' with the same key on all nodes; "
           "'hbctl key generate FILE' makes one")
+IN_USE = "the node has a peer, a group or a service: delete these first"
 NOBODY = 65534
 PATHS = [{"addr4": f"10.0.0.{number}"} for number in range(11, 20)]
 PARTS = {"node-set": "node", "peer-new": "peer-new", "peer-set": "peer-set",
@@ -126,6 +127,7 @@ def node_without_a_name(_a, _b):
 def node(a, _b):
     no(a, "EBUSY", "name", "name can't change while a peer is enabled", "node-set", name="c")
     no(a, "EBUSY", "port", "port can't change while a peer is enabled", "node-set", port=7001)
+    no(a, "EBUSY", "name", IN_USE, "node-del", name="a")
     yes(a, "node-set", name="a", port=7694)
     no(a, "EINVAL", "port", "leave goes with leave-reason only", "node-set", leave=True,
        port=7694)
@@ -139,17 +141,19 @@ def end_of_a_node(_a, _b):
         return b":7694" in subprocess.check_output(("ip", "netns", "exec", c.space, "ss", "-Hlun"))
 
     c = Node("c")
-    why = "the node has a peer, a group or a service: delete these first"
     no(c, "ENOENT", "name", "this is not the name of this node", "node-del", name="c")
     yes(c, "node-set", name="c", key=[key(1)], maintenance_us=2 ** 64 - 1)
     no(c, "EINVAL", "no name", "say which node", "node-del")
     no(c, "ENOENT", "name", "this is not the name of this node", "node-del", name="d")
     yes(c, "service-new", name="pg")
-    no(c, "EBUSY", "name", why, "node-del", name="c")
+    no(c, "EBUSY", "name", IN_USE, "node-del", name="c")
     yes(c, "service-del", name="pg")
+    # This node has no route, so each heartbeat would count as an error during the refusal.
     for name, path in zip("de", PATHS):
-        yes(c, "peer-new", name=name, path=[path])
-    no(c, "EBUSY", "name", why, "node-del", name="c")
+        yes(c, "peer-new", name=name, path=[path], enabled=0)
+    no(c, "EBUSY", "name", IN_USE, "node-del", name="c")
+    for name in "de":
+        yes(c, "peer-set", name=name, enabled=1)
     yes(c, "group-new", **group("cde"))
     yes(c, "service-new", name="pg")
     code, said = c.hbctl("node", "del")
