@@ -243,7 +243,8 @@ cluster()
 	run operations.rst "hbctl key generate"
 	run operations.rst "for node in"
 	ok "up under systemd" wait_up web-2 web-3
-	ok "hb.service runs" systemctl is-active hb
+	# This script is a unit, so `hbctl apply` has not waited for the start.
+	ok "hb.service runs" wait_active hb
 	ok "every user finds hbctl" setpriv --reuid nobody env PATH=/usr/bin:/bin hbctl status
 	ok "the sample is right" hbctl apply --syntax /usr/share/doc/hbctl/examples/hb.conf
 	ok "the guides are there" test -s /usr/share/doc/hbctl/Documentation/troubleshooting.rst
