@@ -245,6 +245,7 @@ cluster()
 	ok "up under systemd" wait_up web-2 web-3
 	# This script is a unit, so `hbctl apply` has not waited for the start.
 	ok "hb.service runs" wait_active hb
+	ok "its first start succeeded" test "$(systemctl show --value -p NRestarts hb)" = 0
 	ok "every user finds hbctl" setpriv --reuid nobody env PATH=/usr/bin:/bin hbctl status
 	ok "the sample is right" hbctl apply --syntax /usr/share/doc/hbctl/examples/hb.conf
 	ok "the guides are there" test -s /usr/share/doc/hbctl/Documentation/troubleshooting.rst
