@@ -14,7 +14,8 @@ sys.dont_write_bytecode = True
 
 project = "hb"
 version = release = "".join(file.read_text().strip() for file in HERE.parent.glob("VERSION"))
-extensions = ["myst_parser", "hb_contents", "hb_languages", "hb_links", "hb_man", "hb_theme"]
+extensions = ["myst_parser", "hb_contents", "hb_languages", "hb_links", "hb_man", "hb_netlink",
+              "hb_theme"]
 root_doc = f"{HERE.name}/index"
 include_patterns = [f"{HERE.name}/**", "*.md", "kmod/*.md", "hbctl/*.md", "tests/**.md",
                     "tests/**.rst", "hbctl/man/*", "hbctl/libhb/*.3"]

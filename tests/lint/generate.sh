@@ -36,10 +36,3 @@ gen kernel --source kmod/node/family.c
 mkdir -p "$out/hbctl/libhb" "$out/Documentation"
 /usr/bin/python3 "$top/hbctl/libhb/schema.py" "$top/$spec" > "$out/hbctl/libhb/schema.c"
 /usr/bin/python3 "$top/hbctl/libhb/schema.py" "$top/$spec" --json > "$out/Documentation/hbctl.schema.json"
-
-# GitHub would print the references and the line numbers of the kernel's documentation.
-/usr/bin/python3 "$ksrc/tools/net/ynl/pyynl/ynl_gen_rst.py" -i "$top/$spec" -o "$work/hb.rst"
-mkdir -p "$out/Documentation/netlink"
-sed -e '/^\.\. LINENO/d; /^\.\. _/d' -e 's|:ref:`[^`]*-set-\([^`]*\)`|``\1``|g' \
-	-e 's|:ref:`[^`]*-definition-\([^`]*\)`|``\1``|g' "$work/hb.rst" | cat -s |
-	sed '/./,$!d' > "$out/Documentation/netlink/hb.rst"
