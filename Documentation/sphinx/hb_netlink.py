@@ -5,7 +5,7 @@
 
 from typing import Any
 
-import yaml
+import yaml  # type: ignore
 from docutils import nodes  # type: ignore
 from hb_man import section
 from sphinx.application import Sphinx
