@@ -2,7 +2,7 @@
 #
 # The navigation of the site follows index.rst: each title there is a part, and each item of a list
 # that begins with a link is a page. A forge could not show a toctree. Another page can have such a
-# list, after the comment BELOW. A page with the comment MOVED only keeps old links alive.
+# list, after the comment BELOW.
 
 import re
 from pathlib import Path
@@ -13,7 +13,6 @@ PART = re.compile(r"\n\n(.+)\n=+\n((?:\n(?:- .*|  .*))+)")
 PAGE = re.compile(r"^- `(.+) <(.+)>`__", re.M)
 BELOW = re.compile(r"^\.\. The navigation has these pages below this one\.\n((?:\n(?:- .*|  .*))+)",
                    re.M)
-MOVED = "\n.. This page has moved.\n"
 
 
 def toctree(items: str, options: str = "") -> str:
@@ -25,8 +24,6 @@ def add_toctrees(app: Sphinx, docname: str, source: list[str]) -> None:
     if docname == app.config.root_doc:
         for title, items in PART.findall(source[0]):
             source[0] += toctree(items, f"   :caption: {title}\n")
-    elif MOVED in source[0]:
-        source[0] = f":orphan:\n:nosearch:\n\n{source[0]}"
     elif below := BELOW.search(source[0]):
         source[0] += toctree(below[1])
 

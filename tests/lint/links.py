@@ -76,16 +76,11 @@ def problems(path):
             yield f"{path}: {link}: the page has no such anchor"
 
 
-def has_moved(path):
-    with open(path, encoding="utf-8") as file:
-        return "\n.. This page has moved.\n" in file.read()
-
-
 def not_in_the_index(pages):
     links = [link for page in LISTS for link in parse(f"Documentation/{page}").links]
     for path in *pages, *glob.glob("hbctl/man/*"):
         link = os.path.relpath(path, "Documentation")
-        if link not in ("index.rst", *links) and not has_moved(path):
+        if link not in ("index.rst", *links):
             yield f"{path}: add this line to a list in Documentation/index.rst: " \
                   f"- `TITLE <{link}>`__"
 
