@@ -16,6 +16,7 @@
 #include <dirent.h>
 #include <ifaddrs.h>
 #include <poll.h>
+#include <sched.h>
 #include <signal.h>
 #include <time.h>
 
@@ -42,6 +43,7 @@ int __wrap_clock_gettime(clockid_t clock, struct timespec *ts);
 int __wrap_poll(struct pollfd *pfd, nfds_t n, int timeout);
 int __wrap_hb_shell_start(const char *command);
 void __wrap_hb_protect_if_allowed(struct hb_conn *conn);
+int __wrap_hb_protect(struct hb_conn *conn, enum hb_role role);
 bool __wrap_hb_module_is_loaded(void);
 int __wrap_genl_ctrl_resolve(struct nl_sock *sk, const char *name);
 int __wrap_genl_ctrl_resolve_grp(struct nl_sock *sk, const char *family,
@@ -107,7 +109,7 @@ __attribute__((constructor)) static void daemons_hide(void)
 
 int ctl_run(int argc, char **argv)
 {
-	int code;
+	int policy = sched_getscheduler(0), code;
 
 	capture_begin(&ctl_out, &stdout);
 	capture_begin(&ctl_err, &stderr);
@@ -122,6 +124,7 @@ int ctl_run(int argc, char **argv)
 	else
 		code = hbctl_main(argc, argv);
 	running = false;
+	FUZZ_CHECK(sched_getscheduler(0) == policy);
 	capture_end(&ctl_out);
 	capture_end(&ctl_err);
 	return code;
@@ -191,6 +194,14 @@ int __wrap_poll(struct pollfd *pfd, nfds_t n, int timeout)
 void __wrap_hb_protect_if_allowed(struct hb_conn *conn)
 {
 	(void)conn;
+}
+
+/* With a real-time priority, a test that hangs would starve this machine. */
+int __wrap_hb_protect(struct hb_conn *conn, enum hb_role role)
+{
+	(void)conn;
+	(void)role;
+	return 0;
 }
 
 /* 'hbctl workers' would wait for the next module. */

@@ -24,7 +24,8 @@ $(O)/reader: $(O)/reader.o $(O)/setting_words.o $(O)/tool/cli/main.o \
 	$(filter-out %/cluster/settings.o,$(TOOL))
 $(O)/tool/cli/main.o: FLAGS += -Dmain=hbctl_main
 $(O)/values: $(O)/values.o $(O)/ctl_parse.o $(TOOL)
-$(O)/golden $(O)/released: LIBS := $(WRAP) -Wl,--wrap=newterm,--wrap=wgetch,--wrap=time
+$(O)/golden $(O)/released: LIBS := $(WRAP) -pthread \
+	-Wl,--wrap=newterm,--wrap=wgetch,--wrap=time
 $(O)/golden $(O)/values $(O)/released $(O)/reader:
 	@$(CC) $(CHECKS) -o $@ $^ $(LIBS) $(shell pkg-config --libs $(LIBNL)) -lresolv -lm
 

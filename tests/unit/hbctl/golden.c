@@ -4,9 +4,10 @@
  *
  *	@ OBJECT NAME=VALUE...	the kernel has this object of hb.yaml; fill=N
  *				gives a value to each attribute that has none,
- *				except for the features in NOT_FILLED;
+ *				except for those in special[];
  *				N+M grows by M in each tenth of a second
- *				Without an object "module", it is 0.2.0.
+ *				Without an object "module", the module has all
+ *				features.
  *	@ undo			the kernel loses the last object
  *	@ told LAST SEQ...	a monitor that begins after the event LAST gets
  *				these from its socket, or "overrun"
@@ -29,6 +30,8 @@
  * like a line above begins with a backslash.
  */
 #include <errno.h>
+#include <pthread.h>
+#include <unistd.h>
 #include <netlink/genl/genl.h>
 
 #include "../../lib/played_kernel.h"
@@ -115,9 +118,29 @@ static void put_any(struct hb_conn *c, unsigned int type, unsigned int n)
 	hb_put_uint(c, type, attr->size == 2 ? val % 65536 : val);
 }
 
-#define NOT_FILLED \
-	(HB_FEATURE_BFD | HB_FEATURE_ABSENT | HB_FEATURE_ANY_ADDRESS | \
-	 HB_FEATURE_STRICT)
+/* An ordinary object lacks these. They belong to routers, to peers that are
+ * absent or roam, and to strict nodes.
+ */
+static const struct {
+	const char *set;
+	unsigned int first, last;
+} special[] = {
+	{ "node", HB_A_NODE_BFD_KEY, HB_A_NODE_BFD_KEY },
+	{ "node", HB_A_NODE_REPORT_ABSENT, HB_A_NODE_STRICT },
+	{ "path", HB_A_PATH_BFD_STATE, HB_A_PATH_SOURCE_PORT },
+	{ "path", HB_A_PATH_ANY_ADDRESS, HB_A_PATH_ANY_ADDRESS },
+	{ "peer", HB_A_PEER_PROTOCOL, HB_A_PEER_BFD_KEY_SEND },
+	{ "peer", HB_A_PEER_EARLIER_STATE, HB_A_PEER_EARLIER_SINCE_NS },
+};
+
+static bool is_special(const struct hb_set *set, unsigned int type)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(special); i++)
+		if (!strcmp(special[i].set, set->name) &&
+		    type >= special[i].first && type <= special[i].last)
+			return true;
+	return false;
+}
 
 static void fill(struct hb_conn *c, __u64 seen, unsigned int n)
 {
@@ -125,8 +148,7 @@ static void fill(struct hb_conn *c, __u64 seen, unsigned int n)
 
 	for (type = 1; type <= c->set->max; type++) {
 		/* addr6 is next to addr4 */
-		if (seen & 1ULL << type ||
-		    c->set->attrs[type].needs & NOT_FILLED ||
+		if (seen & 1ULL << type || is_special(c->set, type) ||
 		    c->set->attrs[type].kind == HB_KIND_NONE ||
 		    (c->set->attrs[type].kind == HB_KIND_ADDR &&
 		     seen & 2ULL << type))
@@ -194,6 +216,11 @@ static void put_words(struct hb_conn *c, char **words)
 	}
 }
 
+static bool is_disturbed(void)
+{
+	return has.disturb && request.cmd != HB_CMD_MODULE_GET;
+}
+
 static struct hb_conn message(unsigned int cmd)
 {
 	struct hb_conn c = {
@@ -202,8 +229,8 @@ static struct hb_conn message(unsigned int cmd)
 
 	FUZZ_CHECK(c.msg && genlmsg_put(c.msg, 0, request.hdr.nlmsg_seq,
 					CTL_FAMILY, 0,
-					has.disturb ? NLM_F_DUMP_INTR : 0, cmd,
-					1));
+					is_disturbed() ? NLM_F_DUMP_INTR : 0,
+					cmd, 1));
 	return c;
 }
 
@@ -257,7 +284,7 @@ static struct nl_msg *end(void)
 	const char *text = request.refusal;
 	struct nlmsgerr *e;
 
-	has.disturb -= has.disturb > 0;
+	has.disturb -= is_disturbed();
 	FUZZ_CHECK(msg && nlmsg_put(msg, 0, request.hdr.nlmsg_seq,
 				    dump ? NLMSG_DONE : NLMSG_ERROR, 0,
 				    text ? NLM_F_CAPPED | NLM_F_ACK_TLVS : 0));
@@ -275,6 +302,25 @@ static struct nl_msg *end(void)
 	return msg;
 }
 
+static bool has_module(void)
+{
+	unsigned int i;
+
+	for (i = 0; i < has.n; i++)
+		if (!strncmp(has.objects[i], "module ", 7))
+			return true;
+	return false;
+}
+
+static struct nl_msg *present_module(void)
+{
+	struct hb_conn c = message(HB_CMD_MODULE_GET);
+
+	hb_put_str(&c, HB_A_MODULE_VERSION, HB_VERSION);
+	hb_put_uint(&c, HB_A_MODULE_FEATURES, HB_FEATURE_MASK);
+	return c.msg;
+}
+
 struct nl_msg *ctl_answer(void)
 {
 	struct nlattr *name;
@@ -286,6 +332,8 @@ struct nl_msg *ctl_answer(void)
 	if (request.cmd == HB_CMD_EVENT_GET)
 		return request.at++ ? end() : events(request.cmd, request.since,
 						     next_event - 1);
+	if (request.cmd == HB_CMD_MODULE_GET && !has_module())
+		return request.at++ ? end() : present_module();
 	what = hb_operations[request.cmd].set->name;
 	while (request.at < has.n) {
 		c = message(request.cmd);
@@ -368,16 +416,6 @@ static void print_attrs(const struct hb_set *set, struct nlattr *head, int len)
 	}
 }
 
-static bool has_module(void)
-{
-	unsigned int i;
-
-	for (i = 0; i < has.n; i++)
-		if (!strncmp(has.objects[i], "module ", 7))
-			return true;
-	return false;
-}
-
 void ctl_ask(struct nlmsghdr *nlh)
 {
 	struct genlmsghdr *genl = nlmsg_data(nlh);
@@ -393,8 +431,6 @@ void ctl_ask(struct nlmsghdr *nlh)
 		request.refusal = has.refusal + op + 1;
 		has.refusal = NULL;
 	}
-	if (genl->cmd == HB_CMD_MODULE_GET && !has_module())
-		request.refusal = "95";		/* EOPNOTSUPP */
 	if (genl->cmd == HB_CMD_EVENT_GET)
 		request.since = hb_nla_uint(nla_find(attrs, len,
 						     HB_A_EVENTS_SINCE));
@@ -482,12 +518,24 @@ static void happen(const char *line)
 		has.objects[has.n++] = line;
 }
 
+/* Some commands block SIGTERM, and the played poll() never tells them of that
+ * signal. This thread takes it instead, so a command that hangs can be ended.
+ */
+static void *stay_mortal(void *arg)
+{
+	for (;;)
+		pause();
+	return arg;
+}
+
 int main(void)
 {
 	static char file[1 << 20];
 	char *rest = file, *line;
 	bool is_chapter = true;
+	pthread_t thread;
 
+	FUZZ_CHECK(!pthread_create(&thread, NULL, stay_mortal, NULL));
 	setenv("TZ", "<+0530>-5:30", 1);
 	setenv("TERM", "xterm", 1);
 	setenv("LINES", "28", 1);
