@@ -95,7 +95,6 @@ struct decision facts_judge_member(const struct node *of,
 struct decision facts_judge_service(const struct node *of) { return verdict(); }
 void mark_busy_update(const struct node *of) { trace(" idle"); }
 void targets_send(struct act *all) { trace(" targets"); }
-void mark_inherited_update(const struct node *of) { }
 void target_want(struct node *of, enum target target, bool start) { }
 void holder_take(struct act *all, const struct hb_groups *groups) { }
 void hold_set(struct job *job, const char *rest) { }
