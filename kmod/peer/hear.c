@@ -282,7 +282,7 @@ static int hb_hear_asked(struct hb_path *path, struct hb_effects *fx,
 
 	if (pdu->type != HB_WIRE_BEAT)
 		return HB_A_STATS_RX_DROP_ECHO;
-	/* An older module takes the warning for a goodbye, and asks again. */
+	/* The peer may take the warning for a goodbye, and ask again. */
 	if (path->detour_seq == HB_DETOUR_SOON)
 		return HB_A_STATS_RX_DROP_ENDED;
 	hb_stats_add(hn->counters, HB_A_STATS_RX_ASKS);
@@ -419,7 +419,7 @@ static void hb_hear_new_session(struct hb_path *path, struct hb_effects *fx,
 	hb_timer_arm(&path->tx_timer, now);
 	hb_gasp_stale(path->peer);
 	hb_hear_take_life(path, fx, pdu, now);
-	/* Older modules answer with a number of their last session. */
+	/* The peer may answer with a number of its last session. */
 	path->remote.heard_seq = 0;
 }
 

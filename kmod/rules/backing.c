@@ -170,7 +170,6 @@ void hb_backing_start(struct hb_backing *b, u64 life, u64 now)
 	self->says.successor = HB_NOBODY;
 	self->says.claims = false;
 	self->says.holds = false;
-	self->says.detailed = true;
 	self->shared = U64_MAX;
 	self->listed_ns = now;
 	self->until_ns[HB_SUPPORT_HEARS] = U64_MAX;
@@ -191,7 +190,6 @@ static void hb_backing_inherit_own(struct hb_backing *b,
 	own.successor = HB_NOBODY;
 	own.claims = self->says.claims;
 	own.holds = self->says.holds;
-	own.detailed = true;
 	own.yields = self->says.yields;
 	own.paths_down = self->says.paths_down;
 	self->says = own;
@@ -321,7 +319,7 @@ void hb_backing_hear(struct hb_backing *b, u8 member,
 		own->leadership = 0;
 	it->says = *ballot;
 	/* Changes of services have left no room in this packet. */
-	if (ballot->detailed && !ballot->readiness.backers)
+	if (!ballot->readiness.backers)
 		it->says.readiness = known;
 	it->shared = hb_backing_shared(b, ballot);
 	it->heard_ns = now;

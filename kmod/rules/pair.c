@@ -11,7 +11,7 @@
  *  3. A dies. B takes the addresses a lease after the last answer.
  *
  * If both hold, each asks before it announces, and the worse rank gives way. A
- * partner without hails, as one of release 0.5.0, shows only by announcements.
+ * partner whose hails a filter drops shows only by announcements.
  *
  * B is WAITING in step 1, OUTRANKED after each answer in step 2, WAITING after
  * each question, and FREE in step 3. These are all changes of the state:
@@ -54,9 +54,9 @@
 #define HB_PAIR_REFUSAL_NS	(500 * HB_PAIR_MS)
 /* As long as hbctl waits for a move */
 #define HB_PAIR_FORCE_NS	(10000 * HB_PAIR_MS)
-/* No candidate has this rank. To release 0.6.0, it is just the best one. */
+/* No candidate has this rank. It comes before all others. */
 #define HB_PAIR_RANK_FORCED	0
-/* Added to a demoted rank, which they make worse for release 0.6.0 too */
+/* Added to a demoted rank, which they make worse */
 #define HB_PAIR_RANK_REFUSED	0x20
 #define HB_PAIR_RANK_UNFIT	0x40
 #define HB_PAIR_RANK_FAULTS	(HB_RANK_DEMOTED | HB_PAIR_RANK_UNFIT | \

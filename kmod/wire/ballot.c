@@ -23,7 +23,7 @@ void hb_ballot_write(u32 key, const struct hb_ballot *ballot,
 		.candidacy = ballot->candidacy,
 		.flags = (ballot->claims ? HB_WIRE_B_CLAIMS : 0) |
 			 (ballot->holds ? HB_WIRE_B_HOLDS : 0) |
-			 (ballot->detailed ? HB_WIRE_B_DETAILED : 0) |
+			 HB_WIRE_B_DETAILED |
 			 (ballot->waits ? HB_WIRE_B_WAITS : 0) |
 			 (ballot->paths_down ? HB_WIRE_B_PATHS_DOWN : 0) |
 			 (ballot->reaches ? HB_WIRE_B_REACHES : 0) |
@@ -50,7 +50,6 @@ static void hb_ballot_read(const struct hb_wire_ballot *wire,
 		.candidacy = wire->candidacy,
 		.claims = wire->flags & HB_WIRE_B_CLAIMS,
 		.holds = wire->flags & HB_WIRE_B_HOLDS,
-		.detailed = wire->flags & HB_WIRE_B_DETAILED,
 		.waits = wire->flags & HB_WIRE_B_WAITS,
 		.paths_down = wire->flags & HB_WIRE_B_PATHS_DOWN,
 		.reaches = wire->flags & HB_WIRE_B_REACHES,

@@ -70,9 +70,8 @@ enum hb_wire_flags {
  * @sent_us: sender's clock when it made this, wraps; only differences count
  * @ended: in a question, the low bits of the sender's discriminator in the
  *	session that it has ended on this path; else 0. Only a match with the
- *	live session means anything, because version 0.1.0 sends other values.
- * @reserved2: sent as 0, ignored. Version 0.1.0 sends other values, so a new
- *	use needs a flag.
+ *	live session means anything.
+ * @reserved2: sent as 0, ignored
  * @reason: enum hb_reason of a goodbye
  * @reserved3: sent as 0, ignored
  */
@@ -182,7 +181,7 @@ struct hb_wire_lease {
 enum hb_wire_ballot_flags {
 	HB_WIRE_B_CLAIMS = 0x01,
 	HB_WIRE_B_HOLDS = 0x02,
-	HB_WIRE_B_DETAILED = 0x04,
+	HB_WIRE_B_DETAILED = 0x04,	/* always set, because 0.8.0 reads it */
 	HB_WIRE_B_WAITS = 0x08,
 	HB_WIRE_B_PATHS_DOWN = 0x10,
 	HB_WIRE_B_REACHES = 0x20,

@@ -215,7 +215,7 @@ static void hb_choice_preempts_for_the_best_rank(struct kunit *test)
 	}
 }
 
-/* An older module does not say whether a command has named the successor. */
+/* Only a holder says whether a command has named the successor. */
 static void hb_choice_knows_a_command_by_the_ranks(struct kunit *test)
 {
 	struct hb_ballot says = { .rank = 2 };

@@ -88,7 +88,6 @@ static struct hb_ballot ballot_make(void)
 	own.echo = 0x6162636465666768;
 	own.successor = HB_NOBODY;
 	own.candidacy = HB_CANDIDACY_NOT_LISTED;
-	own.detailed = true;
 	own.readiness.backers = BIT(MEMBERS) - 1;
 	return own;
 }
