@@ -199,9 +199,6 @@ void hb_error_remedy(int code, char *buf, size_t size)
 	if (code == ENOPKG)
 		snprintf(buf, size, "module hb is not loaded. %s",
 			 hb_module_remedy(remedy, sizeof(remedy)));
-	else if (code == EOPNOTSUPP)
-		snprintf(buf, size,
-			 "the loaded module is too old for this; load the new module with 'hbctl ok-to-stop --claim && modprobe -r hb && hbctl apply' (in a checkout, use rmmod and insmod)");
 	else if (code == EPERM)
 		snprintf(buf, size, "not permitted, needs CAP_NET_ADMIN");
 	else

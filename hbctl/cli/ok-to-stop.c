@@ -370,7 +370,7 @@ static bool has_fence(const struct hb *hb)
 	return false;
 }
 
-/* An older module makes the claim one, and the operator may have begun one. */
+/* The operator may have begun a maintenance before the claim. */
 static bool is_in_ordinary_maintenance(const struct hb *hb)
 {
 	const char *self = hb_str(hb->node.v[0], HB_A_NODE_NAME);

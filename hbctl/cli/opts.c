@@ -92,8 +92,6 @@ static const struct opt {
 	  required_argument, HB_OPT_MONITOR },
 	{ { "--exec", hb_param_text, AT(exec) }, required_argument,
 	  HB_OPT_MONITOR },
-	/* Abbreviations keep their meaning if a later option begins alike. */
-	{ { "--s", .flags = HB_PARAM_ALIAS }, no_argument, HB_OPT_STATS, 's' },
 };
 
 static const struct opt *const table_end = table + ARRAY_SIZE(table);
@@ -125,8 +123,7 @@ static int unknown(const char *word)
 	hb_fmt_text(name, text, sizeof(text));
 	hb_guess_start(&guess, name + 2);
 	for (opt = table; opt < table_end && name[1] == '-'; opt++)
-		if (opt->param.name[3])
-			hb_guess_try(&guess, opt->param.name + 2);
+		hb_guess_try(&guess, opt->param.name + 2);
 	if (guess.best)
 		return hb_fail(HB_EXIT_USAGE,
 			       "unknown option '%s'; did you mean '--%s'?",

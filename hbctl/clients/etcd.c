@@ -199,8 +199,8 @@ static void call_take(void *data, const char *error, const char *body)
 	json_decref(outcome.reply);
 }
 
-/* Next to a password, NAME:PASSWORD is all name for etcdctl, but not for
- * version 0.2.0 of hb. So logins that fail try both in turn.
+/* Next to a password, NAME:PASSWORD is all name for etcdctl, but the files of
+ * some users mean both by it. So logins that fail try each reading in turn.
  */
 static json_t *login_of(const struct etcd *etcd)
 {

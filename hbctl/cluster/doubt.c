@@ -313,7 +313,7 @@ void hb_cluster_doubt(const struct hb_cluster *cluster)
 	only_roaming_doubt(cluster);
 	if (cluster->literal.file)
 		hb_warn_at(&cluster->literal,
-			   "quotes, ; and invisible characters are a part of this value, as in version 0.2.0; remove them unless you mean them");
+			   "quotes, ; and invisible characters are a part of this value; remove them unless you mean them");
 	hb_for_each_node(v, cluster) {
 		if (only_family(v) == 4)
 			ip4 = v;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Warn of fences and actions that harm a healthy application. Older versions
- * accepted such files, so they still load.
+/* Warn of fences and actions that harm a healthy application. Such a file is
+ * valid, and so it still loads.
  */
 #include <string.h>
 #include <sys/param.h>

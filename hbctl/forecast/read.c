@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The facts for a forecast. What an older module does not tell, here or on
- * another member, is assumed to be well.
+/* The facts for a forecast. What the module does not know of another member is
+ * assumed to be well.
  */
 #include <string.h>
 #include <sys/param.h>
@@ -62,15 +62,6 @@ static bool is_new(const struct hb_rec *member, const struct hb_list *peers,
 	       hb_uint(peer, HB_A_PEER_SINCE_NS) < WAIT_NS(lease_us);
 }
 
-static bool waits(const struct hb_rec *member, const struct hb_list *peers)
-{
-	if (member->tb[HB_A_MEMBER_WAITS])
-		return hb_uint(member, HB_A_MEMBER_WAITS);
-	return hb_uint(member, HB_A_MEMBER_CANDIDACY) ==
-	       HB_CANDIDACY_STARTING ||
-	       is_new(member, peers, HB_ADDRESS_LEASE_MAX_US);
-}
-
 static bool is_up(const struct hb_rec *member)
 {
 	return hb_uint(member, HB_A_MEMBER_STATE) == HB_MEMBER_STATE_UP;
@@ -126,15 +117,14 @@ enum hb_demotion hb_demotion_of(const struct hb_rec *member)
 							 HB_DEMOTION_SERVICE;
 }
 
-static void candidacy_read(struct hb_forecast_member *it,
-			   const struct hb_list *peers)
+static void candidacy_read(struct hb_forecast_member *it)
 {
 	enum hb_candidacy candidacy = hb_uint(it->rec, HB_A_MEMBER_CANDIDACY);
 	bool heard = is_up(it->rec) && candidacy != HB_CANDIDACY_UNHEARD &&
 		     candidacy != HB_CANDIDACY_OTHER_MEMBERS &&
 		     candidacy != HB_CANDIDACY_STOPPED;
 
-	it->waits = heard && waits(it->rec, peers);
+	it->waits = heard && hb_uint(it->rec, HB_A_MEMBER_WAITS);
 	it->backs = heard && !it->waits;
 	it->replica = candidacy == HB_CANDIDACY_NOT_LEADER;
 	/* The forecast counts the quorum by itself. */
@@ -227,7 +217,7 @@ static void members_read(struct hb_forecast *f, const struct hb_list *peers)
 			     f->quorum;
 		it->list = all & ~hb_uint(it->rec, HB_A_MEMBER_OMITS);
 		if (hb_group_elects(f->group))
-			candidacy_read(it, peers);
+			candidacy_read(it);
 		outsider_read(f, i);
 	}
 	for (int i = 0; i < f->n; i++) {

@@ -169,7 +169,7 @@ static void unfit_add(const struct hb_patroni_exam *exam,
 			"hb-etcd cannot tell that to the primary");
 	if (leader && hb_member_lease(leader) && hb_group_fence_acts(group))
 		problem(exam,
-			"That is right if another replica could take over. Otherwise the primary has an older hb-etcd, or has not read the mark; see 'man hb-etcd'.",
+			"That is right if another replica could take over. Otherwise the primary has not read the mark; see 'man hb-etcd'.",
 			"the fence of %s is still armed", is->leader);
 }
 

@@ -90,7 +90,7 @@ void hb_rec_free(struct hb_rec *rec);
 const char *hb_memory_lock(void);
 const char *hb_priority_take(void);
 
-int hb_check_version(struct hb_conn *conn);
+int hb_check_module(struct hb_conn *conn);
 int hb_check_needs(struct hb_conn *conn);
 
 int hb_list_push(struct hb_list *list, const struct hb_set *set,

@@ -108,8 +108,8 @@ static int silence_fail(const char *name)
 		       name, name);
 }
 
-/* hb-act 0.2.0 starts no action between taking the signal and loading the file.
- * The signal would end hb-ring 0.2.0, and a daemon that is only starting.
+/* For a daemon that cannot confirm the reload in a status. The signal would end
+ * a daemon that is only starting.
  */
 static int unreported_reload(const char *name, pid_t pid)
 {

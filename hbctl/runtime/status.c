@@ -222,7 +222,7 @@ void status_fault(enum hb_fault_kind kind, const char *subject, const char *why)
 			HB_TEXT(subject), HB_TEXT(why));
 }
 
-/* An older hbctl would take a line with a tab for a fault. */
+/* The line has no tab, because a reader would take it for a fault. */
 void status_hold(const char *name, const char *text)
 {
 	char safe[3 * HB_FMT_SIZE];

@@ -46,7 +46,7 @@ const char *hb_fault_effect(const struct hb_symptom *fault);
  * @pid: its number, or 0 if it is in another PID namespace
  * @hangs: it is stopped, or has not renewed its status for HB_DAEMON_HANGS_S
  * @mute: it cannot write its status, as when /run is full
- * @reports: it has a status. Version 0.2.0 has none, so all below is empty.
+ * @reports: it has a status. Otherwise, all below is empty.
  * @ready: it has begun its work
  * @trying: it has not yet tried all its actions, so @faults can be incomplete
  * @targets: it starts targets of systemd that other units use

@@ -11,7 +11,6 @@ struct hb_groups {
 	struct hb_list members;
 };
 
-/* After an upgrade, the loaded module may know no groups. */
 int hb_groups_read(struct hb_conn *conn, const char *verb,
 		   struct hb_groups *groups);
 void hb_groups_free(struct hb_groups *groups);

@@ -259,30 +259,27 @@ definitions:
           device went down.
       -
         name: remote-down
-        doc: The BFD peer said that the session is down. Needs the feature bfd.
+        doc: The BFD peer said that the session is down.
       -
         name: withdrawn
         doc: |
           This node keeps the BFD session down, because its service does not
           work or because of the attribute withdraw. The peer is admin-down
           meanwhile.
-          Needs the feature bfd.
       -
         name: added
         doc: |
-          The peer was added on this node. Only events have this reason. Needs
-          the feature removal-events.
+          The peer was added on this node. Only events have this reason.
       -
         name: removed
         doc: |
-          The peer was deleted on this node. Only events have this reason. Needs
-          the feature removal-events.
+          The peer was deleted on this node. Only events have this reason.
       -
         name: absent
         doc: |
           Has stayed in init or left for return-within-us, on a node with
           report-absent. The machine may be alive, so groups go by the earlier
-          state. Needs the feature absent.
+          state.
   -
     type: enum
     name: obstacle
@@ -328,46 +325,41 @@ definitions:
       -
         name: firewall
         doc: |
-          The firewall of this node refuses the packets to the address. Needs
-          the feature networks.
+          The firewall of this node refuses the packets to the address.
       -
         name: other-address
         doc: |
-          The peer sends from another address or port, see from4. Needs the
-          feature networks.
+          The peer sends from another address or port, see from4.
       -
         name: twin
-        doc: Two machines use the name of the peer. Needs the feature networks.
+        doc: Two machines use the name of the peer.
       -
         name: firewall-in
         doc: |
           The firewall of this node drops the packets of the peer. Only a kernel
-          with tracepoints tells this. Needs the feature networks.
+          with tracepoints tells this.
       -
         name: ttl
         doc: |
           BFD packets from the address arrive with a lower TTL than min-ttl.
-          Needs the feature bfd.
       -
         name: auth-type
         doc: |
           BFD packets from the address have another type of authentication.
-          Needs the feature bfd.
       -
         name: key-id
         doc: |
-          BFD packets from the address name a key that this peer lacks. Needs
-          the feature bfd.
+          BFD packets from the address name a key that this peer lacks.
       -
         name: hops
         doc: |
           The node at the address sends BFD to the port for multihop, and this
-          peer is single hop, or the other way round. Needs the feature bfd.
+          peer is single hop, or the other way round.
       -
         name: gate
         doc: |
           NAT gives the packets a virtual IP as their source, and this
-          node does not hold it. Needs the feature forecast.
+          node does not hold it.
   -
     type: enum
     name: auth
@@ -599,10 +591,10 @@ definitions:
       -
         name: report
         doc: |
-          An event and a counter report the overrun. Needs the feature fences.
+          An event and a counter report the overrun.
       -
         name: reset
-        doc: The machine resets. Needs the feature fences.
+        doc: The machine resets.
   -
     type: enum
     name: group-state
@@ -706,7 +698,7 @@ definitions:
       -
         name: bfd
         doc: |
-          Bidirectional Forwarding Detection (RFC 5880). Needs the feature bfd.
+          Bidirectional Forwarding Detection (RFC 5880).
   -
     type: enum
     name: bfd-state
@@ -913,14 +905,13 @@ definitions:
     name: feature
     render-max: true
     doc: |
-      What a module can do. If an operation, an attribute or a value of a
-      request needs a feature other than base, its description names it.
+      What a module can do. The programs of hb demand all features up to
+      programs. If an operation, an attribute or a value of a request needs a
+      later feature, its description names that feature.
     entries:
       -
         name: base
-        doc: |
-          All that version 0.2.0 can do. That version refuses module-get with
-          EOPNOTSUPP, and has no other feature.
+        doc: Nodes, peers, paths, events, services, groups and leases.
       -
         name: networks
         doc: |
@@ -1111,7 +1102,7 @@ attribute-sets:
         type: string
         doc: |
           Name of the peer in whose slots key-found looks, instead of those of
-          the node. An unknown peer has no keys. Needs the feature peer-keys.
+          the node. An unknown peer has no keys.
         checks:
           min-len: 1
           max-len: name-max
@@ -1121,7 +1112,7 @@ attribute-sets:
         nested-attributes: bfd-key
         doc: |
           Key to look for, instead of key. key-found is 1 if the BFD peer
-          key-peer has this secret under this id. Needs the feature bfd.
+          key-peer has this secret under this id.
       -
         name: claim-us
         type: uint
@@ -1130,14 +1121,14 @@ attribute-sets:
           A claim is a maintenance that only demotes the node, and that ends
           with its goodbye. It shortens no other maintenance, and setting
           maintenance-us ends it. In a reply the time that is left, which
-          maintenance-us has too. Needs the feature claims.
+          maintenance-us has too.
       -
         name: report-absent
         type: u32
         doc: |
           1 makes a peer that stays in init or left down after its
           return-within-us, with the reason absent. BFD peers stay as they are.
-          A reply lacks a 0. Needs the feature absent.
+          A reply lacks a 0.
         checks:
           max: 1
       -
@@ -1149,7 +1140,7 @@ attribute-sets:
           of either machine can be a death. Packets that have arrived are still
           read first. BFD peers and the members of this node's groups are
           exempt, and only BFD peers can have adaptive detection. A reply lacks
-          a 0. Needs the feature strict.
+          a 0.
         checks:
           max: 1
   -
@@ -1360,7 +1351,7 @@ attribute-sets:
         doc: |
           Name of the device, instead of ifindex. The path waits while no
           device has this name. It keeps a device that was renamed until
-          another one takes the name. Needs the feature networks.
+          another one takes the name.
         checks:
           min-len: 1
           max-len: ifname-max
@@ -1371,14 +1362,13 @@ attribute-sets:
         display-hint: ipv4
         doc: |
           IPv4 address to send from. While this node does not have it, routing
-          chooses the address. Needs the feature networks.
+          chooses the address.
       -
         name: local6
         type: binary
         display-hint: ipv6
         doc: |
-          As local4, for IPv6. A tentative address is not used. Needs the
-          feature networks.
+          As local4, for IPv6. A tentative address is not used.
         checks:
           exact-len: 16
       -
@@ -1387,28 +1377,25 @@ attribute-sets:
         byte-order: big-endian
         display-hint: ipv4
         doc: |
-          IPv4 address that the path sends from now, if it has a route. Needs
-          the feature networks.
+          IPv4 address that the path sends from now, if it has a route.
       -
         name: source6
         type: binary
         display-hint: ipv6
         doc: |
-          As source4, for IPv6. Needs the feature networks.
+          As source4, for IPv6.
         checks:
           exact-len: 16
       -
         name: out-ifindex
         type: u32
         doc: |
-          Device that packets leave by now, if the path has a route. Needs the
-          feature networks.
+          Device that packets leave by now, if the path has a route.
       -
         name: in-ifindex
         type: u32
         doc: |
-          Device on which the last packet of the peer came in. Needs the
-          feature networks.
+          Device on which the last packet of the peer came in.
       -
         name: from4
         type: u32
@@ -1416,57 +1403,53 @@ attribute-sets:
         display-hint: ipv4
         doc: |
           Sender of the last packet of the peer that did not come from the
-          address and port of this path. That is normal behind NAT. Needs the
-          feature networks.
+          address and port of this path. That is normal behind NAT.
       -
         name: from6
         type: binary
         display-hint: ipv6
         doc: |
-          As from4, for IPv6. Needs the feature networks.
+          As from4, for IPv6.
         checks:
           exact-len: 16
       -
         name: from-port
         type: u16
         doc: |
-          UDP port of this sender. Needs the feature networks.
+          UDP port of this sender.
       -
         name: from-ns
         type: uint
         doc: |
-          Time since this packet, in nanoseconds. Needs the feature networks.
+          Time since this packet, in nanoseconds.
       -
         name: tx-refused-ns
         type: uint
         doc: |
           Time since the firewall of this node last refused a packet of this
-          path, in nanoseconds. Needs the feature networks.
+          path, in nanoseconds.
       -
         name: gasp
         type: uint
         doc: |
-          1 if the peer would be told of a panic on this path. Needs the
-          feature networks.
+          1 if the peer would be told of a panic on this path.
       -
         name: extra-us
         type: uint
         doc: |
           Time that this path may be silent beyond the detection time, because
-          a queue has caused a false alarm lately, in microseconds. Needs the
-          feature networks.
+          a queue has caused a false alarm lately, in microseconds.
       -
         name: bfd-state
         type: u32
         enum: bfd-state
-        doc: State of the BFD session. Needs the feature bfd.
+        doc: State of the BFD session.
       -
         name: diagnostic
         type: u32
         enum: bfd-diagnostic
         doc: |
-          Why this node last changed the state of the session. Needs the
-          feature bfd.
+          Why this node last changed the state of the session.
       -
         name: remote-bfd-state
         type: u32
@@ -1474,56 +1457,52 @@ attribute-sets:
         doc: |
           State in the peer's last packet. This and the next five attributes
           are missing while the peer has been silent for a detection time.
-          Needs the feature bfd.
       -
         name: remote-diagnostic
         type: u32
         enum: bfd-diagnostic
-        doc: Diagnostic in the peer's last packet. Needs the feature bfd.
+        doc: Diagnostic in the peer's last packet.
       -
         name: remote-rx-interval-us
         type: uint
         doc: |
           Shortest interval that the peer accepts, in microseconds. With 0, it
-          wants no periodic packets. Needs the feature bfd.
+          wants no periodic packets.
       -
         name: remote-echo-us
         type: uint
         doc: |
           Shortest interval of echoes that the peer accepts, in microseconds.
-          hb sends none. Needs the feature bfd.
+          hb sends none.
       -
         name: remote-demand
         type: uint
-        doc: 1 if the peer asks for demand mode. Needs the feature bfd.
+        doc: 1 if the peer asks for demand mode.
       -
         name: remote-c-bit
         type: uint
         doc: |
-          1 if the peer says that its BFD outlives its control plane. Needs the
-          feature bfd.
+          1 if the peer says that its BFD outlives its control plane.
       -
         name: polling
         type: uint
         doc: |
-          1 while a change of the intervals waits for the peer's Final. Needs
-          the feature bfd.
+          1 while a change of the intervals waits for the peer's Final.
       -
         name: source-port
         type: u16
-        doc: UDP port that the BFD session sends from. Needs the feature bfd.
+        doc: UDP port that the BFD session sends from.
       -
         name: extra-since-ns
         type: uint
         doc: |
-          For how long the path has had extra-us, in nanoseconds. Needs the
-          feature extra-since.
+          For how long the path has had extra-us, in nanoseconds.
       -
         name: lossy
         type: u32
         doc: |
           1 while a loss has lately come before more than every tenth heartbeat
-          on this path. A long loss counts once. Needs the feature lossy.
+          on this path. A long loss counts once.
       -
         name: any-address
         type: u32
@@ -1531,7 +1510,7 @@ attribute-sets:
           1, instead of an address, if the path leads to wherever the
           heartbeats of the peer come from. It is the only path of a peer with
           a key that is in no group. A reply has the address and the port of the
-          last heartbeat, if there was one. Needs the feature any-address.
+          last heartbeat, if there was one.
         checks:
           max: 1
   -
@@ -1711,7 +1690,7 @@ attribute-sets:
         doc: |
           As return-within-us, for a peer that left with reason device or
           path-deleted. The peer has at least the detection time, unless both
-          times are the same. Needs the feature networks.
+          times are the same.
       -
         name: twin-ns
         type: uint
@@ -1723,7 +1702,7 @@ attribute-sets:
         type: flag
         doc: |
           Make the change even if it would end a valid lease, of this node or of
-          another member. Needs the feature fences.
+          another member.
       -
         name: remote-maintenance-us
         type: uint
@@ -1736,15 +1715,13 @@ attribute-sets:
         enum: protocol
         doc: |
           What the peer speaks; native unless given. It cannot change. A BFD
-          peer has 300 ms x 3 unless given, and no key of the node. Needs the
-          feature bfd.
+          peer has 300 ms x 3 unless given, and no key of the node.
       -
         name: owner
         type: string
         doc: |
           Name of the program that manages this peer, or empty. Other programs
-          should leave the peer alone. Needs the
-          feature bfd.
+          should leave the peer alone.
         checks:
           max-len: name-max
       -
@@ -1752,8 +1729,7 @@ attribute-sets:
         type: u32
         doc: |
           Shortest interval that is accepted from a BFD peer, in microseconds,
-          at least 100. With 0 it is interval-us, and a reply lacks it. Needs
-          the feature bfd.
+          at least 100. With 0 it is interval-us, and a reply lacks it.
         checks:
           max: interval-max-us
       -
@@ -1761,7 +1737,7 @@ attribute-sets:
         type: u32
         doc: |
           1 if routers are between this node and the BFD peer. A change begins
-          new sessions. Needs the feature bfd.
+          new sessions.
         checks:
           max: 1
       -
@@ -1769,16 +1745,14 @@ attribute-sets:
         type: u32
         doc: |
           Lowest TTL that is accepted from a BFD peer. With 0 it is 255 for a
-          single hop and 1 for multihop, and a reply lacks it. Needs the
-          feature bfd.
+          single hop and 1 for multihop, and a reply lacks it.
         checks:
           max: 255
       -
         name: passive
         type: u32
         doc: |
-          1 if this node sends nothing until it hears the BFD peer. Needs the
-          feature bfd.
+          1 if this node sends nothing until it hears the BFD peer.
         checks:
           max: 1
       -
@@ -1787,7 +1761,6 @@ attribute-sets:
         doc: |
           1, the default, tells the BFD peer that the session does not depend
           on a routing daemon. So its failure also ends a graceful restart.
-          Needs the feature bfd.
         checks:
           max: 1
       -
@@ -1796,15 +1769,14 @@ attribute-sets:
         doc: |
           Service of this node for which the BFD session stands, or empty. The
           session is withdrawn unless the service is up. The state unknown
-          changes nothing. Needs the feature bfd.
+          changes nothing.
         checks:
           max-len: name-max
       -
         name: withdraw
         type: u32
         doc: |
-          1 withdraws the BFD session, as a failed service does. Needs the
-          feature bfd.
+          1 withdraws the BFD session, as a failed service does.
         checks:
           max: 1
       -
@@ -1813,7 +1785,7 @@ attribute-sets:
         enum: bfd-auth
         doc: |
           How packets to and from a BFD peer are authenticated. With any type
-          but none, auth is peer-key. Needs the feature bfd.
+          but none, auth is peer-key.
       -
         name: bfd-key
         type: nest
@@ -1821,14 +1793,13 @@ attribute-sets:
         multi-attr: true
         doc: |
           Keys of a BFD peer, 1 to 8, all of which are accepted. In a request
-          this is the complete list. A reply has only the ids. Needs the
-          feature bfd.
+          this is the complete list. A reply has only the ids.
       -
         name: bfd-key-send
         type: u32
         doc: |
           Id of the key that is sent with. Unless given, it stays if the list
-          still has it, and is the first key otherwise. Needs the feature bfd.
+          still has it, and is the first key otherwise.
         checks:
           max: 255
       -
@@ -1843,19 +1814,17 @@ attribute-sets:
         enum: state
         doc: |
           The state init or left of a peer that is down with the reason absent.
-          A program that fences or fails over must go by this state. Needs the
-          feature absent.
+          A program that fences or fails over must go by this state.
       -
         name: earlier-reason
         type: u32
         enum: reason
-        doc: Reason of earlier-state. Needs the feature absent.
+        doc: Reason of earlier-state.
       -
         name: earlier-since-ns
         type: uint
         doc: |
-          Time since the peer entered earlier-state, in nanoseconds. Needs the
-          feature absent.
+          Time since the peer entered earlier-state, in nanoseconds.
   -
     name: node-change
     subset-of: node
@@ -1979,13 +1948,12 @@ attribute-sets:
       -
         name: force
         type: flag
-        doc: As for peer-set. Needs the feature fences.
+        doc: As for peer-set.
       -
         name: check-only
         type: flag
         doc: |
-          Answer as for the real request, but change nothing. Needs the feature
-          forecast.
+          Answer as for the real request, but change nothing.
   -
     name: event
     attributes:
@@ -2273,8 +2241,7 @@ attribute-sets:
         doc: |
           Time after which the service fails with the reason no-follower, unless
           a request renews it, in microseconds; for this node only. The time
-          also runs before the first renewal, while the state is unknown. Needs
-          the feature deadlines.
+          also runs before the first renewal, while the state is unknown.
         checks:
           min: service-detect-min-us
           max: service-detect-max-us
@@ -2283,7 +2250,7 @@ attribute-sets:
         type: flag
         doc: |
           The deadline begins anew. The request can also give the state up or
-          failed, with a reason. Needs the feature deadlines.
+          failed, with a reason.
   -
     name: service-change
     subset-of: service
@@ -2367,7 +2334,7 @@ attribute-sets:
         doc: |
           Names the machine of the member. Members agree only if they have the
           same tokens for all members, so a replaced machine with the same name
-          has no say. Needs the feature fences.
+          has no say.
         checks:
           min-len: 1
           max-len: token-max
@@ -2376,8 +2343,7 @@ attribute-sets:
         type: u32
         doc: |
           The member can hold the addresses of the group, and the lowest rank is
-          preferred. Each member goes by the rank that it has for itself. Needs
-          the feature addresses.
+          preferred. Each member goes by the rank that it has for itself.
         checks:
           min: 1
           max: members-max
@@ -2552,8 +2518,7 @@ attribute-sets:
         type: flag
         doc: |
           The address becomes a virtual IP even if this machine has it already,
-          so the kernel deletes it there. Only in requests. Needs the feature
-          reclaim.
+          so the kernel deletes it there. Only in requests.
   -
     name: group
     attributes:
@@ -2657,8 +2622,7 @@ attribute-sets:
         type: u32
         enum: overrun
         doc: |
-          A setting of this node, which members need not share. Needs the
-          feature fences.
+          A setting of this node, which members need not share.
       -
         name: needed
         type: u32
@@ -2678,14 +2642,12 @@ attribute-sets:
         multi-attr: true
         doc: |
           Virtual IPs, which move together. The kernel adds them on the
-          holder, and silences them on all other members. Needs the feature
-          addresses.
+          holder, and silences them on all other members.
       -
         name: service
         type: string
         doc: |
-          This node is a candidate only while this service is up. Needs the
-          feature addresses.
+          This node is a candidate only while this service is up.
         checks:
           min-len: 1
           max-len: name-max
@@ -2694,7 +2656,7 @@ attribute-sets:
         type: u32
         doc: |
           The holder yields to a member with a better rank that has been a
-          candidate for this time. Needs the feature addresses.
+          candidate for this time.
         checks:
           min: group-time-min-us
           max: group-time-max-us
@@ -2703,7 +2665,7 @@ attribute-sets:
         type: u32
         doc: |
           This node only reports the holder. It neither adds nor silences the
-          addresses. Needs the feature addresses.
+          addresses.
         checks:
           max: 1
       -
@@ -2711,15 +2673,14 @@ attribute-sets:
         type: u32
         doc: |
           In a group of two, a member holds the addresses alone while it does
-          not hear the other one. Needs the feature addresses.
+          not hear the other one.
         checks:
           max: 1
       -
         name: follow-leader
         type: u32
         doc: |
-          Only the member with the highest leadership is a candidate. Needs the
-          feature addresses.
+          Only the member with the highest leadership is a candidate.
         checks:
           max: 1
       -
@@ -2748,15 +2709,13 @@ attribute-sets:
         type: u32
         doc: |
           Without its service, this node is demoted, and stays a candidate.
-          Needs the feature forecast.
         checks:
           max: 1
       -
         name: yields
         type: u32
         doc: |
-          1 demotes this node until it leaves, and 0 ends that. Needs the
-          feature forecast.
+          1 demotes this node until it leaves, and 0 ends that.
         checks:
           max: 1
       -
@@ -2803,15 +2762,14 @@ attribute-sets:
         doc: |
           This node is the new holder, and ignores another machine that answers
           for an address. In a pair, it also takes the addresses from a holder
-          that only answers hails. Needs the feature override.
+          that only answers hails.
       -
         name: run
         type: string
         doc: |
           The systemd unit that the holder runs; the group then needs no
           address. Only the holder gets a lease, which has no number, and whose
-          every end runs the fence. The kernel only stores the name. Needs the
-          feature programs.
+          every end runs the fence. The kernel only stores the name.
         checks:
           min-len: 1
           max-len: unit-max
@@ -3770,8 +3728,7 @@ operations:
       doc: |
         Ask the members to give their leases back, because the group is to
         change. Their kernels report the event recall, and grant no new lease.
-        The recall ends with the group, or after 10 seconds. Needs the feature
-        fences.
+        The recall ends with the group, or after 10 seconds.
       attribute-set: group
       flags: [uns-admin-perm]
       do:
@@ -3783,7 +3740,7 @@ operations:
       doc: |
         Ask the holder of a group's addresses to yield to this member, or else
         to the best other candidate. The event holder tells of success. With
-        yields, the request only sets that. Needs the feature addresses.
+        yields, the request only sets that.
       attribute-set: group
       flags: [uns-admin-perm]
       do:
@@ -3797,7 +3754,7 @@ operations:
       name: leadership-set
       doc: |
         Say whether this node leads, in a group whose addresses follow the
-        leader. Needs the feature addresses.
+        leader.
       attribute-set: group
       flags: [uns-admin-perm]
       do:
@@ -3809,8 +3766,7 @@ operations:
       name: node-del
       doc: |
         Close the port of the node with this name, and forget its name and its
-        keys. This fails while it has a peer, a group or a service. Needs the
-        feature removal.
+        keys. This fails while it has a peer, a group or a service.
       attribute-set: node
       flags: [uns-admin-perm]
       do:
@@ -3822,8 +3778,7 @@ operations:
       doc: |
         Report whether this node could run the unit of a group. hb-units does
         so each second. After 9.5 seconds without a report, the node is no
-        candidate, and its lease ends if another member is one. Needs the
-        feature programs.
+        candidate, and its lease ends if another member is one.
       attribute-set: group
       flags: [uns-admin-perm]
       do:

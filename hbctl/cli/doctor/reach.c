@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Find out whether this machine drops the packets of a path, where the module
- * cannot tell: version 0.2.0, a kernel without tracepoints, or a drop outside
- * of netfilter.
+ * cannot tell: in a kernel without tracepoints, or for a drop outside of
+ * netfilter.
  *
  * Rules of a firewall do not tell this: sets, connection tracking and other
  * tables decide, too. So compare the packets that arrive at the devices with

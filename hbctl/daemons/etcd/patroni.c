@@ -20,7 +20,7 @@
 /* The ranges of a request */
 enum range { CONFIG, MEMBERS, INITIALIZE, SYNC, STATUS, MARKS, RANGES };
 
-/* A user of etcd may have the rights for just the keys of an older release. */
+/* A user of etcd may have the rights for only the first of these ranges. */
 static const int ranges_after_denials[] = { RANGES, MARKS, INITIALIZE };
 
 bool patroni_fits(const char *key)

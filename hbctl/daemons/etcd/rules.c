@@ -27,7 +27,7 @@ bool is_restored(const struct facts *facts)
 				   facts->etcd_revision < facts->highest);
 }
 
-/* An older hb-etcd on another member does not wait for this lease. */
+/* If a rival holds all the same, it has not waited for this lease. */
 bool outlasts_restore(const struct facts *facts)
 {
 	return facts->state == HB_LEASE_STATE_VALID &&

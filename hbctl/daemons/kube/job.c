@@ -11,8 +11,8 @@
 #define PAUSE_NS	(250 * NS_PER_MS)
 #define DOUBLINGS	5
 #define RESTARTS_MAX	8
-/* A worker of an older version can return during a takeover, and start a pod
- * that is left. So no request that has waited longer than this ends a pod.
+/* What a takeover has read of a Node can be outdated by the worker's return.
+ * So no request that has waited longer than this ends a pod.
  */
 #define FRESH_NS	(3 * NS_PER_SEC)
 

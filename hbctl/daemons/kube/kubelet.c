@@ -47,7 +47,7 @@ bool kubelet_has_drop_in(const char *unit)
 	       hb_unit_file(unit, HB_UNIT_NOW) == HB_UNIT_PRESENT;
 }
 
-/* A "hb-kube --wait" of an older version locks the same name. */
+/* "hb-kube --wait" locks this file, and can outlast an upgrade. */
 static int file_open(int flags)
 {
 	char *path = hb_daemon_path("hb-kube", NULL, ".gate");

@@ -26,7 +26,7 @@ int identity_name(char *name, size_t size)
 	return 0;
 }
 
-/* Nodes of version 0.2.0 read only a plain address. */
+/* The other nodes read only a plain address. */
 int identity_address(char address[HB_ADDR_SIZE], const char *own)
 {
 	const char *text = environment_get("HB_ADDRESS") ?: own, *why;

@@ -31,7 +31,7 @@
 /* While the engine contradicts news, observers repeat them, or they expire. */
 #define REPEAT_NS	(20 * NS_PER_SEC)
 #define EXPIRE_NS	(90 * NS_PER_SEC)
-/* An observer of 0.5.0 repeats them only every 30 seconds. */
+/* News from the last run expire sooner, but only after a repetition is due. */
 #define RECALLED_NS	(33 * NS_PER_SEC)
 /* All engines miss a node by then. */
 #define MISSED_NS	(10 * NS_PER_SEC)

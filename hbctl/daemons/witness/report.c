@@ -159,7 +159,7 @@ static const char *const differences[] = {
 	[DIFFERENCE_PREEMPT] = "has another Preempt",
 };
 
-/* An older module tells no readiness. */
+/* A full packet has no room for the readiness. */
 static unsigned int difference_of(const struct group *g, u8 i)
 {
 	const struct hb_ballot *own = &g->backer[g->q.self].says;

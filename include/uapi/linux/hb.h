@@ -82,18 +82,17 @@ enum hb_state {
  * @HB_REASON_MAINTENANCE: Fell silent during an announced maintenance.
  * @HB_REASON_OVERDUE: Did not return in time from a reboot or a maintenance,
  *   or after its device went down.
- * @HB_REASON_REMOTE_DOWN: The BFD peer said that the session is down. Needs
- *   the feature bfd.
+ * @HB_REASON_REMOTE_DOWN: The BFD peer said that the session is down.
  * @HB_REASON_WITHDRAWN: This node keeps the BFD session down, because its
  *   service does not work or because of the attribute withdraw. The peer is
- *   admin-down meanwhile. Needs the feature bfd.
+ *   admin-down meanwhile.
  * @HB_REASON_ADDED: The peer was added on this node. Only events have this
- *   reason. Needs the feature removal-events.
+ *   reason.
  * @HB_REASON_REMOVED: The peer was deleted on this node. Only events have this
- *   reason. Needs the feature removal-events.
+ *   reason.
  * @HB_REASON_ABSENT: Has stayed in init or left for return-within-us, on a
  *   node with report-absent. The machine may be alive, so groups go by the
- *   earlier state. Needs the feature absent.
+ *   earlier state.
  */
 enum hb_reason {
 	HB_REASON_NONE,
@@ -145,25 +144,22 @@ enum hb_reason {
  * @HB_OBSTACLE_VERSION: The node at the address speaks another version of the
  *   protocol.
  * @HB_OBSTACLE_FIREWALL: The firewall of this node refuses the packets to the
- *   address. Needs the feature networks.
+ *   address.
  * @HB_OBSTACLE_OTHER_ADDRESS: The peer sends from another address or port, see
- *   from4. Needs the feature networks.
- * @HB_OBSTACLE_TWIN: Two machines use the name of the peer. Needs the feature
- *   networks.
+ *   from4.
+ * @HB_OBSTACLE_TWIN: Two machines use the name of the peer.
  * @HB_OBSTACLE_FIREWALL_IN: The firewall of this node drops the packets of the
- *   peer. Only a kernel with tracepoints tells this. Needs the feature
- *   networks.
+ *   peer. Only a kernel with tracepoints tells this.
  * @HB_OBSTACLE_TTL: BFD packets from the address arrive with a lower TTL than
- *   min-ttl. Needs the feature bfd.
+ *   min-ttl.
  * @HB_OBSTACLE_AUTH_TYPE: BFD packets from the address have another type of
- *   authentication. Needs the feature bfd.
+ *   authentication.
  * @HB_OBSTACLE_KEY_ID: BFD packets from the address name a key that this peer
- *   lacks. Needs the feature bfd.
+ *   lacks.
  * @HB_OBSTACLE_HOPS: The node at the address sends BFD to the port for
- *   multihop, and this peer is single hop, or the other way round. Needs the
- *   feature bfd.
+ *   multihop, and this peer is single hop, or the other way round.
  * @HB_OBSTACLE_GATE: NAT gives the packets a virtual IP as their source, and
- *   this node does not hold it. Needs the feature forecast.
+ *   this node does not hold it.
  */
 enum hb_obstacle {
 	HB_OBSTACLE_NO_ROUTE,
@@ -371,9 +367,8 @@ enum hb_fence {
 
 /**
  * enum hb_overrun - What happens if a fence is not done within its time.
- * @HB_OVERRUN_REPORT: An event and a counter report the overrun. Needs the
- *   feature fences.
- * @HB_OVERRUN_RESET: The machine resets. Needs the feature fences.
+ * @HB_OVERRUN_REPORT: An event and a counter report the overrun.
+ * @HB_OVERRUN_RESET: The machine resets.
  */
 enum hb_overrun {
 	HB_OVERRUN_REPORT,
@@ -469,8 +464,7 @@ enum hb_lease_state {
 /**
  * enum hb_protocol - What this node speaks to a peer.
  * @HB_PROTOCOL_NATIVE: hb's own protocol.
- * @HB_PROTOCOL_BFD: Bidirectional Forwarding Detection (RFC 5880). Needs the
- *   feature bfd.
+ * @HB_PROTOCOL_BFD: Bidirectional Forwarding Detection (RFC 5880).
  */
 enum hb_protocol {
 	HB_PROTOCOL_NATIVE,
@@ -637,11 +631,10 @@ enum hb_release_reason {
 };
 
 /**
- * enum hb_feature - What a module can do. If an operation, an attribute or a
- *   value of a request needs a feature other than base, its description names
- *   it.
- * @HB_FEATURE_BASE: All that version 0.2.0 can do. That version refuses
- *   module-get with EOPNOTSUPP, and has no other feature.
+ * enum hb_feature - What a module can do. The programs of hb demand all
+ *   features up to programs. If an operation, an attribute or a value of a
+ *   request needs a later feature, its description names that feature.
+ * @HB_FEATURE_BASE: Nodes, peers, paths, events, services, groups and leases.
  * @HB_FEATURE_NETWORKS: A path follows its device by name and has a local
  *   address, and a peer has a time of its own to return after its device went
  *   down.

@@ -191,7 +191,7 @@ TEST(the_largest_group_needs_33_members)
 	CHECK(f.n == HB_MEMBERS_MAX);
 }
 
-/* An older module does not tell, so the age of the peer has to. */
+/* If the module does not tell of a confirmation, the age of the peer has to. */
 TEST(a_member_waits_for_a_lease_time_after_it_appears)
 {
 	struct hb_rec *group = group_of(3), *peer;
@@ -204,9 +204,6 @@ TEST(a_member_waits_for_a_lease_time_after_it_appears)
 		set(peer, HB_A_PEER_SINCE_NS, 103 * NS_PER_MS - early);
 		forecast();
 		CHECK((int)hb_forecast_votes(&f, 0) == 3 - early);
-		set(peer, HB_A_PEER_SINCE_NS, 5101 * NS_PER_MS - early);
-		forecast();
-		CHECK(f.v[1].waits == early && !f.v[2].waits);
 	}
 }
 
