@@ -11,8 +11,10 @@ FLAGS	:= -g1 -O1 -std=gnu11 -fno-builtin -Wall -MMD -MP $(CHECKS) \
 	$(shell pkg-config --cflags $(LIBNL))
 
 all: $(O)/golden $(O)/values
-reader: $(O)/reader
-.PHONY: all reader
+# Two stages can ask for these at once, so the lock protects the objects in O.
+reader open:
+	@mkdir -p $(O) && flock $(O)/.lock $(MAKE) $(O)/$@
+.PHONY: all reader open
 
 include ../../lib/wrap.mk
 
@@ -26,7 +28,7 @@ $(O)/tool/cli/main.o: FLAGS += -Dmain=hbctl_main
 $(O)/values: $(O)/values.o $(O)/ctl_parse.o $(TOOL)
 $(O)/golden $(O)/released: LIBS := $(WRAP) -pthread \
 	-Wl,--wrap=newterm,--wrap=wgetch,--wrap=time
-$(O)/golden $(O)/values $(O)/released $(O)/reader:
+$(O)/golden $(O)/values $(O)/released $(O)/reader $(O)/open:
 	@$(CC) $(CHECKS) -o $@ $^ $(LIBS) $(shell pkg-config --libs $(LIBNL)) -lresolv -lm
 
 # For tests/system/compat: the kernel has the tables of the release, and hbctl has its own.
@@ -34,6 +36,18 @@ $(O)/released: $(O)/released.o $(O)/screen.o $(O)/played_kernel.o $(TOOL)
 $(O)/released.o: golden.c $(O)/tables.c
 	@mkdir -p $(@D)
 	@$(CC) $(FLAGS) -Dhb_operations=released_operations -r -o $@ $(filter %.c,$^)
+
+# For tests/stored. The linker drops those functions of the daemons that would need more files.
+DAEMONS	:= $(patsubst %,$(O)/tool/%.o,clients/etcd clients/kube-replies daemons/etcd/patroni \
+	daemons/kube/objects daemons/ring/etcd_keys daemons/ring/nodes daemons/ring/rules)
+STORED	:= $(patsubst %,$(O)/stored/%.o,open disk etcd kube)
+$(DAEMONS): FLAGS += -ffunction-sections
+$(O)/open: $(STORED) $(DAEMONS) $(O)/tool/cli/main.o $(TOOL)
+$(O)/open: LIBS := -Wl,--gc-sections -ljansson \
+	-Wl,--wrap=fopen,--wrap=gethostname,--wrap=etcd_call,--wrap=hb_group_find_member
+$(O)/stored/%.o: ../../stored/%.c Makefile
+	@mkdir -p $(@D)
+	@$(CC) $(FLAGS) -MT $@ -c -o $@ $<
 
 vpath %.c . ../../fuzz ../../lib
 $(O)/%.o: %.c Makefile
@@ -44,4 +58,4 @@ $(O)/tool/%.o: $(ROOT)/hbctl/%.c Makefile
 	@mkdir -p $(@D)
 	@$(CC) $(FLAGS) -MT $@ -c -o $@ $<
 
--include $(wildcard $(O)/*.d $(O)/tool/cli/main.d $(TOOL:.o=.d))
+-include $(wildcard $(O)/*.d $(O)/stored/*.d $(O)/tool/cli/main.d $(TOOL:.o=.d) $(DAEMONS:.o=.d))

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* hbctl with real files, for files.py. "reader meaning FILE" prints all that a
- * cluster file says, in one spelling. "reader meanings FILE..." does so also for
- * files with a mistake, and "reader settings" prints the table of settings.
+/* hbctl with real files, for files.py and tests/stored. "reader meaning FILE"
+ * prints all that a cluster file says, in one spelling. "reader meanings FILE..."
+ * does so also for files with a mistake, and "reader settings" prints the table
+ * of settings.
  */
 #include <string.h>
 
@@ -62,7 +63,8 @@ static void options(const struct hb_node_options *own)
 	number("ReportAbsent", own->report_absent);
 	number("Strict", own->strict);
 	hb_for_each_tunable(t)
-		number(t->key, *hb_tuned(&own->tuning, t));
+		if (t->key)
+			number(t->key, *hb_tuned(&own->tuning, t));
 }
 
 static void node_print(const struct hb_node_section *node)
@@ -151,6 +153,7 @@ static void cluster_print(struct hb_cluster *cluster)
 	keys(cluster, &cluster->keys);
 	options(&cluster->defaults);
 	number("Watch", cluster->ring);
+	printf("engine %u\n", cluster->members.engine);
 	text("Members", cluster->members.place);
 	list("Monitors", &cluster->monitors);
 	number("WorkerAddress", cluster->workers_roam);

@@ -1,0 +1,20 @@
+image: test.invalid/hb:1
+imagePullPolicy: IfNotPresent
+imagePullSecrets: []
+interval: 100ms
+multiplier: 10
+actionLimit: 3
+actOnLeave: false
+dryRun: false
+nodeSelector: {}
+keySecrets: []
+admissionPolicies: true
+apiServer:
+  host: ""
+  port: 6443
+metrics:
+  enabled: true
+  port: 9694
+maxUnavailable: 50%
+resources:
+  requests: {cpu: 10m, memory: 64Mi}

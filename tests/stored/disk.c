@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The files that hb keeps on a disk, except for the cluster file */
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/array.h"
+#include "cli/workers/workers.h"
+#include "cluster/key.h"
+#include "plan/floated.h"
+#include "open.h"
+
+FILE *__real_fopen(const char *path, const char *mode);
+FILE *__wrap_fopen(const char *path, const char *mode);
+int __wrap_gethostname(char *name, size_t size);
+
+/* The fixture's folder stands for the root, and its machine has a fixed name. */
+FILE *__wrap_fopen(const char *path, const char *mode)
+{
+	return __real_fopen(path + (*path == '/'), mode);
+}
+
+int __wrap_gethostname(char *name, size_t size)
+{
+	snprintf(name, size, "monitor");
+	return 0;
+}
+
+static void bytes_print(const unsigned char *bytes, size_t n)
+{
+	for (size_t i = 0; i < n; i++)
+		printf("%02x", bytes[i]);
+	putchar('\n');
+}
+
+int key_open(const char *file)
+{
+	unsigned char key[HB_KEY_LEN];
+	int code = hb_key_read(NULL, file, key);
+
+	if (!code)
+		bytes_print(key, sizeof(key));
+	return code;
+}
+
+int secret_open(const char *file)
+{
+	struct hb_bfd_key key;
+	int code = hb_bfd_key_read(NULL, file, &key);
+
+	if (!code)
+		bytes_print(key.secret, key.len);
+	return code;
+}
+
+static void floating_print(const struct hb_cluster *cluster)
+{
+	struct hb_node_spec spec = { .self = hb_cluster_self(cluster) };
+	struct hb_plan plan = { .spec = &spec };
+	const struct hb_group_section *group;
+	const struct hb_addr *addr;
+
+	hb_for_each(group, cluster->groups, cluster->n_groups)
+		hb_for_each(addr, group->addresses.v, group->addresses.n)
+			printf("floating %s accepted=%d\n", HB_ADDR(addr),
+			       hb_floated_has(&plan, addr));
+}
+
+/* The time of a member's last change does not outlast a boot. */
+static void members_print(const struct hb_cluster *cluster)
+{
+	const struct hb_listed *node;
+	struct hb_roster roster;
+
+	hb_roster_recall(&roster, cluster);
+	if (*roster.self)
+		printf("self %s written=%llu\n", roster.self,
+		       roster.written_ns);
+	hb_for_each(node, roster.v, roster.n)
+		printf("member %s %s %s seated=%d\n", node->name, node->address,
+		       hb_roster_states[node->state], node->seated);
+	free(roster.v);
+}
+
+int records_open(const char *file)
+{
+	struct hb_cluster cluster;
+	int code = hb_cluster_read(&cluster, file);
+
+	if (!code) {
+		floating_print(&cluster);
+		members_print(&cluster);
+	}
+	hb_cluster_free(&cluster);
+	return code;
+}
+
+static void worker_print(const struct hb_entry *e)
+{
+	const struct worker *w = &e->worker;
+	const struct notice *notice;
+
+	printf("worker %s incarnation=%llu change=%llu dev=<%s>\n", e->name,
+	       w->incarnation, w->change, e->dev);
+	printf("\tlost=%d has_jobs=%d has_stopped=%d has_gap=%d was_peer=%d\n",
+	       w->verdict.state == WORKER_LOST, w->has_jobs, w->has_stopped,
+	       w->has_gap, e->was_peer);
+	STAILQ_FOREACH(notice, &e->notices, link)
+		printf("\tnotice lost=%d incarnation=%llu reason=<%s>\n",
+		       notice->verdict.state == WORKER_LOST,
+		       notice->verdict.incarnation, notice->verdict.reason);
+}
+
+/* As "hbctl workers" with the service "jobs" begins */
+int workers_open(const char *file)
+{
+	static struct workers ws = { .settings.service = "jobs" };
+	const struct hb_entry *e;
+	int code;
+
+	ws.settings.state_file = file;
+	TAILQ_INIT(&ws.all);
+	TAILQ_INIT(&ws.touched);
+	code = store_open(&ws);
+	printf("monitor incarnation=%llu seq=%llu\n", ws.kernel.incarnation,
+	       ws.kernel.seq);
+	TAILQ_FOREACH(e, &ws.all, all)
+		worker_print(e);
+	return code;
+}
