@@ -6,6 +6,8 @@
 #include "cluster/settings.h"
 
 #define FIELD(name)	offsetof(struct hb_group_section, name)
+#define OF_LEASES	HB_ALWAYS_RECORDED
+#define OF_ADDRESSES	(HB_OF_ADDRESSES | HB_ALWAYS_RECORDED)
 
 static const struct hb_names overruns = {
 	"overrun", 2, (const char *const[]){ "report", "reset" },
@@ -18,26 +20,28 @@ static const struct hb_attr duration = {
 	.min = HB_GROUP_TIME_MIN_US, .max = HB_GROUP_TIME_MAX_US,
 };
 
+/* The record of plan/record.c depends on this order, so a new row is last. */
 const struct hb_group_setting hb_group_settings[] = {
-	{ "Quorum", FIELD(quorum), HB_A_GROUP_QUORUM, 0, &hb_type_value,
-	  &number },
-	{ "LeaseTime", FIELD(lease_time), HB_A_GROUP_LEASE_TIME_US, 0,
+	{ "Quorum", FIELD(quorum), HB_A_GROUP_QUORUM, OF_LEASES,
+	  &hb_type_value, &number },
+	{ "LeaseTime", FIELD(lease_time), HB_A_GROUP_LEASE_TIME_US, OF_LEASES,
 	  &hb_type_value, &duration },
-	{ "Fence", FIELD(fence), HB_A_GROUP_FENCE, 0, &hb_type_fence },
-	{ "FenceTime", FIELD(fence_time), HB_A_GROUP_FENCE_TIME_US, 0,
+	{ "Fence", FIELD(fence), HB_A_GROUP_FENCE, OF_LEASES, &hb_type_fence },
+	{ "FenceTime", FIELD(fence_time), HB_A_GROUP_FENCE_TIME_US, OF_LEASES,
 	  &hb_type_value, &duration },
-	{ "DryRun", FIELD(dry_run), HB_A_GROUP_DRY_RUN, 0, &hb_type_yes },
-	{ "Overrun", FIELD(overrun), HB_A_GROUP_OVERRUN, 0, &hb_type_value,
-	  &overrun },
-	{ "Service", FIELD(service), HB_A_GROUP_SERVICE, HB_OF_ADDRESSES,
+	{ "DryRun", FIELD(dry_run), HB_A_GROUP_DRY_RUN, OF_LEASES,
+	  &hb_type_yes },
+	{ "Overrun", FIELD(overrun), HB_A_GROUP_OVERRUN, OF_LEASES,
+	  &hb_type_value, &overrun },
+	{ "Service", FIELD(service), HB_A_GROUP_SERVICE, OF_ADDRESSES,
 	  &hb_type_text },
-	{ "Preempt", FIELD(preempt), HB_A_GROUP_PREEMPT_US, HB_OF_ADDRESSES,
+	{ "Preempt", FIELD(preempt), HB_A_GROUP_PREEMPT_US, OF_ADDRESSES,
 	  &hb_type_delay, &duration },
 	{ "AddressDryRun", FIELD(address_dry_run), HB_A_GROUP_ADDRESS_DRY_RUN,
-	  HB_OF_ADDRESSES, &hb_type_yes },
+	  OF_ADDRESSES, &hb_type_yes },
 	{ "AllowSplitBrain", FIELD(allow_split_brain),
-	  HB_A_GROUP_ALLOW_SPLIT_BRAIN, HB_OF_ADDRESSES, &hb_type_yes },
-	{ NULL, FIELD(patroni), HB_A_GROUP_FOLLOW_LEADER, HB_OF_ADDRESSES,
+	  HB_A_GROUP_ALLOW_SPLIT_BRAIN, OF_ADDRESSES, &hb_type_yes },
+	{ NULL, FIELD(patroni), HB_A_GROUP_FOLLOW_LEADER, OF_ADDRESSES,
 	  &hb_type_text },
 	{ "ServiceOptional", FIELD(service_optional),
 	  HB_A_GROUP_SERVICE_OPTIONAL, HB_OF_ADDRESSES, &hb_type_yes },

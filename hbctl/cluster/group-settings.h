@@ -14,6 +14,10 @@ struct hb_type;
 enum hb_group_setting_flag {
 	/* It needs a holder, and changes without a recall of the leases. */
 	HB_OF_ADDRESSES = 0x1,
+	/* The record counts it even while it is absent. No new setting has this
+	 * flag, so that the record of a release stays valid.
+	 */
+	HB_ALWAYS_RECORDED = 0x2,
 };
 
 /**
