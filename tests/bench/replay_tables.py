@@ -7,7 +7,7 @@ from layout import in_page, table
 
 @in_page
 def guests_replay(figures):
-    rules = "hb", "0.5.0", "plain", "drained"
+    rules = "hb", "capped", "plain", "drained"
     rows = []
     for run in figures.records("replay"):
         lossy = figures.one("replay-lossy", kind=run["kind"])
@@ -15,8 +15,8 @@ def guests_replay(figures):
         cells = *(run[rule] for rule in rules), adaptive["hb"]
         rows.append((run["kind"], run["seconds"],
                      *("{} / {:.0f} / {:.0f}".format(*cell) for cell in cells),
-                     f"{lossy['hb'][0]}, {lossy['0.5.0'][0]}"))
-    heads = ("trouble", "s", "learning\nrule", "capped rule,\nas in 0.5.0", "best plain\ntimeout",
+                     f"{lossy['hb'][0]}, {lossy['capped'][0]}"))
+    heads = ("trouble", "s", "learning\nrule", "capped\nrule", "best plain\ntimeout",
              "the same with\na drain", "learning rule,\nadaptive", "false alarms\nwith losses")
     yield table(heads, rows)
 
@@ -28,8 +28,8 @@ def guests_replay_members(figures):
         lossy = figures.one("replay-members-lossy", kind=run["kind"])
         short = figures.one("replay", kind=run["kind"])
         member, capped, fast = ("{} / {:.0f} / {:.0f}".format(*cell)
-                                for cell in (run["member"], run["0.5.0"], short["member"]))
-        rows.append((run["kind"], member, capped, f"{lossy['member'][0]}, {lossy['0.5.0'][0]}",
+                                for cell in (run["member"], run["capped"], short["member"]))
+        rows.append((run["kind"], member, capped, f"{lossy['member'][0]}, {lossy['capped'][0]}",
                      fast))
     yield table(("trouble", "member", "capped rule", "false alarms\nwith losses",
                  "member, short\nmultiplier"), rows)

@@ -37,26 +37,26 @@ def main() -> int:
     published = FIGURES.read_text(encoding="utf-8").splitlines()
     checks = {
         "a pause of the observer convicts nobody": not alarms(rows, "hb", OWN),
-        "no more false alarms than 0.5.0": alarms(rows, "hb", rows) <= alarms(rows, "0.5.0", rows),
+        "no more false alarms than capped": alarms(rows, "hb", rows) <= alarms(rows, "capped", rows),
         "at most two more on a shared host":
-            alarms(rows, "hb", SHARED) <= alarms(rows, "0.5.0", SHARED) + 2,
+            alarms(rows, "hb", SHARED) <= alarms(rows, "capped", SHARED) + 2,
         "half as many with a starved or throttled peer":
-            2 * alarms(rows, "hb", starved) <= alarms(rows, "0.5.0", starved),
+            2 * alarms(rows, "hb", starved) <= alarms(rows, "capped", starved),
         "no more if stalls lose heartbeats":
-            all(row["hb"][ALARMS] <= row["0.5.0"][ALARMS] for row in lossy.values()),
-        "a tenth faster than 0.5.0 under load":
-            max(ratio(rows, "loaded", "0.5.0"), ratio(rows, "overloaded", "0.5.0")) <= 0.9,
+            all(row["hb"][ALARMS] <= row["capped"][ALARMS] for row in lossy.values()),
+        "a tenth faster than capped under load":
+            max(ratio(rows, "loaded", "capped"), ratio(rows, "overloaded", "capped")) <= 0.9,
         "faster than a plain timeout under overload": ratio(rows, "overloaded", "plain") < 1,
         "at most 15 % slower than one under load": ratio(rows, "loaded", "plain") <= 1.15,
         "near a plain timeout on a calm host":
             max(ratio(rows, "calm", "plain"), ratio(rows, "calm3", "plain")) <= 1.25,
         "a pause of the observer convicts no member":
             not alarms(rows, "member", OWN) and not alarms(usual, "member", OWN),
-        "members have no more false alarms than 0.5.0 by default, also with losses":
-            all(row["member"][ALARMS] <= row["0.5.0"][ALARMS]
+        "members have no more false alarms than capped by default, also with losses":
+            all(row["member"][ALARMS] <= row["capped"][ALARMS]
                 for row in (*usual.values(), *usual_lossy.values())),
-        "members are a third faster than 0.5.0 under load":
-            all(3 * usual[kind]["member"][MEDIAN] <= 2 * usual[kind]["0.5.0"][MEDIAN]
+        "members are a third faster than capped under load":
+            all(3 * usual[kind]["member"][MEDIAN] <= 2 * usual[kind]["capped"][MEDIAN]
                 for kind in ("loaded", "overloaded")),
         "the manual has these figures; else run tests/bench/run replay":
             list(rows.values()) == [json.loads(line) for line in published if line[:1] == "{"],

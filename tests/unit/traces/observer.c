@@ -88,7 +88,7 @@ static u64 local_ns(const struct observer *o, const struct beat *beat)
 			   beat->at + TIMERS_LATER_NS).len_ns;
 }
 
-/* What a plain peer would tell. A member tells what 0.5.0 has told. */
+/* What a plain peer would tell. A member tells what the capped rule needs. */
 static u64 tell_ns(struct observer *o, const struct beat *beat)
 {
 	if (o->rule == RULE_MEMBER || o->rule == RULE_CAPPED)

@@ -10,7 +10,7 @@
 enum rule {
 	RULE_LEARNING,
 	RULE_MEMBER,
-	RULE_CAPPED,	/* the only one of release 0.5.0 */
+	RULE_CAPPED,
 	RULE_PLAIN,	/* a timeout */
 	RULE_DRAINED,	/* a timeout of a node that reads its queue first */
 	RULES

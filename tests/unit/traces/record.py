@@ -90,7 +90,7 @@ def lines(notes: bytes) -> Iterator[str]:
         if late_us:
             yield f"{'pq'[cpu]} {step} {late_us // UNIT_US}"
             continue
-        # Release 0.5.0 tells of a long stall until it tells of none.
+        # For the capped rule, a sender tells of a long stall until it tells of none.
         longest = max(told, stalled_us // UNIT_US) if stalled_us else 0
         if longest != told:
             yield f"s 0 {longest}"

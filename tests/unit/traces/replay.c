@@ -13,7 +13,7 @@
 #define STEP_NS		(MS / 10)
 
 static const char *const names[RULES] = {
-	"hb", "member", "0.5.0", "plain", "drained",
+	"hb", "member", "capped", "plain", "drained",
 };
 
 static struct {

@@ -13,7 +13,7 @@ struct beat {
 	u64 at;
 	u64 sent;
 	u64 seq;
-	u64 told_ns;		/* as 0.5.0 sends it */
+	u64 told_ns;		/* for the capped rule */
 	u64 late_ns;		/* how late it left, if that was a stall */
 	int cpu;
 };
