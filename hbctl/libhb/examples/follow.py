@@ -95,7 +95,7 @@ def main() -> None:
     known: set[bytes] = set()
     ret = lib.hb_subscribe(conn, HB_NOW) or follow(conn, known)
     while ret == -errno.ENOPKG:
-        print("no state is known until the module hb is loaded", file=sys.stderr, flush=True)
+        print("no state is known:", lib.hb_strerror(conn).decode(), file=sys.stderr, flush=True)
         for name in sorted(known):
             on_state(name, b"unknown", b"unloaded")
         time.sleep(0.1)
