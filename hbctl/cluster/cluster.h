@@ -25,7 +25,7 @@
 /* read.c: read and check a file. Call hb_cluster_free() even after an error. */
 int hb_cluster_read(struct hb_cluster *cluster, const char *file);
 
-/* Version 0.2.0 ignored drop-ins, so their mistakes must not prevent a start.
+/* Format 1 has no drop-ins, so their mistakes must not prevent a start.
  * After an error, this tries the file alone, and warns if that works.
  */
 bool hb_cluster_skip_drop_ins(struct hb_cluster *cluster);

@@ -157,7 +157,7 @@ static inline bool hb_section_elects(const struct hb_group_section *group)
 	return group->addresses.n || group->run;
 }
 
-/* @literal: the path as version 0.2.0 read it, if that can differ.
+/* @literal: the path as format 1 of hb.conf means it, if that can differ.
  * @located: hb_keys_locate() has put where the files are into @path.
  */
 struct hb_key_files {

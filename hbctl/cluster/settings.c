@@ -280,7 +280,7 @@ static const char *hint_for(const char *value)
 }
 
 /* A value that is right only if its quotes, semicolons and so on are ordinary
- * characters keeps the meaning that it had in version 0.2.0.
+ * characters keeps the meaning that it has in format 1 of hb.conf.
  */
 static int parse_either_way(const struct hb_type *type, struct hb_line line,
 			    void *field)
@@ -367,7 +367,7 @@ int hb_setting_take(struct hb_block *block, const struct hb_ini *ini)
 	why = template_refuse(setting.type, ini->val);
 	if (why)
 		return hb_fail_at(&line.at, HB_EXIT_USAGE, "%s", why);
-	/* For version 0.2.0, User="" named a user. */
+	/* In format 1, User="" names a user. */
 	if (!*ini->val && ini->literal && setting.type == &hb_type_text &&
 	    !given_has(block->ever, i))
 		line.text = hb_cluster_printf(block->cluster, "%s",
@@ -379,7 +379,7 @@ int hb_setting_take(struct hb_block *block, const struct hb_ini *ini)
 				  setting.key);
 	given_add(&block->given, i);
 	given_add(block->ever, i);
-	/* Version 0.2.0 had no commands. */
+	/* Format 1 has no commands. */
 	if (!ini->literal || setting.type == &hb_type_command)
 		return setting.type->parse(&line, field);
 	line.literal = hb_cluster_printf(block->cluster, "%s", ini->literal);

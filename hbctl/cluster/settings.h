@@ -40,7 +40,7 @@ int hb_setting_take(struct hb_block *block, const struct hb_ini *ini);
  * @key: its name
  * @attr: type and limits, for hb_type_value
  * @text: the value, which the parser may cut up and keep
- * @literal: the value as version 0.2.0 read it, if that differs; or NULL
+ * @literal: the value as format 1 means it, if that differs; or NULL
  * @is_literal: @text is such a value, in which quotes mean nothing
  * @commented: a comment follows it
  * @at: where the value stands
@@ -59,7 +59,7 @@ struct hb_line {
 /**
  * struct hb_type - a kind of value
  * @parse: reads it into its field, and opens nothing. A line that fails is read
- *	again as version 0.2.0 read it. So a failure must add nothing to a
+ *	again as format 1 means it. So a failure must add nothing to a
  *	list, and a success must replace the whole of any other value.
  * @size: the size of the field, which is all zeros without the setting
  * @is_list: each line adds to it

@@ -247,7 +247,7 @@ static int parse_ring(const struct hb_line *line, void *field)
 #define ENGINE_PLACE(name, place)	(place),
 
 /* Quotes and the like are a part of a prefix that works in etcd, and nodes with
- * another prefix would not see those of version 0.2.0.
+ * another prefix would not see each other.
  */
 static bool is_other_prefix(const char *literal, const char *place)
 {

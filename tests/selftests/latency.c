@@ -302,9 +302,6 @@ static void machine_print(void)
 	const char *version = file_line("/sys/module/hb/version", "");
 	struct utsname kernel;
 
-	/* The part before a plus is for old programs. */
-	if (strchr(version, '+'))
-		version = strchr(version, '+') + 1;
 	printf("hb          %s\n", version);
 	uname(&kernel);
 	printf("kernel      %s %s %s\n", kernel.release, kernel.version,

@@ -807,8 +807,8 @@ definitions:
       -
         name: unheard
         doc: |
-          This node hears nothing from it about the addresses. It is silent, its
-          group has no addresses, or its module is too old.
+          This node hears nothing from it about the addresses. It is silent, or
+          its group has no addresses.
       -
         name: other-members
         doc: Its list of members differs from that of this node by two or more.

@@ -536,7 +536,7 @@ enum hb_bfd_auth {
  *   addresses, or the other member of a pair does while it is unheard.
  * @HB_CANDIDACY_NO_QUORUM: Too few members hear it.
  * @HB_CANDIDACY_UNHEARD: This node hears nothing from it about the addresses.
- *   It is silent, its group has no addresses, or its module is too old.
+ *   It is silent, or its group has no addresses.
  * @HB_CANDIDACY_OTHER_MEMBERS: Its list of members differs from that of this
  *   node by two or more.
  * @HB_CANDIDACY_CUT_OFF: All its paths on the device of an address are down,
