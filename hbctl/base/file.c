@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Small files, and errors about files */
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -12,6 +13,8 @@
 #include "base/array.h"
 #include "base/file.h"
 #include "base/text.h"
+
+#define DRAFT_RANDOM	"XXXXXX"
 
 bool hb_file_is_same(const char *a, const char *b)
 {
@@ -53,40 +56,78 @@ static bool draft_write(int fd, const struct hb_draft *draft)
 	return true;
 }
 
-/* The dot hides the new file from a pattern such as FOLDER/NAME*. */
-int hb_file_replace(const char *path, struct hb_draft *draft, int *locked)
+/* The dot hides a draft from a pattern such as FOLDER/NAME*. */
+static char *draft_pattern(const char *path)
 {
 	const char *name = basename(path);
-	char *next = hb_printed("%.*s.%s.XXXXXX", (int)(name - path), path,
-				name);
-	struct flock lock = { .l_type = F_WRLCK };
-	bool whole = !ferror(draft->fp);
-	int fd, err = 0;
 
-	if (fclose(draft->fp) || !whole)
-		hb_need(NULL);
-	fd = mkostemp(next, O_CLOEXEC);
+	return hb_printed("%.*s.%s.draft-" DRAFT_RANDOM, (int)(name - path),
+			  path, name);
+}
+
+/* Returns 0, an errno, or -1 if the draft was removed meanwhile. */
+static int draft_rename(const char *path, const struct hb_draft *draft,
+			int *locked)
+{
+	struct flock lock = { .l_type = F_WRLCK };
+	char *next = draft_pattern(path);
+	int fd = mkostemp(next, O_CLOEXEC), err = 0;
+
 	if (fd < 0 || (locked && fcntl(fd, F_SETLK, &lock)) ||
-	    !draft_write(fd, draft) || fchmod(fd, 0644) || rename(next, path))
+	    !draft_write(fd, draft) || fchmod(fd, 0644) || fsync(fd))
 		err = errno;
+	else if (rename(next, path))
+		err = errno == ENOENT ? -1 : errno;
 	if (fd >= 0 && err)
 		unlink(next);
 	if (locked && !err)
 		*locked = fd;
 	else if (fd >= 0)
 		close(fd);
-	free(draft->text);
 	free(next);
 	return err;
 }
 
-int hb_path_sync(const char *path)
+int hb_file_settle(const char *path)
 {
-	int fd = open(path, O_RDONLY | O_CLOEXEC);
-	int err = fd < 0 || fsync(fd) ? errno : 0;
+	char *pattern = draft_pattern(path), *name = basename(pattern);
+	char *folder = hb_printed("%.*s.", (int)(name - pattern), pattern);
+	size_t fixed = strlen(name) - strlen(DRAFT_RANDOM);
+	const struct dirent *entry;
+	DIR *dir = opendir(folder);
+	int err;
 
-	if (fd >= 0)
-		close(fd);
+	while (dir && (entry = readdir(dir)))
+		if (!strncmp(entry->d_name, name, fixed))
+			unlinkat(dirfd(dir), entry->d_name, 0);
+	err = !dir || fsync(dirfd(dir)) ? errno : 0;
+	if (dir)
+		closedir(dir);
+	free(folder);
+	free(pattern);
+	return err;
+}
+
+/* Each writer has a draft of its own, and removes all others when it has
+ * finished. A writer that still lives then begins again. A lock would instead
+ * let a stopped writer, or a reader, keep the others waiting.
+ */
+int hb_file_replace(const char *path, struct hb_draft *draft, int *locked)
+{
+	bool whole = !ferror(draft->fp);
+	int err;
+
+	if (fclose(draft->fp) || !whole)
+		hb_need(NULL);
+	do
+		err = draft_rename(path, draft, locked);
+	while (err < 0);
+	free(draft->text);
+	if (err)
+		return err;
+	err = hb_file_settle(path);
+	if (err && locked)
+		close(*locked);
 	return err;
 }
 
@@ -94,8 +135,7 @@ int hb_file_store(const char *path, struct hb_draft *draft)
 {
 	if (!mkdir(HB_STORE_FOLDER, 0755))
 		chmod(HB_STORE_FOLDER, 0755);
-	return hb_file_replace(path, draft, NULL) ?: hb_path_sync(path) ?:
-	       hb_path_sync(HB_STORE_FOLDER);
+	return hb_file_replace(path, draft, NULL);
 }
 
 int hb_file_refuse(const struct hb_place *at, int code, const char *path,

@@ -25,15 +25,18 @@ struct hb_draft {
 /* Returns the stream that takes the content. */
 FILE *hb_draft_open(struct hb_draft *draft);
 /* Close @draft, and put it in the place of @path, with the mode 0644. A reader
- * sees the whole old or the whole new file. Returns 0 or an errno, and prints
- * nothing. Unless @locked is NULL, it gets the new file, open and with a write
- * lock from before any other user could open it.
+ * sees the whole old or the whole new file, also after a loss of power. So this
+ * waits for the disk, which costs nothing in /run. Returns 0 or an errno, and
+ * prints nothing. Unless @locked is NULL, it gets the new file, open and with a
+ * write lock from before any other user could open it.
  */
 int hb_file_replace(const char *path, struct hb_draft *draft, int *locked);
-/* The same for a file in HB_STORE_FOLDER, which must outlast a loss of power */
+/* The same for a file in HB_STORE_FOLDER, which it makes if necessary */
 int hb_file_store(const char *path, struct hb_draft *draft);
-/* Wait until a file or a folder is on its disk. Returns 0 or an errno. */
-int hb_path_sync(const char *path);
+/* The last step of both: remove the drafts that killed writers of @path have
+ * left, and wait until the folder is on its disk. Returns 0 or an errno.
+ */
+int hb_file_settle(const char *path);
 
 /* These print "PATH: why", and return an exit code. The second reads errno. */
 int hb_file_refuse(const struct hb_place *at, int code, const char *path,

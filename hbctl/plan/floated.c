@@ -101,6 +101,7 @@ void hb_floated_write(const struct hb_plan *plan)
 	if (has_content(path, &draft)) {
 		fclose(draft.fp);
 		free(draft.text);
+		hb_file_settle(path);
 	} else {
 		err = hb_file_store(path, &draft);
 	}

@@ -13,7 +13,6 @@
  */
 #include <errno.h>
 #include <fcntl.h>
-#include <libgen.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -89,29 +88,13 @@ static void content_write(FILE *fp, const struct workers *ws)
 	fprintf(fp, "end %zu\n", lines);
 }
 
-/* Returns 0 or an errno. hb_file_replace() does not wait for the disk before it
- * renames, so a loss of power could leave an empty file.
- */
+/* Returns 0 or an errno. */
 static int file_write(const struct workers *ws)
 {
-	const char *path = ws->settings.state_file;
-	char *next = hb_printed("%s.new", path);
-	FILE *fp = fopen(next, "we");
-	int err = fp ? 0 : errno;
+	struct hb_draft draft;
 
-	if (fp) {
-		content_write(fp, ws);
-		if (fflush(fp) || ferror(fp) || fsync(fileno(fp)) ||
-		    rename(next, path))
-			err = errno ?: EIO;
-		fclose(fp);
-	}
-	if (err)
-		unlink(next);
-	else
-		err = hb_path_sync(dirname(next));
-	free(next);
-	return err;
+	content_write(hb_draft_open(&draft), ws);
+	return hb_file_replace(ws->settings.state_file, &draft, NULL);
 }
 
 /* A full disk must not keep the scheduler from hearing of a death. */

@@ -352,6 +352,9 @@ def a_node_boots_with_the_address(*_):
     net.stays_on(n2)
     apply(Address=f"{ADDRESS}/24")
     check("the record afterwards", RECORD.read_text(), f"{ADDRESS}\n")
+    (draft := RECORD.with_name(f".{RECORD.name}.draft-killed")).touch()
+    apply()
+    check("the draft of a killed apply", draft.exists(), False)
 
 
 def the_heartbeats_need_the_address(*_):

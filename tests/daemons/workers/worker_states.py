@@ -298,12 +298,13 @@ def test_state_files_that_it_refuses():
 
 def test_a_full_disk_delays_no_verdict():
     with working(1, STORED) as (command, monitor, w1):
-        os.mkdir(monitor.path("workers.new"))
+        # The command's log is on this disk too, so only new files may fail.
+        monitor.run("mount -o remount,nr_inodes=64 /var/lib; cd /var/lib; ! touch $(seq 64)")
         w1.stop("job")
         command.tells(w1="lost service-exited")
         assert "until it can be written" in command.warnings()
         before = lines_of(monitor, "workers")
-        os.rmdir(monitor.path("workers.new"))
+        os.unlink(monitor.path("1"))
         wait_for("the next try", lambda: lines_of(monitor, "workers") != before)
 
 
