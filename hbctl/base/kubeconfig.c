@@ -359,26 +359,17 @@ static size_t line_of(const char *text, size_t offset)
 	return line;
 }
 
-/* The mark of UTF-32 can begin with the same two bytes. */
-static bool has_mark_of_utf16(const char *text, size_t len)
-{
-	if (len < 2 || (len >= 4 && !memcmp(text, "\xff\xfe\0\0", 4)))
-		return false;
-	return !memcmp(text, "\xff\xfe", 2) || !memcmp(text, "\xfe\xff", 2);
-}
-
 /* The way in which a file was saved says more than what it then lacks. */
 static void saving_explain(const char *text, size_t len, char *why)
 {
 	const char *encoding = hb_typed_refuse(text, len);
 	char *copy = hb_need(strndup(text, len)), *c = copy;
 
-	/* YAML knows UTF-16 by its mark. */
-	if (encoding && !has_mark_of_utf16(text, len))
+	if (encoding)
 		snprintf(why, KUBE_WHY_SIZE, "it %s", encoding);
 	else if (!strncmp(copy, HB_VAULT, strlen(HB_VAULT)))
 		snprintf(why, KUBE_WHY_SIZE, "it " HB_IN_VAULT);
-	else if (!encoding)
+	else
 		for (c += hb_typed_invisible(c); *c && !hb_typed_invisible(c);)
 			c += hb_fmt_utf8(c) ?: 1;
 	if (c > copy && *c)

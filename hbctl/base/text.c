@@ -91,22 +91,10 @@ void hb_fmt_time(__u64 ns, char *buf, size_t size)
 unsigned int hb_fmt_utf8(const char *s)
 {
 	static const __u32 least[] = { 0, 0x20, 0xa0, 0x800, 0x10000 };
-	const unsigned char *u = (const unsigned char *)s;
-	unsigned int n, i;
-	__u32 code;
+	unsigned int code, n = hb_typed_decode(s, &code);
 
-	n = *u < 0x80 ? 1 : (*u & 0xe0) == 0xc0 ? 2 : (*u & 0xf0) == 0xe0 ? 3 :
-	    (*u & 0xf8) == 0xf0 ? 4 : 0;
-	if (!n)
-		return 0;
-	code = n == 1 ? *u : *u & (0x7f >> n);
-	for (i = 1; i < n; i++) {
-		if ((u[i] & 0xc0) != 0x80)
-			return 0;
-		code = code << 6 | (u[i] & 0x3f);
-	}
-	if (code < least[n] || code == 0x7f || code > 0x10ffff ||
-	    (code >= 0xd800 && code < 0xe000))
+	if (code < least[n] || code > (n == 1 ? '~' : 0x10ffffU) ||
+	    (code >= 0xd800 && code < 0xe000) || (unsigned char)*s >= 0xf8)
 		return 0;
 	return n;
 }

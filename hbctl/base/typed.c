@@ -23,8 +23,7 @@ static const struct {
 	{ 0xfeff, 0xfeff, 0 },		/* the byte order mark */
 };
 
-/* A byte that begins no character of UTF-8 counts as Latin-1. */
-static size_t decode(const char *s, unsigned int *code)
+size_t hb_typed_decode(const char *s, unsigned int *code)
 {
 	const unsigned char *u = (const unsigned char *)s;
 	size_t n = *u < 0xc2 ? 1 : *u < 0xe0 ? 2 : *u < 0xf0 ? 3 : 4;
@@ -47,7 +46,7 @@ static int looks_like(const char *s, size_t *len)
 	*len = 1;
 	if (*s >= ' ' && *s <= '~')
 		return LOOKS_OTHER;
-	*len = decode(s, &code);
+	*len = hb_typed_decode(s, &code);
 	for (size_t i = 0; i < ARRAY_SIZE(lookalikes); i++)
 		if (code >= lookalikes[i].first && code <= lookalikes[i].last)
 			return lookalikes[i].like;
@@ -64,16 +63,7 @@ size_t hb_typed_invisible(const char *s)
 
 const char *hb_typed_refuse(const char *text, size_t len)
 {
-	if (len >= 4 && (!memcmp(text, "\xff\xfe\0\0", 4) ||
-			 !memcmp(text, "\0\0\xfe\xff", 4)))
-		return "is saved as UTF-32; save it as UTF-8";
-	/* Without a byte order mark, every other byte of ASCII is 0. */
-	if (len >= 4 && (!memcmp(text, "\xff\xfe", 2) ||
-			 !memcmp(text, "\xfe\xff", 2) ||
-			 (!text[0] != !text[1] && !text[0] == !text[2] &&
-			  !text[1] == !text[3])))
-		return "is saved as UTF-16; save it as UTF-8";
-	return memchr(text, 0, len) ? "is not a text file" : NULL;
+	return memchr(text, 0, len) ? "has NUL bytes; save it as UTF-8" : NULL;
 }
 
 char *hb_typed_trim(char *s)

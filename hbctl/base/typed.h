@@ -12,7 +12,11 @@
 #define HB_VAULT	"$ANSIBLE_VAULT;"
 #define HB_IN_VAULT	"is still encrypted by ansible-vault"
 
-/* Why @len bytes are no text in UTF-8 or a similar encoding, or NULL */
+/* Returns the bytes of the character at @s, and gives its @code. A byte that
+ * begins no sequence of UTF-8 counts as Latin-1.
+ */
+size_t hb_typed_decode(const char *s, unsigned int *code);
+/* Why @len bytes are no text, or NULL */
 const char *hb_typed_refuse(const char *text, size_t len);
 /* Bytes of the character at @s if it is beyond ASCII and looks like a blank or
  * like nothing; otherwise 0

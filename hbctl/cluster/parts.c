@@ -41,7 +41,7 @@ static int text_read(struct hb_file_part *part, size_t room, size_t *len)
 }
 
 /* Whether a text has a setting that keeps a node from doing harm. The text can
- * have any mistake, and be in UTF-16.
+ * have any mistake, also NUL bytes between its letters, as in UTF-16.
  */
 static bool has_safeguard(char *text, size_t len)
 {
@@ -70,7 +70,8 @@ static int part_add(struct hb_cluster *cluster, const char *file, size_t *room)
 	if (err)
 		return errno_fail(file, err);
 	if (why)
-		return hb_fail_at(HB_AT(file), HB_EXIT_USAGE, "this %s", why);
+		return hb_fail_at(HB_AT(file), HB_EXIT_USAGE, "this file %s",
+				  why);
 	if (len > *room)
 		return hb_fail_at(HB_AT(file), HB_EXIT_USAGE,
 				  "the limit for the cluster file with its drop-ins is %u MiB",

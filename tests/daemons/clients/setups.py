@@ -329,7 +329,7 @@ def test_environment_files():
     for text, cause in (
             (f"ETCDCTL_API=3 {where}", "etcd.env:1: a second NAME= counts as a part of"),
             (f"export A=1\nB=2 {where}", "etcd.env:2: a second NAME="),
-            (f"Environment={where}", "omit Environment="), (clean.encode("utf-16"), "UTF-16"),
+            (f"Environment={where}", "omit Environment="), (clean.encode("utf-16"), "NUL"),
             (f'Environment="A=1" "{where}"', "omit Environment=")):
         assert cause in from_file(text)[1], text
     os.rename("etcd.env", "etcd.env.txt")

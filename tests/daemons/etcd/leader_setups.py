@@ -125,7 +125,7 @@ def test_environment_files(fleet):
         with open("/etc/hb/etcd-app.env", "w", encoding="utf-16") as file:
             file.write(clean)
         manager.call(b"StartUnit", f"{DAEMON}.service", "replace")
-        wait_for("the cause", lambda: "UTF-16" in read("/run/said"))
+        wait_for("the cause", lambda: "save it as UTF-8" in read("/run/said"))
 
 
 if __name__ == "__main__":

@@ -64,6 +64,7 @@ Key=/etc/hb/a-b.key
 """
 SMALL = "[Cluster]\nKey=key\n[Node a]\nAddress=10.0.0.1\n[Node b]\nAddress=10.0.0.2\n"
 WIDE = "utf-16", "utf-16-le", "utf-16-be", "utf-32"
+NUL = "has NUL bytes; save it as UTF-8"
 KEY = base64.b64encode(bytes(range(200, 232))).decode()
 
 
@@ -132,8 +133,8 @@ def test_saved_by_other_editors():
          *(each_line("^|$|(?==)|(?<==)", blank) for blank in " \t\xa0\u200b\u202f\u3000"),
          CLEAN.replace(" ", "\xa0"), CLEAN.replace(".0.", ".\u200b0."))
     for encoding in WIDE:
-        says(CLEAN.encode(encoding), 2, encoding[:6].upper())
-    says(CLEAN.encode() + b"\0", 2, "not a text file")
+        says(CLEAN.encode(encoding), 2, NUL)
+    says(CLEAN.encode() + b"\0", 2, NUL)
     says("\ufeff" + changed("Port=80", "Port=x").replace("\n", "\r"), 2, "hb.conf:34:6: Port 'x'")
 
 
@@ -436,7 +437,7 @@ def test_drop_ins_saved_by_other_editors():
         assert meaning(head) == clean, text
     for encoding in WIDE:
         write(tail.encode(encoding), "hb.conf.d/a.conf")
-        says(head, 2, "a.conf: ", encoding[:6].upper())
+        says(head, 2, "a.conf: ", NUL)
     os.remove("hb.conf.d/a.conf")
     for name in "a.conf.bak", "a.conf~", "a.conf.dpkg-old", "a.conf.off", "README.txt", "a.key":
         write("", f"hb.conf.d/{name}")
@@ -448,6 +449,17 @@ def test_drop_ins_saved_by_other_editors():
         os.remove(f"hb.conf.d/{name}")
 
 
+def test_a_boot_skips_no_safeguard():
+    write(SMALL)
+    for encoding in "utf-8", "latin-1", *WIDE:
+        for text, code in (("[Cluster]\nPort=1", 0), ("[Cluster]\ndryrun=yes", 2),
+                           ("[Node a]\nMachine=1", 2), ("[Pair a b]\nKey=k", 2),
+                           ("[Group g]\nWithdraw=yes", 2)):
+            write(f"{text}\nW\xf6rd=1".encode(encoding), "hb.conf.d/a.conf")
+            got, said = reader("meaning-at-boot", "hb.conf")
+            assert got == code and ("none of the drop-ins" in said) == (not code), (encoding, said)
+
+
 def test_key_files():
     def check(key, code, *causes):
         write(key, "key")
@@ -456,7 +468,7 @@ def test_key_files():
     for key in (KEY, f"\ufeff{KEY}\r\n", f"\n  {KEY} \n\n", f"{KEY}\xa0\r", f'"{KEY}"\n',
                 KEY + " " * 200, f"\ufeff#\r\n# Ansible managed\r\n{KEY}\r\n # old: {KEY}"):
         check(key, 0, "")
-    check(KEY.encode("utf-16"), 2, "UTF-16")
+    check(KEY.encode("utf-16"), 2, NUL)
     check("$ANSIBLE_VAULT;1.1;AES256\n6162\n", 2, "ansible-vault")
     check(f"# {KEY}\n", 2, "is empty")
     check(f"{KEY}\n{KEY}\n", 2, "more than one line")
@@ -567,7 +579,7 @@ def test_keys_of_routers():
             ("a\nb", "more than one line"), ("\xe4", "not plain ASCII"), ("a \n", "a space"),
             ("a\t\n", "invisible"), ("a\xa0\n", "invisible"), ("hex:61\u200b", "invisible"),
             ("# note\n#a\n", "alone in its file"), ("a\n" + "#" * 5000, "too long"),
-            *(("secret\n".encode(encoding), encoding[:6].upper()) for encoding in WIDE),
+            *(("secret\n".encode(encoding), NUL) for encoding in WIDE),
             ("$ANSIBLE_VAULT;1.1\n61", "ansible-vault")):
         code, said = judged(secret, *auth)
         assert code == 2 and cause in said, (secret, said)
@@ -649,7 +661,7 @@ def test_check_reads_the_kubeconfig():
         assert not judged(text), text
     for text, cause in (
             (dos, "line 14 is no YAML"), (latin, "line 1 is no YAML"),
-            *((KUBECONFIG.encode(encoding), encoding[:6].upper()) for encoding in WIDE[1:]),
+            *((KUBECONFIG.encode(encoding), NUL) for encoding in WIDE[1:]),
             (KUBECONFIG.replace("server: ", "server:\xa0"), "line 9 has an invisible"),
             (KUBECONFIG.replace("    server", "\tserver"), "line 9 is no YAML"),
             ("$ANSIBLE_VAULT;1.1;AES256\n6162\n", "ansible-vault"),

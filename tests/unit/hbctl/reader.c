@@ -2,7 +2,8 @@
 /* hbctl with real files, for files.py and tests/stored. "reader meaning FILE"
  * prints all that a cluster file says, in one spelling. "reader meanings FILE..."
  * does so also for files with a mistake, and "reader settings" prints the table
- * of settings.
+ * of settings. "reader meaning-at-boot FILE" may skip the drop-ins, as a start
+ * of hb does.
  */
 #include <string.h>
 
@@ -217,9 +218,12 @@ int main(int argc, char **argv)
 		return settings_print();
 	if (argc > 2 && !strcmp(argv[1], "meanings"))
 		return meanings_print(argv + 2);
-	if (argc != 3 || strcmp(argv[1], "meaning") != 0)
+	if (argc == 3 && !strcmp(argv[1], "meaning"))
+		code = hb_cluster_read(&cluster, argv[2]);
+	else if (argc == 3 && !strcmp(argv[1], "meaning-at-boot"))
+		code = hb_cluster_start(&cluster, argv[2]);
+	else
 		return hbctl_main(argc, argv);
-	code = hb_cluster_read(&cluster, argv[2]);
 	if (!code)
 		cluster_print(&cluster);
 	hb_cluster_free(&cluster);
