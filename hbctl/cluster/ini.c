@@ -78,7 +78,7 @@ static char *comment_cut(struct hb_ini *ini, char *s)
 		} else if ((*c == '#' || *c == ';') &&
 			   (after_blank || (*s == '[' && c[-1] == ']'))) {
 			*c = 0;
-			ini->commented = true;
+			ini->commented |= c > s;
 			break;
 		}
 	}
@@ -110,6 +110,17 @@ static bool is_continued(const struct hb_ini *ini)
 	return !strchr("\r\n", *s) && (end == s || *blanks_skip(end) != '=');
 }
 
+static bool ends_in_quotes(const char *s)
+{
+	while ((s = strpbrk(s, "\"'"))) {
+		s = strchr(s + 1, *s);
+		if (!s)
+			return true;
+		s++;
+	}
+	return false;
+}
+
 /* Append the lines that continue @s. */
 static void lines_join(struct hb_ini *ini, char *s)
 {
@@ -117,9 +128,11 @@ static void lines_join(struct hb_ini *ini, char *s)
 
 	while (end > s && end[-1] == '\\' && is_continued(ini)) {
 		end[-1] = ' ';
-		do
-			more = comment_cut(ini, hb_typed_plain(line_cut(ini)));
-		while (!*more && *ini->next);
+		do {
+			more = hb_typed_plain(line_cut(ini));
+			ini->commented |= *more == ';' && ends_in_quotes(s);
+			more = comment_cut(ini, more);
+		} while (!*more && *ini->next);
 		memmove(end, more, strlen(more) + 1);
 		end += strlen(end);
 		free(ini->literal);

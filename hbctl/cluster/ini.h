@@ -19,8 +19,9 @@
  * @key: word before the equals sign; NULL in the line of a section
  * @val: text after the equals sign, without blanks and quotes around it
  * @val_col: number of the byte at which @val or @name starts
- * @commented: a comment has ended the line, or one that continues it
- * @literal: @val as version 0.2.0 read it, if it has a character that can have
+ * @commented: a comment could be a part of the value, because it follows a
+ *	word, or begins with ; between quotes
+ * @literal: @val in format 1 of hb.conf, if it has a character that can have
  *	a meaning; or NULL. Whoever stops before the end of the text frees it.
  */
 struct hb_ini {

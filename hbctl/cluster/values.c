@@ -85,7 +85,7 @@ static int parse_command(const struct hb_line *line, void *field)
 	free(words);
 	if (line->commented)
 		return refuse(line, line->text,
-			      "is cut short by a # or ; outside quotes; give a comment its own line, put that word in quotes, or write sh -c 'COMMAND; COMMAND'");
+			      "is cut short by a # or ; that begins a comment; give a comment its own line and a #, put that word in quotes, or write sh -c 'COMMAND; COMMAND'");
 	return refuse(line, line->text, why) ?: parse_text(line, field);
 }
 

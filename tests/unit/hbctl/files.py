@@ -207,8 +207,13 @@ def test_commands_of_checks():
     for command in "a; b", "a | b", "a && b", "a 2>&1", "a <b", "a $B", "a `b`", "(a)", "a /b/*", \
             "a ~/b", "a b\\ c", "a http://b/?c&d", '"a | b"':
         says(service(f"Check={command}"), 2, "outside quotes, but no shell runs", "sh -c")
-    for command in "a ; b", "a # b", "a \\\n b ;c", "a \\\n; b\n c":
+    for command in "a ; b", "a # b", "a \\\n b ;c", "a \\ # b\n c", \
+            "sh -c 'a \\\n; b \\\n && c'":
         says(service(f"Check={command}"), 2, "is cut short", "its own line")
+    for command, comment in (("a -b|c", "# it's d"), ("a 'b'|c", "\t; d\n# -e \\"),
+                             ("sh -c 'a|&& b'", " # d")):
+        said = meaning(service("Check=" + command.replace("|", f"\\\n{comment}\n\t"), "Port=1"))
+        assert f"Check <{command.replace('|', ' ')}>" in said and "Port 1" in said, said
     for command, cause in ("a 'b", "partner"), ("A=1 b", "env"), ("! a", "sh -c"), \
             ("./a", "relative"), ("'' a", "no program"), ('test -n "$(pidof a)"', "double quotes"):
         says(service(f"Check={command}"), 2, cause)
@@ -388,7 +393,7 @@ def test_each_setting_repeated_or_continued():
         both = (one, two) if setting.is_list else (two,)
         pairs = [(lines(setting, one), lines(setting, form)) for form in (
             f"{one} ; note", f'"{one}"', f"\\\n# note\n  {one}", one.replace(" ", " \\\n"),
-            f"{one} \\", f"{one}\xa0") if setting.key != "Check" or "note" not in form]
+            f"{one} \\", f"{one}\xa0") if setting.key != "Check" or "; note" not in form]
         for between in LATER_BLOCK, DROP_IN:
             # In one file, another Address or Unit means that a copy lacks its own name.
             if between == DROP_IN or (setting.head, setting.key) not in IDENTITIES:
