@@ -43,7 +43,7 @@ static char *line_cut(struct hb_ini *ini)
 	return line;
 }
 
-/* Version 0.2.0 knew no quotes, no ; behind a value, and no backslash. */
+/* Format 1 of hb.conf has no quotes, no ; behind a value, and no backslash. */
 static char *literal_make(const char *line)
 {
 	const char *equals = strchr(line, '='), *end = equals, *c;

@@ -220,8 +220,8 @@ static const char *beside(struct hb_cluster *cluster, const char *path)
 				 realpath(folder, real) ?: folder, path);
 }
 
-/* Version 0.2.0 began at its working directory, which is / for a service. A
- * file that it found there still counts. Returns NULL if there is none.
+/* In format 1 of hb.conf, a path begins at the working directory, which is /
+ * for a service. So a file there counts first. Returns NULL if there is none.
  */
 static const char *file_find(struct hb_cluster *cluster, const char *path)
 {
@@ -239,7 +239,7 @@ static const char *file_find(struct hb_cluster *cluster, const char *path)
 	return access(path, F_OK) ? NULL : path;
 }
 
-/* A file with the name that version 0.2.0 has read keeps its meaning. */
+/* A file with the name that format 1 of hb.conf means comes first. */
 static const char *key_locate(struct hb_cluster *cluster, const char *path,
 			      const char *literal)
 {

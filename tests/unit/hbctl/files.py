@@ -294,7 +294,7 @@ def test_words_of_other_programs():
     says(SMALL.replace("=key", "=/no/a /no/b"), 1, "each key needs a line", option="--check")
 
 
-def test_files_of_the_release_mean_the_same():
+def test_files_of_format_1_mean_the_same():
     for line, wanted in (("Action=track-file /run/x\\\nPort=1", "word </run/x\\>\n"),
                          ("Action=track-file /run/x\\\n\n# note", "word </run/x\\>\n"),
                          ("Action=track-file /run/a;b#c'd", "word </run/a;b#c'd>"),
@@ -494,7 +494,7 @@ def test_a_relative_key_is_beside_the_file():
     write(KEY, "folder/key")
     assert reader("apply", "--check", "folder/hb.conf")[0] == 0
     write(KEY, "key")
-    assert "Key <key>" in reader("meaning", "folder/hb.conf")[1], "as in the release"
+    assert "Key <key>" in reader("meaning", "folder/hb.conf")[1], "as in format 1"
 
 
 def test_actions_that_can_never_work():
