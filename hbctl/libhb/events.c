@@ -79,6 +79,19 @@ static int ring_read(struct hb_conn *conn, __u64 since)
 	return 0;
 }
 
+int hb_replay(struct hb_conn *conn, __u64 since, __u64 *end)
+{
+	int err = ring_read(conn, since);
+
+	if (err)
+		return err;
+	conn->stale = since > conn->ring_end;
+	conn->next = conn->stale ? conn->ring_end : since ?: 1;
+	if (end)
+		*end = conn->ring_end;
+	return 0;
+}
+
 /* The subscription comes first, so that no event is between it and the ring. */
 int hb_subscribe(struct hb_conn *conn, uint64_t since)
 {
@@ -91,12 +104,7 @@ int hb_subscribe(struct hb_conn *conn, uint64_t since)
 		return hb_fault(conn, ENOPKG, "module hb was unloaded");
 	if (err)
 		return hb_fault(conn, EIO, nl_geterror(err));
-	err = ring_read(conn, since);
-	if (err)
-		return err;
-	conn->stale = since > conn->ring_end;
-	conn->next = conn->stale ? conn->ring_end : since ?: 1;
-	return 0;
+	return hb_replay(conn, since, NULL);
 }
 
 int hb_fd(const struct hb_conn *conn)

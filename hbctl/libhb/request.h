@@ -292,6 +292,12 @@ int hb_watchdog_seconds(__u64 fence_us);
 /* The attributes of an event; they are valid as long as the event */
 struct hb_rec *hb_event_rec(const struct hb_event *event);
 
+/* After hb_subscribe(): let hb_next_event() go on at @since, with the events
+ * that the kernel has now. Unless @end is NULL, it gets the number after their
+ * last. Returns 0 or a negative errno.
+ */
+int hb_replay(struct hb_conn *conn, __u64 since, __u64 *end);
+
 /**
  * hb_on_gap() - be told of events that the socket dropped
  * @conn: the connection
