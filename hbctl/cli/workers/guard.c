@@ -4,21 +4,16 @@
  * of a failed handler has ended, nothing of that handler is left to overtake
  * the next one.
  */
-#include <errno.h>
-#include <fcntl.h>
 #include <sched.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 #include <sys/prctl.h>
-#include <sys/wait.h>
 
 #include "base/protect.h"
 #include "base/text.h"
 #include "cli/workers/workers.h"
-#include "state/process.h"
-
-#define KILL_PAUSE_US	50000
+#include "state/child.h"
 
 static void environment_set(const struct workers *ws, const struct hb_entry *e)
 {
@@ -45,70 +40,33 @@ static void priority_drop(void)
 		sched_setscheduler(0, SCHED_OTHER, &none);
 }
 
-static pid_t shell_start(const struct workers *ws)
+static void shell_exec(const void *arg)
 {
-	pid_t pid = fork();
-	int null;
+	const struct workers *ws = arg;
 
-	/* Both do this, because either can run first. */
-	if (pid >= 0)
-		setpgid(pid, pid);
-	if (pid)
-		return pid;
 	prctl(PR_SET_PDEATHSIG, SIGKILL);
 	sigprocmask(SIG_SETMASK, &ws->mask, NULL);
-	null = open("/dev/null", O_RDONLY | O_CLOEXEC);
-	if (null >= 0)
-		dup2(null, STDIN_FILENO);
-	/* The standard output has the command's own lines. */
-	dup2(STDERR_FILENO, STDOUT_FILENO);
 	hb_shell_exec(ws->settings.handler);
 }
 
-/* Returns why the shell has failed, or NULL. */
-static const char *status_text(int status, char *buf, size_t size)
+static const char *failure_text(const struct hb_outcome *outcome,
+				__u64 timeout_ns, char *buf, size_t size)
 {
-	if (WIFSIGNALED(status))
+	switch (outcome->ending) {
+	case HB_ENDING_EXIT:
+		return hb_fmt_printf(buf, size, "has failed with exit code %d",
+				     outcome->number);
+	case HB_ENDING_SIGNAL:
 		return hb_fmt_printf(buf, size, "was killed by signal %d",
-				     WTERMSIG(status));
-	return status ? hb_fmt_printf(buf, size, "has failed with exit code %d",
-				      WEXITSTATUS(status)) : NULL;
-}
-
-/* Likewise. Any of the @signals but SIGCHLD means that the command ends. */
-static const char *shell_await(pid_t shell, const sigset_t *signals,
-			       __u64 timeout_ns, char *buf, size_t size)
-{
-	__u64 deadline = hb_deadline(timeout_ns);
-	int status, left, number = 0;
-	struct timespec wait;
-
-	while (waitpid(shell, &status, WNOHANG) != shell) {
-		left = hb_time_left(deadline);
-		if (!left)
-			return hb_fmt_printf(buf, size,
-					     "has not ended within %s",
-					     HB_DURATION(timeout_ns));
-		if (number > 0 && number != SIGCHLD)
-			return "was interrupted";
-		wait.tv_sec = left / 1000;
-		wait.tv_nsec = (long)(left % 1000 * NS_PER_MS);
-		number = sigtimedwait(signals, NULL, &wait);
-	}
-	return status_text(status, buf, size);
-}
-
-/* Programs such as timeout(1) leave the handler's process group. */
-static void descendants_end(pid_t shell)
-{
-	pid_t pid;
-
-	kill(-shell, SIGKILL);
-	while ((pid = waitpid(-1, NULL, WNOHANG)) >= 0) {
-		if (pid)
-			continue;
-		usleep(KILL_PAUSE_US);
-		hb_process_kill_children();
+				     outcome->number);
+	case HB_ENDING_TIMEOUT:
+		return hb_fmt_printf(buf, size, "has not ended within %s",
+				     HB_DURATION(timeout_ns));
+	case HB_ENDING_INTERRUPTED:
+		return "was interrupted";
+	default:
+		return hb_fmt_printf(buf, size, "cannot start: %s",
+				     outcome->output);
 	}
 }
 
@@ -116,36 +74,31 @@ static int guard_run(const struct workers *ws, const struct hb_entry *e,
 		     pid_t command)
 {
 	enum worker_state state = STAILQ_FIRST(&e->notices)->verdict.state;
-	char buf[HB_FMT_SIZE];
-	const char *failure;
-	sigset_t signals;
-	pid_t shell;
+	__u64 timeout_ns = ws->settings.handler_timeout_ns;
+	struct hb_outcome outcome = { HB_ENDING_UNSTARTED };
+	struct hb_runner runner = { shell_exec, ws };
+	sigset_t stops;
+	int err;
 
 	/* The reader of the log may have died with the command. */
-	workers_signals(&signals);
-	sigaddset(&signals, SIGPIPE);
-	sigprocmask(SIG_BLOCK, &signals, NULL);
+	workers_signals(&stops);
+	sigaddset(&stops, SIGPIPE);
+	err = hb_runner_open(&runner, &stops);
 	setsid();
-	prctl(PR_SET_CHILD_SUBREAPER, 1);
 	prctl(PR_SET_PDEATHSIG, SIGTERM);
 	if (getppid() != command)
 		return EXIT_FAILURE;
 	priority_drop();
 	environment_set(ws, e);
-	shell = shell_start(ws);
-	if (shell < 0)
-		failure = hb_fmt_printf(buf, sizeof(buf), "cannot start: %s",
-					strerror(errno));
+	if (err)
+		snprintf(outcome.output, HB_OUTPUT_MAX, "%s", strerror(err));
 	else
-		failure = shell_await(shell, &signals,
-				      ws->settings.handler_timeout_ns, buf,
-				      sizeof(buf));
-	if (!failure)
+		hb_runner_run(&runner, hb_deadline(timeout_ns), &outcome);
+	if (hb_outcome_is_good(&outcome))
 		return EXIT_SUCCESS;
 	hb_warn("the handler for '%s %s' %s", e->name, worker_state_name(state),
-		failure);
-	if (shell > 0)
-		descendants_end(shell);
+		HB_FMT(failure_text, &outcome, timeout_ns));
+	hb_runner_clear(&runner, 0);
 	return EXIT_FAILURE;
 }
 

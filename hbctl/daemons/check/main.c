@@ -7,6 +7,8 @@
  * does not look.
  */
 #include <errno.h>
+#include <poll.h>
+#include <sched.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -17,8 +19,9 @@
 #include "base/typed.h"
 #include "cluster/command.h"
 #include "daemons/check/rules.h"
-#include "daemons/check/test.h"
+#include "daemons/check/user.h"
 #include "state/checks.h"
+#include "state/child.h"
 #include "state/request.h"
 
 /* @last: the result that the journal has; at first, a success is no news */
@@ -26,48 +29,50 @@ struct checker {
 	const char *name;
 	struct hb_conn *conn;
 	struct hb_check check;
-	struct tester tester;
+	char **words;
+	struct user user;
+	struct hb_runner runner;
 	struct streak streak;
-	struct result last;
+	struct hb_outcome last;
 };
 
-static bool has_passed(const struct result *result)
+static __u64 timeout_ns(const struct checker *c)
 {
-	return result->ending == ENDING_EXIT && !result->number;
+	return c->check.timeout_us * NS_PER_US;
 }
 
-static void result_log(const struct checker *c, struct result *result)
+static void result_log(const struct checker *c, struct hb_outcome *result)
 {
-	char text[4 * OUTPUT_MAX + 8];
+	char text[4 * HB_OUTPUT_MAX + 8];
 	const char *said = hb_fmt_text(hb_typed_trim(result->output), text,
 				       sizeof(text));
 	const char *colon = *said ? ": " : "";
 
-	if (has_passed(result))
+	if (hb_outcome_is_good(result))
 		hb_warn("the test of %s passes again", c->name);
-	else if (result->ending == ENDING_EXIT)
+	else if (result->ending == HB_ENDING_EXIT)
 		hb_warn("the test of %s exits with %d%s%s", c->name,
 			result->number, colon, said);
-	else if (result->ending == ENDING_SIGNAL)
+	else if (result->ending == HB_ENDING_SIGNAL)
 		hb_warn("the test of %s is killed by signal %d%s%s", c->name,
 			result->number, colon, said);
-	else if (result->ending == ENDING_TIMEOUT)
+	else if (result->ending == HB_ENDING_TIMEOUT)
 		hb_warn("the test of %s times out after %s%s%s", c->name,
-			HB_DURATION(c->tester.timeout_ns), colon, said);
-	else if (result->ending == ENDING_STUCK)
+			HB_DURATION(timeout_ns(c)), colon, said);
+	else if (result->ending == HB_ENDING_STUCK)
 		hb_warn("the test of %s cannot start, because a killed process of the last one has not ended",
 			c->name);
 	else
 		hb_warn("the test of %s cannot start: %s", c->name, said);
 }
 
-static enum hb_service_reason reason_of(const struct result *result)
+static enum hb_service_reason reason_of(const struct hb_outcome *result)
 {
 	switch (result->ending) {
-	case ENDING_SIGNAL:
+	case HB_ENDING_SIGNAL:
 		return HB_SERVICE_REASON_KILLED;
-	case ENDING_TIMEOUT:
-	case ENDING_STUCK:
+	case HB_ENDING_TIMEOUT:
+	case HB_ENDING_STUCK:
 		return HB_SERVICE_REASON_SILENT;
 	default:
 		return HB_SERVICE_REASON_ERROR;
@@ -92,16 +97,45 @@ static int verdict_send(const struct checker *c, enum verdict verdict)
 	return hb_send(c->conn, NULL);
 }
 
+/* systemd lets its services ignore SIGPIPE, which breaks pipes in scripts. */
+static void test_exec(const void *arg)
+{
+	const struct checker *c = arg;
+	sigset_t none;
+
+	sigemptyset(&none);
+	sigprocmask(SIG_SETMASK, &none, NULL);
+	signal(SIGPIPE, SIG_DFL);
+	sched_setscheduler(0, SCHED_OTHER, &(struct sched_param){ });
+	if (user_become(&c->user))
+		hb_child_fail(c->user.name);
+	execvp(*c->words, c->words);
+	hb_child_fail(*c->words);
+}
+
+static void test_rest(const struct checker *c, __u64 until_ns)
+{
+	hb_runner_clear(&c->runner, until_ns);
+	while (hb_time_left(until_ns))
+		poll(NULL, 0, hb_time_left(until_ns));
+}
+
 static enum verdict test_take(struct checker *c)
 {
 	const struct hb_check *check = &c->check;
-	struct result result;
+	struct hb_outcome result = { HB_ENDING_UNSTARTED };
+	__u64 until_ns = hb_deadline(timeout_ns(c));
 
-	test_run(&c->tester, &result);
+	if (user_find(&c->user))
+		hb_runner_run(&c->runner, until_ns, &result);
+	else
+		snprintf(result.output, sizeof(result.output),
+			 "%s: this machine has no such user", c->user.name);
 	if (result.ending != c->last.ending || result.number != c->last.number)
 		result_log(c, &result);
 	c->last = result;
-	return rules_count(&c->streak, has_passed(&result), check->failures,
+	return rules_count(&c->streak, hb_outcome_is_good(&result),
+			   check->failures,
 			   hb_check_deadline_us(check->interval_us,
 						check->timeout_us,
 						check->failures),
@@ -142,7 +176,7 @@ static int checker_run(struct checker *c)
 		verdict = test_take(c);
 		err = has_module() ? verdict_send(c, verdict) : -ENOPKG;
 		if (!err)
-			test_rest(&c->tester, next_ns);
+			test_rest(c, next_ns);
 	}
 	if (err && err != -ENOENT && err != -ENOPKG)
 		return hb_request_fail(c->conn, "service", c->name);
@@ -153,19 +187,21 @@ static int checker_run(struct checker *c)
 static int checker_prepare(struct checker *c)
 {
 	int err = -hb_check_read(c->name, &c->check);
+	sigset_t none;
 
 	if (err && err != ENOENT)
 		return hb_fail(err == EACCES ? HB_EXIT_PERM : HB_EXIT_KERNEL,
 			       "cannot read the Check of service %s: %s",
 			       HB_TEXT(c->name), strerror(err));
-	if (err || hb_command_split(c->check.command, &c->tester.words))
+	if (err || hb_command_split(c->check.command, &c->words))
 		return hb_fail(HB_EXIT_NOSUCH,
 			       "no Check of service %s is applied; run 'hbctl apply'",
 			       HB_TEXT(c->name));
-	c->tester.user.name = c->check.user;
-	c->tester.timeout_ns = c->check.timeout_us * NS_PER_US;
+	c->user.name = c->check.user;
+	c->runner = (struct hb_runner){ test_exec, c, .keeps_output = true };
 	c->conn = hb_need(hb_open());
-	err = test_prepare(&c->tester);
+	sigemptyset(&none);
+	err = hb_runner_open(&c->runner, &none);
 	return err ? hb_fail(HB_EXIT_KERNEL, "cannot follow processes: %s",
 			     strerror(err)) : 0;
 }
