@@ -8,6 +8,7 @@
 #include "base/address.h"
 
 struct nl_msg;
+struct nl_sock;
 
 /* Devices are stacked at most this deep. */
 #define HB_NET_DEPTH	8
@@ -109,5 +110,13 @@ static inline bool hb_table_is_crowded(size_t used, size_t limit)
 typedef void hb_rtnl_take(struct nlmsghdr *nlh, void *arg);
 int hb_rtnl_ask(struct nl_msg *request, hb_rtnl_take *take, void *arg);
 int hb_netfilter_ask(struct nl_msg *request, hb_rtnl_take *take, void *arg);
+/* A socket that never blocks and hears these RTMGRP_*, or NULL with errno */
+struct nl_sock *hb_rtnl_open(int groups);
+/* One read of hb_rtnl_ask(). It also returns 1 if a list goes on, -ENODATA if
+ * nothing has come, and -ENOBUFS if the socket has dropped something.
+ */
+int hb_rtnl_receive(struct nl_sock *sk, hb_rtnl_take *take, void *arg);
+/* Empty the socket. Returns whether anything had come. */
+bool hb_rtnl_drain(struct nl_sock *sk);
 
 #endif

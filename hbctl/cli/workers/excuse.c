@@ -5,11 +5,10 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 #include <net/if.h>
 #include <linux/rtnetlink.h>
 #include <sys/param.h>
-#include <sys/socket.h>
+#include <netlink/socket.h>
 
 #include "base/array.h"
 #include "cli/workers/workers.h"
@@ -70,8 +69,7 @@ void excuses_read_devices(struct workers *ws)
 	struct hb_net net;
 	struct way *ways;
 
-	while (recv(x->fd, NULL, 0, MSG_DONTWAIT) >= 0 || errno == ENOBUFS)
-		;
+	hb_rtnl_drain(x->sk);
 	/* A change that disturbs the list makes the socket readable again. */
 	if (hb_net_read(&net))
 		return;
@@ -86,15 +84,9 @@ void excuses_read_devices(struct workers *ws)
 
 int excuses_open(struct workers *ws)
 {
-	const struct sockaddr_nl links = {
-		.nl_family = AF_NETLINK,
-		.nl_groups = RTMGRP_LINK | RTMGRP_IPV4_IFADDR |
-			     RTMGRP_IPV6_IFADDR,
-	};
-	int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE);
-
-	ws->excuses.fd = fd;
-	if (fd < 0 || bind(fd, (const struct sockaddr *)&links, sizeof(links)))
+	ws->excuses.sk = hb_rtnl_open(RTMGRP_LINK | RTMGRP_IPV4_IFADDR |
+				      RTMGRP_IPV6_IFADDR);
+	if (!ws->excuses.sk)
 		return hb_fail(HB_EXIT_KERNEL, "cannot watch the devices: %s",
 			       strerror(errno));
 	excuses_read_devices(ws);
@@ -105,8 +97,7 @@ void excuses_close(struct workers *ws)
 {
 	struct excuses *x = &ws->excuses;
 
-	if (x->fd >= 0)
-		close(x->fd);
+	nl_socket_free(x->sk);
 	hb_net_free(&x->net);
 	free(x->ways);
 	hb_list_free(&x->peers);

@@ -7,6 +7,7 @@
 #include <unistd.h>
 #include <sys/param.h>
 #include <sys/signalfd.h>
+#include <netlink/socket.h>
 
 #include "base/array.h"
 #include "cli/workers/workers.h"
@@ -212,7 +213,7 @@ static bool news_await(struct workers *ws, int signals)
 	struct pollfd pfd[] = {
 		{ ws->kernel.is_connected ? hb_fd(ws->hb->conn) : -1, POLLIN },
 		{ signals, POLLIN },
-		{ ws->excuses.fd, POLLIN },
+		{ nl_socket_get_fd(ws->excuses.sk), POLLIN },
 		/* for errors and hangups, which are always told */
 		{ fileno(ws->hb->out.fp) },
 	};
@@ -267,7 +268,6 @@ int hb_workers(struct hb *hb, int argc, char **argv)
 		.hb = hb,
 		.settings.grace_ns = GRACE_NS,
 		.settings.handler_timeout_ns = HANDLER_TIMEOUT_NS,
-		.excuses.fd = -1,
 		.store.lock = -1,
 		.all = TAILQ_HEAD_INITIALIZER(ws.all),
 		.touched = TAILQ_HEAD_INITIALIZER(ws.touched),

@@ -113,7 +113,7 @@ struct way {
 
 /**
  * struct excuses - what tells whether a silence counts
- * @fd: becomes readable when a device or an address changes
+ * @sk: becomes readable when a device or an address changes
  * @net: the devices
  * @ways: for each of them IPv4, and then IPv6
  * @stalled_ns: when the last long stall of this machine was reported, or 0
@@ -121,7 +121,7 @@ struct way {
  * @peers_ns: when they were read
  */
 struct excuses {
-	int fd;
+	struct nl_sock *sk;
 	struct hb_net net;
 	struct way *ways;
 	__u64 stalled_ns;

@@ -15,7 +15,6 @@
 /* bfdd hears of a device through zebra, and so later than hb-frr. */
 #define ZEBRA_NS	(200 * NS_PER_MS)
 #define RETRY_NS	NS_PER_SEC
-#define BUFFER_MAX	32768
 
 void request_detach(struct frr *frr, struct request *request)
 {
@@ -51,7 +50,7 @@ static void vrf_note_deletion(struct frr *frr, const char *name)
 }
 
 /* A device that is new or changes its VRF is down for a moment. */
-static void event_take(struct frr *frr, struct nlmsghdr *nlh)
+static void event_take(struct nlmsghdr *nlh, void *frr)
 {
 	const struct ifinfomsg *info = nlmsg_data(nlh);
 	struct nlattr *name = nlmsg_find_attr(nlh, sizeof(*info), IFLA_IFNAME);
@@ -65,31 +64,25 @@ static void event_take(struct frr *frr, struct nlmsghdr *nlh)
 
 static int on_events(sd_event_source *source, int fd, uint32_t what, void *data)
 {
-	static struct nlmsghdr buffer[BUFFER_MAX / sizeof(struct nlmsghdr)];
-	int len = (int)recv(fd, buffer, sizeof(buffer), 0);
 	struct frr *frr = data;
 
 	(void)source;
+	(void)fd;
 	(void)what;
 	frr->net_ns = 0;
-	if (len < 0 && errno == ENOBUFS)
+	if (hb_rtnl_receive(frr->devices, event_take, frr) == -ENOBUFS)
 		device_detach(frr, NULL);
-	for (struct nlmsghdr *nlh = buffer; len > 0 && nlmsg_ok(nlh, len);
-	     nlh = nlmsg_next(nlh, &len))
-		event_take(frr, nlh);
 	return 0;
 }
 
 int devices_watch(struct frr *frr)
 {
-	struct sockaddr_nl group = { AF_NETLINK, .nl_groups = RTMGRP_LINK };
-	int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC,
-			NETLINK_ROUTE);
-
-	if (fd < 0 || bind(fd, (struct sockaddr *)&group, sizeof(group)))
+	frr->devices = hb_rtnl_open(RTMGRP_LINK);
+	if (!frr->devices)
 		return hb_fail(HB_EXIT_KERNEL, "cannot watch the devices: %s",
 			       strerror(errno));
-	daemon_must(sd_event_add_io(frr->daemon->loop, NULL, fd, EPOLLIN,
+	daemon_must(sd_event_add_io(frr->daemon->loop, NULL,
+				    nl_socket_get_fd(frr->devices), EPOLLIN,
 				    on_events, frr));
 	return 0;
 }

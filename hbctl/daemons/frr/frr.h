@@ -150,6 +150,7 @@ struct session {
  * @adopted: the peers of the last hb-frr are among them
  * @net: devices and addresses
  * @net_ns: when they were read, or 0
+ * @devices: hears of their changes
  * @connected: the journal has last been told that bfdd is there
  */
 struct frr {
@@ -168,6 +169,7 @@ struct frr {
 	bool adopted;
 	struct hb_net net;
 	__u64 net_ns;
+	struct nl_sock *devices;
 	bool connected;
 };
 

@@ -2,10 +2,9 @@
 /* The lists of devices and addresses, when the kernel's replies are spoilt */
 // Links: state/net.c state/rtnl.c base/array.c base/message.c base/address.c
 // Links: base/text.c base/typed.c libhb/rec.c libhb/schema.c
-// Links: -lnl-3 -lnl-genl-3 -Wl,--wrap=recv
+// Links: -lnl-3 -lnl-genl-3 -Wl,--wrap=nl_recv
 #include <errno.h>
-#include <linux/netlink.h>
-#include <sys/socket.h>
+#include <netlink/netlink.h>
 
 #include "state/net.h"
 #include "tests/daemons/check.h"
@@ -13,15 +12,18 @@
 static unsigned int interruptions;
 static bool fails;
 
-ssize_t __real_recv(int fd, void *buf, size_t size, int flags);
-ssize_t __wrap_recv(int fd, void *buf, size_t size, int flags);
+int __real_nl_recv(struct nl_sock *sk, struct sockaddr_nl *from,
+		   unsigned char **buf, struct ucred **creds);
+int __wrap_nl_recv(struct nl_sock *sk, struct sockaddr_nl *from,
+		   unsigned char **buf, struct ucred **creds);
 
 /* The end of a list is spoilt, when its entries have been taken. */
-ssize_t __wrap_recv(int fd, void *buf, size_t size, int flags)
+int __wrap_nl_recv(struct nl_sock *sk, struct sockaddr_nl *from,
+		   unsigned char **buf, struct ucred **creds)
 {
-	ssize_t len = __real_recv(fd, buf, size, flags), left = len;
+	ssize_t len = __real_nl_recv(sk, from, buf, creds), left = len;
 
-	for (struct nlmsghdr *nlh = buf; NLMSG_OK(nlh, left);
+	for (struct nlmsghdr *nlh = (void *)*buf; NLMSG_OK(nlh, left);
 	     nlh = NLMSG_NEXT(nlh, left)) {
 		if (nlh->nlmsg_type != NLMSG_DONE)
 			continue;
@@ -30,7 +32,7 @@ ssize_t __wrap_recv(int fd, void *buf, size_t size, int flags)
 		if (interruptions && interruptions--)
 			nlh->nlmsg_flags |= NLM_F_DUMP_INTR;
 	}
-	return len;
+	return (int)len;
 }
 
 TEST(an_interrupted_list_is_read_again)

@@ -3,8 +3,6 @@
  * list is read only after a change, and in pieces between the other work.
  */
 #include <errno.h>
-#include <stdlib.h>
-#include <unistd.h>
 #include <arpa/inet.h>
 #include <sys/socket.h>
 #include <linux/filter.h>
@@ -13,17 +11,10 @@
 
 #include "base/array.h"
 #include "daemons/act/actions/nexthop-routes.h"
+#include "state/net.h"
 
-#define PIECE	32768
-
-static int socket_open(void)
-{
-	return socket(AF_NETLINK, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC,
-		      NETLINK_ROUTE);
-}
-
-/* The filter passes only routes of the group. Returns 0 after a failure. */
-static int monitor_open(__u32 group)
+/* The filter passes only routes of the group. Returns NULL after a failure. */
+static struct nl_sock *monitor_open(__u32 group)
 {
 	struct sock_filter code[] = {
 		BPF_STMT(BPF_LD | BPF_IMM, NLMSG_SPACE(sizeof(struct rtmsg))),
@@ -37,24 +28,21 @@ static int monitor_open(__u32 group)
 		BPF_STMT(BPF_RET, 0),
 	};
 	struct sock_fprog filter = { ARRAY_SIZE(code), code };
-	struct sockaddr_nl to = {
-		AF_NETLINK, .nl_groups = RTMGRP_IPV4_ROUTE | RTMGRP_IPV6_ROUTE,
-	};
-	int fd = socket_open();
+	struct nl_sock *sk;
 
-	if (fd < 0)
-		return 0;
-	if (!setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &filter,
-			sizeof(filter)) &&
-	    !bind(fd, (struct sockaddr *)&to, sizeof(to)))
-		return fd;
-	close(fd);
-	return 0;
+	sk = hb_rtnl_open(RTMGRP_IPV4_ROUTE | RTMGRP_IPV6_ROUTE);
+	if (sk && !setsockopt(nl_socket_get_fd(sk), SOL_SOCKET,
+			      SO_ATTACH_FILTER, &filter, sizeof(filter)))
+		return sk;
+	nl_socket_free(sk);
+	return NULL;
 }
 
 static void reading_end(struct survey *survey)
 {
 	survey->reading = sd_event_source_disable_unref(survey->reading);
+	nl_socket_free(survey->reader);
+	survey->reader = NULL;
 	while (survey->found.n)
 		recipes_drop(&survey->found, 0);
 }
@@ -65,57 +53,46 @@ void survey_cancel(struct survey *survey)
 	survey->fresh = false;
 }
 
+static void route_take(struct nlmsghdr *nlh, void *data)
+{
+	struct survey *survey = data;
+	struct recipe *recipe = recipe_of_route(survey->group, nlh);
+
+	if (recipe)
+		recipes_put(&survey->found, recipe);
+}
+
 static int on_piece(sd_event_source *source, int fd, uint32_t what, void *data)
 {
-	static struct nlmsghdr piece[PIECE / sizeof(struct nlmsghdr)];
-	int len = (int)recv(fd, piece, sizeof(piece), 0);
 	struct survey *survey = data;
-	struct recipe *recipe;
+	int ret = hb_rtnl_receive(survey->reader, route_take, survey);
 
 	(void)source;
+	(void)fd;
 	(void)what;
-	if (len < 0 && errno != EAGAIN)
+	if (!ret) {
+		survey->done(survey);
+		reading_end(survey);
+	} else if (ret < 0 && ret != -ENODATA) {
 		survey_cancel(survey);
-	for (struct nlmsghdr *nlh = piece; len > 0 && nlmsg_ok(nlh, len);
-	     nlh = nlmsg_next(nlh, &len)) {
-		if (nlh->nlmsg_flags & NLM_F_DUMP_INTR) {
-			survey_cancel(survey);
-			break;
-		}
-		if (nlh->nlmsg_type < NLMSG_MIN_TYPE) {
-			if (*(int *)nlmsg_data(nlh))
-				survey->fresh = false;
-			else
-				survey->done(survey);
-			reading_end(survey);
-			break;
-		}
-		recipe = recipe_of_route(survey->group, nlh);
-		if (recipe)
-			recipes_put(&survey->found, recipe);
 	}
 	return 0;
 }
 
 static bool reading_begin(struct survey *survey)
 {
-	struct {
-		struct nlmsghdr nlh;
-		struct rtmsg head;
-	} request = {
-		{ sizeof(request), RTM_GETROUTE, NLM_F_REQUEST | NLM_F_DUMP },
-	};
-	int fd = socket_open();
+	struct rtmsg head = { };
 
-	if (fd < 0)
-		return false;
-	if (send(fd, &request, sizeof(request), 0) < 0) {
-		close(fd);
+	survey->reader = hb_rtnl_open(0);
+	if (!survey->reader ||
+	    nl_send_simple(survey->reader, RTM_GETROUTE, NLM_F_DUMP, &head,
+			   sizeof(head)) < 0) {
+		reading_end(survey);
 		return false;
 	}
-	daemon_must(sd_event_add_io(survey->daemon->loop, &survey->reading, fd,
-				    EPOLLIN, on_piece, survey));
-	daemon_must(sd_event_source_set_io_fd_own(survey->reading, true));
+	daemon_must(sd_event_add_io(survey->daemon->loop, &survey->reading,
+				    nl_socket_get_fd(survey->reader), EPOLLIN,
+				    on_piece, survey));
 	daemon_must(sd_event_source_set_priority(survey->reading,
 						 SD_EVENT_PRIORITY_IDLE));
 	return true;
@@ -127,8 +104,7 @@ void survey_tend(struct survey *survey)
 		survey->monitor = monitor_open(survey->group);
 		survey->fresh = false;
 	}
-	while (survey->monitor &&
-	       (recv(survey->monitor, NULL, 0, 0) >= 0 || errno == ENOBUFS))
+	if (survey->monitor && hb_rtnl_drain(survey->monitor))
 		survey->fresh = false;
 	if (!survey->fresh && !survey->reading)
 		survey->fresh = reading_begin(survey);

@@ -12,17 +12,19 @@
  * @group: its id
  * @done: takes the recipes out of @found, or leaves them
  * @found: so far
- * @monitor: a socket that hears of changes, or 0
+ * @monitor: a socket that hears of changes, or NULL
  * @fresh: nothing has changed since the last reading began
- * @reading: the socket of the reading that is under way, or NULL
+ * @reader: the socket of the reading that is under way, or NULL
+ * @reading: waits for @reader
  */
 struct survey {
 	struct daemon *daemon;
 	__u32 group;
 	void (*done)(struct survey *survey);
 	struct recipes found;
-	int monitor;
+	struct nl_sock *monitor;
 	bool fresh;
+	struct nl_sock *reader;
 	sd_event_source *reading;
 };
 
