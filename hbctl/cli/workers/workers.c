@@ -180,11 +180,10 @@ static void notices_pass_on(struct workers *ws)
 /* Returns an exit code. main() reports an error of the output. */
 static int round_take(struct workers *ws)
 {
-	int code = kernel_follow(ws);
-	__u64 now = hb_clock_ns(CLOCK_MONOTONIC);
+	__u64 now;
 
-	if (code)
-		return code;
+	kernel_follow(ws);
+	now = hb_clock_ns(CLOCK_MONOTONIC);
 	settle(ws, now);
 	if (ws->due_ns && ws->due_ns <= now)
 		expire(ws, now);

@@ -202,8 +202,8 @@ void entry_touch(struct workers *ws, struct hb_entry *e, bool changed);
 void notice_add(struct hb_entry *e, const struct worker_verdict *verdict);
 void notice_drop(struct hb_entry *e, struct notice *notice);
 
-/* kernel.c. Returns an exit code if the module is too old. */
-int kernel_follow(struct workers *ws);
+/* kernel.c */
+void kernel_follow(struct workers *ws);
 /* Whether kernel_follow() has work that no event will announce */
 bool kernel_is_unsettled(const struct workers *ws);
 void kernel_close(struct workers *ws);
