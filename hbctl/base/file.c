@@ -41,6 +41,7 @@ const char *hb_file_line(const char *path, char *buf, size_t size)
 FILE *hb_draft_open(struct hb_draft *draft)
 {
 	draft->fp = hb_need(open_memstream(&draft->text, &draft->size));
+	draft->mode = 0644;
 	return draft->fp;
 }
 
@@ -74,7 +75,7 @@ static int draft_rename(const char *path, const struct hb_draft *draft,
 	int fd = mkostemp(next, O_CLOEXEC), err = 0;
 
 	if (fd < 0 || (locked && fcntl(fd, F_SETLK, &lock)) ||
-	    !draft_write(fd, draft) || fchmod(fd, 0644) || fsync(fd))
+	    !draft_write(fd, draft) || fchmod(fd, draft->mode) || fsync(fd))
 		err = errno;
 	else if (rename(next, path))
 		err = errno == ENOENT ? -1 : errno;

@@ -4,6 +4,7 @@
 #define HB_BASE_FILE_H
 
 #include <stdbool.h>
+#include <sys/types.h>
 
 #include "base/message.h"
 
@@ -20,15 +21,16 @@ struct hb_draft {
 	FILE *fp;
 	char *text;
 	size_t size;
+	mode_t mode;	/* hb_draft_open() sets 0644 */
 };
 
 /* Returns the stream that takes the content. */
 FILE *hb_draft_open(struct hb_draft *draft);
-/* Close @draft, and put it in the place of @path, with the mode 0644. A reader
- * sees the whole old or the whole new file, also after a loss of power. So this
- * waits for the disk, which costs nothing in /run. Returns 0 or an errno, and
- * prints nothing. Unless @locked is NULL, it gets the new file, open and with a
- * write lock from before any other user could open it.
+/* Close @draft, and put it in the place of @path. A reader sees the whole old
+ * or the whole new file, also after a loss of power. So this waits for the
+ * disk, which costs nothing in /run. Returns 0 or an errno, and prints nothing.
+ * Unless @locked is NULL, it gets the new file, open and with a write lock from
+ * before any other user could open it.
  */
 int hb_file_replace(const char *path, struct hb_draft *draft, int *locked);
 /* The same for a file in HB_STORE_FOLDER, which it makes if necessary */

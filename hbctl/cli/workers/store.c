@@ -17,6 +17,7 @@
 #include <string.h>
 #include <unistd.h>
 #include <sys/file.h>
+#include <sys/stat.h>
 
 #include "base/array.h"
 #include "base/file.h"
@@ -91,9 +92,12 @@ static void content_write(FILE *fp, const struct workers *ws)
 /* Returns 0 or an errno. */
 static int file_write(const struct workers *ws)
 {
+	mode_t mask = umask(0);
 	struct hb_draft draft;
 
+	umask(mask);
 	content_write(hb_draft_open(&draft), ws);
+	draft.mode = 0666 & ~mask;
 	return hb_file_replace(ws->settings.state_file, &draft, NULL);
 }
 

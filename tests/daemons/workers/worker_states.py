@@ -296,6 +296,11 @@ def test_state_files_that_it_refuses():
             check("the file", lines_of(monitor, "workers"), damaged)
 
 
+def test_the_state_file_follows_the_umask():
+    with working(1, STORED, "sh -c 'umask 077; exec \"$@\"' sh") as (_, monitor, _):
+        check("its mode", oct(os.stat(monitor.path("workers")).st_mode & 0o777), "0o600")
+
+
 def test_a_full_disk_delays_no_verdict():
     with working(1, STORED) as (command, monitor, w1):
         # The command's log is on this disk too, so only new files may fail.
