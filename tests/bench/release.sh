@@ -16,12 +16,10 @@ memory) options=(--icount --mem 1G --append slub_debug=F) ;;
 *) die "usage: release.sh instructions|memory" ;;
 esac
 
-commit=${releases[-1]}
-git cat-file -e "$commit^{commit}" 2> /dev/null ||
-	die "git does not have the released commit $commit; run 'git fetch --unshallow'"
+old=$(release)
 out=$(mktemp -d)
 trap 'rm -r "$out"' EXIT
-ln -s "$(cached "$(entry programs)" released_programs)" "$out/old"
+ln -s "$old" "$out/old"
 linux=$(tests/guest/qemu/kernel.sh 6.12)
 released=$(cached "$(entry "${linux##*/}")" released_module)/hb.ko
 HB_FILES=$released tests/guest/run --quiet --timeout "${TIMEOUT:-5400}" "${options[@]}" \

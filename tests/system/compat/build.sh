@@ -7,8 +7,7 @@
 
 out=$PWD/build/compat
 kernel=6.12
-mapfile -t releases < <(grep -v '^#' tests/system/compat/release)
-commit=${releases[0]}
+commit=$(tail -n 1 tests/system/compat/release)
 
 # programs SOURCE OBJECTS INTO: abidiff needs -g, and nothing needs speed.
 programs()
@@ -50,27 +49,44 @@ released_module()
 	rm -r "$1/source"
 }
 
+released_golden()
+{
+	make -s -j "$(nproc)" -C "$out/old/source/tests/unit/hbctl" O="$1/objects" CHECKS=-O0 \
+		"$1/objects/golden"
+	mv "$1/objects/golden" "$1"
+	rm -r "$1/objects"
+}
+
 # The name of an entry of the cache. New libraries of the same system can run old programs.
 entry()
 {
 	echo "release/$commit-$1-$(key_of tests/system/compat/build.sh /etc/os-release)"
 }
 
-build_programs()
+# Print the folder of the release's programs.
+release()
 {
-	local old
 	git cat-file -e "$commit^{commit}" 2> /dev/null ||
 		die "git does not have the released commit $commit;" \
 			"clone the whole history, or run 'git fetch --unshallow'"
-	old=$(cached "$(entry programs)" released_programs)
+	cached "$(entry programs)" released_programs
+}
+
+build_programs()
+{
+	local old
+	old=$(release)
 	mkdir -p "$out/new"
 	rsync -ac --delete "$old/" "$out/old"
 	programs "$PWD" "$out/new/objects" "$out/new"
 }
 
-# tests/unit/hbctl/golden.c, whose kernel has the attributes of the release
+# tests/unit/hbctl/golden.c with each hbctl. Both kernels have the attributes of the release.
 build_golden()
 {
+	local old
+	old=$(cached "$(entry golden)" released_golden)
+	cp "$old/golden" "$out/old"
 	mkdir -p "$out/ctl"
 	/usr/bin/python3 hbctl/libhb/schema.py \
 		"$out/old/source/Documentation/netlink/specs/hb.yaml" > "$out/ctl/tables.c"

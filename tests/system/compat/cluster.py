@@ -141,7 +141,7 @@ def holders_among(machines):
 
 def address():
     """The quorum is 3 of 4, so each holder needs both modules. No check complains of the other
-    version, and ok-to-stop assumes that a witness with 0.3.0 waits after it has appeared."""
+    version."""
     def holders():
         return holders_among(machines)
 
@@ -166,8 +166,7 @@ def address():
         wait_for("the move", lambda: not new.call("hbctl", "move", "web", new.name)[0])
         new.hbctl("ok-to-stop --claim")
         is_on(old)
-        if " 0.3." not in old.hbctl("-V"):
-            check("after a claim", old.call("hbctl", "ok-to-stop")[0], 3)
+        check("after a claim", old.call("hbctl", "ok-to-stop")[0], 3)
         with old.cut_off():
             is_on(new)
         is_on(old)
@@ -179,20 +178,17 @@ def address():
         with witness.cut_off():
             new.wait(f"down {witness.name}")
         new.wait("up all")
-        if " 0.3." in witness.hbctl("-V"):
-            check("ok-to-stop", new.call("hbctl", "ok-to-stop")[0], 3)
         new.hbctl("ok-to-stop --timeout 30s")
 
 
 def deaf_holder():
-    """Only new modules take a release from a question, so the others wait for their promise."""
+    """A holder that hears nothing gives way, whichever member has the old module."""
     for versions in ("old", "new", "new"), ("new", "old", "new"), ("new", "new", "old"):
         with network() as stack:
             machines = [Machine(stack, number, version, twin=version == "old")
                         for number, version in enumerate(versions, 1)]
             configure(machines, sections=f"[Group web]\nAddress={FLOATING}/24\nHolders=n1 n2")
-            # The hbctl of 0.3.0 lacks this command.
-            machines[2].hbctl("ok-to-stop --timeout 30s", "new")
+            machines[2].hbctl("ok-to-stop --timeout 30s")
             wait_for("the move", lambda one=machines[0]:
                      not one.call("hbctl", "move", "web", "n1")[0])
             with machines[0].deaf():
@@ -201,8 +197,7 @@ def deaf_holder():
 
 
 def pair():
-    """Both hold, and meet without heartbeats. Unless the old module knows hails, it never gives
-    way. So the new one has to, whether it is preferred or not."""
+    """Both hold, and meet without heartbeats. One gives way, whichever version is preferred."""
     def holders():
         return holders_among(machines)
 
@@ -326,11 +321,6 @@ load("new")
 run("insmod", BUILDS / "old/ho.ko")
 run("mount", "-t", "cgroup2", "none", CGROUP.parent)
 CGROUP.mkdir()
-for test in heartbeats, workers, leases, leader_key, ring:
+for test in (heartbeats, workers, leases, leader_key, ring, address, deaf_holder, pair,
+             firewall_and_force):
     report(test.__name__, test)
-if "hbctl move" in subprocess.check_output((BUILDS / "old/usr/sbin/hbctl", "help"), text=True):
-    report("address", address)
-    report("deaf_holder", deaf_holder)
-    report("pair", pair)
-if b"hb_hail_init" in (BUILDS / "old/ho.ko").read_bytes():
-    report("firewall_and_force", firewall_and_force)

@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0
 #
-# Compares the release's tests/unit/hbctl/output.golden with what this hbctl makes of the same
-# commands, files and replies. Text for people may change. What programs read may only grow.
+# Compares what the release's hbctl and this one make of the commands, files and replies in the
+# release's tests/unit/hbctl/output.golden. Text for people may change. What programs read may only
+# grow.
 
 import json
 import re
@@ -9,10 +10,21 @@ import re
 from results import lost
 
 # Commands whose result was wrong in the release. Their exit code still counts. Say why here.
-CORRECTED = (
-    # The error listed all words, and now has the short syntax. `help` still has to list them.
-    "peer set x disabled",
-)
+CORRECTED = ()
+# Commands that no page of the release has shown, so that nothing promises them
+UNDOCUMENTED = ("--s peer show", "-j tune c detect 45ms", "tune detect 99us")
+
+
+def with_module(text, module):
+    """Each chapter plays this module, although the release's file was written for older ones."""
+    # They refuse some dumps with EOPNOTSUPP.
+    text = re.sub(r"^@ (module .*|refuse \w+_GET 95)\n", "", text, flags=re.M)
+    # They do not tell when the maintenance of a peer ends.
+    text = re.sub(r"^@ peer (?!.*remote-maintenance-us).* remote-maintenance=1",
+                  r"\g<0> remote-maintenance-us=3600000000", text, flags=re.M)
+    # This command would run for ever with a module that it accepts.
+    text = re.sub(r"^\$ workers .*\n1! .* lacks the feature .*\n", "", text, flags=re.M)
+    return re.sub(r"\A|^@ new\n", rf"\g<0>@ module {module}\n", text, flags=re.M)
 
 
 def commands(text):
@@ -32,15 +44,12 @@ def without_prose(item):
 
 
 def objects(lines, released):
-    """A later version may add notes and warnings of kinds that @released does not name. Up to
-    0.4.0, a path that a maintenance had silenced was wrongly a warning."""
+    """A later version may add notes and warnings of kinds that @released does not name."""
     def comparable(item):
         if isinstance(item.get("symptoms"), list):
-            planned = any(each["problem"] == "maintenance" for each in item["symptoms"])
             item["symptoms"] = [symptom for symptom in item["symptoms"]
                                 if symptom["level"] == "critical"
-                                or f'"{symptom["problem"]}"' in released
-                                and not (planned and symptom["problem"] == "peer-silent")]
+                                or f'"{symptom["problem"]}"' in released]
         return without_prose(item)
     return [json.loads(line, object_hook=comparable) for line in lines
             if line.startswith(("{", "[{", "[]"))]
@@ -67,6 +76,8 @@ def compare(old, new):
     before, after = commands(old), commands(new)
     assert len(before) == len(after) > 0, f"{len(after)} of {len(before)} commands ran"
     for (command, was), (_, now) in zip(before, after, strict=True):
+        if command in UNDOCUMENTED:
+            continue
         # A later version can know the words that the release refused.
         if any(line.startswith("2! ") for line in was) and exit_code(now) in (0, 3):
             continue

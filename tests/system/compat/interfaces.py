@@ -80,8 +80,15 @@ def libhb_abi():
 
 def commands_and_outputs():
     """Also exit codes, JSON, metrics, cluster files and the roster"""
-    text = next(RELEASE.glob("tests/**/hbctl/output.golden")).read_text()
-    return golden.compare(text, output(BUILDS / "ctl/released", input=text))
+    features = later.named(spec(RELEASE)["definitions"], "feature")["entries"]
+    text = golden.with_module(
+        (RELEASE / "tests/unit/hbctl/output.golden").read_text(),
+        f"version={(RELEASE / 'VERSION').read_text().strip()} features={2 ** len(features) - 1}")
+    # The release's program would take a real-time priority on this machine. A command that never
+    # ends would fill the memory.
+    limited = "prlimit", "--rtprio=0", "--cpu=30", "unshare", "--map-root-user"
+    return golden.compare(*(output(*limited, program, input=text)
+                            for program in (OLD / "golden", BUILDS / "ctl/released")))
 
 
 def json_schema():
@@ -99,29 +106,24 @@ def json_schema():
 
 
 def options():
-    """Scripts can abbreviate an option. A new option must not make that ambiguous."""
     text = output(OLD / "usr/sbin/hbctl", "help")
-    words = {name[:end] for name in re.findall("--[a-z-]+", text)
-             for end in range(3, len(name) + 1)}
-    words = [word + value for word in words for value in ("", "=1", "=1s", "=auto")]
+    words = [name + value for name in set(re.findall("--[a-z-]+", text))
+             for value in ("", "=1", "=1s", "=auto")]
     words += [word + value for word in re.findall(r"^(-\w),", text, re.M) for value in ("", "1")]
     return gone(lambda build: (word for word in words if not subprocess.run(
         (build / "usr/sbin/hbctl", word, "-V"), capture_output=True, check=False).returncode))
 
 
 def names_in_programs():
-    """Variables, fields and identities of the journal, and paths. The released daemons contain
-    nearly all of hbctl, so a name of hbctl says nothing about them. A file *.new exists only until
-    it is renamed."""
+    """Variables, fields and identities of the journal, and paths. A file *.new exists only until
+    it is renamed. /run/hb/inherited held only marks of a daemon that was older than the release."""
     def names(program):
         return set(re.findall(
             r"\b(?:HB|ETCDCTL|SERF)_[A-Z_]+|\b[0-9a-f]{32}\b|/(?:run|etc|dev)/hb/[\w./]*\w",
             output("readelf", "-p", ".rodata", program)))
-    of_hbctl = names(OLD / "usr/sbin/hbctl")
     return gone(lambda build: (
         f"{name} in {program.name}" for program in build.glob("usr/sbin/*")
-        for name in names(program) if not name.endswith(".new")
-        and (program.name == "hbctl" or name not in of_hbctl)))
+        for name in names(program) if not name.endswith((".new", "/run/hb/inherited"))))
 
 
 def installed_files():

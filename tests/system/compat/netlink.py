@@ -66,16 +66,16 @@ def only_appended(old, new):
                 yield f"the {direction} of {was['name']} has lost {name}"
 
 
-def askable(spec):
-    """All that a request can contain, as pairs of a place and a description. What is inside of
-    something that names its feature needs no name of its own."""
+def askable(spec, is_covered):
+    """All that a request can contain, as pairs of a place and a description, except for what is
+    inside of a covered item"""
     enums, sets = by_name(spec["definitions"]), by_name(spec["attribute-sets"])
 
     def inside(where, name, names):
         whole = by_name(sets[sets[name].get("subset-of", name)]["attributes"])
         for attr in map(whole.get, names):
             yield f"{where}.{attr['name']}", attr
-            if feature_of(attr):
+            if is_covered(attr):
                 continue
             for entry in enums[attr["enum"]]["entries"] if "enum" in attr else ():
                 yield f"the value {entry['name']} of {attr['enum']}", entry
@@ -85,7 +85,7 @@ def askable(spec):
 
     for operation in spec["operations"]["list"]:
         yield operation["name"], operation
-        if listed(operation, "request") and not feature_of(operation):
+        if listed(operation, "request") and not is_covered(operation):
             yield from inside(operation["name"], operation["attribute-set"],
                               listed(operation, "request"))
 
@@ -97,9 +97,13 @@ def feature_of(item):
 
 
 def features_named(old, new):
-    """The released module has each of its own features, so they cannot stand for more."""
-    known = {*dict(askable(old)), "module-get"}
-    released = by_name(by_name(old["definitions"]).get("feature", {}).get("entries", []))
-    for place, item in dict(askable(new)).items():
-        if place not in known and feature_of(item) in (None, "base", *released):
+    """The released module has each of its own features, so they cannot stand for more. What is
+    inside of something that names a new feature needs no name of its own."""
+    def is_named(item):
+        return feature_of(item) not in (None, *released)
+
+    known = dict(askable(old, lambda _: False))
+    released = by_name(by_name(old["definitions"])["feature"]["entries"])
+    for place, item in dict(askable(new, is_named)).items():
+        if place not in known and not is_named(item):
             yield f"{place} is new, so its doc has to say 'Needs the feature NAME.' of a new one"

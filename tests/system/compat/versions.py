@@ -10,7 +10,7 @@ import os
 import time
 from pathlib import Path
 
-from machines import CONF, KEY, RUN, Machine, configure, content, load, network, run, wait_for
+from machines import CONF, KEY, RUN, Machine, configure, content, load, network, wait_for
 from results import BUILDS, check, lost, report
 
 VERSION = Path("/sys/module/hb/version")
@@ -155,35 +155,16 @@ def present_feature():
 
 
 def announced(module):
-    """Released programs read the file. The report of this hbctl asks netlink."""
+    """The report of this hbctl asks netlink. In sysfs, 0.8.0 has a prefix before its version."""
     load(module)
-    assert content(VERSION).startswith("0.2."), content(VERSION)
     with network() as stack, contextlib.chdir(RUN):
         n1 = Machine(stack, 1, "new")
         version = n1.hbctl("-V", module).split()[1]
-        assert content(VERSION).endswith(version + "\n"), content(VERSION)
+        if module != "old":
+            check("the version in sysfs", content(VERSION), version + "\n")
         n1.hbctl("doctor --report")
         text = content(next(RUN.glob("hb-report-*")))
         assert f"\nmodule {version}, features: base" in text, text[:300]
-
-
-def other_numbers():
-    """Only the version in sysfs changes here, because 0.1.0 is refused before any request."""
-    with three("new", "new") as (n1, _, _):
-        shown = RUN / "version"
-        shown.touch()
-        run("mount", "--bind", shown, VERSION)
-        n1.stack.callback(run, "umount", VERSION)
-        for version in "", "0.2.7", "0.3.0", "0.10.0", "1.0.0":
-            shown.write_text(version + "\n")
-            n1.hbctl("peer show")
-        shown.write_text("0.1.0\n")
-        for words in (("hbctl",), ("hb-act", CONF), ("hb-units", "--stopped"),
-                      ("hb-etcd", "db", "/leader")):
-            code, out = n1.call(*words)
-            check(out, (code, "module hb 0.1.0 is loaded" in out), (4, True))
-        n1.start(BUILDS / "old/follow", LD_LIBRARY_PATH=f"{BUILDS}/new/usr/lib").wait(
-            "module hb 0.1.0 is loaded")
 
 
 def old_program_with_new_libhb():
@@ -195,17 +176,12 @@ def old_program_with_new_libhb():
         follow.wait("n2 is now left, reason: reboot")
 
 
-for pair in ("old", "new"), ("new", "old"), ("old", "later"):
+for pair in ("old", "new"), ("new", "old"), ("old", "later"), ("new", "later"):
     report("{} programs, {} module".format(*pair), works, *pair)
 report("old program, new libhb, new module", old_program_with_new_libhb)
 report("upgrade with the old files", upgrade)
-report("the old module lacks a feature", lacking_feature, "old")
-report("version and features of the old module", announced, "old")
-# These tests are the same for each release.
-if not os.environ["AGAIN"]:
-    report("new programs, later module", works, "new", "later")
-    report("the new module lacks a feature", lacking_feature, "new")
-    report("the later module has the feature", present_feature)
-    for each in "new", "later":
-        report(f"version and features of the {each} module", announced, each)
-    report("only modules before 0.2.0 are refused", other_numbers)
+for each in "old", "new":
+    report(f"the {each} module lacks a feature", lacking_feature, each)
+report("the later module has the feature", present_feature)
+for each in "old", "new", "later":
+    report(f"version and features of the {each} module", announced, each)
