@@ -2,7 +2,7 @@
 #
 # The election of hb-etcd(8) on three machines with systemd. web-1 and web-2 can lead, and web-3
 # runs Debian's etcd. The machines share a tree of cgroups, so their slices are app1.slice and
-# app2.slice. RELEASED names the installed programs of a release, see
+# app2.slice. RELEASED names the installed programs of the last release, see
 # tests/system/compat/programs.sh.
 
 import base64
@@ -13,7 +13,6 @@ import os
 import re
 import shutil
 import signal
-import textwrap
 import time
 import urllib.request
 
@@ -21,7 +20,7 @@ import machines
 from cgroups import read
 from machines import Machine, must, shell
 from nodes import ROOT
-from pages import election_recipe
+from pages import blocks_of_section, election_recipe
 
 KEY, ETCD, DATA = "/app/leader", "http://10.0.0.3:2379", "/var/lib/etcd/default"
 RELEASED = os.environ.get("RELEASED")
@@ -163,10 +162,9 @@ class Cluster:
 
     def use_released_script(self, server):
         """With the unit of its own page"""
-        # Up to 0.5.0, the recipe had a page of its own.
-        page = "".join(read(f"{RELEASED}/source/Documentation/{name}.rst")
-                       for name in ("election", "failover"))
-        unit = textwrap.dedent(re.search(r"    \[Unit]\n(    .*\n|\n)*", page)[0])
+        page = read(f"{RELEASED}/source/hbctl/man/hb-etcd.8")
+        unit = next(text for text in blocks_of_section(page, "LEADER ELECTION")
+                    if text.startswith("[Unit]"))
         shutil.copy(f"{RELEASED}/source/hbctl/examples/elect", "/usr/local/bin/old-elect")
         os.chmod("/usr/local/bin/old-elect", 0o755)
         server.write("/etc/systemd/system/app.service", unit.replace("/elect", "/old-elect"))

@@ -32,7 +32,11 @@ def blocks(page, title=None):
 
 def man_blocks(page, title):
     """The literal blocks of one section of a man page"""
-    text = re.search(rf"^\.Sh {title}\n(.*?)^\.Sh ", read_page(f"hbctl/man/{page}"), re.M | re.S)[1]
+    return blocks_of_section(read_page(f"hbctl/man/{page}"), title)
+
+
+def blocks_of_section(source, title):
+    text = re.search(rf"^\.Sh {title}\n(.*?)^\.Sh ", source, re.M | re.S)[1]
     return [block.replace(r"\e", "\\")
             for block in re.findall(r"^\.Bd -literal[^\n]*\n(.*?)^\.Ed$", text, re.M | re.S)]
 

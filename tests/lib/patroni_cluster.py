@@ -285,15 +285,10 @@ ETCD_LOG_PACKAGE_LEVELS=*=E
             if machine is self.primary:
                 need("a synchronous standby", self.replicates)
                 self.switch_over()
-            if "PROGRAMS" in os.environ:
-                # The command of 0.4.0 neither waits for the replica nor succeeds on one.
-                need("a synchronous standby", self.replicates)
-                machine.attempt("hbctl patroni setup")
-            else:
-                said = machine.run("hbctl patroni setup")
-                assert "This node is set up" in said
-                is_old = machine in self.servers and not os.environ.get("PATRONI")
-                assert ("can lose synchronous commits" in " ".join(said.split())) == is_old, said
+            said = machine.run("hbctl patroni setup")
+            assert "This node is set up" in said
+            is_old = machine in self.servers and not os.environ.get("PATRONI")
+            assert ("can lose synchronous commits" in " ".join(said.split())) == is_old, said
         self.has_hb = True
         self.settle()
         self.apply()

@@ -216,12 +216,12 @@ test_a_lost_file_is_installed_again()
 {
 	local running how loss
 	running=$(uname -r)
-	how="Run 'dkms install --force hb/0.1.0 -k $running'"
+	how="Run 'dkms install --force hb/1.2.3 -k $running'"
 	hb "$B" node set name b key-file "$TMP/key"
 	hb "$B" peer add a addr 10.0.0.1
 	for loss in ": > dkms/hb.ko" "rm dkms/hb.ko" ": > modules.dep"; do
 		loss="mkdir -p /var/lib/dkms/hb; $(with_module "$running")
-			ln -s 0.1.0/$running/x86_64 /var/lib/dkms/hb/kernel-$running-x86_64
+			ln -s 1.2.3/$running/x86_64 /var/lib/dkms/hb/kernel-$running-x86_64
 			(cd /lib/modules/$running; $loss)"
 		refuse 3 "$how" with_a_file "$loss; hbctl doctor"
 	done

@@ -73,7 +73,6 @@ def test_the_address_goes_with_its_group(net):
     n1.do("group-del", {"name": "web"})
     check("the address", has(n1), False)
     check_within("the move", net.settles_on(n2), 20)
-    # An older module sends no ballots either.
     net.write(Address=None, Holders=None)
     net.apply(n1)
     wait_for("its silence", lambda: candidacies(n3)["n1"] == "unheard")

@@ -51,7 +51,7 @@ def test_time_to_return_counts(a, b):
 
 
 def test_default_time_to_return_does_not_count(a, b):
-    """hbctl 0.2.0 sends it with each apply."""
+    """hbctl sends it with each apply."""
     meet(a, b, return_within_us=600 * S // US, **FAST)
     check_patience(a, b, 3 * S)
 

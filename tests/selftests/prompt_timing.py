@@ -78,7 +78,7 @@ def test_shorter_interval_of_one_node_after_the_other(a, b):
 
 
 def test_shorter_interval_that_only_one_node_tells(a, b):
-    """The heartbeat of a gets lost. A node of version 0.2.0 does not send one."""
+    """The heartbeat of a gets lost."""
     meet(a, b)
     before = sessions(a, b)
     with a.silent():

@@ -173,7 +173,6 @@ def test_check_follows_a_link_to_the_kubeconfig(a, _b):
 
 
 def test_a_wrong_drop_in_stops_a_reload_but_no_start(a, _b):
-    """The release ignored the folder."""
     conf(*NODES)
     write(f"{FILE}.d/1.conf", "[Node c]", "Adress=10.0.0.3")
     write(f"{FILE}.d/2.conf", "[Cluster]", "DryRun=yes")

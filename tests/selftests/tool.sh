@@ -541,15 +541,6 @@ test_what_keeps_a_path_from_working()
 
 ## The module
 
-test_other_version_of_the_module()
-{
-	local command="mount --bind $TMP/version /sys/module/hb/version && $HBCTL peer del all"
-	echo 0.0.9 > "$TMP/version"
-	refuse 4 "module hb 0.0.9 is loaded, but this program is version $("$HBCTL" -V |
-		cut -d' ' -f2)" in_ns "$A" unshare -m sh -c "$command"
-	check_num "peers" "$(of_node "$A" peers)" -gt 0
-}
-
 # The last test, as it unloads the module
 test_without_the_module()
 {

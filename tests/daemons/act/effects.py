@@ -150,11 +150,12 @@ def test_a_full_run_hides_no_fault(fleet):
 
 
 def test_apply_reaches_the_released_daemon(fleet):
-    """It has no status. After the first reload, it is called exe."""
     with running(fleet, program=os.environ["RELEASED"]) as actor:
+        lines = []
         for name in "first", "second":
-            write(fleet, f"Action=track-file {fleet.track}-{name}-%n")
-            check("apply", apply(fleet, fleet.file), (0, []))
+            lines.append(f"Action=track-file {fleet.track}-{name}-%n")
+            write(fleet, *lines)
+            check("apply", apply(fleet, fleet.file), (0, [f"+ hb-act [Cluster] {lines[-1]}"]))
             wait_for(name, lambda name=name: content(f"{fleet.track}-{name}-n5") == "0")
         write(fleet, "Action=tcp-abort")
         check("another namespace", fleet.nodes[1].hbctl("apply", fleet.file), (0, ""))

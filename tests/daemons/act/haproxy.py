@@ -776,35 +776,6 @@ def test_the_action_leaves_the_file(fleet):
         proxy.wait(n2=UP)
 
 
-def test_the_released_daemon_has_acted(fleet):
-    """It keeps no notes."""
-    with balancing(fleet, PLAIN) as proxy:
-        fleet.actor.end()
-        proxy.ask("set server web/n2 health down")
-        os.rename("/run/hb/alive/n2:web", "/run/hb/dead/n2:web")
-        fleet.actor = start(fleet)
-        proxy.wait(n2=UP)
-
-
-def test_the_released_daemon_is_replaced_during_a_failure(fleet):
-    """It has also set down the servers at an address that two nodes share."""
-    for guest in [], ["[Node guest]", "Address=10.0.0.2", "Port=7702"]:
-        with balancing(fleet, PLAIN, None, SOCKET) as proxy:
-            fleet.actor.end()
-            fleet.sections += guest
-            fleet.write(fleet.keys[:1])
-            with fleet.nodes[1].silent():
-                wait_for("the death", lambda: fleet.nodes[0].peer("n2")["state"] == "down")
-                proxy.ask("set server web/n2 health down")
-                os.rename("/run/hb/alive/n2", "/run/hb/dead/n2")
-                fleet.actor = start(fleet)
-                proxy.wait(n2=DOWN)
-                restart(fleet)
-                proxy.stays(n2=DOWN)
-            proxy.wait(n2=UP)
-            wait_for("no mark", lambda: not os.listdir("/run/hb/inherited"))
-
-
 def test_a_restart_during_a_failure_adopts_nothing(fleet):
     """The operator has set the server down, and hb-act has spared it or had no action yet."""
     for guest, before in (["[Node guest]", "Address=10.0.0.2", "Port=7702"], SOCKET), ([], None):
@@ -820,20 +791,6 @@ def test_a_restart_during_a_failure_adopts_nothing(fleet):
                 restart(fleet)
             wait_for("the return", lambda: os.path.exists("/run/hb/alive/n2") and is_idle())
             proxy.stays(n2=DOWN)
-
-
-def test_the_released_daemon_has_failed_to_undo(fleet):
-    """A later daemon has notes, so after it such a server is the operator's."""
-    with balancing(fleet, PLAIN) as proxy:
-        fleet.actor.end()
-        proxy.ask("set server web/n2 health down")
-        open("/run/hb/retry/n2:web", "wb").close()
-        fleet.actor = Actor(fleet, ready=False)
-        proxy.stays(n2=DOWN)
-        fleet.actor.end()
-        open("/run/hb/retry/n2:web", "wb").close()
-        fleet.actor = start(fleet)
-        proxy.wait(n2=UP)
 
 
 def test_a_stop_resumes_the_checks(fleet):

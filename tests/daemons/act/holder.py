@@ -29,20 +29,6 @@ TWO_NODES, = blocks("address", "Only two machines")
 NOTIFY, NOTIFY_AT_START, ROUTE = blocks("keepalived", "Recipes")
 CHECKED, = blocks("address", "Add a health check")
 CHECKED = CHECKED.replace("web-", "n")
-# The manual of 0.7.0 had users copy this unit.
-OLD_CHECK = """[Unit]
-After=hb.service
-StartLimitIntervalSec=0
-[Service]
-Environment=NAME=www
-ExecStart=/bin/sh -c 'ok() { sleep 1; timeout -s KILL 1 /bin/true; }; \\
-    until ok && ok; do :; done; \\
-    exec 3> /dev/hb/service; echo "$$NAME" >&3 || exit; \\
-    while ok || ok || ok; do echo >&3 || exit; done'
-Restart=always
-[Install]
-WantedBy=multi-user.target
-"""
 RECORD = pathlib.Path("/var/lib/hb/floating.n1")
 ENTER, net = [], None
 
@@ -242,13 +228,10 @@ def no_work_on_the_checker_moves_the_address(*_):
     n1, n2, _ = net.nodes
     enable("www.service", "[Service]\nExecStart=@/bin/sleep www 1d\n"
            "[Install]\nWantedBy=multi-user.target\n")
-    enable("www-check.service", OLD_CHECK)
     with group_follows_www():
-        declare("[Service www]\nNodes=n1 n2\nDetect=10s")
-        do("systemctl", "start", "www", "www-check")
-        move_to(n1)
         declare(with_check("true"))
-        disable("www-check.service")
+        do("systemctl", "start", "www")
+        move_to(n1)
         for work, replaces in (
                 (lambda: do("systemctl", "reload", "hb"), False),
                 (lambda: do("systemctl", "kill", "--signal", "KILL", "hb-check@www"), True),

@@ -366,7 +366,7 @@ def test_a_replica_proves_that_it_lives(fleet):
 
 
 def test_a_restricted_user(fleet):
-    """It may read only the keys that 0.5.0 has read, then those of 0.4.0, and then the leader."""
+    """It may read only some of Patroni's keys, then fewer, and then only the leader."""
     def admin(*commands):
         for words in commands:
             etcdctl(fleet, "--user", "root:x", *words.split()).check_returncode()

@@ -349,10 +349,13 @@ def a_crash_loop_is_reported(c):
 
 
 @test
-def a_standby_of_the_release_waits_if_one_of_its_parts_is_new(c):
-    for script in False, True:
+def a_standby_of_the_release_waits(c):
+    """It has the release's daemon, its script, or both."""
+    daemon, script = c.use_released_daemon, c.use_released_script
+    for parts in [daemon], [script], [daemon, script]:
         server = c.standby
-        (c.use_released_script if script else c.use_released_daemon)(server)
+        for use in parts:
+            use(server)
         server.run("systemctl restart hb-etcd@app app")
         c.settle()
         c.delete_key()
@@ -360,24 +363,6 @@ def a_standby_of_the_release_waits_if_one_of_its_parts_is_new(c):
         c.use_present_version(server)
         time.sleep(3)
         c.settle()
-
-
-def the_leader_makes_way_for_a_standby_of_the_release(c):
-    """That standby does not wait, so even a restore ends the program."""
-    server = c.standby
-    # It must forget its last number, or it would get no lease.
-    server.power_off()
-    server.power_on()
-    c.use_released_script(server)
-    c.use_released_daemon(server)
-    c.boot(server)
-    c.settle()
-    began = now()
-    c.restore(empty=True)
-    await_move(c)
-    assert c.work.overlap(began) < 5, c.work.overlap(began)
-    c.use_present_version(server)
-    c.cure()
 
 
 @functools.cache
@@ -396,14 +381,13 @@ def run(stack, function, *_):
         began = now()
         function(c)
         c.settle()
-        if function in TESTS:
-            check("the overlap", c.work.overlap(began), 0)
+        check("the overlap", c.work.overlap(began), 0)
 
 
 def main():
     with contextlib.ExitStack() as stack:
-        return run_tests([(function.__name__, functools.partial(run, stack, function)) for function
-                          in (*TESTS, the_leader_makes_way_for_a_standby_of_the_release)])
+        return run_tests([(function.__name__, functools.partial(run, stack, function))
+                          for function in TESTS])
 
 
 if __name__ == "__main__":

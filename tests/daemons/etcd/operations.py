@@ -235,14 +235,9 @@ class Operator:
         self.tell("new file:", self.settings, *(each.name for each in self.members))
 
     def do_change(self):
-        """The reloads may overlap, and the first node may restart instead. The manual wants the
-        present programs on the leader, and for tokens on all nodes."""
+        """The reloads may overlap, and the first node may restart instead."""
         self.edit()
         order = self.rng.sample(self.machines, len(self.machines))
-        for machine in self.machines:
-            if machine.released and (self.settings["tokens"] or machine is self.leader):
-                self.exchange(machine)
-                time.sleep(1)
         reloads = []
         for machine in order:
             self.copy(machine)
@@ -253,18 +248,9 @@ class Operator:
             self.tell(machine.name, "reloads")
             reloads.append((machine, machine.begin(f"apply {machine.file}")))
             time.sleep(self.rng.choice((0, 0, 0.05, 0.3, 1.5)))
-        self.finish(reloads)
-
-    def finish(self, reloads):
-        """The released hbctl recalls no lease, so its reload can fail."""
-        said = [(machine, process.communicate()[0], process.returncode)
-                for machine, process in reloads]
-        for machine, text, code in said:
-            if code and machine.released and "release the lease" in text:
-                self.exchange(machine)
-                machine.must(f"apply {machine.file}")
-            else:
-                check(f"the reload of {machine.name}: {text}", code, 0)
+        for machine, process in reloads:
+            said = process.communicate()[0]
+            check(f"the reload of {machine.name}: {said}", process.returncode, 0)
 
     def do_commands(self):
         """The kernel may refuse each. They add up, until reloads undo them."""
@@ -305,28 +291,21 @@ class Operator:
         self.tell(self.leader.name, "leads")
         self.created = self.etcd.elect(self.leader.name)
 
-    def exchange(self, machine):
+    def do_upgrade(self):
+        """Or the way back, so that there is something to upgrade"""
+        machine = self.rng.choice(self.machines)
         machine.released = not machine.released
         self.tell(machine.name, "gets the", "released" if machine.released else "new", "programs")
         machine.stop()
         machine.follow()
-
-    def do_upgrade(self):
-        """Or the way back, so that there is something to upgrade. The release knows no tokens."""
-        if self.settings["tokens"]:
-            return False
-        machine = self.rng.choice(self.machines)
-        self.exchange(machine)
         machine.must(f"apply {machine.file}")
-        return True
 
     def act(self):
         actions = [name for name in vars(Operator) if name.startswith("do_")]
         name = self.rng.choice([*actions, "do_change", "do_commands"])
-        if getattr(self, name)() is False:
-            return self.act()
+        getattr(self, name)()
         self.counts[name[3:]] += 1
-        return self.settle()
+        self.settle()
 
 
 def test_no_action_harms_the_leader(fleet):

@@ -160,7 +160,7 @@ def warns(node, words):
 
 
 def test_patroni_with_a_pause_and_a_watchdog(fleet):
-    """A set-up of the release. softdog would reset the guest 25 s after the fence."""
+    """softdog would reset the guest 25 s after the fence."""
     conf, env = patroni_page()
     node, database = fleet.nodes[0], Client(fleet, 1)
     os.chmod(fleet.folder, 0o755)

@@ -77,7 +77,7 @@ def restart(cluster, node):
 
 @contextlib.contextmanager
 def released(cluster, node):
-    """The hb-kube of the release 0.2.1"""
+    """The hb-kube of the last release"""
     process = start(node, f"{cluster.folder}/{node.name}.log",
                     f"{os.environ['RELEASED']}/usr/sbin/hb-kube", cluster.file_of(node))
     try:
@@ -449,12 +449,12 @@ def test_the_takeover_of_a_full_node(cluster):
               ("Failed", "DELETE", "DisruptionTarget"))
         check("the replacement", api.items["pods"]["db-0"]["status"], READY["status"])
 
-        # It is used once, also by a daemon that has forgotten it, or that is older.
+        # It is used once, also by a daemon that has forgotten it, or that of the release.
         pod(cluster, "later")
         api.log.clear()
         restart(cluster, writer)
         with released(cluster, cluster.nodes[2]):
-            hears(cluster, cluster.nodes[2], "lacks this number")
+            wait_for("the daemon", lambda: cluster.is_ready(cluster.nodes[2]))
             time.sleep(3)
         check("writes", api.log, [])
 
@@ -493,7 +493,7 @@ def test_a_second_takeover(cluster):
 
 
 def test_no_takeover_after_a_new_life(cluster):
-    """The takeover of the release 0.2.1 has left its number. Without a sign of life, it goes on."""
+    """An interrupted takeover has left the number. Without a sign of life, it goes on."""
     worker, writer = begin(cluster, "reboot")
     api, running = cluster.api, {"state": {"running": {"startedAt": stamp(100)}}}
     signs = {
@@ -505,10 +505,11 @@ def test_no_takeover_after_a_new_life(cluster):
         "pod has started": lambda: pod(cluster, "web",
                                        {"metadata": {"creationTimestamp": stamp(100)}}),
         "1 pod deleted": lambda: None}
-    cluster.kill(writer, KUBE)
+    api.admit = refusal(lambda request: request.method == "DELETE")
     with power_off(cluster) as old:
-        with released(cluster, cluster.nodes[2]):
-            wait_for("the old takeover", lambda: not api.items["pods"])
+        wait_for("the takeover", lambda: label(cluster) == "fenced")
+        cluster.kill(writer, KUBE)
+        api.admit = lambda request: None
         time.sleep(5)
         left = cluster.item(worker)
         check("its number", number(cluster), old)
@@ -525,7 +526,7 @@ def test_no_takeover_after_a_new_life(cluster):
 
 
 def test_the_worker_repeats_no_takeover(cluster):
-    """It has run pods without hb, and the label is left. The release 0.2.1 left the number too."""
+    """It has run pods without hb, and the label is left, with the taint or with the number."""
     for notes, taints in ({}, [{"key": "hb/down"}]), ({"lease": "1"}, None):
         worker, _ = begin(cluster, "reboot")
         cluster.kill(worker, KUBE, signal.SIGTERM)
@@ -593,9 +594,9 @@ def test_no_takeover_of_a_node_that_is_heard_again(cluster):
     check("writes", cluster.api.log, [])
 
 
-def old_worker_returns(cluster, meanwhile):
-    """A worker of the release 0.2.1 keeps its pods with volumes if it returns before the taint.
-    Here it does so during a request for its pod, and the writer has no news of it."""
+def worker_returns(cluster, meanwhile):
+    """The worker returns before the taint, and keeps its pod with a volume. It does so during a
+    request for this pod, and the writer has no news of it."""
     def admit(request):
         if "phase" in request.body.get("status", {}):
             api.store("nodes", "n1", merge(cluster.item(worker), {
@@ -613,7 +614,7 @@ def old_worker_returns(cluster, meanwhile):
 
 
 def test_a_late_request_spares_a_pod_that_runs_again(cluster):
-    old_worker_returns(cluster, lambda: cluster.api("PATCH", f"{PODS}/web", READY))
+    worker_returns(cluster, lambda: cluster.api("PATCH", f"{PODS}/web", READY))
 
 
 def test_a_throttled_request_is_decided_again(cluster):
@@ -623,7 +624,7 @@ def test_a_throttled_request_is_decided_again(cluster):
             raise Refused(429, "too many requests")
 
     tries = itertools.count()
-    old_worker_returns(cluster, throttle)
+    worker_returns(cluster, throttle)
 
 
 def test_a_worker_of_the_last_release(cluster):
@@ -752,7 +753,7 @@ def test_a_pod_outside_the_fence(cluster):
         cluster.kill(worker, KUBE)
 
 
-def test_the_account_of_the_last_release(cluster):
+def test_an_account_without_the_status_of_nodes(cluster):
     worker, _ = begin(cluster, "cgroup kubepods")
     cluster.api.denied = {("nodes", "status")}
     cluster.kill(worker, KUBE, signal.SIGTERM)
