@@ -1,18 +1,20 @@
 # SPDX-License-Identifier: GPL-2.0
 # shellcheck shell=bash
 #
-# A part of drill.sh: upgrade the packages of each release in /drill/releases, as
-# Documentation/compatibility.rst says, in the middle of trouble. web-3 is dead, the service of web-2
-# has failed, the router tor is drained, web-1 holds a lease, and each action is in force. All
-# namespaces share one module, so the other nodes change their version together with web-1.
+# A part of drill.sh: upgrade from the packages of the last release in /drill/old to those in
+# /drill, as Documentation/compatibility.rst says. rolling.sh comes first, and ends with the release
+# again. This file then upgrades in the middle of trouble. web-3 is dead, the service of web-2 has
+# failed, the router tor is drained, web-1 holds a lease, and each action is in force. All
+# namespaces share one module here, so the other nodes change their version together with web-1.
 
+LASTING=(haproxy-{node,service} track-{node,service} nftables standby nexthop drain pause)
 SOCKET=/run/haproxy/admin.sock
 
 # Each step needs those before it, and would only wait in vain after a failure.
 step()
 {
 	local began=$SECONDS
-	ok "${release##*/}: $1" "${@:2}" | tee /drill/step
+	ok "$chapter: $1" "${@:2}" | tee /drill/step
 	! grep -q '^not ok' /drill/step || { journalctl -n 20 -u 'hb*' | sed 's/^/# /'; finish; }
 	echo "# $((SECONDS - began)) s"
 }
@@ -36,19 +38,30 @@ comes()
 install_from()
 {
 	echo "MAKE[0]='cp $1/hb.ko kmod/hb.ko'" > /etc/dkms/hb.conf
-	dpkg -i "$1"/{hb-dkms,hbctl,libhb0}_*.deb
+	apt install --allow-downgrades "$1"/{hb-dkms,hbctl,libhb0}_*.deb
+}
+
+version_of()
+{
+	modinfo -F version "$1"
+}
+
+# is_installed FOLDER: modprobe would load its module.
+is_installed()
+{
+	dkms status
+	[[ $(version_of hb) == "$(version_of "$1/hb.ko")" ]]
 }
 
 # runs_module FOLDER
 runs_module()
 {
-	[[ $(< /sys/module/hb/srcversion) == "$(modinfo -F srcversion "$1/hb.ko")" ]]
+	[[ $(< /sys/module/hb/version) == "$(version_of "$1/hb.ko")" ]]
 }
 
 surroundings()
 {
 	local node
-	cp "$(modinfo -n hb)" /drill/hb.ko
 	systemctl stop others
 	ip netns add tor
 	ip link add tor up master br0 type veth peer name eth0 netns tor
@@ -84,7 +97,6 @@ surroundings()
 		systemd-run --unit db --slice db.slice sleep infinity
 }
 
-# The release 0.2.0 has no routers, and no actions on routes.
 configure()
 {
 	hbctl key generate /etc/hb/key
@@ -111,8 +123,6 @@ configure()
 		Action=haproxy $SOCKET
 		Action=track-file /run/hb/node
 		Action=nftables ip hb dead
-	EOF
-	[[ ! $routes ]] || cat >> /etc/hb/hb.conf <<- EOF
 		Action=nexthop 10
 		Action=bird /run/bird/bird.ctl uplink
 		[Router tor]
@@ -128,8 +138,7 @@ configure()
 
 start_others()
 {
-	hbctl -n web-2 apply && hbctl -n web-3 apply || return
-	[[ ! $routes ]] ||
+	hbctl -n web-2 apply && hbctl -n web-3 apply &&
 		hbctl -n tor peer add server addr 10.0.0.1 protocol bfd interval 1s multiplier 10
 }
 
@@ -143,8 +152,9 @@ effects()
 	! grep -qs 1 /run/hb/service-web-2 || echo track-service
 	! nft list set ip hb dead | grep -q 10.0.0.3 || echo nftables
 	! systemctl -q is-active standby || echo standby
-	[[ $routes ]] || return 0
 	ip nexthop show id 10 | grep -q 'group 2/3' || echo nexthop
+	# Without hbctl, nobody can ask the router.
+	[[ -e /usr/sbin/hbctl ]] || return 0
 	hbctl -n tor -j peer show server | grep -q '"state":"up"' || echo drain
 }
 
@@ -161,18 +171,17 @@ trouble()
 	exec {connection}<> /dev/tcp/10.0.0.3/80 || return
 	ip link set web-3 nomaster
 	hbctl -n web-2 service set web state failed
-	[[ ! $routes ]] || hbctl peer set tor withdraw yes
-	comes in_force "${lasting[@]}" ${routes:+pause} &&
-		comes sh -c '! ss -Htn dst 10.0.0.3 | grep .' || return
+	hbctl peer set tor withdraw yes
+	comes in_force "${LASTING[@]}" && comes sh -c '! ss -Htn dst 10.0.0.3 | grep .' || return
 	exec {connection}>&-
-	[[ ! $routes ]] || comes journalctl -u hb-act --grep 'bird .*: done'
+	comes journalctl -u hb-act --grep 'bird .*: done'
 }
 
 # The lease, its application and the life of the peer are those from before.
 nothing_has_ended()
 {
 	hbctl -j group | grep '"lease_state":"valid"' && systemctl is-active db && is_up &&
-		runs_module "$release"
+		runs_module /drill/old
 }
 
 daemons_are_new()
@@ -192,10 +201,8 @@ file_is_applied()
 new_module()
 {
 	local said
-	if [[ $routes ]]; then
-		printf '[Router tor]\nWithdraw=yes\n' |
-			install -D -m 0644 /dev/stdin /etc/hb/hb.conf.d/drain.conf
-	fi
+	printf '[Router tor]\nWithdraw=yes\n' |
+		install -D -m 0644 /dev/stdin /etc/hb/hb.conf.d/drain.conf
 	hbctl lease db release || return
 	said=$(bash -ec "$(block compatibility.rst "modprobe -r hb"); hbctl" 2>&1)
 	set -- $?
@@ -207,11 +214,9 @@ all_returns()
 {
 	ip link set web-3 master br0
 	hbctl -n web-2 service set web state up
-	if [[ $routes ]]; then
-		hbctl wait up web-3 --timeout 3m && comes in_force drain || return
-		rm /etc/hb/hb.conf.d/drain.conf
-		hbctl apply && hbctl peer set tor withdraw no
-	fi
+	hbctl wait up web-3 --timeout 3m && comes in_force drain || return
+	rm /etc/hb/hb.conf.d/drain.conf
+	hbctl apply && hbctl peer set tor withdraw no
 	comes in_force && comes hbctl check
 }
 
@@ -234,29 +239,23 @@ a_stop_resumes_the_check()
 		comes in_force haproxy-service track-service pause
 }
 
-release=/drill/surroundings
+chapter=surroundings
 step "HAProxy, BIRD and a router" surroundings
-for release in /drill/releases/*; do
-	step "no hb" dpkg --purge hb-kube hbctl hb-dkms libhb-dev libhb0
-	# The packages of 0.4.0 would keep the module that `make install` has left.
-	find /lib/modules/ -name 'hb.ko*' -printf '# %p goes\n' -delete
-	step "its packages" install_from "$release"
-	routes=$(hbctl help | grep -om1 withdraw)
-	lasting=(haproxy-{node,service} track-{node,service} nftables standby ${routes:+nexthop drain})
-	step "a cluster" configure
-	step "trouble" trouble
-	step "step 1" install_from /drill
-	step "the new daemons run" daemons_are_new
-	step "heartbeats and the lease go on" nothing_has_ended
-	step "all actions are in force" comes in_force "${lasting[@]}" pause
-	step "the file counts as applied" file_is_applied
-	step "steps 2 to 4" new_module
-	step "all actions are still in force" comes in_force "${lasting[@]}" pause
-	step "all returns, and each effect ends" all_returns
-done
-release=/drill/hb-act
+# shellcheck source=tests/system/packages/rolling.sh
+. /drill/rolling.sh
+chapter=trouble
+step "a cluster" configure
+step "each action is in force" trouble
+step "step 1" install_from /drill
+step "the new daemons run" daemons_are_new
+step "heartbeats and the lease go on" nothing_has_ended
+step "all actions are in force" comes in_force "${LASTING[@]}"
+step "the file counts as applied" file_is_applied
+step "steps 2 to 4" new_module
+step "all actions are still in force" comes in_force "${LASTING[@]}"
+step "all returns, and each effect ends" all_returns
+chapter=hb-act
 step "a restart resumes no check" a_restart_resumes_nothing
 step "a stop does, even after a crash" a_stop_resumes_the_check
 step "the removal" dpkg --remove hbctl
-routes=
 step "it has resumed the check" in_force haproxy-service track-service
