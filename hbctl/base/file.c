@@ -3,6 +3,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <glob.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -15,6 +16,8 @@
 #include "base/text.h"
 
 #define DRAFT_RANDOM	"XXXXXX"
+/* How often other writers may overtake one */
+#define TRIES		100
 
 bool hb_file_is_same(const char *a, const char *b)
 {
@@ -89,7 +92,22 @@ static int draft_rename(const char *path, const struct hb_draft *draft,
 	return err;
 }
 
-int hb_file_settle(const char *path)
+void hb_folder_tidy(const char *folder)
+{
+	char *pattern = hb_printed("%s/.*.draft-??????", folder);
+	glob_t found = { };
+
+	glob(pattern, GLOB_NOSORT, NULL, &found);
+	for (size_t i = 0; i < found.gl_pathc; i++)
+		unlink(found.gl_pathv[i]);
+	globfree(&found);
+	free(pattern);
+}
+
+/* Remove the drafts that killed writers of @path have left, and wait until the
+ * folder is on its disk. Returns 0 or an errno.
+ */
+static int file_settle(const char *path)
 {
 	char *pattern = draft_pattern(path), *name = basename(pattern);
 	char *folder = hb_printed("%.*s.", (int)(name - pattern), pattern);
@@ -116,17 +134,16 @@ int hb_file_settle(const char *path)
 int hb_file_replace(const char *path, struct hb_draft *draft, int *locked)
 {
 	bool whole = !ferror(draft->fp);
-	int err;
+	int err = -1;
 
 	if (fclose(draft->fp) || !whole)
 		hb_need(NULL);
-	do
+	for (int i = 0; err < 0 && i < TRIES; i++)
 		err = draft_rename(path, draft, locked);
-	while (err < 0);
 	free(draft->text);
 	if (err)
-		return err;
-	err = hb_file_settle(path);
+		return err < 0 ? ENOENT : err;
+	err = file_settle(path);
 	if (err && locked)
 		close(*locked);
 	return err;

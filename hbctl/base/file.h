@@ -35,10 +35,10 @@ FILE *hb_draft_open(struct hb_draft *draft);
 int hb_file_replace(const char *path, struct hb_draft *draft, int *locked);
 /* The same for a file in HB_STORE_FOLDER, which it makes if necessary */
 int hb_file_store(const char *path, struct hb_draft *draft);
-/* The last step of both: remove the drafts that killed writers of @path have
- * left, and wait until the folder is on its disk. Returns 0 or an errno.
+/* A writer removes the drafts that killed writers of its file have left. This
+ * also removes those of files that nobody writes again, in a folder of hb.
  */
-int hb_file_settle(const char *path);
+void hb_folder_tidy(const char *folder);
 
 /* These print "PATH: why", and return an exit code. The second reads errno. */
 int hb_file_refuse(const struct hb_place *at, int code, const char *path,

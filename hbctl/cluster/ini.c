@@ -110,17 +110,6 @@ static bool is_continued(const struct hb_ini *ini)
 	return !strchr("\r\n", *s) && (end == s || *blanks_skip(end) != '=');
 }
 
-static bool ends_in_quotes(const char *s)
-{
-	while ((s = strpbrk(s, "\"'"))) {
-		s = strchr(s + 1, *s);
-		if (!s)
-			return true;
-		s++;
-	}
-	return false;
-}
-
 /* Append the lines that continue @s. */
 static void lines_join(struct hb_ini *ini, char *s)
 {
@@ -130,7 +119,7 @@ static void lines_join(struct hb_ini *ini, char *s)
 		end[-1] = ' ';
 		do {
 			more = hb_typed_plain(line_cut(ini));
-			ini->commented |= *more == ';' && ends_in_quotes(s);
+			ini->commented |= *more == ';';
 			more = comment_cut(ini, more);
 		} while (!*more && *ini->next);
 		memmove(end, more, strlen(more) + 1);

@@ -20,7 +20,7 @@
  * @val: text after the equals sign, without blanks and quotes around it
  * @val_col: number of the byte at which @val or @name starts
  * @commented: a comment could be a part of the value, because it follows a
- *	word, or begins with ; between quotes
+ *	word, or begins with ;
  * @literal: @val in format 1 of hb.conf, if it has a character that can have
  *	a meaning; or NULL. Whoever stops before the end of the text frees it.
  */

@@ -95,13 +95,13 @@ void hb_floated_write(const struct hb_plan *plan)
 	struct hb_draft draft;
 	int err = 0;
 
+	hb_folder_tidy(HB_STORE_FOLDER);
 	addresses_print(hb_draft_open(&draft), plan);
 	if (fflush(draft.fp))
 		hb_need(NULL);
 	if (has_content(path, &draft)) {
 		fclose(draft.fp);
 		free(draft.text);
-		hb_file_settle(path);
 	} else {
 		err = hb_file_store(path, &draft);
 	}

@@ -96,6 +96,11 @@ int hb_check_write(const char *service, const struct hb_check *check)
 void hb_check_remove(const char *service)
 {
 	unlink(HB_FMT(path_text, service));
+}
+
+void hb_checks_tidy(void)
+{
+	hb_folder_tidy(FOLDER);
 	rmdir(FOLDER);
 }
 

@@ -23,6 +23,8 @@ struct hb_check {
 int hb_check_read(const char *service, struct hb_check *check);
 int hb_check_write(const char *service, const struct hb_check *check);
 void hb_check_remove(const char *service);
+/* After removals, and after an apply that was killed */
+void hb_checks_tidy(void);
 void hb_check_free(struct hb_check *check);
 bool hb_check_is_same(const struct hb_check *a, const struct hb_check *b);
 

@@ -129,6 +129,36 @@ TEST(the_next_writer_removes_the_drafts_of_killed_ones)
 	end();
 }
 
+TEST(a_folder_loses_the_drafts_of_a_file_that_never_came)
+{
+	begin();
+	CHECK(!replace(".file.backup", "of the user"));
+	if (!fork()) {
+		before_rename = die;
+		_exit(replace("other", "lost"));
+	}
+	wait(NULL);
+	CHECK(hidden_files() == 2);
+	hb_folder_tidy(folder);
+	CHECK(!unlink(".file.backup"));
+	end();
+}
+
+static void draft_steal(void)
+{
+	hb_folder_tidy(folder);
+	*calls = 0;
+	before_rename = draft_steal;
+}
+
+TEST(a_writer_gives_up_in_the_end)
+{
+	begin();
+	before_rename = draft_steal;
+	CHECK(replace("file", "new") == ENOENT && has("file", "old"));
+	end();
+}
+
 static void overtake(void)
 {
 	CHECK(!replace("file", "of the second") && has("file", "of the second"));

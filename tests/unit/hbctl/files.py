@@ -207,10 +207,10 @@ def test_commands_of_checks():
     for command in "a; b", "a | b", "a && b", "a 2>&1", "a <b", "a $B", "a `b`", "(a)", "a /b/*", \
             "a ~/b", "a b\\ c", "a http://b/?c&d", '"a | b"':
         says(service(f"Check={command}"), 2, "outside quotes, but no shell runs", "sh -c")
-    for command in "a ; b", "a # b", "a \\\n b ;c", "a \\ # b\n c", \
+    for command in "a ; b", "a # b", "a \\\n b ;c", "a \\ # b\n c", "a \\\n; b\n c", \
             "sh -c 'a \\\n; b \\\n && c'":
         says(service(f"Check={command}"), 2, "is cut short", "its own line")
-    for command, comment in (("a -b|c", "# it's d"), ("a 'b'|c", "\t; d\n# -e \\"),
+    for command, comment in (("a -b|c", "# it's d"), ("a 'b'|c", "\t# d\n# -e \\"),
                              ("sh -c 'a|&& b'", " # d")):
         said = meaning(service("Check=" + command.replace("|", f"\\\n{comment}\n\t"), "Port=1"))
         assert f"Check <{command.replace('|', ' ')}>" in said and "Port 1" in said, said
