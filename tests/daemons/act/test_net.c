@@ -59,3 +59,33 @@ TEST(half_a_list_is_an_error)
 	CHECK(hb_net_read(&net) == -ENOBUFS && !net.n_links);
 	fails = false;
 }
+
+/* The kernel drops a reply for a full socket, as it drops an event. */
+static struct nl_sock *overrun_socket(void)
+{
+	struct ifinfomsg loopback = { .ifi_index = 1 };
+	struct nl_sock *sk = hb_rtnl_open(0);
+
+	CHECK(sk && hb_rtnl_receive(sk, NULL, NULL) == -ENODATA);
+	for (int i = 0; i < 1000; i++)
+		CHECK(nl_send_simple(sk, RTM_GETLINK, 0, &loopback,
+				     sizeof(loopback)) > 0);
+	return sk;
+}
+
+TEST(lost_messages_are_reported)
+{
+	struct nl_sock *sk = overrun_socket();
+
+	CHECK(hb_rtnl_receive(sk, NULL, NULL) == -ENOBUFS);
+	nl_socket_free(sk);
+}
+
+TEST(lost_messages_are_news)
+{
+	struct nl_sock *sk = overrun_socket();
+
+	CHECK(hb_rtnl_drain(sk));
+	CHECK(!hb_rtnl_drain(sk));
+	nl_socket_free(sk);
+}
