@@ -177,6 +177,15 @@ def slow_failures_all_count(a, b):
     check("the journal", logged(), ["times out after 5s"])
 
 
+def many_tests_use_up_no_descriptors(a, b):
+    anew(a, HEALTHY)
+    with checking(a, "prlimit", "--nofile=16"):
+        becomes(b, "up")
+        with undisturbed(b):
+            time.sleep(20)
+    check("the journal", logged(), [])
+
+
 def a_timeout_kills_the_children_too(a, b):
     anew(a, "Check=sh -c 'setsid -f sleep 111; timeout 1h sleep 112; true'", "CheckFailures=1",
          "CheckInterval=1min", "CheckTimeout=5s")
@@ -287,7 +296,8 @@ sys.exit(run_tests([pair_is_up, only_a_renewal_moves_the_deadline,
                     a_test_that_never_passed_fails_with_its_reason,
                     a_restart_keeps_the_state_but_a_death_does_not,
                     a_loop_of_restarts_hides_no_failure, slow_failures_all_count,
-                    a_timeout_kills_the_children_too, the_test_runs_as_its_user_without_a_priority,
+                    many_tests_use_up_no_descriptors, a_timeout_kills_the_children_too,
+                    the_test_runs_as_its_user_without_a_priority,
                     a_typo_replaces_no_check, a_check_that_will_not_run_ends_no_process,
                     the_switch_back_to_a_process, others_choose_no_command,
                     a_doubtful_program_gets_a_warning]))
