@@ -110,13 +110,14 @@ static void worker_print(const struct hb_entry *e)
 		       notice->verdict.incarnation, notice->verdict.reason);
 }
 
-/* As "hbctl workers" with the service "jobs" begins */
-int workers_open(const char *file)
+/* As "hbctl workers" begins */
+static int state_open(const char *file, const char *service)
 {
-	static struct workers ws = { .settings.service = "jobs" };
+	static struct workers ws;
 	const struct hb_entry *e;
 	int code;
 
+	ws.settings.service = service;
 	ws.settings.state_file = file;
 	TAILQ_INIT(&ws.all);
 	TAILQ_INIT(&ws.touched);
@@ -126,4 +127,14 @@ int workers_open(const char *file)
 	TAILQ_FOREACH(e, &ws.all, all)
 		worker_print(e);
 	return code;
+}
+
+int workers_open(const char *file)
+{
+	return state_open(file, "jobs");
+}
+
+int other_service_open(const char *file)
+{
+	return state_open(file, "other");
 }

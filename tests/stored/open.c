@@ -13,6 +13,7 @@ static const struct {
 	{ "secret", secret_open },
 	{ "records", records_open },
 	{ "workers", workers_open },
+	{ "other-service", other_service_open },
 	{ "ring-keys", ring_keys_open },
 	{ "patroni-keys", patroni_keys_open },
 	{ "object", object_open },

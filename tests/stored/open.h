@@ -11,6 +11,10 @@ int secret_open(const char *file);
 /* The files in ./var/lib/hb, for the node "monitor" of this cluster file */
 int records_open(const char *file);
 int workers_open(const char *file);
+/* The same for another service, in which the stored numbers of changes would
+ * look like a restart of each worker
+ */
+int other_service_open(const char *file);
 
 /* etcd.c. Each line of the file has a key and its value, the oldest first. */
 int ring_keys_open(const char *file);
