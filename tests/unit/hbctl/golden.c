@@ -11,6 +11,8 @@
  *	@ undo			the kernel loses the last object
  *	@ told LAST SEQ...	a monitor that begins after the event LAST gets
  *				these from its socket, or "overrun"
+ *	@ lag			the events happen when a command lists the
+ *				peers, and its socket does not tell them
  *	@ refuse OP ERRNO TEXT	the kernel refuses the next such request, and
  *				blames its last attribute; EINVAL without TEXT
  *				means that attribute 1 is missing
@@ -58,6 +60,7 @@ static struct {
 	const char *objects[100];
 	unsigned int n;
 	const char *told;
+	bool lags;
 	const char *refusal;
 	unsigned int disturb;
 	char file[4096];
@@ -431,6 +434,8 @@ void ctl_ask(struct nlmsghdr *nlh)
 		request.refusal = has.refusal + op + 1;
 		has.refusal = NULL;
 	}
+	if (genl->cmd == HB_CMD_PEER_GET && has.lags)
+		next_event = last_event() + 1;
 	if (genl->cmd == HB_CMD_EVENT_GET)
 		request.since = hb_nla_uint(nla_find(attrs, len,
 						     HB_A_EVENTS_SINCE));
@@ -483,6 +488,8 @@ static void run(char *line)
 		argv[argc++] = strsep(&line, " ");
 	next_event = (has.told ? strtoull(has.told, NULL, 10) : last_event()) +
 		     1;
+	if (has.lags)
+		next_event = 1;
 	telling = has.told ? strchr(has.told, ' ') + 1 : "";
 	snprintf(code, sizeof(code), "%d! ", ctl_run(argc, argv));
 	print_output("", ctl_out.text);
@@ -502,6 +509,8 @@ static void happen(const char *line)
 		memset(&has, 0, sizeof(has));
 	else if (!strcmp(line, "undo"))
 		has.n--;
+	else if (!strcmp(line, "lag"))
+		has.lags = true;
 	else if (!strncmp(line, "roster ", 7))
 		has.roster = rest;
 	else if (!strncmp(line, "told ", 5))
