@@ -137,12 +137,18 @@ static const struct hb_names release_reason_names = {
 	"overload"
 } };
 
+static const struct hb_names service_phase_names = {
+	"service-phase", 4, (const char *const[]){
+	"running", "stopping", "leaving", "ended"
+} };
+
 static const struct hb_names feature_names = {
-	"feature", 20, (const char *const[]){
+	"feature", 21, (const char *const[]){
 	"base", "networks", "fences", "peer-keys", "bfd", "extra-since",
 	"addresses", "removal", "forecast", "removal-events", "reclaim",
 	"lossy", "override", "claims", "absent", "any-address",
-	"change-numbers", "strict", "deadlines", "programs"
+	"change-numbers", "strict", "deadlines", "programs",
+	"service-incarnations"
 } };
 
 static const struct hb_set key_set = {
@@ -340,7 +346,7 @@ static const struct hb_set peer_set = {
 } };
 
 static const struct hb_set service_set = {
-	"service", 13, (const struct hb_attr[]){
+	"service", 15, (const struct hb_attr[]){
 	{ },
 	{ "name", HB_KIND_STRING },
 	{ "node", HB_KIND_STRING },
@@ -357,6 +363,10 @@ static const struct hb_set service_set = {
 	{ "deadline-us", HB_KIND_US, 4,
 	  .min = HB_SERVICE_DETECT_MIN_US, .max = HB_SERVICE_DETECT_MAX_US },
 	{ "renew", HB_KIND_NONE },
+	{ "incarnation", HB_KIND_HEX,
+	  .needs = HB_FEATURE_SERVICE_INCARNATIONS },
+	{ "phase", HB_KIND_ENUM, 4, .names = &service_phase_names,
+	  .needs = HB_FEATURE_SERVICE_INCARNATIONS },
 } };
 
 static const struct hb_set services_set = {
@@ -505,7 +515,7 @@ static const struct hb_set change_set = {
 } };
 
 static const struct hb_set event_set = {
-	"event", 47, (const struct hb_attr[]){
+	"event", 49, (const struct hb_attr[]){
 	{ },
 	{ "seq", HB_KIND_UINT },
 	{ "type", HB_KIND_ENUM, 4, .names = &event_type_names },
@@ -555,6 +565,8 @@ static const struct hb_set event_set = {
 	{ "move-reason", HB_KIND_ENUM, 4, .names = &move_reason_names },
 	{ "postponed-ns", HB_KIND_NS },
 	{ "change-number", HB_KIND_UINT },
+	{ "service-incarnation", HB_KIND_HEX },
+	{ "service-phase", HB_KIND_ENUM, 4, .names = &service_phase_names },
 } };
 
 static const struct hb_set events_set = {

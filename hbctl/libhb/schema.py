@@ -14,7 +14,7 @@ import yaml
 
 # How to read an integer, by the name of its attribute
 KINDS = {
-    r"^(remote-|peer-)?(id|incarnation|session)$": "HEX",
+    r"^(remote-|peer-|service-)?(id|incarnation|session)$": "HEX",
     r"-ns$": "NS",
     r"-us$": "US",
     r"-ppb$": "PPB",

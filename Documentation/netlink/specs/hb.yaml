@@ -901,6 +901,27 @@ definitions:
           It looks cut off, but a recent cut looked like an overload, which
           would follow the addresses.
   -
+    type: enum
+    name: service-phase
+    doc: |
+      How far the program of a service is with its end. Unlike the state, this
+      is also told during a maintenance.
+    entries:
+      -
+        name: running
+        doc: Nothing is known of an end.
+      -
+        name: stopping
+        doc: Its unit is stopping, and the phase ended will follow.
+      -
+        name: leaving
+        doc: |
+          It has announced its end, as with the word stop, and may still finish
+          its work. Nobody will tell when it has ended.
+      -
+        name: ended
+        doc: Its process or its unit has ended.
+  -
     type: flags
     name: feature
     render-max: true
@@ -982,6 +1003,9 @@ definitions:
       -
         name: programs
         doc: The holder of a group can run a program.
+      -
+        name: service-incarnations
+        doc: A service has the incarnation and the phase of its program.
 
 attribute-sets:
   -
@@ -2169,6 +2193,15 @@ attribute-sets:
         doc: |
           Number of this change of the service, as service-get reports it.
           Omitted if the service is gone.
+      -
+        name: service-incarnation
+        type: uint
+        doc: Incarnation of the service after the change, if it has one.
+      -
+        name: service-phase
+        type: u32
+        enum: service-phase
+        doc: Phase of that incarnation.
   -
     name: service
     doc: A service of a node.
@@ -2251,6 +2284,18 @@ attribute-sets:
         doc: |
           The deadline begins anew. The request can also give the state up or
           failed, with a reason.
+      -
+        name: incarnation
+        type: uint
+        doc: |
+          Number that changes exactly when the program of the service is a new
+          one. Omitted if no process or unit has told which program it is. Needs
+          the feature service-incarnations.
+      -
+        name: phase
+        type: u32
+        enum: service-phase
+        doc: Phase of this incarnation. Needs the feature service-incarnations.
   -
     name: service-change
     subset-of: service

@@ -631,6 +631,23 @@ enum hb_release_reason {
 };
 
 /**
+ * enum hb_service_phase - How far the program of a service is with its end.
+ *   Unlike the state, this is also told during a maintenance.
+ * @HB_SERVICE_PHASE_RUNNING: Nothing is known of an end.
+ * @HB_SERVICE_PHASE_STOPPING: Its unit is stopping, and the phase ended will
+ *   follow.
+ * @HB_SERVICE_PHASE_LEAVING: It has announced its end, as with the word stop,
+ *   and may still finish its work. Nobody will tell when it has ended.
+ * @HB_SERVICE_PHASE_ENDED: Its process or its unit has ended.
+ */
+enum hb_service_phase {
+	HB_SERVICE_PHASE_RUNNING,
+	HB_SERVICE_PHASE_STOPPING,
+	HB_SERVICE_PHASE_LEAVING,
+	HB_SERVICE_PHASE_ENDED,
+};
+
+/**
  * enum hb_feature - What a module can do. The programs of hb demand all
  *   features up to programs. If an operation, an attribute or a value of a
  *   request needs a later feature, its description names that feature.
@@ -669,6 +686,8 @@ enum hb_release_reason {
  *   and queues.
  * @HB_FEATURE_DEADLINES: A service can have a deadline, which requests renew.
  * @HB_FEATURE_PROGRAMS: The holder of a group can run a program.
+ * @HB_FEATURE_SERVICE_INCARNATIONS: A service has the incarnation and the
+ *   phase of its program.
  */
 enum hb_feature {
 	HB_FEATURE_BASE = 1,
@@ -691,9 +710,10 @@ enum hb_feature {
 	HB_FEATURE_STRICT = 131072,
 	HB_FEATURE_DEADLINES = 262144,
 	HB_FEATURE_PROGRAMS = 524288,
+	HB_FEATURE_SERVICE_INCARNATIONS = 1048576,
 
 	/* private: */
-	HB_FEATURE_MASK = 1048575,
+	HB_FEATURE_MASK = 2097151,
 };
 
 enum {
@@ -938,6 +958,8 @@ enum {
 	HB_A_EVENT_MOVE_REASON,
 	HB_A_EVENT_POSTPONED_NS,
 	HB_A_EVENT_CHANGE_NUMBER,
+	HB_A_EVENT_SERVICE_INCARNATION,
+	HB_A_EVENT_SERVICE_PHASE,
 
 	__HB_A_EVENT_MAX,
 	HB_A_EVENT_MAX = (__HB_A_EVENT_MAX - 1)
@@ -957,6 +979,8 @@ enum {
 	HB_A_SERVICE_CHANGE_NUMBER,
 	HB_A_SERVICE_DEADLINE_US,
 	HB_A_SERVICE_RENEW,
+	HB_A_SERVICE_INCARNATION,
+	HB_A_SERVICE_PHASE,
 
 	__HB_A_SERVICE_MAX,
 	HB_A_SERVICE_MAX = (__HB_A_SERVICE_MAX - 1)
