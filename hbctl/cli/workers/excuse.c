@@ -200,6 +200,34 @@ static struct worker_excuse path_excuse(const struct excuses *x,
 	return excuse;
 }
 
+/* Whether no other worker with jobs was last heard on its device, as for a tap */
+static bool has_own_device(const struct workers *ws, const struct hb_entry *e)
+{
+	const struct hb_entry *other;
+
+	TAILQ_FOREACH(other, &ws->all, all)
+		if (other != e && other->is_busy && !strcmp(other->dev, e->dev))
+			return false;
+	return *e->dev;
+}
+
+/* A worker takes a device of its own with it. But a device without a carrier can
+ * also have a pulled cable, so that gets the time of a doubt that all share.
+ */
+static bool has_taken_device(const struct workers *ws, const struct hb_entry *e,
+			     const struct hb_rec *peer)
+{
+	const struct hb_net *net = &ws->excuses.net;
+	const struct hb_link *link;
+
+	hb_for_each(link, net->links, net->n_links)
+		if (!strcmp(link->name, e->dev) &&
+		    hb_uint(peer, HB_A_PEER_SINCE_NS) <
+		    ws->settings.shared_grace_ns)
+			return false;
+	return has_own_device(ws, e);
+}
+
 static struct worker_excuse peer_excuse(struct workers *ws, struct hb_entry *e,
 					const struct hb_rec *peer)
 {
@@ -214,6 +242,9 @@ static struct worker_excuse peer_excuse(struct workers *ws, struct hb_entry *e,
 	hb_for_each_path(path, peer)
 		excuse_limit(&all, path_excuse(&ws->excuses, path, e->dev,
 					       has_one_path));
+	if (all.lasts && has_taken_device(ws, e, peer))
+		all = device_excuse(&ws->excuses, "",
+				    first && first->tb[HB_A_PATH_ADDR6]);
 	all.ended_ns = MAX(all.ended_ns, ws->excuses.stalled_ns);
 	return all;
 }

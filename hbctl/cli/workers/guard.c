@@ -15,19 +15,25 @@
 #include "cli/workers/workers.h"
 #include "state/child.h"
 
+static void number_set(const char *name, __u64 number)
+{
+	char text[32] = "";
+
+	if (number)
+		snprintf(text, sizeof(text), "0x%016llx", number);
+	setenv(name, text, 1);
+}
+
 static void environment_set(const struct workers *ws, const struct hb_entry *e)
 {
 	const struct worker_verdict *v = &STAILQ_FIRST(&e->notices)->verdict;
-	char incarnation[32] = "";
 
-	if (v->incarnation)
-		snprintf(incarnation, sizeof(incarnation), "0x%016llx",
-			 v->incarnation);
 	setenv("HB_WORKER", e->name, 1);
 	setenv("HB_STATE", worker_state_name(v->state), 1);
 	setenv("HB_REASON", v->reason, 1);
-	setenv("HB_INCARNATION", incarnation, 1);
+	number_set("HB_INCARNATION", v->incarnation);
 	setenv("HB_SERVICE", ws->settings.service ?: "", 1);
+	number_set("HB_SERVICE_INCARNATION", v->program);
 }
 
 /* A policy that the operator gave to the command would be inherited. */

@@ -26,7 +26,7 @@ static void retry_plan(struct workers *ws, struct hb_entry *e)
 {
 	e->retry_ns = hb_deadline(NS_PER_SEC << MIN(e->failures, DOUBLINGS));
 	e->failures++;
-	ws->due_ns = earlier(ws->due_ns, e->retry_ns);
+	timer_update(ws, e);
 }
 
 /* A handler that cannot pause a dead worker, or make it ready, must not keep

@@ -9,6 +9,10 @@
  * A certain end counts as soon as its fact is heard, because even an old one
  * has cost jobs. Ready and paused describe the present, so they wait until all
  * facts are in.
+ *
+ * If the service has an incarnation, only that number tells whether the jobs
+ * have lost their program, and its phase tells whether the program is stopping.
+ * Otherwise, each hint of a restart has to count as one.
  */
 #include <stdio.h>
 #include <sys/param.h>
@@ -17,6 +21,8 @@
 
 /* No event tells when an excuse ends, so it is checked this often. */
 #define EXCUSE_CHECK_NS	1000000000ULL
+/* systemd gives a program this long to stop. */
+#define STOP_NS		90000000000ULL
 
 const char *worker_state_name(enum worker_state state)
 {
@@ -31,7 +37,8 @@ static bool verdict_give(struct worker *w, enum worker_state state,
 	if (w->verdict.state == state)
 		return false;
 	w->verdict.state = state;
-	w->verdict.incarnation = w->incarnation;
+	w->verdict.incarnation = w->former ?: w->incarnation;
+	w->verdict.program = w->program;
 	snprintf(w->verdict.reason, sizeof(w->verdict.reason), "%s", reason);
 	return true;
 }
@@ -40,14 +47,19 @@ static void grace_cancel(struct worker *w)
 {
 	w->due_ns = 0;
 	w->was_excused = false;
+	w->was_shared = false;
 }
 
 static bool lose(struct worker *w, const char *reason)
 {
+	bool changed = verdict_give(w, WORKER_LOST, reason);
+
 	grace_cancel(w);
+	w->stop_ns = 0;
+	w->former = 0;
 	w->has_jobs = false;
 	w->has_stopped = false;
-	return verdict_give(w, WORKER_LOST, reason);
+	return changed;
 }
 
 static bool is_fit(const struct worker *w)
@@ -56,11 +68,32 @@ static bool is_fit(const struct worker *w)
 	       (!w->needs_service || w->service == HB_SERVICE_STATE_UP);
 }
 
+/* Whether the program finishes its jobs on its way out. One that hangs does not.
+ */
+static bool is_stopping(const struct worker *w)
+{
+	if (w->node != NODE_UP)
+		return w->node == NODE_HALTING;
+	return w->has_jobs && w->phase != HB_SERVICE_PHASE_RUNNING &&
+	       w->service != HB_SERVICE_STATE_FROZEN &&
+	       w->service != HB_SERVICE_STATE_FAILED;
+}
+
+/* The state is unknown while nobody follows the unit. */
+static bool is_end_told(const struct worker *w)
+{
+	return w->node == NODE_UP && w->phase == HB_SERVICE_PHASE_STOPPING &&
+	       w->service != HB_SERVICE_STATE_UNKNOWN;
+}
+
 /* Whether the grace runs */
 static bool is_in_doubt(const struct worker *w)
 {
+	if (is_stopping(w))
+		return false;
 	if (w->node == NODE_UP)
-		return !is_fit(w) && w->service != HB_SERVICE_STATE_MAINTENANCE;
+		return !is_fit(w) && (w->former ||
+				      w->service != HB_SERVICE_STATE_MAINTENANCE);
 	return w->node != NODE_UNSEEN && w->node != NODE_EXCUSED;
 }
 
@@ -73,6 +106,8 @@ static const char *doubt_reason(const struct worker *w)
 		return "service-missing";
 	case HB_SERVICE_STATE_FROZEN:
 		return "service-frozen";
+	case HB_SERVICE_STATE_EXITED:
+		return "service-exited";
 	case HB_SERVICE_STATE_FAILED:
 		return "service-failed";
 	case HB_SERVICE_STATE_STOPPED:
@@ -112,6 +147,9 @@ static void node_set_gone(struct worker *w, const struct node_fact *fact)
 	switch (fact->reason) {
 	case HB_REASON_SHUTDOWN:
 	case HB_REASON_REBOOT:
+		node_set(w, w->program && w->has_jobs ? NODE_HALTING :
+							NODE_ENDED, fact->word);
+		break;
 	case HB_REASON_PANIC:
 	case HB_REASON_NAMESPACE:
 		node_set(w, NODE_ENDED, fact->word);
@@ -123,8 +161,24 @@ static void node_set_gone(struct worker *w, const struct node_fact *fact)
 		/* This only repeats that the peer is still in init or left. */
 		break;
 	default:
-		node_set(w, NODE_SILENT, fact->word);
+		/* A node that is overdue has not ended its program sooner. */
+		if (w->node != NODE_HALTING)
+			node_set(w, NODE_SILENT, fact->word);
 	}
+}
+
+/* A program outlives a reload of the module and a suspend, but no shutdown. */
+static bool node_restart(struct worker *w)
+{
+	bool may_live = w->program && w->has_jobs && w->node != NODE_HALTING;
+
+	w->phase = HB_SERVICE_PHASE_RUNNING;
+	if (w->program)
+		w->service = HB_SERVICE_STATE_NONE;
+	if (!may_live)
+		return lose(w, "restart");
+	w->former = w->former ?: w->incarnation;
+	return false;
 }
 
 bool worker_hear_node(struct worker *w, const struct node_fact *fact)
@@ -133,7 +187,7 @@ bool worker_hear_node(struct worker *w, const struct node_fact *fact)
 
 	if (fact->incarnation) {
 		if (w->incarnation && w->incarnation != fact->incarnation)
-			changed = lose(w, "restart");
+			changed = node_restart(w);
 		w->incarnation = fact->incarnation;
 	}
 	if (fact->state == HB_STATE_UP)
@@ -167,28 +221,71 @@ static bool has_restarted(const struct worker *w,
 	       (w->has_stopped || fact->from == HB_SERVICE_STATE_UP);
 }
 
+/* A fact without a number can only mean that the node does not know it yet,
+ * unless the service is up.
+ */
+static bool is_another_program(const struct worker *w,
+			       const struct service_fact *fact)
+{
+	if (w->program && fact->program)
+		return w->has_jobs && w->program != fact->program;
+	if (w->program && fact->to != HB_SERVICE_STATE_UP)
+		return false;
+	return w->former || has_restarted(w, fact);
+}
+
+static bool has_ended(const struct service_fact *fact)
+{
+	return fact->program ? fact->phase == HB_SERVICE_PHASE_ENDED :
+			       fact->to == HB_SERVICE_STATE_EXITED;
+}
+
+static const char *end_reason(const struct service_fact *fact)
+{
+	if (fact->to == HB_SERVICE_STATE_EXITED)
+		return "service-exited";
+	return fact->to == HB_SERVICE_STATE_FAILED ? "service-failed" :
+						     "service-stopped";
+}
+
+/* The loss names the program that had the jobs, so the new number comes last. */
+static bool program_judge(struct worker *w, const struct service_fact *fact)
+{
+	bool changed = false;
+
+	if (!w->has_jobs && fact->program)
+		w->program = fact->program;
+	if (is_another_program(w, fact) && (fact->program || !has_ended(fact)))
+		changed = lose(w, w->former ? "restart" : "service-restart");
+	else if (has_ended(fact))
+		changed = lose(w, end_reason(fact));
+	if (fact->program || fact->to == HB_SERVICE_STATE_UP) {
+		w->program = fact->program;
+		w->former = 0;
+	}
+	return changed;
+}
+
 bool worker_hear_service(struct worker *w, const struct service_fact *fact)
 {
-	bool restarted = has_restarted(w, fact);
+	bool changed = program_judge(w, fact);
 
 	w->service = fact->to;
+	w->phase = fact->phase;
 	w->change = fact->change ?: w->change;
 	w->has_gap = false;
-	if (fact->to == HB_SERVICE_STATE_EXITED)
-		return lose(w, "service-exited");
-	if (restarted)
-		return lose(w, "service-restart");
 	if (fact->to == HB_SERVICE_STATE_STOPPED ||
 	    fact->to == HB_SERVICE_STATE_FAILED)
 		w->has_stopped = w->has_jobs;
 	if (!is_in_doubt(w))
 		grace_cancel(w);
-	return false;
+	return changed;
 }
 
 void worker_forget(struct worker *w, enum worker_node node, const char *reason)
 {
 	w->service = HB_SERVICE_STATE_NONE;
+	w->phase = HB_SERVICE_PHASE_RUNNING;
 	if (w->node != node)
 		grace_cancel(w);
 	node_set(w, node, reason);
@@ -196,8 +293,13 @@ void worker_forget(struct worker *w, enum worker_node node, const char *reason)
 
 bool worker_settle(struct worker *w, __u64 now)
 {
+	if (!is_stopping(w) || is_end_told(w))
+		w->stop_ns = 0;
+	else if (!w->stop_ns)
+		w->stop_ns = now + MAX(w->grace_ns, STOP_NS);
 	if (is_fit(w)) {
 		w->has_jobs = true;
+		w->has_stopped = false;
 		return verdict_give(w, WORKER_READY, "");
 	}
 	if (w->verdict.state == WORKER_LOST)
@@ -210,8 +312,18 @@ bool worker_settle(struct worker *w, __u64 now)
 	return verdict_give(w, WORKER_PAUSED, doubt_reason(w));
 }
 
-/* The grace begins again after an excuse. A short one would end before a living
- * worker is heard.
+__u64 worker_due_ns(const struct worker *w)
+{
+	return w->due_ns ?: w->stop_ns;
+}
+
+bool worker_is_doubted(const struct worker *w)
+{
+	return w->has_jobs && w->due_ns && !w->was_excused;
+}
+
+/* The grace begins again after an excuse, and when the other workers return. A
+ * short one would end before a living worker is heard.
  */
 bool worker_expire(struct worker *w, const struct worker_excuse *excuse,
 		   __u64 now)
@@ -219,17 +331,25 @@ bool worker_expire(struct worker *w, const struct worker_excuse *excuse,
 	__u64 again_ns = MAX(w->grace_ns, w->session_ns);
 	bool is_silent = w->node != NODE_UP;
 
-	if (!w->due_ns || now < w->due_ns)
+	if (!worker_due_ns(w) || now < worker_due_ns(w))
 		return false;
+	if (!w->due_ns)
+		return lose(w, is_silent ? w->node_reason : "service-stopped");
 	if (is_silent && excuse->lasts) {
 		w->was_excused = true;
 		w->due_ns = now + EXCUSE_CHECK_NS;
 		return false;
 	}
-	if (w->was_excused)
+	if (!w->was_excused && w->has_jobs && now < excuse->shared_ns) {
+		w->was_shared = true;
+		w->due_ns = MIN(now + EXCUSE_CHECK_NS, excuse->shared_ns);
+		return false;
+	}
+	if (w->was_excused || (w->was_shared && !excuse->shared_ns))
 		w->due_ns = now + again_ns;
 	else if (is_silent && excuse->ended_ns)
 		w->due_ns = excuse->ended_ns + again_ns;
 	w->was_excused = false;
+	w->was_shared = false;
 	return now >= w->due_ns && lose(w, doubt_reason(w));
 }

@@ -26,14 +26,17 @@ enum worker_node {
 	NODE_UP,
 	NODE_SILENT,	/* a timeout, or a goodbye that its jobs can survive */
 	NODE_EXCUSED,	/* it is in maintenance, or is not watched */
+	NODE_HALTING,	/* it shuts down, but its program may still run */
 	NODE_ENDED,
 };
 
-/* @incarnation is that of the life that the verdict is about, or 0. */
+/* The verdict is about the life @incarnation of the node, and about the
+ * incarnation @program of its service. Each is 0 if it is unknown.
+ */
 struct worker_verdict {
 	enum worker_state state;
 	char reason[WORKER_REASON_MAX + 1];
-	__u64 incarnation;
+	__u64 incarnation, program;
 };
 
 /**
@@ -45,13 +48,19 @@ struct worker_verdict {
  * @node: the state of its node
  * @node_reason: why, for a verdict
  * @incarnation: the last one that was heard, or 0
+ * @former: if the node has restarted below a program with jobs, and has not yet
+ *	told whether that program still runs: its incarnation before; else 0
  * @service: the state of its service
+ * @program: the last incarnation of its service, or 0 if that has none
+ * @phase: how far that program is with its end
  * @change: the last change number of the service, or 0
  * @has_gap: events of the service may have been missed since @change
  * @has_jobs: it has been ready since it was last lost
  * @has_stopped: since then its service has stopped or failed
  * @due_ns: when worker_expire() has to judge the present doubt, or 0
  * @was_excused: at the last such time, the silence had an excuse
+ * @was_shared: at the last such time, most workers shared the doubt
+ * @stop_ns: when a program that has announced its end counts as ended, or 0
  */
 struct worker {
 	struct worker_verdict verdict;
@@ -59,12 +68,15 @@ struct worker {
 	__u64 grace_ns, session_ns;
 	enum worker_node node;
 	char node_reason[WORKER_REASON_MAX + 1];
-	__u64 incarnation;
+	__u64 incarnation, former;
 	enum hb_service_state service;
+	__u64 program;
+	enum hb_service_phase phase;
 	__u64 change;
 	bool has_gap, has_jobs, has_stopped;
 	__u64 due_ns;
-	bool was_excused;
+	bool was_excused, was_shared;
+	__u64 stop_ns;
 };
 
 /* A peer in an event or a snapshot. @word is the name of @reason. */
@@ -78,17 +90,19 @@ struct node_fact {
 /* A service in an event, or in a snapshot, where @from is none */
 struct service_fact {
 	enum hb_service_state from, to;
-	__u64 change;
+	__u64 change, program;
+	enum hb_service_phase phase;
 };
 
 /**
  * struct worker_excuse - why a living worker may be silent
  * @lasts: it is in maintenance, or the monitor has no way to it
  * @ended_ns: when that way last came back, or a stall ended; or 0
+ * @shared_ns: if most workers share the doubt: until when that loses nobody
  */
 struct worker_excuse {
 	bool lasts;
-	__u64 ended_ns;
+	__u64 ended_ns, shared_ns;
 };
 
 const char *worker_state_name(enum worker_state state);
@@ -101,7 +115,11 @@ void worker_forget(struct worker *w, enum worker_node node, const char *reason);
 
 /* After the last fact that is known: make the worker ready or paused. */
 bool worker_settle(struct worker *w, __u64 now);
-/* At @due_ns: lose the worker, or set a later time. */
+/* When worker_expire() has work, or 0 */
+__u64 worker_due_ns(const struct worker *w);
+/* Whether it has jobs, and a doubt that nothing is known to explain */
+bool worker_is_doubted(const struct worker *w);
+/* At worker_due_ns(): lose the worker, or set a later time. */
 bool worker_expire(struct worker *w, const struct worker_excuse *excuse,
 		   __u64 now);
 

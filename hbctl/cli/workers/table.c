@@ -41,6 +41,9 @@ void entry_free(struct workers *ws, struct hb_entry *e)
 {
 	while (!STAILQ_EMPTY(&e->notices))
 		notice_drop(e, STAILQ_FIRST(&e->notices));
+	if (e->is_timed)
+		TAILQ_REMOVE(&ws->timed, e, timed);
+	ws->busy -= e->is_busy;
 	tdelete(e, &ws->by_name, name_order);
 	TAILQ_REMOVE(&ws->all, e, all);
 	ws->n--;
@@ -58,6 +61,9 @@ void entry_retire(struct workers *ws, struct hb_entry *e)
 
 void entry_touch(struct workers *ws, struct hb_entry *e, bool changed)
 {
+	ws->busy -= e->is_busy;
+	e->is_busy = e->worker.has_jobs && !e->is_skipped;
+	ws->busy += e->is_busy;
 	if (changed && !e->is_skipped) {
 		notice_add(e, &e->worker.verdict);
 		ws->store.is_urgent = true;

@@ -15,12 +15,11 @@
 #include "print/event.h"
 
 #define GRACE_NS		(5 * NS_PER_SEC)
+#define SHARED_GRACE_NS		(300 * NS_PER_SEC)
 #define GRACE_MAX_NS		(NS_PER_SEC * 365 * 24 * 3600)
 #define HANDLER_TIMEOUT_NS	(30 * NS_PER_SEC)
 /* How often to look for the module or its node */
 #define LOOK_NS			(250 * NS_PER_MS)
-/* Times that are this close share one walk over all workers. */
-#define TICK_NS			(50 * NS_PER_MS)
 
 #define AT(field)	offsetof(struct settings, field)
 
@@ -54,6 +53,7 @@ static int grace_read(const struct hb_param *param, char *text, void *field)
 static const struct hb_param words[] = {
 	{ "service", name_read, AT(service) },
 	{ "grace", grace_read, AT(grace_ns) },
+	{ "shared-grace", grace_read, AT(shared_grace_ns) },
 	{ "skip", skip_read, AT(skip), HB_PARAM_REPEATS },
 	{ "state-file", text_read, AT(state_file) },
 	{ "handler", text_read, AT(handler) },
@@ -61,6 +61,16 @@ static const struct hb_param words[] = {
 	  HB_PARAM_POSITIVE },
 	{ }
 };
+
+static void number_print(struct hb_out *out, const char *key, const char *label,
+			 __u64 number)
+{
+	char text[32];
+
+	snprintf(text, sizeof(text), "0x%016llx", number);
+	if (number)
+		hb_out_str(out, key, label, text);
+}
 
 static void verdict_print(struct hb *hb, const char *name,
 			  const struct worker_verdict *verdict)
@@ -71,7 +81,6 @@ static void verdict_print(struct hb *hb, const char *name,
 	};
 	__u64 now = hb_clock_ns(CLOCK_REALTIME);
 	struct hb_out *out = &hb->out;
-	char incarnation[32];
 
 	hb_event_head(out, !hb->opts.no_timestamp, heads[verdict->state],
 		      hb_out_state_color(colors[verdict->state]), now);
@@ -81,66 +90,12 @@ static void verdict_print(struct hb *hb, const char *name,
 	hb_out_str(out, "state", NULL, worker_state_name(verdict->state));
 	if (*verdict->reason)
 		hb_out_str(out, "reason", "reason", verdict->reason);
-	if (verdict->incarnation) {
-		snprintf(incarnation, sizeof(incarnation), "0x%016llx",
-			 verdict->incarnation);
-		hb_out_str(out, "incarnation", "incarnation", incarnation);
-	}
+	number_print(out, "incarnation", "incarnation", verdict->incarnation);
+	number_print(out, "service_incarnation", "service-incarnation",
+		     verdict->program);
 	hb_out_uint(out, "realtime_ns", NULL, now);
 	hb_out_obj_end(out);
 	hb_out_line_end(out);
-}
-
-static void settle(struct workers *ws, __u64 now)
-{
-	struct hb_entry *e;
-
-	TAILQ_FOREACH(e, &ws->touched, touched) {
-		if (e->is_skipped)
-			continue;
-		entry_touch(ws, e, worker_settle(&e->worker, now));
-		ws->due_ns = earlier(ws->due_ns, e->worker.due_ns);
-	}
-}
-
-static bool is_due(const struct hb_entry *e, __u64 at_ns)
-{
-	return !e->is_skipped && e->worker.due_ns && e->worker.due_ns <= at_ns;
-}
-
-static void entry_expire(struct workers *ws, struct hb_entry *e, __u64 now)
-{
-	struct worker_excuse excuse;
-
-	if (e->retry_ns && e->retry_ns <= now) {
-		e->retry_ns = 0;
-		handler_queue(ws, e);
-	}
-	/* The worker may have returned during a gap in the events. */
-	if (is_due(e, now) && !ws->kernel.needs_peers) {
-		excuse = excuse_find(ws, e);
-		entry_touch(ws, e, worker_expire(&e->worker, &excuse, now));
-	}
-	ws->due_ns = earlier(ws->due_ns, e->retry_ns);
-	if (!e->is_skipped)
-		ws->due_ns = earlier(ws->due_ns, e->worker.due_ns);
-}
-
-/* End each grace that is over, and each pause after a failed handler. */
-static void expire(struct workers *ws, __u64 now)
-{
-	struct hb_entry *e;
-	size_t silent = 0;
-
-	TAILQ_FOREACH(e, &ws->all, all)
-		silent += is_due(e, now + NS_PER_SEC) &&
-			  e->worker.node != NODE_UP;
-	excuses_prepare(ws, silent, now);
-	ws->due_ns = 0;
-	TAILQ_FOREACH(e, &ws->all, all)
-		entry_expire(ws, e, now);
-	if (ws->due_ns)
-		ws->due_ns = MAX(ws->due_ns, now + TICK_NS);
 }
 
 /* Returns whether the lines have left this process. */
@@ -184,9 +139,7 @@ static int round_take(struct workers *ws)
 
 	kernel_follow(ws);
 	now = hb_clock_ns(CLOCK_MONOTONIC);
-	settle(ws, now);
-	if (ws->due_ns && ws->due_ns <= now)
-		expire(ws, now);
+	timers_run(ws, now);
 	store_save_if_due(ws, now);
 	if (!notices_print(ws))
 		return HB_EXIT_KERNEL;
@@ -266,10 +219,12 @@ int hb_workers(struct hb *hb, int argc, char **argv)
 	struct workers ws = {
 		.hb = hb,
 		.settings.grace_ns = GRACE_NS,
+		.settings.shared_grace_ns = SHARED_GRACE_NS,
 		.settings.handler_timeout_ns = HANDLER_TIMEOUT_NS,
 		.store.lock = -1,
 		.all = TAILQ_HEAD_INITIALIZER(ws.all),
 		.touched = TAILQ_HEAD_INITIALIZER(ws.touched),
+		.timed = TAILQ_HEAD_INITIALIZER(ws.timed),
 		.waiting = TAILQ_HEAD_INITIALIZER(ws.waiting),
 	};
 	int code = hb_params_parse(words, argc, argv, &ws.settings, NULL) ?:

@@ -43,9 +43,12 @@ STAILQ_HEAD(notices, notice);
  * @failures: how often in a row the handler has failed
  * @retry_ns: when to run the handler again, or 0
  * @is_running: a handler runs for the first notice
+ * @is_busy: it counts in &workers.busy
+ * @is_timed: it is in &workers.timed
  * @is_touched: it is in &workers.touched
  * @is_waiting: it is in &workers.waiting
  * @all: in &workers.all
+ * @timed: in &workers.timed
  * @touched: in &workers.touched
  * @waiting: in &workers.waiting
  */
@@ -60,9 +63,9 @@ struct hb_entry {
 	struct notices notices;
 	unsigned int failures;
 	__u64 retry_ns;
-	bool is_running, is_touched, is_waiting;
+	bool is_running, is_busy, is_timed, is_touched, is_waiting;
 
-	TAILQ_ENTRY(hb_entry) all, touched, waiting;
+	TAILQ_ENTRY(hb_entry) all, timed, touched, waiting;
 };
 
 TAILQ_HEAD(entries, hb_entry);
@@ -75,7 +78,7 @@ struct names {
 /* The words of the command. A text is NULL if its word is missing. */
 struct settings {
 	const char *service, *state_file, *handler;
-	__u64 grace_ns, handler_timeout_ns;
+	__u64 grace_ns, shared_grace_ns, handler_timeout_ns;
 	struct names skip;
 };
 
@@ -152,11 +155,14 @@ struct store {
  * @store: for store.c
  * @by_name: the entries, for tsearch()
  * @n: their number
+ * @busy: the number of those with jobs
  * @all: the entries
+ * @timed: those that wait for a time
  * @touched: those with new facts or new notices
  * @waiting: those whose handler may start
  * @running: the handlers that run; a free place has no entry
  * @due_ns: no grace ends and no handler is tried again before this time; or 0
+ * @shared_ns: until when the doubt that most workers share loses nobody, or 0
  * @mask: the signal mask with which the command began
  */
 struct workers {
@@ -166,13 +172,13 @@ struct workers {
 	struct excuses excuses;
 	struct store store;
 	void *by_name;
-	size_t n;
-	struct entries all, touched, waiting;
+	size_t n, busy;
+	struct entries all, timed, touched, waiting;
 	struct {
 		pid_t pid;
 		struct hb_entry *entry;
 	} running[HANDLERS_MAX];
-	__u64 due_ns;
+	__u64 due_ns, shared_ns;
 	sigset_t mask;
 };
 
@@ -201,6 +207,11 @@ void entry_retire(struct workers *ws, struct hb_entry *e);
 void entry_touch(struct workers *ws, struct hb_entry *e, bool changed);
 void notice_add(struct hb_entry *e, const struct worker_verdict *verdict);
 void notice_drop(struct hb_entry *e, struct notice *notice);
+
+/* timers.c. Call the first after a change of &hb_entry.retry_ns. */
+void timer_update(struct workers *ws, struct hb_entry *e);
+/* After the last fact: make workers ready or paused, and end what is due. */
+void timers_run(struct workers *ws, __u64 now);
 
 /* kernel.c */
 void kernel_follow(struct workers *ws);

@@ -315,3 +315,170 @@ TEST(no_excuse_covers_the_service_of_a_node_that_is_heard)
 	pass_with(GRACE, (struct worker_excuse){ true, now + S });
 	CHECK(told("lost service-frozen"));
 }
+
+/* Services with an incarnation */
+
+#define STOP	(90 * S)
+#define OLD	21
+#define NEW	22
+
+static void program(enum hb_service_state to, __u64 number,
+		    enum hb_service_phase phase)
+{
+	const struct service_fact fact = {
+		w.service, to, w.change + 1, number, phase,
+	};
+
+	note(worker_hear_service(&w, &fact));
+}
+
+#define PROGRAM(to, number, phase) \
+	program(HB_SERVICE_STATE_##to, number, HB_SERVICE_PHASE_##phase)
+
+static void begin_numbered(void)
+{
+	begin();
+	NODE(UP, NONE);
+	PROGRAM(UP, OLD, RUNNING);
+	CHECK(told("ready") && w.verdict.program == OLD);
+}
+
+TEST(lost_names_the_old_program_and_ready_the_new_one)
+{
+	begin_numbered();
+	PROGRAM(UP, NEW, RUNNING);
+	CHECK(w.verdict.program == OLD);
+	CHECK(told("lost service-restart, ready") && w.verdict.program == NEW);
+}
+
+TEST(the_same_program_keeps_its_jobs)
+{
+	begin_numbered();
+	PROGRAM(FAILED, OLD, RUNNING);
+	CHECK(told("paused service-failed"));
+	PROGRAM(UP, OLD, RUNNING);
+	CHECK(told("ready"));
+	w.has_gap = true;
+	w.change += 5;
+	PROGRAM(UP, OLD, RUNNING);
+	CHECK(told(""));
+}
+
+static void module_reload(void)
+{
+	NODE(LEFT, UNLOAD);
+	CHECK(told("paused why"));
+	node(HB_STATE_UP, HB_REASON_NONE, LIFE + 1);
+	PROGRAM(STOPPED, 0, RUNNING);
+	CHECK(told(""));
+}
+
+TEST(after_a_reload_the_program_decides)
+{
+	begin_numbered();
+	module_reload();
+	PROGRAM(UP, OLD, RUNNING);
+	CHECK(told("ready") && w.verdict.incarnation == LIFE + 1);
+	for (__u64 number = 0; number <= NEW; number += NEW) {
+		begin_numbered();
+		module_reload();
+		PROGRAM(UP, number, RUNNING);
+		CHECK(w.verdict.incarnation == LIFE && w.verdict.program == OLD);
+		CHECK(told("lost restart, ready") && w.verdict.program == number);
+	}
+	begin_numbered();
+	module_reload();
+	PROGRAM(MAINTENANCE, 0, RUNNING);
+	CHECK(told("") && is_lost_after(GRACE) && w.verdict.program == OLD);
+}
+
+TEST(a_maintenance_hides_no_restart_and_no_end)
+{
+	begin_numbered();
+	PROGRAM(MAINTENANCE, OLD, RUNNING);
+	CHECK(told("paused service-maintenance") && !worker_due_ns(&w));
+	PROGRAM(MAINTENANCE, NEW, RUNNING);
+	CHECK(told("lost service-restart") && w.verdict.program == OLD);
+	PROGRAM(UP, NEW, RUNNING);
+	CHECK(told("ready"));
+	PROGRAM(MAINTENANCE, NEW, ENDED);
+	CHECK(told("lost service-stopped") && w.verdict.program == NEW);
+}
+
+TEST(a_unit_keeps_its_jobs_until_it_has_ended)
+{
+	begin_numbered();
+	PROGRAM(STOPPED, OLD, STOPPING);
+	CHECK(told("paused service-stopped") && !worker_due_ns(&w));
+	PROGRAM(STOPPED, OLD, ENDED);
+	CHECK(told("lost service-stopped"));
+	begin_numbered();
+	PROGRAM(EXITED, OLD, STOPPING);
+	CHECK(told("paused service-exited"));
+	PROGRAM(EXITED, OLD, ENDED);
+	CHECK(told("lost service-exited"));
+}
+
+TEST(an_end_that_nobody_tells_has_a_limit)
+{
+	begin_numbered();
+	PROGRAM(STOPPED, OLD, LEAVING);
+	CHECK(told("paused service-stopped") && is_lost_after(STOP));
+	begin_numbered();
+	w.grace_ns = 2 * STOP;
+	PROGRAM(MAINTENANCE, OLD, LEAVING);
+	CHECK(told("paused service-maintenance") && is_lost_after(2 * STOP));
+	begin_numbered();
+	PROGRAM(UNKNOWN, OLD, STOPPING);
+	CHECK(told("paused service-unknown") && is_lost_after(STOP));
+	begin_numbered();
+	PROGRAM(FROZEN, OLD, STOPPING);
+	CHECK(told("paused service-frozen") && is_lost_after(GRACE));
+}
+
+TEST(a_power_loss_during_a_stop_gets_the_grace)
+{
+	begin_numbered();
+	PROGRAM(STOPPED, OLD, LEAVING);
+	CHECK(told("paused service-stopped") && !worker_is_doubted(&w));
+	NODE(DOWN, TIMEOUT);
+	CHECK(told("") && is_lost_after(GRACE));
+}
+
+TEST(a_program_can_outlive_the_goodbye_but_not_the_boot)
+{
+	begin_numbered();
+	NODE(LEFT, REBOOT);
+	CHECK(told("paused why") && !worker_is_doubted(&w));
+	NODE(DOWN, OVERDUE);
+	CHECK(told("") && is_lost_after(STOP));
+	begin_numbered();
+	NODE(LEFT, SHUTDOWN);
+	CHECK(told("paused why"));
+	node(HB_STATE_UP, HB_REASON_NONE, LIFE + 1);
+	CHECK(told("lost restart") && w.verdict.program == OLD);
+}
+
+TEST(a_shared_doubt_loses_nobody_until_its_time_is_over)
+{
+	struct worker_excuse shared = { .shared_ns = now + 20 * S };
+
+	begin_numbered();
+	NODE(DOWN, TIMEOUT);
+	CHECK(told("paused why") && worker_is_doubted(&w));
+	pass_with(GRACE, shared);
+	pass_with(15 * S - 1, shared);
+	CHECK(told(""));
+	pass_with(1, shared);
+	CHECK(told("lost why"));
+}
+
+TEST(who_stays_away_after_a_shared_doubt_gets_the_grace)
+{
+	begin_numbered();
+	PROGRAM(FROZEN, OLD, RUNNING);
+	CHECK(told("paused service-frozen"));
+	pass_with(GRACE, (struct worker_excuse){ .shared_ns = now + 300 * S });
+	pass(S);
+	CHECK(told("") && is_lost_after(GRACE));
+}
