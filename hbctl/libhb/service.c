@@ -37,7 +37,7 @@ const char *hb_service_state(const struct hb_service *service)
 
 int hb_service_open(const char *service)
 {
-	int err, fd = open("/dev/hb/service", O_WRONLY | O_CLOEXEC);
+	int err, fd = open("/dev/hb/service", O_RDWR | O_CLOEXEC);
 
 	if (fd < 0 && errno != ENOENT)
 		return -errno;

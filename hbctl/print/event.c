@@ -19,6 +19,8 @@ static const struct hb_field event_line[] = {
 	{ HB_A_EVENT_SERVICE_FROM, "" },
 	{ HB_A_EVENT_SERVICE_TO, "->" },
 	{ HB_A_EVENT_SERVICE_REASON, "reason" },
+	{ HB_A_EVENT_SERVICE_INCARNATION, "incarnation" },
+	{ HB_A_EVENT_SERVICE_PHASE, "phase" },
 	{ HB_A_EVENT_AGE_NS, "age" },
 	{ HB_A_EVENT_GROUP, "group" },
 	{ HB_A_EVENT_QUORUM, "" },
@@ -61,6 +63,7 @@ static const struct hb_field event_brief[] = {
 	{ HB_A_EVENT_SERVICE, "" },
 	{ HB_A_EVENT_SERVICE_TO, "" },
 	{ HB_A_EVENT_SERVICE_REASON, "" },
+	{ HB_A_EVENT_SERVICE_PHASE, "phase" },
 	{ HB_A_EVENT_GROUP, "group" },
 	{ HB_A_EVENT_QUORUM, "" },
 	{ HB_A_EVENT_DIFFERENCE, "" },
@@ -143,6 +146,12 @@ static void event_strip(struct hb_rec *event)
 	if (!is_change(event)) {
 		event->tb[HB_A_EVENT_FROM] = NULL;
 		event->tb[HB_A_EVENT_TO] = NULL;
+	}
+	/* The program explains a change that keeps the state. */
+	if (hb_uint(event, HB_A_EVENT_SERVICE_FROM) !=
+	    hb_uint(event, HB_A_EVENT_SERVICE_TO)) {
+		event->tb[HB_A_EVENT_SERVICE_INCARNATION] = NULL;
+		event->tb[HB_A_EVENT_SERVICE_PHASE] = NULL;
 	}
 	/* A line has one reason, and that of a move is the plainer one. */
 	if (event->tb[HB_A_EVENT_MOVE_REASON])

@@ -86,6 +86,10 @@ static int hb_nl_put_service(struct sk_buff *skb, const char *node,
 			 ktime_get_ns() - service->since_ns) ||
 	    nla_put_uint(skb, HB_A_SERVICE_CHANGE_NUMBER, service->change))
 		return -EMSGSIZE;
+	if (service->incarnation &&
+	    (nla_put_uint(skb, HB_A_SERVICE_INCARNATION, service->incarnation) ||
+	     nla_put_u32(skb, HB_A_SERVICE_PHASE, service->phase)))
+		return -EMSGSIZE;
 	return 0;
 }
 

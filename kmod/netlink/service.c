@@ -170,6 +170,22 @@ int hb_nl_service_new_doit(struct sk_buff *skb, struct genl_info *info)
 	return err;
 }
 
+/* The request has a state. */
+static void hb_nl_report(struct genl_info *info, struct hb_net *hn, u8 slot)
+{
+	const struct nlattr *number = info->attrs[HB_A_SERVICE_INCARNATION];
+	const struct nlattr *reason = info->attrs[HB_A_SERVICE_REASON];
+	const struct nlattr *phase = info->attrs[HB_A_SERVICE_PHASE];
+	const struct hb_report report = {
+		.state = nla_get_u32(info->attrs[HB_A_SERVICE_STATE]),
+		.reason = reason ? nla_get_u32(reason) : 0,
+		.incarnation = number ? nla_get_uint(number) : 0,
+		.phase = phase ? nla_get_u32(phase) : 0,
+	};
+
+	hb_services_report(hn, slot, &report);
+}
+
 /* The follower names the unit, because the service may have a new one. */
 static int hb_nl_report_unit(struct genl_info *info, struct hb_net *hn, u8 slot)
 {
@@ -185,7 +201,7 @@ static int hb_nl_report_unit(struct genl_info *info, struct hb_net *hn, u8 slot)
 	if (!state || state == HB_SERVICE_STATE_MAINTENANCE)
 		return hb_nl_refuse(info->extack, attr, -EINVAL,
 				    "a unit is up, frozen, exited, failed, stopped or unknown");
-	hb_services_report(hn, slot, state, reason ? nla_get_u32(reason) : 0);
+	hb_nl_report(info, hn, slot);
 	return 0;
 }
 
@@ -209,16 +225,20 @@ static int hb_nl_renew_service(struct genl_info *info, struct hb_net *hn,
 				    "a renewal says up or failed");
 	hb_deadline_renew(hn, slot);
 	if (state)
-		hb_services_report(hn, slot, nla_get_u32(state),
-				   reason ? nla_get_u32(reason) : 0);
+		hb_nl_report(info, hn, slot);
 	return 0;
 }
 
 static int hb_nl_set_service(struct genl_info *info, struct hb_net *hn, u8 slot)
 {
+	const struct nlattr *number = info->attrs[HB_A_SERVICE_INCARNATION];
+	const struct nlattr *phase = info->attrs[HB_A_SERVICE_PHASE];
 	const struct nlattr *attr = info->attrs[HB_A_SERVICE_STATE];
 	int state;
 
+	if (number ? !info->attrs[HB_A_SERVICE_UNIT] : !!phase)
+		return hb_nl_refuse(info->extack, number ?: phase, -EINVAL,
+				    "a phase needs an incarnation, and that needs the unit");
 	if (info->attrs[HB_A_SERVICE_RENEW])
 		return hb_nl_renew_service(info, hn, slot);
 	if (!attr) {

@@ -115,8 +115,13 @@ static void hb_event_put_service(u8 **pos, const struct hb_event *ev)
 	hb_event_put_u32(pos, HB_A_EVENT_SERVICE_TO, ev->to);
 	hb_event_put_u32(pos, HB_A_EVENT_SERVICE_REASON, ev->reason);
 	hb_event_put_uint(pos, HB_A_EVENT_AGE_NS, ev->duration_ns);
-	if (ev->to != HB_SERVICE_STATE_NONE)
-		hb_event_put_uint(pos, HB_A_EVENT_CHANGE_NUMBER, ev->change);
+	if (ev->to == HB_SERVICE_STATE_NONE)
+		return;
+	hb_event_put_uint(pos, HB_A_EVENT_CHANGE_NUMBER, ev->change);
+	if (!ev->incarnation)
+		return;
+	hb_event_put_uint(pos, HB_A_EVENT_SERVICE_INCARNATION, ev->incarnation);
+	hb_event_put_u32(pos, HB_A_EVENT_SERVICE_PHASE, ev->phase);
 }
 
 static void hb_event_put_group(u8 **pos, const struct hb_event *ev)

@@ -49,7 +49,7 @@ struct hb_event {
 		u64 duration_ns;	/* of a mistake, or a service's age */
 		u64 postponed_ns;	/* of a timeout */
 	};
-	u64 incarnation;
+	u64 incarnation;	/* of a peer or a service */
 	union {
 		struct {
 			struct hb_parts blame;
@@ -65,7 +65,10 @@ struct hb_event {
 	u8 from;
 	u8 to;
 	u8 reason;		/* of a peer, a service or a move */
-	u8 path;
+	union {
+		u8 path;
+		u8 phase;		/* of a service */
+	};
 	bool cpu_known;
 	u8 diagnostic;		/* 1 + enum hb_bfd_diagnostic, or 0 */
 	u8 peer_len;

@@ -375,12 +375,14 @@ static const struct nla_policy hb_service_new_nl_policy[HB_A_SERVICE_DEADLINE_US
 };
 
 /* HB_CMD_SERVICE_SET - do */
-static const struct nla_policy hb_service_set_nl_policy[HB_A_SERVICE_RENEW + 1] = {
+static const struct nla_policy hb_service_set_nl_policy[HB_A_SERVICE_PHASE + 1] = {
 	[HB_A_SERVICE_NAME] = { .type = NLA_NUL_STRING, .len = HB_NAME_MAX, },
 	[HB_A_SERVICE_STATE] = NLA_POLICY_MAX(NLA_U32, 7),
 	[HB_A_SERVICE_REASON] = NLA_POLICY_MAX(NLA_U32, 8),
 	[HB_A_SERVICE_UNIT] = { .type = NLA_NUL_STRING, .len = HB_UNIT_MAX, },
 	[HB_A_SERVICE_RENEW] = { .type = NLA_FLAG, },
+	[HB_A_SERVICE_INCARNATION] = { .type = NLA_UINT, },
+	[HB_A_SERVICE_PHASE] = NLA_POLICY_MAX(NLA_U32, 3),
 };
 
 /* HB_CMD_SERVICE_DEL - do */
@@ -590,7 +592,7 @@ static const struct genl_split_ops hb_nl_ops[] = {
 		.cmd		= HB_CMD_SERVICE_SET,
 		.doit		= hb_nl_service_set_doit,
 		.policy		= hb_service_set_nl_policy,
-		.maxattr	= HB_A_SERVICE_RENEW,
+		.maxattr	= HB_A_SERVICE_PHASE,
 		.flags		= GENL_UNS_ADMIN_PERM | GENL_CMD_CAP_DO,
 	},
 	{

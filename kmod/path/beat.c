@@ -33,7 +33,7 @@ static u32 hb_beat_hold_us(const struct hb_path *path, u64 now)
 /* A damped peer is down, but this node hears it. */
 static u16 hb_beat_flags(const struct hb_path *path, u32 maintenance_s)
 {
-	u16 flags = HB_WIRE_F_PAUSES;
+	u16 flags = HB_WIRE_F_PAUSES | HB_WIRE_F_INCARNATIONS;
 
 	if (!hb_session_live(&path->session))
 		flags |= HB_WIRE_F_DEFECT;
@@ -138,7 +138,7 @@ void hb_beat_due(struct hb_path *path, struct hb_effects *fx, u64 now, u64 late)
 		hb_beat_doubt(path, late);
 	hb_beat_send(path, fx, HB_WIRE_BEAT, now);
 	if (hb_session_live(&path->session))
-		hb_upcall_beat_noted(path, fx, now);
+		hb_upcall_beat_noted(path, fx, NULL, now);
 }
 
 bool hb_beat_is_agreed(const struct hb_path *path)

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /* /dev/hb/service: processes report for services. The first write names the
  * service, and each further one says that the process works. The word "stop"
- * ends the service on purpose.
+ * ends the service on purpose. A read gives the incarnation of the process.
  *
  * An open descriptor keeps the module. So the kernel refuses to unload the
  * module before hb has done anything, and peers notice nothing.
  */
 #include <linux/cred.h>
+#include <linux/fs.h>
 #include <linux/miscdevice.h>
 #include <linux/module.h>
 #include <linux/nsproxy.h>
@@ -21,13 +22,15 @@
 /**
  * struct hb_handle - an open descriptor
  * @net: network namespace of whoever opened it, with a reference
- * @lock: serialises registrations
+ * @lock: serialises registrations, and protects @pos
  * @owner: the process, from its registration on
+ * @pos: how much of the incarnation was read
  */
 struct hb_handle {
 	struct net *net;
-	struct mutex lock;	/* serialises registrations */
+	struct mutex lock;	/* serialises registrations, and protects @pos */
 	struct hb_owner *owner;
+	loff_t pos;
 };
 
 /* Did root let this user report for a service? */
@@ -127,10 +130,29 @@ static ssize_t hb_device_write(struct file *file, const char __user *buf,
 	return err ?: len;
 }
 
+/* Like a file with one line, because a shell reads byte by byte. */
+static ssize_t hb_device_read(struct file *file, char __user *buf, size_t len,
+			      loff_t *pos)
+{
+	struct hb_handle *handle = file->private_data;
+	char line[sizeof("0x0123456789abcdef\n")];
+	ssize_t ret = -ENOENT;
+
+	mutex_lock(&handle->lock);
+	if (handle->owner) {
+		ret = scnprintf(line, sizeof(line), "0x%016llx\n",
+				hb_owner_incarnation(handle->owner));
+		ret = simple_read_from_buffer(buf, len, &handle->pos, line, ret);
+	}
+	mutex_unlock(&handle->lock);
+	return ret;
+}
+
 static const struct file_operations hb_device_fops = {
 	.owner = THIS_MODULE,
 	.open = hb_device_open,
 	.release = hb_device_release,
+	.read = hb_device_read,
 	.write = hb_device_write,
 	.llseek = noop_llseek,
 };

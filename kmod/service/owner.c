@@ -12,6 +12,7 @@
 #include <linux/sched/mm.h>
 #include <linux/sched/signal.h>
 #include <linux/sched/task.h>
+#include <linux/siphash.h>
 #include <linux/slab.h>
 #include <linux/workqueue.h>
 
@@ -37,6 +38,8 @@
  * struct hb_owner - a process that reports for a service
  * @hn: its node
  * @pid: the process
+ * @first: its incarnation, if it has never stopped this service
+ * @incarnation: that of this registration
  * @task: the thread that registered; keeps the exit code of the process
  * @mn: tells when the memory of the process goes
  * @mm: this memory, or NULL
@@ -55,6 +58,8 @@
 struct hb_owner {
 	struct hb_net *hn;
 	struct pid *pid;
+	u64 first;
+	u64 incarnation;
 	struct task_struct *task;
 	struct mmu_notifier mn;
 	struct mm_struct *mm;
@@ -85,6 +90,70 @@ static bool hb_owner_set_locked(struct hb_owner *owner, u8 state, u8 reason)
 	return hb_services_update_locked(owner->hn, owner->slot);
 }
 
+/* Incarnations are derived, because a drawn number would change with a reload
+ * of the module. They are no secret, so the key is none either.
+ */
+static const siphash_key_t hb_owner_key;
+
+/* Linux uses the number of a process again, but not with the same start. Both
+ * stay through an exec in any thread.
+ */
+static u64 hb_owner_first_incarnation(const char *name)
+{
+	u64 start_ns;
+
+	rcu_read_lock();
+	start_ns = READ_ONCE(current->group_leader)->start_time;
+	rcu_read_unlock();
+	return siphash_3u64(task_tgid_nr(current), start_ns,
+			    siphash(name, strlen(name), &hb_owner_key),
+			    &hb_owner_key) ?: 1;
+}
+
+static struct hb_stops *hb_owner_stops_locked(const struct hb_owner *owner)
+{
+	struct hb_stops *stops = owner->hn->services->stops;
+	unsigned int i;
+
+	for (i = 0; i < HB_SERVICES_MAX; i++) {
+		if (stops[i].first == owner->first)
+			return &stops[i];
+	}
+	return NULL;
+}
+
+/* The process reports for the service, as a new program if it has stopped. */
+static void hb_owner_introduce_locked(struct hb_owner *owner)
+{
+	const struct hb_stops *stops = hb_owner_stops_locked(owner);
+	struct hb_served *served = hb_owner_served(owner);
+
+	owner->incarnation = owner->first;
+	if (stops)
+		owner->incarnation = siphash_2u64(stops->first, stops->n,
+						  &hb_owner_key) ?: 1;
+	served->incarnation = owner->incarnation;
+	served->phase = HB_SERVICE_PHASE_RUNNING;
+}
+
+/* A process that has only closed its descriptor is still the same program. */
+static void hb_owner_note_end_locked(struct hb_owner *owner, u8 state)
+{
+	struct hb_stops *stops;
+
+	if (state == HB_SERVICE_STATE_EXITED)
+		hb_owner_served(owner)->phase = HB_SERVICE_PHASE_ENDED;
+	if (state != HB_SERVICE_STATE_STOPPED)
+		return;
+	hb_owner_served(owner)->phase = HB_SERVICE_PHASE_LEAVING;
+	stops = hb_owner_stops_locked(owner);
+	if (!stops) {
+		stops = &owner->hn->services->stops[owner->slot];
+		*stops = (struct hb_stops) { .first = owner->first };
+	}
+	stops->n++;
+}
+
 /* The process no longer reports for the service. */
 static void hb_owner_end(struct hb_owner *owner, u8 state, u8 reason)
 {
@@ -96,6 +165,7 @@ static void hb_owner_end(struct hb_owner *owner, u8 state, u8 reason)
 		return;
 	spin_lock_bh(&services->lock);
 	if (owner->slot >= 0) {
+		hb_owner_note_end_locked(owner, state);
 		news = hb_owner_set_locked(owner, state, reason);
 		hb_owner_served(owner)->owner = NULL;
 		WRITE_ONCE(owner->slot, -1);
@@ -417,6 +487,11 @@ void hb_owner_retime_locked(struct hb_owner *owner)
 	hb_timer_arm(&owner->timer, owner->excused_ns);
 }
 
+u64 hb_owner_incarnation(const struct hb_owner *owner)
+{
+	return owner->incarnation;
+}
+
 pid_t hb_owner_pid(const struct hb_owner *owner)
 {
 	return pid_vnr(owner->pid);
@@ -446,6 +521,7 @@ static int hb_owner_begin(struct hb_owner *owner, int slot)
 		served->owner = owner;
 		served->by_process = true;
 		WRITE_ONCE(owner->slot, slot);
+		hb_owner_introduce_locked(owner);
 		hb_owner_set_locked(owner, HB_SERVICE_STATE_UP,
 				    HB_SERVICE_REASON_NONE);
 		hb_owner_note(owner);
@@ -478,6 +554,7 @@ struct hb_owner *hb_owner_new(struct hb_net *hn, const struct file *file,
 	owner->hn = hn;
 	owner->slot = -1;
 	owner->pid = get_pid(task_tgid(current));
+	owner->first = hb_owner_first_incarnation(name);
 	owner->task = get_task_struct(current);
 	INIT_DELAYED_WORK(&owner->follow, hb_owner_follow);
 	mutex_lock(&hn->lock);

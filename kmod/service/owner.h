@@ -64,6 +64,15 @@ void hb_owner_dismiss(struct hb_net *hn, u8 slot);
 void hb_owner_retime_locked(struct hb_owner *owner);
 
 /**
+ * hb_owner_incarnation() - the incarnation with which the process registered
+ * @owner: the owner
+ *
+ * Context: any.
+ * Return: the number, which is not 0.
+ */
+u64 hb_owner_incarnation(const struct hb_owner *owner);
+
+/**
  * hb_owner_pid() - number of the process
  * @owner: the owner
  *

@@ -17,6 +17,8 @@ void hb_service_log_event(struct hb_net *hn, const char *node, u64 id,
 		.monotonic_ns = ktime_get_ns(),
 		.peer_id = id,
 		.change = service->change,
+		.incarnation = service->incarnation,
+		.phase = service->phase,
 		.from = from,
 		.to = service->state,
 		.reason = service->reason,
@@ -102,6 +104,17 @@ static struct hb_service *hb_services_logged(struct hb_services *services,
 	return &services->log[change & (HB_CHANGES_KEPT - 1)];
 }
 
+/* A number that only goes is no news, and goes with the next change. A listener
+ * would take a change from up to up for a restart.
+ */
+static bool hb_services_has_program_news(const struct hb_service *service,
+					 const struct hb_served *served)
+{
+	return served->incarnation &&
+	       (service->incarnation != served->incarnation ||
+		service->phase != served->phase);
+}
+
 bool hb_services_update_locked(struct hb_net *hn, u8 slot)
 {
 	struct hb_services *services = hn->services;
@@ -114,10 +127,13 @@ bool hb_services_update_locked(struct hb_net *hn, u8 slot)
 	lockdep_assert_held(&services->lock);
 	service->state = served->maintenance ? HB_SERVICE_STATE_MAINTENANCE :
 					       served->state;
-	if (service->state == was && service->reason == reason)
+	if (service->state != was || service->reason != reason)
+		service->since_ns = ktime_get_ns();
+	else if (!hb_services_has_program_news(service, served))
 		return false;
-	service->since_ns = ktime_get_ns();
 	service->reason = reason;
+	service->incarnation = served->incarnation;
+	service->phase = served->phase;
 	service->change = atomic64_read(&services->changes) + 1;
 	hb_service_log_event(hn, hn->name, hn->id, service, was);
 	if (!service->state)
@@ -177,18 +193,26 @@ void hb_services_set(struct hb_net *hn, u8 slot, u8 state)
 	} else if (!served->maintenance && !served->by_process) {
 		served->state = state;
 		served->reason = HB_SERVICE_REASON_NONE;
+		served->incarnation = 0;
 	}
 	hb_services_update_locked(hn, slot);
 	spin_unlock_bh(&services->lock);
 }
 
-void hb_services_report(struct hb_net *hn, u8 slot, u8 state, u8 reason)
+void hb_services_report(struct hb_net *hn, u8 slot,
+			const struct hb_report *report)
 {
 	struct hb_services *services = hn->services;
+	struct hb_served *served = &services->served[slot];
 
 	spin_lock_bh(&services->lock);
-	services->served[slot].state = state;
-	services->served[slot].reason = reason;
+	served->state = report->state;
+	served->reason = report->reason;
+	/* A follower that knows nothing knows of no new program either. */
+	if (report->incarnation || report->state != HB_SERVICE_STATE_UNKNOWN) {
+		served->incarnation = report->incarnation;
+		served->phase = report->phase;
+	}
 	hb_services_update_locked(hn, slot);
 	spin_unlock_bh(&services->lock);
 }
@@ -232,18 +256,14 @@ hb_services_next_locked(struct hb_services *services, u64 after, u64 from)
 }
 
 u64 hb_services_write(struct hb_services *services, u64 after, u64 from,
-		      u64 now, u8 *buf, size_t *len)
+		      u64 now, struct hb_letter *letter, size_t room)
 {
 	const struct hb_service *service;
-	size_t end, room = *len;
 
-	*len = hb_news_begin(after, buf);
 	spin_lock(&services->lock);
 	while ((service = hb_services_next_locked(services, after, from))) {
-		end = hb_news_add(service, now, buf, *len);
-		if (end == *len || end > room)
+		if (!hb_news_add(letter, room, service, now))
 			break;
-		*len = end;
 		after = service->change;
 	}
 	spin_unlock(&services->lock);

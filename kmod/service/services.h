@@ -28,6 +28,8 @@ struct hb_owner;
  * @listed: the service comes from the cluster file
  * @owner: this process, or NULL
  * @paid_ns: its registrations are paid for up to this time
+ * @incarnation: number of its program, or 0
+ * @phase: enum hb_service_phase of that program
  * @unit: systemd unit whose state the service has, or ""
  *
  * Writers of @user, @detect_us, @deadline_us, @by_process, @listed and @unit
@@ -44,7 +46,33 @@ struct hb_served {
 	bool listed;
 	struct hb_owner *owner;
 	u64 paid_ns;
+	u64 incarnation;
+	u8 phase;
 	char unit[HB_UNIT_MAX + 1];
+};
+
+/**
+ * struct hb_stops - a process that has said "stop", and may register again
+ * @first: its first incarnation for that service
+ * @n: how often it has said so
+ */
+struct hb_stops {
+	u64 first;
+	u64 n;
+};
+
+/**
+ * struct hb_report - what a follower says of a unit or a check
+ * @state: enum hb_service_state; during a maintenance, it applies afterwards
+ * @reason: enum hb_service_reason
+ * @incarnation: number of the program, or 0
+ * @phase: enum hb_service_phase
+ */
+struct hb_report {
+	u8 state;
+	u8 reason;
+	u64 incarnation;
+	u8 phase;
 };
 
 /**
@@ -55,6 +83,8 @@ struct hb_served {
  * @slot: the services as the peers know them, by their number
  * @served: the same services, by their number
  * @deadline: their deadlines, likewise
+ * @stops: the last process that has stopped each service. An entry outlasts its
+ *	service, which can come back with another number.
  * @log: the last changes, by the low bits of their number
  */
 struct hb_services {
@@ -63,6 +93,7 @@ struct hb_services {
 	struct hb_service slot[HB_SERVICES_MAX];
 	struct hb_served served[HB_SERVICES_MAX];
 	struct hb_deadline deadline[HB_SERVICES_MAX];
+	struct hb_stops stops[HB_SERVICES_MAX];
 	struct hb_service log[HB_CHANGES_KEPT];
 };
 
@@ -157,14 +188,14 @@ void hb_services_set(struct hb_net *hn, u8 slot, u8 state);
  * hb_services_report() - say what became of the unit or check of a service
  * @hn: the node
  * @slot: number of the service
- * @state: enum hb_service_state; during a maintenance, it applies afterwards
- * @reason: enum hb_service_reason
+ * @report: the report
  *
  * Follow up with hb_news_spread().
  *
  * Context: process, under the namespace's lock.
  */
-void hb_services_report(struct hb_net *hn, u8 slot, u8 state, u8 reason);
+void hb_services_report(struct hb_net *hn, u8 slot,
+			const struct hb_report *report);
 
 /**
  * hb_services_update_locked() - tell what became of a service
@@ -185,13 +216,13 @@ bool hb_services_update_locked(struct hb_net *hn, u8 slot);
  * @from: last change when the peer began to listen. Of the changes before, it
  *	hears the last one of each service.
  * @now: CLOCK_MONOTONIC in ns
- * @buf: HB_WIRE_NEWS_MAX bytes
- * @len: room in the packet; set to the number of bytes written
+ * @letter: begun by hb_news_begin()
+ * @room: the length that it may reach
  *
  * Context: softirq, or process with BH disabled.
- * Return: number of the last change in @buf.
+ * Return: number of the last change in @letter.
  */
 u64 hb_services_write(struct hb_services *services, u64 after, u64 from,
-		      u64 now, u8 *buf, size_t *len);
+		      u64 now, struct hb_letter *letter, size_t room);
 
 #endif /* _HB_SERVICES_H */

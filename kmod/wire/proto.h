@@ -21,6 +21,7 @@ enum hb_wire_tlv_type {
 	HB_WIRE_TLV_GROUPS = 2,		/* whom the sender hears */
 	HB_WIRE_TLV_BALLOTS = 3,	/* who may hold floating addresses */
 	HB_WIRE_TLV_READINESS = 4,	/* could the sender take them over? */
+	HB_WIRE_TLV_INCARNATIONS = 5,	/* the news, with incarnations */
 };
 
 enum hb_wire_type {
@@ -35,6 +36,7 @@ enum hb_wire_flags {
 	HB_WIRE_F_NEWS_LOST = 0x0008,	/* tell me all your services again */
 	HB_WIRE_F_DETOUR = 0x0010,	/* goodbye only if I fall silent */
 	HB_WIRE_F_PAUSES = 0x0020,	/* I know the learning rule */
+	HB_WIRE_F_INCARNATIONS = 0x0040, /* send me your news with them */
 };
 
 /* Set in the type of an extension that a receiver must not ignore. */
@@ -137,6 +139,19 @@ struct hb_wire_service {
 	u8	state;
 	u8	reason;
 	u8	name_len;
+} __packed;
+
+/**
+ * struct hb_wire_program - the program of a service after a change
+ * @incarnation: its number, or 0
+ * @phase: enum hb_service_phase
+ *
+ * HB_WIRE_TLV_INCARNATIONS is HB_WIRE_TLV_SERVICES with this after each name. A
+ * packet has only one of the two, because full views leave no room for both.
+ */
+struct hb_wire_program {
+	__be64	incarnation;
+	u8	phase;
 } __packed;
 
 enum hb_wire_view_flags {

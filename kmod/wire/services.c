@@ -8,16 +8,31 @@
 
 #include "wire/services.h"
 
-size_t hb_news_begin(u64 after, u8 *buf)
+/* Number of bytes that follow the name of a service */
+static size_t hb_news_tail(u8 type)
+{
+	return type == HB_WIRE_TLV_INCARNATIONS ?
+	       sizeof(struct hb_wire_program) : 0;
+}
+
+static void hb_news_append(struct hb_letter *letter, const void *bytes,
+			   size_t len)
+{
+	memcpy(letter->value + letter->len, bytes, len);
+	letter->len += len;
+}
+
+void hb_news_begin(struct hb_letter *letter, u8 type, u64 after)
 {
 	__be64 wire = cpu_to_be64(after);
 
-	memcpy(buf, &wire, sizeof(wire));
-	return sizeof(wire);
+	letter->type = type;
+	letter->len = 0;
+	hb_news_append(letter, &wire, sizeof(wire));
 }
 
-size_t hb_news_add(const struct hb_service *service, u64 now, u8 *buf,
-		   size_t len)
+bool hb_news_add(struct hb_letter *letter, size_t room,
+		 const struct hb_service *service, u64 now)
 {
 	/* Another CPU may have changed the service after @now. */
 	u64 age = max(now, service->since_ns) - service->since_ns;
@@ -29,12 +44,18 @@ size_t hb_news_add(const struct hb_service *service, u64 now, u8 *buf,
 		.reason = service->reason,
 		.name_len = service->name_len,
 	};
+	struct hb_wire_program program = {
+		.incarnation = cpu_to_be64(service->incarnation),
+		.phase = service->phase,
+	};
+	size_t tail = hb_news_tail(letter->type);
 
-	if (len + sizeof(wire) + service->name_len > HB_WIRE_NEWS_MAX)
-		return len;
-	memcpy(buf + len, &wire, sizeof(wire));
-	memcpy(buf + len + sizeof(wire), service->name, service->name_len);
-	return len + sizeof(wire) + service->name_len;
+	if (letter->len + sizeof(wire) + service->name_len + tail > room)
+		return false;
+	hb_news_append(letter, &wire, sizeof(wire));
+	hb_news_append(letter, service->name, service->name_len);
+	hb_news_append(letter, &program, tail);
+	return true;
 }
 
 /* As hb_nl_parse_name() allows */
@@ -58,8 +79,9 @@ static bool hb_news_change_ok(const struct hb_wire_service *wire,
 	       hb_news_name_ok(name, wire->name_len);
 }
 
-bool hb_news_read(const u8 *buf, size_t len, struct hb_news *news)
+bool hb_news_read(u8 type, const u8 *buf, size_t len, struct hb_news *news)
 {
+	size_t tail = hb_news_tail(type);
 	struct hb_wire_service wire;
 	u64 last, change;
 	__be64 after;
@@ -70,17 +92,19 @@ bool hb_news_read(const u8 *buf, size_t len, struct hb_news *news)
 	buf += sizeof(after);
 	len -= sizeof(after);
 	last = be64_to_cpu(after);
-	*news = (struct hb_news) { .after = last, .pos = buf, .left = len };
+	*news = (struct hb_news) {
+		.after = last, .pos = buf, .left = len, .type = type,
+	};
 	for (; len; last = change) {
-		if (len < sizeof(wire))
+		if (len < sizeof(wire) + tail)
 			return false;
 		memcpy(&wire, buf, sizeof(wire));
 		buf += sizeof(wire);
-		len -= sizeof(wire);
+		len -= sizeof(wire) + tail;
 		change = be64_to_cpu(wire.change);
 		if (change <= last || !hb_news_change_ok(&wire, buf, len))
 			return false;
-		buf += wire.name_len;
+		buf += wire.name_len + tail;
 		len -= wire.name_len;
 	}
 	return true;
@@ -95,21 +119,27 @@ static u64 hb_news_since_ns(u64 age_us, u64 now)
 
 bool hb_news_next(struct hb_news *news, u64 now, struct hb_service *service)
 {
+	size_t size, tail = hb_news_tail(news->type);
+	struct hb_wire_program program = {};
 	struct hb_wire_service wire;
 
 	if (!news->left)
 		return false;
 	memcpy(&wire, news->pos, sizeof(wire));
+	size = sizeof(wire) + wire.name_len;
+	memcpy(&program, news->pos + size, tail);
 	*service = (struct hb_service) {
 		.change = be64_to_cpu(wire.change),
 		.since_ns = hb_news_since_ns(be64_to_cpu(wire.age_us), now),
+		.incarnation = be64_to_cpu(program.incarnation),
+		.phase = program.phase,
 		.slot = wire.slot,
 		.state = wire.state,
 		.reason = wire.reason,
 		.name_len = wire.name_len,
 	};
 	memcpy(service->name, news->pos + sizeof(wire), wire.name_len);
-	news->pos += sizeof(wire) + wire.name_len;
-	news->left -= sizeof(wire) + wire.name_len;
+	news->pos += size + tail;
+	news->left -= size + tail;
 	return true;
 }

@@ -16,6 +16,8 @@
  * struct hb_service - a service, as it was after a change
  * @change: number of the change, consecutive in the life of a node
  * @since_ns: when the change happened, CLOCK_MONOTONIC of whoever keeps this
+ * @incarnation: number of its program, or 0
+ * @phase: enum hb_service_phase of that program
  * @slot: number of the service on its node, below HB_SERVICES_MAX
  * @state: enum hb_service_state; HB_SERVICE_STATE_NONE for an empty slot
  * @reason: enum hb_service_reason
@@ -25,6 +27,8 @@
 struct hb_service {
 	u64 change;
 	u64 since_ns;
+	u64 incarnation;
+	u8 phase;
 	u8 slot;
 	u8 state;
 	u8 reason;
@@ -37,46 +41,61 @@ struct hb_service {
  * @after: the receiver has to know all changes up to this one
  * @pos: the first change that was not read yet
  * @left: bytes from there on
+ * @type: HB_WIRE_TLV_SERVICES or HB_WIRE_TLV_INCARNATIONS
  */
 struct hb_news {
 	u64 after;
 	const u8 *pos;
 	size_t left;
+	u8 type;
+};
+
+/**
+ * struct hb_letter - news about services, for a packet
+ * @type: HB_WIRE_TLV_SERVICES or HB_WIRE_TLV_INCARNATIONS
+ * @len: length of @value
+ * @value: value of the extension
+ */
+struct hb_letter {
+	u8 type;
+	size_t len;
+	u8 value[HB_WIRE_NEWS_MAX];
 };
 
 /**
  * hb_news_begin() - write the beginning of the news
+ * @letter: filled
+ * @type: HB_WIRE_TLV_SERVICES or HB_WIRE_TLV_INCARNATIONS
  * @after: number of the last change that the receiver knows
- * @buf: HB_WIRE_NEWS_MAX bytes
  *
  * Context: any.
- * Return: number of bytes written.
  */
-size_t hb_news_begin(u64 after, u8 *buf);
+void hb_news_begin(struct hb_letter *letter, u8 type, u64 after);
 
 /**
  * hb_news_add() - write one change
+ * @letter: begun by hb_news_begin()
+ * @room: the length that it may reach, at most HB_WIRE_NEWS_MAX
  * @service: the service after the change
  * @now: CLOCK_MONOTONIC in ns
- * @buf: as for hb_news_begin()
- * @len: number of bytes written so far
  *
  * Context: any.
- * Return: number of bytes written; @len if there is no room left.
+ * Return: false if there is no room left.
  */
-size_t hb_news_add(const struct hb_service *service, u64 now, u8 *buf,
-		   size_t len);
+bool hb_news_add(struct hb_letter *letter, size_t room,
+		 const struct hb_service *service, u64 now);
 
 /**
  * hb_news_read() - check the news in a packet
- * @buf: value of the extension
+ * @type: type of the extension
+ * @buf: its value
  * @len: its length in bytes
  * @news: filled
  *
  * Context: any.
  * Return: false if the bytes make no sense, or contradict each other.
  */
-bool hb_news_read(const u8 *buf, size_t len, struct hb_news *news);
+bool hb_news_read(u8 type, const u8 *buf, size_t len, struct hb_news *news);
 
 /**
  * hb_news_next() - read the next change

@@ -7,7 +7,8 @@
 
 /* The rest of a packet holds at least one service. */
 static_assert(HB_WIRE_NEWS_MAX - HB_WIRE_TLV_HDR_LEN - HB_VIEWS_MAX >=
-	      sizeof(__be64) + sizeof(struct hb_wire_service) + HB_NAME_MAX);
+	      sizeof(__be64) + sizeof(struct hb_wire_service) + HB_NAME_MAX +
+	      sizeof(struct hb_wire_program));
 
 static size_t hb_view_size(unsigned int n, bool lease)
 {

@@ -91,26 +91,25 @@ static void encode_again(const u8 *buf, const struct hb_pdu *pdu)
 }
 
 /* News that are accepted are written as the same bytes. */
-static void write_again(const u8 *value, size_t len)
+static void write_again(u8 type, const u8 *value, size_t len)
 {
 	const u64 now = U64_MAX;
-	u8 out[HB_WIRE_NEWS_MAX];
 	struct hb_service service;
+	struct hb_letter out;
 	struct hb_news news;
-	size_t end;
 
-	if (!hb_news_read(value, len, &news) || len > sizeof(out))
+	if (!hb_news_read(type, value, len, &news) || len > sizeof(out.value))
 		return;
-	end = hb_news_begin(news.after, out);
+	hb_news_begin(&out, type, news.after);
 	while (hb_news_next(&news, now, &service)) {
 		FUZZ_CHECK(service.slot < HB_SERVICES_MAX);
 		FUZZ_CHECK(service.name_len <= HB_NAME_MAX);
 		/* Too old for any clock */
 		if (!service.since_ns)
 			return;
-		end = hb_news_add(&service, now, out, end);
+		FUZZ_CHECK(hb_news_add(&out, len, &service, now));
 	}
-	FUZZ_CHECK(end == len && !memcmp(out, value, len));
+	FUZZ_CHECK(out.len == len && !memcmp(out.value, value, len));
 }
 
 static void try(const u8 *buf, size_t len)
@@ -127,7 +126,7 @@ static void try(const u8 *buf, size_t len)
 	FUZZ_CHECK(pdu.reason < HB_REASONS);
 	encode_again(buf, &pdu);
 	if (pdu.news)
-		write_again(pdu.news, pdu.news_len);
+		write_again(pdu.news_type, pdu.news, pdu.news_len);
 	if (hb_view_find(0, pdu.views, pdu.views_len, &view))
 		FUZZ_CHECK(hb_view_len(&view.terms) <= pdu.views_len);
 	if (hb_ballot_find(0, pdu.ballots, pdu.ballots_len, &ballot))

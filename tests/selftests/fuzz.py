@@ -123,6 +123,7 @@ def good_requests(node):
     requests += [("change", {"services": {"service": [unit, process, checked]}}),
                  ("service-set", {"name": "c", "renew": True, "state": "up"}),
                  ("service-set", {**unit, "state": "exited", "reason": "error"}),
+                 ("service-set", {**unit, "state": "stopped", "incarnation": 1, "phase": "ended"}),
                  ("service-del", {"name": "s"}), ("service-new", process)]
     requests += [(name, {}) for name in node.ynl.ops if name.endswith("-get")]
     return [node.ynl._encode_message(node.ynl.ops[request], attrs, [], 1)[16:]

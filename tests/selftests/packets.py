@@ -15,7 +15,7 @@ import time
 from nodes import BEAT, GOODBYE, HEADER, FakePeer, check, is_edit, run_tests, skip, stalls
 
 MS, S = 10 ** 6, 10 ** 9        # ns
-DEFECT, MAINTENANCE, PAUSES = 2, 4, 32  # flags, as in kmod/wire/proto.h
+DEFECT, MAINTENANCE, PAUSES, INCARNATIONS = 2, 4, 32, 64  # flags, as in kmod/wire/proto.h
 NO_HOLD = 2 ** 32 - 1
 Packet = collections.namedtuple("Packet", """version type flags length multiplier reserved1 src dst
     session echo seq incarnation interval_us min_rx_us maintenance_s stalled_us heard_seq hold_us
@@ -100,11 +100,12 @@ def test_header(a, b):
     check("time to return", a.peer("b")["return-within-us"], 600 * 10 ** 6)
     asked = b.meet(interval_us=200000, min_rx_us=150000)
     check("question", (asked.flags, asked.echo, asked.heard_seq, asked.hold_us, asked.multiplier,
-                       asked.interval_us), (DEFECT | PAUSES, 0, 0, NO_HOLD, 10, 100000))
+                       asked.interval_us),
+          (DEFECT | PAUSES | INCARNATIONS, 0, 0, NO_HOLD, 10, 100000))
     for most_us in 5000, 105000:        # The first heartbeat comes at once.
         beat = b.hear()
         check("heartbeat", (beat.flags, beat.heard_seq, beat.interval_us, beat.min_rx_us),
-              (PAUSES, b.own.seq, 150000, 100000))
+              (PAUSES | INCARNATIONS, b.own.seq, 150000, 100000))
         near("hold", beat.hold_us, (beat.sent_us - b.own.sent_us) % 2 ** 32, 2000)
         assert beat.hold_us < most_us, beat
     b.say(flags=DEFECT)

@@ -8,13 +8,15 @@ import contextlib
 import errno
 import functools
 import os
+import re
 import signal
 import subprocess
 import sys
 import time
 
 import pages
-from nodes import HELPERS, add_both, check, enter, in_virtual_time, run_tests, sets_up, wait_for
+from nodes import (HELPERS, add_both, check, enter, in_virtual_time, run, run_tests, sets_up,
+                   wait_for)
 
 DEVICE = "/dev/hb/service"
 MORTAL = f"{HELPERS}/mortal"
@@ -370,6 +372,75 @@ def maintenance(a, b):
         becomes(b, want)
 
 
+class Shell:
+    """One process, which registers and stops as it is told"""
+
+    def __init__(self, node):
+        self.process = subprocess.Popen(("ip", "netns", "exec", node.space, "sh"), text=True,
+                                        stdin=subprocess.PIPE, stdout=subprocess.PIPE, bufsize=1)
+
+    def do(self, line):
+        print(f"{line}; echo $number", file=self.process.stdin)
+        return self.process.stdout.readline().strip()
+
+    def register(self):
+        """Returns the incarnation that the process reads."""
+        return self.do(f"exec 3>&-; exec 3<>{DEVICE}; echo pg >&3; read -r number <&3")
+
+    def end(self):
+        self.process.kill()
+        self.process.communicate()
+
+
+def is_program(node, number, *want):
+    wait_for((number, want), lambda: [
+        (item["state"], item.get("phase")) for item in node.json("service")
+        if item.get("incarnation") == number] == [want])
+
+
+def incarnations(a, b):
+    """The number changes with the process and after a stop, and with nothing else."""
+    add(a)
+    shell = Shell(a)
+    first = shell.register()
+    assert re.fullmatch("0x[0-9a-f]{16}", first), first
+    is_program(b, first, "up", "running")
+    check("after the line", shell.do("number=$(cat <&3)"), "")
+    shell.do("exec 3>&-")
+    is_program(b, first, "failed", "running")
+    check("after a failure", shell.register(), first)
+    numbers = [first]
+    for _ in range(2):
+        shell.do("echo stop >&3")
+        is_program(b, numbers[-1], "stopped", "leaving")
+        numbers.append(shell.register())
+        is_program(b, numbers[-1], "up", "running")
+    add(a)
+    check("in a new service", shell.register(), numbers[-1])
+    a.do("service-set", {"name": "pg", "state": "maintenance"})
+    shell.end()
+    is_program(b, numbers[-1], "maintenance", "ended")
+    shell = Shell(a)
+    numbers.append(shell.register())
+    is_program(b, numbers[-1], "maintenance", "running")
+    shell.end()
+    check("different numbers", len(set(numbers)), 4)
+
+
+def an_incarnation_outlasts_the_module(a, _b):
+    add(a)
+    shell = Shell(a)
+    number = shell.register()
+    shell.do("exec 3>&-")
+    run("rmmod", "hb")
+    run("insmod", os.environ["HB_KO"])
+    for words in ("node", "set", "name", "a"), ("service", "add", "pg"):
+        check(words, a.hbctl(*words)[0], 0)
+    check("after the reload", shell.register(), number)
+    is_program(a, number, "up", "running")
+    shell.end()
+
+
 def removed_service(a, b):
     add(a)
     read, write = os.pipe()
@@ -443,4 +514,4 @@ sys.exit(run_tests((
     pair_is_up, service_ends_with_its_process, children_live_on, signals, frozen, new_program,
     any_program, who_may_report, too_often, all_at_once, maintenance, removed_service,
     a_child_shares_the_memory, module_stays, no_module_no_file, a_sandbox_is_named,
-    the_recipes_need_no_module)))
+    the_recipes_need_no_module, incarnations, an_incarnation_outlasts_the_module)))

@@ -474,6 +474,10 @@ def units(a, _b):
     for state in "none", "maintenance":
         no(a, "EINVAL", "state", "a unit is up, frozen, exited, failed, stopped or unknown",
            "service-set", name="pg", state=state, unit="u" * 255)
+    for blame, more in (("incarnation", {"incarnation": 1}),
+                        ("phase", {"phase": "ended", "unit": "u" * 255})):
+        no(a, "EINVAL", blame, "a phase needs an incarnation, and that needs the unit",
+           "service-set", name="pg", state="up", **more)
     check("a process", a.hbctl("service", "run", "pg", "--", "true")[0], 1)
     for name in "pg", "web":
         yes(a, "service-del", name=name)

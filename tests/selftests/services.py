@@ -17,8 +17,8 @@ from nodes import HEADER, HELPERS, add_both, check, enter, in_virtual_time, run_
 
 KEPT = 64               # services, and changes, that a node keeps
 STATES = ("up", "frozen", "exited", "failed", "stopped", "maintenance")
-NEWS = 1                # type of the extension
-UP, DEFECT, NEWS_LOST = 1, 2, 8
+NEWS, FULL_NEWS = 1, 5  # types of the extension, without incarnations and with them
+UP, DEFECT, NEWS_LOST, INCARNATIONS = 1, 2, 8, 64
 
 
 def services(node, of):
@@ -118,6 +118,60 @@ def units_and_ages(a, b):
     shows("failed", "error")
     a.do("service-del", {"name": "u"})
     learn(b, "a", {"pg": "up"})
+
+
+def report(node, name, state, **attrs):
+    node.do("service-set", {"name": name, "unit": "u.service", "state": state, **attrs})
+
+
+def programs(node, since):
+    return [(event["service-to"], event.get("service-incarnation"), event.get("service-phase"))
+            for event in node.events(since) if event["type"] == "service"]
+
+
+def incarnations(a, b):
+    """A new number or phase is news, also in a maintenance. The age stays that of the state."""
+    meet(a, b)
+    firsts = next_event(a), next_event(b)
+    a.do("service-new", {"name": "u", "unit": "u.service"})
+    for _ in range(2):
+        report(a, "u", "up", incarnation=2 ** 63 + 1)
+    report(a, "u", "unknown", reason="no-follower")
+    put(a, "u", "maintenance")
+    time.sleep(0.5)
+    report(a, "u", "stopped", incarnation=2 ** 63 + 1, phase="ended")
+    report(a, "u", "up", incarnation=2)
+    wait_for("the number", lambda: b.ynl.dump("service-get", {})[0].get("incarnation") == 2)
+    for node in a, b:
+        assert node.ynl.dump("service-get", {})[0]["since-ns"] >= 5 * 10 ** 8
+    put(a, "u", "up")
+    # A change from up to up would look like a restart.
+    report(a, "u", "up")
+    report(a, "u", "failed")
+    learn(b, "a", {"u": "failed"})
+    for node, first in zip((a, b), firsts):
+        check("news", programs(node, first), [
+            ("unknown", None, None), ("up", 2 ** 63 + 1, "running"),
+            ("unknown", 2 ** 63 + 1, "running"), ("maintenance", 2 ** 63 + 1, "running"),
+            ("maintenance", 2 ** 63 + 1, "ended"), ("maintenance", 2, "running"),
+            ("up", 2, "running"), ("failed", None, None)])
+
+
+def beside_full_views(a, b):
+    """Six groups with leases leave exactly the room for the longest change."""
+    meet(a, b)
+    groups = [{"name": f"g{number}", "member": [{"name": name} for name in "abc"],
+               "lease-time-us": 10 ** 7} for number in range(6)]
+    for node in a, b:
+        node.do("change", {"groups": {"group": groups}})
+    name, since = "n" * 63, next_event(b)
+    a.do("service-new", {"name": name, "unit": "u.service"})
+    report(a, name, "up", incarnation=7)
+    learn(b, "a", {name: "up"})
+    check("news", programs(b, since)[-1], ("up", 7, "running"))
+    check("lost views", [event for event in b.events(since) if event["type"] == "differs"], [])
+    for node in a, b:
+        node.do("change", {"groups": {}})
 
 
 def libhb_agrees(a, b):
@@ -283,7 +337,7 @@ class Fake:
         self.socket = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
         self.socket.bind(("10.0.0.1", 7000))
         enter("/proc/1/ns/net")
-        self.seq = 0
+        self.seq = self.flags = 0
 
     def hear(self):
         data = self.socket.recv(512)
@@ -297,7 +351,7 @@ class Fake:
         more = b"" if value is None else struct.pack(">HH", NEWS, len(value)) + value
         echo = session if agree or not ask else 0
         self.socket.sendto(HEADER.pack(
-            1, 1, 0, HEADER.size + len(more), 200, 0, fake, b, ask or 77, echo,
+            1, 1, self.flags, HEADER.size + len(more), 200, 0, fake, b, ask or 77, echo,
             self.seq, 99 + ask, 10 ** 5, 10 ** 5, 0, 0, seq, 0, 0, 0, 0, 0, 0) + more,
             ("10.0.0.2", 7694))
 
@@ -370,6 +424,22 @@ def answers_have_news(a, b):
     fake.socket.close()
 
 
+def only_who_asks_gets_incarnations(a, b):
+    """0.8.0 does not ask. A question decides about its answer, and a session about the rest."""
+    fake = meet_fake(a, b)
+    b.do("service-new", {"name": "u", "unit": "u.service"})
+    report(b, "u", "up", incarnation=0x0102030405060708, phase="leaving")
+    tails = {NEWS: b"\1u", FULL_NEWS: b"\1u\1\2\3\4\5\6\7\10\2"}
+    for ask, fake.flags, kind in (80, INCARNATIONS, FULL_NEWS), (81, 0, NEWS):
+        fake.beat(ask=ask)
+        while fake.last[9] != ask:
+            answer = fake.hear()
+        fake.beat(ask=ask, agree=True)
+        for more in answer, fake.hear():
+            check("news", (more[1], more.endswith(tails[kind])), (kind, True))
+    fake.socket.close()
+
+
 def a_new_life_need_not_ask(a, b):
     """A peer knew the services of b, and has restarted."""
     fake = meet_fake(a, b)
@@ -404,4 +474,5 @@ def same_bytes(a, b):
 sys.exit(run_tests((
     same_bytes, peers_learn, units_and_ages, libhb_agrees, each_change_in_order,
     missed_changes, whole_table, another_number, node_is_down, new_life, contradictions,
-    answers_have_news, a_new_life_need_not_ask)))
+    incarnations, beside_full_views, only_who_asks_gets_incarnations, answers_have_news,
+    a_new_life_need_not_ask)))

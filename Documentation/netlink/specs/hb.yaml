@@ -2111,7 +2111,8 @@ attribute-sets:
         type: uint
         doc: |
           How long ago the service changed, by the clock of its node, in
-          nanoseconds. This includes no time on the network.
+          nanoseconds. This includes no time on the network. A change that keeps
+          the state and the reason has the age of that state.
       -
         name: group
         type: string
@@ -2267,7 +2268,8 @@ attribute-sets:
         doc: |
           Number of the last change of the service. A node counts the changes of
           all its services together, from 1 in each incarnation. So a service
-          with the same number has not restarted, except during its maintenance.
+          with the same number has not restarted, except during a maintenance
+          without an incarnation.
       -
         name: deadline-us
         type: u32
@@ -3551,7 +3553,9 @@ operations:
       doc: |
         Say what became of a service of this node. If a process reports for it,
         only a maintenance can begin, and end with the state up. A request with
-        the unit of the service reports for this unit, and can give a reason.
+        the unit of the service reports for this unit, and can give a reason,
+        an incarnation and a phase. Without an incarnation, the service keeps
+        its number and its phase only if the state is unknown.
         A request with renew reports for a service that has a deadline.
       attribute-set: service
       flags: [uns-admin-perm]
@@ -3563,6 +3567,8 @@ operations:
             - reason
             - unit
             - renew
+            - incarnation
+            - phase
     -
       name: service-del
       doc: Remove a service from this node.
@@ -3591,6 +3597,8 @@ operations:
             - listed
             - change-number
             - deadline-us
+            - incarnation
+            - phase
     -
       name: group-get
       doc: Read the groups of this node, with its leases.
