@@ -3,6 +3,7 @@
  * kernel has the list of these services. systemd announces each change. run.c
  * has the daemon's other job, the units of groups.
  */
+#include <endian.h>
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -35,6 +36,8 @@ static const struct report missing = IS(UNKNOWN, NO_UNIT);
  * @match: the subscription to its changes
  * @known: systemd has told all its properties
  * @facts: the facts for the rules
+ * @report: what the kernel was told last
+ * @program: likewise
  */
 struct unit {
 	struct units *all;
@@ -42,6 +45,8 @@ struct unit {
 	sd_bus_slot *match;
 	bool known;
 	struct unit_facts facts;
+	struct report report;
+	struct program program;
 };
 
 /**
@@ -54,6 +59,7 @@ struct unit {
  * @asked: number of those that systemd has answered for. D-Bus limits the open
  *	calls, so hb-units asks for one unit after the other.
  * @stale: the services or the units have changed
+ * @has_incarnations: the module takes them; that of 0.8.0 does not
  * @runs: the groups with Run
  */
 struct units {
@@ -62,7 +68,7 @@ struct units {
 	struct hb_list services;
 	struct unit v[HB_SERVICES_MAX];
 	size_t n, asked;
-	bool stale;
+	bool stale, has_incarnations;
 	struct runs runs;
 };
 
@@ -72,8 +78,7 @@ static void report_send(struct unit *unit, const struct report *report)
 	const char *name = hb_str(unit->service, HB_A_SERVICE_NAME);
 	struct hb_conn *conn = unit->all->daemon->conn;
 
-	if (!report)
-		return;
+	unit->report = *report;
 	unit->facts.down = report->state >= HB_SERVICE_STATE_FROZEN &&
 			   report->state <= HB_SERVICE_STATE_FAILED;
 	hb_request(conn, HB_CMD_SERVICE_SET);
@@ -82,8 +87,35 @@ static void report_send(struct unit *unit, const struct report *report)
 		   hb_str(unit->service, HB_A_SERVICE_UNIT));
 	hb_put_uint(conn, HB_A_SERVICE_STATE, report->state);
 	hb_put_uint(conn, HB_A_SERVICE_REASON, report->reason);
+	if (unit->program.incarnation && unit->all->has_incarnations) {
+		hb_put_uint(conn, HB_A_SERVICE_INCARNATION,
+			    unit->program.incarnation);
+		hb_put_uint(conn, HB_A_SERVICE_PHASE, unit->program.phase);
+	}
 	if (hb_send(conn, NULL) && hb_error(conn)->code != ENOENT)
 		exit(hb_request_fail(conn, "service", name));
+}
+
+static void facts_send(struct unit *unit)
+{
+	rules_follow(&unit->facts, &unit->program);
+	report_send(unit, rules_report(&unit->facts) ?: &unit->report);
+}
+
+/* The ID is empty if the unit has not run since systemd loaded it. */
+static uint64_t invocation_read(sd_bus_message *msg)
+{
+	const void *id;
+	uint64_t first;
+	size_t size;
+
+	daemon_must(sd_bus_message_enter_container(msg, 'v', "ay"));
+	daemon_must(sd_bus_message_read_array(msg, 'y', &id, &size));
+	daemon_must(sd_bus_message_exit_container(msg));
+	if (size < sizeof(first))
+		return 0;
+	memcpy(&first, id, sizeof(first));
+	return be64toh(first);
 }
 
 static uint64_t *moment_of(struct unit_facts *facts, const char *name)
@@ -120,6 +152,8 @@ static void facts_read(struct unit_facts *facts, sd_bus_message *msg)
 		} else if (!strcmp(name, "ExecMainStatus")) {
 			daemon_must(sd_bus_message_read(msg, "v", "i",
 							&facts->status));
+		} else if (!strcmp(name, "InvocationID")) {
+			facts->invocation = invocation_read(msg);
 		} else if (moment) {
 			daemon_must(sd_bus_message_read(msg, "v", "t", moment));
 		} else {
@@ -149,15 +183,14 @@ static int on_change(sd_bus_message *msg, void *data, sd_bus_error *error)
 		snprintf(facts->value[ENDED], sizeof(*facts->value), "yes");
 	if (rules_is_asked_to_stop(facts))
 		facts->asked_us = facts->left_us;
-	report_send(unit, rules_report(facts));
+	facts_send(unit);
 	return 0;
 }
 
 static void next_ask(struct units *all);
 
-static void unit_answered(struct unit *unit, const struct report *report)
+static void unit_answered(struct unit *unit)
 {
-	report_send(unit, report);
 	unit->all->asked++;
 	next_ask(unit->all);
 }
@@ -169,7 +202,8 @@ static int on_properties(sd_bus_message *msg, void *data, sd_bus_error *error)
 	systemd_expect(msg, NULL, error);
 	unit->known = true;
 	facts_read(&unit->facts, msg);
-	unit_answered(unit, rules_report(&unit->facts));
+	facts_send(unit);
+	unit_answered(unit);
 	return 0;
 }
 
@@ -185,7 +219,8 @@ static int on_name(sd_bus_message *msg, void *data, sd_bus_error *error)
 	char *path;
 
 	if (err == EINVAL || err == EBADR) {
-		unit_answered(unit, &missing);
+		report_send(unit, &missing);
+		unit_answered(unit);
 		return 0;
 	}
 	systemd_expect(msg, NULL, error);
@@ -231,6 +266,31 @@ static uint64_t asked_before(const struct units *all,
 	return 0;
 }
 
+static int features_read(struct units *all)
+{
+	struct hb_conn *conn = all->daemon->conn;
+	uint64_t features;
+
+	if (hb_get_features(conn, &features))
+		return hb_request_fail(conn, "services", NULL);
+	all->has_incarnations = features & HB_FEATURE_SERVICE_INCARNATIONS;
+	return 0;
+}
+
+static struct unit unit_of(struct units *all, const struct hb_rec *service)
+{
+	return (struct unit){
+		all, service,
+		.facts.down = hb_service_is_down(service),
+		.facts.asked_us = asked_before(all, service),
+		.report.state = hb_uint(service, HB_A_SERVICE_STATE),
+		.report.reason = hb_uint(service, HB_A_SERVICE_REASON),
+		.program.incarnation = hb_uint(service,
+					       HB_A_SERVICE_INCARNATION),
+		.program.phase = hb_uint(service, HB_A_SERVICE_PHASE),
+	};
+}
+
 /* The old units stay until there is a complete list. */
 static int units_read(struct units *all)
 {
@@ -245,12 +305,7 @@ static int units_read(struct units *all)
 	}
 	for (i = 0; i < services.n && n < HB_SERVICES_MAX; i++)
 		if (services.v[i]->tb[HB_A_SERVICE_UNIT])
-			v[n++] = (struct unit){
-				all, services.v[i],
-				.facts.down = hb_service_is_down(services.v[i]),
-				.facts.asked_us = asked_before(all,
-							       services.v[i]),
-			};
+			v[n++] = unit_of(all, services.v[i]);
 	while (all->n)
 		sd_bus_slot_unref(all->v[--all->n].match);
 	hb_list_free(&all->services);
@@ -262,6 +317,19 @@ static int units_read(struct units *all)
 	return 0;
 }
 
+/* Without a follower, the last state could stay for ever. At a shutdown, the
+ * program is about to stop too, and nobody will see its end.
+ */
+static void unit_abandon(struct unit *unit)
+{
+	const char *shutdown = getenv("HB_SHUTDOWN");
+
+	if (shutdown && *shutdown &&
+	    unit->program.phase != HB_SERVICE_PHASE_ENDED)
+		unit->program.phase = HB_SERVICE_PHASE_LEAVING;
+	report_send(unit, &abandoned);
+}
+
 static int services_round(struct daemon *daemon)
 {
 	struct units *all = daemon->data;
@@ -270,16 +338,15 @@ static int services_round(struct daemon *daemon)
 
 	if (daemon->starting || !all->stale || all->asked < all->n)
 		return 0;
-	code = units_read(all);
+	code = features_read(all) ?: units_read(all);
 	if (code)
 		return code;
 	if (!daemon->option) {
 		next_ask(all);
 		return 0;
 	}
-	/* Without a follower, the last state could stay for ever. */
 	for (i = 0; i < all->n; i++)
-		report_send(&all->v[i], &abandoned);
+		unit_abandon(&all->v[i]);
 	daemon_exit(daemon, 0);
 	return 0;
 }

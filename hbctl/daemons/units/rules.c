@@ -78,3 +78,27 @@ const struct report *rules_report(const struct unit_facts *unit)
 		return NULL;
 	return &rule->report;
 }
+
+/* A unit that waits for its restart is already "activating". */
+static enum hb_service_phase phase_of(const struct unit_facts *unit)
+{
+	const char *active = unit->value[ACTIVE];
+
+	if (fits(active, "deactivating"))
+		return HB_SERVICE_PHASE_STOPPING;
+	if (fits(active, "inactive") || fits(active, "failed") ||
+	    fits(active, "maintenance") ||
+	    strstr(unit->value[SUB], "auto-restart"))
+		return HB_SERVICE_PHASE_ENDED;
+	return HB_SERVICE_PHASE_RUNNING;
+}
+
+/* systemd can announce the next invocation while the unit still has the state
+ * in which the last one ended.
+ */
+void rules_follow(const struct unit_facts *unit, struct program *program)
+{
+	program->phase = phase_of(unit);
+	if (program->phase != HB_SERVICE_PHASE_ENDED || !program->incarnation)
+		program->incarnation = unit->invocation;
+}

@@ -20,6 +20,7 @@ enum property { LOAD, ACTIVE, SUB, RESULT, ENDED, N_PROPERTIES };
  * @left_us: when the unit last ceased to be active
  * @exited_us: when the main process ended
  * @asked_us: @left_us of the last stop that a job began, or 0
+ * @invocation: the first 64 bits of its InvocationID, or 0
  */
 struct unit_facts {
 	char value[N_PROPERTIES][64];
@@ -27,11 +28,18 @@ struct unit_facts {
 	bool down;
 	int32_t status;
 	uint64_t began_us, left_us, exited_us, asked_us;
+	uint64_t invocation;
 };
 
 struct report {
 	enum hb_service_state state;
 	enum hb_service_reason reason;
+};
+
+/* The program of a unit. The incarnation is 0 if it is unknown. */
+struct program {
+	uint64_t incarnation;
+	enum hb_service_phase phase;
 };
 
 #define IS(state, reason) \
@@ -41,5 +49,7 @@ struct report {
 bool rules_is_asked_to_stop(const struct unit_facts *unit);
 /* What to tell the kernel, or NULL if the last report still holds */
 const struct report *rules_report(const struct unit_facts *unit);
+/* Bring @program, which the kernel was told last, up to date. */
+void rules_follow(const struct unit_facts *unit, struct program *program);
 
 #endif

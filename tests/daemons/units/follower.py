@@ -5,6 +5,7 @@
 # brings systemd into the guest.
 
 import contextlib
+import itertools
 import os
 import signal
 import subprocess
@@ -39,26 +40,31 @@ manager = Manager()
 
 @contextlib.contextmanager
 def news(node, *want):
-    """The node reports exactly these changes."""
+    """The node reports exactly these changes of states and reasons."""
     since = node.do("stats-get")["events"] + 1
 
     def got():
-        return [f"{event['service-to']} {event['service-reason']}".removesuffix(" none")
-                for event in node.events(since)]
+        last, changes = {}, []
+        for event in node.events():
+            now = f"{event.get('service-to')} {event.get('service-reason')}".removesuffix(" none")
+            if event["seq"] >= since and now != last.get(event.get("service")):
+                changes.append(now)
+            last[event.get("service")] = now
+        return changes
     yield
     wait_for(want, lambda: len(got()) >= len(want))
     check("news", got(), list(want))
 
 
 @contextlib.contextmanager
-def following(node, **variables):
+def following(node, shutdown="", **variables):
     command = ("nsenter", f"--net=/run/netns/{node.space}", FOLLOWER)
     with subprocess.Popen(command, env=dict(os.environ, **variables)) as process:
         try:
             yield
         finally:
             process.kill()
-    run(*command, "--stopped")
+    run("env", f"HB_SHUTDOWN={shutdown}", *command, "--stopped")
 
 
 def state(node):
@@ -135,6 +141,54 @@ def systemd_restarts_the_unit(a, b):
             time.sleep(1)
             check("after the stop", state(b), "maintenance")
             a.do("service-set", {"name": "app", "state": "up"})
+
+
+def each_invocation_is_an_incarnation(a, b):
+    """The program writes down its number. It needs a second to stop, and so does a crash."""
+    def numbers():
+        with open("/run/numbers", encoding="ascii") as file:
+            return [int(line[:16], 16) for line in file]
+
+    @contextlib.contextmanager
+    def phases(*want):
+        """Each change is the place of its number in the file, and the phase."""
+        since = b.do("stats-get")["events"] + 1
+
+        def got():
+            return [pair for pair, _ in itertools.groupby(
+                (event["service-incarnation"], event["service-phase"])
+                for event in b.events(since))]
+        yield
+        wait_for(want, lambda: len(got()) >= len(want) and len(numbers()) > want[-1][0])
+        check("phases", got(), [(numbers()[at], phase) for at, phase in want])
+
+    manager.write("jobs.service", "[Unit]\nStartLimitIntervalSec=0\n[Service]\nRestart=always\n"
+                  "ExecStart=/bin/sh -c 'echo $INVOCATION_ID >> /run/numbers; exec sleep 1d'\n"
+                  "ExecStopPost=/bin/sleep 1\n")
+    run("touch", "/run/numbers")
+    only(a, b, "jobs")
+    with following(a):
+        wait_for("stopped", lambda: state(b) == "stopped")
+        check("before the first start", "incarnation" in b.json("service")[0], False)
+        with phases((0, "running")):
+            job("Start", "jobs.service")
+        with phases((0, "stopping"), (0, "ended"), (1, "running")):
+            job("Restart", "jobs.service")
+        with phases((1, "stopping"), (1, "ended"), (2, "running")):
+            kill(signal.SIGKILL, "jobs")
+        with phases((2, "running"), (2, "stopping"), (2, "ended"), (3, "running")):
+            a.do("service-set", {"name": "jobs", "state": "maintenance"})
+            job("Restart", "jobs.service")
+        a.do("service-set", {"name": "jobs", "state": "up"})
+    with phases((3, "running")), following(a):
+        wait_for("up", lambda: state(a) == state(b) == "up")
+    with phases((3, "running"), (3, "leaving")), following(a, shutdown="reboot"):
+        wait_for("up", lambda: state(a) == state(b) == "up")
+    with phases((3, "running"), (3, "stopping"), (3, "ended")), following(a, shutdown="reboot"):
+        wait_for("up", lambda: state(a) == state(b) == "up")
+        job("Stop", "jobs.service")
+        wait_for("the end", lambda: a.json("service")[0]["phase"] == "ended")
+    check("an end stays", a.json("service")[0]["phase"], "ended")
 
 
 def alias_and_unit_without_a_process(a, b):
@@ -250,5 +304,6 @@ def a_fenced_slice_stays_dead(a, b):
 
 
 sys.exit(run_tests((pair_is_up, life_of_a_unit, systemd_restarts_the_unit,
+                    each_invocation_is_an_incarnation,
                     alias_and_unit_without_a_process, other_failures, a_planned_stop_is_no_crash,
                     many_units_in_an_incomplete_list, a_fenced_slice_stays_dead)))

@@ -2,6 +2,7 @@
 // Links: daemons/units/rules.c
 /* The states of hb-units(8), including those that are hard to cause */
 #include <signal.h>
+#include <string.h>
 
 #include "daemons/units/rules.h"
 #include "tests/daemons/check.h"
@@ -78,4 +79,35 @@ TEST(without_a_job_only_a_later_exit_for_sigterm_is_a_stop)
 	unit.status = 128 + SIGTERM;
 	for (unit.exited_us = 199; unit.exited_us <= 201; unit.exited_us++)
 		CHECK(has_stopped(unit) == (unit.exited_us > 200));
+}
+
+/* The kernel knows the incarnation 1, and systemd tells of the invocation 2. */
+static bool follows(const char *active, const char *sub, uint64_t incarnation,
+		    enum hb_service_phase phase)
+{
+	struct unit_facts unit = { .invocation = 2 };
+	struct program program = { 1 };
+
+	strcpy(unit.value[ACTIVE], active);
+	strcpy(unit.value[SUB], sub);
+	rules_follow(&unit, &program);
+	return program.incarnation == incarnation && program.phase == phase;
+}
+
+TEST(an_end_belongs_to_the_incarnation_that_ran)
+{
+	struct unit_facts unit = { { "loaded", "failed" }, .invocation = 2 };
+	struct program unknown = { };
+
+	CHECK(follows("activating", "start-pre", 2, HB_SERVICE_PHASE_RUNNING));
+	CHECK(follows("reloading", "reload", 2, HB_SERVICE_PHASE_RUNNING));
+	CHECK(follows("deactivating", "stop", 2, HB_SERVICE_PHASE_STOPPING));
+	CHECK(follows("inactive", "dead", 1, HB_SERVICE_PHASE_ENDED));
+	CHECK(follows("failed", "failed", 1, HB_SERVICE_PHASE_ENDED));
+	CHECK(follows("maintenance", "cleaning", 1, HB_SERVICE_PHASE_ENDED));
+	CHECK(follows("activating", "auto-restart", 1, HB_SERVICE_PHASE_ENDED));
+	CHECK(follows("activating", "auto-restart-queued", 1,
+		      HB_SERVICE_PHASE_ENDED));
+	rules_follow(&unit, &unknown);
+	CHECK(unknown.incarnation == 2);
 }
