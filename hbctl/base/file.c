@@ -41,11 +41,44 @@ const char *hb_file_line(const char *path, char *buf, size_t size)
 	return buf;
 }
 
+char *hb_file_read(const char *path, size_t most, size_t *size)
+{
+	FILE *fp = fopen(path, "re");
+	char *text = NULL;
+	struct stat st;
+	int err;
+
+	if (!fp)
+		return NULL;
+	err = fstat(fileno(fp), &st) ? errno : 0;
+	if (!err && (__u64)st.st_size > most)
+		err = EFBIG;
+	if (!err) {
+		text = hb_need(calloc(1, st.st_size + 1));
+		*size = fread(text, 1, st.st_size, fp);
+		err = ferror(fp) ? errno : 0;
+	}
+	fclose(fp);
+	if (!err)
+		return text;
+	free(text);
+	errno = err;
+	return NULL;
+}
+
 FILE *hb_draft_open(struct hb_draft *draft)
 {
 	draft->fp = hb_need(open_memstream(&draft->text, &draft->size));
 	draft->mode = 0644;
 	return draft->fp;
+}
+
+static void draft_close(struct hb_draft *draft)
+{
+	bool whole = !ferror(draft->fp);
+
+	if (fclose(draft->fp) || !whole)
+		hb_need(NULL);
 }
 
 static bool draft_write(int fd, const struct hb_draft *draft)
@@ -133,11 +166,9 @@ static int file_settle(const char *path)
  */
 int hb_file_replace(const char *path, struct hb_draft *draft, int *locked)
 {
-	bool whole = !ferror(draft->fp);
 	int err = -1;
 
-	if (fclose(draft->fp) || !whole)
-		hb_need(NULL);
+	draft_close(draft);
 	for (int i = 0; err < 0 && i < TRIES; i++)
 		err = draft_rename(path, draft, locked);
 	free(draft->text);
@@ -146,6 +177,20 @@ int hb_file_replace(const char *path, struct hb_draft *draft, int *locked)
 	err = file_settle(path);
 	if (err && locked)
 		close(*locked);
+	return err;
+}
+
+int hb_file_append(const char *path, struct hb_draft *draft)
+{
+	int fd, err = 0;
+
+	draft_close(draft);
+	fd = open(path, O_WRONLY | O_APPEND | O_CLOEXEC);
+	if (fd < 0 || !draft_write(fd, draft) || fdatasync(fd))
+		err = errno;
+	if (fd >= 0)
+		close(fd);
+	free(draft->text);
 	return err;
 }
 

@@ -42,6 +42,7 @@ enum hb_level {
 	X(FILE_MISSING, "file-missing", "file")				\
 	X(FILE_UNFIT, "file-unfit", "file")				\
 	X(ADDRESS, "address", "address")				\
+	X(WORKERS, "workers", "workers")				\
 	X(DAEMON, "daemon", "daemon")					\
 	X(ACTION, "action", "action")					\
 	X(KEPT_OUT, "kept-out", "kept-out")				\

@@ -22,6 +22,8 @@ unsigned int hb_fmt_utf8(const char *s);
 /* These return a text that lasts until the end of the caller's block. */
 #define HB_FMT(format, ...) \
 	format(__VA_ARGS__, (char[HB_FMT_SIZE]) { }, HB_FMT_SIZE)
+#define HB_PRINTF(...) \
+	hb_fmt_printf((char[HB_FMT_SIZE]) { }, HB_FMT_SIZE, __VA_ARGS__)
 #define HB_TEXT(s)	HB_FMT(hb_fmt_text, s)
 #define HB_DURATION(ns)	HB_FMT(hb_fmt_duration, ns)
 /* Rounded up to seconds; needs base/clock.h */

@@ -71,7 +71,9 @@ static const struct habit {
 	{ "maintenance off", "node maintenance end" },
 	/* Without a time, it would switch the alarms off for good. */
 	{ "maintenance", .advice = MAINTAIN },
-	{ "drain", .advice = MAINTAIN },
+	{ "drain", .advice = MAINTAIN
+	  "; but that leaves a worker its jobs and gives it new ones, so for a worker see \"Drain a worker\" in Documentation/workers.rst"
+	},
 	{ "failover", .advice = MOVE },
 	{ "switchover", .advice = MOVE },
 	{ "set", .advice =

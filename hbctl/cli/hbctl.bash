@@ -144,7 +144,9 @@ _hbctl_words()
 	apply) mapfile -t COMPREPLY < <(compgen -f -- "$cur") ;;
 	leave) _hbctl_reply "reboot shutdown" ;;
 	events | monitor) _hbctl_reply "since" ;;
-	workers*) _hbctl_reply "service grace skip state-file handler handler-timeout" ;;
+	workers) _hbctl_reply "show service grace shared-grace skip state-file handler handler-timeout" ;;
+	"workers show"*) _hbctl_reply "service state-file" ;;
+	workers*) _hbctl_reply "service grace shared-grace skip state-file handler handler-timeout" ;;
 	wait) _hbctl_reply "up down left confirmed takeover" ;;
 	"wait "*) _hbctl_reply "all $(_hbctl_peers)" ;;
 	check*) _hbctl_reply "$(_hbctl_peers)" ;;
@@ -175,6 +177,7 @@ _hbctl_options()
 	"ok-to-stop "*) echo --claim --timeout ;;
 	"monitor "*) echo "$time" --count --duration --rcvbuf --exec ;;
 	"events "*) echo "$time" --lines --follow ;;
+	"workers show"*) ;;
 	"workers "*) echo "$time" ;;
 	"stats "*) echo --histogram --details ;;
 	"doctor "*) echo --report ;;

@@ -143,8 +143,11 @@ static const struct hb_cmd commands[] = {
 	  "[since SEQ|DUR|TIME] [--lines N] [--follow]",
 	  "print the events that the kernel has kept",
 	  HB_OPT_TIME | HB_OPT_SINCE | HB_OPT_LINES | HB_OPT_FOLLOW, 0, 3 },
+	{ "workers", "show", hb_workers_show,
+	  "[service SERVICE] [state-file FILE]",
+	  "print what a running 'hbctl workers' says of each worker", 0, 0, ANY },
 	{ "workers", NULL, hb_workers,
-	  "[service SERVICE] [grace DUR] [skip NAME]... [state-file FILE] [handler COMMAND] [handler-timeout DUR]",
+	  "[service SERVICE] [grace DUR] [shared-grace DUR] [skip NAME]... [state-file FILE] [handler COMMAND] [handler-timeout DUR]",
 	  "tell a scheduler which workers are ready, paused or lost",
 	  HB_OPT_TIME, 0, ANY },
 	{ "wait", NULL, hb_wait,
@@ -298,7 +301,8 @@ static int unknown_verb(const char *object, const char *word)
 }
 
 /* The command that @words begin with and how many of them it took; NULL and an
- * exit code if there is none. An object without a verb is shown.
+ * exit code if there is none. An object without a verb is shown, unless its
+ * next row needs no verb.
  */
 static const struct hb_cmd *command_find(int n, char **words, int *took,
 					 int *code)
@@ -314,6 +318,8 @@ static const struct hb_cmd *command_find(int n, char **words, int *took,
 		if (!is_object(cmd, words[0]))
 			continue;
 		known = true;
+		if (n == 1 && is_object(cmd + 1, words[0]) && !cmd[1].verb)
+			continue;
 		*took = cmd->verb && n > 1 ? 2 : 1;
 		if (is_verb(cmd, verb))
 			return cmd;

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "cli/health.h"
+#include "state/views.h"
 
 /**
  * struct metric - a metric, with one value for each node, peer or path
@@ -194,6 +195,35 @@ static void info_print(const struct hb_list *peers)
 	}
 }
 
+static void view_print(const struct hb_view *view)
+{
+	size_t counts[HB_VIEW_STATES] = { };
+	const struct hb_view_worker *w;
+
+	hb_for_each(w, view->v, view->n)
+		counts[w->state]++;
+	for (size_t i = 0; i < HB_VIEW_STATES; i++) {
+		printf("hb_workers");
+		label_print('{', "service", view->service);
+		label_print(',', "state_file", view->file);
+		label_print(',', "state", hb_view_states[i]);
+		printf("} %zu\n", counts[i]);
+	}
+}
+
+static void workers_print(void)
+{
+	struct hb_views all = hb_views_read();
+	const struct hb_view *view;
+
+	puts("# HELP hb_workers Workers that hbctl workers has in this state.");
+	puts("# TYPE hb_workers gauge");
+	hb_for_each(view, all.v, all.n)
+		if (!view->fault)
+			view_print(view);
+	hb_views_free(&all);
+}
+
 /* How often the cause of @first occurs, or 0 if an earlier advice has it */
 static unsigned int count_cause(const struct hb_exam *exam,
 				const struct hb_symptom *first)
@@ -276,6 +306,7 @@ int hb_metrics(struct hb *hb, int argc, char **argv)
 	metrics_print(of_paths, &hb->peers, &health.exam);
 	problems_print(&health.exam);
 	metrics_print(of_services, &hb->services, NULL);
+	workers_print();
 	metrics_print(of_groups, &hb->groups.list, NULL);
 	health_print(&health);
 	hb_health_free(&health);

@@ -196,6 +196,15 @@ groups:
           summary: '{{ $labels.subject }} does not work on {{ $labels.instance }}'
           description: Run hbctl on this node to see what is lost.
 
+      - alert: HbWorkersUntold
+        expr: hb_symptoms{problem="workers"}
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'The scheduler does not hear of the workers of {{ $labels.instance }}'
+          description: hbctl workers has crashed or hangs, or its handler fails. Run hbctl on this node.
+
       - alert: HbDryRun
         expr: hb_symptoms{problem="dry-run"}
         for: 10m
@@ -219,7 +228,7 @@ groups:
         expr: >-
           hb_symptoms{level!="note", problem!~"stopped|unconfigured|no-(peers|module)|alone|peer-.*",
             problem!~"endless-maintenance|file-.*|action|daemon|dry-run|not-enabled|next-kernel",
-            problem!~"overrun|network|floating|no-failover|conflict|unreachable|member-down"}
+            problem!~"overrun|network|floating|no-failover|conflict|unreachable|member-down|workers"}
           unless hb_symptoms{problem="service", level="critical"}
           unless hb_symptoms{problem="group", subject=~"@.*"}
         for: 20m

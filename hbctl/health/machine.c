@@ -38,6 +38,7 @@ void hb_machine_examine(struct hb_health *health, struct hb_machine *machine)
 	    (thorough && machine->has_file && !hb_record_exists()))
 		hb_file_examine(health, machine, &record);
 	hb_checks_examine(health);
+	hb_workers_examine(health);
 	hb_daemons_examine(health, machine);
 	if (machine->managed && machine->systemd)
 		hb_unit_examine(health, "hb.service");

@@ -41,6 +41,7 @@ void hb_daemons_examine(struct hb_health *health,
 			const struct hb_machine *machine);
 void hb_module_examine(struct hb_health *health, bool managed);
 void hb_checks_examine(struct hb_health *health);
+void hb_workers_examine(struct hb_health *health);
 /* units.c */
 void hb_metrics_examine(struct hb_health *health);
 /* A symptom if this unit is installed, but will not start at the next boot */

@@ -199,13 +199,16 @@ def print_json():
                                    peer={"type": "string", "description": "Name of the peer."})
     defs["worker"] = {
         "type": "object", "additionalProperties": False, "required": ["worker", "state"],
-        "description": "A line of 'hbctl workers'.", "properties": {
+        "description": "A line of 'hbctl workers', or an element of 'hbctl workers show'.",
+        "properties": {
             "worker": TEXT, "state": {"enum": ["ready", "paused", "lost"]}, "reason": TEXT,
-            "incarnation": defs["event"]["properties"]["incarnation"], "realtime_ns": NUMBER}}
+            "incarnation": defs["event"]["properties"]["incarnation"],
+            "service_incarnation": defs["event"]["properties"]["service_incarnation"],
+            "realtime_ns": NUMBER}}
     defs.update((name, {"type": "object", "additionalProperties": False, "properties": keys})
                 for name, keys in COMPUTED.items())
     lists = ["node", "peer", "path", "service", "group", "member", "event", "stats",
-             "path-stats", *COMPUTED]
+             "path-stats", "worker", *COMPUTED]
     overview = {"type": "object", "additionalProperties": False, "properties": {
         "node": {"$ref": "#/$defs/node"},
         "peers": {"type": "array", "items": {"$ref": "#/$defs/peer"}},

@@ -44,7 +44,7 @@ static char *text_read(FILE *fp)
 }
 
 /* A daemon puts a new file in place before it unlocks the old one. */
-static FILE *locked_open(const char *path, pid_t *pid)
+FILE *hb_locked_open(const char *path, pid_t *pid)
 {
 	struct stat st, now;
 	struct flock lock;
@@ -136,7 +136,7 @@ void hb_daemon_read(struct hb_daemon *daemon, const char *name,
 		.file = "", .digest = "", .reading = "", .refused = "",
 		.exposed = "",
 	};
-	fp = locked_open(path, &daemon->pid);
+	fp = hb_locked_open(path, &daemon->pid);
 	free(path);
 	if (!fp && !getenv("HB_DAEMONS"))
 		daemon->pid = hb_process_daemon(name, instance);

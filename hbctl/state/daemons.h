@@ -7,6 +7,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdio.h>
 #include <sys/types.h>
 
 #include "base/symptom.h"
@@ -81,5 +82,9 @@ char *hb_daemon_settings(const char *name);
 /* The file of its status, with an @ending. The caller frees the result. */
 char *hb_daemon_path(const char *name, const char *instance,
 		     const char *ending);
+/* Open a file if a process has a write lock on it. @pid gets that process, or 0
+ * if it is in another PID namespace.
+ */
+FILE *hb_locked_open(const char *path, pid_t *pid);
 
 #endif

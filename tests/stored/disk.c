@@ -94,6 +94,15 @@ int records_open(const char *file)
 	return code;
 }
 
+static void verdict_show(const char *head, const struct worker_verdict *v)
+{
+	printf("\t%s lost=%d incarnation=%llu reason=<%s>", head,
+	       v->state == WORKER_LOST, v->incarnation, v->reason);
+	if (v->program)
+		printf(" program=%llu", v->program);
+	putchar('\n');
+}
+
 static void worker_print(const struct hb_entry *e)
 {
 	const struct worker *w = &e->worker;
@@ -104,10 +113,12 @@ static void worker_print(const struct hb_entry *e)
 	printf("\tlost=%d has_jobs=%d has_stopped=%d has_gap=%d was_peer=%d\n",
 	       w->verdict.state == WORKER_LOST, w->has_jobs, w->has_stopped,
 	       w->has_gap, e->was_peer);
+	if (w->program || w->former)
+		printf("\tprogram=%llu former=%llu\n", w->program, w->former);
+	if (w->verdict.incarnation)
+		verdict_show("verdict", &w->verdict);
 	STAILQ_FOREACH(notice, &e->notices, link)
-		printf("\tnotice lost=%d incarnation=%llu reason=<%s>\n",
-		       notice->verdict.state == WORKER_LOST,
-		       notice->verdict.incarnation, notice->verdict.reason);
+		verdict_show("notice", &notice->verdict);
 }
 
 /* As "hbctl workers" begins */
@@ -119,9 +130,8 @@ static int state_open(const char *file, const char *service)
 
 	ws.settings.service = service;
 	ws.settings.state_file = file;
-	TAILQ_INIT(&ws.all);
-	TAILQ_INIT(&ws.touched);
-	code = store_open(&ws);
+	table_init(&ws);
+	code = record_read(&ws);
 	printf("monitor incarnation=%llu seq=%llu\n", ws.kernel.incarnation,
 	       ws.kernel.seq);
 	TAILQ_FOREACH(e, &ws.all, all)

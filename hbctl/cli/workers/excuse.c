@@ -110,8 +110,10 @@ void excuse_note_device(struct workers *ws, struct hb_entry *e,
 
 	hb_for_each_path(path, peer) {
 		link = link_of(&ws->excuses, path, HB_A_PATH_IN_IFINDEX);
-		if (link->index)
-			memcpy(e->dev, link->name, sizeof(e->dev));
+		if (!link->index || !strcmp(e->dev, link->name))
+			continue;
+		memcpy(e->dev, link->name, sizeof(e->dev));
+		entry_mark_unsaved(ws, e);
 	}
 }
 

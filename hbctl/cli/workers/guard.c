@@ -24,11 +24,11 @@ static void number_set(const char *name, __u64 number)
 	setenv(name, text, 1);
 }
 
-static void environment_set(const struct workers *ws, const struct hb_entry *e)
+static void environment_set(const struct workers *ws, const struct order *order)
 {
-	const struct worker_verdict *v = &STAILQ_FIRST(&e->notices)->verdict;
+	const struct worker_verdict *v = &order->verdict;
 
-	setenv("HB_WORKER", e->name, 1);
+	setenv("HB_WORKER", order->name, 1);
 	setenv("HB_STATE", worker_state_name(v->state), 1);
 	setenv("HB_REASON", v->reason, 1);
 	number_set("HB_INCARNATION", v->incarnation);
@@ -76,10 +76,8 @@ static const char *failure_text(const struct hb_outcome *outcome,
 	}
 }
 
-static int guard_run(const struct workers *ws, const struct hb_entry *e,
-		     pid_t command)
+int guard_run(const struct workers *ws, const struct order *order, pid_t parent)
 {
-	enum worker_state state = STAILQ_FIRST(&e->notices)->verdict.state;
 	__u64 timeout_ns = ws->settings.handler_timeout_ns;
 	struct hb_outcome outcome = { HB_ENDING_UNSTARTED };
 	struct hb_runner runner = { shell_exec, ws };
@@ -92,27 +90,19 @@ static int guard_run(const struct workers *ws, const struct hb_entry *e,
 	err = hb_runner_open(&runner, &stops);
 	setsid();
 	prctl(PR_SET_PDEATHSIG, SIGTERM);
-	if (getppid() != command)
+	if (getppid() != parent)
 		return EXIT_FAILURE;
 	priority_drop();
-	environment_set(ws, e);
+	environment_set(ws, order);
 	if (err)
 		snprintf(outcome.output, HB_OUTPUT_MAX, "%s", strerror(err));
 	else
 		hb_runner_run(&runner, hb_deadline(timeout_ns), &outcome);
 	if (hb_outcome_is_good(&outcome))
 		return EXIT_SUCCESS;
-	hb_warn("the handler for '%s %s' %s", e->name, worker_state_name(state),
+	hb_warn("the handler for '%s %s' %s", order->name,
+		worker_state_name(order->verdict.state),
 		HB_FMT(failure_text, &outcome, timeout_ns));
 	hb_runner_clear(&runner, 0);
 	return EXIT_FAILURE;
-}
-
-pid_t guard_start(const struct workers *ws, const struct hb_entry *e)
-{
-	pid_t command = getpid(), pid = fork();
-
-	if (!pid)
-		_exit(guard_run(ws, e, command));
-	return pid;
 }

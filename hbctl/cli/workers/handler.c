@@ -1,121 +1,167 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Which handlers run: one at a time for each worker, in the order of its
- * verdicts, and again after a failure.
+ * verdicts, losses before other workers' states, and again after a failure.
  */
-#include <errno.h>
 #include <string.h>
 #include <sys/param.h>
-#include <sys/wait.h>
+#include <sys/socket.h>
 
 #include "cli/workers/workers.h"
-#include "state/process.h"
 
 /* The pause after a failure begins at a second, and doubles this often. */
 #define DOUBLINGS	4
+#define STOP_NS		(3 * NS_PER_SEC)
+
+/* A handler that is slow, or cannot pause a dead worker, must not keep its jobs
+ * from being given away. Returns whether the first notice is another one now.
+ */
+static bool outdated_drop(struct hb_entry *e)
+{
+	struct notice *notice = STAILQ_FIRST(&e->notices), *next;
+	bool is_new = false;
+
+	if (e->is_running)
+		notice = STAILQ_NEXT(notice, link);
+	for (; notice; notice = next) {
+		next = STAILQ_NEXT(notice, link);
+		if (!next || !next->is_printed ||
+		    notice->verdict.state == WORKER_LOST)
+			continue;
+		is_new |= notice == STAILQ_FIRST(&e->notices);
+		notice_drop(e, notice);
+	}
+	return is_new;
+}
+
+static bool is_lost_next(const struct hb_entry *e)
+{
+	return STAILQ_FIRST(&e->notices)->verdict.state == WORKER_LOST;
+}
+
+static void queue_leave(struct hb_entry *e)
+{
+	if (e->queue)
+		TAILQ_REMOVE(e->queue, e, waiting);
+	e->queue = NULL;
+}
 
 void handler_queue(struct workers *ws, struct hb_entry *e)
 {
-	if (e->is_waiting || e->is_running || e->retry_ns ||
+	enum queue queue = QUEUE_OTHERS;
+
+	if (outdated_drop(e) && is_lost_next(e)) {
+		e->failures = 0;
+		e->retry_ns = 0;
+		queue_leave(e);
+	}
+	if (e->queue || e->is_running || e->retry_ns ||
 	    STAILQ_EMPTY(&e->notices))
 		return;
-	TAILQ_INSERT_TAIL(&ws->waiting, e, waiting);
-	e->is_waiting = true;
+	if (is_lost_next(e))
+		queue = e->failures ? QUEUE_LOST_AGAIN : QUEUE_LOST;
+	e->queue = &ws->waiting[queue];
+	TAILQ_INSERT_TAIL(e->queue, e, waiting);
 }
 
-static void retry_plan(struct workers *ws, struct hb_entry *e)
-{
-	e->retry_ns = hb_deadline(NS_PER_SEC << MIN(e->failures, DOUBLINGS));
-	e->failures++;
-	timer_update(ws, e);
-}
-
-/* A handler that cannot pause a dead worker, or make it ready, must not keep
- * its jobs from being given away.
+/* Losses whose handlers hang again and again leave half of the places to others.
  */
-static void outdated_drop(struct hb_entry *e)
+static struct hb_entry *next_find(const struct workers *ws)
 {
-	struct notice *notice, *next;
+	struct hb_entry *again = TAILQ_FIRST(&ws->waiting[QUEUE_LOST_AGAIN]);
+	size_t repeated = 0;
 
-	for (notice = STAILQ_FIRST(&e->notices); notice; notice = next) {
-		next = STAILQ_NEXT(notice, link);
-		if (next && notice->verdict.state != WORKER_LOST)
-			notice_drop(e, notice);
-	}
+	for (size_t i = 0; again && i < HANDLERS_MAX; i++)
+		repeated += ws->running[i] && ws->running[i]->failures &&
+			    is_lost_next(ws->running[i]);
+	return TAILQ_FIRST(&ws->waiting[QUEUE_LOST]) ?:
+	       (repeated < HANDLERS_MAX / 2 ? again : NULL) ?:
+	       TAILQ_FIRST(&ws->waiting[QUEUE_OTHERS]) ?: again;
 }
 
-static void handler_start(struct workers *ws, struct hb_entry *e, size_t place)
+static void handler_start(struct workers *ws, struct hb_entry *e,
+			  unsigned int place)
 {
-	pid_t pid;
+	struct order order = {
+		.place = place, .verdict = STAILQ_FIRST(&e->notices)->verdict,
+	};
 
-	if (e->failures)
-		outdated_drop(e);
-	pid = guard_start(ws, e);
-	if (pid < 0) {
-		hb_warn("cannot start the handler for %s: %s; it will be tried again",
-			e->name, strerror(errno));
-		retry_plan(ws, e);
-		return;
-	}
+	queue_leave(e);
 	e->is_running = true;
-	ws->running[place].pid = pid;
-	ws->running[place].entry = e;
+	ws->running[place] = e;
+	memcpy(order.name, e->name, sizeof(order.name));
+	helper_send(ws->starter.sk, &order, sizeof(order));
+	if (e->tried_ns)
+		return;
+	e->tried_ns = hb_clock_ns(CLOCK_MONOTONIC);
+	view_note(ws, e);
 }
 
 void handlers_start(struct workers *ws)
 {
 	struct hb_entry *e;
 
-	for (size_t i = 0; i < HANDLERS_MAX; i++) {
-		while (!ws->running[i].entry && !TAILQ_EMPTY(&ws->waiting)) {
-			e = TAILQ_FIRST(&ws->waiting);
-			TAILQ_REMOVE(&ws->waiting, e, waiting);
-			e->is_waiting = false;
-			handler_start(ws, e, i);
-		}
+	for (unsigned int i = 0; i < HANDLERS_MAX; i++) {
+		if (ws->running[i])
+			continue;
+		e = next_find(ws);
+		if (!e)
+			return;
+		handler_start(ws, e, i);
 	}
 }
 
-static void handler_end(struct workers *ws, size_t place, int status)
+static void handler_end(struct workers *ws, const struct result *result)
 {
-	struct hb_entry *e = ws->running[place].entry;
+	struct hb_entry *e = ws->running[result->place];
 
-	ws->running[place].entry = NULL;
+	ws->running[result->place] = NULL;
 	e->is_running = false;
-	if (WIFSIGNALED(status)) {
-		hb_warn("the process that watched the handler for %s was killed; it will be tried again",
-			e->name);
-		hb_process_kill_session(ws->running[place].pid);
+	if (result->is_good) {
+		e->failures = 0;
+		e->tried_ns = 0;
+		notice_done(ws, e);
+		view_note(ws, e);
+	} else {
+		e->retry_ns = hb_deadline(NS_PER_SEC <<
+					  MIN(e->failures, DOUBLINGS));
+		e->failures++;
 	}
-	if (status) {
-		retry_plan(ws, e);
-		return;
-	}
-	e->failures = 0;
-	notice_drop(e, STAILQ_FIRST(&e->notices));
-	store_touch(ws);
 	handler_queue(ws, e);
+	timer_update(ws, e);
 	entry_retire(ws, e);
 }
 
-static void reap(struct workers *ws, int options)
+/* Returns false if the starter has ended. */
+static bool results_read(struct workers *ws, __u64 until_ns)
 {
-	int status;
+	struct result result;
+	int ret;
 
-	for (size_t i = 0; i < HANDLERS_MAX; i++)
-		if (ws->running[i].entry &&
-		    waitpid(ws->running[i].pid, &status, options) > 0)
-			handler_end(ws, i, status);
+	while ((ret = helper_receive(ws->starter.sk, &result, sizeof(result),
+				     until_ns)) > 0)
+		handler_end(ws, &result);
+	return !ret;
 }
 
-void handlers_reap(struct workers *ws)
+int handlers_reap(struct workers *ws)
 {
-	reap(ws, WNOHANG);
+	if (ws->starter.sk < 0 ||
+	    results_read(ws, hb_clock_ns(CLOCK_MONOTONIC)))
+		return 0;
+	return helper_fail(&ws->starter);
 }
 
+void handlers_lock(struct workers *ws)
+{
+	const struct order order = { .place = ORDER_LOCK };
+
+	if (ws->starter.sk >= 0)
+		helper_send(ws->starter.sk, &order, sizeof(order));
+}
+
+/* A handler that hangs on a disk cannot be killed. */
 void handlers_stop(struct workers *ws)
 {
-	for (size_t i = 0; i < HANDLERS_MAX; i++)
-		if (ws->running[i].entry)
-			kill(ws->running[i].pid, SIGTERM);
-	reap(ws, 0);
+	if (!shutdown(ws->starter.sk, SHUT_WR))
+		results_read(ws, hb_deadline(STOP_NS));
 }

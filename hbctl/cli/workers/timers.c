@@ -54,7 +54,8 @@ static void entry_expire(struct workers *ws, struct hb_entry *e, __u64 now)
 	if (is_due(e, now) && !ws->kernel.needs_peers) {
 		excuse = excuse_find(ws, e);
 		excuse.shared_ns = ws->shared_ns;
-		entry_touch(ws, e, worker_expire(&e->worker, &excuse, now));
+		if (worker_expire(&e->worker, &excuse, now))
+			entry_touch(ws, e, true);
 	}
 	timer_update(ws, e);
 }

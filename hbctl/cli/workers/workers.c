@@ -12,7 +12,6 @@
 #include "base/array.h"
 #include "cli/workers/workers.h"
 #include "cluster/cluster.h"
-#include "print/event.h"
 
 #define GRACE_NS		(5 * NS_PER_SEC)
 #define SHARED_GRACE_NS		(300 * NS_PER_SEC)
@@ -62,56 +61,39 @@ static const struct hb_param words[] = {
 	{ }
 };
 
-static void number_print(struct hb_out *out, const char *key, const char *label,
-			 __u64 number)
+static const struct hb_param show_words[] = {
+	{ "service", name_read, AT(service) },
+	{ "state-file", text_read, AT(state_file) },
+	{ }
+};
+
+/* Whoever reads a line finds it in the view too. */
+static void entry_print(struct workers *ws, struct hb_entry *e)
 {
-	char text[32];
+	bool is_noted = false;
+	struct notice *notice;
 
-	snprintf(text, sizeof(text), "0x%016llx", number);
-	if (number)
-		hb_out_str(out, key, label, text);
-}
-
-static void verdict_print(struct hb *hb, const char *name,
-			  const struct worker_verdict *verdict)
-{
-	static const char *const heads[] = { NULL, "READY", "PAUSED", "LOST" };
-	static const enum hb_state colors[] = {
-		HB_STATE_INIT, HB_STATE_UP, HB_STATE_LEFT, HB_STATE_DOWN,
-	};
-	__u64 now = hb_clock_ns(CLOCK_REALTIME);
-	struct hb_out *out = &hb->out;
-
-	hb_event_head(out, !hb->opts.no_timestamp, heads[verdict->state],
-		      hb_out_state_color(colors[verdict->state]), now);
-	out->style = HB_STYLE_LINE;
-	hb_out_obj(out, NULL);
-	hb_out_str(out, "worker", "", name);
-	hb_out_str(out, "state", NULL, worker_state_name(verdict->state));
-	if (*verdict->reason)
-		hb_out_str(out, "reason", "reason", verdict->reason);
-	number_print(out, "incarnation", "incarnation", verdict->incarnation);
-	number_print(out, "service_incarnation", "service-incarnation",
-		     verdict->program);
-	hb_out_uint(out, "realtime_ns", NULL, now);
-	hb_out_obj_end(out);
-	hb_out_line_end(out);
+	if (e->is_skipped)
+		view_note(ws, e);
+	STAILQ_FOREACH(notice, &e->notices, link) {
+		if (notice->is_printed)
+			continue;
+		if (!is_noted)
+			view_note(ws, e);
+		is_noted = true;
+		verdict_print(ws->hb, e->name, &notice->verdict,
+			      hb_clock_ns(CLOCK_REALTIME));
+		notice->is_printed = true;
+	}
 }
 
 /* Returns whether the lines have left this process. */
 static bool notices_print(struct workers *ws)
 {
-	struct notice *notice;
 	struct hb_entry *e;
 
-	TAILQ_FOREACH(e, &ws->touched, touched) {
-		STAILQ_FOREACH(notice, &e->notices, link) {
-			if (!notice->is_printed)
-				verdict_print(ws->hb, e->name,
-					      &notice->verdict);
-			notice->is_printed = true;
-		}
-	}
+	TAILQ_FOREACH(e, &ws->touched, touched)
+		entry_print(ws, e);
 	return !fflush(ws->hb->out.fp) && !ferror(ws->hb->out.fp);
 }
 
@@ -122,10 +104,8 @@ static void notices_pass_on(struct workers *ws)
 	while ((e = TAILQ_FIRST(&ws->touched))) {
 		TAILQ_REMOVE(&ws->touched, e, touched);
 		e->is_touched = false;
-		while (!ws->settings.handler && !STAILQ_EMPTY(&e->notices)) {
-			notice_drop(e, STAILQ_FIRST(&e->notices));
-			store_touch(ws);
-		}
+		while (!ws->settings.handler && !STAILQ_EMPTY(&e->notices))
+			notice_done(ws, e);
 		handler_queue(ws, e);
 		entry_retire(ws, e);
 	}
@@ -135,12 +115,18 @@ static void notices_pass_on(struct workers *ws)
 /* Returns an exit code. main() reports an error of the output. */
 static int round_take(struct workers *ws)
 {
+	int code = handlers_reap(ws);
 	__u64 now;
 
+	if (code)
+		return code;
 	kernel_follow(ws);
 	now = hb_clock_ns(CLOCK_MONOTONIC);
 	timers_run(ws, now);
-	store_save_if_due(ws, now);
+	code = store_run(ws, now);
+	if (code)
+		return code;
+	view_renew(ws, now);
 	if (!notices_print(ws))
 		return HB_EXIT_KERNEL;
 	notices_pass_on(ws);
@@ -148,14 +134,13 @@ static int round_take(struct workers *ws)
 }
 
 /* Returns whether one of them ends the command. */
-static bool signals_read(struct workers *ws, int fd)
+static bool signals_read(int fd)
 {
 	struct signalfd_siginfo info;
 	bool ends = false;
 
 	while (read(fd, &info, sizeof(info)) == sizeof(info))
 		ends |= info.ssi_signo != SIGCHLD;
-	handlers_reap(ws);
 	return ends;
 }
 
@@ -168,9 +153,12 @@ static bool news_await(struct workers *ws, int signals)
 		{ nl_socket_get_fd(ws->excuses.sk), POLLIN },
 		/* for errors and hangups, which are always told */
 		{ fileno(ws->hb->out.fp) },
+		{ ws->starter.sk, POLLIN },
+		{ ws->store.writer.sk, POLLIN },
 	};
-	__u64 due_ns = earlier(ws->due_ns, ws->store.due_ns);
+	__u64 due_ns = earlier(ws->due_ns, store_tend(ws));
 
+	due_ns = earlier(due_ns, ws->view.due_ns);
 	if (kernel_is_unsettled(ws))
 		due_ns = earlier(due_ns, hb_deadline(LOOK_NS));
 	poll(pfd, ARRAY_SIZE(pfd), hb_time_left(due_ns));
@@ -190,8 +178,10 @@ static int loop(struct workers *ws, int signals)
 			code = hb_fail(HB_EXIT_KERNEL, "standard output: %s",
 				       strerror(EPIPE));
 		}
-	} while (!signals_read(ws, signals) && !code);
+	} while (!signals_read(signals) && !code);
 	handlers_stop(ws);
+	store_close(ws);
+	view_close(ws, !code);
 	return code;
 }
 
@@ -201,8 +191,6 @@ static int follow(struct workers *ws)
 	int fd, code;
 
 	hb_subscriber_protect(ws->hb);
-	/* If the parent ignores this signal, children leave no exit status. */
-	signal(SIGCHLD, SIG_DFL);
 	workers_signals(&set);
 	fd = signalfd(-1, &set, SFD_NONBLOCK | SFD_CLOEXEC);
 	if (fd < 0)
@@ -214,6 +202,13 @@ static int follow(struct workers *ws)
 	return code;
 }
 
+static int starter_start(struct workers *ws)
+{
+	/* If the parent ignores this signal, children leave no exit status. */
+	signal(SIGCHLD, SIG_DFL);
+	return ws->settings.handler ? helper_start(ws, &ws->starter) : 0;
+}
+
 int hb_workers(struct hb *hb, int argc, char **argv)
 {
 	struct workers ws = {
@@ -221,20 +216,28 @@ int hb_workers(struct hb *hb, int argc, char **argv)
 		.settings.grace_ns = GRACE_NS,
 		.settings.shared_grace_ns = SHARED_GRACE_NS,
 		.settings.handler_timeout_ns = HANDLER_TIMEOUT_NS,
-		.store.lock = -1,
-		.all = TAILQ_HEAD_INITIALIZER(ws.all),
-		.touched = TAILQ_HEAD_INITIALIZER(ws.touched),
-		.timed = TAILQ_HEAD_INITIALIZER(ws.timed),
-		.waiting = TAILQ_HEAD_INITIALIZER(ws.waiting),
+		.starter = { "hbctl-starter", starter_run, -1 },
+		.store.writer = { "hbctl-writer", writer_run, -1 },
 	};
-	int code = hb_params_parse(words, argc, argv, &ws.settings, NULL) ?:
-		   store_open(&ws) ?: excuses_open(&ws) ?: follow(&ws);
+	int code;
 
-	store_close(&ws);
+	table_init(&ws);
+	code = hb_params_parse(words, argc, argv, &ws.settings, NULL) ?:
+	       starter_start(&ws) ?: store_open(&ws) ?: excuses_open(&ws) ?:
+	       follow(&ws);
 	excuses_close(&ws);
 	kernel_close(&ws);
-	while (!TAILQ_EMPTY(&ws.all))
-		entry_free(&ws, TAILQ_FIRST(&ws.all));
+	table_free(&ws);
+	if (ws.store.text)
+		fclose(ws.store.text);
 	free(ws.settings.skip.v);
 	return code;
+}
+
+int hb_workers_show(struct hb *hb, int argc, char **argv)
+{
+	struct settings settings = { };
+
+	return hb_params_parse(show_words, argc, argv, &settings, NULL) ?:
+	       views_show(hb, &settings);
 }

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /* hbctl workers. kernel.c turns events and snapshots into facts for rules.c,
  * and excuse.c says whether a silence counts. Each verdict waits in a queue of
- * table.c until store.c has saved it. Then it is printed, and handler.c runs
- * the user's command for it.
+ * table.c until store.c has saved it. Then view.c publishes it, it is printed,
+ * and handler.c has the user's command run for it. Two helpers do what can take
+ * long: writer.c waits for the disk, and starter.c starts processes.
  */
 #ifndef HBCTL_WORKERS_H
 #define HBCTL_WORKERS_H
 
+#include <errno.h>
 #include <signal.h>
 #include <sys/queue.h>
 #include <sys/types.h>
@@ -18,6 +20,10 @@
 #include "state/net.h"
 
 #define HANDLERS_MAX	64
+/* The largest state file that is read */
+#define RECORD_MAX	(256UL << 20)
+
+struct workers;
 
 /* A verdict that the scheduler has yet to get */
 struct notice {
@@ -42,15 +48,18 @@ STAILQ_HEAD(notices, notice);
  * @notices: its verdicts for the scheduler, the oldest first
  * @failures: how often in a row the handler has failed
  * @retry_ns: when to run the handler again, or 0
+ * @tried_ns: since when the handler has been tried without success, or 0
+ * @queue: the one of &workers.waiting in which it is, or NULL
  * @is_running: a handler runs for the first notice
  * @is_busy: it counts in &workers.busy
  * @is_timed: it is in &workers.timed
  * @is_touched: it is in &workers.touched
- * @is_waiting: it is in &workers.waiting
+ * @is_unsaved: it is in &workers.unsaved
  * @all: in &workers.all
  * @timed: in &workers.timed
  * @touched: in &workers.touched
- * @waiting: in &workers.waiting
+ * @unsaved: in &workers.unsaved
+ * @waiting: in @queue
  */
 struct hb_entry {
 	char name[HB_NAME_MAX + 1];
@@ -62,10 +71,11 @@ struct hb_entry {
 	bool is_hidden;
 	struct notices notices;
 	unsigned int failures;
-	__u64 retry_ns;
-	bool is_running, is_busy, is_timed, is_touched, is_waiting;
+	__u64 retry_ns, tried_ns;
+	struct entries *queue;
+	bool is_running, is_busy, is_timed, is_touched, is_unsaved;
 
-	TAILQ_ENTRY(hb_entry) all, timed, touched, waiting;
+	TAILQ_ENTRY(hb_entry) all, timed, touched, unsaved, waiting;
 };
 
 TAILQ_HEAD(entries, hb_entry);
@@ -133,17 +143,86 @@ struct excuses {
 };
 
 /**
+ * struct helper - a process that works for the command
+ * @name: its name in the list of processes
+ * @run: its work, with its end of the socket
+ * @sk: the command's end, or -1
+ */
+struct helper {
+	const char *name;
+	void (*run)(struct workers *ws, int sk);
+	int sk;
+};
+
+/* To the writer: save the first @size bytes of &store.text. */
+struct request {
+	size_t size;
+	bool is_whole;
+};
+
+/* To the starter: run the handler in this place of &workers.running. */
+struct order {
+	unsigned int place;
+	char name[HB_NAME_MAX + 1];
+	struct worker_verdict verdict;
+};
+
+/* In the place of a place: the lock file is at hand now. */
+#define ORDER_LOCK	HANDLERS_MAX
+
+/* From the starter: the handler of an order has ended. */
+struct result {
+	unsigned int place;
+	bool is_good;
+};
+
+enum queue { QUEUE_LOST, QUEUE_LOST_AGAIN, QUEUE_OTHERS, QUEUES };
+
+/**
  * struct store - the state file
- * @lock: its lock file, or -1
- * @is_urgent: it lacks a verdict, which must not be told before it is saved
+ * @writer: the process that writes it
+ * @text: a file in memory, which belongs to the writer while that is asked; or
+ *	NULL without a state file
+ * @asked_ns: since when the writer owes an answer, or 0
+ * @err: its last answer
+ * @is_read: the file has been read, and may be written
+ * @is_late: the command has begun before that
+ * @is_urgent: it lacks a verdict, which should not be told before it is saved
  * @due_ns: when to save what else it lacks, or 0
- * @has_failed: the last try to write it has failed
+ * @lines: the number of its lines, or 0 if it has to be written anew
+ * @whole: that number when it was last written anew
+ * @seq: &kernel.seq as it has it
+ * @gone: the workers that it has yet to forget
+ * @has_warned: its present trouble has been logged
  */
 struct store {
-	int lock;
-	bool is_urgent;
+	struct helper writer;
+	FILE *text;
+	__u64 asked_ns;
+	int err;
+	bool is_read, is_late, is_urgent;
 	__u64 due_ns;
-	bool has_failed;
+	size_t lines, whole;
+	__u64 seq;
+	struct names gone;
+	bool has_warned;
+};
+
+/**
+ * struct view - what the command publishes
+ * @file: the state file as the view names it
+ * @path: the view's own file, or NULL before the first try
+ * @fd: that file, with a lock; or -1
+ * @lines: how many were appended to it
+ * @due_ns: when it needs the next sign of life, or 0
+ * @has_warned: it cannot be written, and that has been logged
+ */
+struct view {
+	char *file, *path;
+	int fd;
+	size_t lines;
+	__u64 due_ns;
+	bool has_warned;
 };
 
 /**
@@ -153,14 +232,17 @@ struct store {
  * @kernel: for kernel.c
  * @excuses: for excuse.c
  * @store: for store.c
+ * @view: for view.c
+ * @starter: for handler.c
  * @by_name: the entries, for tsearch()
  * @n: their number
  * @busy: the number of those with jobs
  * @all: the entries
  * @timed: those that wait for a time
  * @touched: those with new facts or new notices
+ * @unsaved: those that may have changed since they were saved
  * @waiting: those whose handler may start
- * @running: the handlers that run; a free place has no entry
+ * @running: those whose handler runs; a free place has NULL
  * @due_ns: no grace ends and no handler is tried again before this time; or 0
  * @shared_ns: until when the doubt that most workers share loses nobody, or 0
  * @mask: the signal mask with which the command began
@@ -171,13 +253,12 @@ struct workers {
 	struct kernel kernel;
 	struct excuses excuses;
 	struct store store;
+	struct view view;
+	struct helper starter;
 	void *by_name;
 	size_t n, busy;
-	struct entries all, timed, touched, waiting;
-	struct {
-		pid_t pid;
-		struct hb_entry *entry;
-	} running[HANDLERS_MAX];
+	struct entries all, timed, touched, unsaved, waiting[QUEUES];
+	struct hb_entry *running[HANDLERS_MAX];
 	__u64 due_ns, shared_ns;
 	sigset_t mask;
 };
@@ -186,6 +267,17 @@ struct workers {
 static inline __u64 earlier(__u64 a_ns, __u64 b_ns)
 {
 	return a_ns && (!b_ns || a_ns < b_ns) ? a_ns : b_ns;
+}
+
+/* Whether a file to which so many lines were appended should be written anew */
+static inline bool log_is_long(const struct workers *ws, size_t lines)
+{
+	return lines > 4 * ws->n + 100;
+}
+
+static inline bool disk_is_full(int err)
+{
+	return err == ENOSPC || err == EDQUOT;
 }
 
 /* The command and its guards block these signals, and wait for them. */
@@ -198,6 +290,10 @@ static inline void workers_signals(sigset_t *set)
 }
 
 /* table.c */
+void table_init(struct workers *ws);
+void table_free(struct workers *ws);
+void table_mark_saved(struct workers *ws);
+void entry_mark_unsaved(struct workers *ws, struct hb_entry *e);
 struct hb_entry *entry_find(struct workers *ws, const char *name);
 struct hb_entry *entry_add(struct workers *ws, const char *name);
 void entry_free(struct workers *ws, struct hb_entry *e);
@@ -206,6 +302,8 @@ void entry_retire(struct workers *ws, struct hb_entry *e);
 /* After a call of the rules, which has returned @changed */
 void entry_touch(struct workers *ws, struct hb_entry *e, bool changed);
 void notice_add(struct hb_entry *e, const struct worker_verdict *verdict);
+/* The scheduler has got the first notice. */
+void notice_done(struct workers *ws, struct hb_entry *e);
 void notice_drop(struct hb_entry *e, struct notice *notice);
 
 /* timers.c. Call the first after a change of &hb_entry.retry_ns. */
@@ -230,22 +328,58 @@ void excuse_note_device(struct workers *ws, struct hb_entry *e,
 void excuses_prepare(struct workers *ws, size_t n, __u64 now);
 struct worker_excuse excuse_find(struct workers *ws, struct hb_entry *e);
 
-/* store.c. The first function returns an exit code. */
+/* record.c: append the changes to a file of so many lines, or with 0 write a
+ * whole file. Returns the number of lines afterwards.
+ */
+size_t record_write(FILE *fp, struct workers *ws, size_t lines);
+
+/* Below, each int is an exit code, unless a comment says otherwise. */
+int record_read(struct workers *ws);
+/* merge.c: as record_read(), but @ws has judged workers already */
+int record_merge(struct workers *ws);
+
+/* store.c */
 int store_open(struct workers *ws);
+/* Before verdicts are told */
+int store_run(struct workers *ws, __u64 now);
+/* Afterwards: save what could wait. Returns when to call this again, or 0. */
+__u64 store_tend(struct workers *ws);
 void store_close(struct workers *ws);
-/* The file lacks something that can wait. */
-void store_touch(struct workers *ws);
-void store_save_if_due(struct workers *ws, __u64 now);
+
+/* view.c */
+void view_renew(struct workers *ws, __u64 now);
+void view_note(struct workers *ws, const struct hb_entry *e);
+void view_forget(struct workers *ws, const struct hb_entry *e);
+/* Unless the end is clean, the view stays, and tells of a crash. */
+void view_close(struct workers *ws, bool is_clean);
+
+/* show.c. Without a time, the verdict is an element of a list. */
+void verdict_print(struct hb *hb, const char *name,
+		   const struct worker_verdict *verdict, __u64 realtime_ns);
+int views_show(struct hb *hb, const struct settings *s);
 
 /* handler.c */
 void handler_queue(struct workers *ws, struct hb_entry *e);
 void handlers_start(struct workers *ws);
-void handlers_reap(struct workers *ws);
+int handlers_reap(struct workers *ws);
+/* Let further handlers wait for those that the last command has left. */
+void handlers_lock(struct workers *ws);
 void handlers_stop(struct workers *ws);
 
-/* guard.c: run the handler for the first notice of @e in a new process, which
- * exits with 0 if the handler has succeeded. Returns as fork().
- */
-pid_t guard_start(const struct workers *ws, const struct hb_entry *e);
+/* helper.c */
+int helper_start(struct workers *ws, struct helper *h);
+int helper_fail(const struct helper *h);
+void helper_send(int sk, const void *message, size_t size);
+/* Returns 1, or 0 at @until_ns, or -1 if the other side has ended. */
+int helper_receive(int sk, void *message, size_t size, __u64 until_ns);
+
+/* writer.c and starter.c. The first function returns as open(). */
+int lock_file_open(const struct workers *ws);
+void writer_run(struct workers *ws, int sk);
+void starter_run(struct workers *ws, int sk);
+
+/* guard.c: run a handler, in a new child of @parent */
+int guard_run(const struct workers *ws, const struct order *order,
+	      pid_t parent);
 
 #endif

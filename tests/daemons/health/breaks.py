@@ -567,6 +567,34 @@ def act_hangs():
     do(f"systemctl kill --signal {signal.SIGCONT:d} hb-act")
 
 
+def follow_workers(handler):
+    write(f"{UNITS}/follow.service", "[Service]\nExecStart=/usr/sbin/hbctl workers "
+          f"state-file /run/workers handler {handler}\n")
+    do("systemctl daemon-reload")
+    do("systemctl restart follow")
+    wait_for("its view", lambda: sh("hbctl workers show", NOBODY)[1].count("READY") == 2)
+
+
+@breaks
+def follower_crashes():
+    """``hbctl workers`` crashes"""
+    follow_workers("true")
+    is_well()
+    do("systemctl kill --signal KILL follow")
+    yield
+    follow_workers("true")
+    do("systemctl stop follow")
+
+
+@breaks
+def handler_fails():
+    """the handler of ``hbctl workers`` fails for a minute"""
+    follow_workers("false")
+    time.sleep(60)
+    yield
+    do("systemctl stop follow")
+
+
 @breaks
 def frr_missing():
     """``hb-frr`` is enabled, but does not run"""
