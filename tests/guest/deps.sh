@@ -45,6 +45,7 @@ declare -A groups=(
 	[engines]="etcd-server etcd-client serf"
 	[kubernetes]="etcd-server openssl systemd dbus-daemon curl jq"
 	[units]="systemd dbus-daemon"
+	[jobs]="systemd dbus-daemon redis-server nftables"
 	[actions]="systemd dbus-daemon haproxy socat postgresql"
 	[model]="spin gcc libc6-dev"
 	[packages]="debhelper dh-dkms dpkg-dev fakeroot lintian mmdebstrap uidmap e2fsprogs"
@@ -65,7 +66,7 @@ declare -A groups=(
 # The unit that a package enables. The tests start their own servers, in guests.
 declare -A servers=(
 	[etcd-server]=etcd [haproxy]=haproxy [keepalived]=keepalived [patroni]=patroni
-	[postgresql]=postgresql [serf]=serf
+	[postgresql]=postgresql [redis-server]=redis-server [serf]=serf
 )
 
 # These packages conflict with others that do as well. Such a package provides this name, or has a

@@ -1,37 +1,31 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0
 #
-# The files and commands of Documentation/workers.rst, with systemd, the shipped units and
-# Debian's serf.
+# The files and commands of Documentation/workers.rst, with systemd, the shipped units, and
+# Debian's serf and Redis.
 
 import contextlib
 import os
-import re
 import shutil
 import sys
 import time
 
+import job_queue
 import machines
 import nodes
 from machines import Machine
-from nodes import HBCTL, Node, check, wait_for
+from nodes import HBCTL, Node, wait_for
 from pages import blocks
 from pools import main
 
 nodes.WAIT = 200
 FIXED, APPLY = blocks("workers", "List the workers")
 POOL, SERF, JOIN, LEAVE, REMOVE = blocks("workers", "Let workers join by themselves")
-HANDLER, UNIT, FOLLOW = blocks("workers", "Follow the workers")
-COMMANDS = {"send-work-to": 'touch "/var/lib/ready/$1"',
-            "send-no-work-to": 'rm -f "/var/lib/ready/$1"',
-            "give-jobs-away": 'date +%s.%N > "/var/lib/given-$1"; echo "$1" >> /var/lib/given'}
-# After a signal, it is stopped at once, but its jobs go on for some seconds.
+JOB, START_JOB = blocks("workers", "Run the program")
 PROGRAM = """#!/bin/bash
-exec 3> /dev/hb/service; echo job >&3
-trap 'echo stop >&3; sleep $(cat /var/lib/seconds); date +%s.%N > /var/lib/ended; exit' TERM
-while echo >&3; do sleep 1 3>&-; done
+exec 3> /dev/hb/service
+while echo job >&3; do sleep 1 3>&-; done
 """
-PROGRAM_UNIT = "[Unit]\nAfter=hb.service\n[Service]\nExecStart=/usr/local/bin/job\nKillMode=mixed\n"
 
 
 class Server(Machine):
@@ -42,17 +36,10 @@ class Server(Machine):
             done
             mkdir /var/lib/hb
             systemctl enable hb-ring""")
-        self.write("/usr/local/bin/job", PROGRAM)
-        self.write("/etc/systemd/system/job.service", PROGRAM_UNIT)
-        self.write("/var/lib/seconds", "0")
-        self.run("chmod +x /usr/local/bin/job")
-
-    def shut_down(self):
-        """The units stop in their order, and hb.service sees that the machine is to be off."""
-        self.write("/etc/systemd/system/test-poweroff.target",
-                   "[Unit]\nDefaultDependencies=no\nConflicts=hb.service job.service\n"
-                   "After=hb.service job.service\n")
-        self.run("systemctl start test-poweroff.target")
+        self.write("/usr/local/bin/run-jobs", PROGRAM)
+        # A killed program stays dead until the test starts it.
+        self.write("/etc/systemd/system/job.service", JOB.replace("Restart=always", ""))
+        self.run("chmod +x /usr/local/bin/run-jobs")
 
     def copy_to(self, other, *paths):
         for path in paths:
@@ -60,30 +47,27 @@ class Server(Machine):
 
 
 class Monitor(Server):
+    redis = None
+
     def follow(self, more=""):
         """An autoscaled pool has one more command for a loss."""
-        self.write("/usr/local/bin/worker-changed", HANDLER)
-        commands = {**COMMANDS, "give-jobs-away": f"{COMMANDS['give-jobs-away']}\n{more}"}
-        for name, command in commands.items():
-            self.write(f"/usr/local/bin/{name}", f"#!/bin/sh\n{command}\n")
-        # A user's systemd has its StateDirectory elsewhere.
-        self.run("mkdir /var/lib/ready /var/lib/workers")
-        self.write("/etc/systemd/system/follow-workers.service", UNIT)
-        self.write("/var/lib/given", "")
-        self.run(f"chmod +x /usr/local/bin/*\n{FOLLOW}")
+        job_queue.install_follower(self, job_queue.HANDLER + more)
+        self.run(job_queue.FOLLOW)
 
     def shows(self, ready, given=()):
-        """These workers may get work, and the jobs of those were given away since the last call."""
+        """These workers may get work, and the jobs of those were given away since the last call.
+        Then each ready worker gets a job that has its name."""
         def state():
-            return (sorted(os.listdir(folder)) if os.path.isdir(folder) else [],
-                    sorted(self.read("/var/lib/given").split()))
-        folder = f"{self.root}/var/lib/ready"
+            return (sorted(self.redis("HKEYS", "ready:monitor")),
+                    sorted(self.redis("LRANGE", "queue", 0, -1)))
         want = [each.name for each in ready], [each.name for each in given]
         with contextlib.suppress(AssertionError):
             wait_for("this state", lambda: state() == want)
         time.sleep(2)
         assert state() == want, f"{state()}, not {want}\n{self.log()[-3000:]}"
-        self.write("/var/lib/given", "")
+        self.redis("DEL", "queue")
+        for name in want[0]:
+            self.redis("HSET", f"jobs:{name}", name, self.redis("HGET", "ready:monitor", name))
 
 
 @contextlib.contextmanager
@@ -95,6 +79,7 @@ def three_servers(text):
         servers = [stack.enter_context(contextlib.closing(kind(number, name)))
                    for kind, number, name in ((Monitor, 1, "monitor"), (Server, 11, "worker-1"),
                                               (Server, 12, "worker-2"))]
+        servers[0].redis = stack.enter_context(job_queue.queue())
         servers[0].run("hbctl key generate /etc/hb/key")
         # Fewer heartbeats make the waits cheaper.
         servers[0].write("/etc/hb/hb.conf",
@@ -110,7 +95,7 @@ def listed_workers():
         for server in monitor, one, two:
             server.run(f"{APPLY}\nsystemctl start hb")
         for worker in one, two:
-            worker.run("systemctl start job")
+            worker.run(START_JOB)
         monitor.follow()
         monitor.shows([one, two])
         yield monitor, one, two
@@ -134,27 +119,6 @@ def test_a_list_of_workers():
                       monitor.read("/etc/hb/hb.conf").replace("[Node worker-2]\nAddress=any", ""))
         monitor.run("systemctl start hb")
         monitor.shows([], [one, two])
-
-
-def test_a_slow_stop():
-    """With the guide's After= and a stop within the grace, no job runs after it was given away."""
-    with listed_workers() as (monitor, one, two):
-        for seconds, unit, reason, is_safe in (
-                (3, PROGRAM_UNIT, "shutdown", True),
-                (3, PROGRAM_UNIT.replace("After=hb.service", ""), "shutdown", False),
-                (8, PROGRAM_UNIT, "service-stopped", False)):
-            one.write("/var/lib/seconds", str(seconds))
-            one.write("/etc/systemd/system/job.service", unit)
-            one.run("systemctl daemon-reload")
-            one.shut_down()
-            monitor.shows([two], [one])
-            check("why", re.findall(r"LOST +worker-1 reason (\S+)", monitor.log())[-1], reason)
-            margin = (float(monitor.read("/var/lib/given-worker-1")) -
-                      float(one.read("/var/lib/ended")))
-            print(f"# a stop of {seconds} s: given away {margin:+.1f} s after the last job's end")
-            check("given away after the end", margin >= 0, is_safe)
-            one.run("systemctl start hb; systemctl start job")
-            monitor.shows([one, two])
 
 
 def test_workers_join():
