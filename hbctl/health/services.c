@@ -109,9 +109,12 @@ void hb_sockets_examine(struct hb_health *health)
 		socket_examine(health, *service);
 }
 
+/* The phases of one end are several events. */
 static bool is_end_of(const struct hb_rec *event, const struct hb_rec *service)
 {
 	return hb_uint(event, HB_A_EVENT_SERVICE_TO) ==
+	       HB_SERVICE_STATE_EXITED &&
+	       hb_uint(event, HB_A_EVENT_SERVICE_FROM) !=
 	       HB_SERVICE_STATE_EXITED &&
 	       !strcmp(hb_str(event, HB_A_EVENT_SERVICE),
 		       hb_str(service, HB_A_SERVICE_NAME)) &&
