@@ -47,7 +47,6 @@ static void grace_cancel(struct worker *w)
 {
 	w->due_ns = 0;
 	w->was_excused = false;
-	w->was_shared = false;
 }
 
 static bool lose(struct worker *w, const char *reason)
@@ -55,6 +54,8 @@ static bool lose(struct worker *w, const char *reason)
 	bool changed = verdict_give(w, WORKER_LOST, reason);
 
 	grace_cancel(w);
+	if (w->node == NODE_HALTING)
+		w->node = NODE_ENDED;
 	w->stop_ns = 0;
 	w->former = 0;
 	w->has_jobs = false;
@@ -134,6 +135,9 @@ static void node_set(struct worker *w, enum worker_node node,
 /* The reason of admin-down is about the monitor, even if it is "shutdown". */
 static void node_set_unwatched(struct worker *w, enum hb_reason reason)
 {
+	/* A pool removes a worker soon after its goodbye. */
+	if (reason == HB_REASON_REMOVED && w->node == NODE_HALTING)
+		return;
 	if (reason == HB_REASON_REMOVED)
 		node_set(w, NODE_ENDED, "removed");
 	else if (reason == HB_REASON_ADMIN)
@@ -284,6 +288,8 @@ bool worker_hear_service(struct worker *w, const struct service_fact *fact)
 
 void worker_forget(struct worker *w, enum worker_node node, const char *reason)
 {
+	if (node == NODE_MISSING && w->node == NODE_HALTING)
+		return;
 	w->service = HB_SERVICE_STATE_NONE;
 	w->phase = HB_SERVICE_PHASE_RUNNING;
 	if (w->node != node)
@@ -341,15 +347,15 @@ bool worker_expire(struct worker *w, const struct worker_excuse *excuse,
 		return false;
 	}
 	if (!w->was_excused && w->has_jobs && now < excuse->shared_ns) {
-		w->was_shared = true;
 		w->due_ns = MIN(now + EXCUSE_CHECK_NS, excuse->shared_ns);
 		return false;
 	}
-	if (w->was_excused || (w->was_shared && !excuse->shared_ns))
+	if (w->was_excused)
 		w->due_ns = now + again_ns;
 	else if (is_silent && excuse->ended_ns)
 		w->due_ns = excuse->ended_ns + again_ns;
+	if (w->has_jobs && excuse->returned_ns)
+		w->due_ns = MAX(w->due_ns, excuse->returned_ns + again_ns);
 	w->was_excused = false;
-	w->was_shared = false;
 	return now >= w->due_ns && lose(w, doubt_reason(w));
 }

@@ -59,7 +59,6 @@ struct worker_verdict {
  * @has_stopped: since then its service has stopped or failed
  * @due_ns: when worker_expire() has to judge the present doubt, or 0
  * @was_excused: at the last such time, the silence had an excuse
- * @was_shared: at the last such time, most workers shared the doubt
  * @stop_ns: when a program that has announced its end counts as ended, or 0
  */
 struct worker {
@@ -75,7 +74,7 @@ struct worker {
 	__u64 change;
 	bool has_gap, has_jobs, has_stopped;
 	__u64 due_ns;
-	bool was_excused, was_shared;
+	bool was_excused;
 	__u64 stop_ns;
 };
 
@@ -99,10 +98,11 @@ struct service_fact {
  * @lasts: it is in maintenance, or the monitor has no way to it
  * @ended_ns: when that way last came back, or a stall ended; or 0
  * @shared_ns: if most workers share the doubt: until when that loses nobody
+ * @returned_ns: when most workers last ceased to be in doubt, or 0
  */
 struct worker_excuse {
 	bool lasts;
-	__u64 ended_ns, shared_ns;
+	__u64 ended_ns, shared_ns, returned_ns;
 };
 
 const char *worker_state_name(enum worker_state state);

@@ -80,6 +80,7 @@ void entry_free(struct workers *ws, struct hb_entry *e)
 	if (e->is_unsaved)
 		TAILQ_REMOVE(&ws->unsaved, e, unsaved);
 	ws->busy -= e->is_busy;
+	ws->doubted -= e->is_doubted;
 	tdelete(e, &ws->by_name, name_order);
 	TAILQ_REMOVE(&ws->all, e, all);
 	ws->n--;

@@ -23,6 +23,9 @@ void timer_update(struct workers *ws, struct hb_entry *e)
 	else if (!due_ns && e->is_timed)
 		TAILQ_REMOVE(&ws->timed, e, timed);
 	e->is_timed = due_ns;
+	ws->doubted -= e->is_doubted;
+	e->is_doubted = !e->is_skipped && worker_is_doubted(&e->worker);
+	ws->doubted += e->is_doubted;
 	ws->due_ns = earlier(ws->due_ns, due_ns);
 }
 
@@ -54,42 +57,38 @@ static void entry_expire(struct workers *ws, struct hb_entry *e, __u64 now)
 	if (is_due(e, now) && !ws->kernel.needs_peers) {
 		excuse = excuse_find(ws, e);
 		excuse.shared_ns = ws->shared_ns;
+		excuse.returned_ns = ws->returned_ns;
 		if (worker_expire(&e->worker, &excuse, now))
 			entry_touch(ws, e, true);
 	}
 	timer_update(ws, e);
 }
 
-/* If most workers are in doubt together, the cause is hardly theirs. The time
- * for that counts from the oldest of these doubts, which began a grace before
- * @first_ns.
+/* If most workers are in doubt together, the cause is hardly theirs. They return
+ * one after the other, so the last ones get a new grace.
  */
-static void shared_judge(struct workers *ws, size_t doubted, __u64 first_ns)
+static void shared_judge(struct workers *ws, __u64 now)
 {
 	const struct settings *s = &ws->settings;
 
-	if (doubted < 2 || 2 * doubted <= ws->busy ||
-	    s->shared_grace_ns <= s->grace_ns)
-		ws->shared_ns = 0;
-	else if (!ws->shared_ns)
-		ws->shared_ns = first_ns + s->shared_grace_ns - s->grace_ns;
+	if (ws->doubted >= 2 && 2 * ws->doubted > ws->busy &&
+	    s->shared_grace_ns > s->grace_ns) {
+		ws->shared_ns = ws->shared_ns ?: now + s->shared_grace_ns;
+		return;
+	}
+	if (now < ws->shared_ns)
+		ws->returned_ns = now;
+	ws->shared_ns = 0;
 }
 
 static void expire(struct workers *ws, __u64 now)
 {
-	size_t silent = 0, doubted = 0;
 	struct hb_entry *e, *next;
-	__u64 first_ns = 0;
+	size_t silent = 0;
 
-	TAILQ_FOREACH(e, &ws->timed, timed) {
+	TAILQ_FOREACH(e, &ws->timed, timed)
 		silent += is_due(e, now + NS_PER_SEC) &&
 			  e->worker.node != NODE_UP;
-		if (e->is_skipped || !worker_is_doubted(&e->worker))
-			continue;
-		doubted++;
-		first_ns = earlier(first_ns, due_of(e));
-	}
-	shared_judge(ws, doubted, first_ns);
 	excuses_prepare(ws, silent, now);
 	ws->due_ns = 0;
 	for (e = TAILQ_FIRST(&ws->timed); e; e = next) {
@@ -98,14 +97,14 @@ static void expire(struct workers *ws, __u64 now)
 	}
 	if (ws->due_ns)
 		ws->due_ns = MAX(ws->due_ns, now + TICK_NS);
-	/* The next doubt that most workers share gets its whole time. */
-	if (now >= ws->shared_ns || !ws->due_ns)
-		ws->shared_ns = 0;
 }
 
 void timers_run(struct workers *ws, __u64 now)
 {
 	settle(ws, now);
-	if (ws->due_ns && ws->due_ns <= now)
-		expire(ws, now);
+	shared_judge(ws, now);
+	if (!ws->due_ns || now < ws->due_ns)
+		return;
+	expire(ws, now);
+	shared_judge(ws, now);
 }

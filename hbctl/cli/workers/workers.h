@@ -52,6 +52,7 @@ STAILQ_HEAD(notices, notice);
  * @queue: the one of &workers.waiting in which it is, or NULL
  * @is_running: a handler runs for the first notice
  * @is_busy: it counts in &workers.busy
+ * @is_doubted: it counts in &workers.doubted
  * @is_timed: it is in &workers.timed
  * @is_touched: it is in &workers.touched
  * @is_unsaved: it is in &workers.unsaved
@@ -73,7 +74,7 @@ struct hb_entry {
 	unsigned int failures;
 	__u64 retry_ns, tried_ns;
 	struct entries *queue;
-	bool is_running, is_busy, is_timed, is_touched, is_unsaved;
+	bool is_running, is_busy, is_doubted, is_timed, is_touched, is_unsaved;
 
 	TAILQ_ENTRY(hb_entry) all, timed, touched, unsaved, waiting;
 };
@@ -237,6 +238,7 @@ struct view {
  * @by_name: the entries, for tsearch()
  * @n: their number
  * @busy: the number of those with jobs
+ * @doubted: the number of those among them that are in doubt
  * @all: the entries
  * @timed: those that wait for a time
  * @touched: those with new facts or new notices
@@ -245,6 +247,7 @@ struct view {
  * @running: those whose handler runs; a free place has NULL
  * @due_ns: no grace ends and no handler is tried again before this time; or 0
  * @shared_ns: until when the doubt that most workers share loses nobody, or 0
+ * @returned_ns: when the last such doubt ended in time, or 0
  * @mask: the signal mask with which the command began
  */
 struct workers {
@@ -256,10 +259,10 @@ struct workers {
 	struct view view;
 	struct helper starter;
 	void *by_name;
-	size_t n, busy;
+	size_t n, busy, doubted;
 	struct entries all, timed, touched, unsaved, waiting[QUEUES];
 	struct hb_entry *running[HANDLERS_MAX];
-	__u64 due_ns, shared_ns;
+	__u64 due_ns, shared_ns, returned_ns;
 	sigset_t mask;
 };
 

@@ -479,6 +479,25 @@ TEST(who_stays_away_after_a_shared_doubt_gets_the_grace)
 	PROGRAM(FROZEN, OLD, RUNNING);
 	CHECK(told("paused service-frozen"));
 	pass_with(GRACE, (struct worker_excuse){ .shared_ns = now + 300 * S });
-	pass(S);
+	pass_with(S, (struct worker_excuse){ .returned_ns = now + S });
 	CHECK(told("") && is_lost_after(GRACE));
+}
+
+TEST(so_does_the_last_to_return_from_a_short_one)
+{
+	begin_numbered();
+	NODE(DOWN, TIMEOUT);
+	CHECK(told("paused why"));
+	pass_with(GRACE, (struct worker_excuse){ .returned_ns = now + 4 * S });
+	CHECK(told("") && is_lost_after(4 * S));
+}
+
+TEST(a_removal_after_the_goodbye_ends_no_program)
+{
+	begin_numbered();
+	NODE(LEFT, SHUTDOWN);
+	CHECK(told("paused why"));
+	NODE(ADMIN_DOWN, REMOVED);
+	worker_forget(&w, NODE_MISSING, "missing");
+	CHECK(told("") && is_lost_after(STOP));
 }
