@@ -5,6 +5,7 @@
 #include "wire/auth.c" /* NOLINT(bugprone-suspicious-include) */
 #include "wire/ballot.c" /* NOLINT(bugprone-suspicious-include) */
 #include "wire/packet.c" /* NOLINT(bugprone-suspicious-include) */
+#include "wire/services.c" /* NOLINT(bugprone-suspicious-include) */
 #include "wire/terms.c" /* NOLINT(bugprone-suspicious-include) */
 #include "wire/view.c" /* NOLINT(bugprone-suspicious-include) */
 
@@ -66,6 +67,9 @@ static void numbers_print(void)
 	printf("%d no-follower, %d no-unit,\n           %d unit-failed\n",
 	       HB_CANDIDACY_NO_FOLLOWER, HB_CANDIDACY_NO_UNIT,
 	       HB_CANDIDACY_UNIT_FAILED);
+	printf("phase      %d running, %d stopping, %d leaving, %d ended\n",
+	       HB_SERVICE_PHASE_RUNNING, HB_SERVICE_PHASE_STOPPING,
+	       HB_SERVICE_PHASE_LEAVING, HB_SERVICE_PHASE_ENDED);
 }
 
 static struct hb_ballot ballot_make(void)
@@ -160,6 +164,24 @@ static void heartbeat_print(u32 group, const struct hb_ballot *own)
 	bytes_print("tag", buf + pdu.length - HB_WIRE_TAG_LEN, HB_WIRE_TAG_LEN);
 }
 
+static void news_print(void)
+{
+	const struct hb_service nginx = {
+		.change = 2, .incarnation = 0x8182838485868788,
+		.state = HB_SERVICE_STATE_STOPPED,
+		.phase = HB_SERVICE_PHASE_LEAVING,
+		.name_len = 5, .name = "nginx",
+	};
+	struct hb_pdu pdu = { .flags = HB_WIRE_F_TAG };
+	struct hb_letter letter;
+	u8 buf[HB_WIRE_MAX_LEN];
+
+	hb_wire_encode(&pdu, buf);
+	hb_news_begin(&letter, HB_WIRE_TLV_INCARNATIONS, 1);
+	hb_news_add(&letter, HB_WIRE_NEWS_MAX, &nginx, 1000000);
+	extend(&pdu, buf, "news", letter.type, letter.value, letter.len);
+}
+
 int main(void)
 {
 	u32 group = hb_auth_node_id("web");
@@ -181,5 +203,6 @@ int main(void)
 	number_print("holders", own.readiness.holders, 32);
 	number_print("service", own.readiness.service, 32);
 	heartbeat_print(group, &own);
+	news_print();
 	return 0;
 }
