@@ -420,6 +420,9 @@ def incarnations(a, b):
     a.do("service-set", {"name": "pg", "state": "maintenance"})
     shell.end()
     is_program(b, numbers[-1], "maintenance", "ended")
+    said = b.hbctl("monitor", "since", str(b.do("stats-get")["events"]), "--count", "1", "--exec",
+                   "echo [$HB_SERVICE_INCARNATION $HB_SERVICE_PHASE]")[1]
+    assert f"[{numbers[-1]} ended]" in said, said
     shell = Shell(a)
     numbers.append(shell.register())
     is_program(b, numbers[-1], "maintenance", "running")

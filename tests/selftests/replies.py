@@ -71,6 +71,9 @@ def pair_lives(a, b):
     a.do("peer-set", {"name": "b", "multiplier": 250, "detect": "adaptive",
                       "hold-up-us": 1000, "maintenance-us": 10 ** 9})
     a.do("node-set", {"maintenance-us": 10 ** 9})
+    a.do("service-new", {"name": "u", "unit": "u.service"})
+    a.do("service-set", {"name": "u", "unit": "u.service", "state": "stopped",
+                         "incarnation": 2 ** 63 + 1, "phase": "stopping"})
 
 
 def replies(a, b):
@@ -78,6 +81,7 @@ def replies(a, b):
     with b.silent():
         compare("node", lambda: [a.do("node-get")], a, "node", "show")
         compare("peer", a.peers, a, "peer", "show")
+        compare("service", lambda: a.ynl.dump("service-get", {}), a, "service")
         compare("stats", lambda: [a.do("stats-get")], a, "stats")
         compare("path-stats", lambda: a.ynl.dump("path-stats-get", {}), a, "stats",
                 "peers", "--histogram")

@@ -4,6 +4,7 @@
 # The guide for a program on exactly one node, with the shipped units and hb-witness. Each test also
 # fails if two programs have ever worked at once. Time is virtual.
 
+import json
 import sys
 import time
 
@@ -83,6 +84,25 @@ def planned_work_stops_the_unit_in_order(*_):
         one.start()
         assert "EXPIRED" not in one.run("hbctl events") and "FENCED" not in one.run("hbctl events")
         moves(two, one, two.shut_down)
+
+
+def a_followed_unit_leaves_only_at_a_shutdown(*_):
+    """The unit has no After=, and outlasts hb-units."""
+    def phases():
+        return [(event["service_to"], event.get("service_phase"))
+                for event in json.loads(two.run("hbctl -j events")) if "service" in event]
+
+    with Cluster() as cluster:
+        one, two = cluster.start()
+        one.write("/etc/systemd/system/jobs.service",
+                  "[Service]\nSlice=system.slice\nExecStart=sleep 1d\nExecStop=sleep 10\n")
+        one.run("systemctl start jobs; hbctl service add jobs unit jobs.service")
+        wait_for("up", lambda: ("up", "running") in phases())
+        one.run("systemctl restart hb-units")
+        wait_for("up again", lambda: phases()[-2:] == [("unknown", "running"), ("up", "running")])
+        one.shut_down()
+        check("without a follower", [pair for pair in phases() if pair[0] == "unknown"][-2:],
+              [("unknown", "running"), ("unknown", "leaving")])
 
 
 def a_stop_that_takes_too_long_ends_with_the_fence(*_):
@@ -296,6 +316,7 @@ def a_group_with_a_lease_does_not_get_run(*_):
 
 
 sys.exit(run_tests((a_dead_or_cut_off_leader_is_replaced, planned_work_stops_the_unit_in_order,
+                    a_followed_unit_leaves_only_at_a_shutdown,
                     a_stop_that_takes_too_long_ends_with_the_fence,
                     a_release_kills_what_the_unit_has_left,
                     only_a_long_absence_fences_and_only_with_a_standby, a_failing_unit_gives_way,
