@@ -87,7 +87,8 @@ static int hb_nl_put_service(struct sk_buff *skb, const char *node,
 	    nla_put_uint(skb, HB_A_SERVICE_CHANGE_NUMBER, service->change))
 		return -EMSGSIZE;
 	if (service->incarnation &&
-	    (nla_put_uint(skb, HB_A_SERVICE_INCARNATION, service->incarnation) ||
+	    (nla_put_uint(skb, HB_A_SERVICE_INCARNATION,
+			  service->incarnation) ||
 	     nla_put_u32(skb, HB_A_SERVICE_PHASE, service->phase)))
 		return -EMSGSIZE;
 	return 0;

@@ -22,13 +22,13 @@
 /**
  * struct hb_handle - an open descriptor
  * @net: network namespace of whoever opened it, with a reference
- * @lock: serialises registrations, and protects @pos
+ * @lock: serialises registrations and reads, and so protects @pos
  * @owner: the process, from its registration on
  * @pos: how much of the incarnation was read
  */
 struct hb_handle {
 	struct net *net;
-	struct mutex lock;	/* serialises registrations, and protects @pos */
+	struct mutex lock;	/* serialises registrations and reads */
 	struct hb_owner *owner;
 	loff_t pos;
 };
@@ -142,7 +142,8 @@ static ssize_t hb_device_read(struct file *file, char __user *buf, size_t len,
 	if (handle->owner) {
 		ret = scnprintf(line, sizeof(line), "0x%016llx\n",
 				hb_owner_incarnation(handle->owner));
-		ret = simple_read_from_buffer(buf, len, &handle->pos, line, ret);
+		ret = simple_read_from_buffer(buf, len, &handle->pos, line,
+					      ret);
 	}
 	mutex_unlock(&handle->lock);
 	return ret;

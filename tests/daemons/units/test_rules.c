@@ -2,7 +2,7 @@
 // Links: daemons/units/rules.c
 /* The states of hb-units(8), including those that are hard to cause */
 #include <signal.h>
-#include <string.h>
+#include <stdio.h>
 
 #include "daemons/units/rules.h"
 #include "tests/daemons/check.h"
@@ -88,8 +88,8 @@ static bool follows(const char *active, const char *sub, uint64_t incarnation,
 	struct unit_facts unit = { .invocation = 2 };
 	struct program program = { 1 };
 
-	strcpy(unit.value[ACTIVE], active);
-	strcpy(unit.value[SUB], sub);
+	snprintf(unit.value[ACTIVE], sizeof(*unit.value), "%s", active);
+	snprintf(unit.value[SUB], sizeof(*unit.value), "%s", sub);
 	rules_follow(&unit, &program);
 	return program.incarnation == incarnation && program.phase == phase;
 }
