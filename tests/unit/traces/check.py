@@ -37,7 +37,8 @@ def main() -> int:
     published = FIGURES.read_text(encoding="utf-8").splitlines()
     checks = {
         "a pause of the observer convicts nobody": not alarms(rows, "hb", OWN),
-        "no more false alarms than capped": alarms(rows, "hb", rows) <= alarms(rows, "capped", rows),
+        "no more false alarms than capped":
+            alarms(rows, "hb", rows) <= alarms(rows, "capped", rows),
         "at most two more on a shared host":
             alarms(rows, "hb", SHARED) <= alarms(rows, "capped", SHARED) + 2,
         "half as many with a starved or throttled peer":
