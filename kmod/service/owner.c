@@ -136,16 +136,18 @@ static void hb_owner_introduce_locked(struct hb_owner *owner)
 	served->phase = HB_SERVICE_PHASE_RUNNING;
 }
 
-/* A process that has only closed its descriptor is still the same program. */
+/* A process that has only closed its descriptor is still the same program. But
+ * nobody will see its end, and a maintenance would hide the failure.
+ */
 static void hb_owner_note_end_locked(struct hb_owner *owner, u8 state)
 {
 	struct hb_stops *stops;
 
-	if (state == HB_SERVICE_STATE_EXITED)
-		hb_owner_served(owner)->phase = HB_SERVICE_PHASE_ENDED;
+	hb_owner_served(owner)->phase = state == HB_SERVICE_STATE_EXITED ?
+					HB_SERVICE_PHASE_ENDED :
+					HB_SERVICE_PHASE_LEAVING;
 	if (state != HB_SERVICE_STATE_STOPPED)
 		return;
-	hb_owner_served(owner)->phase = HB_SERVICE_PHASE_LEAVING;
 	stops = hb_owner_stops_locked(owner);
 	if (!stops) {
 		stops = &owner->hn->services->stops[owner->slot];

@@ -407,7 +407,7 @@ def incarnations(a, b):
     is_program(b, first, "up", "running")
     check("after the line", shell.do("number=$(cat <&3)"), "")
     shell.do("exec 3>&-")
-    is_program(b, first, "failed", "running")
+    is_program(b, first, "failed", "leaving")
     check("after a failure", shell.register(), first)
     numbers = [first]
     for _ in range(2):

@@ -916,8 +916,8 @@ definitions:
       -
         name: leaving
         doc: |
-          It has announced its end, as with the word stop, and may still finish
-          its work. Nobody will tell when it has ended.
+          It has announced its end, as with the word stop, or has closed its
+          descriptor. It may still work, and nobody will tell when it has ended.
       -
         name: ended
         doc: Its process or its unit has ended.

@@ -637,7 +637,8 @@ enum hb_release_reason {
  * @HB_SERVICE_PHASE_STOPPING: Its unit is stopping, and the phase ended will
  *   follow.
  * @HB_SERVICE_PHASE_LEAVING: It has announced its end, as with the word stop,
- *   and may still finish its work. Nobody will tell when it has ended.
+ *   or has closed its descriptor. It may still work, and nobody will tell when
+ *   it has ended.
  * @HB_SERVICE_PHASE_ENDED: Its process or its unit has ended.
  */
 enum hb_service_phase {
