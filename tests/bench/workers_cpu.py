@@ -39,10 +39,11 @@ def measure(folder):
     subprocess.run(monitor.hbctl("wait", "up", "all"), check=True)
     running = {}
     for name, options in FORMATS.items():
-        for command in "monitor", "workers":
+        # So many deaths at once would only pause the workers.
+        for command, *words in ("monitor",), ("workers", "shared-grace", "0s"):
             with open(folder / f"{command}.{name}", "wb") as out:
                 running[command, name] = subprocess.Popen(
-                    monitor.hbctl(*options, command), stdout=out,
+                    monitor.hbctl(*options, command, *words), stdout=out,
                     env={**os.environ, "HB_PROTECT": "no"})
     time.sleep(10)
     monitor.mirror.send_signal(signal.SIGUSR1)

@@ -21,6 +21,8 @@ from schedulers import SERVICE, Command, signal_program, start_program  # noqa: 
 WORKERS, TRIALS = 10, 3
 # How often and for how long serf's log is read, in seconds
 LOOK, PATIENCE = 0.05, 30
+# A program that is stopping keeps its jobs for 90 s.
+LOST_WITHIN = 100
 
 
 def kill_container(worker):
@@ -62,11 +64,12 @@ def trial(command, worker, kind):
     command.seen += len(command.changes())
     began, seconds = time.time(), {}
     ENDS[kind](worker)
-    while time.time() < began + PATIENCE:
+    while time.time() < began + (PATIENCE if "lost" in seconds else LOST_WITHIN):
         for change in command.changes():
             if change["worker"] == worker.name:
                 seconds.setdefault(change["state"], round(change["realtime_ns"] / 1e9 - began, 2))
-        if re.search(rf"EventMember(Failed|Leave): {worker.name} ", command.monitor.log("serf")):
+        if time.time() < began + PATIENCE and re.search(
+                rf"EventMember(Failed|Leave): {worker.name} ", command.monitor.log("serf")):
             seconds.setdefault("serf", round(time.time() - began, 2))
         if {"lost", "serf"} <= set(seconds):
             break

@@ -125,6 +125,8 @@ class Host:
             'link set eth0 addrgenmode none' 'link set eth0 up' 'link set lo up' \\
             'address add {self.address}/24 dev eth0' | ip -b -""",
             "nsenter", "-t", str(self.disk.pid), "-m", "-u", "unshare", "-n")
+        if self.pool.ip6:
+            self.run(f"ip address add fd00::{self.number}/64 dev eth0 nodad")
         run("ip", "link", "set", self.name, "master", "switch", "up")
 
     def boot(self):
@@ -161,19 +163,21 @@ class Host:
 
 
 @contextlib.contextmanager
-def cut_off(host):
-    """The switch drops its packets, but its card keeps the carrier."""
-    run("ip", "link", "set", host.name, "nomaster")
+def cut_off(*hosts):
+    """The switch drops their packets, but their cards keep the carrier."""
+    for host in hosts:
+        run("ip", "link", "set", host.name, "nomaster")
     yield
-    run("ip", "link", "set", host.name, "master", "switch")
+    for host in hosts:
+        run("ip", "link", "set", host.name, "master", "switch")
 
 
 class Pool(contextlib.ExitStack):
     """The engine is "serf", "etcd" or None. `settings` follow the key in the cluster file."""
 
-    def __init__(self, engine, settings):
+    def __init__(self, engine, settings, ip6=False):
         super().__init__()
-        self.engine, self.hosts = engine, []
+        self.engine, self.ip6, self.hosts = engine, ip6, []
         Node.load()
         shell(f"""mkdir -p /etc/hb; rm -rf /etc/hb/*; hbctl key generate /etc/hb/key
             ip link add switch up address 2:0:0:0:0:fe type bridge

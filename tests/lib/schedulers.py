@@ -14,11 +14,12 @@ from pools import write
 
 SERVICE = "[Service job]\nDetect=3s\n"
 # It starts a process for each empty file in its folder, and notes the process there.
-# The FIFO makes it sleep without a child.
+# The FIFO makes it sleep without a child. If a report fails, it registers again.
 PROGRAM = """exec bash -c 'rm -rf /run/jobs; mkdir /run/jobs; cd /run/jobs; mkfifo idle
-    shopt -s nullglob; exec 4<> idle 3> /dev/hb/service; echo job >&3
+    shopt -s nullglob; exec 4<> idle 3> /dev/hb/service
     trap "echo stop >&3; exit" TERM
-    while echo >&3; do
+    while :; do
+        echo job >&3 || { exec 3>&- 3> /dev/hb/service && echo job >&3; }
         for job in job-*; do [ -s $job ] || { sleep 100d 3>&- & echo $! > $job; }; done
         read -t 1 <&4
     done'"""

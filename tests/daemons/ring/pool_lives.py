@@ -89,9 +89,15 @@ class History:
     def crash(self):
         self.pick(self.living(), "crashes").crash()
 
+    def shut_down(self, worker, reason="shutdown"):
+        """Sometimes its program outlives the goodbye."""
+        if self.random.random() < 0.8:
+            worker.stop("job")
+        worker.shut_down(reason)
+
     def stop(self):
         worker = self.pick(self.living(), "shuts down")
-        worker.shut_down()
+        self.shut_down(worker)
         if self.pool.engine:
             self.members.discard(worker)
             if self.monitor in self.touched:
@@ -99,11 +105,11 @@ class History:
 
     def reboot(self):
         worker = self.pick(self.living(), "reboots")
-        worker.shut_down("reboot")
+        self.shut_down(worker, "reboot")
         self.boot(worker, self.random.choice((None, next(self.numbers))))
 
     def hang(self):
-        self.pick(self.living(), "does not return from a reboot").shut_down("reboot")
+        self.shut_down(self.pick(self.living(), "does not return from a reboot"), "reboot")
 
     def move(self):
         self.pick(self.living(), "gets another address", False).move(next(self.numbers))
@@ -126,8 +132,7 @@ class History:
         self.broken.add(worker)
 
     def stall_program(self):
-        """Where the events are gone, the monitor cannot tell this from a restart."""
-        worker = self.pick(self.working(), "hangs briefly", self.monitor in self.touched)
+        worker = self.pick(self.working(), "hangs briefly", False)
         signal_program(worker, signal.SIGSTOP)
         time.sleep(DETECT + 1)
         signal_program(worker, signal.SIGCONT)
@@ -151,11 +156,11 @@ class History:
         self.scheduler.command.start()
 
     def cut_monitor_off(self, meanwhile):
-        """The switch drops its packets briefly, or its cable is out for longer than the grace."""
+        """The switch drops its packets, or its cable is out, also for longer than the grace."""
         self.subscriber.stop()
         if self.random.random() < 0.5:
             with cut_off(self.monitor):
-                time.sleep(self.random.uniform(1, DETECT + 1.5))
+                time.sleep(self.random.uniform(1, DETECT + GRACE + 2))
         else:
             run("ip", "link", "set", self.monitor.name, "down")
             time.sleep(DETECT + GRACE + 2)
