@@ -135,13 +135,14 @@ def test_a_goodbye_is_certain_without_a_program():
 
 def test_a_stopping_program_keeps_its_jobs():
     """Most workers are stopping, which is no shared doubt. One loses its power meanwhile."""
-    with working(5) as (command, _, w1, w2, w3, w4, w5):
+    with working(5) as (command, monitor, w1, w2, w3, w4, w5):
         for worker in w1, w4, w5:
             worker.stop("job", signal.SIGTERM)
         w2.stop_hb("shutdown")
         w3.stop_hb("reboot")
         paused = command.tells(w2="paused shutdown", w3="paused reboot",
                                **each((w1, w4, w5), "paused service-stopped"))
+        monitor.run("hbctl peer del w2")
         stays_silent(command, 2 * GRACE)
         death = {"worker": "w4", "realtime_ns": time.time_ns()}
         w4.crash()
@@ -543,7 +544,8 @@ def dies_at_once(command, monitor, worker, within=0.5):
     worker.stop("job")
     waited = seconds_between(death, *command.tells(**{worker.name: "lost service-exited"}))
     assert waited < within, waited
-    wait_for("the handler", lambda: f"{worker.name} lost service-exited" in lines_of(monitor, "told"))
+    wait_for("the handler",
+             lambda: f"{worker.name} lost service-exited" in lines_of(monitor, "told"))
 
 
 def has_caught_up(command):
