@@ -13,8 +13,8 @@
 /* Whether both paths lead to one file that exists */
 bool hb_file_is_same(const char *a, const char *b);
 const char *hb_file_line(const char *path, char *buf, size_t size);
-/* A whole file of at most @most bytes, with a zero behind it; or NULL and errno.
- * The result needs free().
+/* A whole file of at most @most bytes, with a zero behind it; or NULL and
+ * errno. The result needs free().
  */
 char *hb_file_read(const char *path, size_t most, size_t *size);
 /* The folder with the files that were installed next to this program */
@@ -39,8 +39,8 @@ FILE *hb_draft_open(struct hb_draft *draft);
 int hb_file_replace(const char *path, struct hb_draft *draft, int *locked);
 /* The same for a file in HB_STORE_FOLDER, which it makes if necessary */
 int hb_file_store(const char *path, struct hb_draft *draft);
-/* Close @draft, add it to the file @path, and wait for the disk. Returns 0 or an
- * errno. A failure or a loss of power can leave a part of it.
+/* Close @draft, add it to the file @path, and wait for the disk. Returns 0 or
+ * an errno. A failure or a loss of power can leave a part of it.
  */
 int hb_file_append(const char *path, struct hb_draft *draft);
 /* A writer removes the drafts that killed writers of its file have left. This

@@ -32,16 +32,18 @@ void hb_workers_examine(struct hb_health *health)
 {
 	struct hb_views all = hb_views_read();
 	const struct hb_view *view;
+	char how[HB_FMT_SIZE];
 
 	hb_for_each(view, all.v, all.n) {
 		if (!view->fault) {
 			handlers_examine(health, view);
 			continue;
 		}
+		hb_fmt_printf(how, sizeof(how),
+			      "See its log, and restart it. If it is no longer needed, end it, and remove %s.",
+			      view->path);
 		hb_symptom_add(health, HB_CRITICAL, HB_PROBLEM_WORKERS,
-			       view->file,
-			       HB_PRINTF("See its log, and restart it. If it is no longer needed, end it, and remove %s.",
-					 view->path),
+			       view->file, how,
 			       "'hbctl workers' with the state file %s %s, so the scheduler hears of no change",
 			       view->file, view->fault);
 	}

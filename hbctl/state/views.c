@@ -26,7 +26,7 @@
 #include "state/views.h"
 
 #define PREFIX		HB_VIEWS_FOLDER "/workers.%llu."
-#define VIEW_MAX	(1UL << 30)
+#define VIEW_MAX	(1024UL * 1024 * 1024)
 #define GONE		HB_VIEW_STATES
 #define FNV_BASIS	0xcbf29ce484222325ULL
 #define FNV_PRIME	0x100000001b3ULL

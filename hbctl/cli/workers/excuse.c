@@ -202,7 +202,7 @@ static struct worker_excuse path_excuse(const struct excuses *x,
 	return excuse;
 }
 
-/* Whether no other worker with jobs was last heard on its device, as for a tap */
+/* Whether no other worker with jobs was last heard on its device */
 static bool has_own_device(const struct workers *ws, const struct hb_entry *e)
 {
 	const struct hb_entry *other;
@@ -213,8 +213,9 @@ static bool has_own_device(const struct workers *ws, const struct hb_entry *e)
 	return *e->dev;
 }
 
-/* A worker takes a device of its own with it. But a device without a carrier can
- * also have a pulled cable, so that gets the time of a doubt that all share.
+/* A worker takes a device of its own with it, such as a tap. But a device
+ * without a carrier can also have a pulled cable, so that gets the time of a
+ * doubt that all share.
  */
 static bool has_taken_device(const struct workers *ws, const struct hb_entry *e,
 			     const struct hb_rec *peer)

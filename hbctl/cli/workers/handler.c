@@ -63,8 +63,7 @@ void handler_queue(struct workers *ws, struct hb_entry *e)
 	TAILQ_INSERT_TAIL(e->queue, e, waiting);
 }
 
-/* Losses whose handlers hang again and again leave half of the places to others.
- */
+/* Losses whose handlers keep hanging leave half of the places to others. */
 static struct hb_entry *next_find(const struct workers *ws)
 {
 	struct hb_entry *again = TAILQ_FIRST(&ws->waiting[QUEUE_LOST_AGAIN]);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
-/* A helper is a process that does slow work for the command. It is forked before
- * the command knows any worker, so it is small, and it dies with the command.
+/* A helper is a process that does slow work for the command. It is forked
+ * before the command knows any worker, so it is small. It dies with the
+ * command.
  */
 #include <errno.h>
 #include <poll.h>

@@ -14,7 +14,7 @@ static bool is_same_run(const struct worker *old, const struct worker *w)
 	       old->change == w->change;
 }
 
-/* The worker has been ready or lost since, so only an earlier run can be left. */
+/* It has been ready or lost since, so only an earlier run can be left. */
 static void run_end(struct hb_entry *e, const struct worker *present)
 {
 	const struct worker *old = &e->worker;

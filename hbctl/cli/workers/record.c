@@ -17,7 +17,8 @@
  * they name. LINES counts from the head of the file. A crash can tear the last
  * part, whose verdicts were then not told yet.
  *
- * Version 1 has one part. Its "worker" ends with DEVICE, and "lost" with REASON.
+ * Version 1 has one part. There, "worker" ends with DEVICE, and "lost" ends
+ * with REASON.
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -82,7 +83,7 @@ static size_t entry_write(FILE *fp, const struct hb_entry *e, bool is_whole)
 	fprintf(fp, "worker %s %u %llu %llu %s %llu %llu", e->name, flags_of(e),
 		w->incarnation, w->change, word_of(e->dev), w->program,
 		w->former);
-	verdict_write(fp, w->verdict.state == WORKER_LOST ? &w->verdict : &none);
+	verdict_write(fp, flags_of(e) & FLAG_LOST ? &w->verdict : &none);
 	STAILQ_FOREACH(notice, &e->notices, link) {
 		if (notice->verdict.state != WORKER_LOST)
 			continue;
@@ -132,8 +133,8 @@ size_t record_write(FILE *fp, struct workers *ws, size_t lines)
  * @lines: the number of lines before this one
  * @parts: the number of parts that have ended
  * @is_version_1: the file has that version
- * @is_same_service: the numbers of programs and changes are those of the present
- *	service
+ * @is_same_service: the numbers of programs and changes are those of the
+ *	present service
  * @is_in_part: a part has begun, and has not ended
  */
 struct reader {
@@ -293,7 +294,9 @@ static char *torn_part_cut(char *text, char *end)
 
 	while ((next = part_skip(last, end)) && next < end)
 		last = next;
-	return last > text && (!next || memchr(last, 0, end - last)) ? last : end;
+	if (last > text && (!next || memchr(last, 0, end - last)))
+		return last;
+	return end;
 }
 
 static int content_read(struct workers *ws, char *line, const char *end)

@@ -69,7 +69,8 @@ static bool is_fit(const struct worker *w)
 	       (!w->needs_service || w->service == HB_SERVICE_STATE_UP);
 }
 
-/* Whether the program finishes its jobs on its way out. One that hangs does not.
+/* Whether the program finishes its jobs on its way out. One that hangs does
+ * not.
  */
 static bool is_stopping(const struct worker *w)
 {
@@ -93,8 +94,9 @@ static bool is_in_doubt(const struct worker *w)
 	if (is_stopping(w))
 		return false;
 	if (w->node == NODE_UP)
-		return !is_fit(w) && (w->former ||
-				      w->service != HB_SERVICE_STATE_MAINTENANCE);
+		return !is_fit(w) &&
+		       (w->former ||
+			w->service != HB_SERVICE_STATE_MAINTENANCE);
 	return w->node != NODE_UNSEEN && w->node != NODE_EXCUSED;
 }
 
@@ -252,7 +254,7 @@ static const char *end_reason(const struct service_fact *fact)
 						     "service-stopped";
 }
 
-/* The loss names the program that had the jobs, so the new number comes last. */
+/* The loss names the program that had the jobs, so the new one comes last. */
 static bool program_judge(struct worker *w, const struct service_fact *fact)
 {
 	bool changed = false;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The helper that starts the guards of the handlers. A fork of the command would
- * take longer with each worker.
+/* The helper that starts the guards of the handlers. A fork of the command
+ * would take longer with each worker.
  */
 #include <errno.h>
 #include <poll.h>

@@ -102,8 +102,9 @@ static int file_adopt(struct workers *ws)
 static int answer_await(struct workers *ws, __u64 until_ns)
 {
 	struct store *s = &ws->store;
-	int err, ret = helper_receive(s->writer.sk, &err, sizeof(err), until_ns);
+	int err, ret;
 
+	ret = helper_receive(s->writer.sk, &err, sizeof(err), until_ns);
 	if (ret <= 0)
 		return ret ? helper_fail(&s->writer) : 0;
 	if (s->is_read)
@@ -188,7 +189,7 @@ int store_open(struct workers *ws)
 		return code;
 	s->is_late = !s->is_read;
 	if (s->is_late) {
-		trouble_tell(ws, "the disk is full or does not answer, so the file will be read later");
+		trouble_tell(ws, "it will be read when the disk allows");
 		return 0;
 	}
 	/* A folder that cannot be written is an error, and needs no warning. */

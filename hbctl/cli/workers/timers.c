@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
-/* What time does to the workers: graces end, and failed handlers run again. Only
- * the entries with a time are visited, so the size of the pool costs nothing.
+/* What time does to the workers: graces end, and failed handlers run again.
+ * Only the entries with a time are visited, so the size of the pool costs
+ * nothing.
  */
 #include <sys/param.h>
 
@@ -34,8 +35,8 @@ static void settle(struct workers *ws, __u64 now)
 	struct hb_entry *e;
 
 	TAILQ_FOREACH(e, &ws->touched, touched) {
-		entry_touch(ws, e, !e->is_skipped &&
-				   worker_settle(&e->worker, now));
+		entry_touch(ws, e,
+			    !e->is_skipped && worker_settle(&e->worker, now));
 		timer_update(ws, e);
 	}
 }
@@ -64,8 +65,8 @@ static void entry_expire(struct workers *ws, struct hb_entry *e, __u64 now)
 	timer_update(ws, e);
 }
 
-/* If most workers are in doubt together, the cause is hardly theirs. They return
- * one after the other, so the last ones get a new grace.
+/* If most workers are in doubt together, the cause is hardly theirs. They
+ * return one after the other, so the last ones get a new grace.
  */
 static void shared_judge(struct workers *ws, __u64 now)
 {

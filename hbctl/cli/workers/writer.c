@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The helper that waits for the disk of the state file, so that the command need
- * not. It answers with 0 or an errno: first when the files can be read, and then
- * to each request.
+/* The helper that waits for the disk of the state file, so that the command
+ * need not. It answers with 0 or an errno: first when the files can be read,
+ * and then to each request.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -25,7 +25,7 @@ int lock_file_open(const struct workers *ws)
 	return fd;
 }
 
-/* Afterwards both files are in memory. The command reports their other errors. */
+/* Afterwards both files are in memory. The command reports other errors. */
 static void files_fetch(const struct workers *ws)
 {
 	size_t size;
