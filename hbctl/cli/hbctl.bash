@@ -92,7 +92,7 @@ _hbctl_value()
 		mapfile -t COMPREPLY < <(compgen -u -- "$cur")
 		;;
 	name | addr | local | device-return | port | interval | multiplier | floor | ceiling | hold-up | return-within | for | within | unit | mistakes | since | \
-		owner | rx-interval | min-ttl | bfd-key-send | grace | handler-timeout | \
+		owner | rx-interval | min-ttl | bfd-key-send | grace | shared-grace | handler-timeout | \
 		--since | --lines | --count | --duration | --rcvbuf | --exec | --timeout) ;;
 	*)
 		return 1

@@ -26,6 +26,8 @@
 #include "fuzz.h"
 #include "health/symptom.h"
 #include "state/module.h"
+#include "base/array.h"
+#include "state/views.h"
 #include "state/net.h"
 
 /* 2026-01-01 */
@@ -41,6 +43,7 @@ int __wrap_connect(int fd, const struct sockaddr *sa, socklen_t len);
 int __wrap_getsockname(int fd, struct sockaddr *sa, socklen_t *len);
 int __wrap_clock_gettime(clockid_t clock, struct timespec *ts);
 int __wrap_poll(struct pollfd *pfd, nfds_t n, int timeout);
+struct hb_views __wrap_hb_views_read(void);
 int __wrap_hb_shell_start(const char *command);
 void __wrap_hb_protect_if_allowed(struct hb_conn *conn);
 int __wrap_hb_protect(struct hb_conn *conn, enum hb_role role);
@@ -210,6 +213,21 @@ bool __wrap_hb_module_is_loaded(void)
 	if (unloaded)
 		raise(SIGTERM);
 	return !unloaded;
+}
+
+/* In the place of this machine's /run/hb, one 'hbctl workers' runs. */
+struct hb_views __wrap_hb_views_read(void)
+{
+	struct hb_view view = {
+		hb_view_path("/var/lib/workers"), "/var/lib/workers", "job",
+	};
+	struct hb_views all = { };
+
+	*hb_append(view.v, view.n) =
+		(struct hb_view_worker){ "w1", "", 0, 1, 2 };
+	*hb_append(view.v, view.n) = (struct hb_view_worker){ "w2", "init", 1 };
+	*hb_append(all.v, all.n) = view;
+	return all;
 }
 
 int __wrap_hb_shell_start(const char *command)

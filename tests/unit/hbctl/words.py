@@ -33,6 +33,11 @@ def words(text):
     return set(re.findall(r"(?<![\w-])[a-z][a-z-]*", text))
 
 
+def verbs(name):
+    """A command without a verb can have siblings with one."""
+    return set(re.findall(rf"^hbctl {re.escape(name)} ([a-z]+)(?= |$)", HELP, re.MULTILINE))
+
+
 def options():
     """Each command gets each option, and then so many words that it does not run."""
     names = re.findall(r"^hbctl ([a-z][a-z-]*(?: [a-z]+(?= |$))?)", HELP, re.MULTILINE)
@@ -83,6 +88,7 @@ def check_completion():
     got = subprocess.run(("bash", "-c", COMPLETE), input=lines, text=True, check=True,
                          stdout=subprocess.PIPE).stdout.splitlines()
     for (line, offers), reply in zip(expected, got):
+        offers |= verbs(line.removesuffix(" _"))
         yield f"completion of '{line}'", offers, set(reply.split())
 
 
@@ -100,7 +106,7 @@ def check_manual():
             for part in re.findall(r"(?:^|Cm )([a-z][a-z -]*)", synopsis):
                 known |= set(part.split())
         if not any("Ar words" in synopsis for synopsis in about):
-            yield f"{name} in the manual page", words(re.sub(LONG, "", line)), known
+            yield f"{name} in the manual page", words(re.sub(LONG, "", line)) | verbs(name), known
 
 
 bad = 0
