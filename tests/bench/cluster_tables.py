@@ -91,6 +91,22 @@ def workers_cpu(figures):
                  for each in figures.records("workers-cpu")])
 
 
+@in_page
+def jobs(figures):
+    def row(kind, name):
+        found = [each for each in histories if each["kind"] == kind]
+        moves = [seconds for each in found for seconds in each["moves"]]
+        return (name, len(found),
+                *(sum(each[key] for each in found)
+                  for key in ("jobs", "stranded", "finished_twice", "repeated", "needless")),
+                len(moves), f"{statistics.median(moves):.1f} ({span(moves, 1)})")
+    histories = figures.comments("jobs", "history")
+    yield table(("set-up", "histories", "jobs", "stranded", "finished\ntwice", "begun\nagain",
+                 "without\nneed", "losses\nof power", "jobs move\nafter, s"),
+                [row("report", "hb, the program reports"), row("unit", "hb, ``Unit=``"),
+                 row("timeout", "timeout of 60 s")])
+
+
 def both(records, what):
     """Without hb, and with it"""
     for record in sorted((each for each in records if each["what"] == what),
