@@ -111,7 +111,8 @@ def a_second_process(cluster, worker):
 
 
 def a_forgotten_after(cluster, worker):
-    worker.write("/etc/systemd/system/job.service", worker.job_unit.replace("After=hb.service", ""))
+    worker.write("/etc/systemd/system/job.service",
+                 worker.job_unit.replace("After=hb.service hb-units.service", ""))
     worker.run("systemctl daemon-reload")
     cluster.load()
     worker.shut_down()
