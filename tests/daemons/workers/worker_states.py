@@ -157,6 +157,18 @@ def test_a_stopping_program_keeps_its_jobs():
             lost_after(STOP, paused + lost, name)
 
 
+def test_a_stop_outlasts_the_command():
+    """The next command has no event of the stop, so it must learn the phase from the list."""
+    with working(1, STORED) as (command, _, w1):
+        w1.stop("job", signal.SIGTERM)
+        command.tells(w1="paused service-stopped")
+        command.stop(signal.SIGTERM)
+        command.start()
+        paused = command.tells(w1="paused service-stopped")
+        stays_silent(command, STOP - GRACE)
+        lost_after(STOP, paused + command.tells(w1="lost service-stopped"), "w1")
+
+
 def test_a_restart_and_an_end_in_maintenance():
     with working(3) as (command, _, w1, w2, w3):
         old = program_of(w1), program_of(w2), program_of(w3)
@@ -200,13 +212,16 @@ def test_a_program_outlives_its_node():
 
 
 def shared_doubts(ip6):
-    """Each has the whole time, although the first one has used most of it."""
+    """Each has the whole time, although the one before it has used most of it, or all."""
     with working(3, "service job shared-grace 40s", ip6=ip6) as (command, monitor, *workers):
-        for _ in range(2):
+        def passes():
             with cut_off(monitor):
                 command.tells(**each(workers, "paused timeout"))
                 stays_silent(command, 30)
             command.tells(**each(workers, "ready"))
+
+        passes()
+        passes()
         with cut_off(monitor):
             paused = command.tells(**each(workers, "paused timeout"))
             stays_silent(command, 30)
@@ -214,6 +229,7 @@ def shared_doubts(ip6):
         for worker in workers:
             lost_after(40, paused + lost, worker.name)
         command.tells(**each(workers, "ready"))
+        passes()
 
 
 def test_shared_doubts_with_ipv4():
@@ -514,6 +530,9 @@ def test_a_verdict_is_appended_before_it_is_told():
         flap(command, w1, 55)
         wait_for("short files", lambda: all(new != old for new, old in zip(files(), before)))
         check("the view", shown(monitor), {"w1": "ready"})
+        w1.stop("job")
+        command.tells(w1="lost service-exited")
+        check("a change in the new view", shown(monitor), {"w1": "lost"})
 
 
 def helper_of(command, name):
