@@ -77,7 +77,8 @@ static int lock_take(struct workers *ws)
 
 	if (fd < 0)
 		return hb_file_fail(NULL, HB_PRINTF("%s.lock", path));
-	if (!fcntl(fd, F_SETLK, &own))
+	ws->store.is_locked = !fcntl(fd, F_SETLK, &own);
+	if (ws->store.is_locked)
 		return 0;
 	if (errno != EAGAIN && errno != EACCES)
 		return hb_file_fail(NULL, path);

@@ -110,6 +110,12 @@ static bool may_publish(const struct view *view)
 	return !fp && !access(HB_VIEWS_FOLDER, W_OK);
 }
 
+static void view_name(struct workers *ws)
+{
+	ws->view.file = hb_view_file(ws->settings.state_file);
+	ws->view.path = hb_view_path(ws->settings.state_file);
+}
+
 void view_renew(struct workers *ws, __u64 now)
 {
 	struct view *view = &ws->view;
@@ -120,14 +126,24 @@ void view_renew(struct workers *ws, __u64 now)
 		/* The first view must have all workers. */
 		if (ws->kernel.is_connected && ws->kernel.needs_peers)
 			return;
-		view->file = hb_view_file(ws->settings.state_file);
-		view->path = hb_view_path(ws->settings.state_file);
+		view_name(ws);
 	}
 	view->due_ns = now + RENEW_NS;
 	if (view->fd < 0 ? may_publish(view) : log_is_long(ws, view->lines))
 		view_write(ws, now);
 	else
 		line_add(view, ALIVE_LINE, now);
+}
+
+/* /run is empty after a boot, so no earlier view tells of this failure. */
+void view_leave(struct workers *ws)
+{
+	struct view *view = &ws->view;
+
+	view_name(ws);
+	if (may_publish(view))
+		view_write(ws, hb_clock_ns(CLOCK_MONOTONIC));
+	view_close(ws, false);
 }
 
 void view_close(struct workers *ws, bool is_clean)

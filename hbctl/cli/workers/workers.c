@@ -223,8 +223,11 @@ int hb_workers(struct hb *hb, int argc, char **argv)
 
 	table_init(&ws);
 	code = hb_params_parse(words, argc, argv, &ws.settings, NULL) ?:
-	       starter_start(&ws) ?: store_open(&ws) ?: excuses_open(&ws) ?:
-	       follow(&ws);
+	       starter_start(&ws) ?: store_open(&ws) ?: excuses_open(&ws);
+	if (!code)
+		code = follow(&ws);
+	else if (ws.store.is_locked)
+		view_leave(&ws);
 	excuses_close(&ws);
 	kernel_close(&ws);
 	table_free(&ws);

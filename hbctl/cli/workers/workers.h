@@ -186,6 +186,7 @@ enum queue { QUEUE_LOST, QUEUE_LOST_AGAIN, QUEUE_OTHERS, QUEUES };
  *	NULL without a state file
  * @asked_ns: since when the writer owes an answer, or 0
  * @err: its last answer
+ * @is_locked: this command has its lock
  * @is_read: the file has been read, and may be written
  * @is_late: the command has begun before that
  * @is_urgent: it lacks a verdict, which should not be told before it is saved
@@ -201,7 +202,7 @@ struct store {
 	FILE *text;
 	__u64 asked_ns;
 	int err;
-	bool is_read, is_late, is_urgent;
+	bool is_locked, is_read, is_late, is_urgent;
 	__u64 due_ns;
 	size_t lines, whole;
 	__u64 seq;
@@ -355,6 +356,8 @@ void view_note(struct workers *ws, const struct hb_entry *e);
 void view_forget(struct workers *ws, const struct hb_entry *e);
 /* Unless the end is clean, the view stays, and tells of a crash. */
 void view_close(struct workers *ws, bool is_clean);
+/* Instead of all these: the command cannot start. */
+void view_leave(struct workers *ws);
 
 /* show.c. Without a time, the verdict is an element of a list. */
 void verdict_print(struct hb *hb, const char *name,

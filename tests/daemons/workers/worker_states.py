@@ -467,6 +467,7 @@ def test_state_files_that_it_refuses():
             write(monitor.path("workers"), "".join(f"{line}\n" for line in damaged))
             assert f"line {why}, so this state file is damaged" in refusal(), damaged
             check("the file", lines_of(monitor, "workers"), damaged)
+            check("troubles", [level for level, _ in troubles(monitor)], ["critical"])
 
 
 def test_the_state_file_follows_the_umask():
