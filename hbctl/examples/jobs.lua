@@ -11,6 +11,7 @@
 --   ready:MONITOR  hash: for each worker, the incarnation that may get jobs
 --   kept:MONITOR   hash: for each worker, the incarnation that is ready or paused
 --   monitors       sorted set: until when the word of each monitor counts
+--   last-monitor   the monitor that has last made a worker ready
 
 local PULSE_SECONDS = 15
 
@@ -18,9 +19,15 @@ local function now()
     return tonumber(redis.call('TIME')[1])
 end
 
+-- If all pulses have ended, as on the way back to one monitor, the pool must not stop.
+local function running_monitors()
+    local monitors = redis.call('ZRANGE', 'monitors', now(), '+inf', 'BYSCORE')
+    return #monitors > 0 and monitors or {redis.call('GET', 'last-monitor') or nil}
+end
+
 -- Whether a running monitor has this incarnation in its hash 'ready' or 'kept'
 local function any_monitor_has(hash, worker, incarnation)
-    for _, monitor in ipairs(redis.call('ZRANGE', 'monitors', now(), '+inf', 'BYSCORE')) do
+    for _, monitor in ipairs(running_monitors()) do
         if redis.call('HGET', hash .. ':' .. monitor, worker) == incarnation then
             return true
         end
@@ -81,11 +88,23 @@ register('finish', function(worker, incarnation, job, result)
     return redis.call('HDEL', 'jobs:' .. worker, job)
 end)
 
+-- For a drain
+
+register('idle', function(worker)
+    for _, monitor in ipairs(running_monitors()) do
+        if redis.call('HEXISTS', 'ready:' .. monitor, worker) == 1 then
+            return 0
+        end
+    end
+    return 1 - redis.call('EXISTS', 'jobs:' .. worker)
+end)
+
 -- For the handler
 
 register('ready', function(monitor, worker, incarnation)
     -- A single monitor needs no pulse.
     redis.call('ZADD', 'monitors', 'NX', '+inf', monitor)
+    redis.call('SET', 'last-monitor', monitor)
     redis.call('HSET', 'ready:' .. monitor, worker, incarnation)
     redis.call('HSET', 'kept:' .. monitor, worker, incarnation)
     return give_away(worker, function(owner) return owner ~= incarnation end)
@@ -108,6 +127,8 @@ end)
 -- For each of several monitors. It frees the jobs that only a silent monitor has kept, but not
 -- those of a worker that this monitor has paused, because that worker may have a new incarnation.
 register('pulse', function(monitor)
+    -- The name of the single monitor before would keep its workers for ever.
+    redis.call('ZREMRANGEBYSCORE', 'monitors', '+inf', '+inf')
     redis.call('ZADD', 'monitors', now() + PULSE_SECONDS, monitor)
     for _, worker in ipairs(redis.call('SMEMBERS', 'workers')) do
         if redis.call('HGET', 'ready:' .. monitor, worker) ==

@@ -99,6 +99,7 @@ class Monitor(Server):
         unit = REAPER if cluster.kind == "timeout" else job_queue.FOLLOWER
         if has_partner:
             unit = unit.replace(" handler ", " skip monitor skip monitor-2 handler ")
+            unit = unit.replace("MONITOR=monitor", "MONITOR=%H")
             self.write("/etc/systemd/system/monitor-pulse.service", PULSE)
         job_queue.install_follower(self, unit=unit)
         self.run(job_queue.FOLLOW + START_PULSE * has_partner)

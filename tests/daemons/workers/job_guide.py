@@ -46,6 +46,26 @@ def test_the_rules_of_the_scheduler():
               (call("take", "w", "new", 1), redis("LRANGE", "queue", 0, -1)), ([], ["b"]))
 
 
+def test_the_monitors_of_the_scheduler():
+    job_cluster.install()
+    with job_queue.queue() as redis:
+        def call(name, *words):
+            return redis("FCALL", name, 0, *words)
+        redis("RPUSH", "queue", "a")
+        call("ready", "single", "w", "1")
+        check("idle before its pause", call("idle", "w"), 0)
+        check("its jobs", call("take", "w", "1", 1), ["a"])
+        call("ready", "one-of-two", "w", "1")
+        call("pulse", "one-of-two")
+        call("paused", "one-of-two", "w", "1")
+        check("idle with a job", call("idle", "w"), 0)
+        check("jobs that a loss frees", call("lost", "one-of-two", "w", "1"), 1)
+        check("idle without", call("idle", "w"), 1)
+        call("ready", "one-of-two", "w", "2")
+        time.sleep(20)
+        check("after the last pulse", call("take", "w", "2", 1), ["a"])
+
+
 def test_the_shell_lines():
     with contextlib.closing(Node("shell")) as node:
         run_the_shell_lines(node)
