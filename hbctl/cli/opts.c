@@ -282,6 +282,11 @@ int hb_opts_parse(struct hb_opts *opts, struct hb_line *line, int argc,
 	return code ?: color_choose(opts);
 }
 
+static bool has_bit(const struct opt *opt, unsigned int bit)
+{
+	return opt < table_end && opt->bit == bit;
+}
+
 int hb_opts_check(const struct hb_opts *opts, unsigned int known)
 {
 	const struct opt *opt = table;
@@ -293,11 +298,11 @@ int hb_opts_check(const struct hb_opts *opts, unsigned int known)
 	if (opt == table_end)
 		return 0;
 	end = stpcpy(end, opt->param.name);
-	/* Options with one bit stand together, and not in the last row. */
-	for (bit = opt++->bit; opt->bit == bit; opt++)
+	/* Options with one bit stand together. */
+	for (bit = opt++->bit; has_bit(opt, bit); opt++)
 		if (!(opt->param.flags & HB_PARAM_ALIAS))
-			end = stpcpy(stpcpy(end, opt[1].bit == bit ? ", " :
-								     " or "),
+			end = stpcpy(stpcpy(end, has_bit(opt + 1, bit) ?
+						 ", " : " or "),
 				     opt->param.name);
 	return hb_fail(HB_EXIT_USAGE, "this command has no option %s", names);
 }
