@@ -344,6 +344,13 @@ class Fake:
         self.last = HEADER.unpack(data[:HEADER.size])
         return data[HEADER.size:]
 
+    def hear_echo(self, session):
+        """Skip the packets of the old session, which b sends until it has agreed to this one."""
+        while True:
+            more = self.hear()
+            if self.last[9] == session:
+                return more
+
     def beat(self, value=None, ask=0, agree=False):
         """Answer the last packet, with news or without. Or ask for a session, or agree to it."""
         _, _, _, _, _, _, b, fake, session, _, seq, _, *_ = self.last
@@ -418,8 +425,7 @@ def answers_have_news(a, b):
     fake.beat()
     b.do("service-new", {"name": "postgres"})
     fake.beat(ask=78)
-    while fake.last[9] != 78:
-        more = fake.hear()
+    more = fake.hear_echo(78)
     check("news, and heard_seq", (b"postgres" in more, fake.last[16]), (True, 0))
     fake.socket.close()
 
@@ -432,10 +438,11 @@ def only_who_asks_gets_incarnations(a, b):
     tails = {NEWS: b"\1u", FULL_NEWS: b"\1u\1\2\3\4\5\6\7\10\2"}
     for ask, fake.flags, kind in (80, INCARNATIONS, FULL_NEWS), (81, 0, NEWS):
         fake.beat(ask=ask)
-        while fake.last[9] != ask:
-            answer = fake.hear()
+        answer = fake.hear_echo(ask)
+        # Let b send one more packet of the old session.
+        select.select([fake.socket], [], [])
         fake.beat(ask=ask, agree=True)
-        for more in answer, fake.hear():
+        for more in answer, fake.hear_echo(ask):
             check("news", (more[1], more.endswith(tails[kind])), (kind, True))
     fake.socket.close()
 
@@ -448,8 +455,7 @@ def a_new_life_need_not_ask(a, b):
     while fake.hear():
         fake.beat()
     fake.beat(ask=79)
-    while fake.last[9] != 79:
-        fake.hear()
+    fake.hear_echo(79)
     fake.beat(ask=79, agree=True)
     wait_for("news", lambda: b"postgres" in fake.hear())
     fake.socket.close()
