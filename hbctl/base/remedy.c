@@ -200,7 +200,8 @@ void hb_error_remedy(int code, char *buf, size_t size)
 		snprintf(buf, size, "module hb is not loaded. %s",
 			 hb_module_remedy(remedy, sizeof(remedy)));
 	else if (code == EPERM)
-		snprintf(buf, size, "not permitted, needs CAP_NET_ADMIN");
+		snprintf(buf, size,
+			 "not permitted, needs CAP_NET_ADMIN on the host, not in a user namespace");
 	else
 		snprintf(buf, size, "%s", strerror(code));
 }

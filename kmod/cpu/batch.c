@@ -67,9 +67,6 @@ u64 hb_batch_time(const struct hb_timer *timer, struct hb_window window,
 	struct hb_batch *batch = this_cpu_ptr(&hb_batches[kind]);
 	u64 at = READ_ONCE(batch->at);
 
-	/* Such a share rests after each timer, so a batch would be late. */
-	if (unlikely(hb_share_is_limited(timer->share)))
-		return hb_window_draw(window, seed);
 	if (hb_batch_takes(batch, at, timer, window)) {
 		batch->room--;
 		return at;

@@ -11,9 +11,8 @@
 
 struct net;
 
-/* Number of shares. The last ones belong to user namespaces. */
-#define HB_SHARES		64
-#define HB_SHARES_TRUSTED	40
+/* Number of shares */
+#define HB_SHARES	64
 
 /**
  * struct hb_share - a share of one CPU, under the lock of that CPU's timers
@@ -21,24 +20,17 @@ struct net;
  * @resume: when the rest ends
  * @ran: time up to which @used is counted
  * @used: time that was used lately, in ns
- * @excused: time until which no more is taken for a pause of the machine
- * @unsettled: the cost of the last timer is not known yet
  */
 struct hb_share {
 	struct timerqueue_head waiting;
 	ktime_t resume;
 	ktime_t ran;
 	s64 used;
-	ktime_t excused;
-	bool unsettled;
 };
 
 /**
  * hb_share_get() - find the share of a namespace
  * @net: the namespace
- *
- * All namespaces of one ordinary user have one share, so that more namespaces
- * give a user no more time.
  *
  * Context: process.
  * Return: number of the share, for hb_timer_init() and hb_share_put().
@@ -53,47 +45,26 @@ u8 hb_share_get(struct net *net);
  */
 void hb_share_put(u8 id);
 
-/**
- * hb_share_is_limited() - does a share belong to user namespaces?
- * @id: number of the share
- *
- * Context: any.
- * Return: true if it gets a third of each CPU at most.
- */
-static inline bool hb_share_is_limited(u8 id)
-{
-	return id >= HB_SHARES_TRUSTED;
-}
-
 /* After so much time without a break, the other shares come first. */
 #define HB_SHARE_SLICE_NS	(500 * NSEC_PER_USEC)
 
 /**
  * hb_share_charge() - count the time of a timer
  * @share: the share
- * @id: its number
  * @start: when the callback began
  * @end: when it returned
  *
- * A trusted share rests for a quarter of a slice after each slice. So packets
- * are received in between. A limited share also pays for the packets that its
- * timer has queued on this CPU, and so rests until hb_share_settle().
+ * A share rests for a quarter of a slice after each slice. So packets are
+ * received in between.
  *
  * Context: under the lock of the timers.
  * Return: true if the share rests now.
  */
-static inline bool hb_share_charge(struct hb_share *share, u8 id, ktime_t start,
+static inline bool hb_share_charge(struct hb_share *share, ktime_t start,
 				   ktime_t end)
 {
 	s64 idle = max_t(s64, start - share->ran, 0);
 
-	if (unlikely(hb_share_is_limited(id))) {
-		share->used = max_t(s64, share->used - idle / 2, 0);
-		share->ran = start;
-		share->resume = end + 1;
-		share->unsettled = true;
-		return true;
-	}
 	share->used = max_t(s64, share->used - 4 * idle, 0) + end - start;
 	share->ran = end;
 	if (share->used < HB_SHARE_SLICE_NS)
@@ -102,15 +73,5 @@ static inline bool hb_share_charge(struct hb_share *share, u8 id, ktime_t start,
 	share->resume = end + HB_SHARE_SLICE_NS / 4;
 	return true;
 }
-
-/**
- * hb_share_settle() - a rest has ended, and the receive softirq has run
- * @share: the share
- * @now: the time
- *
- * Context: under the lock of the timers.
- * Return: true if the share rests on.
- */
-bool hb_share_settle(struct hb_share *share, ktime_t now);
 
 #endif /* _HB_SHARE_H */

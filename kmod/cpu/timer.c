@@ -311,24 +311,20 @@ static struct hb_timer *hb_timers_pop(struct hb_timers *timers,
 static bool hb_timer_must_wait(const struct hb_timers *timers,
 			       const struct hb_timer *timer)
 {
-	return timers->resting & BIT_ULL(timer->share) &&
-	       (timer->sends || hb_share_is_limited(timer->share));
+	return timers->resting & BIT_ULL(timer->share) && timer->sends;
 }
 
 /* A long pass must not lengthen a rest, or a CPU that is always behind would
  * starve the share. So the present time counts, and then the older deadline.
- * Only a limited share waits for the next pass, which began at @now.
  */
-static bool hb_timers_is_turn(struct hb_timers *timers, struct hb_share *share,
-			      const struct timerqueue_node *other, ktime_t now)
+static bool hb_timers_is_turn(struct hb_share *share,
+			      const struct timerqueue_node *other)
 {
 	struct timerqueue_node *first = timerqueue_getnext(&share->waiting);
 
 	if (first && other->expires <= first->expires)
 		return false;
-	if (!hb_share_is_limited(share - timers->share))
-		now = ktime_get();
-	return share->resume <= now;
+	return share->resume <= ktime_get();
 }
 
 /* One step while shares rest. Returns a timer to call, or NULL. */
@@ -348,12 +344,9 @@ static noinline struct hb_timer *hb_timers_sort(struct hb_timers *timers,
 				       first);
 			return NULL;
 		}
-		if (!timer->sends ||
-		    !hb_timers_is_turn(timers, share, first, now))
+		if (!timer->sends || !hb_timers_is_turn(share, first))
 			return hb_timers_pop(timers, &timers->queue);
 	}
-	if (hb_share_settle(share, now))
-		return NULL;
 	if (!timerqueue_getnext(&share->waiting)) {
 		timers->resting &= ~BIT_ULL(share - timers->share);
 		return NULL;
@@ -377,11 +370,10 @@ static void hb_timer_call(struct hb_timer *timer, ktime_t due, ktime_t now)
 /* This CPU calls timers. Other CPUs read it without a lock. */
 static DEFINE_PER_CPU(bool, hb_timer_calling);
 
-/* Verdicts do not wait for user namespaces. */
 static bool hb_timers_have_due(struct hb_timers *timers, ktime_t since)
 {
-	u64 left = timers->resting & (BIT_ULL(HB_SHARES_TRUSTED) - 1);
 	struct timerqueue_node *first = timerqueue_getnext(&timers->queue);
+	u64 left = timers->resting;
 	struct hb_share *share;
 
 	for (; !first || first->expires > since; left &= left - 1) {
@@ -432,7 +424,7 @@ static __always_inline ktime_t hb_timers_step(struct hb_timers *timers,
 	hb_timer_call(timer, due, start);
 	raw_spin_lock_irq(&timers->lock);
 	end = ktime_get();
-	if (hb_share_charge(&timers->share[id], id, start, end))
+	if (hb_share_charge(&timers->share[id], start, end))
 		timers->resting |= BIT_ULL(id);
 	return end;
 }

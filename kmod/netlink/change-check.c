@@ -1,11 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* What can be checked only when the whole change is known. */
-#include <linux/user_namespace.h>
-
 #include "netlink/change.h"
-
-/* Root in a user namespace is limited by no cgroup here: heartbeats a second */
-#define HB_CHANGE_RATE_MAX	10000
 
 static const struct hb_peer_cfg *hb_change_cfg(const struct hb_peer *peer)
 {
@@ -56,31 +51,6 @@ static int hb_change_check_last_key(const struct hb_change *c,
 				    "a peer still uses the last key of the node");
 	}
 	return 0;
-}
-
-static int hb_change_check_rate(const struct hb_change *c,
-				struct netlink_ext_ack *extack)
-{
-	unsigned int npaths;
-	struct hb_peer *peer;
-	unsigned long i;
-	u64 rate = 0;
-
-	if (c->hn->net->user_ns == &init_user_ns)
-		return 0;
-	xa_for_each(&c->hn->index, i, peer) {
-		if (peer->next && peer->next->op == HB_CHANGE_DEL)
-			continue;
-		npaths = peer->next && peer->next->npaths ?
-			 peer->next->npaths : peer->npaths;
-		rate += DIV_ROUND_UP(npaths * USEC_PER_SEC,
-				     hb_change_cfg(peer)->policy.interval_us);
-	}
-	if (rate <= HB_CHANGE_RATE_MAX)
-		return 0;
-	NL_SET_ERR_MSG(extack,
-		       "in a user namespace, all peers together get at most 10000 heartbeats a second");
-	return -EPERM;
 }
 
 /* A path that roams is the only one of its peer. */
@@ -156,7 +126,6 @@ int hb_change_check(struct hb_change *c, struct netlink_ext_ack *extack)
 {
 	return hb_change_check_name(c, extack) ?:
 	       hb_change_check_last_key(c, extack) ?:
-	       hb_change_check_rate(c, extack) ?:
 	       hb_change_check_roaming(c, extack) ?:
 	       hb_change_check_strict(c, extack) ?:
 	       hb_change_check_bfd(c, extack) ?:

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The part of a change that concerns the floating addresses of groups */
 #include <linux/delay.h>
-#include <linux/user_namespace.h>
 #include <net/ipv6.h>
 
 #include "floating/announce.h"
@@ -178,10 +177,9 @@ static int hb_nl_parse_backing(const struct hb_nl_attrs *attrs,
 	own->readiness.preempt_us = terms->preempt_us;
 	terms->alone = hb_nl_setting(attrs, HB_A_GROUP_ALLOW_SPLIT_BRAIN);
 	terms->follows = hb_nl_setting(attrs, HB_A_GROUP_FOLLOW_LEADER);
-	if (hb_quorum_observes(&group->q) ||
-	    f->hn->net->user_ns != &init_user_ns)
+	if (hb_quorum_observes(&group->q))
 		return hb_nl_refuse(attrs->extack, blame, -EINVAL,
-				    "a group has no addresses in a user namespace, or with a subject");
+				    "a group with a subject has no addresses");
 	if (f->runs && (terms->alone || terms->follows || service ||
 			f->installer.dry_run))
 		return hb_nl_refuse(attrs->extack, attrs->tb[HB_A_GROUP_RUN],

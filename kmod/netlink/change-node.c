@@ -3,6 +3,7 @@
 #include <linux/random.h>
 #include <linux/sched.h>
 #include <linux/slab.h>
+#include <linux/user_namespace.h>
 
 #include "netlink/change.h"
 #include "node/event.h"
@@ -47,6 +48,12 @@ static int hb_change_check_node(const struct hb_change *c,
 	const struct nlattr *name = attrs->tb[HB_A_NODE_NAME];
 	int err;
 
+	/* Its owner could choose what each heartbeat costs, with a firewall, and
+	 * no cgroup limits the time in softirq.
+	 */
+	if (c->hn->net->user_ns != &init_user_ns)
+		return hb_nl_refuse(attrs->extack, name, -EPERM,
+				    "a user namespace can't have a node: run hb on the host");
 	if (!name && !*c->name) {
 		NL_SET_ERR_MSG(attrs->extack,
 			       "name this node first: hbctl node set name NAME");

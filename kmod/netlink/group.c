@@ -88,9 +88,6 @@ static int hb_nl_check_fence(const struct hb_nl_attrs *attrs,
 		return hb_nl_refuse(extack, attrs->tb[HB_A_GROUP_FENCE_TARGET],
 				    -EINVAL,
 				    "a cgroup is a plain path below /sys/fs/cgroup, as in db.slice");
-	if (terms->fence && group->hn->net->user_ns != &init_user_ns)
-		return hb_nl_refuse(extack, attrs->tb[HB_A_GROUP_FENCE], -EPERM,
-				    "in a user namespace, a group has no fence");
 	return 0;
 }
 

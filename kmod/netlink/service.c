@@ -53,9 +53,6 @@ static int hb_nl_parse_service_user(const struct nlattr *attr, struct net *net,
 	*user = GLOBAL_ROOT_UID;
 	if (!attr)
 		return 0;
-	if (net->user_ns != &init_user_ns)
-		return hb_nl_refuse(extack, attr, -EPERM,
-				    "in a user namespace, no process can report");
 	*user = make_kuid(net->user_ns, nla_get_u32(attr));
 	if (!uid_valid(*user))
 		return hb_nl_refuse(extack, attr, -EINVAL,

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Threads that multicast to crowds. */
+/* A thread that multicasts to crowds. */
 #include <linux/delay.h>
 #include <linux/rtnetlink.h>
 #include <linux/workqueue.h>
 #include <net/sock.h>
 
-#include "cpu/share.h"
 #include "cpu/thread.h"
 #include "node/crowd.h"
 
@@ -13,18 +12,17 @@
 #define HB_CROWD_SOCKETS	256
 /* The same for sockets of all namespaces, which a multicast has to skip */
 #define HB_CROWD_EVERYWHERE	4096
-/* The thread of root's namespaces gets one part in so many of a CPU, */
+/* The thread gets one part in so many of a CPU, */
 #define HB_CROWD_SHARE		20
 /* and may work for this long without a rest. */
 #define HB_CROWD_BURST_NS	(500 * NSEC_PER_USEC)
 /* The rest of a longer time counts as a pause of the machine. */
 #define HB_CROWD_COST_MAX_NS	(10 * NSEC_PER_MSEC)
 
-/* One for the namespaces of root, and one for user namespaces */
-static struct kthread_worker *hb_crowd_trusted, *hb_crowd_limited;
+static struct kthread_worker *hb_crowd_worker;
 
 static bool hb_crowd_is_everywhere;
-/* When the trusted thread has rested for all its work; only it uses this. */
+/* When the thread has rested for all its work; only it uses this. */
 static u64 hb_crowd_rested_ns;
 
 /* The kernel does not count the listeners of a group. */
@@ -54,42 +52,31 @@ static DECLARE_DEFERRABLE_WORK(hb_crowd_census, hb_crowd_count);
 
 int hb_crowd_init(void)
 {
-	hb_crowd_trusted = kthread_create_worker(0, "hb-events");
-	if (IS_ERR(hb_crowd_trusted))
-		return PTR_ERR(hb_crowd_trusted);
-	hb_crowd_limited = kthread_create_worker(0, "hb-events/user");
-	if (IS_ERR(hb_crowd_limited)) {
-		kthread_destroy_worker(hb_crowd_trusted);
-		return PTR_ERR(hb_crowd_limited);
-	}
+	hb_crowd_worker = kthread_create_worker(0, "hb-events");
+	if (IS_ERR(hb_crowd_worker))
+		return PTR_ERR(hb_crowd_worker);
 	/* Whatever priority lets a listener run, its events come. */
-	hb_thread_raise(hb_crowd_trusted->task);
+	hb_thread_raise(hb_crowd_worker->task);
 	schedule_delayed_work(&hb_crowd_census, 0);
-	wake_up_process(hb_crowd_trusted->task);
-	wake_up_process(hb_crowd_limited->task);
+	wake_up_process(hb_crowd_worker->task);
 	return 0;
 }
 
 void hb_crowd_exit(void)
 {
 	cancel_delayed_work_sync(&hb_crowd_census);
-	kthread_destroy_worker(hb_crowd_limited);
-	kthread_destroy_worker(hb_crowd_trusted);
+	kthread_destroy_worker(hb_crowd_worker);
 }
 
-/* A user could make a new namespace for each event, and avoid any measure. */
 bool hb_crowd_is_possible(const struct hb_net *hn)
 {
-	return hb_share_is_limited(hn->share) ||
-	       READ_ONCE(hb_crowd_is_everywhere) ||
+	return READ_ONCE(hb_crowd_is_everywhere) ||
 	       hb_crowd_sockets(hn->net) > HB_CROWD_SOCKETS;
 }
 
-void hb_crowd_queue(const struct hb_net *hn, struct kthread_work *work)
+void hb_crowd_queue(struct kthread_work *work)
 {
-	kthread_queue_work(hb_share_is_limited(hn->share) ? hb_crowd_limited :
-							    hb_crowd_trusted,
-			   work);
+	kthread_queue_work(hb_crowd_worker, work);
 }
 
 /* The limit spares heartbeats that run in threads of a lower priority. */
@@ -99,8 +86,6 @@ void hb_crowd_rest(u64 start_ns)
 	unsigned long us;
 	s64 debt;
 
-	if (current != hb_crowd_trusted->task)
-		return;
 	cost = min_t(u64, now - start_ns, HB_CROWD_COST_MAX_NS);
 	hb_crowd_rested_ns = max(hb_crowd_rested_ns, now - cost) +
 			     HB_CROWD_SHARE * cost;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Threads that multicast to crowds. Any user can subscribe thousands of
+/* A thread that multicasts to crowds. Any user can subscribe thousands of
  * sockets, and a multicast visits them all without a break.
  */
 #ifndef _HB_CROWD_H
@@ -15,7 +15,7 @@
 #define HB_CROWD_NS	(200 * NSEC_PER_USEC)
 
 /**
- * hb_crowd_init() - start the threads
+ * hb_crowd_init() - start the thread
  *
  * Context: process.
  * Return: 0 or a negative error.
@@ -23,7 +23,7 @@
 int hb_crowd_init(void);
 
 /**
- * hb_crowd_exit() - end the threads
+ * hb_crowd_exit() - end the thread
  *
  * Context: process, after the last namespace has ended.
  */
@@ -34,22 +34,20 @@ void hb_crowd_exit(void);
  * @hn: the namespace
  *
  * Context: any.
- * Return: true if it or the machine has many netlink sockets, of whatever kind,
- * or if it belongs to a user namespace.
+ * Return: true if it or the machine has many netlink sockets, of whatever kind.
  */
 bool hb_crowd_is_possible(const struct hb_net *hn);
 
 /**
- * hb_crowd_queue() - let the thread for a namespace do a work
- * @hn: the namespace
+ * hb_crowd_queue() - let the thread do a work
  * @work: the work
  *
  * Context: any.
  */
-void hb_crowd_queue(const struct hb_net *hn, struct kthread_work *work);
+void hb_crowd_queue(struct kthread_work *work);
 
 /**
- * hb_crowd_rest() - keep a thread with a real-time priority within its share
+ * hb_crowd_rest() - keep the thread within its share of the CPU
  * @start_ns: when the work began that ends with this call
  *
  * Context: a work of hb_crowd_queue(), under no lock; may sleep.

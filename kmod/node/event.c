@@ -248,7 +248,7 @@ static void hb_event_work(struct kthread_work *work)
 	if (!READ_ONCE(hb_event_closed) && ring->told < ring->next &&
 	    hb_event_tell_locked(ring, ktime_get_ns(), true) &&
 	    ring->told < ring->next)
-		hb_crowd_queue(ring->hn, work);
+		hb_crowd_queue(work);
 	else
 		ring->telling = false;
 	spin_unlock_bh(&ring->lock);
@@ -272,7 +272,7 @@ static void hb_event_flush_locked(struct hb_event_ring *ring)
 	ring->telling = true;
 	while (ring->told < ring->next) {
 		if (ring->crowded || hb_crowd_is_possible(ring->hn)) {
-			hb_crowd_queue(ring->hn, &ring->work);
+			hb_crowd_queue(&ring->work);
 			return;
 		}
 		if (!hb_event_tell_locked(ring, now, false))

@@ -2,8 +2,6 @@
 /* When a peer gets its heartbeats on a path, in hb's own protocol. */
 #include <linux/math64.h>
 #include <linux/random.h>
-#include <linux/user_namespace.h>
-#include <net/net_namespace.h>
 
 #include "cpu/batch.h"
 #include "path/beat.h"
@@ -45,19 +43,10 @@ static u64 hb_pace_last(const struct hb_path *path)
 	return path->tx_times[path->tx_seq % HB_TX_TIMES];
 }
 
-/* A user namespace has a limit for its heartbeats, which counts them by the
- * operator's interval.
- */
-static bool hb_pace_is_limited(const struct hb_path *path)
-{
-	return path->hn->net->user_ns != &init_user_ns;
-}
-
 void hb_pace_soon(struct hb_path *path, u64 now)
 {
-	u64 gap_us = hb_pace_is_limited(path) ? path->policy->interval_us :
-						HB_INTERVAL_MIN_US;
-	u64 at = max(now, hb_pace_last(path) + gap_us * NSEC_PER_USEC);
+	u64 at = max(now,
+		     hb_pace_last(path) + HB_INTERVAL_MIN_US * NSEC_PER_USEC);
 
 	if (hb_timer_deadline(&path->tx_timer) > at)
 		hb_timer_arm(&path->tx_timer, at);
@@ -65,7 +54,7 @@ void hb_pace_soon(struct hb_path *path, u64 now)
 
 void hb_pace_hasten(struct hb_path *path, u64 now)
 {
-	if (!hb_pace_is_limited(path) && hb_session_live(&path->session))
+	if (hb_session_live(&path->session))
 		hb_pace_soon(path, now);
 }
 

@@ -52,8 +52,7 @@ static inline void hb_pace_retime(struct hb_path *path, u64 now)
  * @path: the path
  * @now: CLOCK_MONOTONIC in ns
  *
- * Two heartbeats are never closer than the shortest interval that hb allows. In
- * a user namespace, they are never closer than the operator's interval.
+ * Two heartbeats are never closer than the shortest interval that hb allows.
  *
  * Context: BH disabled.
  */
@@ -82,7 +81,7 @@ void hb_pace_wake(struct hb_path *path, u64 now);
 
 /**
  * hb_pace_hasten() - the peer is to hear news with hb_pace_soon()
- * @path: the path; without a session, or in a user namespace, nothing changes
+ * @path: the path; without a session, nothing changes
  * @now: CLOCK_MONOTONIC in ns
  *
  * Context: BH disabled.

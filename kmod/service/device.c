@@ -13,7 +13,6 @@
 #include <linux/nsproxy.h>
 #include <linux/slab.h>
 #include <linux/uaccess.h>
-#include <linux/user_namespace.h>
 
 #include "service/device.h"
 #include "service/owner.h"
@@ -50,9 +49,8 @@ static bool hb_device_serves(struct hb_net *hn, kuid_t user)
 /* Others could only keep the module from being unloaded. */
 static bool hb_device_may_open(struct net *net)
 {
-	return net->user_ns == &init_user_ns &&
-	       (hb_device_serves(hb_net_of(net), current_euid()) ||
-		capable(CAP_NET_ADMIN));
+	return hb_device_serves(hb_net_of(net), current_euid()) ||
+	       capable(CAP_NET_ADMIN);
 }
 
 static int hb_device_open(struct inode *inode, struct file *file)

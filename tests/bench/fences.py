@@ -29,7 +29,6 @@ FENCE_MS, WATCHDOG_MS = 100, 5000
 # Long enough to start a load after the leader has fallen silent
 LEASE_MS = 500
 PRIORITY = 90
-NOBODY = ("setpriv", f"--reuid={crowds.NOBODY}", f"--regid={crowds.NOBODY}", "--clear-groups")
 LEASE_NEW, NAME, LEASE, WATCHDOG_FD = 22, 1, 10, 11     # of uapi/linux/hb.h
 
 
@@ -123,37 +122,6 @@ class Group:
                 disturb()
             self.sleep_until(FENCE_MS)
             return self.recover()
-
-
-def firewall(group):
-    """An ordinary user sends 10,000 heartbeats a second, which is the limit of a namespace. They
-    pass 2,000 rules for some seconds."""
-    write(f"{nodes.PLACE}/rules", "table ip t { set ports { type inet_service; flags timeout; }; "
-          "chain rules {" + "".join(f"udp dport {port} drop;" for port in range(1, 101)) +
-          "}; chain many {" + 20 * "jump rules;" + "}; chain out { "
-          "type filter hook output priority 0; udp dport @ports jump many; }; }\n")
-    paths = " ".join(f"path=[ addr4=4:10.9.0.{host} ]" for host in range(2, 10))
-    write(f"{nodes.PLACE}/peers", "".join(
-        f"peer-new name=s:p{number} auth=u32:0 interval-us=u32:1000000 {paths}\n"
-        for number in range(1250)))
-    nodes.run("modprobe", "-a", "dummy", "nf_tables")
-    seconds = group.args.seconds
-    script = f"""ip link add d0 up type dummy; ip addr add 10.9.0.1/24 dev d0
-        nft -f {nodes.PLACE}/rules; hbctl node set name box
-        build/selftests/genl - < {nodes.PLACE}/peers > /dev/null; echo; read
-        nft 'add element ip t ports {{ 7694 timeout {seconds}s }}'; echo; read"""
-    with subprocess.Popen(("chrt", "-o", "0", *NOBODY, "unshare", "--map-root-user", "--net",
-                           "bash", "-ec", script), stdin=subprocess.PIPE, stdout=subprocess.PIPE,
-                          bufsize=0) as user:
-        def disturb():
-            user.stdin.write(b"\n")
-            if not user.stdout.readline():
-                raise RuntimeError("the firewall has not begun")
-            time.sleep(seconds)
-            user.stdin.close()
-
-        user.stdout.readline()
-        yield group.fence(disturb)
 
 
 def realtime(group):
@@ -270,7 +238,7 @@ def loaded(group, name):
         yield group.fence(disturb)
 
 
-OWN = {each.__name__: each for each in (firewall, realtime, listeners, crowd, watchdog)}
+OWN = {each.__name__: each for each in (realtime, listeners, crowd, watchdog)}
 
 
 def prepare():
@@ -287,7 +255,6 @@ def prepare():
 def main():
     parser = argparse.ArgumentParser()
     parser.add_argument("--processes", type=int, default=10000, help="in the cgroup")
-    parser.add_argument("--seconds", type=int, default=1, help="of the firewall")
     parser.add_argument("situations", nargs="*", default=[*loads.LOADS, *OWN])
     args = parser.parse_args()
     if unknown := set(args.situations) - {*loads.LOADS, *OWN}:

@@ -47,14 +47,19 @@ test_twins_are_strangers()
 }
 
 # Without any rights but those over a namespace of one's own
-test_owner_may_configure_its_own()
+test_owner_may_only_read()
 {
-	local tool=$TMP/hbctl
+	local tool=$TMP/hbctl said
 	command -v setpriv unshare > /dev/null || skip "no setpriv here" || return
 	chmod 755 "$TMP"
 	install -m 755 "$(command -v "$HBCTL")" "$tool"
 	nobody true 2> /dev/null || skip "no namespaces for users here" || return
-	check "set" nobody "$tool" node set name x
+	check "read" nobody "$tool" peer show
+	check "listen" nobody "$tool" monitor --duration 10ms
+	# The kernel refuses the request before the module sees it.
+	said=$(nobody "$tool" node set name x 2>&1)
+	[[ $? = 5 && $said = *"CAP_NET_ADMIN on the host, not in a user namespace" ]] ||
+		fail "node set: $said"
 }
 
 nobody()

@@ -88,7 +88,7 @@ def no(node, code, blame, why, request, **attrs):
 
 
 def needs_privilege(op):
-    return "uns-admin-perm" in op.yaml.get("flags", ())
+    return "admin-perm" in op.yaml.get("flags", ())
 
 
 @sets_up
@@ -349,9 +349,7 @@ def packets_of_a_new_peer(a, b):
 
 
 def user_namespace(_a, _b):
-    """Its root may not use more than its share of the machine."""
-    why = "in a user namespace, all peers together get at most 10000 heartbeats a second"
-    tested.add(why)
+    """Not even the root of the host can make a node there, but reading works."""
     with subprocess.Popen(("unshare", "--user", "--net", "sh", "-c", "echo; exec sleep 1d"),
                           stdout=subprocess.PIPE) as process:
         process.stdout.readline()
@@ -359,23 +357,12 @@ def user_namespace(_a, _b):
             c = Node("c", process.pid)
         finally:
             process.kill()
-    yes(c, "node-set", name="c")
-    no(c, "EPERM", "user", "in a user namespace, no process can report", "service-new",
-       name="pg", user=0)
-    no(c, "EPERM", "groups.group.fence", "in a user namespace, a group has no fence", "change",
-       groups={"group": [group("abc", fence="reboot", fence_time_us=1000)]})
-    yes(c, "peer-new", name="p", path=PATHS[:5], auth="none", interval_us=1000, enabled=0)
-    fast = {"path": PATHS[:1], "auth": "none", "interval-us": 100, "enabled": 0}
-    for request, attrs in (("peer-new", {**fast, "name": "q"}),
-                           ("peer-set", {"name": "p", "interval-us": 499}),
-                           ("path-new", {"name": "p", "path": [PATHS[5]]})):
-        if request == "path-new":
-            yes(c, "peer-set", name="p", interval_us=500)
-        check_refusal(c, request, attrs, ("EPERM", None, why))
-    # A path and a peer that go make room.
-    yes(c, "path-del", name="p", path=PATHS[:1])
-    yes(c, "peer-new", name="r", path=PATHS[:1], auth="none", interval_us=1000, enabled=0)
-    yes(c, "change", peer_del=[{"name": "p"}, {"name": "r"}], peer_new=[{**fast, "name": "q"}])
+    why = "a user namespace can't have a node: run hb on the host"
+    no(c, "EPERM", "name", why, "node-set", name="c")
+    check_refusal(c, "change", {"node": {"name": "c"}}, ("EPERM", ".node.name", why))
+    no(c, "EINVAL", "name", NO_NAME, "peer-new", name="a", path=AT, auth="none")
+    no(c, "EINVAL", "name", NO_NAME, "service-new", name="pg")
+    check("its peers", c.peers(), [])
     c.close()
 
 
@@ -557,7 +544,7 @@ def floating_addresses(a, _b):
         for case in cases:
             no(a, code, "address", why, "group-new", **group(address=case))
     for why, *cases in (
-            ("a group has no addresses in a user namespace, or with a subject",
+            ("a group with a subject has no addresses",
              {**bare, "subject": "b"}),
             ("addresses need a third member, or else exactly two and allow-split-brain",
              group("ab", address=one), group(address=one, allow_split_brain=1)),

@@ -16,15 +16,13 @@ import time
 from nodes import Node, Skip, add_both, check, enter, kernel_lacks, run, run_tests, skip, wait_for
 
 MS = 10 ** 6
-NOBODY = ("setpriv", "--reuid", "65534", "--regid", "65534", "--clear-groups")
 CGROUP = "/sys/fs/cgroup/hb-box"
 
 
 @contextlib.contextmanager
-def box(*user):
-    """A node with a cable to itself, in a namespace of root or of that user"""
-    unshare = ("unshare", "--net", *(("--map-root-user",) if user else ()))
-    with subprocess.Popen((*user, *unshare, "sh", "-c", "echo; exec sleep 1d"),
+def box():
+    """A node with a cable to itself, in a namespace of its own"""
+    with subprocess.Popen(("unshare", "--net", "sh", "-c", "echo; exec sleep 1d"),
                           stdout=subprocess.PIPE) as process:
         process.stdout.readline()
         node = Node("box", process.pid)
@@ -44,13 +42,13 @@ def add_peers(node, count, interval_us):
          "path": [{"addr4": f"127.0.0.{number + 2}"}]} for number in range(count)]})
 
 
-def firewall(node, hook, seconds):
+def firewall(node, seconds):
     """For that time, each heartbeat passes 1,500 rules."""
     run("ip", "netns", "exec", node.space, "nft", "table ip t { set on { type inet_service; "
         f"flags timeout; elements = {{ 7694 timeout {int(seconds * 1000)}ms }}; }};"
         "chain rules {" + "".join(f"udp dport {port} drop;" for port in range(1, 51)) + "};"
         "chain many {" + 30 * "jump rules;" + "};"
-        f"chain hook_ {{ type filter hook {hook} priority 0; udp dport @on jump many; }}; }}")
+        "chain out { type filter hook output priority 0; udp dport @on jump many; }; }")
 
 
 @contextlib.contextmanager
@@ -68,43 +66,13 @@ def undisturbed(a, b, late_ms):
             node.do("peer-del", {"all": True})
 
 
-def sent(node):
-    return node.do("stats-get")["tx-beats"]
-
-
 def a_container_with_a_large_firewall(a, b):
     """A slice ends with the heartbeat that exceeds it, so it takes about 1 ms here. A timer can
     wait for two: the running one, and one for the container's older deadlines."""
     with undisturbed(a, b, 2.5), box() as node:
         add_peers(node, 100, 10000)
-        firewall(node, "output", 0.3)
+        firewall(node, 0.3)
         time.sleep(0.4)
-
-
-def a_user_with_a_large_firewall(a, b):
-    """The input firewall runs after the timer has returned."""
-    for hook in "output", "input":
-        with undisturbed(a, b, 1.5), box(*NOBODY) as node:
-            add_peers(node, 100, 10000)
-            firewall(node, hook, 0.3)
-            began, used = time.monotonic(), 0
-            while time.monotonic() - began < 0.2:
-                used += 1
-            loaded = used
-            node.do("peer-del", {"all": True})
-            began, used = time.monotonic(), 0
-            while time.monotonic() - began < 0.05:
-                used += 1
-            assert loaded > 0.55 * 4 * used, f"processes get {loaded / used / 4:.0%} of the CPU"
-
-
-def a_user_gets_its_heartbeats(_a, _b):
-    with box(*NOBODY) as node:
-        add_peers(node, 50, 10000)
-        before, began = sent(node), time.monotonic()
-        time.sleep(0.3)
-        rate = (sent(node) - before) / (time.monotonic() - began)
-        assert rate > 5000, rate
 
 
 @contextlib.contextmanager
@@ -153,7 +121,7 @@ def the_thread_for_crowds_keeps_its_share(a, _b):
 
 def a_crowd_in_another_namespace(a, b):
     """The kernel has one list of listeners. hb counts the sockets once a second."""
-    with box(*NOBODY) as node, crowd(node, 12000), crowd(a, 1):
+    with box() as node, crowd(node, 12000), crowd(a, 1):
         time.sleep(1.5)
         with undisturbed(a, b, 0.25):
             time.sleep(0.01)
@@ -190,5 +158,5 @@ def services_of_peers_are_charged(a, b):
 if os.cpu_count() > 1 or not os.environ.get("HB_ICOUNT"):
     skip("this needs one CPU in virtual time (tests/guest/run --icount)")
 sys.exit(run_tests((services_of_peers_are_charged, a_container_with_a_large_firewall,
-                    a_user_with_a_large_firewall, a_user_gets_its_heartbeats, a_crowd_of_listeners,
-                    a_crowd_in_another_namespace, the_thread_for_crowds_keeps_its_share)))
+                    a_crowd_of_listeners, a_crowd_in_another_namespace,
+                    the_thread_for_crowds_keeps_its_share)))

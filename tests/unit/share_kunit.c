@@ -14,7 +14,7 @@ static unsigned int hb_share_work(struct hb_share *share, s64 gap_ns)
 	unsigned int n = 1;
 
 	while (n < 10000 &&
-	       !hb_share_charge(share, 0, start, start + 10 * US)) {
+	       !hb_share_charge(share, start, start + 10 * US)) {
 		start += 10 * US + gap_ns;
 		n++;
 	}
@@ -29,7 +29,6 @@ static void hb_share_rests_after_each_slice(struct kunit *test)
 	for (i = 0; i < 3; i++) {
 		KUNIT_EXPECT_EQ(test, hb_share_work(&share, 0), 50);
 		KUNIT_EXPECT_EQ(test, share.resume - share.ran, 125 * US);
-		KUNIT_EXPECT_FALSE(test, share.unsettled);
 	}
 }
 
@@ -42,25 +41,9 @@ static void hb_share_with_breaks_never_rests(struct kunit *test)
 	KUNIT_EXPECT_LT(test, hb_share_work(&share, 2000), 300);
 }
 
-/* Its cost is known only when its packets have been received. */
-static void hb_share_of_a_user_rests_after_each_timer(struct kunit *test)
-{
-	struct hb_share share = { .used = 300 * US, .ran = START - 200 * US };
-
-	KUNIT_EXPECT_TRUE(test, hb_share_charge(&share, HB_SHARES_TRUSTED,
-						START, START + US));
-	KUNIT_EXPECT_TRUE(test, share.unsettled);
-	KUNIT_EXPECT_GT(test, share.resume, START + US);
-	KUNIT_EXPECT_EQ(test, share.ran, START);
-	KUNIT_EXPECT_EQ(test, share.used, 200 * US);
-	hb_share_charge(&share, HB_SHARES - 1, 2 * START, 2 * START + US);
-	KUNIT_EXPECT_EQ(test, share.used, 0);
-}
-
 static struct kunit_case hb_share_cases[] = {
 	KUNIT_CASE(hb_share_rests_after_each_slice),
 	KUNIT_CASE(hb_share_with_breaks_never_rests),
-	KUNIT_CASE(hb_share_of_a_user_rests_after_each_timer),
 	{}
 };
 

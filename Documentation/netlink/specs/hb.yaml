@@ -7,9 +7,9 @@ doc: |
   In-kernel heartbeats. All objects belong to the network namespace of the
   socket. Reading and listening need no privilege, but for the discriminators
   of sessions; every command that changes something needs CAP_NET_ADMIN in the
-  user namespace that owns the network namespace. Every rejection carries
-  extack text that names the limit. Numbers never change: new operations,
-  attributes and values are appended.
+  initial user namespace. A network namespace of another user namespace cannot
+  have a node. Every rejection carries extack text that names the limit. Numbers
+  never change: new operations, attributes and values are appended.
 
 definitions:
   -
@@ -3222,7 +3222,7 @@ operations:
         Name the node, which opens its port, or change its keys. Name and port
         can't change while a peer is enabled.
       attribute-set: node
-      flags: [uns-admin-perm]
+      flags: [admin-perm]
       do:
         request:
           attributes:
@@ -3240,7 +3240,7 @@ operations:
       name: peer-new
       doc: Add a peer and start to beat to it.
       attribute-set: peer
-      flags: [uns-admin-perm]
+      flags: [admin-perm]
       do:
         request:
           attributes:
@@ -3278,7 +3278,7 @@ operations:
         of keys keeps the session. All peers at once can be enabled and
         disabled, and nothing else.
       attribute-set: peer
-      flags: [uns-admin-perm]
+      flags: [admin-perm]
       do:
         request:
           attributes:
@@ -3315,7 +3315,7 @@ operations:
       name: peer-del
       doc: Say goodbye to a peer, or to all, and forget it.
       attribute-set: peer
-      flags: [uns-admin-perm]
+      flags: [admin-perm]
       do:
         request:
           attributes:
@@ -3384,7 +3384,7 @@ operations:
       name: path-new
       doc: Add a path to a peer.
       attribute-set: peer
-      flags: [uns-admin-perm]
+      flags: [admin-perm]
       do:
         request:
           attributes: &path-request
@@ -3396,7 +3396,7 @@ operations:
         Give a path another address, port, device or local address. The path
         keeps its session.
       attribute-set: peer
-      flags: [uns-admin-perm]
+      flags: [admin-perm]
       do:
         request:
           attributes: *path-request
@@ -3404,7 +3404,7 @@ operations:
       name: path-del
       doc: Say goodbye on a path, and forget the path.
       attribute-set: peer
-      flags: [uns-admin-perm]
+      flags: [admin-perm]
       do:
         request:
           attributes:
@@ -3425,7 +3425,7 @@ operations:
       name: change
       doc: Carry out several changes, completely or not at all.
       attribute-set: change
-      flags: [uns-admin-perm]
+      flags: [admin-perm]
       do:
         request:
           attributes:
@@ -3538,7 +3538,7 @@ operations:
       name: service-new
       doc: Add a service to this node. Its state is stopped unless given.
       attribute-set: service
-      flags: [uns-admin-perm]
+      flags: [admin-perm]
       do:
         request:
           attributes:
@@ -3558,7 +3558,7 @@ operations:
         its number and its phase only if the state is unknown.
         A request with renew reports for a service that has a deadline.
       attribute-set: service
-      flags: [uns-admin-perm]
+      flags: [admin-perm]
       do:
         request:
           attributes:
@@ -3573,7 +3573,7 @@ operations:
       name: service-del
       doc: Remove a service from this node.
       attribute-set: service
-      flags: [uns-admin-perm]
+      flags: [admin-perm]
       do:
         request:
           attributes:
@@ -3696,7 +3696,7 @@ operations:
         machine cannot keep the fence time. In a group with run, the request
         has no number.
       attribute-set: group
-      flags: [uns-admin-perm]
+      flags: [admin-perm]
       do:
         request:
           attributes:
@@ -3712,7 +3712,7 @@ operations:
         with run, the fence acts first. If it finds a process, the cgroup stays
         fenced until the next release.
       attribute-set: group
-      flags: [uns-admin-perm]
+      flags: [admin-perm]
       do:
         request:
           attributes:
@@ -3724,7 +3724,7 @@ operations:
         this node, and either lease-time-us or subject. The next hbctl apply
         can remove the group.
       attribute-set: group
-      flags: [uns-admin-perm]
+      flags: [admin-perm]
       do: &group-settings
         request:
           attributes:
@@ -3753,7 +3753,7 @@ operations:
         settings get their defaults. This fails while a member holds a lease,
         or while this node is fenced.
       attribute-set: group
-      flags: [uns-admin-perm]
+      flags: [admin-perm]
       do: *group-settings
     -
       name: group-del
@@ -3761,7 +3761,7 @@ operations:
         Remove a group, and forget the number of its last lease. This fails
         while a member holds a lease, or while this node is fenced.
       attribute-set: group
-      flags: [uns-admin-perm]
+      flags: [admin-perm]
       do:
         request:
           attributes:
@@ -3783,7 +3783,7 @@ operations:
         change. Their kernels report the event recall, and grant no new lease.
         The recall ends with the group, or after 10 seconds.
       attribute-set: group
-      flags: [uns-admin-perm]
+      flags: [admin-perm]
       do:
         request:
           attributes:
@@ -3795,7 +3795,7 @@ operations:
         to the best other candidate. The event holder tells of success. With
         yields, the request only sets that.
       attribute-set: group
-      flags: [uns-admin-perm]
+      flags: [admin-perm]
       do:
         request:
           attributes:
@@ -3809,7 +3809,7 @@ operations:
         Say whether this node leads, in a group whose addresses follow the
         leader.
       attribute-set: group
-      flags: [uns-admin-perm]
+      flags: [admin-perm]
       do:
         request:
           attributes:
@@ -3821,7 +3821,7 @@ operations:
         Close the port of the node with this name, and forget its name and its
         keys. This fails while it has a peer, a group or a service.
       attribute-set: node
-      flags: [uns-admin-perm]
+      flags: [admin-perm]
       do:
         request:
           attributes:
@@ -3833,7 +3833,7 @@ operations:
         so each second. After 9.5 seconds without a report, the node is no
         candidate, and its lease ends if another member is one.
       attribute-set: group
-      flags: [uns-admin-perm]
+      flags: [admin-perm]
       do:
         request:
           attributes:
