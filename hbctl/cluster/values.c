@@ -15,6 +15,15 @@ static int refuse(const struct hb_line *line, const char *text, const char *why)
 	return why ? hb_value_fail_at(&line->at, line->key, text, why) : 0;
 }
 
+/* A command or a URL can contain a password, and an error reaches the journal,
+ * the monitoring and the report of doctor.
+ */
+static int refuse_unquoted(const struct hb_line *line, const char *why)
+{
+	return why ? hb_fail_at(&line->at, HB_EXIT_USAGE, "%s %s", line->key,
+				why) : 0;
+}
+
 /* Cut off the first word. @rest gets the others, or "". */
 static const char *first_word(const struct hb_line *line, char **rest)
 {
@@ -84,9 +93,9 @@ static int parse_command(const struct hb_line *line, void *field)
 
 	free(words);
 	if (line->commented)
-		return refuse(line, line->text,
-			      "is cut short by a # or ; that begins a comment; give a comment its own line and a #, put that word in quotes, or write sh -c 'COMMAND; COMMAND'");
-	return refuse(line, line->text, why) ?: parse_text(line, field);
+		return refuse_unquoted(line,
+				       "is cut short by a # or ; that begins a comment; give a comment its own line and a #, put that word in quotes, or write sh -c 'COMMAND; COMMAND'");
+	return refuse_unquoted(line, why) ?: parse_text(line, field);
 }
 
 const struct hb_type hb_type_command = { parse_command, sizeof(char *) };
@@ -125,10 +134,10 @@ static int parse_plain(const struct hb_line *line, void *field)
 {
 	for (const unsigned char *c = (void *)line->text; *c; c++)
 		if (*c <= ' ' || *c > '~' || strchr("\"'\\%$", *c))
-			return refuse(line, line->text,
-				      "must be ASCII without spaces, quotes, \\, % and $");
+			return refuse_unquoted(line,
+					       "must be ASCII without spaces, quotes, \\, % and $");
 	if (strlen(line->text) > 1024)
-		return refuse(line, line->text, "has more than 1024 bytes");
+		return refuse_unquoted(line, "has more than 1024 bytes");
 	return parse_text(line, field);
 }
 

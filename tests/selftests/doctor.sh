@@ -347,10 +347,31 @@ test_a_report_has_no_key()
 {
 	meet
 	cd "$TMP" || fail "no folder" || return
+	echo "netroot=iscsi:me:hush@10.0.0.9::::disk isolcpus=1 nohz_hush=1 threadirqs" > cmdline
+	mount --bind cmdline /proc/cmdline
 	hb "$A" doctor --report || fail "no report"
+	umount /proc/cmdline
+	check "boot options" grep -q 'hb: isolcpus=1 threadirqs$' hb-report-*.txt
+	check_not "a password" grep -q hush hb-report-*.txt
 	check "state of a peer" grep -q 'state: *up' hb-report-*.txt
 	check_not "a key" grep -qF "$(< "$TMP/key")" hb-report-*.txt
 	check_eq mode "$(command stat -c %a hb-report-*.txt)" 600
+}
+
+test_a_report_quotes_no_password_of_a_refused_file()
+{
+	local lines
+	mkdir -p /etc/hb "$TMP/refused"
+	cd "$TMP/refused" || fail "no folder" || return
+	for lines in '[Service s]\nCheck=curl -u me:hush "url' '[Service s]\nCheck=mysql -phush ; true' \
+		'[Group g]\nEtcd=http://me:hush%%21@10.0.0.1:2379'; do
+		# shellcheck disable=SC2059
+		printf "$lines\n" > /etc/hb/hb.conf
+		hb "$A" doctor --report || fail "no report"
+		check "the place" grep -q 'hb.conf:2:' hb-report-*.txt
+		check_not "a password" grep -q hush hb-report-*.txt
+		rm hb-report-*.txt /etc/hb/hb.conf
+	done
 }
 
 need_module

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <time.h>
 #include <unistd.h>
+#include <sys/utsname.h>
 
 #include "base/file.h"
 #include "cli/doctor/doctor.h"
@@ -88,11 +89,36 @@ static void report_module(struct hb *hb)
 	printf("module %s, features: %s\n", module.version, features);
 }
 
-/* Everything that helps to explain a problem, but no key */
+/* The rest of the kernel's command line can contain a password, and
+ * /proc/version names who has built the kernel.
+ */
+static void report_kernel(void)
+{
+	static const char *const options[] = {
+		"clocksource", "fips", "highres", "irqaffinity", "isolcpus",
+		"lockdown", "nohz", "nohz_full", "preempt", "rcu_nocbs",
+		"threadirqs", "tsc",
+	};
+	char line[4096], *rest = line, *word;
+	struct utsname is;
+
+	uname(&is);
+	printf("Linux %s %s %s\nboot options that concern hb:", is.release,
+	       is.version, is.machine);
+	hb_file_line("/proc/cmdline", line, sizeof(line));
+	while ((word = strsep(&rest, " ")))
+		for (size_t i = 0; i < ARRAY_SIZE(options); i++)
+			if (strcspn(word, "=") == strlen(options[i]) &&
+			    !strncmp(word, options[i], strlen(options[i])))
+				printf(" %s", word);
+	puts("\n");
+}
+
+/* The file is for a public issue, so it has no key and no password. */
 static int report(struct hb *hb)
 {
-	char name[64], line[4096];
 	time_t now = time(NULL);
+	char name[64];
 	int fd;
 
 	strftime(name, sizeof(name), "hb-report-%Y%m%d-%H%M%S.txt",
@@ -101,10 +127,9 @@ static int report(struct hb *hb)
 	if (fd < 0 || dup2(fd, STDOUT_FILENO) < 0)
 		return hb_fail(HB_EXIT_KERNEL, "%s: %s", name, strerror(errno));
 	close(fd);
-	printf("hbctl %s\n%s\n", HB_VERSION,
-	       hb_file_line("/proc/version", line, sizeof(line)));
+	printf("hbctl %s\n", HB_VERSION);
 	report_module(hb);
-	printf("%s\n\n", hb_file_line("/proc/cmdline", line, sizeof(line)));
+	report_kernel();
 	examine(hb);
 	hb->opts.given |= HB_OPT_DETAILS | HB_OPT_STATS;
 	putchar('\n');
