@@ -131,15 +131,16 @@ class Played(threading.Thread):
 
 
 @contextlib.contextmanager
-def vty(vrfs, version="10.3"):
-    """bfdd's other socket, which tells its version and the VRF of each session"""
+def vty(vrfs, version="10.3", keyed=()):
+    """bfdd's other socket, which tells its version, and the VRF and key chain of each session"""
     def serve():
         with contextlib.suppress(OSError):
             while True:
                 with listener.accept()[0] as link:
                     link.recv(100)
                     for reply in "", f"FRRouting {version} (a)\n", json.dumps(
-                            [{"id": lid, "vrf": vrf} for lid, vrf in vrfs.items()]):
+                            [{"id": lid, "vrf": vrf, "authentication": {"configured": lid in keyed}}
+                             for lid, vrf in vrfs.items()]):
                         link.sendall(reply.encode() + bytes(4))
     with socket.create_server(VTY, family=socket.AF_UNIX) as listener:
         threading.Thread(target=serve, daemon=True).start()

@@ -52,6 +52,7 @@ enum report {
  * @invalid: why hb cannot serve @params, or NULL
  * @unsupported: why hb cannot serve its kind or its VRF, or NULL
  * @echo: it asks for BFD echoes
+ * @keyed: bfdd has a key for it
  * @inherited: it has come while bfdd gave back the requests of the last hb-frr
  * @detached: bfdd may have forgotten its device, see devices.c
  * @vrf_stays: that is because the device was deleted, and its VRF was not
@@ -73,7 +74,7 @@ struct request {
 	struct params params;
 	char vrf[VTY_VRF_MAX + 1];
 	const char *invalid, *unsupported;
-	bool echo, inherited, detached, vrf_stays, vrf_was_deleted;
+	bool echo, keyed, inherited, detached, vrf_stays, vrf_was_deleted;
 	__u64 provisional_ns, withhold_ns;
 	enum report report;
 	struct dplane_state reported;
@@ -106,6 +107,7 @@ static inline void request_report(struct request *request, enum report report)
  * @params: what its peer should have
  * @name: the name of its peer, or "" while it has none
  * @shared: the peer is somebody else's, and hb-frr only reads it
+ * @keyed: a request has a key, so only a shared peer with a key may serve it
  * @path: the index of its path in that peer
  * @known: @state has been read since the last request has joined
  * @path_state: hb's state of that path, which is init until its first Up, and
@@ -121,7 +123,7 @@ struct session {
 	struct request *requests;
 	struct params params;
 	char name[HB_NAME_MAX + 1];
-	bool shared;
+	bool shared, keyed;
 	unsigned int path;
 	bool known;
 	enum hb_state path_state;
@@ -143,6 +145,7 @@ struct session {
  * @tree: all requests by their number, for tsearch()
  * @n_requests: their number
  * @overflow: requests beyond REQUESTS_MAX have come
+ * @changed: a request has come or changed since bfdd was last asked
  * @resolve_ns: when to look again for VRFs that are unknown
  * @attach_ns: when to look again for devices that bfdd has forgotten
  * @sessions: the first one
@@ -162,7 +165,7 @@ struct frr {
 	struct request *requests;
 	void *tree;
 	size_t n_requests;
-	bool overflow;
+	bool overflow, changed;
 	__u64 resolve_ns, attach_ns;
 	struct session *sessions;
 	size_t n_held;
@@ -217,7 +220,9 @@ int sessions_tend(struct frr *frr);
 int peers_name_node(struct hb_conn *conn);
 void peer_adopt(struct frr *frr, struct session *session,
 		const struct hb_rec *peer);
-/* Make the kernel do what the session asks for, and read its state. */
+/* Make the kernel do what the session asks for, and read its state. Returns
+ * -ENOKEY if it needs a key, and no peer has one for it.
+ */
 int peer_update(struct frr *frr, struct session *session);
 int peer_end(struct frr *frr, const struct session *session);
 void peer_count(struct frr *frr, const struct session *session, __u64 *received,

@@ -216,12 +216,14 @@ static bool is_ours(const struct hb_rec *peer)
 /* The path of somebody else's peer that is this session, or NULL */
 static const struct hb_rec *path_find(struct frr *frr,
 				      const struct hb_rec *peer,
-				      const struct bfd_key *wanted)
+				      const struct session *session)
 {
+	const struct bfd_key *wanted = &session->params.key;
 	struct bfd_key key;
 
 	if (is_ours(peer) ||
-	    hb_uint(peer, HB_A_PEER_PROTOCOL) != HB_PROTOCOL_BFD)
+	    hb_uint(peer, HB_A_PEER_PROTOCOL) != HB_PROTOCOL_BFD ||
+	    (session->keyed && !hb_uint(peer, HB_A_PEER_BFD_AUTH)))
 		return NULL;
 	hb_for_each_path(path, peer) {
 		key = key_like(frr, peer, path, wanted);
@@ -238,7 +240,7 @@ static bool peer_share(struct frr *frr, struct session *session)
 
 	peers_get(frr->daemon->conn, HB_CMD_PEER_GET, NULL, &peers);
 	for (size_t i = 0; i < peers.n && !*session->name; i++)
-		if (path_find(frr, peers.v[i], &session->params.key))
+		if (path_find(frr, peers.v[i], session))
 			snprintf(session->name, sizeof(session->name), "%s",
 				 hb_str(peers.v[i], HB_A_PEER_NAME));
 	hb_list_free(&peers);
@@ -256,6 +258,8 @@ static int peer_make(struct frr *frr, struct session *session)
 	char name[sizeof(session->name)];
 	int err;
 
+	if (session->keyed)
+		return peer_share(frr, session) ? 0 : -ENOKEY;
 	err = peers_name_node(conn) ?:
 	      name_choose(frr, &session->params.key, name) ?:
 	      params_send(conn, HB_CMD_PEER_NEW, name, &session->params);
@@ -298,7 +302,7 @@ static int peer_read(struct frr *frr, struct session *session, bool *outdated)
 		return err;
 	peer = peers.v[0];
 	if (session->shared)
-		path = path_find(frr, peer, &session->params.key);
+		path = path_find(frr, peer, session);
 	else if (is_ours(peer))
 		path = hb_nested(peer, HB_A_PEER_PATH, NULL);
 	if (path)
@@ -312,8 +316,14 @@ static int peer_read(struct frr *frr, struct session *session, bool *outdated)
 int peer_update(struct frr *frr, struct session *session)
 {
 	bool outdated = false;
-	int err = *session->name ? peer_read(frr, session, &outdated) : -ENOENT;
+	int err = 0;
 
+	/* The peers of hb-frr have no key. */
+	if (session->keyed && !session->shared)
+		err = peer_end(frr, session);
+	if (!err)
+		err = *session->name ? peer_read(frr, session, &outdated) :
+				       -ENOENT;
 	if (err == -ENOENT) {
 		*session->name = 0;
 		session->shared = false;

@@ -131,6 +131,8 @@ bool requests_take(struct conn *conn, const struct dplane_message *message)
 		return false;
 	request_change(frr, request, message);
 	request->conn = conn;
+	/* The change may be a key, which only the vty shows. */
+	frr->changed = true;
 	if (request->state == REQUEST_INCOMPLETE && conn->state != CONN_NEW &&
 	    !conn->inherited && !had)
 		request->state = REQUEST_NEW;
@@ -175,7 +177,12 @@ void requests_describe(struct daemon *daemon, const struct vty_session *session)
 	struct frr *frr = daemon->data;
 	struct request *request = request_find(frr, session->lid);
 
-	if (!request || request->state == REQUEST_INCOMPLETE || *request->vrf)
+	if (!request)
+		return;
+	if (request->session && request->keyed != session->keyed)
+		request->session->due_ns = 0;
+	request->keyed = session->keyed;
+	if (request->state == REQUEST_INCOMPLETE || *request->vrf)
 		return;
 	snprintf(request->vrf, sizeof(request->vrf), "%s", session->vrf);
 	request->state = REQUEST_UNRESOLVED;
@@ -268,8 +275,13 @@ void requests_tend(struct frr *frr)
 		ask |= request_tend(frr, request, again);
 		at = &request->next;
 	}
-	if (!ask || !vty_ask(&frr->vty))
+	if (frr->vty.err && frr->requests) {
+		ask |= again;
+		daemon_wake_at(frr->daemon, frr->resolve_ns);
+	}
+	if (!(ask || frr->changed) || !vty_ask(&frr->vty))
 		return;
+	frr->changed = false;
 	for_each_request(request, frr)
 		if (request->state == REQUEST_NEW)
 			request->state = REQUEST_ASKED;

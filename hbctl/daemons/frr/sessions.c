@@ -25,6 +25,9 @@
 /* A verdict waits for at most this number of other sessions. */
 #define BATCH		8
 
+static const char keyless[] =
+	"FRR does not pass its key on; give the key to a [Router] in /etc/hb/hb.conf";
+
 static struct session *session_add(struct frr *frr)
 {
 	struct session *session = hb_need(calloc(1, sizeof(*session)));
@@ -129,7 +132,9 @@ static void params_gather(struct frr *frr, struct session *session)
 	struct params params = session->requests->params;
 	bool provisional = false;
 
+	session->keyed = false;
 	for_each_request_of(request, session) {
+		session->keyed |= request->keyed;
 		params_merge(&params, &request->params);
 		if (request->provisional_ns <= frr->daemon->now_ns)
 			request->provisional_ns = 0;
@@ -164,7 +169,8 @@ static int session_update(struct frr *frr, struct session *session)
 	err = peer_update(frr, session);
 	if (err == -ENOPKG)
 		return daemon_fail(daemon, err, "peers");
-	refusal_note(session, err ? HB_TEXT(hb_strerror(daemon->conn)) : NULL);
+	refusal_note(session, err == -ENOKEY ? keyless :
+			      err ? HB_TEXT(hb_strerror(daemon->conn)) : NULL);
 	is_up = session->state.state == HB_BFD_STATE_UP;
 	session->due_ns = daemon->now_ns + SETTLE_NS;
 	/* Sessions that are due together need fewer rounds. */

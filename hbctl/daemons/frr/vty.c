@@ -37,11 +37,13 @@ static int sessions_take(struct vty *vty, const char *text)
 
 	for (size_t i = 0; i < json_array_size(list); i++) {
 		const json_t *one = json_array_get(list, i);
+		const json_t *auth = json_object_get(one, "authentication");
 		const struct vty_session session = {
 			json_integer_value(json_object_get(one, "id")),
 			json_string_value(json_object_get(one, "vrf")) ?:
 			"default",
 			json_object_get(one, "bfd-name"),
+			json_is_true(json_object_get(auth, "configured")),
 		};
 
 		vty->take(vty->inquiry.daemon, &session);

@@ -8,11 +8,13 @@
 /* VRF_NAMSIZ of FRR */
 #define VTY_VRF_MAX	36
 
-/* @lid is bfdd's number of the session. @seamless: it is one of RFC 7880. */
+/* @lid is bfdd's number of the session. @seamless: it is one of RFC 7880.
+ * @keyed: it has a key chain, of which bfdd tells no data plane.
+ */
 struct vty_session {
 	__u32 lid;
 	const char *vrf;
-	bool seamless;
+	bool seamless, keyed;
 };
 
 /**

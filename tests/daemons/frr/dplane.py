@@ -185,6 +185,38 @@ def a_shared_peer_has_several_paths(a, b):
     a.ip("link del eth1")
 
 
+def a_session_with_a_key_never_runs_without_one(a, b):
+    """bfdd sends the session again when its key chain comes or goes, with the same bytes."""
+    def stays_down():
+        bfdd.hears(1, DOWN)
+        bfdd.heard.clear()
+        time.sleep(3)
+        assert UP not in bfdd.states(1)
+        assert "give the key to a [Router]" in " ".join(a.hbctl("check")[1].split())
+
+    keyed = {1}
+    with running(a, b) as bfdd, vty({1: "default"}, "10.7", keyed):
+        for _ in range(2):
+            bfdd.say(session(1))
+            stays_down()
+            check("peers", a.peers(), [])
+            assert b.peer("a")["state"] != "up"
+            keyed.clear()
+            bfdd.say(session(1))
+            bfdd.hears(1, UP)
+            keyed.add(1)
+        bfdd.say(session(1))
+        wait_for("the end of the peer", lambda: not a.peers())
+        a.do("peer-new", {"name": "r", "protocol": "bfd", "path": [{"addr4": "10.0.0.2"}]})
+        wait_for("the router without a key", lambda: a.peer("r")["state"] == "up")
+        stays_down()
+        for node, name in (a, "r"), (b, "a"):
+            node.do("peer-set", {"name": name, "bfd-auth": "simple",
+                                 "bfd-key": [{"id": 1, "secret": b"secret"}]})
+        bfdd.hears(1, UP)
+        wait_for("the end of the fault", lambda: not faults(a, "hb-frr"))
+
+
 def bfdd_starts_later(a, b):
     with running(a, b) as bfdd:
         bfdd.daemon_kill()
@@ -531,6 +563,7 @@ if __name__ == "__main__":
         each_client_hears_each_failure, the_settings_follow_all_clients,
         a_shared_peer_has_several_paths, each_admin_down_gets_its_time,
         a_restart_keeps_a_session_of_ipv6, bfdd_starts_later,
+        a_session_with_a_key_never_runs_without_one,
         every_state_is_repeated, a_restart_is_no_failure, a_crash_leaves_nothing_behind,
         a_renewal_in_a_burst_is_repeated, a_stop_ends_the_sessions,
         two_sessions_never_have_one_name, a_device_moves_into_a_vrf, an_address_in_two_vrfs,
