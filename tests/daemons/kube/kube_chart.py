@@ -59,7 +59,9 @@ def shell(cluster, text):
 
 def install(cluster):
     command = blocks("kubernetes-install", "Install with Helm")[1]
-    shell(cluster, command.replace("REGISTRY/hb:1", f"localhost/hb:{VERSION}"))
+    # The tests expect the chart's own detection time.
+    assert command.strip().endswith("REGISTRY/hb:1,multiplier=50")
+    shell(cluster, command.replace("REGISTRY/hb:1,multiplier=50", f"localhost/hb:{VERSION}"))
 
 
 def label(cluster, name, key, value=""):
