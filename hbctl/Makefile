@@ -12,6 +12,7 @@ DATADIR	:= $(dir $(SBINDIR:/=))share/hb
 DOCDIR	?= $(PREFIX)/share/doc/hbctl
 COMPDIR	?= $(PREFIX)/share/bash-completion/completions
 UNITDIR	?= $(PREFIX)/lib/systemd/system
+GENERATORDIR ?= $(UNITDIR)-generators
 TMPFILESDIR ?= $(PREFIX)/lib/tmpfiles.d
 VERSION	:= $(file < ../VERSION)
 PKG_CONFIG ?= pkg-config
@@ -148,7 +149,9 @@ install: all install-lib
 	install -D -m 0644 -t $(DESTDIR)$(UNITDIR) $(UNITS:%=systemd/%)
 	cd $(DESTDIR)$(UNITDIR) && sed -i 's|/usr/sbin|$(SBINDIR)|; s|/usr/share/hb|$(DATADIR)|' $(UNITS)
 	install -D -m 0644 -t $(DESTDIR)$(DATADIR) patroni/*
-	install -D -m 0755 -t $(DESTDIR)$(DATADIR) systemd/systemd-jobs
+	install -D -m 0755 -t $(DESTDIR)$(DATADIR) systemd/systemd-jobs systemd/patroni-stopped
+	install -D -m 0755 -t $(DESTDIR)$(GENERATORDIR) systemd/hb-patroni-generator
+	sed -i 's|/usr/share/hb|$(DATADIR)|' $(DESTDIR)$(GENERATORDIR)/hb-patroni-generator
 	install -D -m 0644 -t $(DESTDIR)$(DATADIR)/kubernetes kubernetes/*.* kubernetes/kubeconfig
 	chmod 0755 $(DESTDIR)$(DATADIR)/kubernetes/kubeconfig
 	sed -i 's|/usr/sbin|$(SBINDIR)|' $(DESTDIR)$(DATADIR)/kubernetes/hb-kube.conf
@@ -172,6 +175,7 @@ uninstall:
 		$(addprefix $(PREFIX)/include/,libhb.h linux/hb.h) $(MANDIR)/man3/libhb.3 \
 		$(foreach n,5 7 8,$(patsubst man/%,$(MANDIR)/man$(n)/%,$(wildcard man/*.$(n)))) \
 		$(ALL_UNITS:%=$(UNITDIR)/%) $(TMPFILESDIR)/hb.conf $(COMPDIR)/hbctl)
+	rm -f $(DESTDIR)$(GENERATORDIR)/hb-patroni-generator
 	rm -rf $(addprefix $(DESTDIR),$(DATADIR) $(DOCDIR)/Documentation $(DOCDIR)/examples) \
 		$(addprefix $(DESTDIR)$(DOCDIR)/,README.md CHANGELOG.md SECURITY.md hbctl)
 	[ ! -d $(DESTDIR)$(DOCDIR) ] || rmdir --ignore-fail-on-non-empty $(DESTDIR)$(DOCDIR)

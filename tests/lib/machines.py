@@ -14,7 +14,7 @@ import time
 
 from nodes import HBCTL, ROOT, wait_for
 
-UNITS = "/opt/units"
+UNITS, GENERATORS = "/opt/units", "/opt/generators"
 PRIVATE = "/run /etc/hb /etc/systemd /etc/default /var/log"
 ENV = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL": "C.UTF-8", "HOME": "/",
        "SYSTEMD_IGNORE_CHROOT": "1", "PYTHONPATH": "/opt/patroni"}
@@ -41,7 +41,8 @@ def install(*units):
         mount -t tmpfs none /lib/modules
         cp {programs}/hb{{ctl,-act,-etcd}} /usr/sbin
         cp {os.path.dirname(HBCTL)}/hb-{{witness,units}} /usr/sbin
-        cp {ROOT}/hbctl/patroni/* {ROOT}/hbctl/systemd/systemd-jobs /usr/share/hb
+        cp {ROOT}/hbctl/{{patroni/*,systemd/systemd-jobs,systemd/patroni-stopped}} /usr/share/hb
+        install -D -t {GENERATORS} {ROOT}/hbctl/systemd/hb-patroni-generator
         cp {ROOT}/hbctl/systemd/*.* {UNITS}
         for target in default basic shutdown; do
             printf '[Unit]\\nDefaultDependencies=no\\n' > {UNITS}/$target.target
@@ -97,9 +98,10 @@ class Machine:
             mount -t sysfs sysfs /sys
             mount -t cgroup2 none /sys/fs/cgroup
             {self.BOOT}
-            export XDG_RUNTIME_DIR=/run XDG_CONFIG_HOME=/etc SYSTEMD_GENERATOR_PATH=/none
+            export XDG_RUNTIME_DIR=/run XDG_CONFIG_HOME=/etc SYSTEMD_GENERATOR_PATH={GENERATORS}
             export SYSTEMD_ENVIRONMENT_GENERATOR_PATH=/none
             export SYSTEMD_UNIT_PATH=/etc/systemd/system:/etc/systemd/user:{UNITS}
+            SYSTEMD_UNIT_PATH+=:/run/systemd/generator
             setsid /usr/lib/systemd/systemd --user --log-target=console >> /var/log/units 2>&1 &""")
         wait_for("systemd", lambda: os.path.exists(f"{self.root}/run/systemd/private"))
         os.chmod(f"{self.root}/run/systemd/notify", 0o777)

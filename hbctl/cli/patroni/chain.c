@@ -69,7 +69,9 @@ void hb_patroni_check_files(struct hb_conn *conn, struct hb_symptoms *found)
 }
 
 /* An older Patroni that joins a running primary empties
- * synchronous_standby_names, but keeps its standby in etcd.
+ * synchronous_standby_names, but keeps its standby in etcd. After a crash,
+ * patroni-stopped prevents that. A restart in a pause is meant to keep the
+ * database running.
  */
 void hb_patroni_check_versions(const struct hb_groups *groups,
 			       struct hb_symptoms *found)
@@ -83,8 +85,8 @@ void hb_patroni_check_versions(const struct hb_groups *groups,
 		if (is.synchronous && *is.version &&
 		    strverscmp(is.version, "3.1.2") < 0)
 			problem(&exam,
-				"Install Patroni 3.1.2 or later. Until then, switch synchronous_mode off and on again after each crash of Patroni on the primary.",
-				"Patroni %s can lose synchronous commits after a restart, and hb's drop-in restarts it after a crash",
+				"Install Patroni 3.1.2 or later. Until then, switch synchronous_mode off and on again after each restart of a paused Patroni on the primary.",
+				"Patroni %s can lose synchronous commits after its restart in a pause",
 				is.version);
 	}
 }

@@ -12,7 +12,7 @@
 
 /* chain.c: whether the units and the machine fit the cluster file */
 void hb_patroni_check_files(struct hb_conn *conn, struct hb_symptoms *found);
-/* Whether a Patroni of this node has a fault that hb's drop-in would trigger */
+/* Whether a Patroni of this node has a fault that can lose commits */
 void hb_patroni_check_versions(const struct hb_groups *groups,
 			       struct hb_symptoms *found);
 

@@ -19,7 +19,7 @@ import leases
 import nodes
 from cgroups import read
 from etcd_cluster import ETCD, cluster, etcdctl, holds, load_rules
-from nodes import check, run, wait_for
+from nodes import ROOT, check, run, wait_for
 from pages import patroni_recipe
 
 nodes.WAIT = 30
@@ -167,6 +167,28 @@ def test_a_restart_by_hand_ends_the_lease(fleet):
         it.database.stop()
         it.database.start("n1.slice")
         it.await_lease()
+
+
+def test_only_the_crash_of_an_old_patroni_ends_its_database(fleet):
+    """The guest has no systemd, so its systemctl only says what it is asked."""
+    def kills(result="signal"):
+        said = subprocess.run((f"{ROOT}/hbctl/systemd/patroni-stopped", "pg", "patroni.service"),
+                              env={"SERVICE_RESULT": result, "PATH": f"{fleet.folder}:/usr/bin"},
+                              capture_output=True, text=True, check=True).stdout
+        return "kill --signal=KILL patroni.service" in said
+
+    os.symlink("/bin/echo", f"{fleet.folder}/systemctl")
+    with primary(fleet, "3.0.2") as it:
+        check("without synchronous_mode", kills(), False)
+        it.put("config", {"synchronous_mode": True})
+        wait_for("a kill", kills)
+        check("after an orderly stop", kills("success"), False)
+        for member, wanted in (({"version": "3.1.2"}, False), ({"version": "3.1.1"}, True),
+                               ({"version": "3.10.0"}, False), ({}, True),
+                               ({"version": "3.0.2", **REPLICA}, False)):
+            it.put("members/n1", member)
+            wait_for(f"{wanted} for {member}", lambda wanted=wanted: kills() == wanted)
+    check("without hb-etcd", kills(), True)
 
 
 def test_an_old_patroni_can_remove_its_key(fleet):

@@ -39,7 +39,8 @@ from witnesses import slewed
 
 WORK, RARE, STATES, WITNESS_STATES, FAULTS = {}, {}, {}, {}, {}
 CONTROL = os.environ.get("FIRST") != "0"
-SHORT = ["healthy+partition", "replica_lacks_watchdog+outage", "switchover", "healthy+power"]
+SHORT = ["patroni_crashed+partition", "replica_lacks_watchdog+outage", "switchover",
+         "healthy+power"]
 # hb-etcd waits this long for a candidate, and Patroni needs its loops to tell.
 GIVEN_BACK = 10 + 3 * LOOP
 # A replica needs up to eight seconds to notice that it could not take over.
@@ -190,6 +191,18 @@ def by_hand(c):
     time.sleep(2)
     yield False
     bring_back(c)
+
+
+@state
+def patroni_crashed(c):
+    """Without hb, Debian's unit stays down, and a careful operator stops PostgreSQL first."""
+    server = c.primary
+    server.run(f"kill -KILL $(systemctl show -P MainPID {UNIT})")
+    if not c.has_hb:
+        server.run(f"{PG_CTL} stop -m immediate; systemctl restart {UNIT}")
+    time.sleep(2 + 2 * LOOP)
+    c.settle()
+    yield False
 
 
 def bring_back(c):
