@@ -164,7 +164,6 @@ install-doc:
 	while read -r file; do \
 		install -D -m 0644 ../$$file $(DESTDIR)$(DOCDIR)/$$file || exit; done
 	install -D -m 0644 -t $(DESTDIR)$(DOCDIR)/examples examples/*
-	chmod 0755 $(DESTDIR)$(DOCDIR)/examples/elect
 	install -D -m 0644 -t $(DESTDIR)$(DOCDIR)/hbctl/libhb/examples libhb/examples/*.*
 	ln -sfn ../examples $(DESTDIR)$(DOCDIR)/hbctl/examples
 

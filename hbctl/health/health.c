@@ -73,7 +73,6 @@ void hb_health_examine(struct hb_health *health)
 			hb_yields_examine(health);
 			hb_forecast_examine(health);
 			hb_fences_examine(health);
-			hb_elections_check(health->groups, found);
 			hb_patroni_check(health->conn, health->groups, found);
 		}
 	}

@@ -14,8 +14,6 @@
 
 /* etcd.c: the file of hb-etcd(8). Without it, @runs is false. */
 struct hb_etcd_status {
-	char rival[HB_FMT_SIZE], behind[HB_FMT_SIZE];
-	bool vacant, leaderless;
 	char key[HB_FMT_SIZE], leader[HB_FMT_SIZE], obstacle[HB_FMT_SIZE];
 	char stranger[HB_FMT_SIZE], survival[HB_FMT_SIZE];
 	char version[HB_FMT_SIZE], unfit[HB_FMT_SIZE];
@@ -24,9 +22,6 @@ struct hb_etcd_status {
 };
 
 void hb_etcd_status_read(const char *group, struct hb_etcd_status *status);
-/* For the groups whose hb-etcd follows another application than Patroni */
-void hb_elections_check(const struct hb_groups *groups,
-			struct hb_symptoms *found);
 
 /* patroni.c: what the kernel and hb-etcd know. This needs no privileges. */
 void hb_patroni_check(struct hb_conn *conn, const struct hb_groups *groups,

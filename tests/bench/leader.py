@@ -17,12 +17,12 @@ import urllib.request
 
 # This folder has another nodes.py.
 sys.path.insert(0, f"{os.path.dirname(os.path.abspath(__file__))}/../lib")
-import election_cluster
 import run_cluster
-from election_cluster import Work, need, now, until
+import work_log
 from machines import UNITS
 from nodes import run_tests
 from run_cluster import Cluster, write
+from work_log import Work, need, now, until
 
 REPEATS, WATCH, STEP = int(os.environ.get("REPEATS", 2)), 120, 0.1
 PEERS = ",".join(f"web-{n}=http://10.0.0.{n}:2380" for n in (1, 2, 3))
@@ -52,14 +52,14 @@ Restart=always
 RestartSec=2
 """
 APP = "Environment=WORK=/opt/hb.work LINGER=0\n"
-WATCHDOG = "WatchdogSec=10\nNotifyAccess=all\nEnvironment=ELECT_PROGRAM_REPORTS=1\n"
+WATCHDOG = "WatchdogSec=10\nNotifyAccess=all\nEnvironment=PROGRAM_REPORTS=1\n"
 SITUATIONS = {}
 
 
 def install():
     run_cluster.install()
-    election_cluster.install("/usr/local/bin/my-program", election_cluster.PROGRAM)
-    election_cluster.install("/usr/local/bin/lock", LOCK)
+    work_log.install("/usr/local/bin/my-program", work_log.PROGRAM)
+    work_log.install("/usr/local/bin/lock", LOCK)
     write(f"{UNITS}/etcd.service", ETCD_UNIT)
     write(f"{UNITS}/lock.service", LOCK_UNIT)
 

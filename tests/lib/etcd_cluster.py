@@ -24,16 +24,19 @@ nodes.WAIT = 300
 PLAIN, THREE, TUNED, FIRST_RECIPE = (word in os.environ.get("VARIANT", "").split("-")
                                      for word in ("plain", "three", "tuned", "first"))
 ETCD = "http://10.0.0.3:2379"
+# An application other than Patroni: its key, its group, and the environment of its hb-etcd
+APP_KEY, APP_GROUP = "/app/leader", "[Group app]\nFence=cgroup app.slice\n"
+APP_ENV = f"LEADER_KEY={APP_KEY} ETCDCTL_ENDPOINTS={ETCD}"
 
 
 class Unit:
-    """What systemd does: run a command in a cgroup, then ExecStopPost, and restart it."""
+    """What systemd does: run a command in a cgroup, and restart it."""
 
-    def __init__(self, fleet, node, words, env=None, cgroup="", post=()):
+    def __init__(self, fleet, node, words, env=None, cgroup=""):
         self.log = f"{fleet.folder}/{node.name}.log"
         self.enter = ("sh", "-c", f'echo 0 > /sys/fs/cgroup/{cgroup}/cgroup.procs; '
                       f'exec nsenter --net=/run/netns/{node.space} "$@" >> {self.log} 2>&1', "-")
-        self.words, self.post = words, post
+        self.words = words
         self.env, self.ended = {**os.environ, **(env or {})}, False
         self.power, self.process = threading.Lock(), None
         threading.Thread(target=self.keep, daemon=True).start()
@@ -50,8 +53,6 @@ class Unit:
                 self.process.kill()
             self.process.wait()
             time.sleep(1)
-            if self.post and not self.ended:
-                self.start(self.post).wait()
 
     def close(self):
         self.ended = True
@@ -67,6 +68,13 @@ def kill(node):
 def etcdctl(fleet, *words):
     return subprocess.run(("ip", "netns", "exec", fleet.nodes[2].space, "etcdctl", "--endpoints",
                            ETCD, *words), check=False, capture_output=True, text=True)
+
+
+def put_leader(fleet, name, key=APP_KEY):
+    """Write the key with a TTL that outlasts the test. Returns the number of etcd's lease."""
+    ttl = etcdctl(fleet, "lease", "grant", "100000").stdout.split()[1]
+    etcdctl(fleet, "put", "--lease", ttl, key, name).check_returncode()
+    return int(ttl, 16)
 
 
 def etcd_counter(fleet, pattern):
@@ -104,11 +112,11 @@ def cluster(fleet, conf, env, *options):
     env = dict(line.split("=") for line in env.split())
     head, name, section = re.split(r"\[Group (\w+)]", conf.replace("[Cluster]", ""))
     with contextlib.ExitStack() as units:
-        def start(node, *words, fenced=False, post=()):
+        def start(node, *words, fenced=False):
             return units.enter_context(contextlib.closing(Unit(
                 fleet, node, words,
                 {key: value.replace(ETCD, endpoint(node)) for key, value in env.items()},
-                f"{node.name}.slice" if fenced else "", post)))
+                f"{node.name}.slice" if fenced else "")))
 
         for log in glob.glob(f"{fleet.folder}/*.log"):
             os.truncate(log, 0)

@@ -30,21 +30,6 @@ def blocks(page, title=None):
     return [textwrap.dedent(block) for block in re.findall(r"::\n\n((?:    .*\n|\n)+)", text)]
 
 
-def man_blocks(page, title):
-    """The literal blocks of one section of a man page"""
-    return blocks_of_section(read_page(f"hbctl/man/{page}"), title)
-
-
-def blocks_of_section(source, title):
-    text = re.search(rf"^\.Sh {title}\n(.*?)^\.Sh ", source, re.M | re.S)[1]
-    return [block.replace(r"\e", "\\")
-            for block in re.findall(r"^\.Bd -literal[^\n]*\n(.*?)^\.Ed$", text, re.M | re.S)]
-
-
-def election_recipe():
-    return man_blocks("hb-etcd.8", "LEADER ELECTION")
-
-
 def patroni_recipe(fast=False, dry_run=False):
     """The cluster file of the page on Patroni, perhaps with its faster settings"""
     text = blocks("patroni", "Set it up as a dry run")[0]

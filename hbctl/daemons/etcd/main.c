@@ -66,8 +66,6 @@
  * @candidate_ns: when a failover was last possible, or may have been
  * @fence: the application in the cgroup of the fence
  * @proof: whether this node could take over
- * @election: who leads, or may still lead
- * @permanent: the key exists, and has no TTL
  * @busy: a pass waits for etcd
  * @missed: a round has come while a pass was waiting
  * @urgent: the next pass must not wait for @next_ns
@@ -96,8 +94,6 @@ struct keeper {
 	__u64 patroni_ns, patience_ns, candidate_ns;
 	struct fence fence;
 	struct proof proof;
-	struct election election;
-	bool permanent;
 	bool busy, missed, urgent, stopping;
 	unsigned int tries;
 	__u64 next_ns, tried_ns;
@@ -118,8 +114,6 @@ static void pass_end(struct keeper *me, bool ok)
 		return;
 	if (!ok && me->facts.state != HB_LEASE_STATE_NONE)
 		hb_warn("a lease of this node stays armed");
-	else if (me->facts.program && me->decision.lease == LEASE_STAYS)
-		hb_warn("the lease stays, because the program runs without the key");
 	daemon_exit(me->daemon, ok ? 0 : HB_EXIT_KERNEL);
 }
 
@@ -209,12 +203,8 @@ static void on_changed(void *data, const json_t *reply)
 	if (renews) {
 		change_note(me, reply);
 		me->facts.unused = revision;
-	} else if (revision && is_fenced(&me->facts)) {
-		say_removed(me, hb_node_name(me->node), me->facts.revision);
 	} else if (revision) {
-		log_write(NULL, "removed %s: %s", me->key, me->facts.foreign ?
-			  "it is from before a restore" :
-			  "the program has ended");
+		say_removed(me, hb_node_name(me->node), me->facts.revision);
 	}
 	if (!reply)
 		pass_end(me, me->decision.lease == LEASE_REQUEST);
@@ -302,7 +292,6 @@ static int group_read(struct keeper *me)
 	me->group = hb_group_list_find(me->groups, me->name);
 	if (me->group) {
 		facts_read(&me->facts, me->group);
-		election_look(&me->election, me->group);
 		return 0;
 	}
 	hb_guess_start(&guess, me->name);
@@ -341,7 +330,7 @@ static bool others_are_quorum(const struct hb_group *group)
 	return others >= hb_group_quorum(group);
 }
 
-/* Only Patroni's key expires. Another leader needs its lease in any case. */
+/* Only Patroni tells who could take over, so only it has these obstacles. */
 static void patroni_facts(struct keeper *me)
 {
 	struct facts *facts = &me->facts;
@@ -355,20 +344,6 @@ static void patroni_facts(struct keeper *me)
 	/* A replica that only restarts has no mark, so a mark gets no time. */
 	facts->candidate_overdue = now >= me->candidate_ns + CANDIDATE_NS ||
 				   (facts->no_candidate && me->patroni.marked);
-}
-
-/* A key with a TTL frees itself, so its application must cope with its loss. */
-static void election_facts(struct keeper *me)
-{
-	struct election *election = &me->election;
-	struct facts *facts = &me->facts;
-
-	if (!me->patroni.found)
-		election_find_program(election, me->group, facts);
-	facts->program = me->patroni.found ? PROGRAM_NONE : election->program;
-	facts->rival = me->permanent && *election->rival;
-	facts->rival_holds = election->rival_holds;
-	facts->highest = me->permanent ? election->floor : 0;
 }
 
 /* The group must not be older than the key. Otherwise a machine that was cut
@@ -387,7 +362,6 @@ static void act(struct keeper *me)
 	leadership_tell(me);
 	fence_watch(me, me->group);
 	patroni_facts(me);
-	election_facts(me);
 	*decision = decide(facts);
 	if (decision->obstacle && decision->obstacle != me->said)
 		hb_warn("this node leads without a lease: %s",
@@ -401,9 +375,6 @@ static void act(struct keeper *me)
 		key_try(&me->etcd, me->key, on_tried);
 	else if (decision->key == KEY_STAYS)
 		lease_change(me, facts->revision);
-	else if (facts->foreign)
-		key_change(&me->etcd, me->key, me->status.leader,
-			   facts->foreign, true, on_changed);
 	else
 		key_change(&me->etcd, me->key, hb_node_name(me->node),
 			   facts->revision, decision->key == KEY_REMOVE,
@@ -441,11 +412,9 @@ static void on_patroni(void *data, const json_t *reply)
 	act(me);
 }
 
-/* The leader key of Patroni always has a TTL. */
-static bool patroni_is_due(const struct keeper *me, const json_t *pair)
+static bool patroni_is_due(const struct keeper *me)
 {
-	if (!patroni_fits(me->key) || me->stopping || is_fenced(&me->facts) ||
-	    (pair && !json_object_get(pair, "lease")))
+	if (!patroni_fits(me->key) || me->stopping || is_fenced(&me->facts))
 		return false;
 	return (me->facts.revision && !me->patience_ns) ||
 	       me->daemon->now_ns >= me->patroni_ns;
@@ -459,23 +428,16 @@ static void on_read(void *data, const json_t *reply)
 
 	pace_note(me, reply, false);
 	me->status.answers = reply;
-	me->election.answers = reply;
 	if (!reply) {
 		pass_end(me, false);
 		return;
 	}
-	me->permanent = pair && !json_object_get(pair, "lease");
-	me->patroni.ruled_out |= me->permanent;
+	me->facts.permanent = pair && !json_object_get(pair, "lease");
 	me->facts.etcd_revision = etcd_number(json_object_get(reply, "header"),
 					      "revision");
 	etcd_decode(json_object_get(pair, "value"), text, sizeof(text));
 	me->facts.revision = strcmp(text, hb_node_name(me->node)) != 0 ? 0 :
 			     etcd_number(pair, "mod_revision");
-	me->facts.foreign = me->facts.revision || !me->permanent ? 0 :
-			    etcd_number(pair, "mod_revision");
-	election_hear(&me->election, me->group, text,
-		      etcd_number(pair, "create_revision"),
-		      me->facts.etcd_revision);
 	hb_fmt_text(text, leader, sizeof(leader));
 	me->status.stranger = *leader &&
 			      !hb_group_find_member(me->group, leader);
@@ -485,7 +447,7 @@ static void on_read(void *data, const json_t *reply)
 		hb_warn("the leader '%s' is not a member of group %s", leader,
 			me->name);
 	memcpy(me->status.leader, leader, sizeof(leader));
-	if (patroni_is_due(me, pair))
+	if (patroni_is_due(me))
 		patroni_ask(&me->patroni, &me->etcd, me->key, on_patroni);
 	else
 		act(me);
@@ -501,8 +463,6 @@ static void follow(struct keeper *me)
 		return;
 	}
 	me->busy = true;
-	/* A lease that begins from now on can be newer than the answer. */
-	me->election.floor = me->election.highest;
 	key_read(&me->etcd, me->key, on_read);
 }
 
@@ -522,13 +482,6 @@ static void on_taken_over(void *data, const json_t *reply)
 	daemon_wake(me->daemon);
 }
 
-static bool may_hold_unheard(const struct hb_member *member)
-{
-	enum hb_member_state state = hb_member_state_id(member);
-
-	return state != HB_MEMBER_STATE_UP && state < HB_MEMBER_STATE_CONFIRMED;
-}
-
 /* The kernel keeps the numbers, so a lost event does no harm. After a restore,
  * an old number can match the key of a member that holds a lease again. That
  * lease can even have the old number, and then needs a takeover of its own.
@@ -541,9 +494,6 @@ static void take_over(struct keeper *me)
 	for (me->doing = me->done; me->doing < me->done + HB_MEMBERS_MAX &&
 	     (me->fenced = hb_group_next_member(me->group, me->fenced));
 	     me->doing++) {
-		if ((me->permanent || !me->status.answers) &&
-		    may_hold_unheard(me->fenced))
-			continue;
 		ended = hb_member_ended_lease(me->fenced);
 		held = hb_member_lease(me->fenced);
 		if (ended && ended != *me->doing && !held) {
@@ -563,7 +513,6 @@ static void take_over(struct keeper *me)
 static int pass_begin(struct daemon *daemon)
 {
 	struct keeper *me = daemon->data;
-	bool waited = *me->election.rival;
 	int code;
 
 	me->missed = me->busy;
@@ -580,9 +529,6 @@ static int pass_begin(struct daemon *daemon)
 	code = group_read(me);
 	if (code)
 		return code;
-	/* The script elect waits for the status that the pass writes. */
-	if (waited && !*me->election.rival && !me->patroni.found)
-		me->urgent = true;
 	if (me->facts.state != HB_LEASE_STATE_NONE || me->urgent)
 		fence_watch(me, me->group);
 	if (!me->stopping && daemon->now_ns >= me->etcd.resume_ns)
@@ -659,7 +605,6 @@ static int start(struct daemon *daemon)
 	me->fence.database.data = me;
 	me->status.key = me->key;
 	me->status.trouble = me->etcd.trouble;
-	me->status.election = &me->election;
 	me->status.proof = &me->proof;
 	if (!*me->key)
 		hb_warn("the key is empty; the unit takes it from LEADER_KEY in /etc/hb/etcd-%s.env",
@@ -670,7 +615,6 @@ static int start(struct daemon *daemon)
 	err = hb_get_node(daemon->conn, &me->node);
 	if (err)
 		return daemon_fail(daemon, err, "node");
-	me->election.self = hb_node_name(me->node);
 	proof_init(&me->proof, daemon, &me->etcd, me->name, me->key,
 		   hb_node_name(me->node));
 	return 0;

@@ -14,7 +14,7 @@
 /**
  * struct patroni - its state, as etcd told it last
  * @found: the key belongs to a Patroni
- * @ruled_out: the key has no TTL, or etcd has had no Patroni beside it
+ * @ruled_out: etcd has had no Patroni beside the key
  * @denials: how often the question has been narrowed for the user of etcd
  * @paused: it neither starts nor promotes a database
  * @synchronous: a failover loses no acknowledged write

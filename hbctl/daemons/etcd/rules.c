@@ -23,16 +23,7 @@ bool is_fenced(const struct facts *facts)
 
 bool is_restored(const struct facts *facts)
 {
-	return facts->revision && (facts->etcd_revision < facts->lease ||
-				   facts->etcd_revision < facts->highest);
-}
-
-/* If a rival holds all the same, it has not waited for this lease. */
-bool outlasts_restore(const struct facts *facts)
-{
-	return facts->state == HB_LEASE_STATE_VALID &&
-	       facts->program != PROGRAM_NONE && !facts->rival_holds &&
-	       facts->etcd_revision < facts->lease;
+	return facts->revision && facts->etcd_revision < facts->lease;
 }
 
 /* The leader works on without a fence, and no takeover matches its key. */
@@ -51,11 +42,13 @@ static const char *obstacle(const struct facts *facts)
 	bool lasts = facts->candidate_overdue ||
 		     facts->state != HB_LEASE_STATE_VALID;
 
+	if (facts->permanent)
+		return NO_TTL;
 	if (facts->paused)
 		return "Patroni is paused";
 	if (facts->changing)
 		return "the group is changing; see 'hbctl group'";
-	if (is_restored(facts) && !outlasts_restore(facts))
+	if (is_restored(facts))
 		return "etcd is older than the last lease; see 'man hb-etcd'";
 	if (facts->cgroup && !facts->populated)
 		return "no process runs in the cgroup of the fence (cgroup v2)";
@@ -77,15 +70,11 @@ static const char *obstacle(const struct facts *facts)
 static struct decision lead(const struct facts *facts)
 {
 	if (facts->state == HB_LEASE_STATE_VALID &&
-	    (facts->revision == facts->lease || outlasts_restore(facts)))
+	    facts->revision == facts->lease)
 		return (struct decision){ };
 	if (!facts->quorum)
 		return (struct decision){
 			.obstacle = "the group has no quorum",
-		};
-	if (facts->rival)
-		return (struct decision){
-			.obstacle = "another member may still hold a lease",
 		};
 	/* This process has written the revision, so no lease has had it. */
 	if (facts->revision == facts->unused && facts->unused > facts->lease)
@@ -109,23 +98,12 @@ static struct decision clean_up(const struct facts *facts)
 	return (struct decision){ KEY_REMOVE, LEASE_RELEASE };
 }
 
-/* The key does not name this node. Patroni stops by itself then, but the others
- * wait for the lease of elect, so that stays until its program is gone.
- */
+/* The key does not name this node, so the application stops by itself. */
 static struct decision step_down(const struct facts *facts)
 {
 	if (facts->state == HB_LEASE_STATE_NONE)
 		return (struct decision){ };
-	if (facts->state != HB_LEASE_STATE_VALID ||
-	    facts->program == PROGRAM_NONE || facts->program == PROGRAM_GONE)
-		return (struct decision){ KEY_STAYS, LEASE_RELEASE };
-	/* Only a restore brings back a key from before this lease. Its node may
-	 * be away, and nobody else would remove the key.
-	 */
-	if (facts->foreign && facts->foreign < facts->lease &&
-	    facts->etcd_revision >= facts->lease && !facts->rival_holds)
-		return (struct decision){ KEY_REMOVE, LEASE_STAYS };
-	return (struct decision){ };
+	return (struct decision){ KEY_STAYS, LEASE_RELEASE };
 }
 
 /* No takeover can remove a key that has changed, so the lease may end then. */
@@ -139,13 +117,8 @@ struct decision decide(const struct facts *facts)
 		return step_down(facts);
 	if (is_fenced(facts))
 		return clean_up(facts);
-	/* The script has not freed the key: etcd was away, or it is frozen. */
-	if (facts->program == PROGRAM_GONE)
-		return (struct decision){ KEY_REMOVE, LEASE_RELEASE };
 	if (facts->stopping)
 		return (struct decision){ KEY_RENEW, LEASE_RELEASE };
-	if (facts->program == PROGRAM_SEEMS_GONE)
-		return (struct decision){ };
 	if (facts->resigning)
 		return (struct decision){ .again = true };
 	if (obstacle(facts))

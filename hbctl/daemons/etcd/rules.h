@@ -5,14 +5,8 @@
 
 #include "libhb/libhb.h"
 
-/* The program of the script elect, under a valid lease of this node */
-enum program {
-	PROGRAM_NONE,		/* none may run, or the script is not in use */
-	PROGRAM_RUNS,
-	PROGRAM_ENDS,		/* its unit stops, or its PID has ended */
-	PROGRAM_SEEMS_GONE,	/* the cgroup of the fence has just run empty */
-	PROGRAM_GONE,
-};
+/* Such a key could outlast its leader for ever, as after a blackout. */
+#define NO_TTL	"the key has no TTL; use Run= to run a program on one node, see 'man hb.conf'"
 
 /**
  * struct facts - the key, and the group as it was after that
@@ -37,11 +31,7 @@ enum program {
  * @revision: the revision of the key if it names this node, or else 0
  * @unused: a revision that this process has written, and no lease has had
  * @stopping: this process is to end
- * @program: see above
- * @rival: the key has no TTL, and another member may still hold a lease
- * @rival_holds: this node hears that another member holds one
- * @highest: for a key without a TTL, the highest known lease of any member
- * @foreign: the revision of such a key if it names another node, or else 0
+ * @permanent: the key exists, and has no TTL
  */
 struct facts {
 	enum hb_lease_state state;
@@ -51,10 +41,7 @@ struct facts {
 	const char *survival;
 	bool dying, paused, no_candidate, no_takeover, candidate_overdue;
 	uint64_t etcd_revision, revision, unused;
-	bool stopping;
-	enum program program;
-	bool rival, rival_holds;
-	uint64_t highest, foreign;
+	bool stopping, permanent;
 };
 
 enum key_step { KEY_STAYS, KEY_REMOVE, KEY_RENEW };
@@ -77,8 +64,6 @@ struct decision {
 bool is_fenced(const struct facts *facts);
 /* A new or restored etcd cannot give a number above that of the last lease. */
 bool is_restored(const struct facts *facts);
-/* The program of elect then works on under its lease, even without the key. */
-bool outlasts_restore(const struct facts *facts);
 struct decision decide(const struct facts *facts);
 
 #endif

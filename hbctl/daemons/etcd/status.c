@@ -27,7 +27,8 @@ static void replace(const char *folder, const char *text)
 }
 
 /* With Patroni, hbctl itself explains the obstacles and the names. */
-static void faults_publish(const struct status *status, bool patroni)
+static void faults_publish(const struct status *status,
+			   const struct facts *facts, bool patroni)
 {
 	const char *lease = patroni ? NULL : status->obstacle;
 
@@ -37,23 +38,12 @@ static void faults_publish(const struct status *status, bool patroni)
 		status_fault(HB_FAULT_UNFIT, "etcd", status->denial);
 	if (!patroni && status->stranger)
 		lease = "the leader is not a member of the group";
+	if (!patroni && facts->permanent)
+		lease = NO_TTL;
 	if (*status->refusal)
 		lease = status->refusal;
 	status_fault(HB_FAULT_FAILED, "lease", lease);
 	status_faults_publish();
-}
-
-/* The script elect reads these lines too. */
-static void election_append(const struct election *election,
-			    const struct facts *facts, char *text, size_t size)
-{
-	size_t used = strlen(text);
-
-	snprintf(text + used, size - used,
-		 "rival=%s\noutlasts=%s\nvacant=%s\nbehind=%.0llu\nleaderless=%s\n",
-		 election->rival, yes(outlasts_restore(facts)),
-		 yes(election->vacant), election->behind ? election->floor : 0,
-		 yes(election->leaderless));
 }
 
 void status_write(const struct status *status, const struct facts *facts,
@@ -63,7 +53,7 @@ void status_write(const struct status *status, const struct facts *facts,
 	static char last[9 * HB_FMT_SIZE];
 	char text[sizeof(last)], key[HB_FMT_SIZE];
 
-	faults_publish(status, patroni->found);
+	faults_publish(status, facts, patroni->found);
 	hb_fmt_text(status->key, key, sizeof(key));
 	snprintf(text, sizeof(text),
 		 "key=%s\netcd=%s\nleader=%s\nobstacle=%s\npatroni=%s\npaused=%s\nsynchronous=%s\nlisted=%s\nstranger=%s\ndatabase=%s\nreplica=%s\nrestored=%s\nrefuses=%s\nsurvival=%s\nversion=%s\nunfit=%s\nunmarked=%s\n",
@@ -76,7 +66,6 @@ void status_write(const struct status *status, const struct facts *facts,
 		 facts->survival ?: "", patroni->version,
 		 status->proof->failure ?: "",
 		 yes(*status->proof->etcd.trouble));
-	election_append(status->election, facts, text, sizeof(text));
 	if (folder && strcmp(text, last) != 0)
 		replace(folder, text);
 	memcpy(last, text, sizeof(last));

@@ -3,7 +3,6 @@
 #ifndef HB_ETCD_STATUS_H
 #define HB_ETCD_STATUS_H
 
-#include "daemons/etcd/election.h"
 #include "daemons/etcd/proof.h"
 #include "daemons/etcd/rules.h"
 
@@ -18,7 +17,6 @@
  * @obstacle: why this node leads without a lease, or NULL
  * @refusal: why the kernel has refused the last change of the lease, or ""
  * @proof: whether this node could take over
- * @election: who leads, or may still lead
  */
 struct status {
 	const char *key;
@@ -30,7 +28,6 @@ struct status {
 	const char *obstacle;
 	char refusal[HB_FMT_SIZE];
 	const struct proof *proof;
-	const struct election *election;
 };
 
 void status_write(const struct status *status, const struct facts *facts,

@@ -6,7 +6,6 @@
 # patroni_histories.py has the real one.
 
 import contextlib
-import glob
 import json
 import os
 import shutil
@@ -18,59 +17,14 @@ import time
 import leases
 import nodes
 from cgroups import read
-from etcd_cluster import ETCD, cluster, etcdctl, holds, load_rules
+from etcd_cluster import ETCD, cluster, etcdctl, holds, load_rules, put_leader
 from nodes import ROOT, check, run, wait_for
 from pages import patroni_recipe
+from postgres import AS_POSTGRES, Database
 
 nodes.WAIT = 30
 PREFIX, STATUS = "/service/main", "/run/hb-etcd/pg"
-BIN = max(glob.glob("/usr/lib/postgresql/*/bin"))
-AS_POSTGRES = "setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups"
 REPLICA = {"state": "running", "role": "replica"}
-
-
-class Database:
-    """Its program is not called postgres."""
-
-    def __init__(self, fleet, scope="main", port=5432):
-        self.data, self.scope, self.port = f"{fleet.folder}/data-{port}", scope, port
-        self.program, self.process = f"{fleet.folder}/bin/server", None
-        if not os.path.exists(self.program):
-            os.chmod(fleet.folder, 0o777)
-            os.mkdir(f"{fleet.folder}/bin")
-            os.symlink(f"{BIN}/postgres", self.program)
-        if not os.path.exists(self.data):
-            subprocess.run((*AS_POSTGRES, f"{BIN}/initdb", "--no-sync", "--wal-segsize=1",
-                            self.data), check=True, capture_output=True, cwd="/")
-        with open(f"{self.data}/global/pg_control", "rb") as file:
-            self.system_id = int.from_bytes(file.read(8), sys.byteorder)
-
-    def start(self, cgroup):
-        self.begin(cgroup, 0)
-        wait_for("PostgreSQL", self.is_ready)
-
-    def begin(self, cgroup, delay):
-        enter = f'echo 0 > /sys/fs/cgroup/{cgroup}/cgroup.procs; sleep {delay}; exec "$@"'
-        self.process = subprocess.Popen(
-            ("sh", "-c", enter, "-", *AS_POSTGRES, self.program, "-D", self.data,
-             f"--cluster_name={self.scope}", f"--port={self.port}", "--listen_addresses=",
-             "-k", self.data, "--fsync=off", "--shared_buffers=1MB"),
-            stderr=subprocess.DEVNULL, cwd="/")
-
-    def is_ready(self):
-        with contextlib.suppress(FileNotFoundError):
-            words = read(f"{self.data}/postmaster.pid").split()
-            return words[:1] == [str(self.process.pid)] and "ready" in words
-        return False
-
-    def stop(self):
-        if self.runs():
-            self.process.send_signal(signal.SIGCONT)
-            self.process.send_signal(signal.SIGINT)
-            self.process.wait()
-
-    def runs(self):
-        return self.process and self.process.poll() is None
 
 
 class Primary:
@@ -87,8 +41,7 @@ class Primary:
         self.start_daemon()
         start(self.node, "sleep", "1d", fenced=True)
         self.database.start("n1.slice")
-        ttl = etcdctl(fleet, "lease", "grant", "100000").stdout.split()[1]
-        etcdctl(fleet, "put", "--lease", ttl, f"{PREFIX}/leader", "n1")
+        put_leader(fleet, "n1", f"{PREFIX}/leader")
         self.await_lease()
 
     def start_daemon(self, *env):

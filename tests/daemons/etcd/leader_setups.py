@@ -11,13 +11,12 @@ import time
 
 import leases
 from cgroups import read
-from etcd_cluster import ETCD, cluster, etcd_counter, etcdctl, holds
+from etcd_cluster import (APP_ENV, APP_GROUP, APP_KEY, ETCD, cluster, etcd_counter, etcdctl, holds,
+                          put_leader)
 from manager import Manager
 from nodes import HBCTL, ROOT, check, run, wait_for
-from pages import election_recipe
 from statuses import faults
 
-KEY = "/app/leader"
 DAEMON = "hb-etcd@app"
 
 
@@ -37,71 +36,71 @@ def test_refusals_are_cheap_and_seen(fleet):
         count = calls(fleet, method) - before
         assert count <= (time.monotonic() - began) / seconds + 1, f"{count} calls of {method}"
 
-    _, conf, env, *_ = election_recipe()
     node = fleet.nodes[0]
-    with cluster(fleet, conf, env, "--bcrypt-cost", "4") as start:
+    with cluster(fleet, APP_GROUP, APP_ENV, "--bcrypt-cost", "4") as start:
         for each in fleet.nodes[:2]:
             each.daemon.close()
-        admin(f"put {KEY} n2", "user add root:x", "user grant-role root root", "auth enable")
-        start(node, "env", "ETCDCTL_USER=u", "ETCDCTL_PASSWORD=y", "hb-etcd", "app", KEY)
+        put_leader(fleet, "n2")
+        admin("user add root:x", "user grant-role root root", "auth enable")
+        start(node, "env", "ETCDCTL_USER=u", "ETCDCTL_PASSWORD=y", "hb-etcd", "app", APP_KEY)
         wait_for("the password", lambda: "check ETCDCTL_USER" in faults(node, DAEMON))
         is_rare("Authenticate", 5)
         admin("role add u", "user add u:y", "user grant-role u u")
         wait_for("the right to read", lambda: re.match("failed=.*denied", faults(node, DAEMON)))
         is_rare("Authenticate", 100)
         is_rare("Range", 1)
-        admin(f"role grant-permission u read {KEY}")
+        admin(f"role grant-permission u read {APP_KEY}")
         wait_for("the right to write", lambda: re.match("unfit=.*denied", faults(node, DAEMON)))
-        admin(f"role grant-permission u readwrite {KEY}")
+        admin(f"role grant-permission u readwrite {APP_KEY}")
         wait_for("no fault", lambda: not faults(node, DAEMON))
-        key = etcdctl(fleet, "--user", "root:x", "get", "-w", "json", KEY).stdout
+        key = etcdctl(fleet, "--user", "root:x", "get", "-w", "json", APP_KEY).stdout
         assert '"version":1,' in key, key
 
 
 def test_a_leader_without_a_lease_is_seen(fleet):
-    _, conf, env, *_ = election_recipe()
     node = fleet.nodes[0]
-    with cluster(fleet, conf, env) as start:
-        etcdctl(fleet, "put", KEY, "other")
+    with cluster(fleet, APP_GROUP, APP_ENV) as start:
+        etcdctl(fleet, "put", APP_KEY, "n2")
+        wait_for("a key without a TTL", lambda: "use Run=" in faults(node, DAEMON))
+        put_leader(fleet, "other")
         wait_for("a stranger", lambda: "not a member of the group" in faults(node, DAEMON))
-        etcdctl(fleet, "put", KEY, "n1")
+        put_leader(fleet, "n1")
         wait_for("an obstacle", lambda: "no process runs" in faults(node, DAEMON))
         node.daemon.close()
         start(node, "sleep", "1d", fenced=True)
-        start(node, "unshare", "--pid", "--kill-child", "hb-etcd", "app", KEY)
+        start(node, "unshare", "--pid", "--kill-child", "hb-etcd", "app", APP_KEY)
         wait_for("the kernel", lambda: "PID namespace" in faults(node, DAEMON))
 
 
 def test_a_replica_finds_patroni(fleet):
     """It has never led."""
-    _, conf, env, *_ = election_recipe()
-    with cluster(fleet, conf, env) as start, tempfile.TemporaryDirectory() as folder:
+    with cluster(fleet, APP_GROUP, APP_ENV) as start, tempfile.TemporaryDirectory() as folder:
         etcdctl(fleet, "put", "/app/config", "{}")
         etcdctl(fleet, "put", "/app/members/n3", "{}")
-        start(fleet.nodes[2], "env", f"RUNTIME_DIRECTORY={folder}", "hb-etcd", "app", KEY)
+        start(fleet.nodes[2], "env", f"RUNTIME_DIRECTORY={folder}", "hb-etcd", "app", APP_KEY)
         wait_for("Patroni", lambda: os.path.exists(f"{folder}/status") and
                  "patroni=yes" in read(f"{folder}/status"))
 
 
 def test_environment_files(fleet):
     """The unit has the shipped lines about its environment. Each form leads to a lease."""
-    clean = f"LEADER_KEY={KEY}\nETCDCTL_ENDPOINTS={ETCD}\nETCDCTL_USER=root:x #y\n"
+    clean = f"LEADER_KEY={APP_KEY}\nETCDCTL_ENDPOINTS={ETCD}\nETCDCTL_USER=root:x #y\n"
     forms = (
         clean,
         "\ufeff" + clean.replace("\n", " \r\n"),
         clean.replace("LEADER", "export LEADER").replace("\nETCDCTL", "\n  export\tETCDCTL"),
-        f'leader_key = "{KEY}" # the key\n; old\nETCDCTL_ENDPOINTS={ETCD}\xa0 # all\n'
+        f'leader_key = "{APP_KEY}" # the key\n; old\nETCDCTL_ENDPOINTS={ETCD}\xa0 # all\n'
         "ETCDCTL_USER='root:x #y' # secret",
-        f"LEADER_KEY={KEY} # the key\nETCDCTL_ENDPOINTS=10.0.0.3:1,\\\r\n  {ETCD}\r\n"
+        f"LEADER_KEY={APP_KEY} # the key\nETCDCTL_ENDPOINTS=10.0.0.3:1,\\\r\n  {ETCD}\r\n"
         "export ETCDCTL_USER=wrong\nETCDCTL_USER=root:x #y\n")
-    _, conf, env, *_ = election_recipe()
     node = fleet.nodes[0]
     # The kernel refuses a fence to the PID namespace of the manager.
-    with cluster(fleet, re.sub("Fence=.*", "", conf), env, "--bcrypt-cost", "4"):
+    with cluster(fleet, re.sub("Fence=.*", "", APP_GROUP), APP_ENV, "--bcrypt-cost", "4"):
         for each in fleet.nodes[:2]:
             each.daemon.close()
-        for words in (("put", KEY, "n1"), ("user", "add", "root:x #y"),
-                      ("user", "grant-role", "root", "root"), ("auth", "enable")):
+        put_leader(fleet, "n1")
+        for words in (("user", "add", "root:x #y"), ("user", "grant-role", "root", "root"),
+                      ("auth", "enable")):
             etcdctl(fleet, *words).check_returncode()
         # The manager mounts it.
         run("umount", "/sys/fs/cgroup")

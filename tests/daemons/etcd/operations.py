@@ -64,9 +64,12 @@ class Etcd:
         finally:
             enter("/proc/1/ns/net")
 
-    def call(self, what, **more):
-        self.connection.request("POST", f"/v3/kv/{what}", json.dumps({"key": encode(KEY), **more}))
+    def post(self, path, **request):
+        self.connection.request("POST", f"/v3/{path}", json.dumps(request))
         return json.load(self.connection.getresponse())
+
+    def call(self, what, **more):
+        return self.post(f"kv/{what}", key=encode(KEY), **more)
 
     def key(self):
         return self.call("range").get("kvs", [{}])[0]
@@ -74,7 +77,8 @@ class Etcd:
     def elect(self, name):
         """Returns the revision that has created the key."""
         self.call("deleterange")
-        return self.call("put", value=encode(name))["header"]["revision"]
+        ttl = self.post("lease/grant", TTL=10000000)["ID"]
+        return self.call("put", value=encode(name), lease=ttl)["header"]["revision"]
 
 
 class Machine:

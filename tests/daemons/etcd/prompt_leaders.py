@@ -1,25 +1,25 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0
 #
-# How soon hb-etcd acts, with a real etcd and the files of hb-etcd(8). It reads
-# the key twice a second, but a takeover must not wait for that. Needs virtual time.
+# How soon hb-etcd acts, with a real etcd. It reads the key twice a second, but a takeover
+# must not wait for that. Needs virtual time.
 
 import sys
 
 import leases
-from etcd_cluster import ETCD, cluster, etcd_counter, etcdctl, holds
+from etcd_cluster import APP_GROUP, ETCD, cluster, etcd_counter, holds, put_leader
 from nodes import wait_for
-from pages import election_recipe
 from promptly import MS, PROGRAM, Event, Program, S, check_time, need_virtual_time, sleep
 
-KEY = "/app/leader"
+# Beside a key that ends in /leader, hb-etcd would also read the keys of Patroni.
+KEY = "/app/lock"
+ENV = f"LEADER_KEY={KEY} ETCDCTL_ENDPOINTS={ETCD}"
 POLL = 500 * MS
 
 
 def test_a_lease_and_its_takeover(fleet):
     """The cuts meet three phases of the polls, so no poll can pass for a prompt answer."""
-    _, conf, env, *_ = election_recipe()
-    with cluster(fleet, conf, env) as start, Program(
+    with cluster(fleet, APP_GROUP, ENV) as start, Program(
             "nsenter", f"--net=/run/netns/{fleet.nodes[2].space}",
             "etcdctl", "--endpoints", ETCD, "watch", KEY) as watch:
         for turn in range(3):
@@ -28,7 +28,7 @@ def test_a_lease_and_its_takeover(fleet):
             leases.settle(fleet.nodes)
             sleep(2 * S)
             lease = Event(leader, "lease")
-            etcdctl(fleet, "put", KEY, leader.name)
+            put_leader(fleet, leader.name, KEY)
             # hb-etcd can see the key before the watcher does.
             lease.check(watch.says("PUT"), POLL + PROGRAM, -PROGRAM)
             unit.ended = True
@@ -42,11 +42,10 @@ def test_a_lease_and_its_takeover(fleet):
 
 
 def test_a_recall(fleet):
-    _, conf, env, *_ = election_recipe()
     leader, other, _ = fleet.nodes
-    with cluster(fleet, conf, env) as start:
+    with cluster(fleet, APP_GROUP, ENV) as start:
         start(leader, "sleep", "1d", fenced=True)
-        etcdctl(fleet, "put", KEY, leader.name)
+        put_leader(fleet, leader.name, KEY)
         for turn in range(2):
             wait_for("the lease", lambda: holds(leader))
             sleep(S + turn * POLL // 2)
@@ -59,9 +58,8 @@ def test_a_recall(fleet):
 def test_it_reads_twice_a_second(fleet):
     def reads():
         return etcd_counter(fleet, "etcd_mvcc_range_total")
-    _, conf, env, *_ = election_recipe()
-    with cluster(fleet, conf, env):
-        etcdctl(fleet, "put", KEY, "n3")
+    with cluster(fleet, APP_GROUP, ENV):
+        put_leader(fleet, "n3", KEY)
         leases.settle(fleet.nodes)
         sleep(2 * S)
         before = reads()

@@ -2,7 +2,7 @@
 /* What hb-etcd asks of etcd, and when. The test is etcd, the kernel, the cgroup
  * and PostgreSQL.
  */
-// Links: daemons/etcd/main.c daemons/etcd/election.c daemons/etcd/fence.c
+// Links: daemons/etcd/main.c daemons/etcd/fence.c
 // Links: daemons/etcd/key.c daemons/etcd/patroni.c daemons/etcd/proof.c
 // Links: daemons/etcd/rules.c clients/etcd.c clients/outcome.c base/array.c
 // Links: base/clock.c base/guess.c base/message.c base/parse.c base/text.c
@@ -12,7 +12,6 @@
 // Links: -Wl,--wrap=hb_get_groups,--wrap=hb_group_list_free
 // Links: -Wl,--wrap=hb_get_group,--wrap=hb_group_free
 #include <errno.h>
-#include <glob.h>
 
 #include "base/file.h"
 #include "daemons/etcd/cgroup.h"
@@ -49,7 +48,7 @@
 
 static struct {
 	struct hb_rec *group, *self, *other;
-	const char *key, *patroni, *note;
+	const char *key, *patroni;
 	int reads, questions, trials, changes, requests, releases, looks;
 	bool refuses_trials;
 	enum database_place place;
@@ -109,7 +108,6 @@ int hb_release_lease(struct hb_conn *conn, const char *group)
 void status_write(const struct status *status, const struct facts *facts,
 		  const struct patroni *patroni) { }
 void watchdogs_stop(void) { }
-bool cgroup_search(const char *cgroup, cgroup_match_fn *match, void *data) { return false; }
 bool cgroup_runs(const char *cgroup, const char *program) { return true; }
 void database_forget(struct database *db) { }
 int database_connect(struct database *db) { return t.postmaster; }
@@ -133,25 +131,9 @@ enum database_place database_find(struct database *db, const char *cgroup,
 	return t.place;
 }
 
-/* The note of the script elect. Any file with the owner of its folder will do. */
-int glob(const char *pattern, int flags, int (*fail)(const char *, int), glob_t *found)
-{
-	static char path[32], *paths[] = { path, NULL };
-
-	snprintf(path, sizeof(path), "/proc/self/stat");
-	found->gl_pathv = paths;
-	return t.note ? 0 : GLOB_NOMATCH;
-}
-
-void globfree(glob_t *found) { }
 FILE *hb_draft_open(struct hb_draft *draft) { return stderr; }
 int hb_file_replace(const char *path, struct hb_draft *draft, int *locked) { return 0; }
-
-const char *hb_file_line(const char *path, char *buf, size_t size)
-{
-	snprintf(buf, size, "%s", t.note ?: "");
-	return buf;
-}
+const char *hb_file_line(const char *path, char *buf, size_t size) { return ""; }
 
 /* NOLINTEND(misc-unused-parameters) */
 
@@ -164,18 +146,14 @@ static struct hb_rec *member_add(const char *name)
 	return member;
 }
 
-/* A takeover needs 2.3 seconds. */
-static const struct hb_group *group_make(void)
+static void group_make(void)
 {
 	t.group = rec_named(HB_A_GROUP_NAME, "g");
 	rec_uint(t.group, HB_A_GROUP_STATE, HB_GROUP_STATE_QUORUM);
 	rec_uint(t.group, HB_A_GROUP_PRESENT, 3);
 	rec_uint(t.group, HB_A_GROUP_QUORUM, 2);
-	rec_uint(t.group, HB_A_GROUP_LEASE_TIME_US, 2000000);
-	rec_uint(t.group, HB_A_GROUP_FENCE_TIME_US, 300000);
 	t.self = member_add("me");
 	t.other = member_add("other");
-	return (void *)t.group;
 }
 
 static void start(const char *key)
@@ -504,116 +482,6 @@ TEST(patroni_has_five_seconds_to_resign_and_a_postmaster_half_of_one_to_show)
 	CHECK(fence_after(4999)->resigning && !fence_after(1)->resigning);
 	facts.state = HB_LEASE_STATE_EXPIRED;
 	CHECK(fence_after(0)->dying && fence_after(499)->dying && !fence_after(1)->dying);
-}
-
-static struct election election = { "me", true };
-
-static const struct election *election_after(long ms)
-{
-	played_pass(ms);
-	election_look(&election, (void *)t.group);
-	return &election;
-}
-
-TEST(an_unheard_member_is_a_rival_until_a_quorum_has_missed_it_for_a_takeover)
-{
-	group_make();
-	rec_uint(t.other, HB_A_MEMBER_STATE, HB_MEMBER_STATE_CONFIRMED);
-	CHECK(*election_after(0)->rival);
-	rec_uint(t.other, HB_A_MEMBER_STATE, HB_MEMBER_STATE_DISPUTED);
-	CHECK(*election_after(2000)->rival);
-	rec_uint(t.other, HB_A_MEMBER_STATE, HB_MEMBER_STATE_CONFIRMED);
-	CHECK(*election_after(1000)->rival && *election_after(2299)->rival);
-	CHECK(!*election_after(1)->rival);
-}
-
-TEST(only_a_lease_of_three_seconds_ends_a_vacancy)
-{
-	election_hear(&election, group_make(), "other", 5, 99);
-	election_after(0);
-	CHECK(!election_after(17299)->vacant && election_after(1)->vacant);
-	rec_uint(t.other, HB_A_MEMBER_LEASE, 7);
-	CHECK(election_after(0)->vacant && election_after(2999)->vacant);
-	rec_uint(t.other, HB_A_MEMBER_LEASE, 8);
-	CHECK(election_after(1)->vacant && !election_after(3000)->vacant);
-}
-
-/* Whether a failover's time after this key, nobody leads */
-static bool leaderless_with(const char *leader, __u64 created)
-{
-	election_hear(&election, (void *)t.group, leader, created, 99);
-	election_after(0);
-	return election_after(17300)->leaderless;
-}
-
-TEST(only_a_heard_leader_that_has_had_a_lease_may_work_without_one)
-{
-	group_make();
-	CHECK(!leaderless_with("other", 5) && !leaderless_with("other", 5) && election.vacant);
-	CHECK(leaderless_with("", 0) && leaderless_with("other", 6));
-	rec_uint(t.other, HB_A_MEMBER_LEASE, 7);
-	CHECK(!leaderless_with("other", 6) && !election.vacant);
-	rec_uint(t.other, HB_A_MEMBER_LEASE, 0);
-	CHECK(!leaderless_with("other", 6) && election.vacant);
-	/* A restore */
-	CHECK(!leaderless_with("other", 5));
-	rec_uint(t.other, HB_A_MEMBER_STATE, HB_MEMBER_STATE_CONFIRMED);
-	CHECK(!election_after(17299)->leaderless && election_after(1)->leaderless);
-}
-
-TEST(a_node_that_may_have_missed_a_lease_does_not_deny_its_leader)
-{
-	group_make();
-	CHECK(leaderless_with("", 0));
-	election.answers = false;
-	election_after(0);
-	election.answers = true;
-	CHECK(!leaderless_with("other", 6));
-}
-
-TEST(a_lease_that_returns_is_no_time_without_a_leader)
-{
-	group_make();
-	CHECK(!leaderless_with("other", 5));
-	rec_uint(t.other, HB_A_MEMBER_LEASE, 7);
-	CHECK(!election_after(0)->leaderless && !election_after(2999)->leaderless);
-}
-
-TEST(the_node_with_the_key_knows_that_its_program_is_gone)
-{
-	struct facts own = { .revision = 7, .cgroup = true, .populated = true };
-	const struct hb_group *group = group_make();
-
-	election_find_program(&election, group, &own);
-	CHECK(!leaderless_with("me", 5));
-	t.note = "1 stops";
-	election_find_program(&election, group, &own);
-	CHECK(leaderless_with("me", 5));
-	t.note = NULL;
-	own.populated = false;
-	election_find_program(&election, group, &own);
-	CHECK(leaderless_with("me", 5) && !leaderless_with("other", 5));
-}
-
-static enum program program_after(long ms)
-{
-	played_pass(ms);
-	election_find_program(&election, (void *)t.group, &facts);
-	return election.program;
-}
-
-TEST(a_program_is_gone_when_its_cgroup_has_been_empty_for_a_while)
-{
-	static const char ended[] = "2147483647";
-
-	group_make();
-	t.note = ended;
-	CHECK(program_after(0) == PROGRAM_SEEMS_GONE);
-	t.note = NULL;
-	program_after(300);
-	t.note = ended;
-	program_after(0);
-	CHECK(program_after(399) == PROGRAM_SEEMS_GONE && program_after(1) == PROGRAM_GONE);
 }
 
 static struct proof proof;

@@ -193,85 +193,13 @@ TEST(a_replaced_machine_spares_the_key_of_its_successor)
 	CHECK(does(facts, KEY_REMOVE, LEASE_RELEASE));
 }
 
-/* The program of elect runs under lease 7, and etcd has lost the key. */
-static const struct facts keyless = {
-	.state = HB_LEASE_STATE_VALID, .lease = 7, .quorum = true,
-	.fence_acts = true, .cgroup = true, .populated = true,
-	.etcd_revision = 8, .program = PROGRAM_RUNS,
-};
-
-TEST(the_lease_of_elect_stays_until_its_program_is_gone)
-{
-	struct facts facts = keyless;
-
-	CHECK(does(facts, KEY_STAYS, LEASE_STAYS));
-	facts.stopping = true;
-	CHECK(does(facts, KEY_STAYS, LEASE_STAYS));
-	facts.program = PROGRAM_SEEMS_GONE;
-	CHECK(does(facts, KEY_STAYS, LEASE_STAYS));
-	facts.program = PROGRAM_GONE;
-	CHECK(does(facts, KEY_STAYS, LEASE_RELEASE));
-	facts.program = PROGRAM_NONE;
-	CHECK(does(facts, KEY_STAYS, LEASE_RELEASE));
-}
-
-TEST(elect_outlasts_a_restore)
-{
-	struct facts facts = keyless;
-
-	facts.etcd_revision = 7;
-	CHECK(!outlasts_restore(&facts));
-	facts.etcd_revision = 6;
-	CHECK(outlasts_restore(&facts));
-	facts.revision = 3;
-	CHECK(does(facts, KEY_STAYS, LEASE_STAYS) && !decide(&facts).obstacle);
-	facts.rival_holds = true;
-	CHECK(!outlasts_restore(&facts));
-	facts.rival_holds = false;
-	facts.etcd_revision = 7;
-	CHECK(does(facts, KEY_RENEW, LEASE_REQUEST));
-}
-
-TEST(only_a_key_from_before_the_lease_is_removed)
-{
-	struct facts facts = keyless;
-
-	facts.foreign = 7;
-	CHECK(does(facts, KEY_STAYS, LEASE_STAYS));
-	facts.foreign = 6;
-	facts.etcd_revision = 6;
-	CHECK(does(facts, KEY_STAYS, LEASE_STAYS));
-	facts.etcd_revision = 7;
-	CHECK(does(facts, KEY_REMOVE, LEASE_STAYS));
-	facts.rival_holds = true;
-	CHECK(does(facts, KEY_STAYS, LEASE_STAYS));
-}
-
-TEST(a_key_is_freed_only_when_the_program_is_gone)
-{
-	struct facts facts = keyless;
-
-	facts.revision = 7;
-	facts.program = PROGRAM_ENDS;
-	CHECK(does(facts, KEY_STAYS, LEASE_STAYS));
-	facts.populated = false;
-	facts.program = PROGRAM_SEEMS_GONE;
-	CHECK(does(facts, KEY_STAYS, LEASE_STAYS));
-	facts.program = PROGRAM_GONE;
-	CHECK(does(facts, KEY_REMOVE, LEASE_RELEASE));
-}
-
-TEST(a_new_lease_waits_for_the_last_one_of_any_member)
+TEST(a_key_without_a_ttl_gets_no_lease_and_keeps_none)
 {
 	struct facts facts = leader;
 
-	facts.rival = true;
-	CHECK(says(facts, "another member"));
-	facts.rival = false;
-	facts.highest = 8;
-	CHECK(says(facts, "etcd is older"));
-	facts.highest = 7;
-	CHECK(does(facts, KEY_RENEW, LEASE_REQUEST));
+	facts.permanent = true;
+	CHECK(says(facts, "Run="));
+	CHECK(gives_back(facts, "Run="));
 }
 
 static unsigned int digit(unsigned int *rest, unsigned int base)
@@ -303,6 +231,7 @@ static bool combine(struct facts *facts, unsigned int n)
 	facts->database_outside = digit(&n, 2);
 	facts->paused = digit(&n, 2);
 	facts->stopping = digit(&n, 2);
+	facts->permanent = digit(&n, 2);
 	return !n;
 }
 
@@ -333,6 +262,7 @@ TEST(no_combination_is_unsafe)
 		if (d.lease != LEASE_REQUEST)
 			continue;
 		CHECK(d.key == KEY_RENEW || f.revision == f.unused);
+		CHECK(!f.permanent);
 		CHECK(!f.changing && !f.paused && !f.database_outside);
 		CHECK(!f.no_candidate || f.state == HB_LEASE_STATE_VALID);
 		CHECK(!f.no_takeover || f.state == HB_LEASE_STATE_VALID);

@@ -269,7 +269,8 @@ def leader_key():
         for leader, other in both_ways(*machines[2:]):
             settle(machines)
             application(leader.stack)
-            etcdctl("put", LEADER, leader.name)
+            ttl = etcdctl("lease", "grant", "100000").split()[1]
+            etcdctl("put", "--lease", ttl, LEADER, leader.name)
             leading, following = (one.start("hb-etcd", "db", LEADER) for one in (leader, other))
             leading.wait("this node leads, with lease")
             revision = json.loads(etcdctl("get", "-w", "json", LEADER))["kvs"][0]["mod_revision"]

@@ -501,32 +501,31 @@ soon()
 		{ hbctl; journalctl -n 30 -u app -u 'hb*' -u serf; return 1; }
 }
 
-# The election of hb-etcd(8), with the units of the package
-election()
+# hb-etcd with the unit of the package. `sleep` stands for the application.
+leader_key()
 {
-	local node
-	run hb-etcd.8 "install /usr/share/doc"
-	printf '#!/bin/sh\necho >> /drill/led\nexec sleep 1d\n' |
-		install /dev/stdin /usr/local/bin/my-program
-	block hb-etcd.8 "LEADER_KEY" | sed s/10.0.0.3/127.0.0.1/ > /etc/hb/etcd-app.env
-	block hb-etcd.8 "[Unit]" > /etc/systemd/system/app.service
-	{ block hb-etcd.8 "[Group app]" && echo LeaseTime=5s; } >> /etc/hb/hb.conf
+	local node ttl
+	echo LEADER_KEY=/app/leader > /etc/hb/etcd-app.env
+	printf '%s\n' '[Group app]' 'Nodes=web-1 web-2 web-3' 'Fence=cgroup app.slice' \
+		LeaseTime=5s >> /etc/hb/hb.conf
 	for node in 2 3; do
 		hbctl -n web-$node apply > /dev/null
 	done
 	hbctl apply > /dev/null
 	systemctl start etcd
-	systemctl enable --now app
-	ok "the program leads" soon "wc -l /drill/led | grep ^1"
+	systemd-run --collect --unit app --slice app.slice sleep 1d
+	read -r _ ttl _ < <(etcdctl lease grant 100000)
+	etcdctl put --lease "$ttl" /app/leader web-1
+	systemctl enable --now hb-etcd@app
+	ok "the lease" soon "hbctl lease app"
 	systemctl stop hb
 	systemctl start hb
 	ok "a restart of hb kills nothing" soon "hbctl lease app && ! hbctl events | grep FENCED"
 	hbctl peer disable all
 	ok "the fence" soon "hbctl events | grep FENCED"
 	hbctl peer enable all
-	ok "the program leads again" soon "wc -l /drill/led | grep ^2"
-	systemctl disable --now app hb-etcd@app
-	ok "the key is free" sh -c "! etcdctl get /app/leader | grep web"
+	ok "the key is free" soon "! etcdctl get /app/leader | grep web"
+	systemctl disable --now hb-etcd@app
 	systemctl stop etcd
 }
 
@@ -547,7 +546,7 @@ second_boot()
 	ok "up again without help" wait_up web-2 web-3
 	ok "the service is back" sees web up
 	ok "new metrics" new_metrics
-	election
+	leader_key
 	ring
 	systemctl stop others
 	ip netns del web-2
