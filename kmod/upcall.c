@@ -4,6 +4,7 @@
 #include "floating/floating.h"
 #include "group/group.h"
 #include "path/pace.h"
+#include "peer/peer.h"
 #include "service/news.h"
 #include "service/services.h"
 #include "upcall.h"
@@ -92,7 +93,8 @@ void hb_upcall_services_changed(struct hb_net *hn)
 
 bool hb_upcall_is_member(const struct hb_path *path)
 {
-	return hb_groups_have(path->hn, path->peer_id);
+	return path->peer->awaits_group ||
+	       hb_groups_have(path->hn, path->peer_id);
 }
 
 bool hb_upcall_is_awaited(const struct hb_path *path)

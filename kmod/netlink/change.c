@@ -53,11 +53,8 @@ static void hb_change_use(struct hb_change *c)
 	if (c->services)
 		hb_change_use_services(c);
 	/* Before the peers, so that their first heartbeats have views */
-	if (c->has_groups) {
-		/* While a group is replaced, its members seem to have none. */
-		WRITE_ONCE(c->hn->strict, false);
+	if (c->has_groups)
 		hb_change_use_groups(c);
-	}
 	WRITE_ONCE(c->hn->strict, c->strict);
 	list_for_each_entry_safe(next, safe, &c->peers, list) {
 		hb_gasp_stale(next->peer);

@@ -333,6 +333,24 @@ int hb_nl_group_del_doit(struct sk_buff *skb, struct genl_info *info)
 	return hb_nl_group_new_doit(skb, info);
 }
 
+/* Between the old group and the new @group, its members would seem to have
+ * none, and so get strict verdicts.
+ */
+static void hb_change_keep_members(const struct hb_group *group)
+{
+	struct hb_peer *peer;
+	unsigned int i;
+
+	for (i = 0; i < group->q.terms.n; i++) {
+		peer = hb_peer_find(group->hn, group->member[i].id);
+		if (!peer)
+			continue;
+		spin_lock_bh(&peer->lock);
+		peer->awaits_group = true;
+		spin_unlock_bh(&peer->lock);
+	}
+}
+
 static void hb_change_start_group(struct hb_group *group)
 {
 	struct hb_peer *peer;
@@ -346,6 +364,7 @@ static void hb_change_start_group(struct hb_group *group)
 		if (!peer)
 			continue;
 		spin_lock_bh(&peer->lock);
+		peer->awaits_group = false;
 		hb_upcall_peer_changed(peer, hb_peer_fell_silent(peer));
 		spin_unlock_bh(&peer->lock);
 	}
@@ -391,6 +410,8 @@ void hb_change_use_groups(struct hb_change *c)
 		 */
 		if (new && !new->q.elects)
 			new->q.lease = old->q.lease;
+		if (new)
+			hb_change_keep_members(new);
 		hb_group_del(old, new ? HB_EVENT_TYPE_REPLACED :
 					HB_EVENT_TYPE_REMOVED);
 	}

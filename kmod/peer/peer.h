@@ -95,6 +95,7 @@ struct hb_peer_cfg {
  * @dead: removed; nothing may be armed any more
  * @returned: the mistake of the last death was counted
  * @strict_verdict: its last timeout made no allowance for stalls
+ * @awaits_group: a request is replacing its group, so it stays a member
  * @serves: the service of @cfg.bfd was up when its state was last known, and
  *	no session has been due to begin since
  * @state: enum hb_state
@@ -133,6 +134,7 @@ struct hb_peer {
 	bool dead;
 	bool returned;
 	bool strict_verdict;
+	bool awaits_group;
 	bool serves;
 	u8 state;
 	u8 reason;

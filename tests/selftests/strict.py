@@ -103,6 +103,8 @@ def test_a_group_after_the_setting(net):
     says(strict, f"apply {net.file}", 0, "Strict does not apply to n2, n3, because a pause")
     pauses_and_dies(net)
     check_later(strict)
+    write(net, *GROUP[:2], "LeaseTime=6s")
+    says(strict, f"apply {net.file}", 0, "lease-time 5s -> 6s")
     start(net)
     pauses_and_dies(net)
     check_on_time(strict)
@@ -129,6 +131,27 @@ def test_an_earlier_verdict_is_no_vote(net):
         check("confirmed after 4 s", confirmed(), False)
         time.sleep(2)
         check("confirmed after 6 s", confirmed(), True)
+
+
+def test_a_request_about_a_group_delays_no_other_verdict(net):
+    """It replaces or deletes a group of n1 and n2 just before the deadline of n3."""
+    strict, _, dying = start(net)
+    group = {"name": "g", "member": [{"name": "n1"}, {"name": "n2"}]}
+    replace = "group-set", {**group, "lease-time-us": 7000000}
+    for request in (replace, ("group-del", {"name": "g"})) * 4:
+        strict.do("group-new", {**group, "lease-time-us": 5000000})
+        with stalls() as stall:
+            stall("all", 500)
+        time.sleep(1)
+        with net.unplugged(dying):
+            time.sleep(0.5)
+            time.sleep((DETECT - strict.peer("n3")["silence-ns"] - MS // 2) / 1e9)
+            strict.do(*request)
+            all_become((strict,), "n3", "down")
+        check_on_time(strict)
+        if request is replace:
+            strict.do("group-del", {"name": "g"})
+        all_become((strict,), "n3", "up")
 
 
 def test_a_router_is_exempt(net):
