@@ -67,18 +67,3 @@ void hb_shell_exec(const char *command)
 		program_invocation_short_name, strerror(errno));
 	_exit(EXIT_FAILURE);
 }
-
-/* posix_spawn() returns only when the child has run. The child is an ordinary
- * process, so real-time load would then delay the parent too.
- */
-int hb_shell_start(const char *command)
-{
-	const struct sigaction reap = { .sa_flags = SA_NOCLDWAIT };
-	pid_t pid;
-
-	sigaction(SIGCHLD, &reap, NULL);
-	pid = fork();
-	if (pid)
-		return pid < 0 ? errno : 0;
-	hb_shell_exec(command);
-}

@@ -13,7 +13,5 @@ bool hb_protection_is_wanted(void);
 void hb_protect_if_allowed(struct hb_conn *conn);
 /* In a child: become a shell command, with the nice value of before. */
 void __attribute__((__noreturn__)) hb_shell_exec(const char *command);
-/* Start a shell command, and do not wait for it. Returns 0 or an errno. */
-int hb_shell_start(const char *command);
 
 #endif

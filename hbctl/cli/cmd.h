@@ -125,6 +125,17 @@ int hb_monitor_from(struct hb *hb, __u64 since);
 void hb_subscriber_protect(struct hb *hb);
 void hb_subscriber_buffer(struct hb *hb);
 
+/* The timeout of poll(), at most @left, for a change that causes no event */
+static inline int hb_look_ms(int left)
+{
+	return left < 0 || left > 100 ? 100 : left;
+}
+
+/* exec.c. @lasts is a tree for tsearch(), whose entries need free(). */
+void hb_exec_start(void **lasts, const char *peer, const char *command);
+/* Empty @lasts if all commands have ended. */
+void hb_exec_tidy(void **lasts);
+
 /* move.c */
 int hb_yield_set(struct hb *hb, const char *group, bool yields);
 

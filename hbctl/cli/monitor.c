@@ -18,11 +18,16 @@
 #include "cli/cmd.h"
 #include "print/event.h"
 #include "print/fmt.h"
+#include "state/module.h"
 
 /**
  * struct monitor - progress
  * @known: the names of the peers that exist for the reader, for tsearch()
+ * @commands: of --exec, for hb_exec_start()
  * @printed: number of events so far
+ * @continues: it has begun at an event, whose number means nothing to the next
+ *	module
+ * @unloaded: it waits for the next module
  * @synced: the output has told once where it is
  * @stop: the reader has enough, or something failed
  * @code: exit code
@@ -30,17 +35,14 @@
 struct monitor {
 	struct hb *hb;
 	void *known;
+	void *commands;
 	__u64 printed;
+	bool continues;
+	bool unloaded;
 	bool synced;
 	bool stop;
 	int code;
 };
-
-static void monitor_fail(struct monitor *m, int code)
-{
-	m->code = code;
-	m->stop = true;
-}
 
 static const struct hb_field peer_line[] = {
 	/* here as "peer", like in every other event */
@@ -144,6 +146,18 @@ static void gone_print(struct monitor *m, void **names, const char *reason)
 	}
 }
 
+static void monitor_fail(struct monitor *m, int code)
+{
+	if (code == HB_EXIT_ABSENT) {
+		gone_print(m, &m->known, "unload");
+		m->unloaded = true;
+		if (!m->continues)
+			return;
+	}
+	m->code = code;
+	m->stop = true;
+}
+
 static void peers_print(struct monitor *m, const struct hb_list *peers)
 {
 	void *gone = m->known;
@@ -178,7 +192,7 @@ static void snapshot_print(struct monitor *m)
 }
 
 /* Start the command of --exec, and do not wait for it. */
-static void event_exec(const struct hb_rec *event, const char *command)
+static void event_exec(struct monitor *m, const struct hb_rec *event)
 {
 	static const struct {
 		const char *name;
@@ -201,7 +215,6 @@ static void event_exec(const struct hb_rec *event, const char *command)
 	};
 	char text[HB_FMT_SIZE];
 	unsigned int i;
-	int err;
 
 	for (i = 0; i < ARRAY_SIZE(vars); i++) {
 		hb_fmt_attr(event, vars[i].attr, text, sizeof(text));
@@ -210,9 +223,8 @@ static void event_exec(const struct hb_rec *event, const char *command)
 				    sizeof(text));
 		setenv(vars[i].name, text, 1);
 	}
-	err = hb_shell_start(command);
-	if (err)
-		hb_warn("--exec: %s", strerror(err));
+	hb_exec_start(&m->commands, hb_str(event, HB_A_EVENT_PEER),
+		      m->hb->opts.exec);
 }
 
 static void event_note(struct monitor *m, const struct hb_rec *event)
@@ -231,7 +243,7 @@ static void event_print(struct monitor *m, struct hb_rec *event)
 	hb_event_print(&m->hb->out, !m->hb->opts.no_timestamp, event);
 	hb_out_line_end(&m->hb->out);
 	if (m->hb->opts.exec)
-		event_exec(event, m->hb->opts.exec);
+		event_exec(m, event);
 	m->printed++;
 	if (m->hb->opts.count && m->printed >= m->hb->opts.count)
 		m->stop = true;
@@ -245,7 +257,8 @@ static void monitor_take(struct monitor *m)
 	const struct hb_event *event;
 	int ret = HB_EVENT;
 
-	while (!m->stop && ret > 0) {
+	hb_exec_tidy(&m->commands);
+	while (!m->stop && !m->unloaded && ret > 0) {
 		ret = hb_next_event(m->hb->conn, &event);
 		if (ret == HB_EVENT)
 			event_print(m, hb_event_rec(event));
@@ -254,8 +267,10 @@ static void monitor_take(struct monitor *m)
 	}
 	if (ret < 0)
 		monitor_fail(m, hb_request_fail(m->hb->conn, "monitor", NULL));
-	else if (!m->stop && !m->synced)
+	else if (!m->stop && !m->synced && m->continues)
 		sync_print(m, NULL);
+	else if (!m->stop && !m->synced && !m->unloaded)
+		snapshot_print(m);
 	/* a full disk; a closed pipe has killed us already */
 	if (fflush(m->hb->out.fp) || ferror(m->hb->out.fp))
 		m->stop = true;
@@ -271,25 +286,45 @@ static void monitor_unheard(struct monitor *m)
 				strerror(EPIPE)));
 }
 
+/* The events that the new module has had so far come before the snapshot,
+ * because --exec must learn that a dead peer has returned meanwhile.
+ */
+static void monitor_resume(struct monitor *m)
+{
+	int err = hb_module_rejoin(m->hb->conn) ?:
+		  hb_replay(m->hb->conn, 1, NULL);
+
+	if (err == -ENOPKG)
+		return;
+	m->unloaded = false;
+	m->synced = false;
+	if (err)
+		monitor_fail(m, hb_request_fail(m->hb->conn, "monitor", NULL));
+	else
+		monitor_take(m);
+}
+
 static void monitor_loop(struct monitor *m)
 {
 	struct pollfd pfd[] = {
-		{ hb_fd(m->hb->conn), POLLIN },
+		{ -1, POLLIN },
 		/* for errors and hangups, which are always told */
 		{ fileno(m->hb->out.fp) },
 	};
 	__u64 deadline = hb_deadline(m->hb->opts.duration_ns);
-	int left;
+	int left, ready;
 
 	monitor_take(m);
 	while (!m->stop) {
 		left = hb_time_left(deadline);
-		if (poll(pfd, 2, left) > 0) {
-			if (pfd[1].revents)
-				monitor_unheard(m);
-			else
-				monitor_take(m);
-		}
+		pfd[0].fd = m->unloaded ? -1 : hb_fd(m->hb->conn);
+		ready = poll(pfd, 2, m->unloaded ? hb_look_ms(left) : left);
+		if (ready > 0 && pfd[1].revents)
+			monitor_unheard(m);
+		else if (m->unloaded)
+			monitor_resume(m);
+		else if (ready > 0)
+			monitor_take(m);
 		if (!left)
 			break;
 	}
@@ -343,7 +378,7 @@ static void node_check(struct hb_conn *conn)
 
 int hb_monitor_from(struct hb *hb, __u64 since)
 {
-	struct monitor m = { .hb = hb };
+	struct monitor m = { .hb = hb, .continues = since != HB_NOW };
 	__u64 next;
 
 	hb_subscriber_protect(hb);
@@ -359,9 +394,8 @@ int hb_monitor_from(struct hb *hb, __u64 since)
 	if (since != HB_NOW)
 		peers_note(&m);
 	monitor_loop(&m);
-	if (hb_error(hb->conn)->code == ENOPKG)
-		gone_print(&m, &m.known, "unload");
 	tdestroy(m.known, free);
+	tdestroy(m.commands, free);
 	return m.code;
 }
 

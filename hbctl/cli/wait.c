@@ -2,6 +2,7 @@
 /* hbctl wait: return when peers or a service are in a state. Each event is a
  * reason to look again, so lost events do no harm.
  */
+#include <errno.h>
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
@@ -10,78 +11,109 @@
 #include "cli/cmd.h"
 #include "cluster/roster.h"
 #include "print/fmt.h"
+#include "state/module.h"
 
-/* Are all in this state? If not, @late says who is in another one. Returns an
- * exit code.
+/**
+ * struct waiter - what the command waits for
+ * @state: the state that all must have
+ * @argc: number of @argv; 0 means all peers
+ * @argv: the names
+ * @reloaded: the module is new, and has not had all names yet
+ * @late: says who is in another state, or is empty
  */
-typedef int look_fn(struct hb *hb, __u64 state, int argc, char **argv,
-		    char *late, size_t size);
+struct waiter {
+	struct hb *hb;
+	__u64 state;
+	int argc;
+	char **argv;
+	bool reloaded;
+	char late[2 * HB_FMT_SIZE + 16];
+};
 
-static void late_say(char *late, size_t size, const char *name,
-		     const char *state)
+/* Set @w->late. Returns an exit code. */
+typedef int look_fn(struct waiter *w);
+
+static void late_say(struct waiter *w, const char *name, const char *state)
 {
 	bool reads_badly = !strcmp(state, "left") || !strcmp(state, "init");
 
-	snprintf(late, size, "%s is still %s%s", name,
+	snprintf(w->late, sizeof(w->late), "%s is still %s%s", name,
 		 reads_badly ? "in the state " : "", state);
 }
 
-static int look_at_peers(struct hb *hb, __u64 state, int argc, char **argv,
-			 char *late, size_t size)
+static int peers_miss(struct waiter *w)
 {
-	size_t i, n;
-	int code = hb_peers_pick(hb, "wait", argc, argv, &n);
+	const struct hb_list *peers = &w->hb->peers;
+	int code = hb_read(w->hb, HB_PEERS, "wait", NULL);
 
-	*late = 0;
-	for (i = 0; !code && !*late && i < n; i++)
-		if (hb_uint(hb->peers.v[i], HB_A_PEER_STATE) != state)
-			late_say(late, size,
-				 HB_ATTR(hb->peers.v[i], HB_A_PEER_NAME),
+	if (code)
+		return code;
+	if (!peers->n)
+		late_say(w, "every peer", "missing");
+	for (int i = 0; i < w->argc; i++)
+		if (!hb_list_find(peers, HB_A_PEER_NAME, w->argv[i]) &&
+		    !hb_is_self(w->hb, w->argv[i]))
+			late_say(w, HB_TEXT(w->argv[i]), "missing");
+	w->reloaded = *w->late;
+	return 0;
+}
+
+static int look_at_peers(struct waiter *w)
+{
+	int code = w->reloaded ? peers_miss(w) : 0;
+	struct hb *hb = w->hb;
+	size_t i, n;
+
+	if (code || w->reloaded)
+		return code;
+	code = hb_peers_pick(hb, "wait", w->argc, w->argv, &n);
+	for (i = 0; !code && !*w->late && i < n; i++)
+		if (hb_uint(hb->peers.v[i], HB_A_PEER_STATE) != w->state)
+			late_say(w, HB_ATTR(hb->peers.v[i], HB_A_PEER_NAME),
 				 hb_peer_is_withdrawn(hb->peers.v[i]) ?
 				 "withdrawn" :
 				 HB_ATTR(hb->peers.v[i], HB_A_PEER_STATE));
 	return code;
 }
 
-static int look_at_service(struct hb *hb, __u64 state, int argc, char **argv,
-			   char *late, size_t size)
+static int look_at_service(struct waiter *w)
 {
-	int code = hb_read(hb, HB_SERVICES, "service wait", NULL);
-	const struct hb_list list = hb->services;
+	int code = hb_read(w->hb, HB_SERVICES, "service wait", NULL);
+	const struct hb_list list = w->hb->services;
+	const char *name, *wanted = w->argv[0];
 	char full[HB_FMT_SIZE];
-	const char *name;
 	size_t i;
 
-	snprintf(late, size, "%s has the state %s on no node", argv[0],
-		 argv[argc - 1]);
+	snprintf(w->late, sizeof(w->late), "%s has the state %s on no node",
+		 wanted, w->argv[w->argc - 1]);
 	for (i = 0; i < list.n; i++) {
 		name = hb_str(list.v[i], HB_A_SERVICE_NAME);
 		snprintf(full, sizeof(full), "%s:%s",
 			 hb_str(list.v[i], HB_A_SERVICE_NODE), name);
-		if ((!strcmp(name, argv[0]) || !strcmp(full, argv[0])) &&
-		    hb_uint(list.v[i], HB_A_SERVICE_STATE) == state)
-			*late = 0;
+		if ((!strcmp(name, wanted) || !strcmp(full, wanted)) &&
+		    hb_uint(list.v[i], HB_A_SERVICE_STATE) == w->state)
+			*w->late = 0;
 	}
 	return code;
 }
 
 /* The member is in this state in each of its groups that can get there. In a
  * ring, the roster also knows the deaths that other nodes have confirmed.
+ * Returns false if neither knows the member.
  */
-static int look_at_member(const struct hb_groups *groups,
-			  const struct hb_roster *roster, __u64 state,
-			  const char *name, char *late, size_t size)
+static bool look_at_member(struct waiter *w, const struct hb_roster *roster,
+			   const char *name)
 {
-	bool takeover = state == HB_MEMBER_STATE_TAKEOVER, found = false;
+	bool takeover = w->state == HB_MEMBER_STATE_TAKEOVER, found = false;
 	const struct hb_listed *listed = hb_roster_find(roster, name);
 	bool down = listed && listed->state == HB_ROSTER_DOWN;
+	/* This node must not hear the member, but needs no votes. */
+	__u64 state = down ? HB_MEMBER_STATE_SILENT : w->state;
+	const struct hb_groups *groups = &w->hb->groups;
 	const char *text = HB_TEXT(name);
 	const struct hb_rec *group, *member;
 	size_t i;
 
-	/* This node must not hear the member, but needs no votes. */
-	if (down)
-		state = HB_MEMBER_STATE_SILENT;
 	for (i = 0; i < groups->list.n; i++) {
 		group = groups->list.v[i];
 		member = hb_member_find(&groups->members,
@@ -91,33 +123,36 @@ static int look_at_member(const struct hb_groups *groups,
 			continue;
 		found = true;
 		if (hb_uint(member, HB_A_MEMBER_STATE) < state)
-			late_say(late, size, text,
-				 HB_ATTR(member, HB_A_MEMBER_STATE));
+			late_say(w, text, HB_ATTR(member, HB_A_MEMBER_STATE));
 	}
-	if (found || down)
-		return 0;
-	if (!listed)
-		return hb_fail(HB_EXIT_NOSUCH,
-			       "this node shares no group%s with '%s'",
-			       takeover ? " that fences" : "", text);
-	late_say(late, size, text, hb_roster_states[listed->state]);
-	return 0;
+	if (listed && !found && !down)
+		late_say(w, text, hb_roster_states[listed->state]);
+	return found || listed;
 }
 
-static int look_at_members(struct hb *hb, __u64 state, int argc, char **argv,
-			   char *late, size_t size)
+static int look_at_members(struct waiter *w)
 {
+	int code = hb_read(w->hb, HB_GROUPS, "wait", NULL);
 	struct hb_roster roster = { };
-	int code = hb_read(hb, HB_GROUPS, "wait", NULL);
+	const char *unknown = NULL;
 
-	if (state == HB_MEMBER_STATE_CONFIRMED)
+	if (code)
+		return code;
+	if (w->state == HB_MEMBER_STATE_CONFIRMED)
 		hb_roster_read_fresh(&roster);
-	*late = 0;
-	while (!code && argc--)
-		code = look_at_member(&hb->groups, &roster, state, *argv++,
-				      late, size);
+	for (int i = 0; !unknown && i < w->argc; i++)
+		if (!look_at_member(w, &roster, w->argv[i]))
+			unknown = w->argv[i];
 	free(roster.v);
-	return code;
+	if (unknown && !w->reloaded)
+		return hb_fail(HB_EXIT_NOSUCH,
+			       "this node shares no group%s with '%s'",
+			       w->state == HB_MEMBER_STATE_TAKEOVER ?
+			       " that fences" : "", HB_TEXT(unknown));
+	if (unknown)
+		late_say(w, HB_TEXT(unknown), "missing");
+	w->reloaded = unknown;
+	return 0;
 }
 
 /* Wait for an event. Returns an exit code. */
@@ -130,33 +165,69 @@ static int next_event(struct hb_conn *conn, int ms)
 	return hb_request_fail(conn, "wait", NULL);
 }
 
+static int timeout_fail(const struct waiter *w)
+{
+	return hb_fail(HB_EXIT_TIMEOUT, "%s after %s", w->late,
+		       HB_DURATION(w->hb->opts.duration_ns));
+}
+
+static int state_await(struct waiter *w, look_fn *look, __u64 deadline)
+{
+	bool waits = false;
+	int code, left;
+
+	do {
+		left = hb_time_left(deadline);
+		*w->late = 0;
+		code = look(w);
+		if (code || !*w->late)
+			return code;
+		if (!waits)
+			hb_subscriber_protect(w->hb);
+		waits = true;
+		/* Votes that count again cause no second event, and a new group
+		 * may cause none.
+		 */
+		if (look == look_at_members)
+			left = hb_look_ms(left);
+		code = left ? next_event(w->hb->conn, left) : 0;
+	} while (!code && left);
+	return code ?: timeout_fail(w);
+}
+
+/* The pause comes first, because a module that is going may still be listed. */
+static int module_await(struct waiter *w, __u64 deadline)
+{
+	int err, left;
+
+	w->reloaded = true;
+	do {
+		left = hb_time_left(deadline);
+		poll(NULL, 0, hb_look_ms(left));
+		err = hb_module_rejoin(w->hb->conn);
+	} while (err == -ENOPKG && left);
+	if (err != -ENOPKG)
+		return hb_request_result(w->hb->conn, err, "wait", NULL);
+	late_say(w, "module hb", "missing");
+	return timeout_fail(w);
+}
+
 static int wait_for(struct hb *hb, look_fn *look, __u64 state, int argc,
 		    char **argv)
 {
 	__u64 deadline = hb_deadline(hb->opts.duration_ns);
-	char late[2 * HB_FMT_SIZE + 16];
-	bool waits = false;
-	int code, left;
+	struct waiter w = { hb, state, argc, argv };
+	int code;
 
 	if (hb_subscribe(hb->conn, HB_NOW))
 		return hb_request_fail(hb->conn, "wait", NULL);
 	do {
-		left = hb_time_left(deadline);
-		code = look(hb, state, argc, argv, late, sizeof(late));
-		if (code || !*late)
+		code = state_await(&w, look, deadline);
+		if (code != HB_EXIT_ABSENT)
 			return code;
-		if (!waits)
-			hb_subscriber_protect(hb);
-		waits = true;
-		/* Votes that count again cause no second event. */
-		if (look == look_at_members && (left < 0 || left > 100))
-			left = 100;
-		code = left ? next_event(hb->conn, left) : 0;
-	} while (!code && left);
-	if (code)
-		return code;
-	return hb_fail(HB_EXIT_TIMEOUT, "%s after %s", late,
-		       HB_DURATION(hb->opts.duration_ns));
+		code = module_await(&w, deadline);
+	} while (!code);
+	return code;
 }
 
 static int self_count(struct hb *hb, int argc, char **argv)

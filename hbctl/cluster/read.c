@@ -263,6 +263,7 @@ static int sections_finish(struct hb_cluster *cluster)
 	const struct hb_tunable *t;
 
 	default_give(&common->port, HB_DEFAULT_PORT);
+	default_give(&common->report_absent, true);
 	default_give(&cluster->action_limit, HB_ACTION_LIMIT);
 	hb_tuning_use_profile(&common->tuning, common->profile);
 	hb_for_each_tunable(t)

@@ -2,6 +2,7 @@
 /* Whether the module is there. A container may hide /sys/module, and a question
  * for one netlink family loads its module. So this reads the list of all.
  */
+#include <errno.h>
 #include <linux/hb.h>
 #include <netlink/genl/ctrl.h>
 #include <netlink/genl/family.h>
@@ -23,4 +24,9 @@ bool hb_module_is_loaded(void)
 	}
 	nl_socket_free(sk);
 	return family;
+}
+
+int hb_module_rejoin(struct hb_conn *conn)
+{
+	return hb_module_is_loaded() ? hb_reconnect(conn) : -ENOPKG;
 }

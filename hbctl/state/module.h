@@ -5,7 +5,13 @@
 
 #include <stdbool.h>
 
+#include "libhb/libhb.h"
+
 /* Unlike a request, this does not make the kernel load the module. */
 bool hb_module_is_loaded(void);
+/* Likewise for hb_reconnect(). Returns 0 or a negative errno, which is -ENOPKG
+ * while there is no module.
+ */
+int hb_module_rejoin(struct hb_conn *conn);
 
 #endif

@@ -122,6 +122,8 @@ static int hb_nl_put_node(struct sk_buff *skb, struct hb_net *hn,
 	if (err)
 		return err;
 	if (nla_put_uint(skb, HB_A_NODE_PEERS, hn->npeers) ||
+	    (hn->report_absent &&
+	     nla_put_u32(skb, HB_A_NODE_REPORT_ABSENT, 1)) ||
 	    hb_nl_put_node_qos(skb, hn))
 		return -EMSGSIZE;
 	if (!*hn->name)
@@ -130,8 +132,6 @@ static int hb_nl_put_node(struct sk_buff *skb, struct hb_net *hn,
 				  atomic64_read(&hn->maintenance_ns)) ||
 	    hb_nl_put_maintenance(skb, HB_A_NODE_CLAIM_US,
 				  hb_maintenance_claim_ns(hn)) ||
-	    (hn->report_absent &&
-	     nla_put_u32(skb, HB_A_NODE_REPORT_ABSENT, 1)) ||
 	    (hn->strict && nla_put_u32(skb, HB_A_NODE_STRICT, 1)) ||
 	    nla_put_string(skb, HB_A_NODE_NAME, hn->name) ||
 	    nla_put_u16(skb, HB_A_NODE_PORT, hn->port) ||

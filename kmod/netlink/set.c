@@ -245,7 +245,7 @@ static void hb_nl_node_forget(struct hb_net *hn)
 	memset(hn->name, 0, sizeof(hn->name));
 	WRITE_ONCE(hn->id, 0);
 	hb_maintenance_set_own(hn, 0);
-	hb_maintenance_report_absent(hn, false);
+	hb_maintenance_report_absent(hn, true);
 	WRITE_ONCE(hn->strict, false);
 	memzero_explicit(&hn->secrets, sizeof(hn->secrets));
 	hn->generation++;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Announced absences. An operator here or the peer itself can announce a
  * maintenance; the longer one counts. A peer that reboots has a time to return.
- * On request, any other peer that stays away for this time is reported too.
+ * By default, any other peer that stays away for this time is reported too.
  */
 #include <linux/limits.h>
 #include <linux/math64.h>

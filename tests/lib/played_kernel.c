@@ -21,6 +21,7 @@
 #include <time.h>
 
 #include "cluster/key.h"
+#include "libhb/private.h"
 #include "plan/reviewer.h"
 #include "played_kernel.h"
 #include "fuzz.h"
@@ -44,7 +45,8 @@ int __wrap_getsockname(int fd, struct sockaddr *sa, socklen_t *len);
 int __wrap_clock_gettime(clockid_t clock, struct timespec *ts);
 int __wrap_poll(struct pollfd *pfd, nfds_t n, int timeout);
 struct hb_views __wrap_hb_views_read(void);
-int __wrap_hb_shell_start(const char *command);
+void __wrap_hb_exec_start(void **lasts, const char *peer, const char *command);
+int __wrap_hb_module_rejoin(struct hb_conn *conn);
 void __wrap_hb_protect_if_allowed(struct hb_conn *conn);
 int __wrap_hb_protect(struct hb_conn *conn, enum hb_role role);
 bool __wrap_hb_module_is_loaded(void);
@@ -215,6 +217,12 @@ bool __wrap_hb_module_is_loaded(void)
 	return !unloaded;
 }
 
+/* 'hbctl monitor' and 'hbctl wait' would go on for ever with the next module. */
+int __wrap_hb_module_rejoin(struct hb_conn *conn)
+{
+	return hb_fault(conn, EIO, "no next module is played");
+}
+
 /* In the place of this machine's /run/hb, one 'hbctl workers' runs. */
 struct hb_views __wrap_hb_views_read(void)
 {
@@ -230,15 +238,16 @@ struct hb_views __wrap_hb_views_read(void)
 	return all;
 }
 
-int __wrap_hb_shell_start(const char *command)
+void __wrap_hb_exec_start(void **lasts, const char *peer, const char *command)
 {
+	(void)lasts;
+	FUZZ_CHECK(peer);
 	printf("starts %s for %s %s: %s -> %s%s (%s)", command,
 	       getenv("HB_PEER"), getenv("HB_SERVICE"), getenv("HB_FROM"),
 	       getenv("HB_STATE"), getenv("HB_SERVICE_STATE"),
 	       getenv("HB_REASON"));
 	printf(" %s %s [%s,%s,%s]\n", getenv("HB_EVENT"), getenv("HB_SEQ"),
 	       getenv("HB_GROUP"), getenv("HB_LEASE"), getenv("HB_QUORUM"));
-	return 0;
 }
 
 int __wrap_genl_ctrl_resolve(struct nl_sock *sk, const char *name)

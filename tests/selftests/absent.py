@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0
 #
-# "Who is dead?" has one answer: with ReportAbsent, a peer that stays in init or left becomes down.
+# "Who is dead?" has one answer: by default, a peer that stays in init or left becomes down.
 # n1 is the monitor. This file also runs the recipes of the guide for subscribers.
 
 import contextlib
@@ -33,7 +33,7 @@ def write(net, *lines):
         ["[Cluster]", f"Key={net.settings['Key']}", *lines, *nodes, ""]), encoding="ascii")
 
 
-def start(net, *nodes, lines=("ReportAbsent=yes", f"ReturnWithin={WITHIN}s")):
+def start(net, *nodes, lines=(f"ReturnWithin={WITHIN}s",)):
     """The monitor, and these workers"""
     write(net, *lines)
     net.apply(net.nodes[0], *nodes)
@@ -62,19 +62,24 @@ def check_wait(node, name, seconds):
     subnet.check_within(f"the report of {name}", 1000 * waited, 1000 * seconds + 10)
 
 
-def test_nothing_changes_without_the_setting(net):
-    monitor = start(net, net.nodes[1], lines=(f"ReturnWithin={WITHIN}s",))
+def test_the_setting_can_be_off(net):
+    off = f"ReturnWithin={WITHIN}s", "ReportAbsent=no"
+    monitor = start(net, net.nodes[1], lines=off)
     does(net.nodes[1], "leave shutdown")
     time.sleep(3 * WITHIN)
     check("the states", [peer["state"] for peer in monitor.peers()], ["left", "init"])
-    write(net, f"ReturnWithin={WITHIN}s", "ReportAbsent=yes")
+    says(monitor, "config", 0, "ReportAbsent=no")
+    write(net, f"ReturnWithin={WITHIN}s")
     says(monitor, f"apply {net.file}", 0, "report-absent no -> yes")
     for name in "n2", "n3":
         becomes(monitor, name, "down")
-    says(monitor, "config", 0, "ReportAbsent=yes")
-    write(net, f"ReturnWithin={WITHIN}s")
+    check("the default in the file", "ReportAbsent" in monitor.hbctl("config")[1], False)
+    write(net, *off)
     says(monitor, f"apply {net.file}", 0, "report-absent yes -> no")
     check("a verdict stays", monitor.peer("n3")["state"], "down")
+    for words in "node del", "node set name n1", "peer add x 10.0.0.9 auth none return-within 1s":
+        does(monitor, words)
+    becomes(monitor, "x", "down")
 
 
 def test_a_peer_that_never_starts(net):
@@ -111,8 +116,7 @@ def test_each_goodbye(net):
 
 
 def test_a_longer_time_for_a_device_still_ends(net):
-    monitor = start(net, net.nodes[1], lines=("ReportAbsent=yes", "ReturnWithin=2s",
-                                              "DeviceReturn=6s"))
+    monitor = start(net, net.nodes[1], lines=("ReturnWithin=2s", "DeviceReturn=6s"))
     net.nodes[1].ip("link set eth0 down")
     wait_for("the end", lambda: monitor.peer("n2")["reason"] == "overdue")
     check("the events", story(monitor, "n2")[1:],
@@ -122,7 +126,7 @@ def test_a_longer_time_for_a_device_still_ends(net):
 
 def test_a_living_peer_gets_time_to_meet(net):
     """It misses the monitor's goodbye, so it still has the old session."""
-    lines = "ReportAbsent=yes", "ReturnWithin=1ms", "Interval=1s", "Multiplier=3"
+    lines = "ReturnWithin=1ms", "Interval=1s", "Multiplier=3"
     monitor = start(net, net.nodes[1], lines=lines)
     with net.unplugged(monitor):
         does(monitor, "node del")
@@ -154,7 +158,6 @@ def test_observers_do_not_vote(net):
     monitor, second, _ = net.nodes
     start(net, second)
     does(second, f"peer add n3 addr 10.0.0.3 return-within {WITHIN}s")
-    does(second, "node set report-absent yes")
     for name in "before", "after":
         for node in monitor, second:
             node.do("group-new", {"name": name, "subject": "n3",
@@ -235,6 +238,31 @@ def test_the_guide(net):
                  {f"n2 down {first} local", f"n2 up {first}", f"n2 up {second}"})
 
 
+def test_commands_keep_the_order_of_their_peer(net):
+    """The command for a death needs 10 s for n2, and 50 s for n3."""
+    monitor = start(net, *net.nodes[1:])
+    script = ("[ $HB_EVENT = state ] || exit; case $HB_PEER$HB_STATE in "
+              "n2down) sleep 10;; n3down) sleep 50;; esac; echo ran $HB_PEER $HB_STATE")
+    with running(monitor, f"exec hbctl monitor --exec '{script}'") as (lines, process):
+        def ran():
+            return [line[4:] for line in lines() if line.startswith("ran ")]
+
+        wait_for("the snapshot", lambda: any(" sync " in line for line in lines()))
+        for node in net.nodes[:0:-1]:
+            with net.unplugged(node):
+                becomes(monitor, node.name, "down")
+            becomes(monitor, node.name, "up")
+        time.sleep(1)
+        check("its lines", sum(" UP " in line for line in lines()), 2)
+        process.terminate()
+        time.sleep(20)
+        check("n2 does not wait for n3", ran(), ["n2 down", "n2 up"])
+        time.sleep(12)
+        check("after 30 s", ran()[2:], ["n3 up"])
+        time.sleep(20)
+        check("nothing is killed", ran()[3:], ["n3 down"])
+
+
 def test_the_monitor_misses_its_node(net):
     says(net.client, "monitor --duration 1ms", 0, "this network namespace has no node")
     check("with a node", "no node" in start(net).hbctl("monitor", "--duration", "1ms")[1], False)
@@ -243,7 +271,7 @@ def test_the_monitor_misses_its_node(net):
 def test_the_example_survives_a_mass_death(net):
     """It stands still, so that its socket overflows."""
     monitor, count = net.nodes[0], 5000
-    does(monitor, "node set name n1")
+    does(monitor, "node set name n1 report-absent no")
     for first in range(0, count, 500):
         monitor.do("change", {"peer-new": [
             {"name": f"w{i}", "path": [{"addr4": "192.0.2.1"}], "auth": "none",

@@ -82,7 +82,6 @@ test_an_absent_worker_is_down()
 {
 	local left
 	begin
-	hb "$A" node set report-absent yes
 	meet interval $((100 * SLOW))ms return-within 3s
 	hb "$B" leave shutdown
 	hears left shutdown

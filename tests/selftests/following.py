@@ -52,7 +52,8 @@ class Subscriber(contextlib.ExitStack):
         self.output, self.rest = self.enter_context(open(path, encoding="ascii")), ""
 
     def signal(self, number):
-        os.killpg(self.process.pid, number)
+        if self.process.returncode is None:
+            os.killpg(self.process.pid, number)
 
     def read(self):
         *lines, self.rest = (self.rest + self.output.read()).split("\n")
@@ -86,7 +87,7 @@ class Operator(contextlib.ExitStack):
         self.callback(lambda: [silence.close() for silence in self.dead.values()])
         self.configure()
         self.subscribers = [self.enter_context(Subscriber(a, *command)) for command in (
-            ("sh", "-c", f"while sleep 0.1; do {HBCTL} -j monitor --rcvbuf 65536; done"),
+            (HBCTL, "-j", "monitor", "--rcvbuf", "65536"),
             ("/usr/bin/python3", f"{ROOT}/hbctl/libhb/examples/follow.py"),
             (f"{HELPERS}/follow-netlink",))]
 
@@ -260,5 +261,53 @@ def a_monitor_that_continues(*_):
             wait_for("the end of the peer", lambda: not monitor.read())
 
 
+def commands_that_outlive_the_module(_a, _b):
+    """The monitor stands still while the next module gets its peer, and must miss no event."""
+    def start(*words):
+        return stack.enter_context(Subscriber(node, HBCTL, *words))
+
+    with contextlib.ExitStack() as stack:
+        node = stack.enter_context(contextlib.closing(Node("e")))
+        folder = stack.enter_context(tempfile.TemporaryDirectory())
+        file, ran = pathlib.Path(folder, "hb.conf"), pathlib.Path(folder, "ran")
+        node.ip("link add eth0 up type veth peer name eth1")
+        node.ip("addr add 10.0.0.1/24 dev eth0")
+        run(HBCTL, "key", "generate", f"{folder}/key")
+        file.write_text(f"[Cluster]\nKey={folder}/key\nReturnWithin=1h\n[Node e]\n"
+                        "Address=10.0.0.1\n[Node x]\nAddress=10.0.0.9\n[Node y]\n"
+                        "Address=10.0.0.8\n[Group g]\nNodes=e x y\n")
+        does(node, "apply", file)
+        monitor = start("-j", "monitor", "--exec", f"echo $HB_PEER $HB_REASON $HB_SEQ >> {ran}")
+        down, service = start("wait", "down", "x"), start("service", "wait", "s", "state", "up")
+        everybody, member = start("wait", "down", "all"), start("wait", "confirmed", "y")
+        hasty = start("wait", "down", "x", "--timeout", "30s")
+        wait_for("the snapshot", monitor.read)
+        time.sleep(10)
+        wait_for("the end of the module", lambda: not subprocess.call(("rmmod", "hb")))
+        wait_for("the end of the peers", lambda: not monitor.read())
+        check("a timeout without a module", hasty.process.wait(), 124)
+        monitor.signal(signal.SIGSTOP)
+        Node.load()
+        time.sleep(1)
+        does(node, "node", "set", "name", "e")
+        does(node, "peer", "add", "z", "addr", "10.0.0.7", "auth", "none")
+        time.sleep(1)
+        does(node, "apply", file)
+        monitor.signal(signal.SIGCONT)
+        wait_for("the command", lambda: ran.exists() and "z added 1\n" in ran.read_text())
+        wait_for("the new peers", lambda: monitor.read() == {"x": "init", "y": "init"})
+        time.sleep(1)
+        waiters = down, everybody, service, member
+        check("too early", [each.process.poll() for each in waiters], [None] * 4)
+        for name in "xy":
+            does(node, "peer", "set", name, "return-within", "1s")
+        does(node, "service", "add", "s", "state", "up")
+        check("their ends", [each.process.wait(60) for each in waiters[:3]], [0] * 3)
+        file.write_text(file.read_text().partition("[Group")[0])
+        does(node, "apply", file)
+        check("a group that was back, and is deleted", member.process.wait(60), 6)
+
+
 # The clients of this file do not outlive a reload, so the tests with one come last.
-sys.exit(run_tests([what_comes_and_goes, a_random_operator, a_monitor_that_continues]))
+sys.exit(run_tests([what_comes_and_goes, a_random_operator, a_monitor_that_continues,
+                    commands_that_outlive_the_module]))

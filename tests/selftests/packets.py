@@ -201,8 +201,9 @@ def test_the_longer_maintenance_counts(_a, b):
 def test_goodbyes(a, b):
     """Who is expected back, and whom an observer misses. A maintenance excuses no panic."""
     a.do("group-new", {"name": "ring", "member": [{"name": "a"}, {"name": "b"}], "subject": "b"})
-    for reason, *want in (("none", "left goodbye"), ("shutdown", "left shutdown"),
-                          ("leave", "left leave"),
+    for reason, *want in (("none", "left goodbye", "down absent"),
+                          ("shutdown", "left shutdown", "down absent"),
+                          ("leave", "left leave", "down absent"),
                           ("path-deleted", "left path-deleted", "down overdue"),
                           ("reboot", "left reboot", "down overdue"), ("panic", "down panic")):
         b.meet()
@@ -210,7 +211,8 @@ def test_goodbyes(a, b):
         b.say(type=GOODBYE, reason=a.family.consts["reason"].entries[reason].value)
         time.sleep(1.2)
         check("events", [f"{event['to']} {event['reason']}" for event in b.events()[1:]], want)
-        check(f"{reason}: votes", a.ynl.dump("member-get", {})[1]["votes"], want[-1][:4] == "down")
+        check(f"{reason}: votes", a.ynl.dump("member-get", {})[1]["votes"],
+              want[-1] != "down absent")
 
 
 def test_drops(a, b):
@@ -381,7 +383,6 @@ def test_own_stalls(a, b):
 
 def test_a_peer_is_not_absent_just_after_an_own_stall(a, b):
     """Its questions may have been lost, and it asks only once a second."""
-    a.do("node-set", {"report-absent": 1})
     b.set(return_within_us=500000)
     with stalls() as stall:
         b.meet()
@@ -390,7 +391,6 @@ def test_a_peer_is_not_absent_just_after_an_own_stall(a, b):
         stall("all", 200)
         end = time.monotonic_ns()
         time.sleep(3.5)
-    a.do("node-set", {"report-absent": 0})
     death = b.events()[-1]
     check("reason", death["reason"], "absent")
     near("death", death["monotonic-ns"], end + 3100 * MS, 10 * MS)

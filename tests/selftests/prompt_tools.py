@@ -33,11 +33,17 @@ def test_monitor(a, b):
 
 
 def test_monitor_does_not_wait_for_its_command(a, b):
-    """Each command runs for longer than the whole test."""
+    """The commands run for longer than the whole test."""
     meet(a, b)
-    with hbctl(a, "monitor", "--exec", 'echo "ran $HB_STATE"; exec sleep 10') as monitor:
-        follows(a, b, monitor, "ran %s", COMMAND)
+    with hbctl(a, "-j", "monitor", "--exec", '[ "$HB_STATE" != left ] || sleep 3') as monitor:
+        follows(a, b, monitor, '"to":"%s"', COMMAND)
     sleep(10 * S)
+
+
+def test_a_command_starts_at_once(a, b):
+    meet(a, b)
+    with hbctl(a, "monitor", "--exec", 'echo "ran $HB_STATE"') as monitor:
+        follows(a, b, monitor, "ran %s", COMMAND)
 
 
 def test_monitor_ends_with_its_reader(a, _b):

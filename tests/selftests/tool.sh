@@ -544,11 +544,13 @@ test_what_keeps_a_path_from_working()
 # The last test, as it unloads the module
 test_without_the_module()
 {
-	hb "$A" wait down b 2> "$TMP/err" &
+	background "$TMP/monitor" "$HBCTL" -n "$A" monitor since 1
+	busywait grep -q sync "$TMP/monitor"
 	unload_module || fail "the module is in use"
 	wait $!
-	check_eq "exit code of wait" $? 4
-	check "says why" grep "module hb" "$TMP/err"
+	check_eq "exit code of a monitor that continues" $? 4
+	check "says why" grep "module hb" "$TMP/monitor.err"
+	refuse 4 "module hb is not loaded" "$HBCTL" wait down b
 	refuse 4 "module hb is not loaded" "$HBCTL"
 	refuse 4 "module hb is not loaded" "$HBCTL" monitor
 	grep -qs /hb.ko "/lib/modules/$(uname -r)/modules.dep" ||

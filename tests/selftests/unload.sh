@@ -76,7 +76,7 @@ test_namespaces()
 
 test_module()
 {
-	local i monitor
+	local i monitor monitor2
 	[[ -e ${HB_KO:-} ]] || skip "HB_KO does not name the module to load" || return
 	for ((i = 0; i < COUNT; i++)); do
 		busy
@@ -84,11 +84,12 @@ test_module()
 		listen "$A" "$TMP/monitor"
 		monitor=$!
 		listen "$B" "$TMP/monitor2"
+		monitor2=$!
 		# A dump that is under way holds the module.
 		unload_module || fail "rmmod $i" || break
-		wait $monitor
-		check_eq "exit code of the monitor" $? 4
-		wait $reader
+		busywait grep -q unload "$TMP/monitor" || fail "the monitor misses the end"
+		kill $monitor $monitor2 || fail "a monitor has ended with the module"
+		wait $monitor $monitor2 $reader
 		refuse 4 "module hb is not loaded" hb "$A" node show
 		insmod "$HB_KO" || fail "insmod $i" || break
 	done

@@ -66,7 +66,7 @@ class World:
                                        name in self.names[:WATCHED])
         self.history.lives.append(life)
         life.devices = [self.network.cards[net, name].named for net in NETWORKS]
-        life.client.do("node-set", name=name, key_send=self.slot,
+        life.client.do("node-set", name=name, key_send=self.slot, report_absent=0,
                        key=[{"slot": self.slot, "secret": self.key}])
         node = life.client.do("node-get")
         life.id, life.incarnation = node["id"], node["incarnation"]

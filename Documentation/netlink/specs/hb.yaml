@@ -1152,7 +1152,7 @@ attribute-sets:
         doc: |
           1 makes a peer that stays in init or left down after its
           return-within-us, with the reason absent. BFD peers stay as they are.
-          A reply lacks a 0.
+          The default is 1. A reply lacks a 0.
         checks:
           max: 1
       -

@@ -161,7 +161,6 @@ def test_a_node_leaves(fleet):
 def test_an_absent_node_causes_no_action(fleet):
     here, gone = fleet.nodes[:2]
     with acting(fleet) as actor:
-        here.do("node-set", {"report-absent": 1})
         here.do("peer-set", {"name": "n2", "return-within-us": 500000})
         check("leave", gone.hbctl("leave", "shutdown")[0], 0)
         actor.wait("n2 is down (absent), which causes no action")

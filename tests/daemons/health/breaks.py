@@ -221,6 +221,18 @@ def peer_stays_away():
 
 
 @breaks
+def absence_is_not_reported():
+    """the same with ``ReportAbsent=no``"""
+    apply(f"{ACTION}\nReportAbsent=no")
+    apply_on_peers("[Cluster]\nReportAbsent=no\n")
+    on("web-3", "leave shutdown")
+    time.sleep(600)
+    yield ["web-3"]
+    apply()
+    apply_on_peers()
+
+
+@breaks
 def alone():
     """both peers are shut down at once"""
     for name in PEERS:

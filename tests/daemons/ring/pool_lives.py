@@ -24,7 +24,7 @@ from schedulers import SERVICE, Scheduler, signal_program, start_program
 FIRST, LAST = map(int, os.environ.get("HISTORIES", "1-1").split("-"))
 WORKERS = 30
 DETECT, RETURN_WITHIN, GRACE = 3, 15, 5
-SETTINGS = f"Interval=1s\nMultiplier={DETECT}\nReportAbsent=yes\nReturnWithin={RETURN_WITHIN}s\n"
+SETTINGS = f"Interval=1s\nMultiplier={DETECT}\nReturnWithin={RETURN_WITHIN}s\n"
 MONITOR = f"{SERVICE}[Node monitor]\nAddress=10.0.0.1\n"
 # serf takes the new address of a name only after it has given up the old one.
 PATIENCE = 150

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # hbctl workers with the module: each kind of end, the monitor's own trouble, the state file and
-# its disk, handlers that fail, and the view. No file here has ReportAbsent.
+# its disk, handlers that fail, and the view.
 
 import contextlib
 import glob

@@ -37,6 +37,11 @@ def exit_code(lines):
     return next((int(found[1]) for line in lines if (found := re.match(r"(\d+)!", line))), 0)
 
 
+def outlives_the_module(was, now):
+    """The changelog says that wait and monitor no longer end with the module."""
+    return exit_code(was) == 4 and any(line.endswith("no next module is played") for line in now)
+
+
 def without_prose(item):
     """A symptom has two sentences for people. Their keys and types stay, but not their words."""
     return {key: "" if key in ("text", "remedy") and isinstance(value, str) else value
@@ -81,7 +86,7 @@ def compare(old, new):
         # A later version can know the words that the release refused.
         if any(line.startswith("2! ") for line in was) and exit_code(now) in (0, 3):
             continue
-        if exit_code(was) != exit_code(now):
+        if exit_code(was) != exit_code(now) and not outlives_the_module(was, now):
             yield f"hbctl {command}: the exit code was {exit_code(was)}, and is {exit_code(now)}"
         elif command not in CORRECTED:
             for place in lost(objects(was, old), objects(now, old)):

@@ -105,7 +105,9 @@ def upgrade():
             n3.hbctl("leave")
             TRACK.write_text("not written again")
             n1.version = "new"
-            check("changes", n1.hbctl(f"apply --diff {CONF}"), "")
+            # The changelog names this new default.
+            check("changes", n1.call("hbctl", "apply", "--diff", CONF),
+                  (3, "~ node n1 report-absent no -> yes\n"))
             act = n1.start("hb-act", CONF)
             act.wait("n3")
             wait_for("the event between the two", lambda: os.path.exists("/run/hb/left/n3"))

@@ -29,8 +29,7 @@ others()
 		[[ ! -e /etc/hb/hb.conf ]] || hbctl -n web-$node apply
 	done
 	systemd-notify --ready
-	# The monitor ends when the module is unloaded. It would load the module, which the
-	# README does by hand.
+	# The start of a monitor would load the module, which the README does by hand.
 	while :; do
 		[[ ! -e /etc/hb/hb.conf ]] || hbctl -n web-2 monitor >> /drill/seen
 		sleep 1

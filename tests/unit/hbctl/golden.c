@@ -248,6 +248,9 @@ static bool put_object(struct hb_conn *c, unsigned int i, const char *what)
 	copy = fuzz_string(has.objects[i], strlen(has.objects[i]));
 	words = copy + len + 1;
 	put_words(c, &words);
+	/* The default of the module */
+	if (!strcmp(what, "node") && !strstr(has.objects[i], "report-absent="))
+		hb_put_uint(c, HB_A_NODE_REPORT_ABSENT, 1);
 	free(copy);
 	FUZZ_CHECK(!c->error.code);
 	return true;
