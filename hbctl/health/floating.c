@@ -410,6 +410,32 @@ static bool partner_examine(struct hb_health *health,
 	return holds;
 }
 
+/* Each of them has a quorum of its own list, or they are a pair. */
+static void holders_examine(struct hb_health *health,
+			    const struct hb_rec *group)
+{
+	const struct hb_list *members = &health->groups->members;
+	const char *name = HB_ATTR(group, HB_A_GROUP_NAME);
+	const struct hb_rec *first = NULL;
+	struct hb_rec **member;
+
+	hb_for_each(member, members->v, members->n) {
+		if (!hb_member_is_in(*member, hb_str(group, HB_A_GROUP_NAME)) ||
+		    !hb_uint(*member, HB_A_MEMBER_HOLDS))
+			continue;
+		if (first)
+			hb_symptom_add(health, HB_CRITICAL, HB_PROBLEM_FLOATING,
+				       name,
+				       "Stop hb on one of them. " HB_SAME_FILE,
+				       "both %s and %s %s %s of group %s",
+				       HB_ATTR(first, HB_A_MEMBER_NAME),
+				       HB_ATTR(*member, HB_A_MEMBER_NAME),
+				       hb_hold_verb(group),
+				       HB_FMT(vacant_text, group), name);
+		first = first ?: *member;
+	}
+}
+
 static void group_examine(struct hb_health *health, const struct hb_rec *group)
 {
 	const struct hb_list *members = &health->groups->members;
@@ -418,6 +444,7 @@ static void group_examine(struct hb_health *health, const struct hb_rec *group)
 
 	if (!partner_examine(health, group) && !group->tb[HB_A_GROUP_HOLDER])
 		vacancy_add(health, group);
+	holders_examine(health, group);
 	release_examine(health, group);
 	addresses_examine(health, group);
 	devices_examine(health, group);

@@ -162,6 +162,7 @@ static bool hb_nl_put_ballot(struct sk_buff *skb, const struct hb_backer *it,
 	       nla_put_u32(skb, HB_A_MEMBER_ITS_MEMBERS, says->n) ||
 	       nla_put_u32(skb, HB_A_MEMBER_ITS_QUORUM, says->quorum) ||
 	       nla_put_u32(skb, HB_A_MEMBER_WAITS, says->waits) ||
+	       hb_nl_put_unless_0(skb, HB_A_MEMBER_HOLDS, says->holds) ||
 	       hb_nl_put_unless_0(skb, HB_A_MEMBER_DEMOTED,
 				  !!(says->rank & HB_RANK_DEMOTED)) ||
 	       hb_nl_put_unless_0(skb, HB_A_MEMBER_PATHS_DOWN,

@@ -2494,7 +2494,10 @@ attribute-sets:
       -
         name: holds
         type: u32
-        doc: 1 if such a member also holds the addresses. Omitted otherwise.
+        doc: |
+          1 if the member says that it is the holder, in its heartbeats or
+          together with lives. Omitted otherwise. The module of 0.8.0 tells
+          this only together with lives.
       -
         name: rolled-back
         type: u32
