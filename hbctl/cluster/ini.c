@@ -158,6 +158,8 @@ static const char *read_setting(struct hb_ini *ini, char *line, char *s)
 
 	if (!strncmp(s, "//", 2) || !strncmp(s, "--", 2))
 		return "a comment begins with # or ;";
+	if (!equals && !strncmp(s, "vrrp_", 5))
+		return "this is a line for keepalived; keepalived.rst in hb's manual translates its file";
 	if (*s == '{' && s[1] && strchr("{%#", s[1]))
 		return HB_INI_TEMPLATE;
 	if (!strncmp(s, HB_VAULT, strlen(HB_VAULT)))

@@ -210,6 +210,8 @@ static const char *foreign_hint(const char *key)
 		{ " KeyFile AuthKey Secret Password ",
 		  "Key= names the file with the key" },
 		{ " Protocol BFD ", "a [Router NAME] speaks BFD" },
+		{ " Priority ",
+		  "the order in Holders= says which node a group prefers" },
 		{ " Include ", "hb reads the files in hb.conf.d by itself" },
 	};
 	char word[HB_FMT_SIZE];
