@@ -196,8 +196,11 @@ int hb_file_append(const char *path, struct hb_draft *draft)
 
 int hb_file_store(const char *path, struct hb_draft *draft)
 {
-	if (!mkdir(HB_STORE_FOLDER, 0755))
-		chmod(HB_STORE_FOLDER, 0755);
+	char *folder = hb_printed("%.*s", (int)(basename(path) - path), path);
+
+	if (!mkdir(folder, 0755))
+		chmod(folder, 0755);
+	free(folder);
 	return hb_file_replace(path, draft, NULL);
 }
 

@@ -37,7 +37,7 @@ FILE *hb_draft_open(struct hb_draft *draft);
  * before any other user could open it.
  */
 int hb_file_replace(const char *path, struct hb_draft *draft, int *locked);
-/* The same for a file in HB_STORE_FOLDER, which it makes if necessary */
+/* The same, but it makes the folder, such as HB_STORE_FOLDER, if necessary. */
 int hb_file_store(const char *path, struct hb_draft *draft);
 /* Close @draft, add it to the file @path, and wait for the disk. Returns 0 or
  * an errno. A failure or a loss of power can leave a part of it.

@@ -185,7 +185,7 @@ static bool is_stopped(const struct hb *hb, const struct hb_rec *group)
 static void lost_members_hint(const struct hb *hb, const struct hb_rec *group)
 {
 	if (is_stopped(hb, group))
-		hb_warn("hb is stopped on this node; six seconds after a stop, it can start with any members of group %s",
+		hb_warn("hb is stopped on this node; six seconds after a stop, the members of group %s can change without a quorum",
 			HB_ATTR(group, HB_A_GROUP_NAME));
 	else
 		hb_warn("%s; if the others are off for good, %s says how 'hbctl apply --force' brings %s up",

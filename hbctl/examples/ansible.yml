@@ -21,7 +21,7 @@
         validate: hbctl apply --syntax %s
       register: file
 
-    - name: Apply it, or take it back, because the next boot would load a refused file
+    - name: Apply it, or take it back, because a refused file would harm the next boot
       block:
         - name: Apply the file
           ansible.builtin.command: hbctl apply --assert-holder

@@ -49,6 +49,21 @@ static void refused_add(struct hb_health *health, const char *why)
 		       "hb will not start at boot: %s", why);
 }
 
+/* After a blackout, the group can be off on all its members. */
+static void off_add(struct hb_health *health, const struct hb_group_off *off)
+{
+	const char *remedy = "Put the last Nodes back, and run 'hbctl apply'.";
+
+	if (off->runs)
+		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_FILE_REFUSED, "",
+			       remedy,
+			       "group %s will not start at boot, because %s",
+			       off->name, off->why);
+	else
+		hb_symptom_add(health, HB_CRITICAL, HB_PROBLEM_GROUP, off->name,
+			       remedy, HB_STAYS_OFF, off->name, off->why);
+}
+
 /* Only doctor asks what is missing, because the answer needs the whole file.
  * An address can be missing behind NAT, and hb-act tries the actions itself.
  * doctor looks at the neighbour table even without a file.
@@ -125,6 +140,8 @@ static void compare(struct hb_health *health, struct hb_machine *machine,
 	machine->needs = found.needs;
 	if (code && code != HB_EXIT_FOUND && code != HB_EXIT_AGAIN)
 		refused_add(health, error);
+	else if (*found.off.name)
+		off_add(health, &found.off);
 	else if (health->idle && machine->managed)
 		return;
 	else if (*found.refusal)

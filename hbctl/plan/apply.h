@@ -5,6 +5,7 @@
 
 #include "base/symptom.h"
 #include "plan/record.h"
+#include "plan/steps.h"
 
 enum hb_apply_flag {
 	/* Change nothing, and return HB_EXIT_FOUND for a difference. */
@@ -41,11 +42,13 @@ void hb_plan_warn_refusals(struct hb_conn *conn, const char *file,
 
 /* @wrong_host: a sentence if this machine seems to lack its node's addresses
  * @refusal: why "hbctl apply" would refuse the file, or ""
+ * @off: a group that a start with this file keeps off
  */
 struct hb_examined {
 	struct hb_needs needs;
 	char wrong_host[HB_FMT_SIZE];
 	char refusal[HB_REFUSAL_SIZE];
+	struct hb_group_off off;
 };
 
 enum hb_examine_flag {

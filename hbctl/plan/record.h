@@ -54,6 +54,11 @@ struct hb_record {
  */
 void hb_record_write(struct hb_conn *conn, const struct hb_cluster *cluster,
 		     const struct hb_needs *needs, __u64 begin_ns);
+/* The kernel lacks a part of /etc/hb/hb.conf. No kernel fits this record, so
+ * its readers look at the file.
+ */
+void hb_record_write_partial(const struct hb_cluster *cluster,
+			     const struct hb_needs *needs, __u64 begin_ns);
 void hb_record_read(struct hb_record *record);
 /* Whether any network namespace has a record */
 bool hb_record_exists(void);

@@ -30,6 +30,7 @@
 #include "rules/backing.h"
 #include "rules/choice.h"
 #include "rules/quorum.h"
+#include "rules/step.h"
 
 /* A step follows each heartbeat, so both files are one unit for the compiler.
  * choice.c comes first, and so cannot call the static functions of this file.
@@ -119,7 +120,7 @@ int hb_backing_check(const struct hb_backing *b, const struct hb_backing *old,
 		     u64 now)
 {
 	const struct hb_ballot *own = hb_backing_own(old);
-	unsigned int kept = 0, settled = 0, removed, added;
+	unsigned int n = hb_backing_own(b)->n, kept = 0, settled = 0;
 	const struct hb_backer *it;
 	u8 i;
 
@@ -133,13 +134,10 @@ int hb_backing_check(const struct hb_backing *b, const struct hb_backing *old,
 			   (it->says.members == own->members &&
 			    now - it->listed_ns >= hb_backing_longest_ns());
 	}
-	removed = own->n - kept;
-	added = hb_backing_own(b)->n - kept;
-	/* Lists that differ by two members can have separate quorums. */
-	if (removed + added > 1)
+	if (!hb_step_is_safe(own->n, n, kept))
 		return -ERANGE;
 	/* Two members that may hold alone have no quorum to protect. */
-	if (removed + added == 0 || old->terms.alone)
+	if (n == own->n || old->terms.alone)
 		return 0;
 	/* The list before the present one must no longer have a quorum. */
 	if (2 * settled <= own->n)

@@ -147,6 +147,12 @@ def end(*processes):
         process.wait()
 
 
+def forget_members():
+    """The nodes share /var/lib/hb with those of earlier tests, which had the same names."""
+    for record in Path("/var/lib/hb").glob("groups.n[0-9]"):
+        record.unlink()
+
+
 def check_within(what, ms, most):
     if os.environ.get("HB_ICOUNT"):
         assert ms <= most, f"{what} takes {ms} ms, and not at most {most}"
@@ -159,6 +165,7 @@ class Subnet:
         """With `here`, the first node is the guest itself."""
         self.file, key = f"{folder}/hb.conf", f"{folder}/key"
         run(HBCTL, "key", "generate", key)
+        forget_members()
         self.settings = {"Key": key, "Interval": "50ms", "Multiplier": 3}
         self.group = {"Nodes": "n1 n2 n3", "Address": f"{ADDRESS}/24", "Holders": "n1 n2"}
         self.more = ""

@@ -22,18 +22,24 @@ WAITS = 5.2     # s, for which a member backs nobody after its start
 
 
 class Witness:
-    """The program has no capability. Its log lasts through its restarts."""
+    """The program has no capability. Its log and its folder last through its restarts."""
 
     def __init__(self, space, name, file):
         self.space, self.name, self.file = space, name, file
         self.program, self.process = (HB_WITNESS,), None
         self.output = tempfile.TemporaryFile(mode="a+")
+        self.disk = tempfile.TemporaryDirectory()
+        self.folder = self.disk.name
+
+    def environment(self):
+        return {**os.environ, "STATE_DIRECTORY": self.folder}
 
     def start(self, **options):
         self.process = subprocess.Popen(
             ("nsenter", f"--net=/run/netns/{self.space}", "setpriv", "--bounding-set=-all",
              "--inh-caps=-all", *self.program, self.name, self.file),
-            stdin=subprocess.DEVNULL, stdout=self.output, stderr=self.output, **options)
+            stdin=subprocess.DEVNULL, stdout=self.output, stderr=self.output,
+            env=self.environment(), **options)
         return self
 
     def stop(self, how=signal.SIGTERM):
@@ -124,7 +130,7 @@ class Witnessed(Subnet):
         return self.begin()
 
     def begin(self):
-        n1, n2, _ = self.nodes
+        n1, n2, *_ = self.nodes
         wait_for("a holder", lambda: group(n1).get("holder") and
                  candidacies(n1)["n1"] == "candidate")
         check("the move", n1.hbctl("move", "web", "n1"), (0, ""))
@@ -150,7 +156,7 @@ class Witnessed(Subnet):
     def held_by_the_witness(self, seconds):
         """The servers do not hear each other, and both want the vote. So only the promise of the
         witness keeps them apart."""
-        n1, n2, _ = self.nodes
+        n1, n2, *_ = self.nodes
         with self.deaf(n1, n2), self.deaf(n2, n1):
             self.stays_on(n1, seconds)
             yield

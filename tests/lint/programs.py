@@ -13,8 +13,8 @@ from pathlib import Path
 TOP = Path("hbctl")
 LARGEST_CIRCLE = 3
 PUBLIC_HEADER = "libhb/libhb.h"
-# The one file of the module that needs nothing of the kernel, so that any folder may include it
-DRIFT = "kmod/rules/drift.h"
+# The files of the module that need nothing of the kernel, so that any folder may include them
+SHARED_RULES = {"kmod/rules/drift.h", "kmod/rules/step.h"}
 # This daemon proves that the public library is enough for a cluster manager.
 PUBLIC_ONLY = "daemons/etcd/"
 # This one reads the cluster file too, so only its own calls of libhb are checked.
@@ -47,7 +47,7 @@ def includes_of(file):
                 found.add(str(path.resolve().relative_to(TOP.parent.resolve()))
                           .removeprefix(f"{TOP}/"))
                 break
-    return found - {DRIFT}
+    return found - SHARED_RULES
 
 
 def calls_of(sources, objects):

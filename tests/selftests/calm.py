@@ -29,7 +29,8 @@ import threading
 import time
 
 from nodes import check
-from subnet import ADDRESS, ADDRESS6, batch, family_of, group, main, socket_in, with_nodes
+from subnet import (ADDRESS, ADDRESS6, batch, family_of, forget_members, group, main, socket_in,
+                    with_nodes)
 
 FIRST, DRAWS = int(os.environ.get("FROM", 0)), int(os.environ.get("DRAWS", 4))
 FAULTS = "overload", "loss", "cut", "delay", "flapping", "jitter", "deafness", "death"
@@ -386,6 +387,7 @@ class Trial:
         for node in self.nodes:
             node.do("change", {"groups": {}, "peer-del": [{"name": peer["name"]}
                                                           for peer in node.peers()]})
+        forget_members()
 
 
 @with_nodes(5)

@@ -102,7 +102,7 @@ def test_a_stopped_node_has_missed_a_new_member(net):
     stop(n2)
     time.sleep(1)
     net.write(Nodes="n1 n2 n3 n4")
-    says(n2, f"apply {net.file}", 1, "six seconds after a stop, it can start with any members")
+    says(n2, f"apply {net.file}", 1, "six seconds after a stop, the members of group web can")
     net.apply(n4)
     time.sleep(6.5)
     net.apply(n1, n3, n2)

@@ -4,8 +4,8 @@
 # isolate.sh FILE [ARG...]: run a test file so that it spoils neither the machine nor other
 # tests. Each file of this folder starts itself this way.
 #
-# The file gets an empty /run and /etc/hb. It sees no kernel in /boot and nothing of DKMS, because
-# hbctl would miss their modules. All its processes end with it. When a test fails,
+# The file gets an empty /run, /etc/hb and /var/lib/hb. It sees no kernel in /boot and nothing of
+# DKMS, because hbctl would miss their modules. All its processes end with it. When a test fails,
 # crashes or takes longer than 900 s (TIMEOUT), the file starts again with the next
 # test, and with a freshly loaded module. ALONE=1 does so after every test, which shows
 # whether a test needs the tests before it.
@@ -31,7 +31,7 @@ attempt()
 {
 	HB_FIRST=$first HB_PROGRESS=$progress timeout --kill-after 30 "$timeout" unshare --mount sh -c '
 		mount -t tmpfs -o mode=755 tmpfs /run || exit
-		for folder in /etc/hb /boot /var/lib/dkms; do
+		for folder in /etc/hb /boot /var/lib/hb /var/lib/dkms; do
 			[ ! -d $folder ] || mount -t tmpfs -o mode=755 tmpfs $folder || exit
 		done
 		exec "$@"' sh "$@" &

@@ -5,6 +5,7 @@
 
 #include "base/array.h"
 #include "cli/workers/workers.h"
+#include "cluster/accepted.h"
 #include "cluster/key.h"
 #include "plan/floated.h"
 #include "open.h"
@@ -81,6 +82,19 @@ static void members_print(const struct hb_cluster *cluster)
 	free(roster.v);
 }
 
+static void groups_print(void)
+{
+	const struct hb_accepted_group *group;
+	struct hb_accepted accepted;
+
+	hb_accepted_read(&accepted, "var/lib/hb", "monitor");
+	if (accepted.damaged)
+		puts("the groups are damaged");
+	hb_for_each(group, accepted.v, accepted.n)
+		printf("group %s accepted=<%s>\n", group->name, group->members);
+	hb_accepted_free(&accepted);
+}
+
 int records_open(const char *file)
 {
 	struct hb_cluster cluster;
@@ -89,6 +103,7 @@ int records_open(const char *file)
 	if (!code) {
 		floating_print(&cluster);
 		members_print(&cluster);
+		groups_print();
 	}
 	hb_cluster_free(&cluster);
 	return code;

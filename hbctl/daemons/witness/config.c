@@ -2,11 +2,14 @@
 /* Read the servers' cluster file. They accept what only a member with the
  * module can do, so such lines must not cost the votes that are possible.
  */
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
+#include "base/file.h"
 #include "base/text.h"
-#include "cluster/groups.h"
+#include "cluster/accepted.h"
 #include "cluster/key.h"
 #include "config.h"
 
@@ -14,6 +17,13 @@
 
 /* The names in struct config point into it. */
 static struct hb_cluster cluster;
+static struct hb_accepted accepted;
+
+/* systemd sets the variable for StateDirectory=. */
+static const char *state_folder(void)
+{
+	return getenv("STATE_DIRECTORY") ?: "/var/lib/hb-witness";
+}
 
 static struct in6_addr mapped(const struct hb_addr *addr)
 {
@@ -82,6 +92,20 @@ static void group_add(struct config *config, const struct hb_group_spec *spec)
 		group->address[group->n_addresses++] = mapped(addr);
 }
 
+static bool step_is_safe(const struct hb_node_section *self,
+			 const struct hb_group_spec *spec)
+{
+	const char *force = HB_PRINTF("run 'hb-witness --force %s', and restart the witness",
+				      self->name);
+	char *why = hb_accepted_refusal(&accepted, spec, force);
+
+	if (!why)
+		return true;
+	hb_warn_at(&spec->floats->at, HB_STAYS_OFF, spec->name, why);
+	free(why);
+	return false;
+}
+
 /* If no group fits, the name is probably that of a server, and a second copy of
  * a member could give two holders.
  */
@@ -91,9 +115,13 @@ static int groups_add(struct config *config, const struct hb_node_section *self)
 	size_t n = hb_groups_of(&cluster, self, specs);
 	bool any_fits = false;
 
+	hb_accepted_read(&accepted, state_folder(), self->name);
 	for (size_t i = 0; i < n; i++) {
 		if (group_fits(self, &specs[i]))
 			any_fits = true;
+		if (!step_is_safe(self, &specs[i]))
+			continue;
+		hb_accepted_take(&accepted, &specs[i]);
 		group_add(config, &specs[i]);
 	}
 	if (any_fits)
@@ -214,4 +242,29 @@ int config_read(struct config *config, const char *name, const char *file)
 			config->unused[config->n_unused++] =
 				mapped(&self->addresses.v[i]);
 	return groups_add(config, self) ?: peers_add(config, self);
+}
+
+void config_store(void)
+{
+	int err = hb_accepted_write(&accepted);
+
+	if (err)
+		hb_warn("cannot store the Nodes of its groups in %s: %s; it votes, but its next start cannot tell whether they have changed safely",
+			HB_TEXT(accepted.path), strerror(err));
+}
+
+int config_forget(const char *name)
+{
+	char *path = hb_accepted_path(state_folder(), name);
+	const char *why = hb_name_refuse(name);
+	int code = 0;
+
+	if (why)
+		code = hb_fail(HB_EXIT_USAGE, "node %s %s", HB_TEXT(name), why);
+	else if (unlink(path))
+		code = hb_file_fail(NULL, path);
+	else
+		printf("The next start of %s accepts any Nodes.\n", name);
+	free(path);
+	return code;
 }

@@ -64,7 +64,14 @@ struct config {
 
 /* Read @file, or the default file for NULL, and the keys that the node @name
  * needs. Returns an exit code, and prints why a witness cannot be that node.
+ * @config lacks the groups whose members have changed too much since the last
+ * start.
  */
 int config_read(struct config *config, const char *name, const char *file);
+/* Store the members of these groups for the next start. A failure is a warning.
+ */
+void config_store(void);
+/* Remove the stored members of the node @name. Returns an exit code. */
+int config_forget(const char *name);
 
 #endif

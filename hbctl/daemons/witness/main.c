@@ -16,9 +16,11 @@
 static int usage(FILE *to, int code)
 {
 	fputs("usage: hb-witness NAME [FILE]\n"
+	      "       hb-witness --force NAME\n"
 	      "\n"
 	      "Vote as the node NAME of the cluster file FILE, by default /etc/hb/hb.conf.\n"
 	      "This needs neither the module nor root. Never run two copies with one NAME.\n"
+	      "--force only lets the next start of NAME accept any change of a group's Nodes.\n"
 	      "See 'man hb-witness'.\n", to);
 	return code;
 }
@@ -70,6 +72,7 @@ static int run(const char *name, const char *file)
 	code = config_read(&config, name, file) ?: system_start(config.port);
 	if (code)
 		return code;
+	config_store();
 	hb_listen(&log);
 	witness_start(&witness, &config);
 	for (size_t i = 0; i < config.n_peers; i++)
@@ -89,6 +92,8 @@ int main(int argc, char **argv)
 		return printf("hb-witness " HB_VERSION "\n") < 0;
 	if (argc == 2 && (!strcmp(argv[1], "--help") || !strcmp(argv[1], "-h")))
 		return usage(stdout, HB_EXIT_OK);
+	if (argc == 3 && !strcmp(argv[1], "--force"))
+		return config_forget(argv[2]);
 	if (argc < 2 || argc > 3 || *argv[1] == '-')
 		return usage(stderr, HB_EXIT_USAGE);
 	return run(argv[1], argv[2]);

@@ -50,6 +50,19 @@ def a_restart_fails_without_a_key_or_with_a_mistake(*_):
         check(f"the restart with {text}", systemctl("restart"), works)
 
 
+def the_unit_keeps_the_members(*_):
+    def record():
+        return subprocess.check_output((*ENTER, "cat", "/var/lib/hb-witness/groups.n3"), text=True)
+    CONF.write_text(FILE)
+    check("the start", systemctl("restart"), True)
+    CONF.write_text(FILE + "[Node n4]\nAddress=127.0.0.14\n[Node n5]\nAddress=127.0.0.15\n")
+    check("the restart", systemctl("restart"), True)
+    check("the record", record(), "group web n1 n2 n3\nend\n")
+    run(*ENTER, "hb-witness", "--force", "n3")
+    check("the restart", systemctl("restart"), True)
+    check("the record", record(), "group web n1 n2 n3 n4 n5\nend\n")
+
+
 def a_start_fails_while_another_copy_has_the_port(*_):
     """That copy tells of its own start through an abstract socket."""
     CONF.write_text(FILE)
@@ -71,4 +84,4 @@ def a_start_fails_while_another_copy_has_the_port(*_):
 if not os.environ.get("HB_VEHICLE", "").startswith("uml"):
     skip("this test replaces the units and programs of its machine")
 sys.exit(run_tests([start, a_restart_fails_without_a_key_or_with_a_mistake,
-                    a_start_fails_while_another_copy_has_the_port]))
+                    the_unit_keeps_the_members, a_start_fails_while_another_copy_has_the_port]))

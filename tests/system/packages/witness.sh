@@ -198,7 +198,8 @@ purges()
 {
 	hbctl -n web-1 leave && hbctl -n web-2 leave && dpkg --purge hbctl && test -e /etc/hb/key &&
 		dpkg --purge hb-witness && ! pgrep -x hb-witness &&
-		! compgen -G '/etc/hb*' && ! compgen -G '/etc/systemd/system/*/hb-witness*'
+		! compgen -G '/etc/hb*' && test ! -e /var/lib/private/hb-witness &&
+		! compgen -G '/etc/systemd/system/*/hb-witness*'
 }
 
 step "a network" network
