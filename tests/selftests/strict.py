@@ -134,10 +134,14 @@ def test_an_earlier_verdict_is_no_vote(net):
 
 
 def test_a_request_about_a_group_delays_no_other_verdict(net):
-    """It replaces or deletes a group of n1 and n2 just before the deadline of n3."""
+    """It replaces or deletes a group just before the deadline of n3, and sleeps meanwhile."""
     strict, _, dying = start(net)
-    group = {"name": "g", "member": [{"name": "n1"}, {"name": "n2"}]}
-    replace = "group-set", {**group, "lease-time-us": 7000000}
+    for name in "x", "y":
+        says(strict, f"peer add {name} addr 10.0.0.{ord(name)}", 0, "")
+    group = {"name": "g", "member": [{"name": name, "rank": 1} for name in ("n1", "x", "y")],
+             "address": [{"addr4": "10.0.0.101"}]}
+    replace = "group-set", {**group, "lease-time-us": 7000000,
+                            "address": [{"addr4": "10.0.0.102"}]}
     for request in (replace, ("group-del", {"name": "g"})) * 4:
         strict.do("group-new", {**group, "lease-time-us": 5000000})
         with stalls() as stall:
