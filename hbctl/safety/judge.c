@@ -17,6 +17,8 @@
 #define APART	NS_PER_SEC
 /* The observers of a lost rack tell their news within this time. */
 #define TOGETHER (2 * NS_PER_SEC)
+/* A switch with spanning tree forwards 30 s after a port has come up. */
+#define PORT_DELAY (45 * NS_PER_SEC)
 
 /* Has @peer been silent since about the same time as @dead? */
 static bool is_together(const struct witness *peer, const struct witness *dead)
@@ -128,6 +130,15 @@ static struct decision limit_hold(unsigned int died, __u64 limit)
 		      died, limit);
 }
 
+static struct decision cut_off_hold(bool unplugged, const char *isolated_in)
+{
+	if (unplugged)
+		return decide(VERDICT_HOLD,
+			      "this machine has no link to the node");
+	return decide(VERDICT_HOLD, "this machine is isolated in group %s",
+		      isolated_in);
+}
+
 struct decision judge_death(const struct death *death)
 {
 	__u64 limit = death->history.limit;
@@ -137,13 +148,8 @@ struct decision judge_death(const struct death *death)
 		return decide(VERDICT_HOLD, "the node is heard again");
 	if (death->panic && n.acted <= limit)
 		return go(&death->history);
-	if (death->unplugged)
-		return decide(VERDICT_HOLD,
-			      "this machine has no link to the node");
-	if (death->isolated_in)
-		return decide(VERDICT_HOLD,
-			      "this machine is isolated in group %s",
-			      death->isolated_in);
+	if (death->unplugged || death->isolated_in)
+		return cut_off_hold(death->unplugged, death->isolated_in);
 	if (n.silent > 1 && n.silent > n.up)
 		return decide(VERDICT_HOLD,
 			      "%u of %u nodes fell silent together, so this machine may be the problem",
@@ -186,6 +192,40 @@ struct decision judge_reported(const struct reported_death *death)
 		return (struct decision){ VERDICT_ASK_TCP };
 	if (death->tcp_ms >= 0 && ns < MINUTE &&
 	    death->since + ns + JIFFY < death->history.now)
+		return decide(VERDICT_HOLD, "the node still answers over TCP");
+	return go(&death->history);
+}
+
+/* Only another node shows that the network of this machine works. */
+static bool has_waited(const struct recalled_death *death)
+{
+	if (death->unheard < PORT_DELAY)
+		return false;
+	if (death->has_third)
+		return death->hearing >= PORT_DELAY;
+	return death->return_within && death->unheard >= death->return_within;
+}
+
+/* The node may have returned while this machine was off. */
+struct decision judge_recalled(const struct recalled_death *death)
+{
+	if (!has_waited(death))
+		return decide(VERDICT_SETTLE,
+			      "the node was dead before the boot, and this machine first %s",
+			      death->has_third ?
+			      "has to hear another node for 45 seconds" :
+			      "waits for ReturnWithin");
+	if (death->excused)
+		return decide(VERDICT_HOLD, "the node is in maintenance");
+	if (death->heard_by_member)
+		return decide(VERDICT_HOLD, "another member hears the node");
+	if (death->unplugged || death->isolated_in)
+		return cut_off_hold(death->unplugged, death->isolated_in);
+	if (death->acted >= death->history.limit)
+		return limit_hold(death->acted + 1, death->history.limit);
+	if (death->tcp_ms == TCP_UNASKED)
+		return (struct decision){ VERDICT_ASK_TCP };
+	if (death->tcp_ms >= 0 && NS_PER_MS * death->tcp_ms < MINUTE)
 		return decide(VERDICT_HOLD, "the node still answers over TCP");
 	return go(&death->history);
 }

@@ -81,10 +81,33 @@ struct reported_death {
 	long long tcp_ms;
 };
 
+/**
+ * struct recalled_death - a peer that died before this machine booted
+ * @history: the time, the limit and the last hold
+ * @unheard: for how long this node has been asking the peer in vain
+ * @hearing: the longest time for which another node has been up, or 0
+ * @return_within: ReturnWithin
+ * @has_third: there is another node that is neither disabled nor known as dead
+ * @excused: the peer is in maintenance
+ * @heard_by_member: a member of one of its groups hears it
+ * @unplugged: as for a peer that is down
+ * @isolated_in: likewise
+ * @acted: the other nodes that count for the limit
+ * @tcp_ms: the TCP silence, as for a peer that is down
+ */
+struct recalled_death {
+	struct history history;
+	__u64 unheard, hearing, return_within;
+	bool has_third, excused, heard_by_member, unplugged;
+	const char *isolated_in;
+	unsigned int acted;
+	long long tcp_ms;
+};
+
 enum verdict {
 	VERDICT_GO,
 	VERDICT_HOLD,
-	VERDICT_SETTLE,		/* the reason to hold has gone only just now */
+	VERDICT_SETTLE,		/* the node gets more time to be heard */
 	VERDICT_UNSURE,		/* the next heartbeats of other nodes decide */
 	VERDICT_ASK_TCP,	/* only the expensive @tcp_ms is missing */
 };
@@ -97,6 +120,7 @@ struct decision {
 
 struct decision judge_death(const struct death *death);
 struct decision judge_reported(const struct reported_death *death);
+struct decision judge_recalled(const struct recalled_death *death);
 /* Do two pieces of news tell of one failure? */
 bool judge_is_together(__u64 a, __u64 b);
 /* @failed: the nodes on which the service has a recent death, including this

@@ -16,6 +16,9 @@ int workers_open(const char *file);
  */
 int other_service_open(const char *file);
 
+/* act.c: the deaths in ./var/lib/hb, for this cluster file */
+int deaths_open_file(const char *file);
+
 /* etcd.c. Each line of the file has a key and its value, the oldest first. */
 int ring_keys_open(const char *file);
 int patroni_keys_open(const char *file);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Turn what the kernel and the table know into facts for the judge. */
 #include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
 
 #include "advice/advice.h"
 #include "daemons/act/act.h"
@@ -124,6 +126,66 @@ struct decision facts_judge_peer(const struct node *node,
 	}
 	free(peers);
 	return decision;
+}
+
+static bool is_heard_by_a_member(const struct hb_groups *groups,
+				 const char *node)
+{
+	struct hb_rec **member;
+
+	hb_for_each(member, groups->members.v, groups->members.n)
+		if (!strcmp(hb_str(*member, HB_A_MEMBER_NAME), node) &&
+		    hb_uint(*member, HB_A_MEMBER_HEARD_BY))
+			return true;
+	return false;
+}
+
+/* What another peer shows about the network of this machine */
+static void third_add(struct recalled_death *death, const struct act *act,
+		      const struct hb_rec *peer)
+{
+	const struct node *node = table_find(act, hb_str(peer, HB_A_PEER_NAME));
+	enum hb_state state = hb_uint(peer, HB_A_PEER_STATE);
+
+	if (state == HB_STATE_UP)
+		death->hearing = MAX(death->hearing,
+				     hb_uint(peer, HB_A_PEER_SINCE_NS));
+	death->has_third |= state == HB_STATE_UP ||
+			    (state != HB_STATE_ADMIN_DOWN &&
+			     !(node && node->recorded));
+	death->acted += node && judge_is_recent(&death->history,
+						node->acted_ns);
+}
+
+struct decision facts_judge_recalled(const struct node *node,
+				     const struct view *view, size_t index)
+{
+	const struct hb_rec *dead = view->peers.v[index];
+	struct recalled_death death = {
+		.history = history_of(node),
+		.unheard = hb_uint(dead, HB_A_PEER_SINCE_NS),
+		.return_within = NS_PER_US *
+				 MIN(hb_uint(dead, HB_A_PEER_RETURN_WITHIN_US),
+				     UINT64_MAX / NS_PER_US),
+		.excused = hb_peer_in_maintenance((const struct hb_peer *)dead),
+		.heard_by_member = is_heard_by_a_member(&view->groups,
+							node->name),
+		.unplugged = is_unplugged(dead),
+		.isolated_in = isolated_in(&view->groups, node->name),
+		.tcp_ms = TCP_UNASKED,
+	};
+	struct decision decision;
+	struct selector sel;
+
+	for (size_t i = 0; i < view->peers.n; i++)
+		if (i != index && is_witness(view->peers.v[i], dead))
+			third_add(&death, node->act, view->peers.v[i]);
+	decision = judge_recalled(&death);
+	if (decision.verdict != VERDICT_ASK_TCP)
+		return decision;
+	sel = addresses_find(node, SCOPE_LASTING);
+	death.tcp_ms = tcp_silence(&sel);
+	return judge_recalled(&death);
 }
 
 struct decision facts_judge_member(const struct node *node,

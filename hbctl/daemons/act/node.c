@@ -92,6 +92,8 @@ void node_sentence(struct node *node, struct decision decision)
 		return;
 	}
 	if (decision.verdict == VERDICT_HOLD) {
+		/* A doubt after the wait of a boot is news for the journal. */
+		node->withheld &= node->held_ns != 0;
 		node->held_ns = daemon->now_ns;
 		mark_set(node, MARK_HELD, true);
 	}

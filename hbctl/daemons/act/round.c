@@ -41,6 +41,7 @@ static void peer_take(struct act *act, const struct view *view, size_t index)
 	enum hb_state state = hb_uint(peer, HB_A_PEER_STATE);
 	enum hb_reason reason = hb_uint(peer, HB_A_PEER_REASON);
 	bool excused = hb_peer_is_excused(peer);
+	bool down = state == HB_STATE_DOWN && !excused;
 
 	if (!node || node->service)
 		return;
@@ -60,9 +61,11 @@ static void peer_take(struct act *act, const struct view *view, size_t index)
 	node->cut_off = reason == HB_REASON_DEVICE ||
 			reason == HB_REASON_MAINTENANCE ||
 			reason == HB_REASON_SUSPEND;
-	if (node_see(node, observed_of(node, state == HB_STATE_UP,
-				       state == HB_STATE_DOWN && !excused)))
+	if (deaths_recall(node, state))
+		node_sentence(node, facts_judge_recalled(node, view, index));
+	else if (node_see(node, observed_of(node, state == HB_STATE_UP, down)))
 		node_sentence(node, facts_judge_peer(node, view, index));
+	deaths_see(node, state);
 	if (excused && !state_rules[node->state].dead)
 		daemon_wake_at(act->daemon, hb_deadline(LOOK_NS));
 }
@@ -154,5 +157,6 @@ int round_run(struct act *act)
 	code = act->cluster.n_services ? services_take(act) : 0;
 	if (!code)
 		jobs_tend(act);
+	deaths_save(act);
 	return code;
 }

@@ -64,6 +64,24 @@ static struct decision verdict(void)
 
 /* NOLINTBEGIN(misc-unused-parameters) */
 
+bool deaths_recall(const struct node *of, enum hb_state state)
+{
+	return false;
+}
+
+void deaths_see(struct node *of, enum hb_state state)
+{
+}
+
+void deaths_save(struct act *of)
+{
+}
+
+struct decision facts_judge_recalled(const struct node *of, const struct view *view, size_t index)
+{
+	return verdict();
+}
+
 void mark_set(const struct node *of, enum mark mark, bool exists)
 {
 	if (exists && (mark == MARK_BUSY || mark == MARK_DEAD))
