@@ -77,7 +77,7 @@ install: hbctl modules_install
 # kernels, but that of DKMS stays.
 uninstall:
 	@if [ -z "$(ROOT)" ] && [ -d /sys/module/hb ]; then \
-		echo "hb still runs; first run 'systemctl stop hb \"hb-*\"' and 'modprobe -r hb'" >&2; \
+		echo "hb still runs; first run 'systemctl stop hb \"hb-*\"' and 'rmmod hb'" >&2; \
 		exit 1; fi
 	$(MAKE) -C hbctl uninstall DESTDIR=$(ROOT) PREFIX=$(PREFIX)
 	for module in $(wildcard $(foreach dir,extra updates $(INSTALL_MOD_DIR),\

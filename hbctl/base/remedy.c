@@ -17,6 +17,7 @@
 
 #define LOCKDOWN	"/sys/kernel/security/lockdown"
 #define SIG_ENFORCE	"/sys/module/module/parameters/sig_enforce"
+#define DPKG		"/usr/bin/dpkg"
 #define EFI		"/sys/firmware/efi"
 /* Each installed package has such a folder. */
 #define IMAGE_PACKAGE	"/usr/share/doc/linux-image-"
@@ -123,7 +124,7 @@ const char *hb_headers_command(const char *release, char *buf, size_t size)
 /* 'dkms autoinstall' skips a kernel for which DKMS has installed the module,
  * even if the file is lost or depmod has not run. Returns whether that is so.
  */
-bool hb_reinstall_remedy(const char *release, char *buf, size_t size)
+static bool reinstall_remedy(const char *release, char *buf, size_t size)
 {
 	char version[HB_VERSION_SIZE];
 
@@ -133,6 +134,34 @@ bool hb_reinstall_remedy(const char *release, char *buf, size_t size)
 		 "DKMS has built it, but the kernel cannot find it. Run 'dkms install --force hb/%s -k %s'.",
 		 version, release);
 	return true;
+}
+
+/* DKMS moves its log away after a build that succeeds, and begins no build
+ * without the headers. After a failure, dpkg has not finished hb-dkms.
+ */
+static bool failed_build_remedy(const char *release, char *buf, size_t size)
+{
+	char headers[PATH_MAX];
+	glob_t logs = { };
+	bool failed;
+
+	snprintf(headers, sizeof(headers), "/lib/modules/%s/build", release);
+	failed = !access(headers, F_OK) &&
+		 !glob(HB_DKMS_FOLDER "/[0-9]*/build/make.log", 0, NULL, &logs);
+	if (failed)
+		snprintf(buf, size,
+			 "A build of DKMS has failed, and %s says why. Correct this, and run %s'dkms autoinstall -k %s'.",
+			 logs.gl_pathv[logs.gl_pathc - 1],
+			 access(DPKG, F_OK) ? "" : "'dpkg --configure -a' and ",
+			 release);
+	globfree(&logs);
+	return failed;
+}
+
+bool hb_dkms_remedy(const char *release, char *buf, size_t size)
+{
+	return reinstall_remedy(release, buf, size) ||
+	       failed_build_remedy(release, buf, size);
 }
 
 /* Secure Boot sets the lockdown. */
@@ -150,7 +179,7 @@ static void build_remedy(const char *release, char *buf, size_t size)
 	const char *first = INSMOD;
 	char command[600];
 
-	if (hb_reinstall_remedy(release, buf, size))
+	if (hb_dkms_remedy(release, buf, size))
 		return;
 	if (!access(HB_DKMS_FOLDER, F_OK))
 		first = NOT_BUILT;

@@ -65,7 +65,7 @@ hb_cmd_fn hb_service_show, hb_service_wait, hb_service_run, hb_service_add,
 	hb_service_set, hb_service_del;
 hb_cmd_fn hb_group, hb_lease, hb_members, hb_apply, hb_config, hb_key_generate;
 hb_cmd_fn hb_events, hb_monitor, hb_workers, hb_wait, hb_move, hb_top;
-hb_cmd_fn hb_workers_show;
+hb_cmd_fn hb_workers_show, hb_module_reload;
 hb_cmd_fn hb_stats, hb_check, hb_metrics, hb_tune, hb_doctor, hb_patroni_setup;
 
 int hb_netns_enter(const char *name);

@@ -109,7 +109,7 @@ _hbctl_words()
 	peer+=" withdraw bfd-auth bfd-key bfd-key-send"
 
 	case ${words[*]} in
-	"") _hbctl_reply "status apply config node peer path service group lease move patroni members ok-to-stop leave top monitor events workers wait check metrics stats tune doctor key help" ;;
+	"") _hbctl_reply "status apply config node peer path service group lease move patroni members ok-to-stop leave module top monitor events workers wait check metrics stats tune doctor key help" ;;
 	node) _hbctl_reply "show set del maintenance yield machine" ;;
 	"node yield") _hbctl_reply "end" ;;
 	"node maintenance" | "peer maintenance "*) _hbctl_reply "for end" ;;
@@ -153,6 +153,7 @@ _hbctl_words()
 	stats) _hbctl_reply "peers" ;;
 	tune) _hbctl_reply "within mistakes $(_hbctl_peers)" ;;
 	"tune "*) _hbctl_reply "within mistakes" ;;
+	module) _hbctl_reply "reload" ;;
 	patroni) _hbctl_reply "setup" ;;
 	key) _hbctl_reply "generate" ;;
 	"key generate") mapfile -t COMPREPLY < <(compgen -f -- "$cur") ;;
@@ -175,6 +176,7 @@ _hbctl_options()
 	"service wait "* | "wait "*) echo --timeout ;;
 	"apply "*) echo --check --syntax --diff --force --assert-holder ;;
 	"ok-to-stop "*) echo --claim --timeout ;;
+	"module reload "*) echo --timeout --force ;;
 	"monitor "*) echo "$time" --count --duration --rcvbuf --exec ;;
 	"events "*) echo "$time" --lines --follow ;;
 	"workers show"*) ;;

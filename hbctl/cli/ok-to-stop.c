@@ -3,7 +3,6 @@
  * this node, or without another member? Unlike for the health, a planned
  * absence is no excuse.
  */
-#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
@@ -12,6 +11,7 @@
 #include "../../kmod/rules/drift.h"
 #include "base/clock.h"
 #include "cli/claim.h"
+#include "cli/health.h"
 #include "cli/losses.h"
 #include "health/groups.h"
 #include "health/patroni.h"
@@ -448,17 +448,32 @@ static int answer_find(struct hb *hb, const char *node,
 	return hb_claim(hb, losses_find, losses);
 }
 
-/* The others survive the reboot, so the answer stays. */
-static void next_kernel_warn(void)
+static bool prevents_start(const struct hb_symptom *symptom)
 {
-	struct hb_health health = { .flags = HB_HEALTH_REBOOT };
-	const struct hb_symptom *symptom;
-	struct hb_machine machine;
+	return symptom->problem == HB_PROBLEM_NEXT_KERNEL ||
+	       symptom->problem == HB_PROBLEM_FILE_REFUSED ||
+	       symptom->problem == HB_PROBLEM_FILE_MISSING ||
+	       symptom->problem == HB_PROBLEM_NOT_ENABLED;
+}
 
-	hb_machine_examine(&health, &machine);
+/* The others survive the reboot, so the answer stays. */
+static void start_warn(struct hb *hb)
+{
+	const struct hb_symptom *symptom;
+	struct hb_listener silent = { };
+	struct hb_health health = { };
+
+	hb_forget(hb);
+	hb_listen(&silent);
+	if (!hb_read(hb, HB_PEERS, "ok-to-stop", NULL))
+		hb_health_read(hb, "ok-to-stop",
+			       HB_HEALTH_REBOOT | HB_HEALTH_QUICK, 0, &health);
+	hb_unlisten(&silent);
 	hb_for_each_symptom(symptom, &health.found)
-		hb_warn("%s. %s", symptom->what, symptom->how);
-	hb_symptoms_free(&health.found);
+		if (prevents_start(symptom))
+			hb_warn("%s%s %s", symptom->what,
+				hb_full_stop(symptom->what), symptom->how);
+	hb_health_free(&health);
 }
 
 int hb_ok_to_stop(struct hb *hb, int argc, char **argv)
@@ -473,15 +488,21 @@ int hb_ok_to_stop(struct hb *hb, int argc, char **argv)
 		return hb_fail(HB_EXIT_USAGE,
 			       "ok-to-stop: a node can claim only for itself, so --claim takes no NODE");
 	while (!(code = answer_find(hb, node, &losses, &pause_ms)) &&
-	       losses.n && waits && hb_time_left(deadline))
-		poll(NULL, 0, MIN(hb_time_left(deadline), pause_ms));
+	       losses.n && waits && hb_time_left(deadline)) {
+		pause_ms = MIN(hb_time_left(deadline), pause_ms);
+		if (!hb_claim_pause(pause_ms * NS_PER_MS)) {
+			code = hb_fail(HB_EXIT_KERNEL,
+				       "ok-to-stop was interrupted");
+			break;
+		}
+	}
 	claimed = !losses.n && needs_claim(hb);
 	if (!code && hb->out.json)
 		json_print(&hb->out, &losses, claimed);
 	else if (!code)
 		text_print(hb, node, &losses, claimed);
 	if (!code && is_self(hb, node))
-		next_kernel_warn();
+		start_warn(hb);
 	if (!code && losses.n)
 		code = waits ? HB_EXIT_TIMEOUT : HB_EXIT_FOUND;
 	hb_symptoms_free(&losses);

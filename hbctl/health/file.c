@@ -184,7 +184,8 @@ void hb_file_examine(struct hb_health *health, struct hb_machine *machine,
 	}
 	machine->needs = record->needs;
 	if (!record->exists || *changed || record->key_set ||
-	    (!runs && !health->idle) || health->flags & HB_HEALTH_THOROUGH)
+	    (!runs && !health->idle) ||
+	    health->flags & (HB_HEALTH_THOROUGH | HB_HEALTH_REBOOT))
 		reading = review(health, machine->systemd, keys);
 	if (reading == READING_GOOD)
 		compare(health, machine, record, keys);

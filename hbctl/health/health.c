@@ -53,6 +53,8 @@ void hb_health_examine(struct hb_health *health)
 	health->idle = hb_node_is_idle(health);
 	if (whole || health->idle)
 		hb_machine_examine(health, &machine);
+	if (health->flags & HB_HEALTH_REBOOT)
+		return;
 	hb_node_examine(health, &machine);
 	if (!health->idle) {
 		network_examine(health);

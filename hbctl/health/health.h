@@ -7,6 +7,7 @@
 #define HB_HEALTH_HEALTH_H
 
 #include "advice/advice.h"
+#include "base/dkms.h"
 #include "state/groups.h"
 
 /* The remedy for a node without any configuration */
@@ -22,7 +23,7 @@ enum hb_health_flag {
 	HB_HEALTH_THOROUGH = 0x4,
 	/* The caller renews the metrics, so their age does not count. */
 	HB_HEALTH_METRICS = 0x8,
-	/* For hb_machine_examine(): only the next kernel counts. */
+	/* Only this machine counts, and the cluster file is always read. */
 	HB_HEALTH_REBOOT = 0x10,
 };
 
@@ -64,6 +65,8 @@ struct hb_health {
 void hb_health_examine(struct hb_health *health);
 /* The one part that works without the module. It needs no field of @health. */
 void hb_next_kernel_examine(struct hb_health *health);
+/* The version that modprobe would load. Returns whether it is known. */
+bool hb_installed_version(char version[HB_VERSION_SIZE]);
 void hb_health_free(struct hb_health *health);
 
 /* events.c: the pages of the kept events. They are read at the first call. */

@@ -7,7 +7,6 @@
 
 #include "health/symptom.h"
 #include "state/process.h"
-#include "state/unit.h"
 
 /* With hidepid there is no answer, and only a record tells. */
 static bool is_with_init(bool unknown)
@@ -27,11 +26,7 @@ void hb_machine_examine(struct hb_health *health, struct hb_machine *machine)
 	machine->has_file = !access(HB_CLUSTER_FILE, F_OK) || errno == EACCES;
 	machine->managed = machine->has_file && (home || record.exists);
 	machine->systemd = home && !access("/run/systemd/system", F_OK);
-	if (health->flags & HB_HEALTH_REBOOT &&
-	    (machine->managed ||
-	     (home && hb_unit_is_enabled("hb-frr.service", HB_UNIT_AT_BOOT))))
-		hb_next_kernel_examine(health);
-	if (health->flags & (HB_HEALTH_SOME | HB_HEALTH_REBOOT))
+	if (health->flags & HB_HEALTH_SOME)
 		return;
 	/* doctor also helps with a file that no namespace has applied yet. */
 	if (machine->managed || record.exists ||

@@ -24,6 +24,8 @@ enum hb_apply_flag {
 	HB_APPLY_LOOK = 0x400,
 	/* Also warn of an earlier loss, and then return HB_EXIT_FOUND. */
 	HB_APPLY_ASSERT = 0x800,
+	/* A node without groups may lack a device, as under systemd. */
+	HB_APPLY_BOOT = 0x1000,
 };
 
 /* Read @file, send all differences in one request, and print them. Without a
@@ -31,6 +33,11 @@ enum hb_apply_flag {
  */
 int hb_plan_apply(struct hb_conn *conn, const char *file,
 		  const struct hb_roster *roster, unsigned int flags);
+
+/* Fail as hb_plan_apply() does before it asks the kernel, for example if this
+ * machine is no node of @file.
+ */
+int hb_plan_check_spec(const char *file);
 
 /* Warn of all that applying @file would refuse on this running node. @said are
  * warnings that need no repetition.

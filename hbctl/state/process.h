@@ -6,11 +6,18 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
+typedef void hb_process_fn(void *arg, pid_t pid, const char *name);
+
 /* The number of the namespace, as in "lsns" */
 unsigned long long hb_process_netns(void);
 bool hb_process_is_here(pid_t pid);
 /* Whether a program of this name runs */
 bool hb_process_exists(const char *name);
+/* Call @take for each process of any namespace that has @path open, as far as
+ * this user can see. Returns whether there is such a process.
+ */
+bool hb_process_each_with_file(const char *path, hb_process_fn *take,
+			       void *arg);
 /* Send SIGKILL to the children of this process. */
 void hb_process_kill_children(void);
 /* Likewise to all processes of a session */

@@ -124,9 +124,18 @@ def only_hb_service_refuses_the_file(*_):
     await_active("hb", "hb-act", "hb-act-cleanup", "hb-units")
 
 
+def ok_to_stop_warns_of_a_unit_that_is_not_enabled(*_):
+    do("systemctl start hb")
+    check("the answer", do("hbctl ok-to-stop"), "ok to stop this node\n")
+    do("systemctl disable hb")
+    said = do("hbctl ok-to-stop")
+    assert "hb.service is not enabled, so it will not start at boot" in said, said
+
+
 if not os.environ.get("HB_VEHICLE", "").startswith("uml"):
     skip("this test replaces the units and programs of its machine")
 sys.exit(run_tests([start, only_hb_service_misses_the_module,
                     also_if_the_key_or_the_address_is_missing, hb_frr_and_hb_kube_try_as_seldom,
                     the_daemons_try_as_seldom_after_a_failed_upgrade,
-                    only_hb_service_refuses_the_file]))
+                    only_hb_service_refuses_the_file,
+                    ok_to_stop_warns_of_a_unit_that_is_not_enabled]))

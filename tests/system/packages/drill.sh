@@ -435,7 +435,7 @@ operations()
 	install -d -o nobody "$METRICS"
 	systemctl enable --now hb-metrics.timer
 	ok "metrics" new_metrics
-	run compatibility.rst "modprobe -r hb"
+	run compatibility.rst "hbctl module reload"
 	run operations.rst "for node in"
 	ok "up with the new module" wait_up web-2 web-3
 	ok "no daemon has failed for it" sh -c '! journalctl -b -u hb-act -u hb-units |

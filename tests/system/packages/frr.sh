@@ -138,7 +138,7 @@ event "an upgrade of hbctl and hb-frr" "dpkg -i hbctl_*.deb hb-frr_*.deb" "BFD 0
 ok "the new hb-frr runs" test "$(systemctl show --property MainPID --value hb-frr)" != "$pid"
 event "a crash of bfdd" "kill -KILL \$(< /run/frr/bfdd.pid)" "BFD 0, BGP 1,"
 event "a restart of FRR" "systemctl restart frr" "BFD 0, BGP 1, route 0"
-event "a new module" "modprobe -r hb" "BGP 0, route 0"
+event "a new module" "hbctl module reload" "BGP 0, route 0"
 
 ip link set web-2 nomaster
 ok "a pulled cable ends the route" timeout 2 sh -c 'while ip route | grep 192.0.2.2; do sleep 0.1; done'

@@ -96,7 +96,7 @@ keeps_the_address()
 }
 
 # The upgrade of the module needs no other command than a change of the file.
-run compatibility.rst "modprobe -r hb"
+run compatibility.rst "hbctl module reload"
 run operations.rst "for node in"
 step "up with the new module" wait_up web-2 web-3
 step "hb-act runs again" wait_active hb-act

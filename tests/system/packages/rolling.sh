@@ -176,23 +176,22 @@ nothing_has_moved()
 		daemons_are_new && runs_module "$1"
 }
 
-# reload_web_1 FOLDER
+# reload_web_1 FOLDER WORDS: the block of the page begins with these words.
 reload_web_1()
 {
-	hbctl ok-to-stop --claim --timeout 1min &&
-		bash -ec "$(block compatibility.rst "modprobe -r hb")" && runs_module "$1" &&
+	bash -ec "$(block compatibility.rst "$2")" && runs_module "$1" &&
 		subscribe web-1 && comes holds web-2 && comes hbctl check
 }
 
-# roll FROM TO: the holder comes last.
+# roll FROM TO WORDS: the holder comes last.
 roll()
 {
 	step "the witness" witness_gets "$2"
 	step "the standby" web_2_gets "$2"
 	step "step 1 on the holder" install_from "$2"
-	step "step 2: DKMS has installed $(version_of "$2/hb.ko")" is_installed "$2"
+	step "DKMS has installed $(version_of "$2/hb.ko")" is_installed "$2"
 	step "the program and the subscriber go on" nothing_has_moved "$1"
-	step "steps 3 to 5" reload_web_1 "$2"
+	step "steps 2 to 4" reload_web_1 "$2" "$3"
 }
 
 # A planned move does not wait for the end of a lease.
@@ -227,10 +226,10 @@ chapter=release
 step "a cluster with a virtual IP and Run" start_cluster
 step "a client" start_client
 chapter=upgrade
-roll /drill/old /drill
+roll /drill/old /drill "hbctl module reload"
 step "web-1 holds again" move_to_web_1
 chapter="way back"
-roll /drill /drill/old
+roll /drill /drill/old "hbctl ok-to-stop"
 # shellcheck disable=SC2034 # step() reads it
 chapter="both ways"
 step "the client goes on" client_goes_on

@@ -204,7 +204,8 @@ new_module()
 	printf '[Router tor]\nWithdraw=yes\n' |
 		install -D -m 0644 /dev/stdin /etc/hb/hb.conf.d/drain.conf
 	hbctl lease db release || return
-	said=$(bash -ec "$(block compatibility.rst "modprobe -r hb"); hbctl" 2>&1)
+	# web-3 is dead, so the others cannot do without this node.
+	said=$(bash -ec "$(block compatibility.rst "hbctl module reload") --force; hbctl" 2>&1)
 	set -- $?
 	echo "$said"
 	[[ $1 -eq 0 && $said != *"does not run"* ]] && runs_module /drill && start_others
@@ -251,7 +252,7 @@ step "the new daemons run" daemons_are_new
 step "heartbeats and the lease go on" nothing_has_ended
 step "all actions are in force" comes in_force "${LASTING[@]}"
 step "the file counts as applied" file_is_applied
-step "steps 2 to 4" new_module
+step "steps 2 and 3" new_module
 step "all actions are still in force" comes in_force "${LASTING[@]}"
 step "all returns, and each effect ends" all_returns
 chapter=hb-act
