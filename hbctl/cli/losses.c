@@ -49,15 +49,15 @@ static __u64 step_take(struct hb_forecast *f, enum hb_step step,
 static void useless_move_foresee(struct hb_symptoms *losses,
 				 const struct hb_forecast *f, int next)
 {
-	if (f->v[next].demotion != HB_DEMOTION_SERVICE ||
-	    f->v[f->holder].demotion == HB_DEMOTION_SERVICE)
+	if (!hb_forecast_is_unfit(f, next) ||
+	    hb_forecast_is_unfit(f, f->holder))
 		return;
 	hb_symptoms_add(losses, HB_WARNING, HB_PROBLEM_FLOATING, "", "",
 			"from now on nobody serves %s of group %s, because it goes to %s, and %s",
 			HB_FMT(hb_addresses_text, f->group),
 			HB_ATTR(f->group, HB_A_GROUP_NAME),
 			HB_NAME_OF(f, next),
-			HB_FMT(hb_demotion_text, f->group));
+			HB_FMT(hb_demotion_text, f->group, f->v[next].rec));
 }
 
 /* People begin a maintenance to silence alerts, and then lack a standby. */

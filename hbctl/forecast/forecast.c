@@ -123,11 +123,16 @@ int hb_forecast_successor(const struct hb_forecast *f)
 	return hb_forecast_holder(f, HB_MEMBER(f->holder));
 }
 
+bool hb_forecast_is_unfit(const struct hb_forecast *f, int member)
+{
+	return f->v[member].demotion >= HB_DEMOTION_SERVICE;
+}
+
 int hb_forecast_standby(const struct hb_forecast *f)
 {
 	int next = hb_forecast_successor(f);
 
-	if (next != HB_NO_MEMBER && f->v[next].demotion == HB_DEMOTION_SERVICE)
+	if (next != HB_NO_MEMBER && hb_forecast_is_unfit(f, next))
 		return HB_NO_MEMBER;
 	return next;
 }

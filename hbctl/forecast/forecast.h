@@ -17,7 +17,10 @@ enum hb_demotion {
 	HB_DEMOTION_NONE,
 	HB_DEMOTION_YIELDS,
 	HB_DEMOTION_CUT_OFF,
-	HB_DEMOTION_SERVICE,	/* so it would hold, but serve no client */
+	/* With these, it would hold, but serve no client. */
+	HB_DEMOTION_SERVICE,
+	HB_DEMOTION_HANGS,
+	HB_DEMOTION_UNANSWERED,
 };
 
 /**
@@ -69,6 +72,8 @@ struct hb_forecast {
  * members @lost, or HB_NO_MEMBER
  */
 int hb_forecast_holder(const struct hb_forecast *f, __u64 lost);
+/* Whether its demotion means that a member could serve no client */
+bool hb_forecast_is_unfit(const struct hb_forecast *f, int member);
 /* The member that would take over from the holder, or HB_NO_MEMBER */
 int hb_forecast_successor(const struct hb_forecast *f);
 /* The same, but only if that member could serve the clients */
@@ -125,6 +130,9 @@ bool hb_group_needs_votes(const struct hb_forecast *f);
 /* words.c. These are fit to print. */
 #define HB_NAME_OF(f, i)	HB_ATTR((f)->v[i].rec, HB_A_MEMBER_NAME)
 
+/* The remedy for HB_DEMOTION_HANGS */
+#define HB_SEE_HANG	"Look at the console of that machine, and at its hb-act."
+
 /* The page for hb_group_lacks_most() */
 #define HB_LOST_MEMBERS	"address-changes.rst in hb's manual"
 
@@ -135,8 +143,9 @@ const char *hb_candidacy_text(const struct hb_rec *group,
 #define HB_CANDIDACY(group, member)	HB_FMT(hb_candidacy_text, group, member)
 /* What to do about a member that finds an address on another machine */
 const char *hb_in_use_text(const struct hb_rec *member, char *buf, size_t size);
-/* The reason for HB_DEMOTION_SERVICE, as in "web is not up there" */
-const char *hb_demotion_text(const struct hb_rec *group, char *buf,
+/* Why a demoted member could serve no client, as in "web is not up there" */
+const char *hb_demotion_text(const struct hb_rec *group,
+			     const struct hb_rec *member, char *buf,
 			     size_t size);
 /* "hold" for addresses, and "run" for a unit */
 const char *hb_hold_verb(const struct hb_rec *group);

@@ -18,6 +18,7 @@ static const char *const reasons[] = {
 	[HB_MOVE_REASON_LEADER] = "was no longer the leader in etcd",
 	[HB_MOVE_REASON_SETTINGS] = "got another hb.conf",
 	[HB_MOVE_REASON_SPLIT_BRAIN] = "gave way when both held",
+	[HB_MOVE_REASON_HANG] = "hung",
 };
 
 bool hb_move_is_planned(enum hb_move_reason reason)

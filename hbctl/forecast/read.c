@@ -106,11 +106,15 @@ bool hb_group_lacks_most(const struct hb_rec *group,
 	       hb_uint(group, HB_A_GROUP_MEMBERS) / 2;
 }
 
-/* A ballot has one bit for all three causes, and others for the first two. */
+/* A ballot has one bit for all causes, and others for all but the service. */
 enum hb_demotion hb_demotion_of(const struct hb_rec *member)
 {
 	if (!hb_uint(member, HB_A_MEMBER_DEMOTED))
 		return HB_DEMOTION_NONE;
+	if (hb_uint(member, HB_A_MEMBER_HANGS))
+		return HB_DEMOTION_HANGS;
+	if (hb_uint(member, HB_A_MEMBER_NEIGHBOURS) == HB_ASK_RESULT_SILENT)
+		return HB_DEMOTION_UNANSWERED;
 	if (hb_uint(member, HB_A_MEMBER_YIELDS))
 		return HB_DEMOTION_YIELDS;
 	return hb_uint(member, HB_A_MEMBER_PATHS_DOWN) ? HB_DEMOTION_CUT_OFF :

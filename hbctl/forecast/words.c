@@ -85,11 +85,11 @@ const char *hb_candidacy_text(const struct hb_rec *group,
 		return LAST "it yields, or has claimed the right to stop";
 	case HB_DEMOTION_CUT_OFF:
 		return LAST "it was cut off from the network of an address";
-	case HB_DEMOTION_SERVICE:
-		return hb_fmt_printf(buf, size, LAST "%s",
-				     HB_FMT(hb_demotion_text, group));
-	default:
+	case HB_DEMOTION_NONE:
 		return candidacy_words(member);
+	default:
+		return hb_fmt_printf(buf, size, LAST "%s",
+				     HB_FMT(hb_demotion_text, group, member));
 	}
 }
 
@@ -102,11 +102,17 @@ const char *hb_in_use_text(const struct hb_rec *member, char *buf, size_t size)
 			     HB_ATTR(member, HB_A_MEMBER_GROUP), node, node);
 }
 
-/* Only the file of another member may name one. */
-const char *hb_demotion_text(const struct hb_rec *group, char *buf, size_t size)
+/* Only the file of another member may name a service. */
+const char *hb_demotion_text(const struct hb_rec *group,
+			     const struct hb_rec *member, char *buf,
+			     size_t size)
 {
 	const char *service = HB_ATTR(group, HB_A_GROUP_SERVICE);
 
+	if (hb_demotion_of(member) == HB_DEMOTION_HANGS)
+		return "its processes hang";
+	if (hb_demotion_of(member) == HB_DEMOTION_UNANSWERED)
+		return "no neighbour answers it in the network of an address";
 	if (group->tb[HB_A_GROUP_RUN])
 		return hb_fmt_printf(buf, size, "%s has failed there",
 				     HB_ATTR(group, HB_A_GROUP_RUN));

@@ -191,7 +191,9 @@ static bool misses_a_member(const struct hb_health *health,
 	hb_for_each(member, members->v, members->n)
 		if (*member != holder && hb_member_is_in(*member, group) &&
 		    should_be_reached(health, *member))
-			return hb_uint(holder, HB_A_MEMBER_PATHS_DOWN);
+			return hb_uint(holder, HB_A_MEMBER_PATHS_DOWN) &&
+			       hb_uint(holder, HB_A_MEMBER_NEIGHBOURS) !=
+			       HB_ASK_RESULT_ANSWER;
 	return false;
 }
 
@@ -227,7 +229,7 @@ static void release_examine(struct hb_health *health,
 			       release);
 }
 
-/* If another candidate reaches a third member there, the holder lets go. Only
+/* If another candidate shows that the network works, the holder lets go. Only
  * the holder knows whether one does.
  */
 static void reach_examine(struct hb_health *health, const struct hb_rec *group,
@@ -257,6 +259,12 @@ static void member_examine(struct hb_health *health, const struct hb_rec *group,
 
 	settings_examine(health, group, member);
 	reach_examine(health, group, member);
+	if (hb_uint(member, HB_A_MEMBER_HANGS) &&
+	    !strcmp(HB_ATTR(group, HB_A_GROUP_HOLDER), node))
+		hb_symptom_add(health, HB_CRITICAL, HB_PROBLEM_FLOATING, name,
+			       HB_SEE_HANG,
+			       "group %s: the processes of the holder %s hang",
+			       name, node);
 	if (remedy_of(member) && group->tb[HB_A_GROUP_HOLDER] &&
 	    !hb_member_is_excused(health, member) &&
 	    !hb_member_is_serviced(health, group, member))

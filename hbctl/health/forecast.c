@@ -64,18 +64,23 @@ static void standby_examine(struct hb_health *health,
 {
 	const char *name = HB_ATTR(f->group, HB_A_GROUP_NAME);
 	const char *how = "See 'hbctl service', and start it.";
+	int next = hb_forecast_successor(f);
 
 	if (is_protected(f))
 		return;
 	if (f->group->tb[HB_A_GROUP_RUN])
 		how = FAILED;
+	if (f->v[next].demotion == HB_DEMOTION_HANGS)
+		how = HB_SEE_HANG;
+	if (f->v[next].demotion == HB_DEMOTION_UNANSWERED)
+		how = "Check its cable, its switch port and its VLAN.";
 	hb_symptom_add(health, planned ? HB_NOTE : HB_WARNING,
 		       HB_PROBLEM_NO_FAILOVER, name,
 		       planned ? PLANNED : how,
 		       "group %s: %s would take over %s, but %s",
-		       name, HB_NAME_OF(f, hb_forecast_successor(f)),
+		       name, HB_NAME_OF(f, next),
 		       HB_FMT(hb_addresses_text, f->group),
-		       HB_FMT(hb_demotion_text, f->group));
+		       HB_FMT(hb_demotion_text, f->group, f->v[next].rec));
 }
 
 static void addresses_examine(struct hb_health *health,

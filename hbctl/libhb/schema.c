@@ -126,9 +126,10 @@ static const struct hb_names candidacy_names = {
 } };
 
 static const struct hb_names move_reason_names = {
-	"move-reason", 13, (const char *const[]){
+	"move-reason", 14, (const char *const[]){
 	"unknown", "death", "link", "service", "command", "reboot", "preempt",
-	"maintenance", "stop", "quorum", "leader", "settings", "split-brain"
+	"maintenance", "stop", "quorum", "leader", "settings", "split-brain",
+	"hang"
 } };
 
 static const struct hb_names release_reason_names = {
@@ -137,18 +138,23 @@ static const struct hb_names release_reason_names = {
 	"overload"
 } };
 
+static const struct hb_names ask_result_names = {
+	"ask-result", 3, (const char *const[]){
+	"unasked", "answer", "silent"
+} };
+
 static const struct hb_names service_phase_names = {
 	"service-phase", 4, (const char *const[]){
 	"running", "stopping", "leaving", "ended"
 } };
 
 static const struct hb_names feature_names = {
-	"feature", 21, (const char *const[]){
+	"feature", 22, (const char *const[]){
 	"base", "networks", "fences", "peer-keys", "bfd", "extra-since",
 	"addresses", "removal", "forecast", "removal-events", "reclaim",
 	"lossy", "override", "claims", "absent", "any-address",
 	"change-numbers", "strict", "deadlines", "programs",
-	"service-incarnations"
+	"service-incarnations", "pulse"
 } };
 
 static const struct hb_set key_set = {
@@ -382,7 +388,7 @@ static const struct hb_set witness_set = {
 } };
 
 static const struct hb_set member_set = {
-	"member", 34, (const struct hb_attr[]){
+	"member", 36, (const struct hb_attr[]){
 	{ },
 	{ "name", HB_KIND_STRING },
 	{ "group", HB_KIND_STRING },
@@ -419,6 +425,8 @@ static const struct hb_set member_set = {
 	{ "holds", HB_KIND_UINT, 4 },
 	{ "rolled-back", HB_KIND_BOOL, 4 },
 	{ "leads", HB_KIND_BOOL, 4 },
+	{ "neighbours", HB_KIND_ENUM, 4, .names = &ask_result_names },
+	{ "hangs", HB_KIND_BOOL, 4 },
 } };
 
 static const struct hb_set address_set = {
@@ -699,4 +707,5 @@ const struct hb_operation hb_operations[] = {
 	[HB_CMD_LEADERSHIP_SET] = { &group_set },
 	[HB_CMD_NODE_DEL] = { &node_set },
 	[HB_CMD_PROGRAM_SET] = { &group_set },
+	[HB_CMD_PULSE] = { &node_set, .needs = HB_FEATURE_PULSE },
 };

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /* A holder can lose the clients' network and keep its carrier, as a bridge
  * does. It then lets go in two cases: its lease ends, or a candidate proves the
- * cut. The rules are those of hb_floating_survey() and
- * hb_choice_cut_proven_ns() in the module.
+ * cut. The rules are those of hb_floating_survey(), hb_choice_cut_proven_ns()
+ * and hb_choice_for_ailment() in the module.
  */
 #include <string.h>
 
@@ -97,20 +97,17 @@ static unsigned int lease_detour(const struct hb_layout *layout)
 	return heard >= needed ? device : 0;
 }
 
-/* A candidate has to reach a third member in the clients' network, and to tell
- * the holder on another one. Next to a leader, nobody is a candidate.
+/* A candidate needs paths to the holder in the clients' network, to miss it,
+ * and in another one, to tell it. Next to a leader, nobody is a candidate.
  */
 static bool can_prove_cut(const struct hb_layout *layout)
 {
 	const struct hb_layout_member *member;
-	unsigned int beside = 0;
-	bool tells = false;
 
-	hb_for_each(member, layout->member, layout->n) {
-		beside += member->beside;
-		tells |= member->may_hold && member->beside && member->detour;
-	}
-	return tells && beside >= 2 && !layout->follows;
+	hb_for_each(member, layout->member, layout->n)
+		if (member->may_hold && member->beside && member->detour)
+			return !layout->follows;
+	return false;
 }
 
 static bool has_successor(const struct hb_layout *layout)
@@ -140,6 +137,6 @@ bool hb_layout_prevents_failover(const struct hb_layout *layout,
 	hb_fmt_printf(words->cure, sizeof(words->cure),
 		      "give the members only addresses that %s leads to%s",
 		      HB_TEXT(clients), layout->follows ? "" :
-		      ", or have three members in that network and all Holders in both");
+		      ", or have all Holders in both networks");
 	return true;
 }

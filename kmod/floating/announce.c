@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Tell the neighbours where a floating address is, or ask if it is free. */
+/* Tell the neighbours where a floating address is, or ask for an address. */
 #include <linux/etherdevice.h>
+#include <linux/inetdevice.h>
 #include <net/addrconf.h>
 #include <net/arp.h>
 #include <net/ip6_checksum.h>
@@ -14,7 +15,7 @@
 /* Repeats leave this part of the credit to the first announcements. */
 #define HB_ANNOUNCE_RESERVE_NS	(5 * HB_ANNOUNCE_PRICE_NS)
 
-/* A neighbour solicitation ends before the option. */
+/* A solicitation without a source ends before the option. */
 struct hb_announce_msg {
 	struct icmp6hdr icmp;
 	struct in6_addr target;
@@ -22,17 +23,22 @@ struct hb_announce_msg {
 	u8 lladdr[ETH_ALEN];
 };
 
+/* With @asker, this is a solicitation from that address. */
 static void hb_announce_fill6(struct sk_buff *skb, const struct in6_addr *addr,
-			      bool probe)
+			      const struct in6_addr *asker)
 {
 	struct ipv6hdr *ip = skb_put_zero(skb, sizeof(*ip));
 	const struct inet6_dev *in6 = __in6_dev_get(skb->dev);
 	struct hb_announce_msg msg = { .target = *addr };
 	size_t len = sizeof(msg);
 
-	if (probe) {
-		len = offsetof(struct hb_announce_msg, option);
+	memcpy(msg.lladdr, skb->dev->dev_addr, ETH_ALEN);
+	if (asker) {
+		if (ipv6_addr_any(asker))
+			len = offsetof(struct hb_announce_msg, option);
 		msg.icmp.icmp6_type = NDISC_NEIGHBOUR_SOLICITATION;
+		msg.option = (struct nd_opt_hdr) { ND_OPT_SOURCE_LL_ADDR, 1 };
+		ip->saddr = *asker;
 		addrconf_addr_solict_mult(addr, &ip->daddr);
 	} else {
 		msg.icmp.icmp6_type = NDISC_NEIGHBOUR_ADVERTISEMENT;
@@ -40,7 +46,6 @@ static void hb_announce_fill6(struct sk_buff *skb, const struct in6_addr *addr,
 		/* Without this flag, hosts would drop their routes over us. */
 		msg.icmp.icmp6_router = in6 && READ_ONCE(in6->cnf.forwarding);
 		msg.option = (struct nd_opt_hdr) { ND_OPT_TARGET_LL_ADDR, 1 };
-		memcpy(msg.lladdr, skb->dev->dev_addr, ETH_ALEN);
 		ip->saddr = *addr;
 		ipv6_addr_set(&ip->daddr, htonl(0xff020000), 0, 0, htonl(1));
 	}
@@ -58,7 +63,8 @@ static void hb_announce_fill6(struct sk_buff *skb, const struct in6_addr *addr,
  * modules reach it in other ways on each kernel.
  */
 static void hb_announce6(struct net_device *dev, const struct hb_gate *gate,
-			 const struct in6_addr *addr, bool probe)
+			 const struct in6_addr *addr,
+			 const struct in6_addr *asker)
 {
 	struct sk_buff *skb;
 	u8 to[ETH_ALEN];
@@ -74,10 +80,10 @@ static void hb_announce6(struct net_device *dev, const struct hb_gate *gate,
 	skb->protocol = htons(ETH_P_IPV6);
 	skb_reserve(skb, LL_RESERVED_SPACE(dev));
 	skb_reset_network_header(skb);
-	hb_announce_fill6(skb, addr, probe);
+	hb_announce_fill6(skb, addr, asker);
 	ipv6_eth_mc_map(&ipv6_hdr(skb)->daddr, to);
 	if (dev_hard_header(skb, dev, ETH_P_IPV6, to, NULL, skb->len) >= 0 &&
-	    (probe || hb_gate_is_open(gate)))
+	    (asker || hb_gate_is_open(gate)))
 		dev_queue_xmit(skb);
 	else
 		kfree_skb(skb);
@@ -99,6 +105,7 @@ u64 hb_announce_pay(u64 *paid_ns, enum hb_announce_kind kind, u64 now)
 void hb_announce(struct net *net, const struct hb_gate *gate,
 		 const struct hb_gate_address *address, bool probe)
 {
+	static const struct in6_addr nobody;
 	__be32 addr4 = address->addr.s6_addr32[3];
 	struct net_device *dev;
 
@@ -110,7 +117,21 @@ void hb_announce(struct net *net, const struct hb_gate *gate,
 		arp_send(ARPOP_REQUEST, ETH_P_ARP, addr4, dev,
 			 probe ? 0 : addr4, NULL, dev->dev_addr, NULL);
 	else if (dev)
-		hb_announce6(dev, gate, &address->addr, probe);
+		hb_announce6(dev, gate, &address->addr, probe ? &nobody : NULL);
 	rcu_read_unlock();
 	local_bh_enable();
+}
+
+void hb_announce_ask(struct net_device *dev, const struct in6_addr *whom)
+{
+	__be32 whom4 = whom->s6_addr32[3];
+	struct in6_addr own;
+
+	if (ipv6_addr_v4mapped(whom))
+		arp_send(ARPOP_REQUEST, ETH_P_ARP, whom4, dev,
+			 inet_select_addr(dev, whom4, RT_SCOPE_LINK), NULL,
+			 dev->dev_addr, NULL);
+	else if (IS_ENABLED(CONFIG_IPV6) &&
+		 !ipv6_dev_get_saddr(dev_net(dev), dev, whom, 0, &own))
+		hb_announce6(dev, NULL, whom, &own);
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Tell the neighbours where a floating address is, or ask if it is free. */
+/* Tell the neighbours where a floating address is, or ask for an address. */
 #ifndef _HB_ANNOUNCE_H
 #define _HB_ANNOUNCE_H
 
@@ -34,5 +34,14 @@ u64 hb_announce_pay(u64 *paid_ns, enum hb_announce_kind kind, u64 now);
  */
 void hb_announce(struct net *net, const struct hb_gate *gate,
 		 const struct hb_gate_address *address, bool probe);
+
+/**
+ * hb_announce_ask() - ask a neighbour for its card, from an own address
+ * @dev: an Ethernet device
+ * @whom: the neighbour; an IPv4 address is mapped to IPv6
+ *
+ * Context: under RCU, with BH disabled.
+ */
+void hb_announce_ask(struct net_device *dev, const struct in6_addr *whom);
 
 #endif /* _HB_ANNOUNCE_H */

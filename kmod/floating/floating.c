@@ -19,13 +19,12 @@
 #include "floating/floating.h"
 #include "floating/hail.h"
 #include "floating/members.h"
+#include "floating/pulse.h"
 #include "group/lease.h"
 #include "node/event.h"
 #include "service/services.h"
 #include "wire/ballot.h"
 #include "wire/terms.h"
-
-#define HB_FLOATING_BALLOTS_MAX	(HB_VIEWS_MAX / sizeof(struct hb_wire_ballot))
 
 /* The state of a unit is unknown while hb-units restarts, so a holder stays. */
 static bool hb_floating_serves(struct hb_floating *f)
@@ -129,17 +128,30 @@ static u64 hb_floating_step_rules(struct hb_floating *f, u64 now)
 	return next;
 }
 
+/* Run and a leader have their own guards against a hang. Returns when to look
+ * again, on CLOCK_MONOTONIC.
+ */
+static u64 hb_floating_step_pulse(struct hb_floating *f, u64 mono)
+{
+	bool counts = !f->runs && !f->b.terms.follows;
+	u64 due = counts ? hb_pulse_due_ns(f->hn, mono) : U64_MAX;
+
+	hb_backing_own(&f->b)->standing.hangs = mono >= due;
+	return mono < due ? due : U64_MAX;
+}
+
 void hb_floating_step_locked(struct hb_floating *f)
 {
 	u64 maintenance = atomic64_read(&f->hn->maintenance_ns);
 	u64 abstains = atomic64_read(&f->hn->abstains_ns);
-	u64 now = ktime_get_raw_ns(), mono = ktime_get_ns(), next;
+	u64 now = ktime_get_raw_ns(), mono = ktime_get_ns(), next, pulse;
 	bool moved, serves, was_open = now < f->b.lease_ns;
 	u8 was = f->b.holder;
 
 	lockdep_assert_held(&f->lock);
 	if (f->dead)
 		return;
+	pulse = hb_floating_step_pulse(f, mono);
 	serves = hb_floating_serves(f);
 	f->b.machine_candidacy = hb_floating_candidacy(f, mono < abstains,
 						       serves);
@@ -167,7 +179,7 @@ void hb_floating_step_locked(struct hb_floating *f)
 		next = min(next, abstains);
 	if (mono < maintenance)
 		next = min(next, maintenance);
-	hb_floating_arm(f, f->b.send_now ? mono : next);
+	hb_floating_arm(f, f->b.send_now ? mono : min(next, pulse));
 }
 
 static void hb_floating_tick(struct hb_timer *timer)
@@ -230,12 +242,13 @@ static u64 hb_floating_reached(struct hb_floating *f, int ifindex, u64 *up,
  * bridge. Only the heartbeats on that device notice. A third member on one
  * device is enough, because a witness is seldom in both subnets of a router.
  */
-static void hb_floating_survey(struct hb_installer *in)
+static u64 hb_floating_survey(struct hb_installer *in)
 {
 	struct hb_floating *f = container_of(in, struct hb_floating, installer);
 	u64 known, up, lost = 0, reaches = 0, on_all = U64_MAX;
 	const struct hb_gate_address *each;
-	bool paths_down = false, refused;
+	bool refused;
+	int down = 0;
 	u8 i;
 
 	hb_for_each_address(each, &f->gate) {
@@ -245,7 +258,8 @@ static void hb_floating_survey(struct hb_installer *in)
 		if (!known)
 			continue;
 		on_all &= known;
-		paths_down |= !up;
+		if (!up && !down)
+			down = each->ifindex;
 		/* The only member that it reaches is no third one to itself. */
 		reaches |= hweight64(up) < 2 ? ~up : U64_MAX;
 	}
@@ -255,10 +269,12 @@ static void hb_floating_survey(struct hb_installer *in)
 	f->pair.refused = refused;
 	for (i = 0; i < hb_backing_own(&f->b)->n; i++)
 		f->b.member[i].lost = lost & BIT_ULL(i);
-	hb_backing_survey(&f->b, paths_down, paths_down ? 0 : reaches & on_all,
+	hb_backing_survey(&f->b, down, down ? 0 : reaches & on_all,
 			  ktime_get_raw_ns());
+	hb_inquiry_aim(f, down);
 	hb_floating_step_locked(f);
 	spin_unlock_bh(&f->lock);
+	return hb_inquiry_round(f);
 }
 
 struct hb_floating *hb_floating_new(const struct hb_group *group, bool dry_run)
@@ -310,6 +326,7 @@ int hb_floating_prepare(struct hb_floating *f)
 {
 	int err = 0;
 
+	f->gate.answered = hb_inquiry_hear;
 	if (f->b.terms.alone)
 		f->gate.announced = hb_hail_overhear;
 	if (!f->installer.dry_run)
@@ -366,6 +383,7 @@ static void hb_floating_inherit(struct hb_floating *f, struct hb_floating *old)
 	if (f->b.holder == HB_NOBODY)
 		hb_move_forget(old);
 	f->move = old->move;
+	f->inquiry = old->inquiry;
 	hb_for_each_address(each, &old->gate) {
 		new = hb_gate_find(&f->gate, &each->addr);
 		if (!new)
@@ -587,11 +605,8 @@ static __always_inline u8 hb_floating_read(const struct hb_floating *f,
 	u8 i = hb_backing_find(&f->b, pdu->src);
 
 	if (i == HB_NOBODY || i == f->b.terms.self ||
-	    !hb_ballot_find(f->member[i].key, pdu->ballots, pdu->ballots_len,
-			    ballot))
+	    !hb_ballots_read(f->member[i].key, pdu, ballot))
 		return HB_NOBODY;
-	ballot->readiness = hb_readiness_find(f->member[i].key, pdu->readiness,
-					      pdu->readiness_len);
 	return i;
 }
 
@@ -613,6 +628,17 @@ void hb_floating_hear_question(struct hb_net *hn, const struct hb_pdu *pdu)
 	}
 }
 
+/* No announcement leaves the loopback. There, the holder's units tell the
+ * network, so they have to learn that the partner may have told it later.
+ */
+static void hb_floating_hear_partner(struct hb_floating *f,
+				     const struct hb_ballot *ballot, u64 now)
+{
+	if (hb_pair_wins(&f->pair, &f->b, ballot, now) && !f->dead &&
+	    hb_floating_uses(f, LOOPBACK_IFINDEX))
+		hb_move_report_again(f, now);
+}
+
 bool hb_floating_hear(struct hb_net *hn, const struct hb_pdu *pdu)
 {
 	struct hb_ballot ballot;
@@ -627,6 +653,8 @@ bool hb_floating_hear(struct hb_net *hn, const struct hb_pdu *pdu)
 			continue;
 		spin_lock(&f->lock);
 		now = ktime_get_raw_ns();
+		if (f->b.terms.alone)
+			hb_floating_hear_partner(f, &ballot, now);
 		hb_backing_hear(&f->b, i, &ballot, now);
 		hb_backing_time(&f->b, i, pdu->hold_us, pdu->interval_us, now);
 		hb_floating_step_locked(f);
@@ -637,41 +665,29 @@ bool hb_floating_hear(struct hb_net *hn, const struct hb_pdu *pdu)
 	return answers;
 }
 
-static int hb_floating_room(const struct hb_pdu *pdu, int size)
-{
-	return (HB_WIRE_MAX_LEN - HB_WIRE_TLV_HDR_LEN - pdu->length) / size;
-}
-
 /* While a request replaces groups, a ballot may not fit. */
 void hb_floating_tell(struct hb_net *hn, struct hb_pdu *pdu, u8 *buf)
 {
-	struct hb_wire_readiness more[HB_FLOATING_BALLOTS_MAX] __uninitialized;
-	struct hb_wire_ballot wire[HB_FLOATING_BALLOTS_MAX];
-	int n = 0, room = hb_floating_room(pdu, sizeof(*wire));
+	int room = HB_WIRE_MAX_LEN - HB_WIRE_TLV_HDR_LEN - pdu->length;
+	struct hb_ballots all __uninitialized;
 	struct hb_ballot ballot;
 	struct hb_floating *f;
-	u32 key;
 	u8 i;
 
-	room = min_t(int, room, ARRAY_SIZE(wire));
+	room = clamp_t(int, room, 0, sizeof(all.ballot)) / sizeof(*all.ballot);
+	all.n = 0;
+	all.standings_len = 0;
 	list_for_each_entry_rcu(f, &hn->floating, list) {
 		i = hb_backing_find(&f->b, pdu->dst);
-		if (i == HB_NOBODY || i == f->b.terms.self || n >= room)
+		if (i == HB_NOBODY || i == f->b.terms.self || all.n >= room)
 			continue;
-		key = f->member[f->b.terms.self].key;
 		spin_lock(&f->lock);
 		if (!f->dead) {
 			hb_backing_tell(&f->b, i, ktime_get_raw_ns(), &ballot);
-			hb_ballot_write(key, &ballot, &wire[n]);
-			hb_readiness_write(key, &ballot.readiness, &more[n++]);
+			hb_ballots_add(&all, f->member[f->b.terms.self].key,
+				       &ballot);
 		}
 		spin_unlock(&f->lock);
 	}
-	if (!n)
-		return;
-	hb_wire_extend(pdu, buf, HB_WIRE_TLV_BALLOTS, (u8 *)wire,
-		       n * sizeof(*wire));
-	if (n <= hb_floating_room(pdu, sizeof(*more)))
-		hb_wire_extend(pdu, buf, HB_WIRE_TLV_READINESS, (u8 *)more,
-			       n * sizeof(*more));
+	hb_ballots_extend(&all, pdu, buf);
 }

@@ -5,6 +5,7 @@
 #ifndef _HB_FLOATING_H
 #define _HB_FLOATING_H
 
+#include "floating/inquiry.h"
 #include "floating/install.h"
 #include "floating/move.h"
 #include "group/group.h"
@@ -39,6 +40,7 @@ struct hb_floating_member {
  * @stopped: this node has left, or is about to
  * @device_candidacy: what the installer has last found on the devices
  * @move: the last move
+ * @inquiry: the questions to the neighbours, while paths are down
  * @timer: takes the next step, and sends what a step has noted
  * @b: the rules
  * @pair: those for a silent partner, with AllowSplitBrain
@@ -61,6 +63,7 @@ struct hb_floating {
 	bool stopped;
 	enum hb_candidacy device_candidacy;
 	struct hb_move move;
+	struct hb_inquiry inquiry;
 	struct hb_timer timer;
 	struct hb_backing b;
 	struct hb_pair pair;
@@ -161,7 +164,7 @@ void hb_floating_stop_all(struct hb_net *hn);
 void hb_floating_restart_all(struct hb_net *hn);
 
 /**
- * hb_floating_step_all() - a service of this node has changed
+ * hb_floating_step_all() - a service or the pulse of this node has changed
  * @hn: the namespace
  *
  * Context: process or softirq; under no lock of ours but the namespace's.

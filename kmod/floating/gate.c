@@ -188,6 +188,18 @@ static bool hb_gate_overhear(struct hb_gate *gate,
 	return true;
 }
 
+/* Only an answer to this node's own card shows that both directions work. */
+static bool hb_gate_is_answer(const struct hb_gate *gate,
+			      const struct sk_buff *skb, struct net *net,
+			      int ifindex)
+{
+	int asks_on = READ_ONCE(gate->asks_on);
+
+	return asks_on && skb->pkt_type == PACKET_HOST &&
+	       hb_gate_is_on_link(dev_get_by_index_rcu(net, asks_on),
+				  dev_get_by_index_rcu(net, ifindex));
+}
+
 static unsigned int hb_gate_in4(void *gate, struct sk_buff *skb,
 				const struct nf_hook_state *state)
 {
@@ -253,15 +265,30 @@ static noinline void hb_gate_overhear6(struct hb_gate *gate,
 		gate->announced(net, found);
 }
 
+static noinline void hb_gate_hear6(struct hb_gate *gate,
+				   const struct sk_buff *skb, struct net *net)
+{
+	int at = skb_network_offset(skb) + sizeof(struct ipv6hdr);
+	struct nd_msg msg;
+
+	if (hb_gate_is_answer(gate, skb, net, IP6CB(skb)->iif) &&
+	    !skb_copy_bits(skb, at, &msg, sizeof(msg)) &&
+	    msg.icmph.icmp6_type == NDISC_NEIGHBOUR_ADVERTISEMENT &&
+	    msg.icmph.icmp6_solicited)
+		gate->answered(gate, &msg.target);
+}
+
 static unsigned int hb_gate_in6(void *gate, struct sk_buff *skb,
 				const struct nf_hook_state *state)
 {
 	const struct ipv6hdr *hdr = ipv6_hdr(skb);
 
-	if (hdr->nexthdr == IPPROTO_ICMPV6 &&
-	    ipv6_addr_is_multicast(&hdr->daddr) &&
-	    skb->pkt_type != PACKET_LOOPBACK)
-		hb_gate_overhear6(gate, skb, state->net);
+	if (hdr->nexthdr == IPPROTO_ICMPV6) {
+		if (!ipv6_addr_is_multicast(&hdr->daddr))
+			hb_gate_hear6(gate, skb, state->net);
+		else if (skb->pkt_type != PACKET_LOOPBACK)
+			hb_gate_overhear6(gate, skb, state->net);
+	}
 	return hb_gate_judge(gate, skb, state,
 			     hb_gate_lookup(gate, &hdr->daddr));
 }
@@ -285,6 +312,19 @@ static bool hb_gate_is_gratuitous(const struct sk_buff *skb, int at,
 	       target == sender;
 }
 
+static void hb_gate_hear4(struct hb_gate *gate, const struct sk_buff *skb,
+			  const struct nf_hook_state *state, __be32 sender)
+{
+	struct in6_addr who;
+
+	if (state->hook != NF_ARP_IN ||
+	    arp_hdr(skb)->ar_op != htons(ARPOP_REPLY) ||
+	    !hb_gate_is_answer(gate, skb, state->net, skb->dev->ifindex))
+		return;
+	ipv6_addr_set_v4mapped(sender, &who);
+	gate->answered(gate, &who);
+}
+
 static unsigned int hb_gate_arp(void *priv, struct sk_buff *skb,
 				const struct nf_hook_state *state)
 {
@@ -298,6 +338,7 @@ static unsigned int hb_gate_arp(void *priv, struct sk_buff *skb,
 	if (skb_copy_bits(skb, at + skb->dev->addr_len, &sender,
 			  sizeof(sender)))
 		return NF_ACCEPT;
+	hb_gate_hear4(gate, skb, state, sender);
 	found = hb_gate_match(gate, NFPROTO_IPV4, &sender);
 	if (!found)
 		return NF_ACCEPT;

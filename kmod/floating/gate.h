@@ -45,6 +45,8 @@ struct hb_gate_address {
  * @overheard_ns: when another machine last spoke for an address, or 0
  * @drops: number of packets that the gate has dropped
  * @announced: is told of announcements that no cache has sent, or NULL
+ * @answered: is told who has answered a question of this node on @asks_on
+ * @asks_on: the device on which this node asks, or 0; without a lock
  * @n: number of addresses; like them, it is constant
  * @n_hooks: number of registered @hooks; under the namespace's lock
  * @address: the addresses
@@ -56,6 +58,8 @@ struct hb_gate {
 	atomic64_t overheard_ns;
 	atomic64_t drops;
 	void (*announced)(struct net *net, const struct hb_gate_address *which);
+	void (*answered)(struct hb_gate *gate, const struct in6_addr *who);
+	int asks_on;
 	unsigned int n;
 	unsigned int n_hooks;
 	struct hb_gate_address address[HB_ADDRESSES_MAX];

@@ -209,8 +209,7 @@ static u64 hb_install_look_locked(struct hb_installer *in, u64 now)
 	candidacy = hb_install_await_probes(in, hb_install_all(in, now), now);
 	in->report(in, candidacy);
 	hb_install_announce(in, now);
-	in->survey(in);
-	next = in->announce_ns;
+	next = min(in->announce_ns, in->survey(in));
 	if (now < in->probed_ns)
 		next = min(next, in->probed_ns);
 	return next;

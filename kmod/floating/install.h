@@ -25,7 +25,8 @@ enum hb_install_flag {
  * @gate: the addresses
  * @dry_run: only look at the devices
  * @report: takes the result of each look at the devices, in process context
- * @survey: looks at the paths on the chosen devices, under @lock
+ * @survey: looks at the paths on the chosen devices, under @lock; returns when
+ *	to look again, on CLOCK_MONOTONIC
  * @hail: asks a silent partner whether it holds too, and then returns true
  * @thread: the thread
  * @runs: it has begun, so it will delete the addresses at its end
@@ -48,7 +49,7 @@ struct hb_installer {
 	struct hb_gate *gate;
 	bool dry_run;
 	void (*report)(struct hb_installer *in, enum hb_candidacy candidacy);
-	void (*survey)(struct hb_installer *in);
+	u64 (*survey)(struct hb_installer *in);
 	bool (*hail)(struct hb_installer *in);
 	struct task_struct *thread;
 	struct completion runs;

@@ -115,3 +115,24 @@ bool hb_member_is_refused(struct hb_net *hn, u64 id)
 	rcu_read_unlock();
 	return refused;
 }
+
+bool hb_member_is_at(struct hb_net *hn, u64 id, const struct in6_addr *addr)
+{
+	struct hb_peer *peer;
+	struct hb_path *path;
+	struct in6_addr its;
+	bool found = false;
+
+	rcu_read_lock();
+	peer = hb_peer_find(hn, id);
+	if (peer) {
+		spin_lock_bh(&peer->lock);
+		hb_for_each_path(path, peer) {
+			its = hb_addr_mapped(&path->route.to);
+			found |= ipv6_addr_equal(&its, addr);
+		}
+		spin_unlock_bh(&peer->lock);
+	}
+	rcu_read_unlock();
+	return found;
+}

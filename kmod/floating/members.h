@@ -19,5 +19,7 @@ void hb_member_hasten(struct hb_net *hn, u64 id);
 enum hb_reach hb_member_reach(struct hb_net *hn, u64 id, int ifindex);
 /* Has this node's firewall refused the last packet on each path? Likewise. */
 bool hb_member_is_refused(struct hb_net *hn, u64 id);
+/* Does a path to the member lead to this address? Likewise. */
+bool hb_member_is_at(struct hb_net *hn, u64 id, const struct in6_addr *addr);
 
 #endif /* _HB_FLOATING_MEMBERS_H */

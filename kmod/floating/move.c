@@ -41,6 +41,8 @@ static enum hb_move_reason hb_move_why_candidate(const struct hb_backing *b,
 	if (b->terms.alone && says == hb_backing_own(b) &&
 	    b->holder != HB_NOBODY)
 		return HB_MOVE_REASON_SPLIT_BRAIN;
+	if (says->standing.hangs)
+		return HB_MOVE_REASON_HANG;
 	if (says->rank & HB_RANK_DEMOTED)
 		return says->paths_down ? HB_MOVE_REASON_LINK :
 					  HB_MOVE_REASON_SERVICE;
@@ -150,6 +152,12 @@ void hb_move_report(struct hb_floating *f, u8 was, u64 now)
 	hb_move_log(f, held ? HB_EVENT_TYPE_HOLDER : HB_EVENT_TYPE_NO_HOLDER,
 		    member, hb_backing_candidacy(b, member, now));
 	b->send_now = true;
+}
+
+void hb_move_report_again(struct hb_floating *f, u64 now)
+{
+	hb_move_clear(&f->move);
+	hb_move_report(f, HB_NOBODY, now);
 }
 
 void hb_move_force(struct hb_floating *f)

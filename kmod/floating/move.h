@@ -35,6 +35,15 @@ struct hb_move {
 void hb_move_report(struct hb_floating *f, u8 was, u64 now);
 
 /**
+ * hb_move_report_again() - count this node as a new holder, and log the event
+ * @f: the addresses, which this node has held all the time
+ * @now: the time
+ *
+ * Context: under their lock. Follow up with hb_event_flush().
+ */
+void hb_move_report_again(struct hb_floating *f, u64 now);
+
+/**
  * hb_move_force() - note that a command takes the addresses from the partner
  * @f: the addresses of a pair, whose holder is silent
  *

@@ -4,6 +4,7 @@
 #include <net/genetlink.h>
 #include <net/ipv6.h>
 
+#include "floating/pulse.h"
 #include "netlink/change.h"
 #include "netlink/floating.h"
 #include "node/family.h"
@@ -167,6 +168,10 @@ static bool hb_nl_put_ballot(struct sk_buff *skb, const struct hb_backer *it,
 				  !!(says->rank & HB_RANK_DEMOTED)) ||
 	       hb_nl_put_unless_0(skb, HB_A_MEMBER_PATHS_DOWN,
 				  says->paths_down) ||
+	       hb_nl_put_unless_0(skb, HB_A_MEMBER_NEIGHBOURS,
+				  says->standing.neighbours) ||
+	       hb_nl_put_unless_0(skb, HB_A_MEMBER_HANGS,
+				  says->standing.hangs) ||
 	       (says->yields &&
 		(nla_put_u32(skb, HB_A_MEMBER_YIELDS, 1) ||
 		 nla_put_uint(skb, HB_A_MEMBER_YIELDS_SINCE_NS,
@@ -380,4 +385,11 @@ int hb_nl_leadership_set_doit(struct sk_buff *skb, struct genl_info *info)
 int hb_nl_program_set_doit(struct sk_buff *skb, struct genl_info *info)
 {
 	return hb_nl_address_move_doit(skb, info);
+}
+
+/* This takes no mutex, because a long change must not look like a hang. */
+int hb_nl_pulse_doit(struct sk_buff *skb, struct genl_info *info)
+{
+	hb_pulse_take(hb_net_of(genl_info_net(info)), info->snd_portid);
+	return 0;
 }

@@ -692,6 +692,11 @@ static const struct genl_split_ops hb_nl_ops[] = {
 		.maxattr	= HB_A_GROUP_STOP_TIME_US,
 		.flags		= GENL_ADMIN_PERM | GENL_CMD_CAP_DO,
 	},
+	{
+		.cmd	= HB_CMD_PULSE,
+		.doit	= hb_nl_pulse_doit,
+		.flags	= GENL_ADMIN_PERM | GENL_CMD_CAP_DO,
+	},
 };
 
 static const struct genl_multicast_group hb_nl_mcgrps[] = {

@@ -58,6 +58,7 @@ int hb_nl_address_move_doit(struct sk_buff *skb, struct genl_info *info);
 int hb_nl_leadership_set_doit(struct sk_buff *skb, struct genl_info *info);
 int hb_nl_node_del_doit(struct sk_buff *skb, struct genl_info *info);
 int hb_nl_program_set_doit(struct sk_buff *skb, struct genl_info *info);
+int hb_nl_pulse_doit(struct sk_buff *skb, struct genl_info *info);
 
 enum {
 	HB_NLGRP_EVENTS,

@@ -158,6 +158,21 @@ struct hb_path_index {
 };
 
 /**
+ * struct hb_pulse - the last pulse of user space, see floating/pulse.c
+ * @due_ns: when it stops counting, on CLOCK_MONOTONIC; 0 if none is expected.
+ *	Written under @lock, read without it.
+ * @lock: protects all that follows; taken in softirq, under the lock of a group
+ * @portid: the netlink socket from which it came
+ * @thread: the thread that gave it, or NULL
+ */
+struct hb_pulse {
+	atomic64_t due_ns;
+	spinlock_t lock;	/* protects all that follows */
+	u32 portid;
+	struct pid *thread;
+};
+
+/**
  * struct hb_net - the node of a network namespace
  * @net: the namespace; outlives this
  * @lock: serialises all changes; protects every field that names no other rule
@@ -200,8 +215,9 @@ struct hb_path_index {
  * @services: services of the node, from the first one on; has its own lock
  * @groups: groups of the node; written under @lock, read under RCU
  * @floating: addresses of these groups; likewise
- * @views_len: bytes that both take in a heartbeat at most, or 0 without
- *	groups; written under @lock, read without one
+ * @pulse: shows that processes run; has its own lock
+ * @views_len: bytes that @groups and @floating take in a heartbeat at most, or
+ *	0 without groups; written under @lock, read without one
  */
 struct hb_net {
 	struct net *net;
@@ -238,6 +254,7 @@ struct hb_net {
 	struct hb_services *services;
 	struct list_head groups;
 	struct list_head floating;
+	struct hb_pulse pulse;
 	u16 views_len;
 };
 

@@ -190,6 +190,7 @@ static void hb_backing_inherit_own(struct hb_backing *b,
 	own.holds = self->says.holds;
 	own.yields = self->says.yields;
 	own.paths_down = self->says.paths_down;
+	own.standing = self->says.standing;
 	self->says = own;
 }
 
@@ -249,6 +250,7 @@ void hb_backing_tell(struct hb_backing *b, u8 member, u64 now,
 	ballot->stamp = b->stamp_ns + b->life;
 	ballot->echo = it->says.stamp;
 	ballot->reaches = b->reaches & BIT_ULL(member);
+	ballot->standing.holder_age_us = hb_choice_holder_age_us(b, now);
 	if (member != b->backs)
 		return;
 	ballot->grant_us = hb_backing_grant_us(b, member);
@@ -295,6 +297,7 @@ void hb_backing_hear(struct hb_backing *b, u8 member,
 {
 	struct hb_backer *it = &b->member[member];
 	struct hb_readiness known = it->says.readiness;
+	struct hb_standing stood = it->says.standing;
 	struct hb_ballot *own = hb_backing_own(b);
 	u64 sent = ballot->echo - b->life;
 
@@ -319,6 +322,8 @@ void hb_backing_hear(struct hb_backing *b, u8 member,
 	/* Changes of services have left no room in this packet. */
 	if (!ballot->readiness.backers)
 		it->says.readiness = known;
+	if (!hb_choice_knows_standing(ballot))
+		it->says.standing = stood;
 	it->shared = hb_backing_shared(b, ballot);
 	it->heard_ns = now;
 	hb_backing_take_support(b, member, sent);

@@ -20,6 +20,14 @@ static inline u64 hb_backing_sooner(u64 next, u64 at, u64 now)
 	return at > now ? min(next, at) : next;
 }
 
+/* A standing comes before the readiness in a packet. So a ballot with only a
+ * readiness shows that its sender has no standing to tell.
+ */
+static inline bool hb_choice_knows_standing(const struct hb_ballot *ballot)
+{
+	return ballot->standing.told || ballot->readiness.backers;
+}
+
 /* The choice asks the lease. None of these functions changes anything. */
 
 /* After this time, each lease has ended on every clock. */
@@ -37,6 +45,8 @@ bool hb_backing_has_quorum(const struct hb_backing *b, u64 now);
 
 /* The lease asks the choice. A step calls the last four in this order. */
 
+/* See &hb_standing.holder_age_us. */
+u32 hb_choice_holder_age_us(const struct hb_backing *b, u64 now);
 /* Note what has changed, before @ballot replaces the last one of its sender. */
 void hb_choice_hear(struct hb_backing *b, u8 member,
 		    const struct hb_ballot *ballot, u64 now);

@@ -36,6 +36,7 @@
 
 #include "rules/choice.h"
 #include "rules/pair.h"
+#include "rules/quorum.h"
 
 #define HB_PAIR_MS		(1000ULL * NSEC_PER_USEC)
 /* A lease has so many periods. The limits are for a fault that lasts. */
@@ -215,6 +216,27 @@ void hb_pair_hear(struct hb_pair *p, struct hb_backing *b,
 		p->state = HB_PAIR_FREE;
 }
 
+/* A silent partner may give way before it is heard again. But it has not held
+ * if it had said goodbye, has only just started, or is not among the Holders.
+ */
+bool hb_pair_wins(struct hb_pair *p, const struct hb_backing *b,
+		  const struct hb_ballot *ballot, u64 now)
+{
+	const struct hb_ballot *said = &b->member[!b->terms.self].says;
+
+	if (said->stamp - ballot->stamp < HB_QUORUM_REORDER_NS)
+		return false;
+	p->rivalled |= ballot->holds ||
+		       (hb_pair_is_silent(b, now) && ballot->rank &&
+			!ballot->waits &&
+			said->candidacy != HB_CANDIDACY_STOPPED);
+	p->rivalled &= hb_backing_own(b)->holds;
+	if (!p->rivalled || ballot->claims)
+		return false;
+	p->rivalled = false;
+	return true;
+}
+
 /* A node gives way only at an announcement, and then sends none itself. So the
  * other one finds no reason to give way too.
  */
@@ -293,6 +315,7 @@ static void hb_pair_reset(struct hb_pair *p, const struct hb_backing *b)
 		.unfit = p->unfit,
 		.refused = p->refused,
 		.refused_ns = p->refused_ns,
+		.rivalled = p->rivalled,
 	};
 	hb_pair_wait(p, HB_PAIR_FIRST_TRIES);
 }

@@ -83,6 +83,8 @@ enum hb_pair_fallback {
  * @refused: its firewall has refused the last packet on each path to the
  *	partner; the caller sets this
  * @said_holds: the last hail of this node has said that it holds
+ * @rivalled: this node holds, and its partner's ballots show that it may have
+ *	held too, but not yet that it has given way
  */
 struct hb_pair {
 	enum hb_pair_state state;
@@ -100,6 +102,7 @@ struct hb_pair {
 	bool unfit;
 	bool refused;
 	bool said_holds;
+	bool rivalled;
 };
 
 /**
@@ -122,6 +125,18 @@ struct hb_pair_way {
  */
 void hb_pair_hear(struct hb_pair *p, struct hb_backing *b,
 		  const struct hb_hail *hail, struct hb_pair_way way, u64 now);
+
+/**
+ * hb_pair_wins() - does this ballot end a time in which both may have held?
+ * @p: the pair
+ * @b: its group, before hb_backing_hear() takes the ballot
+ * @ballot: a ballot of the partner
+ * @now: the time
+ *
+ * Return: true once for each such time, if this node is the one that stays.
+ */
+bool hb_pair_wins(struct hb_pair *p, const struct hb_backing *b,
+		  const struct hb_ballot *ballot, u64 now);
 
 /**
  * hb_pair_overhear() - take an announcement that no cache has sent

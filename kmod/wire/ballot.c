@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The ballots for floating addresses in a packet. Pure: no clock, no lock. */
+#include <linux/string.h>
 #include <asm/byteorder.h>
 
 #include "wire/ballot.h"
@@ -73,8 +74,8 @@ bool hb_ballot_find(u32 key, const u8 *buf, size_t len,
 	return false;
 }
 
-void hb_readiness_write(u32 key, const struct hb_readiness *readiness,
-			struct hb_wire_readiness *wire)
+static void hb_readiness_write(u32 key, const struct hb_readiness *readiness,
+			       struct hb_wire_readiness *wire)
 {
 	*wire = (struct hb_wire_readiness) {
 		.key = cpu_to_be32(key),
@@ -85,7 +86,7 @@ void hb_readiness_write(u32 key, const struct hb_readiness *readiness,
 	};
 }
 
-struct hb_readiness hb_readiness_find(u32 key, const u8 *buf, size_t len)
+static struct hb_readiness hb_readiness_find(u32 key, const u8 *buf, size_t len)
 {
 	const struct hb_wire_readiness *wire = (const void *)buf;
 
@@ -99,4 +100,103 @@ struct hb_readiness hb_readiness_find(u32 key, const u8 *buf, size_t len)
 			};
 	}
 	return (struct hb_readiness) {};
+}
+
+static size_t hb_standing_len(u8 flags)
+{
+	return flags & HB_WIRE_S_ASKS ? sizeof(struct hb_wire_standing) :
+	       offsetof(struct hb_wire_standing, neighbour);
+}
+
+static size_t hb_standing_write(u32 key, const struct hb_standing *it, u8 *buf)
+{
+	struct hb_wire_standing *wire = (struct hb_wire_standing *)buf;
+
+	wire->key = cpu_to_be32(key);
+	wire->holder_age_us = cpu_to_be32(it->holder_age_us);
+	wire->flags = (it->hangs ? HB_WIRE_S_HANGS : 0) |
+		      (it->asks ? HB_WIRE_S_ASKS : 0);
+	if (it->neighbours == HB_ASK_RESULT_ANSWER)
+		wire->flags |= HB_WIRE_S_ANSWERED;
+	if (it->neighbours == HB_ASK_RESULT_SILENT)
+		wire->flags |= HB_WIRE_S_UNANSWERED;
+	memcpy(wire->neighbour, it->neighbour, sizeof(wire->neighbour));
+	return hb_standing_len(wire->flags);
+}
+
+static void hb_standing_read(const struct hb_wire_standing *wire,
+			     struct hb_standing *it)
+{
+	it->told = true;
+	it->holder_age_us = be32_to_cpu(wire->holder_age_us);
+	it->hangs = wire->flags & HB_WIRE_S_HANGS;
+	it->asks = wire->flags & HB_WIRE_S_ASKS;
+	if (wire->flags & HB_WIRE_S_ANSWERED)
+		it->neighbours = HB_ASK_RESULT_ANSWER;
+	if (wire->flags & HB_WIRE_S_UNANSWERED)
+		it->neighbours = HB_ASK_RESULT_SILENT;
+	if (it->asks)
+		memcpy(it->neighbour, wire->neighbour, sizeof(it->neighbour));
+}
+
+static void hb_standing_find(u32 key, const u8 *buf, size_t len,
+			     struct hb_standing *standing)
+{
+	const struct hb_wire_standing *wire;
+	size_t size;
+
+	for (; len >= hb_standing_len(0); buf += size, len -= size) {
+		wire = (const struct hb_wire_standing *)buf;
+		size = hb_standing_len(wire->flags);
+		if (size > len)
+			return;
+		if (be32_to_cpu(wire->key) == key) {
+			hb_standing_read(wire, standing);
+			return;
+		}
+	}
+}
+
+void hb_ballots_add(struct hb_ballots *all, u32 key,
+		    const struct hb_ballot *ballot)
+{
+	u8 *end = all->standings + all->standings_len;
+
+	hb_ballot_write(key, ballot, &all->ballot[all->n]);
+	hb_readiness_write(key, &ballot->readiness, &all->readiness[all->n++]);
+	all->standings_len += hb_standing_write(key, &ballot->standing, end);
+}
+
+static bool hb_ballots_try(struct hb_pdu *pdu, u8 *buf, u16 type,
+			   const void *value, size_t len)
+{
+	if (pdu->length + HB_WIRE_TLV_HDR_LEN + len > HB_WIRE_MAX_LEN)
+		return false;
+	hb_wire_extend(pdu, buf, type, value, len);
+	return true;
+}
+
+void hb_ballots_extend(const struct hb_ballots *all, struct hb_pdu *pdu,
+		       u8 *buf)
+{
+	if (!all->n)
+		return;
+	hb_wire_extend(pdu, buf, HB_WIRE_TLV_BALLOTS, (const u8 *)all->ballot,
+		       all->n * sizeof(*all->ballot));
+	if (hb_ballots_try(pdu, buf, HB_WIRE_TLV_STANDINGS, all->standings,
+			   all->standings_len))
+		hb_ballots_try(pdu, buf, HB_WIRE_TLV_READINESS, all->readiness,
+			       all->n * sizeof(*all->readiness));
+}
+
+bool hb_ballots_read(u32 key, const struct hb_pdu *pdu,
+		     struct hb_ballot *ballot)
+{
+	if (!hb_ballot_find(key, pdu->ballots, pdu->ballots_len, ballot))
+		return false;
+	ballot->readiness = hb_readiness_find(key, pdu->readiness,
+					      pdu->readiness_len);
+	hb_standing_find(key, pdu->standings, pdu->standings_len,
+			 &ballot->standing);
+	return true;
 }

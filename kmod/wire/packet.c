@@ -87,6 +87,8 @@ static void hb_wire_read_hdr(const struct hb_wire_hdr *hdr, struct hb_pdu *pdu)
 	pdu->ballots_len = 0;
 	pdu->readiness = NULL;
 	pdu->readiness_len = 0;
+	pdu->standings = NULL;
+	pdu->standings_len = 0;
 }
 
 static bool hb_wire_interval_ok(u32 us)
@@ -133,6 +135,9 @@ static int hb_wire_walk(const u8 *pos, size_t left, struct hb_pdu *pdu)
 		} else if (tlv.type == cpu_to_be16(HB_WIRE_TLV_READINESS)) {
 			pdu->readiness = pos + sizeof(tlv);
 			pdu->readiness_len = size - sizeof(tlv);
+		} else if (tlv.type == cpu_to_be16(HB_WIRE_TLV_STANDINGS)) {
+			pdu->standings = pos + sizeof(tlv);
+			pdu->standings_len = size - sizeof(tlv);
 		}
 		pos += size;
 		left -= size;

@@ -37,10 +37,12 @@ struct hb_pdu {
 	u16 views_len;
 	u16 ballots_len;
 	u16 readiness_len;
+	u16 standings_len;
 	const u8 *news;
 	const u8 *views;
 	const u8 *ballots;
 	const u8 *readiness;
+	const u8 *standings;
 };
 
 /**

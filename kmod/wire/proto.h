@@ -22,6 +22,7 @@ enum hb_wire_tlv_type {
 	HB_WIRE_TLV_BALLOTS = 3,	/* who may hold floating addresses */
 	HB_WIRE_TLV_READINESS = 4,	/* could the sender take them over? */
 	HB_WIRE_TLV_INCARNATIONS = 5,	/* the news, with incarnations */
+	HB_WIRE_TLV_STANDINGS = 6,	/* could the sender serve clients? */
 };
 
 enum hb_wire_type {
@@ -239,5 +240,25 @@ struct hb_wire_readiness {
 } __packed;
 
 static_assert(sizeof(struct hb_wire_readiness) == 24);
+
+enum hb_wire_standing_flags {
+	HB_WIRE_S_HANGS = 0x01,
+	HB_WIRE_S_ANSWERED = 0x02,
+	HB_WIRE_S_UNANSWERED = 0x04,
+	HB_WIRE_S_ASKS = 0x08,		/* @neighbour is there */
+};
+
+/* HB_WIRE_TLV_STANDINGS has one for each ballot, if the packet has room for all
+ * of them; see &struct hb_standing. @key is that of the ballot. An entry
+ * without HB_WIRE_S_ASKS ends before @neighbour.
+ */
+struct hb_wire_standing {
+	__be32	key;
+	__be32	holder_age_us;
+	u8	flags;
+	u8	neighbour[16];
+} __packed;
+
+static_assert(sizeof(struct hb_wire_standing) == 25);
 
 #endif /* _HB_PROTO_H */

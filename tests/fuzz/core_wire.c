@@ -129,7 +129,7 @@ static void try(const u8 *buf, size_t len)
 		write_again(pdu.news_type, pdu.news, pdu.news_len);
 	if (hb_view_find(0, pdu.views, pdu.views_len, &view))
 		FUZZ_CHECK(hb_view_len(&view.terms) <= pdu.views_len);
-	if (hb_ballot_find(0, pdu.ballots, pdu.ballots_len, &ballot))
+	if (hb_ballots_read(0, &pdu, &ballot))
 		FUZZ_CHECK(ballot.grant_us <= HB_ADDRESS_LEASE_MAX_US);
 }
 

@@ -540,4 +540,28 @@ def test_an_assertion_fails_while_the_partner_is_silenced(net):
         says(n1, words, 0, "")
 
 
+@with_nodes(2)
+def test_the_winner_on_the_loopback_is_told_again(net):
+    """The event lets its units tell a cloud's provider again."""
+    def news(trouble):
+        before = group(n1)["holder-changes"]
+        with trouble:
+            time.sleep(1)
+        time.sleep(7)
+        check("the holders", holders(net), [n1])
+        return group(n1)["holder-changes"] - before
+
+    @contextlib.contextmanager
+    def standby_stopped():
+        says(n2, "leave", 0, "")
+        yield
+        net.apply(n2)
+
+    n1, n2 = start(net)
+    check("with announcements", news(net.unplugged(n2)), 0)
+    start(net, Address=f"{ADDRESS}%lo")
+    check("after both have held", news(no_heartbeats(net)), 1)
+    check("after a stop of the standby", news(standby_stopped()), 0)
+
+
 sys.exit(main(globals()))

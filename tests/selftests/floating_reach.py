@@ -4,17 +4,23 @@
 # The address is where clients get an answer: not on a holder that is cut off from them, not on the
 # wrong device, and with a working server if there is one.
 
+import contextlib
 import json
+import os
 import pathlib
 import shutil
 import sys
 import time
 
 from nodes import check, wait_for
-from subnet import (ADDRESS, ADDRESS6, batch, candidacies, card, check_within, end, group, has,
-                    inside, main, says, serve, sysctl, will_say, with_nodes)
+from subnet import (ADDRESS, ADDRESS6, CLIENT, batch, candidacies, card, check_within, end, group,
+                    has, inside, main, reaches, says, serve, sysctl, will_say, with_nodes)
 
 RELEASE_MS = 20
+# The detection time, a round of questions, and the time in which the standby may notice too
+ASKED_MS = 150 + 100 + 1500 + RELEASE_MS
+# The life of a pulse, and the same time
+HANG_MS = 2000 + 500 + RELEASE_MS
 
 
 def test_a_holder_that_is_cut_off_yields(net):
@@ -100,11 +106,103 @@ def test_the_card_of_a_bridge_loses_its_cable(net):
     net.settles_on(n2)
 
 
+def start_pair(net, address=ADDRESS):
+    """It has a direct link, and knows no neighbour. No client asks, so the network is quiet."""
+    net.add_network()
+    net.write(Nodes="n1 n2", AllowSplitBrain="yes", Address=address)
+    for node in net.nodes:
+        node.ip(f"neigh del 10.0.0.{CLIENT} dev eth0")
+    net.apply(*net.nodes)
+    wait_for("two candidates", lambda: set(candidacies(net.nodes[0]).values()) == {"candidate"})
+    will_say(net.nodes[0], "move web n1", 0, "")
+    time.sleep(1)
+    return net.nodes
+
+
+def neighbours(node):
+    return [member.get("neighbours") for member in node.ynl.dump("member-get", {})]
+
+
+@contextlib.contextmanager
+def no_move(node):
+    before = group(node)["holder-changes"]
+    yield
+    check("the holder", (group(node)["holds"], group(node)["holder-changes"]), (1, before))
+
+
+def ms_until_it_holds(node, address=ADDRESS):
+    began = time.monotonic()
+    while not has(node, address) and time.monotonic() < began + 10:
+        time.sleep(0.01)
+    assert has(node, address), f"{node.name} does not take over"
+    return (time.monotonic() - began) * 1000
+
+
+def neighbours_decide(net, address):
+    n1, n2 = net.nodes
+    with no_move(n1), net.unplugged(n2):
+        time.sleep(3)
+        check("the neighbours", neighbours(n1), ["answer", "silent"])
+        says(n1, "group", 0, "comes last, because no neighbour answers it")
+        says(n1, "check", 1, "but no neighbour answers it")
+        says(n1, "ok-to-stop", 3, "would go to n2, which comes last")
+    wait_for("the paths", lambda: neighbours(n1) == [None, None])
+    with no_move(n1), net.unplugged(n2, net.client):
+        time.sleep(4)
+        check("after the client has left", neighbours(n1), ["silent", "silent"])
+    wait_for("the paths", lambda: neighbours(n1) == [None, None])
+    with net.unplugged(n1):
+        check_within("the move", ms_until_it_holds(n2, address), ASKED_MS + 50)
+        check("the reason", (has(n1, address), group(n2)["move-reason"]), (False, "link"))
+
+
+def a_client_decides(net, address):
+    """Only the holder knows the client, so it has to name it to the standby."""
+    start_pair(net, address)
+    wait_for("an answer", lambda: reaches(net.client, address))
+    neighbours_decide(net, address)
+
+
+def a_gateway_decides(net, address, gateway):
+    for node in start_pair(net, address):
+        node.ip(f"route add default via {gateway}")
+    neighbours_decide(net, address)
+
+
+@with_nodes(2)
+def test_a_client_tells_who_is_cut_off(net):
+    a_client_decides(net, ADDRESS)
+
+
+@with_nodes(2)
+def test_a_client_tells_it_with_ipv6(net):
+    a_client_decides(net, ADDRESS6)
+
+
+@with_nodes(2)
+def test_the_gateway_tells_who_is_cut_off(net):
+    a_gateway_decides(net, ADDRESS, f"10.0.0.{CLIENT}")
+
+
+@with_nodes(2)
+def test_the_gateway_tells_it_with_ipv6(net):
+    a_gateway_decides(net, ADDRESS6, f"fd00::{CLIENT}")
+
+
+@with_nodes(2)
 def test_nobody_can_tell_who_is_cut_off(net):
+    n1, n2 = start_pair(net)
+    with no_move(n1), net.unplugged(n1):
+        will_say(n2, "check", 2, "the holder n1 reaches no member in the network of an address")
+        time.sleep(3)
+        check("the neighbours", neighbours(n1), [None, None])
+
+
+def test_the_holder_alone_is_not_cut_off(net):
     net.add_network()
     n1, n2, n3 = net.start()
     with net.unplugged(n2, n3):
-        will_say(n2, "check", 2, "the holder n1 reaches no member in the network of an address")
+        will_say(n2, "check", 1, "n2 would take over 10.0.0.100/24, but no neighbour answers it")
         net.stays_on(n1, 3)
     net.stays_on(n1, 3)
     says(n1, "check", 0, "HB OK")
@@ -219,6 +317,83 @@ def test_an_optional_service(net):
     finally:
         end(*servers)
     net.stays_on(n1)
+
+
+@contextlib.contextmanager
+def one_pulse(node):
+    """Its processes count as hung two seconds later."""
+    client = node.client()
+    with client.sock:
+        client.do("pulse", {})
+        yield
+
+
+def test_a_holder_that_hangs_gives_way(net):
+    n1, n2, n3 = net.start()
+    with one_pulse(n1):
+        time.sleep(1)
+    net.stays_on(n1, 3)
+    with one_pulse(n1), one_pulse(n2):
+        net.stays_on(n1, 4)
+        says(n3, "check", 2, "the processes of the holder n1 hang")
+    with one_pulse(n1):
+        net.stays_on(n1, 2.4)
+        check_within("the move", 2400 + ms_until_it_holds(n2), HANG_MS + 50)
+        says(n3, "group", 0, "because n1 hung")
+        says(n3, "check", 1, "n1 would take over 10.0.0.100/24, but its processes hang")
+        says(n2, "ok-to-stop", 3, "would go to n1, which comes last, because its processes hang")
+        with net.unplugged(n2):
+            net.settles_on(n1)
+    will_say(n3, "check", 0, "HB OK")
+
+
+def test_a_crash_is_no_hang(net):
+    """The process keeps its socket while the kernel writes its core."""
+    n1, *_ = net.start()
+    pattern = pathlib.Path("/proc/sys/kernel/core_pattern")
+    before = pattern.read_text()
+    pattern.write_text("|/bin/sleep 4")
+    try:
+        if not (child := os.fork()):
+            with one_pulse(n1):
+                os.abort()
+        net.stays_on(n1, 3.5)
+        check("the end of the process", os.waitpid(child, os.WNOHANG)[0], 0)
+        os.waitpid(child, 0)
+    finally:
+        pattern.write_text(before)
+
+
+def test_a_leader_needs_no_pulse(net):
+    n1 = net.nodes[0]
+    net.write(Address=None, Holders=None)
+    net.apply(n1)
+    members = [{"name": each.name, "rank": 1} for each in net.nodes]
+    with one_pulse(n1):
+        time.sleep(2.1)
+        for follows in 0, 1:
+            n1.do("group-set", {"name": "web", "lease-time-us": 250000, "follow-leader": follows,
+                                "address": [{"addr4": ADDRESS}], "member": members})
+            check("whether it hangs", n1.ynl.dump("member-get", {})[0].get("hangs", 0), 1 - follows)
+
+
+def test_an_outage_of_the_switch_moves_nothing(net):
+    """The paths of the holder return last."""
+    net.settings.update(Interval="100ms", Multiplier=10)
+    n1, n2, n3 = net.start()
+    says(n1, "move web n2", 0, "")
+    net.settles_on(n2)
+    for seconds in 1.4, 2:
+        with net.unplugged(n2):
+            with net.unplugged(n1, n3):
+                time.sleep(seconds)
+            time.sleep(0.3)
+        net.settles_on(n2)
+        net.stays_on(n2, 2)
+    with net.unplugged(n2):
+        with net.unplugged(n1, n3):
+            time.sleep(2)
+        check_within("a death in an outage", ms_until_it_holds(n1), 1000 + 1500 + RELEASE_MS)
 
 
 def test_a_node_yields(net):

@@ -39,7 +39,7 @@ def test_a_holder_says_why_it_keeps_the_address(net):
         says(n3, "check", 2, "its own check says whether it lets go")
         time.sleep(3)
         told = group(n2)
-        check("the reason", (told["release-reason"], told.get("release-to")), ("overload", None))
+        check("the reason", (told["release-reason"], told.get("release-to")), ("overload", "n1"))
         assert 40e9 < told["release-in-ns"] < 60e9, told
         says(n3, "move web n1", 0, "")
         net.settles_on(n1)

@@ -49,7 +49,13 @@ def judge(net, stays, *without, **settings):
 
 @with_nodes(2)
 def test_a_pair_with_a_direct_link(net):
-    judge(net, True, **PAIR)
+    judge(net, False, **PAIR)
+
+
+@with_nodes(2)
+def test_a_pair_with_only_a_direct_link(net):
+    judge(net, True, "10.0.0.1", "10.0.0.2", **PAIR)
+    net.networks.remove("10.0.0")
     for exempt in "10.0.0.100/24 10.1.0.100/24", "10.7.0.100%lo":
         Subnet.write(net, Address=exempt)
         assert not warns(net, net.nodes[0]), exempt
@@ -65,7 +71,7 @@ def test_the_witness_is_beside_the_clients(net):
 
 
 def test_the_witness_is_in_the_second_network(net):
-    judge(net, True, "10.0.0.3")
+    judge(net, False, "10.0.0.3")
 
 
 def test_the_standby_lacks_the_second_network(net):
@@ -93,6 +99,7 @@ def test_a_tunnel_counts_as_the_network_of_the_default_route(net):
 def test_a_tunnel_over_a_direct_link(net):
     n1 = net.nodes[0]
     net.add_network()
+    net.networks.remove("10.0.0")
     net.write(**PAIR)
     edit(net, "=10.1.0.", "=10.9.0.")
     batch(n1, "link add t0 type ipip local 10.1.0.1 remote 10.1.0.2 dev eth1",

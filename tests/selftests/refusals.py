@@ -800,7 +800,8 @@ def attributes_of_replies(a, _b):
 
     before = a.state()
     for request, op in a.family.ops.items():
-        if not needs_privilege(op):
+        # A pulse has no attributes, and so no policy that could blame one.
+        if not needs_privilege(op) or request == "pulse":
             continue
         for name, attr in op.attr_set.items():
             if name in op.yaml["do"]["request"]["attributes"]:

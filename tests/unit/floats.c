@@ -84,6 +84,25 @@ int hb_float_apply(u8 i, u8 list)
 	return 0;
 }
 
+static void hb_float_write(struct hb_float_flight *flight,
+			   const struct hb_ballot *ballot)
+{
+	struct hb_pdu pdu = {
+		.type = HB_WIRE_BEAT, .multiplier = 3, .session = 1, .seq = 1,
+		.interval_us = INTERVAL / 1000, .min_rx_us = INTERVAL / 1000,
+	};
+	struct hb_ballots all;
+
+	all.n = 0;
+	all.standings_len = 0;
+	hb_wire_encode(&pdu, flight->packet);
+	hb_ballots_add(&all, 7, ballot);
+	if (fl.node[flight->from].is_old)
+		all.standings_len = 0;
+	hb_ballots_extend(&all, &pdu, flight->packet);
+	flight->length = pdu.length;
+}
+
 static void hb_float_send(u8 from, u8 to)
 {
 	struct hb_float_flight *flight = &fl.flight[fl.flights];
@@ -98,8 +117,8 @@ static void hb_float_send(u8 from, u8 to)
 	if (node->cut & BIT(to) || hb_float_below(100) < fl.loss ||
 	    fl.flights == FLIGHTS)
 		return;
-	hb_ballot_write(7, &ballot, &flight->wire);
 	flight->from = from;
+	hb_float_write(flight, &ballot);
 	flight->to = to;
 	flight->asks = node->asks & BIT(to);
 	flight->hold_us = div_u64(node->clock - node->member[member].heard_ns,
@@ -128,6 +147,7 @@ static void hb_float_deliver(struct hb_float_flight *flight)
 {
 	struct hb_float_node *node = &fl.node[flight->to];
 	struct hb_ballot ballot;
+	struct hb_pdu pdu;
 	u8 member;
 
 	if (flight->at > fl.now || node->paused > fl.now)
@@ -136,8 +156,8 @@ static void hb_float_deliver(struct hb_float_flight *flight)
 		 hb_backing_find(&node->b, hb_float_id(flight->from)) :
 		 HB_NOBODY;
 	if (member != HB_NOBODY &&
-	    hb_ballot_find(7, (u8 *)&flight->wire, sizeof(flight->wire),
-			   &ballot)) {
+	    !hb_wire_decode(flight->packet, flight->length, &pdu) &&
+	    hb_ballots_read(7, &pdu, &ballot)) {
 		hb_float_hear(node, member, &ballot, flight);
 		node->next = hb_backing_step(&node->b, node->clock);
 	}
@@ -227,6 +247,10 @@ static void hb_float_attack(void)
 	if (kind == 8 && node->runs) {
 		node->b.demoted = side & 1;
 		hb_backing_survey(&node->b, side & 2, side >> 2, node->clock);
+		hb_backing_own(&node->b)->standing = (struct hb_standing) {
+			.hangs = side >= 224,
+			.neighbours = side & 2 ? side % 3 : 0,
+		};
 		node->next = 0;
 	}
 	if (kind == 9)

@@ -40,6 +40,7 @@
  * @asks: nodes that get only questions from it
  * @delay: how late its ballots are
  * @runs: it is in its list
+ * @is_old: it tells no standing, as version 0.8.0
  */
 struct hb_float_node {
 	struct hb_backing b;
@@ -48,7 +49,7 @@ struct hb_float_node {
 	u64 beat[NODES];
 	u8 list, cut, asks;
 	enum hb_candidacy candidacy;
-	bool runs;
+	bool runs, is_old;
 };
 
 struct hb_float_flight {
@@ -56,7 +57,8 @@ struct hb_float_flight {
 	u32 hold_us;
 	u8 from, to;
 	bool asks;
-	struct hb_wire_ballot wire;
+	u16 length;
+	u8 packet[sizeof(struct hb_wire_hdr) + 128];
 };
 
 /* @list: sets of nodes; each differs from the one before by one node */

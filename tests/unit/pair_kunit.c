@@ -92,6 +92,36 @@ static void hb_pair_asks_while_it_waits(struct kunit *test)
 	HB_LIMIT_IS(hb_pair_at(1, last + S), true);
 }
 
+/* A new ballot of node 1 reaches node 0. */
+static bool hb_pair_wins_by(struct hb_ballot ballot)
+{
+	bool wins;
+
+	ballot.stamp = RULES(0)->member[1].says.stamp + 1;
+	wins = hb_pair_wins(&hb_pairs[0], RULES(0), &ballot, NOW);
+	hb_backing_hear(RULES(0), 1, &ballot, NOW);
+	return wins;
+}
+
+static void hb_pair_wins_once(struct kunit *test)
+{
+	const struct hb_ballot holds = { .rank = 2, .claims = 1, .holds = 1 };
+	const struct hb_ballot starts = { .rank = 2, .waits = 1 };
+	const struct hb_ballot idle = { .rank = 2 };
+
+	hb_pair_begin(test);
+	HB_LIMIT_IS(hb_pair_wins_by(idle), false);
+	HB_LIMIT_IS(hb_pair_wins_by(holds), false);
+	HB_LIMIT_IS(hb_pair_wins_by(idle), true);
+	HB_LIMIT_IS(hb_pair_wins_by(idle), false);
+	hb_pair_split(test);
+	HB_LIMIT_IS(hb_pair_wins_by(idle), true);
+	hb_pair_split(test);
+	HB_LIMIT_IS(hb_pair_wins_by(starts), false);
+	hb_pair_split(test);
+	HB_LIMIT_IS(hb_pair_wins_by((struct hb_ballot) {}), false);
+}
+
 static void hb_pair_asks_after_its_own_pause(struct kunit *test)
 {
 	u64 back = hb_pair_begin(test) + 10 * S;
@@ -446,6 +476,7 @@ static void hb_pair_refuses_a_force_that_cannot_last(struct kunit *test)
 
 static struct kunit_case hb_pair_cases[] = {
 	KUNIT_CASE(hb_pair_asks_while_it_waits),
+	KUNIT_CASE(hb_pair_wins_once),
 	KUNIT_CASE(hb_pair_asks_after_its_own_pause),
 	KUNIT_CASE(hb_pair_waits_a_lease_after_an_answer),
 	KUNIT_CASE(hb_pair_limits_the_period),

@@ -114,19 +114,19 @@ static void extensions_print(struct hb_pdu *pdu, u8 *buf, u32 group,
 		.stamp = 0x3132333435363738, .echo = 0x4142434445464748,
 		.confirms = true,
 	};
-	struct hb_wire_readiness readiness;
-	struct hb_wire_ballot ballot;
+	struct hb_ballots all = { };
 	u8 views[HB_VIEWS_MAX];
 
 	hb_view_write(group, &view, views);
-	hb_ballot_write(key, own, &ballot);
-	hb_readiness_write(key, &own->readiness, &readiness);
+	hb_ballots_add(&all, key, own);
 	extend(pdu, buf, "view", HB_WIRE_TLV_GROUPS, views,
 	       hb_view_len(&terms));
-	extend(pdu, buf, "ballot", HB_WIRE_TLV_BALLOTS, &ballot,
-	       sizeof(ballot));
-	extend(pdu, buf, "readiness", HB_WIRE_TLV_READINESS, &readiness,
-	       sizeof(readiness));
+	extend(pdu, buf, "ballot", HB_WIRE_TLV_BALLOTS, all.ballot,
+	       sizeof(*all.ballot));
+	extend(pdu, buf, "standing", HB_WIRE_TLV_STANDINGS, all.standings,
+	       all.standings_len);
+	extend(pdu, buf, "readiness", HB_WIRE_TLV_READINESS, all.readiness,
+	       sizeof(*all.readiness));
 }
 
 static void keys_make(struct hb_keyring *keys)

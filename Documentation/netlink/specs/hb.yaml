@@ -870,6 +870,9 @@ definitions:
       -
         name: split-brain
         doc: Both members of a pair held, and it gave way.
+      -
+        name: hang
+        doc: Its processes hung, so that its kernel missed their pulse.
   -
     type: enum
     name: release-reason
@@ -900,6 +903,22 @@ definitions:
         doc: |
           It looks cut off, but a recent cut looked like an overload, which
           would follow the addresses.
+  -
+    type: enum
+    name: ask-result
+    doc: |
+      What a member has found out with ARP or neighbour solicitations, while its
+      paths on the device of an address are down.
+    entries:
+      -
+        name: unasked
+        doc: Its paths work, it knows nobody to ask, or it has only just asked.
+      -
+        name: answer
+        doc: Its gateway or another neighbour answers.
+      -
+        name: silent
+        doc: Neither its gateway nor a recent client answers, so it is demoted.
   -
     type: enum
     name: service-phase
@@ -1006,6 +1025,9 @@ definitions:
       -
         name: service-incarnations
         doc: A service has the incarnation and the phase of its program.
+      -
+        name: pulse
+        doc: A node whose processes stop giving a pulse is demoted.
 
 attribute-sets:
   -
@@ -2450,8 +2472,8 @@ attribute-sets:
         name: demoted
         type: u32
         doc: |
-          1 if it comes after all other candidates, because it yields, was cut
-          off, or its optional service is not up.
+          1 if it comes after all other candidates, because it yields, is or was
+          cut off, hangs, or its optional service is not up.
       -
         name: paths-down
         type: u32
@@ -2510,6 +2532,17 @@ attribute-sets:
         doc: |
           1 if the member has the lease for the unit of run, as far as this node
           knows. Omitted otherwise.
+      -
+        name: neighbours
+        type: u32
+        enum: ask-result
+        doc: |
+          Whether it reaches other machines while it has paths-down. Omitted if
+          it is unasked.
+      -
+        name: hangs
+        type: u32
+        doc: 1 if its kernel misses the pulse. Omitted otherwise.
   -
     name: member-change
     subset-of: member
@@ -2753,7 +2786,10 @@ attribute-sets:
       -
         name: holder-changes
         type: uint
-        doc: How often this node has reported the event holder.
+        doc: |
+          How often this node has reported the event holder. With an address on
+          the loopback device, the holder of a pair repeats that event when its
+          partner may have held too, and has given way.
       -
         name: service-optional
         type: u32
@@ -3844,6 +3880,17 @@ operations:
             - candidacy
             - failed
             - stop-time-us
+    -
+      name: pulse
+      doc: |
+        Show that the processes of this node run. hb-act does so four times a
+        second. Two seconds after the last pulse, the node is demoted in each
+        group that has neither run nor follow-leader. That ends with the next
+        pulse, when the socket of the last one is closed, or when its thread
+        ends. Needs the feature pulse.
+      attribute-set: node
+      flags: [admin-perm]
+      do: {}
 
 mcast-groups:
   list:

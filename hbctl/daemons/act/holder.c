@@ -3,7 +3,8 @@
  * addresses of the group. The kernel moves them by itself.
  *
  * A file in HOLDER_FOLDER comes before the start of the target, and goes after
- * its stop. So the next hb-act knows which targets it may have to stop.
+ * its stop. So the next hb-act knows which targets it may have to stop. The
+ * file has the kernel's count of holders at that start.
  */
 #include <dirent.h>
 #include <fcntl.h>
@@ -11,8 +12,10 @@
 #include <unistd.h>
 #include <sys/stat.h>
 
+#include "base/file.h"
 #include "clients/systemd.h"
 #include "daemons/act/act.h"
+#include "state/net.h"
 
 /* The folder may have files. Without addresses, no round reads it again. */
 static bool marked = true;
@@ -42,30 +45,58 @@ static void lost_stop(struct act *act, const struct hb_groups *groups)
 		closedir(dir);
 }
 
-static void held_start(struct act *act, const char *group)
+/* On the loopback, only the units tell the network where an address is. */
+static bool is_cloud_pair(const struct hb_rec *group)
 {
-	char *path = hb_printed(HOLDER_FOLDER "/%s", group);
+	hb_for_each_nested(address, group, HB_A_GROUP_ADDRESS)
+		if (hb_uint(address, HB_A_ADDRESS_IFINDEX) ==
+		    HB_LOOPBACK_IFINDEX)
+			return hb_uint(group, HB_A_GROUP_ALLOW_SPLIT_BRAIN);
+	return false;
+}
+
+static void count_write(const char *path, __u64 count)
+{
 	int fd;
 
 	mkdir(HOLDER_FOLDER, 0755);
-	fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0644);
-	if (fd >= 0)
-		close(fd);
+	fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
+	if (fd < 0)
+		return;
+	dprintf(fd, "%llu\n", count);
+	close(fd);
+}
+
+/* If the count has changed, the partner's units may have run in between. */
+static void held_start(struct act *act, const struct hb_rec *group)
+{
+	__u64 was, count = hb_uint(group, HB_A_GROUP_HOLDER_CHANGES);
+	const char *name = hb_str(group, HB_A_GROUP_NAME);
+	char line[32], *path = hb_printed(HOLDER_FOLDER "/%s", name);
+
+	was = strtoull(hb_file_line(path, line, sizeof(line)), NULL, 10);
+	if (was != count && (!was || !is_cloud_pair(group) ||
+			     target_of_holder_restart(act, name)))
+		count_write(path, count);
 	free(path);
 	marked = true;
-	target_of_holder(act, group, true);
+	target_of_holder(act, name, true);
 }
 
 void holder_take(struct act *act, const struct hb_groups *groups)
 {
 	struct hb_rec **group;
 
+	/* With its option, this process is not the daemon of the machine. */
+	hb_for_each(group, groups->list.v, groups->list.n)
+		if (!act->daemon->option && (*group)->tb[HB_A_GROUP_ADDRESS])
+			pulse_start();
 	if (act->dry_run)
 		return;
 	lost_stop(act, groups);
 	hb_for_each(group, groups->list.v, groups->list.n)
 		if (holds(*group))
-			held_start(act, hb_str(*group, HB_A_GROUP_NAME));
+			held_start(act, *group);
 }
 
 /* The loop has ended, so this waits for systemd on a connection of its own. */

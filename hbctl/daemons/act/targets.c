@@ -362,6 +362,21 @@ static int on_holder_answer(sd_bus_message *msg, void *data,
 	return 0;
 }
 
+bool target_of_holder_restart(struct act *act, const char *group)
+{
+	char unit[HB_FMT_SIZE];
+
+	if (!act->targets)
+		return true;
+	if (act->daemon->starting || act->targets->listing)
+		return false;
+	snprintf(unit, sizeof(unit), HOLDER_PREFIX "%s.target", group);
+	daemon_must(systemd_call(&act->targets->systemd, "TryRestartUnit",
+				 on_holder_answer, NULL, "ss", unit,
+				 "replace"));
+	return true;
+}
+
 bool target_of_holder(struct act *act, const char *group, bool start)
 {
 	struct targets *targets = act->targets;

@@ -4,8 +4,6 @@
 #include "wire/view.h"
 #include "witness.h"
 
-#define BALLOTS_MAX	(HB_VIEWS_MAX / sizeof(struct hb_wire_ballot))
-
 u8 member_number(const struct group *g, u64 id)
 {
 	for (u8 i = 0; i < g->q.terms.n; i++)
@@ -105,23 +103,13 @@ void groups_contact(struct witness *w, const struct peer *p,
 	}
 }
 
-static bool ballot_read(const struct group *g, u8 i, const struct hb_pdu *pdu,
-			struct hb_ballot *ballot)
-{
-	if (!hb_ballot_find(g->key[i], pdu->ballots, pdu->ballots_len, ballot))
-		return false;
-	ballot->readiness = hb_readiness_find(g->key[i], pdu->readiness,
-					      pdu->readiness_len);
-	return true;
-}
-
 static bool ballot_hear(struct group *g, u8 i, const struct hb_pdu *pdu,
 			u64 now)
 {
 	struct hb_ballot ballot;
 
 	g->no_ballot |= BIT_ULL(i);
-	if (!ballot_read(g, i, pdu, &ballot))
+	if (!hb_ballots_read(g->key[i], pdu, &ballot))
 		return false;
 	g->no_ballot &= ~BIT_ULL(i);
 	hb_backing_hear(&g->b, i, &ballot, now);
@@ -166,7 +154,7 @@ void groups_hear_question(struct witness *w, const struct hb_pdu *pdu)
 	for_each_group(g, w) {
 		i = member_number(g, pdu->src);
 		if (i == HB_NOBODY || !group_floats(g) ||
-		    !ballot_read(g, i, pdu, &ballot))
+		    !hb_ballots_read(g->key[i], pdu, &ballot))
 			continue;
 		if (hb_backing_hear_question(&g->b, i, &ballot, w->now))
 			hb_backing_step(&g->b, w->now);
@@ -195,11 +183,9 @@ static void views_tell(struct witness *w, struct hb_pdu *pdu, u8 *buf)
 
 static void ballots_tell(struct witness *w, struct hb_pdu *pdu, u8 *buf)
 {
-	struct hb_wire_readiness readiness[BALLOTS_MAX];
-	struct hb_wire_ballot ballots[BALLOTS_MAX];
+	struct hb_ballots all = { };
 	struct hb_ballot ballot;
 	struct group *g;
-	size_t n = 0;
 	u8 i;
 
 	for_each_group(g, w) {
@@ -207,18 +193,9 @@ static void ballots_tell(struct witness *w, struct hb_pdu *pdu, u8 *buf)
 		if (i == HB_NOBODY || !group_floats(g))
 			continue;
 		hb_backing_tell(&g->b, i, w->now, &ballot);
-		hb_ballot_write(g->key[g->q.self], &ballot, &ballots[n]);
-		hb_readiness_write(g->key[g->q.self], &ballot.readiness,
-				   &readiness[n++]);
+		hb_ballots_add(&all, g->key[g->q.self], &ballot);
 	}
-	if (!n)
-		return;
-	hb_wire_extend(pdu, buf, HB_WIRE_TLV_BALLOTS, (u8 *)ballots,
-		       n * sizeof(*ballots));
-	if (pdu->length + HB_WIRE_TLV_HDR_LEN + n * sizeof(*readiness) <=
-	    HB_WIRE_MAX_LEN)
-		hb_wire_extend(pdu, buf, HB_WIRE_TLV_READINESS, (u8 *)readiness,
-			       n * sizeof(*readiness));
+	hb_ballots_extend(&all, pdu, buf);
 }
 
 void groups_tell(struct witness *w, struct hb_pdu *pdu, u8 *buf)

@@ -589,6 +589,8 @@ enum hb_candidacy {
  *   follow.
  * @HB_MOVE_REASON_SETTINGS: It got settings with which it cannot hold.
  * @HB_MOVE_REASON_SPLIT_BRAIN: Both members of a pair held, and it gave way.
+ * @HB_MOVE_REASON_HANG: Its processes hung, so that its kernel missed their
+ *   pulse.
  */
 enum hb_move_reason {
 	HB_MOVE_REASON_UNKNOWN,
@@ -604,6 +606,7 @@ enum hb_move_reason {
 	HB_MOVE_REASON_LEADER,
 	HB_MOVE_REASON_SETTINGS,
 	HB_MOVE_REASON_SPLIT_BRAIN,
+	HB_MOVE_REASON_HANG,
 };
 
 /**
@@ -628,6 +631,21 @@ enum hb_release_reason {
 	HB_RELEASE_REASON_FAILED_MOVE,
 	HB_RELEASE_REASON_CUT_OFF,
 	HB_RELEASE_REASON_OVERLOAD,
+};
+
+/**
+ * enum hb_ask_result - What a member has found out with ARP or neighbour
+ *   solicitations, while its paths on the device of an address are down.
+ * @HB_ASK_RESULT_UNASKED: Its paths work, it knows nobody to ask, or it has
+ *   only just asked.
+ * @HB_ASK_RESULT_ANSWER: Its gateway or another neighbour answers.
+ * @HB_ASK_RESULT_SILENT: Neither its gateway nor a recent client answers, so
+ *   it is demoted.
+ */
+enum hb_ask_result {
+	HB_ASK_RESULT_UNASKED,
+	HB_ASK_RESULT_ANSWER,
+	HB_ASK_RESULT_SILENT,
 };
 
 /**
@@ -689,6 +707,7 @@ enum hb_service_phase {
  * @HB_FEATURE_PROGRAMS: The holder of a group can run a program.
  * @HB_FEATURE_SERVICE_INCARNATIONS: A service has the incarnation and the
  *   phase of its program.
+ * @HB_FEATURE_PULSE: A node whose processes stop giving a pulse is demoted.
  */
 enum hb_feature {
 	HB_FEATURE_BASE = 1,
@@ -712,9 +731,10 @@ enum hb_feature {
 	HB_FEATURE_DEADLINES = 262144,
 	HB_FEATURE_PROGRAMS = 524288,
 	HB_FEATURE_SERVICE_INCARNATIONS = 1048576,
+	HB_FEATURE_PULSE = 2097152,
 
 	/* private: */
-	HB_FEATURE_MASK = 2097151,
+	HB_FEATURE_MASK = 4194303,
 };
 
 enum {
@@ -1036,6 +1056,8 @@ enum {
 	HB_A_MEMBER_HOLDS,
 	HB_A_MEMBER_ROLLED_BACK,
 	HB_A_MEMBER_LEADS,
+	HB_A_MEMBER_NEIGHBOURS,
+	HB_A_MEMBER_HANGS,
 
 	__HB_A_MEMBER_MAX,
 	HB_A_MEMBER_MAX = (__HB_A_MEMBER_MAX - 1)
@@ -1248,6 +1270,7 @@ enum {
 	HB_CMD_LEADERSHIP_SET,
 	HB_CMD_NODE_DEL,
 	HB_CMD_PROGRAM_SET,
+	HB_CMD_PULSE,
 
 	__HB_CMD_MAX,
 	HB_CMD_MAX = (__HB_CMD_MAX - 1)

@@ -26,6 +26,7 @@ from subnet import (ADDRESS, ADDRESS6, Subnet, batch, candidacies, check_within,
 CONF, UNITS, CALLS = "/etc/hb/hb.conf", "/etc/systemd/system", pathlib.Path("/run/calls")
 FOLLOWS, = blocks("address", "Run a unit on the holder only")
 TWO_NODES, = blocks("address", "Only two machines")
+ASSIGNS, = blocks("address", "In a cloud")
 NOTIFY, NOTIFY_AT_START, ROUTE = blocks("keepalived", "Recipes")
 CHECKED, = blocks("address", "Add a health check")
 CHECKED = CHECKED.replace("web-", "n")
@@ -265,14 +266,12 @@ def a_check_rides_out_a_restart_and_finds_a_hang(*_):
             do("systemctl", "restart", "www")
             check("the end of the idle connection", idle.recv(1), b"")
         net.stays_on(n1, 12)
-        for groups, most_ms in (("system.slice/www.service",), 4500), \
-                (("init.scope", "system.slice"), 10000):
-            move_to(n1)
-            with frozen(*groups):
-                began = time.monotonic()
-                net.settles_on(n2)
-                check_within(f"a hang of {groups}", (time.monotonic() - began) * 1000, most_ms)
-            await_candidate()
+        check_a_hang(4500, "system.slice/www.service")
+        with frozen("init.scope", "system.slice"):
+            began = time.monotonic()
+            service_becomes("failed")
+            check_within("a hang of the checker", (time.monotonic() - began) * 1000, 10000)
+        await_candidate()
         do("systemctl", "stop", "hb")
         check("the checker without hb", checker(), "0")
         service_becomes("failed")
@@ -291,6 +290,51 @@ def frozen(*groups):
     finally:
         for file in files:
             file.write_text("0")
+
+
+def check_a_hang(most_ms, *groups):
+    move_to(net.nodes[0])
+    with frozen(*groups):
+        began = time.monotonic()
+        net.settles_on(net.nodes[1])
+        check_within(f"a hang of {groups}", (time.monotonic() - began) * 1000, most_ms)
+    await_candidate()
+
+
+def only_a_hang_of_hb_act_moves_the_address(*_):
+    n1 = net.nodes[0]
+    check_a_hang(3000, "init.scope", "system.slice")
+    move_to(n1)
+    for verb in ("stop",), ("start",), ("reload",), ("kill", "--signal", "KILL"):
+        do("systemctl", *verb, "hb-act")
+        net.stays_on(n1, 3)
+    check_a_hang(3000, "system.slice/hb-act.service")
+
+
+def the_winner_in_a_cloud_calls_again(*_):
+    """It does so at once when its partner has given way, and then every ten seconds."""
+    n1, n2, _ = net.nodes
+    script = pathlib.Path("/run/assign-address")
+    script.write_text(f"#!/bin/sh\necho call >> {CALLS}\n")
+    script.chmod(0o755)
+    CALLS.write_text("")
+    move_to(n1)
+    enable("assign.service",
+           FOLLOWS.replace("@web", "@www") + ASSIGNS.replace("/usr/local/sbin", "/run"))
+    net.more = "[Group www]\nNodes=n1 n2\nAddress=10.9.0.100%lo\nAllowSplitBrain=yes"
+    apply()
+    await_calls("call")
+    with net.deaf(n1, n2):
+        wait_for("two holders", lambda: has(n2, "10.9.0.100"))
+    time.sleep(3)
+    do("systemctl", "restart", "hb-act")
+    time.sleep(1)
+    check("the calls", CALLS.read_text().split(), 2 * ["call"])
+    await_calls(*3 * ["call"])
+    disable("assign.service")
+    net.more = ""
+    apply()
+    net.tally()
 
 
 def boot(*commands):
@@ -460,6 +504,7 @@ sys.exit(run_tests([start, notify_scripts_run_only_on_the_holder, a_route_follow
                     conntrackd_keeps_the_connections_after_a_reboot_of_the_standby,
                     no_work_on_the_checker_moves_the_address,
                     a_check_rides_out_a_restart_and_finds_a_hang,
+                    only_a_hang_of_hb_act_moves_the_address, the_winner_in_a_cloud_calls_again,
                     an_http_check_rises_and_falls, a_node_boots_with_the_address,
                     the_heartbeats_need_the_address, a_mistyped_address_stays_across_a_reboot,
                     the_address_by_hand_after_a_stop, a_removal_leaves_no_filter,

@@ -196,6 +196,26 @@ def deaf_holder():
                 check("the holders", holders_among(machines), [machines[1]])
 
 
+def direct_link():
+    """The clients' switch fails. That demotes only the new machine of a mixed pair, because the
+    old one asks no neighbour. So the address must not move for that demotion."""
+    with network() as stack:
+        machines = [Machine(stack, 1, "old", twin=True), Machine(stack, 2, "new")]
+        ip("link add eth1 type veth peer name eth1 netns n2", space="n1")
+        for one in machines:
+            ip(f"addr add 10.1.0.{one.name[1:]}/24 dev eth1", "link set eth1 up",
+               f"route add default via {SWITCH}", space=one.name)
+        configure(machines, sections=f"[Group web]\nAddress={FLOATING}/24\nAllowSplitBrain=yes",
+                  networks=2)
+        for holder in machines:
+            wait_for("the move", lambda one=holder:
+                     not one.call("hbctl", "move", "web", one.name)[0])
+            with machines[0].cut_off(), machines[1].cut_off():
+                time.sleep(4)
+                check("the holders", holders_among(machines), [holder])
+                assert '"neighbours":"silent"' in machines[1].hbctl("-j group")
+
+
 def pair():
     """Both hold, and meet without heartbeats. One gives way, whichever version is preferred."""
     def holders():
@@ -323,5 +343,5 @@ run("insmod", BUILDS / "old/ho.ko")
 run("mount", "-t", "cgroup2", "none", CGROUP.parent)
 CGROUP.mkdir()
 for test in (heartbeats, workers, leases, leader_key, ring, address, deaf_holder, pair,
-             firewall_and_force):
+             direct_link, firewall_and_force):
     report(test.__name__, test)

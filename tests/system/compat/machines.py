@@ -140,9 +140,10 @@ def network():
         yield stack
 
 
-def configure(machines, settings="", sections=""):
+def configure(machines, settings="", sections="", networks=1):
     """All machines apply one file, and meet."""
-    nodes = "".join(f"[Node {one.name}]\nAddress=10.0.0.{one.name[1:]}\n" for one in machines)
+    nodes = "".join(f"[Node {one.name}]\n" + "".join(
+        f"Address=10.{each}.0.{one.name[1:]}\n" for each in range(networks)) for one in machines)
     CONF.write_text(f"[Cluster]\nKey={KEY}\nInterval=100ms\nMultiplier=5\n{settings}\n"
                     f"{nodes}{sections}\n")
     for machine in machines:

@@ -251,6 +251,24 @@ TEST(a_successor_without_its_service_is_no_standby)
 	CHECK(hb_forecast_standby(&f) == HB_NO_MEMBER);
 }
 
+TEST(a_successor_that_ails_is_no_standby)
+{
+	set_name(group_of(3), HB_A_GROUP_HOLDER, names[0]);
+	set(member[1], HB_A_MEMBER_DEMOTED, 1);
+	set(member[1], HB_A_MEMBER_PATHS_DOWN, 1);
+	set(member[2], HB_A_MEMBER_DEMOTED, 1);
+	forecast();
+	CHECK(hb_forecast_standby(&f) == 1);
+	set(member[1], HB_A_MEMBER_NEIGHBOURS, HB_ASK_RESULT_SILENT);
+	forecast();
+	CHECK(hb_forecast_successor(&f) == 1);
+	CHECK(hb_forecast_standby(&f) == HB_NO_MEMBER);
+	set(member[1], HB_A_MEMBER_NEIGHBOURS, HB_ASK_RESULT_ANSWER);
+	set(member[1], HB_A_MEMBER_HANGS, 1);
+	forecast();
+	CHECK(hb_forecast_standby(&f) == HB_NO_MEMBER);
+}
+
 TEST(each_replica_holds_only_after_a_change_of_the_leader)
 {
 	for (int n = 3; n <= NODES; n++) {
