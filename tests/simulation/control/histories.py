@@ -7,6 +7,7 @@
 #   sites.py      the machines, the networks and their faults
 #   programs.py   how hb and keepalived are set up and operated
 #   client.py     the client
+#   cloud.py      the provider that routes an address on the loopback device
 #   steps.py      draws a history, and plays it
 #   judge.py      compares the clients, and knows the exceptions
 #
@@ -53,6 +54,8 @@ def passes(number):
     setup = draw(random.Random(f"sites {number}"))
     if number % 4 == 1:
         setup = dataclasses.replace(setup, service="check")
+    if number % 4 == 2:
+        setup = setup.in_situation(number // 4)
     with contextlib.closing(programs.Hb(setup)) as hb, \
             contextlib.closing(programs.Keepalived(setup)) as control:
         steps = History(number, setup, (hb, control)).play()

@@ -11,17 +11,13 @@ import itertools
 from client import ROUND_S
 from programs import START_S
 from sites import FIREWALLS, SERVERS, WITNESS, other_than
-from steps import HANG_S, SILENCES
+from steps import SILENCES
 
 MORE_S = 2
 MAJORITY, START, MAINTENANCE = "lost majority", "wait after a start", "maintenance"
 RESTART, OVERLOAD, PREEMPTION = "restart with Unit=", "wait after an overload", "failed preemption"
 REPORTS = "end of a server that reports"
-NO_THIRD = "lost majority in the clients' network"
-PROOF = "cut of the clients' network"
 DEAF = "deaf machine of a pair"
-HANG = "holder whose processes hang"
-DETECTION_S = 1
 # This is no exception, because hb's client has lost no more connections up to that step. A pair
 # also moves back only when it has its heartbeats again.
 LATER = "the same move back, in a later step"
@@ -108,13 +104,6 @@ class Judge:
             0 < when - move[0] < (TRIAL_S if move[1] == holder else STAY_S) and
             self.recovered_from(move) for move in self.releases)
 
-    def held_while_cut_off(self, when):
-        """n1 of a pair has been cut off since a time without heartbeats. So it has held too, and
-        stays as the preferred machine when they return over the other network."""
-        before = (facts for at, facts in reversed(self.timeline) if at <= when)
-        cut = itertools.takewhile(lambda facts: facts[1].fault in CUTS, before)
-        return self.setup.pair and any(facts[2].unheard for facts in cut)
-
     def why_nobody_serves(self, when):
         """The exception that covers this moment, or None"""
         facts = self.facts(when)
@@ -129,16 +118,8 @@ class Judge:
             return MAINTENANCE
         if not any(each in voters and self.has_majority(facts, each, voters) for each in able):
             return START
-        holder = self.holder(when)
-        if facts[holder].fault == "freeze" and self.facts(when - HANG_S)[holder].fault != "freeze":
-            return HANG
         if self.setup.pair and not talk(facts, *SERVERS, self.setup.networks):
             return DEAF if self.setup.cache and facts[1].fault == "loss inwards" else None
-        if facts[holder].fault in CUTS and not any(
-                talk(facts, each, third, 1) for each in able for third in facts.keys() - SERVERS):
-            return NO_THIRD
-        if self.held_while_cut_off(when):
-            return NO_THIRD
         return OVERLOAD if self.stays_after_overload(when) else None
 
     def is_preemption(self, move):
@@ -177,18 +158,25 @@ class Judge:
 
     def only_heartbeats_change(self, step):
         """They end or return, while both machines work and one of them serves. Their return also
-        lets Preempt act, which the operator has asked for."""
+        lets Preempt act, which the operator has asked for. In a cloud, hb cannot hail."""
+        if self.setup.situation == "cloud":
+            return False
         first, last = step.seen[0].rounds[0][0], step.seen[0].rounds[-1][0]
         if any(self.is_preemption(move) for move in self.moves if first <= move[0] <= last):
             return False
         return step.action.removeprefix("end of ") in SILENCES and step.seen[0].rounds[0][1] and \
             not any(each.fault for each in self.facts(step.began).values())
 
-    def is_within_proof(self, step, rounds):
-        """With heartbeats on another network, a cut costs the detection time plus LeaseTime. The
-        client can lose a part of a round at each end."""
-        return step.action in CUTS and self.setup.networks == 2 and not self.setup.pair and \
-            rounds <= round((DETECTION_S + self.setup.timeout_s) / ROUND_S) + 2
+    def moves_for_an_outage(self, step):
+        """A pair cannot help that, because both of its machines hold meanwhile."""
+        return step.action == "outage" and not self.setup.pair and \
+            len({number for _, number in step.seen[0].rounds if number}) > 1
+
+    def strands_the_route(self, step):
+        """keepalived has this fault too, so it is no measure here."""
+        return self.setup.situation == "cloud" and step.action == "end of all heartbeats lost" and \
+            not any(each.fault for each in self.facts(step.began).values()) and \
+            not step.seen[0].rounds[-1][1]
 
     def judge(self, step):
         """Returns the figures of the step, the exceptions that it needs, and what is wrong."""
@@ -198,9 +186,6 @@ class Judge:
         longer = round((waits[0].count(None) - waits[1].count(None)) * ROUND_S, 1)
         outages = list(filter(None, dict.fromkeys(waits[0])))
         needed = outages * (len(waits[0]) - len(waits[1]) > round(MORE_S / ROUND_S))
-        slower = longer > MORE_S
-        if slower and self.is_within_proof(step, waits[0].count(None)):
-            needed, slower = [*needed, PROOF], False
 
         # An excused outage or move can cost both connections.
         causes = [*outages[:1], *filter(None, (
@@ -213,7 +198,9 @@ class Judge:
         needed += causes * (more > 0 or strands)
         if strands and not causes and self.setup.service == "process":
             needed, strands = [*needed, REPORTS], False
-        wrong = {"waits longer": slower, "loses more connections": more > 2 * len(causes),
+        wrong = {"waits longer": longer > MORE_S, "loses more connections": more > 2 * len(causes),
+                 "moves for an outage": self.moves_for_an_outage(step),
+                 "leaves the route with the loser": self.strands_the_route(step),
                  "strands the idle connection": strands and not causes,
                  "suffers from lost heartbeats": self.only_heartbeats_change(step) and
                  not causes and (hb.lost or waits[0] or hb.split)}

@@ -3,8 +3,10 @@
 # How an operator, or systemd, reaches each aim with hb and with keepalived. Both classes of
 # machines have the same methods, and so have both classes of sites.
 
+import contextlib
 import functools
 import os
+import pathlib
 import signal
 import subprocess
 import time
@@ -61,7 +63,7 @@ class Unit:
 
 
 class HbMachine(Machine):
-    unit = follower = None
+    unit = follower = actor = client = None
 
     def hbctl(self, *words):
         code, out = self.node.hbctl(*words)
@@ -93,9 +95,29 @@ class HbMachine(Machine):
                                        stderr=subprocess.DEVNULL)
         if self.setup.service == "check" and self.number in SERVERS:
             self.restart_checker()
+        if self.setup.freezes() and self.number in SERVERS:
+            self.start_actor()
+        if self.site.provider and boots:
+            self.client = self.node.client()
+
+    def start_actor(self):
+        """hb-act gives the pulse. Each machine needs its own /run for it."""
+        script = 'mount -t tmpfs none /run && mkdir /run/hb && echo "$1" > /run/hb.conf && ' \
+            'exec "$0" /run/hb.conf'
+        self.actor = self.spawn(
+            "unshare", "--mount", "sh", "-c", script, f"{os.path.dirname(HBCTL)}/hb-act",
+            pathlib.Path(self.write()).read_text("ascii"), stdout=subprocess.DEVNULL,
+            stderr=subprocess.DEVNULL)
+
+    def term(self):
+        """hb-act restarts the holder's units when this count changes; holder.py tests that."""
+        with contextlib.suppress(OSError, AttributeError):
+            return self.boots, self.client.dump("group-get", {})[0]["holder-changes"]
+        return None
 
     def restart_checker(self):
-        self.kill()
+        if self.follower:
+            end(self.follower)
         self.follower = self.spawn(f"{os.path.dirname(HBCTL)}/hb-check", stderr=subprocess.DEVNULL,
                                    env=dict(os.environ, HB_SERVICE="www"))
 
@@ -104,9 +126,14 @@ class HbMachine(Machine):
         self.hbctl("leave", *reason)
 
     def kill(self):
-        if self.follower:
-            end(self.follower)
-        self.follower = None
+        end(*filter(None, (self.follower, self.actor)))
+        self.follower = self.actor = None
+
+    def lose_power(self):
+        super().lose_power()
+        if self.client:
+            self.client.sock.close()
+        self.client = None
 
     def hand_over(self):
         self.hbctl("node", "yield")
@@ -214,7 +241,7 @@ class Hb(Site):
         return WitnessMachine if self.setup.daemon and number == WITNESS else HbMachine
 
     def lines(self, unit):
-        setup = self.setup
+        setup, cloud = self.setup, bool(self.provider)
         for number, machine in self.machines.items():
             networks = 1 if isinstance(machine, WitnessMachine) else setup.networks
             yield f"[Node {machine.name}]"
@@ -222,7 +249,7 @@ class Hb(Site):
         if setup.service:
             yield from ("[Service www]", "Nodes=n1 n2", f"Unit={unit}" * (setup.service == "unit"),
                         f"Check={TEST}" * (setup.service == "check"))
-        yield from ("[Group web]", f"Address={' '.join(self.addresses())}",
+        yield from ("[Group web]", f"Address={' '.join(self.addresses())}" + "%lo" * cloud,
                     "Holders=" + " ".join(f"n{number}" for number in self.order),
                     f"LeaseTime={setup.timeout_s}s", "Preempt=1s" * setup.preempt,
                     "Service=www" * bool(setup.service), "AllowSplitBrain=yes" * setup.pair)
@@ -282,7 +309,7 @@ class KeepalivedMachine(Machine):
                 advert_int {setup.timeout_s / (3 + 156 / 256):.2f}
                 {"preempt_delay 1" if setup.preempt else "nopreempt"}
                 virtual_ipaddress {{
-                    {newline.join(self.site.addresses())}
+                    {newline.join(self.site.addresses())} {"dev lo" * bool(self.site.provider)}
                 }}
                 {tracks * checks}
                 track_file {{
@@ -290,6 +317,10 @@ class KeepalivedMachine(Machine):
                     drained weight -10
                 }}
             }}""")
+
+    def term(self):
+        """notify_master runs only when it gets the address."""
+        return self.boots
 
     def track(self):
         tracked = self.setup.service in ("process", "unit")

@@ -13,12 +13,20 @@ import subprocess
 import time
 
 from client import REPEAT_S, Client
+from cloud import Provider
 from nodes import HELPERS, Node
 from subnet import CLIENT, batch, card, has, inside, sysctl
 
 SERVERS, WITNESS, NEWCOMER = (1, 2), 3, 4
 # A machine's own firewall drops all IP packets in these hooks, in all networks.
 FIREWALLS = {"firewall": ("input", "output"), "firewall outwards": ("output",)}
+# What each situation needs of a set-up. Only a pair gets the last one.
+SITUATIONS = {
+    "second network": {"networks": 2, "daemon": False},
+    "hang": {"service": ""},
+    "outage": {"networks": 1, "timeout_s": 1.2, "preempt": False},
+    "cloud": {"networks": 1, "cache": False},
+}
 
 
 def other_than(server):
@@ -31,7 +39,8 @@ class Setup:
     which hb knows as a "process", as a "unit", or by a "check", which keepalived runs as a
     vrrp_script. A `pair` has no witness. With `cache`, the switch
     answers ARP and neighbour solicitations for n1, as a leaf of EVPN does, also after its death.
-    With `daemon`, the witness is hb-witness, which uses only the clients' network."""
+    With `daemon`, the witness is hb-witness, which uses only the clients' network. A `situation`
+    is a key of SITUATIONS, with which the history begins."""
 
     networks: int
     ipv6: bool
@@ -41,6 +50,7 @@ class Setup:
     pair: bool = False
     cache: bool = False
     daemon: bool = False
+    situation: str = ""
 
     @classmethod
     def draw_servers(cls, dice):
@@ -56,6 +66,14 @@ class Setup:
     def draw_pair(cls, dice):
         return dataclasses.replace(cls.draw_servers(dice), networks=dice.choice((1, 1, 2)),
                                    pair=True, cache=dice.random() < 0.3)
+
+    def in_situation(self, number):
+        name = list(SITUATIONS)[number % (len(SITUATIONS) - (not self.pair))]
+        return dataclasses.replace(self, situation=name, **SITUATIONS[name])
+
+    def freezes(self):
+        """Only then do the machines need hb-act, which makes a history slower."""
+        return self.service == "check" or self.situation == "hang"
 
     def address(self, number, network=0):
         return f"fd0{network}::{number}" if self.ipv6 else f"10.{network}.0.{number}"
@@ -269,6 +287,7 @@ class Site:
         self.visitor = Machine(self, CLIENT)
         self.visitor.plug_in()
         self.client = None
+        self.provider = Provider(self) if setup.situation == "cloud" else None
 
     def kind_of(self, _number):
         return self.machine
@@ -308,6 +327,8 @@ class Site:
         return [machine for machine in changed if machine in self.running()]
 
     def addresses(self):
+        if self.provider:
+            return [self.setup.address(100)]
         return [self.setup.prefix(100 + each) for each in range(1 + self.extra)]
 
     def playing(self, role):
@@ -324,6 +345,8 @@ class Site:
     def close(self):
         if self.client:
             self.client.close()
+        if self.provider:
+            self.provider.close()
         for machine in self.machines.values():
             if machine.node:
                 machine.lose_power()

@@ -52,9 +52,19 @@ PAIR_PLOTS = (
     (("late port", "holder"), ("cable", "holder"), MEND, ("stop", "holder")),
     (("firewall outwards", "holder"), ("firewall", "holder"), MEND, MEND),
 )
+# How a history in each of the SITUATIONS begins, and what it draws more often afterwards
+OPENINGS = {
+    "second network": ((("power", "witness"), ("cut", "holder"), MEND), ("cut", "loss outwards")),
+    "hang": ((("freeze", "holder"), MEND, ("freeze", "standby"), MEND), ("freeze", "freeze")),
+    "outage": ((("move", "holder"), ("outage", "holder"), ("outage", "holder")), ("outage",) * 4),
+    "cloud": ((("all heartbeats lost", "holder"), MEND), ("all heartbeats lost",) * 2),
+}
+# hb cannot hail on the loopback device, and a machine that is cut off cannot call the provider.
+# Faults come one at a time there. With both programs, only a repeated call mends a second one.
+CLOUD_ACTIONS = "all heartbeats lost", "power", "stop", "crash", "reboot", "move"
 # This is longer than each wait of hb.
 LONG_S = 130
-# With a health check, the address leaves a machine that hangs within this time.
+# A service with a health check fails within this time if its checker hangs or is gone.
 HANG_S = 10
 
 
@@ -90,6 +100,10 @@ class History:
         if self.setup.service == "check":
             actions = *actions, *CHECK_ACTIONS, *CHECK_ACTIONS
             yield from CHECK_PLOTS[self.number // 4 % len(CHECK_PLOTS)]
+        if self.setup.situation:
+            opening, usual = OPENINGS[self.setup.situation]
+            actions = *actions, *usual, *usual
+            yield from opening
         yield from plots[self.number % len(plots)]
         while True:
             if self.dice.random() < (0, 0.5, 0.85, 1)[len(self.open)]:
@@ -114,19 +128,21 @@ class History:
     def is_possible(self, action, role):
         if action == "mend":
             return bool(self.open)
+        if self.setup.situation == "cloud" and (self.open or action not in CLOUD_ACTIONS):
+            return False
         facts = [machine.facts for machine in self.playing(role)]
         if not facts or any(each.fault or each.mark != facts[0].mark for each in facts):
             return False
         if action in SILENCES:
             return len(self.open) < 3 and all(each not in SILENCES for each, _ in self.open)
         if action in ("crash", "restart", *CHECK_ACTIONS) and \
-                (not self.setup.service or role == "witness"):
+                (role == "witness" or not (self.setup.service or action == "freeze")):
             return False
         if action in MARKS and role == "witness" and self.setup.daemon:
             return False
         if action in (*FAULTS, *FIREWALLS, *WITNESS_FAULTS, "freeze"):
             return len(self.open) < 3 and not (action == "stop" and facts[0].mark)
-        if action in MARKS:
+        if action in (*MARKS, "outage"):
             return self.is_calm()
         if action in ("reboot", "restart", "restart the checker", "blip", "late port"):
             return True
@@ -199,6 +215,15 @@ class History:
         for machine in machines:
             machine.mend()
 
+    def outage(self, _):
+        """The clients' switch forwards nothing, for longer than the timeout."""
+        machines = [machine for site in self.sites for machine in site.machines.values()]
+        for machine in machines:
+            machine.suffer("cut")
+        time.sleep(self.dice.uniform(1.4, 2.4))
+        for machine in machines:
+            machine.mend()
+
     def late_port(self, machines):
         for machine in machines:
             machine.suffer("cable")
@@ -265,7 +290,7 @@ class History:
             what, machines = self.dice.choice(self.open)
             action = f"end of {what}"
             self.mend(what, machines)
-        elif action in (*WORK, "late port", "restart the checker"):
+        elif action in (*WORK, "late port", "restart the checker", "outage"):
             getattr(self, action.replace(" ", "_"))(machines := self.playing(role))
         else:
             self.begin(action, machines := self.playing(role))
