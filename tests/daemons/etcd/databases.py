@@ -141,6 +141,15 @@ def test_only_the_crash_of_an_old_patroni_ends_its_database(fleet):
                                ({"version": "3.0.2", **REPLICA}, False)):
             it.put("members/n1", member)
             wait_for(f"{wanted} for {member}", lambda wanted=wanted: kills() == wanted)
+        etcdctl(fleet, "del", f"{PREFIX}/members/n1").check_returncode()
+        for config, wanted in (({"synchronous_mode": True}, True), ({}, False),
+                               ({"synchronous_mode": True}, True),
+                               ({"synchronous_mode": True, "pause": True}, False)):
+            it.put("config", config)
+            wait_for(f"{wanted} without the member's key, and with {config}",
+                     lambda wanted=wanted: kills() == wanted)
+        it.put("members/n1", {"version": "3.0.2"})
+        wait_for("a kill after a crash in a pause", kills)
     check("without hb-etcd", kills(), True)
 
 
