@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "base/typed.h"
 #include "cluster/group-settings.h"
 #include "cluster/settings.h"
 
@@ -250,6 +251,10 @@ static int key_fail(const struct hb_place *at, enum hb_section_kind kind,
 	for (size_t i = 0; i < SETTINGS; i++)
 		if (is_of(setting_get(i), kind))
 			hb_guess_try(&guess, setting_get(i).key);
+	/* This can be a part of a command or a URL, and so have a password. */
+	if (!guess.best && strpbrk(key, HB_BLANKS ":"))
+		return hb_fail_at(at, HB_EXIT_USAGE,
+				  "the text before = is not the name of a setting");
 	return hb_guess_fail_at(at, &guess, "setting");
 }
 

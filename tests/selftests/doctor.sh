@@ -364,6 +364,7 @@ test_a_report_quotes_no_password_of_a_refused_file()
 	mkdir -p /etc/hb "$TMP/refused"
 	cd "$TMP/refused" || fail "no folder" || return
 	for lines in '[Service s]\nCheck=curl -u me:hush "url' '[Service s]\nCheck=mysql -phush ; true' \
+		'[Service s]\nCheck mysql -phush --port=1' '[Service s]\npgsql://me:hush@db?ssl=1' \
 		'[Group g]\nEtcd=http://me:hush%%21@10.0.0.1:2379'; do
 		# shellcheck disable=SC2059
 		printf "$lines\n" > /etc/hb/hb.conf
