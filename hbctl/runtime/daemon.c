@@ -79,7 +79,7 @@ int daemon_fail(const struct daemon *daemon, int err, const char *verb)
 	if (err == -EAGAIN)
 		return HB_EXIT_AGAIN;
 	/* If libhb refuses a loaded module, its text has the remedy. */
-	if (err == -ENOPKG && !strstr(told, "modprobe"))
+	if (err == -ENOPKG && !strstr(told, "the loaded module"))
 		return hb_fail(HB_EXIT_ABSENT, "%s: %s. %s", verb, told,
 			       hb_module_remedy(why, sizeof(why)));
 	/* The text of the C library lacks the remedy. */
