@@ -526,7 +526,9 @@ def test_check_knows_the_sandbox_of_the_units():
     assert settings("hb.service") == {"ProtectHome=yes", "PrivateTmp=yes"}
     assert settings("hb-ring.service") <= settings("hb.service")
     assert settings("hb-act.service") == {"ProtectHome=yes", "CAP_DAC_OVERRIDE"}
-    assert "\nReadWritePaths=/run\n" in (ROOT / "hbctl/systemd/hb-act.service").read_text()
+    # /var/lib/hb is for hb's own files, so the check still warns of a track file there.
+    assert "\nReadWritePaths=/run -/var/lib/hb\n" in (
+        ROOT / "hbctl/systemd/hb-act.service").read_text()
 
 
 ROUTER = "[Router r]\nAddress=10.0.0.254\n"
