@@ -129,7 +129,9 @@ static void hb_cgroup_put(struct cgroup *cgroup)
 }
 #endif
 
-/* A process that has passed before a ban is in the cgroup, and gets killed. */
+/* A process that has passed before a ban is in the cgroup, and gets killed.
+ * After EPERM or EACCES, systemd would give up CLONE_INTO_CGROUP for all units.
+ */
 static int hb_gate_pass(struct linux_binprm *bprm)
 {
 	struct hb_cgroup *target;
@@ -143,7 +145,7 @@ static int hb_gate_pass(struct linux_binprm *bprm)
 
 		if (READ_ONCE(target->banned) &&
 		    hb_cgroup_has(target, current, &memo))
-			err = -EPERM;
+			err = -ECANCELED;
 	}
 	rcu_read_unlock();
 	return err;
