@@ -232,6 +232,8 @@ void hb_request(struct hb_conn *conn, unsigned int cmd);
 
 /* Right after hb_request(): make room for @more bytes than usual. */
 void hb_request_grow(struct hb_conn *conn, size_t more);
+/* The request also needs these HB_FEATURE_..., which no attribute shows. */
+void hb_request_need(struct hb_conn *conn, __u64 features);
 
 void hb_put_uint(struct hb_conn *conn, unsigned int attr, __u64 val);
 void hb_put_str(struct hb_conn *conn, unsigned int attr, const char *val);

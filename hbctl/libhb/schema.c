@@ -149,12 +149,12 @@ static const struct hb_names service_phase_names = {
 } };
 
 static const struct hb_names feature_names = {
-	"feature", 22, (const char *const[]){
+	"feature", 23, (const char *const[]){
 	"base", "networks", "fences", "peer-keys", "bfd", "extra-since",
 	"addresses", "removal", "forecast", "removal-events", "reclaim",
 	"lossy", "override", "claims", "absent", "any-address",
 	"change-numbers", "strict", "deadlines", "programs",
-	"service-incarnations", "pulse"
+	"service-incarnations", "pulse", "stopped-renewals"
 } };
 
 static const struct hb_set key_set = {

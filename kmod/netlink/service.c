@@ -217,9 +217,10 @@ static int hb_nl_renew_service(struct genl_info *info, struct hb_net *hn,
 		return hb_nl_refuse(info->extack, renew, -EINVAL,
 				    "a renewal has no unit, and a reason only with a state");
 	if (state && nla_get_u32(state) != HB_SERVICE_STATE_UP &&
-	    nla_get_u32(state) != HB_SERVICE_STATE_FAILED)
+	    nla_get_u32(state) != HB_SERVICE_STATE_FAILED &&
+	    nla_get_u32(state) != HB_SERVICE_STATE_STOPPED)
 		return hb_nl_refuse(info->extack, state, -EINVAL,
-				    "a renewal says up or failed");
+				    "a renewal says up, failed or stopped");
 	hb_deadline_renew(hn, slot);
 	if (state)
 		hb_nl_report(info, hn, slot);

@@ -441,8 +441,8 @@ def deadlines(a, _b):
     for more in {"unit": "u"}, {"reason": "error"}:
         no(a, "EINVAL", "renew", "a renewal has no unit, and a reason only with a state",
            "service-set", name="pg", renew=True, **more)
-    no(a, "EINVAL", "state", "a renewal says up or failed", "service-set", name="pg", renew=True,
-       state="stopped")
+    no(a, "EINVAL", "state", "a renewal says up, failed or stopped", "service-set", name="pg",
+       renew=True, state="exited")
     for name in "pg", "web":
         yes(a, "service-del", name=name)
 

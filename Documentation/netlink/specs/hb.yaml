@@ -1028,6 +1028,9 @@ definitions:
       -
         name: pulse
         doc: A node whose processes stop giving a pulse is demoted.
+      -
+        name: stopped-renewals
+        doc: A renewal of a deadline can say that the service is stopped.
 
 attribute-sets:
   -
@@ -2307,7 +2310,8 @@ attribute-sets:
         type: flag
         doc: |
           The deadline begins anew. The request can also give the state up or
-          failed, with a reason.
+          failed, with a reason. With the feature stopped-renewals, it can give
+          the state stopped too.
       -
         name: incarnation
         type: uint

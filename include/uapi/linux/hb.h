@@ -708,6 +708,8 @@ enum hb_service_phase {
  * @HB_FEATURE_SERVICE_INCARNATIONS: A service has the incarnation and the
  *   phase of its program.
  * @HB_FEATURE_PULSE: A node whose processes stop giving a pulse is demoted.
+ * @HB_FEATURE_STOPPED_RENEWALS: A renewal of a deadline can say that the
+ *   service is stopped.
  */
 enum hb_feature {
 	HB_FEATURE_BASE = 1,
@@ -732,9 +734,10 @@ enum hb_feature {
 	HB_FEATURE_PROGRAMS = 524288,
 	HB_FEATURE_SERVICE_INCARNATIONS = 1048576,
 	HB_FEATURE_PULSE = 2097152,
+	HB_FEATURE_STOPPED_RENEWALS = 4194304,
 
 	/* private: */
-	HB_FEATURE_MASK = 4194303,
+	HB_FEATURE_MASK = 8388607,
 };
 
 enum {
