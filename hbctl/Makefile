@@ -98,7 +98,7 @@ $(filter-out %/hb-witness,$(DAEMONS:%=$(O)/%)): \
 # that read hb.conf, and the linker drops those of their functions that would need more.
 WITNESS_SHARES := $(call objects,cluster) $(O)/libhb/schema.o $(O)/libhb/watchdog.o $(O)/print/fmt.o \
 	$(patsubst %,$(O)/base/%.o,address array duration endpoint enum file guess message parse \
-		secret text typed)
+		secret slice text typed)
 $(WITNESS_SHARES): HB_CFLAGS += -ffunction-sections
 $(O)/hb-witness: $(call objects,daemons/witness) $(WITNESS_SHARES) daemons/witness/libraries
 	$(call say,LD,$(@F))
@@ -149,8 +149,9 @@ install: all install-lib
 	install -D -m 0644 -t $(DESTDIR)$(UNITDIR) $(UNITS:%=systemd/%)
 	cd $(DESTDIR)$(UNITDIR) && sed -i 's|/usr/sbin|$(SBINDIR)|; s|/usr/share/hb|$(DATADIR)|' $(UNITS)
 	install -D -m 0644 -t $(DESTDIR)$(DATADIR) patroni/*
-	install -D -m 0755 -t $(DESTDIR)$(DATADIR) systemd/systemd-jobs systemd/patroni-stopped
-	install -D -m 0755 -t $(DESTDIR)$(GENERATORDIR) systemd/hb-patroni-generator
+	install -D -m 0755 -t $(DESTDIR)$(DATADIR) systemd/systemd-jobs systemd/patroni-stopped \
+		systemd/lift-guards
+	install -D -m 0755 -t $(DESTDIR)$(GENERATORDIR) systemd/hb-generator systemd/hb-patroni-generator
 	sed -i 's|/usr/share/hb|$(DATADIR)|' $(DESTDIR)$(GENERATORDIR)/hb-patroni-generator
 	install -D -m 0644 -t $(DESTDIR)$(DATADIR)/kubernetes kubernetes/*.* kubernetes/kubeconfig
 	chmod 0755 $(DESTDIR)$(DATADIR)/kubernetes/kubeconfig
@@ -167,14 +168,15 @@ install-doc:
 	install -D -m 0644 -t $(DESTDIR)$(DOCDIR)/hbctl/libhb/examples libhb/examples/*.*
 	ln -sfn ../examples $(DESTDIR)$(DOCDIR)/hbctl/examples
 
-# The links are those of 'systemctl enable'.
+# The links are those of 'systemctl enable'. If a package of hb stays, so do the guards.
 uninstall:
 	rm -f $(addprefix $(DESTDIR),$(addprefix $(SBINDIR)/,hbctl $(ALL_DAEMONS)) $(BINDIR)/hbctl \
 		$(addprefix $(LIBDIR)/,$(LIB) libhb.so pkgconfig/libhb.pc) \
 		$(addprefix $(PREFIX)/include/,libhb.h linux/hb.h) $(MANDIR)/man3/libhb.3 \
 		$(foreach n,5 7 8,$(patsubst man/%,$(MANDIR)/man$(n)/%,$(wildcard man/*.$(n)))) \
 		$(ALL_UNITS:%=$(UNITDIR)/%) $(TMPFILESDIR)/hb.conf $(COMPDIR)/hbctl)
-	rm -f $(DESTDIR)$(GENERATORDIR)/hb-patroni-generator
+	rm -f $(addprefix $(DESTDIR)$(GENERATORDIR)/,hb-generator hb-patroni-generator)
+	[ -e $(DESTDIR)/usr/lib/systemd/system-generators/hb-generator ] || systemd/lift-guards $(DESTDIR)
 	rm -rf $(addprefix $(DESTDIR),$(DATADIR) $(DOCDIR)/Documentation $(DOCDIR)/examples) \
 		$(addprefix $(DESTDIR)$(DOCDIR)/,README.md CHANGELOG.md SECURITY.md hbctl)
 	[ ! -d $(DESTDIR)$(DOCDIR) ] || rmdir --ignore-fail-on-non-empty $(DESTDIR)$(DOCDIR)

@@ -66,6 +66,21 @@ char *hb_file_read(const char *path, size_t most, size_t *size)
 	return NULL;
 }
 
+glob_t hb_names_find(const char *start)
+{
+	char *pattern = hb_printed("%s*", start), *path;
+	size_t skip = strlen(start);
+	glob_t found = { };
+
+	glob(pattern, 0, NULL, &found);
+	free(pattern);
+	for (size_t i = 0; i < found.gl_pathc; i++) {
+		path = found.gl_pathv[i];
+		memmove(path, path + skip, strlen(path + skip) + 1);
+	}
+	return found;
+}
+
 FILE *hb_draft_open(struct hb_draft *draft)
 {
 	draft->fp = hb_need(open_memstream(&draft->text, &draft->size));

@@ -3,6 +3,7 @@
 #ifndef HB_BASE_FILE_H
 #define HB_BASE_FILE_H
 
+#include <glob.h>
 #include <stdbool.h>
 #include <sys/types.h>
 
@@ -17,6 +18,8 @@ const char *hb_file_line(const char *path, char *buf, size_t size);
  * errno. The result needs free().
  */
 char *hb_file_read(const char *path, size_t most, size_t *size);
+/* The rest of each path that begins with @start. Needs globfree(). */
+glob_t hb_names_find(const char *start);
 /* The folder with the files that were installed next to this program */
 const char *hb_data_folder(void);
 

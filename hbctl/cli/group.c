@@ -8,6 +8,7 @@
 #include "cli/losses.h"
 #include "health/groups.h"
 #include "print/fmt.h"
+#include "state/runs.h"
 
 static const struct hb_field group_line[] = {
 	{ HB_A_GROUP_NAME, "group" },
@@ -105,6 +106,20 @@ static void members_print(struct hb_out *out, const struct hb_list *members,
 	hb_out_array_end(out);
 }
 
+/* Only the holder knows this. */
+static void pause_print(const struct hb_rec *group)
+{
+	struct hb_run_note note = { };
+
+	if (group->tb[HB_A_GROUP_RUN])
+		note = hb_run_note_read(hb_str(group, HB_A_GROUP_RUN));
+	if (note.pause_ns)
+		printf("  it is %s, and has not worked for %s\n",
+		       HB_TEXT(note.word),
+		       HB_SECONDS(hb_clock_ns(CLOCK_MONOTONIC) -
+				  note.pause_ns));
+}
+
 static void addresses_print(struct hb_out *out, const struct hb_forecast *f)
 {
 	__u64 drops = hb_uint(f->group, HB_A_GROUP_GATE_DROPS);
@@ -117,6 +132,7 @@ static void addresses_print(struct hb_out *out, const struct hb_forecast *f)
 		return;
 	hb_out_line_end(out);
 	hb_holder_print(stdout, "  ", f);
+	pause_print(f->group);
 	if (drops)
 		printf("  packets dropped here without the lease: %llu\n",
 		       drops);

@@ -4,8 +4,12 @@
 #include <string.h>
 
 #include "base/file.h"
+#include "base/systemctl.h"
 #include "base/text.h"
 #include "cli/cmd.h"
+#include "plan/daemons.h"
+#include "state/runs.h"
+#include "state/unit.h"
 
 static const struct hb_field lease_line[] = {
 	{ HB_A_GROUP_NAME, "group" },
@@ -40,6 +44,20 @@ static bool guards_application(const struct hb_rec *group)
 	       strcmp(HB_FMT(hb_file_line, path), "populated 0") != 0;
 }
 
+/* The release ends the ban on new programs, and hb-units may be away. Since
+ * version 254, systemd does not ask the guard before an automatic restart.
+ */
+static int unit_stop(const struct hb_rec *group)
+{
+	const char *unit = hb_str(group, HB_A_GROUP_RUN);
+
+	if (!*unit || !hb_uint(group, HB_A_GROUP_LEASE_STATE) ||
+	    !hb_units_are_usable() || !hb_unit_is_installed(unit))
+		return 0;
+	hb_permit_withdraw(unit);
+	return hb_systemctl("stop", unit);
+}
+
 /* [request N | release] */
 static int lease_do(struct hb *hb, const struct hb_rec *group, int argc,
 		    char **argv)
@@ -61,6 +79,8 @@ static int lease_do(struct hb *hb, const struct hb_rec *group, int argc,
 		return HB_EXIT_USAGE;
 	if (!argc)
 		return lease_show(hb, group);
+	if (argc == 1 && unit_stop(group))
+		return HB_EXIT_KERNEL;
 	err = argc == 2 ? hb_request_lease(hb->conn, name, number) :
 			  hb_release_lease(hb->conn, name);
 	if (!err && argc == 1 && guards_application(group))

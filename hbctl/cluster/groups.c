@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "base/slice.h"
 #include "base/text.h"
 #include "cluster/groups.h"
 
@@ -141,23 +142,16 @@ static int spec_check(const struct hb_cluster *cluster,
 	return hb_floating_check(cluster, group, &spec, interval);
 }
 
-/* systemd puts a-b.slice into a.slice. */
 static bool is_slice(const char *path)
 {
-	const char *name = strrchr(path, '/'), *dash;
-	char want[3 * HB_FENCE_TARGET_MAX];
-	size_t len = 0;
+	const char *name = basename(path);
+	char *want = hb_slice_cgroup("", name);
+	bool fits = !strcmp(path, want);
 
-	name = name ? name + 1 : path;
-	if (strcmp(strrchr(name, '.') ?: "", ".slice") != 0 ||
-	    name[strspn(name, UNIT_CHARS)] || strstr(name, "--") ||
-	    *name == '-' || strstr(name, "-.slice"))
-		return false;
-	for (dash = name; len <= HB_FENCE_TARGET_MAX &&
-	     (dash = strchr(dash + 1, '-'));)
-		len += sprintf(want + len, "%.*s.slice/", (int)(dash - name),
-			       name);
-	return path + len == name && !memcmp(path, want, len);
+	free(want);
+	return fits && !strcmp(strrchr(name, '.') ?: "", ".slice") &&
+	       !name[strspn(name, UNIT_CHARS)] && !strstr(name, "--") &&
+	       *name != '-' && !strstr(name, "-.slice");
 }
 
 static int group_refuse(const struct hb_group_section *group, const char *why)
@@ -308,7 +302,9 @@ int hb_groups_check(struct hb_cluster *cluster)
 	size_t i;
 
 	for (i = 0; !code && i < cluster->n_groups; i++) {
+		hb_run_default(cluster, &cluster->groups[i]);
 		code = spec_check(cluster, &cluster->groups[i]) ?:
+		       hb_run_bind(cluster, &cluster->groups[i]) ?:
 		       patroni_check(&cluster->groups[i]) ?:
 		       pods_check(cluster, &cluster->groups[i]);
 		members_tell(cluster, i);

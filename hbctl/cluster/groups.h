@@ -52,6 +52,15 @@ int hb_group_refuse(const struct hb_group_section *group, const char *why);
 int hb_run_check(const struct hb_group_section *group,
 		 const struct hb_group_spec *spec, __u64 interval_us);
 
+/* Before that check, give a group with Run its default Fence. */
+void hb_run_default(struct hb_cluster *cluster, struct hb_group_section *group);
+/* After all checks of a group, hand its Service to its unit, because the kernel
+ * must not wait for that service. Returns an exit code.
+ */
+int hb_run_bind(struct hb_cluster *cluster, struct hb_group_section *group);
+/* The slice that hb gives the unit of Run, or "" if the unit has its own */
+const char *hb_run_slice(const struct hb_group_section *group);
+
 /* fences.c: whether two cgroups are equal or nested; "" is no cgroup */
 bool hb_cgroups_overlap(const char *a, const char *b);
 /* A format that takes the names of two groups with such cgroups */

@@ -103,6 +103,7 @@ static inline bool hb_node_roams(const struct hb_node_section *node)
 	return node->addresses.n && node->addresses.v->any;
 }
 
+/* @run: the unit of the group with Run that names this service, or NULL */
 struct hb_service_section {
 	const char *name;
 	struct hb_place at;
@@ -110,6 +111,7 @@ struct hb_service_section {
 	const char *unit;
 	const char *user;
 	const char *check;
+	const char *run;
 	struct hb_value check_interval, check_timeout, check_failures;
 	struct hb_value detect;
 	struct hb_value port;

@@ -2,35 +2,44 @@
 /* Does the unit of a group with Run work on the holder, and only there?
  * floating.c and forecast.c judge the election.
  */
-#include <string.h>
-
-#include "base/parse.h"
+#include "base/text.h"
 #include "health/groups.h"
 #include "health/symptom.h"
-#include "state/unit.h"
+#include "state/runs.h"
 
-/* A socket, a timer or a path starts the service that has its name. */
-static const char *const starters[] = { "service", "socket", "timer", "path" };
-
-static void enabled_examine(struct hb_health *health,
-			    const struct hb_rec *group, const char *type)
+/* Without a guard, only a unit that nothing starts is safe. */
+static void guard_examine(struct hb_health *health, const struct hb_rec *group)
 {
-	char how[2 * HB_FMT_SIZE], name[HB_UNIT_MAX + 1];
-	const char *run = hb_str(group, HB_A_GROUP_RUN);
-	const char *dot = strrchr(run, '.'), *unit;
+	const char *unit = hb_str(group, HB_A_GROUP_RUN);
+	const char *starter = HB_FMT(hb_run_starter, unit);
 
-	snprintf(name, sizeof(name), "%.*s.%s", dot ? (int)(dot - run) : 0, run,
-		 type);
-	if (!hb_unit_is_enabled(name, HB_UNIT_AT_BOOT))
+	if (starter && hb_is_among_holders(health, group) &&
+	    !(hb_guard_is_stored(unit) && hb_guard_is_loaded(unit)))
+		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_GROUP,
+			       HB_ATTR(group, HB_A_GROUP_NAME),
+			       "Run 'hbctl apply', which guards the unit.",
+			       "%s is enabled, so the program would start without a lease",
+			       HB_TEXT(starter));
+}
+
+/* hb leaves a long start alone, because it can be a recovery. */
+static void pause_examine(struct hb_health *health, const struct hb_rec *group)
+{
+	struct hb_run_note note = hb_run_note_read(hb_str(group,
+							  HB_A_GROUP_RUN));
+	__u64 taken_ns = hb_clock_ns(CLOCK_MONOTONIC) - note.pause_ns;
+	const char *name = HB_ATTR(group, HB_A_GROUP_NAME);
+	const char *unit = HB_ATTR(group, HB_A_GROUP_RUN);
+	char how[3 * HB_FMT_SIZE];
+
+	if (!note.pause_ns || taken_ns < HB_RUN_PATIENCE_NS)
 		return;
-	unit = HB_TEXT(name);
 	snprintf(how, sizeof(how),
-		 "Run 'systemctl disable %s', because hb starts the program.",
-		 unit);
-	hb_symptom_add(health, HB_WARNING, HB_PROBLEM_GROUP,
-		       HB_ATTR(group, HB_A_GROUP_NAME), how,
-		       "%s is enabled, so the program would start without a lease",
-		       unit);
+		 "See 'systemctl status %s', and its Check if it has one. If this is no recovery, run 'hbctl move %s'.",
+		 unit, name);
+	hb_symptom_add(health, HB_CRITICAL, HB_PROBLEM_FLOATING, name, how,
+		       "group %s: %s has not worked for %s, and is %s", name,
+		       unit, HB_SECONDS(taken_ns), HB_TEXT(note.word));
 }
 
 /* Such a holder stays only if no other candidate is better off. */
@@ -61,8 +70,8 @@ void hb_runs_examine(struct hb_health *health)
 	hb_for_each(group, health->groups->list.v, health->groups->list.n) {
 		if (!(*group)->tb[HB_A_GROUP_RUN])
 			continue;
-		for (size_t i = 0; i < ARRAY_SIZE(starters); i++)
-			enabled_examine(health, *group, starters[i]);
+		guard_examine(health, *group);
+		pause_examine(health, *group);
 		failure_examine(health, *group);
 	}
 }

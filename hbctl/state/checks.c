@@ -49,6 +49,8 @@ static void line_take(struct hb_check *check, char *line)
 		text_take(&check->command, value);
 	else if (!strcmp(key, "user"))
 		text_take(&check->user, value);
+	else if (!strcmp(key, "unit"))
+		text_take(&check->unit, value);
 	else if (!strcmp(key, "interval_us"))
 		check->interval_us = strtoull(value, NULL, 10);
 	else if (!strcmp(key, "timeout_us"))
@@ -89,6 +91,8 @@ int hb_check_write(const char *service, const struct hb_check *check)
 		"command=%s\nuser=%s\ninterval_us=%llu\ntimeout_us=%llu\nfailures=%llu\n",
 		check->command, check->user, check->interval_us,
 		check->timeout_us, check->failures);
+	if (check->unit)
+		fprintf(draft.fp, "unit=%s\n", check->unit);
 	return -hb_file_replace(HB_FMT(path_text, service), &draft, NULL);
 }
 
@@ -108,6 +112,7 @@ void hb_check_free(struct hb_check *check)
 {
 	free(check->command);
 	free(check->user);
+	free(check->unit);
 	*check = (struct hb_check){ };
 }
 
@@ -116,6 +121,7 @@ bool hb_check_is_same(const struct hb_check *a, const struct hb_check *b)
 	if (!a->command || !b->command)
 		return !a->command && !b->command;
 	return !strcmp(a->command, b->command) && !strcmp(a->user, b->user) &&
+	       !strcmp(a->unit ?: "", b->unit ?: "") &&
 	       a->interval_us == b->interval_us &&
 	       a->timeout_us == b->timeout_us && a->failures == b->failures;
 }
@@ -127,15 +133,22 @@ bool hb_checks_exist(void)
 
 glob_t hb_checks_list(void)
 {
-	const char *pattern = HB_FMT(path_text, "*");
-	size_t skip = strlen(pattern) - 1;
-	glob_t found = { };
-	char *path;
+	return hb_names_find(HB_FMT(path_text, ""));
+}
 
-	glob(pattern, 0, NULL, &found);
-	for (size_t i = 0; i < found.gl_pathc; i++) {
-		path = found.gl_pathv[i];
-		memmove(path, path + skip, strlen(path + skip) + 1);
+/* A check whose command is withheld could never pass. */
+char *hb_check_of_unit(const char *unit)
+{
+	glob_t all = hb_checks_list();
+	struct hb_check check;
+	char *name = NULL;
+
+	for (size_t i = 0; !name && i < all.gl_pathc; i++) {
+		if (!hb_check_read(all.gl_pathv[i], &check) && *check.command &&
+		    !strcmp(check.unit ?: "", unit))
+			name = hb_printed("%s", all.gl_pathv[i]);
+		hb_check_free(&check);
 	}
-	return found;
+	globfree(&all);
+	return name;
 }

@@ -12,10 +12,11 @@
 #include <linux/types.h>
 
 /* Without a check, @command is NULL. An empty @command runs nothing, and an
- * empty @user is root.
+ * empty @user is root. @unit is the Run of the group that has the service, or
+ * NULL.
  */
 struct hb_check {
-	char *command, *user;
+	char *command, *user, *unit;
 	__u64 interval_us, timeout_us, failures;
 };
 
@@ -32,5 +33,7 @@ bool hb_check_is_same(const struct hb_check *a, const struct hb_check *b);
 bool hb_checks_exist(void);
 /* The names of their services. The result needs globfree(). */
 glob_t hb_checks_list(void);
+/* The service that checks the unit of a group, or NULL. Needs free(). */
+char *hb_check_of_unit(const char *unit);
 
 #endif

@@ -11,6 +11,11 @@ int hb_services_read(struct hb_conn *conn, const char *verb,
 /* The service @name of the node @node, or NULL */
 const struct hb_rec *hb_service_find(const struct hb_list *services,
 				     const char *node, const char *name);
+/* The service @name of this node, if it has a Check; or NULL */
+const struct hb_rec *hb_checked_service(const struct hb_list *services,
+					const char *name);
+/* Say that such a service is stopped. Returns 0 or a negative errno. */
+int hb_service_set_stopped(struct hb_conn *conn, const char *name);
 bool hb_service_is_down(const struct hb_rec *service);
 bool hb_service_needs_help(const struct hb_rec *service);
 int hb_service_user(const struct hb_place *at, const char *word, __u64 *number);

@@ -42,7 +42,7 @@ def install(*units):
         cp {programs}/hb{{ctl,-act,-etcd}} /usr/sbin
         cp {os.path.dirname(HBCTL)}/hb-{{witness,units}} /usr/sbin
         cp {ROOT}/hbctl/{{patroni/*,systemd/systemd-jobs,systemd/patroni-stopped}} /usr/share/hb
-        install -D -t {GENERATORS} {ROOT}/hbctl/systemd/hb-patroni-generator
+        install -D -t {GENERATORS} {ROOT}/hbctl/systemd/hb*-generator
         cp {ROOT}/hbctl/systemd/*.* {UNITS}
         for target in default basic shutdown; do
             printf '[Unit]\\nDefaultDependencies=no\\n' > {UNITS}/$target.target
@@ -97,6 +97,7 @@ class Machine:
             mkdir -p /run/{{hb,systemd/system}}
             mount -t sysfs sysfs /sys
             mount -t cgroup2 none /sys/fs/cgroup
+            KERNEL={self.kernel.pid}
             {self.BOOT}
             export XDG_RUNTIME_DIR=/run XDG_CONFIG_HOME=/etc SYSTEMD_GENERATOR_PATH={GENERATORS}
             export SYSTEMD_ENVIRONMENT_GENERATOR_PATH=/none

@@ -18,24 +18,31 @@ import machines
 from cgroups import read
 from machines import Machine, must, shell
 from manager import CONFIG, FILES, SANITIZERS, SOCKET
-from nodes import wait_for
+from nodes import HBCTL, wait_for
 from pages import blocks
 
 JUDGE, CGROUPS = "/opt/judge", "/sys/fs/cgroup"
-# Files in /etc/hb give it its habits.
+# Files in /etc/hb give it its habits. With KillMode=process, each restart of a unit leaves a child
+# in its cgroup on purpose. The program ends that child, but never one on another machine.
 PROGRAM = f"""#!/bin/bash
 note() {{ echo "$EPOCHREALTIME $HOSTNAME $1" >> {JUDGE}/notes; }}
 exec 8<> <(:) 9< {JUDGE}/lock
+{{ read -r child < /run/child && read -r its < "/proc/$child/cgroup" &&
+    [[ $its == "$(< /proc/$$/cgroup)" ]] &&
+    kill -KILL "$child" && while [[ -e /proc/$child/fd/9 ]]; do read -rt 0.001 -u 8; done
+}} 2> /dev/null
 flock -n 9 || {{ note overlap; flock 9; }}
 note start
 [[ ! -e /etc/hb/exit ]] || exit "$(< /etc/hb/exit)"
-[[ ! -e /etc/hb/fork ]] || (trap '' TERM; read -ru 8) &
+[[ ! -e /etc/hb/fork ]] || {{ (trap '' TERM; read -ru 8) & echo $! > /run/child; }}
 linger=0.01
 [[ ! -e /etc/hb/linger ]] || linger=$(< /etc/hb/linger)
 trap 'read -rt $linger -u 8; note stop; exit 0' TERM
 while :; do read -ru 8; done
 """
 TARGETS = {"multi-user": "", "reboot": "Requires=shutdown.target\nAfter=shutdown.target\n"}
+OWN_SLICE = "A slice of your own"
+NETWORKS = {"IPv4": "10.0.0.{0}", "IPv6": "fd00::{0}", "both": "10.0.0.{0} fd00::{0}"}
 Note = collections.namedtuple("Note", "time name word")
 boots = itertools.count(1)
 
@@ -54,8 +61,21 @@ def until(condition, seconds):
     return True
 
 
+def says(server, command, code, *words):
+    def said():
+        answers.append(done := server.attempt(command))
+        return done.returncode == code and all(word in done.stdout for word in words)
+    answers = []
+    assert until(said, 30), f"{command}: {answers[-1].returncode} {answers[-1].stdout}"
+
+
+def leads(cluster, server, seconds=20):
+    assert until(lambda: cluster.leader() is server, seconds), f"no program on {server.name}"
+
+
 def install():
     machines.install()
+    shutil.copy(f"{os.path.dirname(HBCTL)}/hb-check", "/usr/sbin")
     os.makedirs(JUDGE, exist_ok=True)
     if not os.path.exists(f"{CGROUPS}/cgroup.procs"):
         must(shell(f"mount -t cgroup2 none {CGROUPS}"))
@@ -75,12 +95,17 @@ def install():
     for name in "dbus", "hb", "hb-":
         os.makedirs(f"{machines.UNITS}/{name}.service.d", exist_ok=True)
         write(f"{machines.UNITS}/{name}.service.d/slice.conf", "[Service]\nSlice=system.slice\n")
+    # These would mount a new /proc, see Server.power_on().
+    write(f"{machines.UNITS}/hb.service.d/proc.conf",
+          "[Service]\nProtectKernelTunables=no\nProtectControlGroups=no\n")
     write(f"{machines.UNITS}/hb-.service.d/sanitizers.conf", SANITIZERS)
     must(shell(f"rm -f {JUDGE}/key; hbctl key generate {JUDGE}/key"))
 
 
 class Server(Machine):
-    SET_UP, SLICE = "mount -t tmpfs none /var/lib; mkdir /var/lib/hb", ""
+    SET_UP = f"""mount -t tmpfs none /var/lib; mkdir /var/lib/hb /etc/systemd/hb-guards
+        cp {machines.UNITS}/hb-check@.service /etc/systemd/system"""
+    SLICE = ""
 
     def __init__(self, cluster, number, witness):
         self.cluster, self.witness, self.cgroup = cluster, witness, None
@@ -89,7 +114,10 @@ class Server(Machine):
 
     def power_on(self):
         self.cgroup = f"{self.name}.{self.disk.pid}.{next(boots)}"
+        # hbctl leaves systemd alone unless PID 1 is in its network.
         self.BOOT = f"""mkdir /run/dbus {CGROUPS}/{self.cgroup}
+            ip address add fd00::{self.number}/64 dev eth0 nodad
+            mount --bind /proc/$KERNEL/net /proc/1/net
             echo $$ > {CGROUPS}/{self.cgroup}/cgroup.procs
             export DBUS_SESSION_BUS_ADDRESS=unix:path={SOCKET}"""
         self.copy_file()
@@ -98,10 +126,16 @@ class Server(Machine):
             self.run("""systemctl start dbus.socket dbus.service
                 until busctl status org.freedesktop.systemd1 &> /dev/null; do sleep 0.05; done""")
 
+    def text(self):
+        return self.cluster.file.replace("Fence=cgroup ", f"Fence=cgroup {self.cgroup}/")
+
     def copy_file(self):
         shutil.copy(f"{JUDGE}/key", f"{self.root}/etc/hb/key")
-        self.write("/etc/hb/hb.conf",
-                   self.cluster.file.replace("cgroup app", f"cgroup {self.cgroup}/app"))
+        self.write("/etc/hb/hb.conf", self.text())
+
+    def network(self):
+        """The words that run a program of the guest in the network of this machine"""
+        return "nsenter", "-t", str(self.kernel.pid), "-n"
 
     def start(self):
         self.run(f"systemctl start {self.unit}")
@@ -114,10 +148,10 @@ class Server(Machine):
         """Its kernel lives on until the namespace is gone, but nobody hears it."""
         must(shell(f"""ip link del port{self.number}
             echo 1 > {CGROUPS}/{self.cgroup}/cgroup.kill"""))
+        must(shell("umount -l /sys /proc/1/net", "nsenter", "-t", str(self.disk.pid), "-m"))
         self.kernel.kill()
         self.kernel.wait()
         self.kernel = None
-        must(shell("umount -l /sys", "nsenter", "-t", str(self.disk.pid), "-m"))
 
     def shut_down(self):
         self.run("systemctl start --job-mode=replace-irreversibly reboot.target")
@@ -128,11 +162,14 @@ class Server(Machine):
         must(shell(f"bridge link set dev port{self.number} state {0 if off else 3}"))
 
     def freeze(self, on=True, below=""):
-        write(f"{CGROUPS}/{self.cgroup}/{below}/cgroup.freeze", str(int(on)))
+        """A unit that restarts has no cgroup for a moment."""
+        with contextlib.suppress(FileNotFoundError):
+            write(f"{CGROUPS}/{self.cgroup}/{below}/cgroup.freeze", str(int(on)))
 
     def works(self):
         with contextlib.suppress(OSError):
-            return "populated 1" in read(f"{CGROUPS}/{self.cgroup}/app.slice/cgroup.events")
+            return "populated 1" in read(
+                f"{CGROUPS}/{self.cgroup}/{self.cluster.slice}/cgroup.events")
         return False
 
     def habit(self, name, value=""):
@@ -142,7 +179,7 @@ class Server(Machine):
             self.write(f"/etc/hb/{name}", str(value))
 
     def set_unit(self, more=""):
-        self.write("/etc/systemd/system/app.service", blocks("leader", "Set it up")[0] + more)
+        self.write("/etc/systemd/system/app.service", blocks("leader", OWN_SLICE)[0] + more)
         self.run("systemctl daemon-reload")
 
     def check(self):
@@ -153,11 +190,11 @@ class Server(Machine):
 class Cluster:
     """@group and @unit are lines beyond those of the guide."""
 
-    def __init__(self, candidates=2, group="", unit=""):
-        write(f"{JUDGE}/notes", "")
-        self.file = "[Cluster]\nKey=/etc/hb/key\n" + "".join(
-            f"[Node web-{n}]\nAddress=10.0.0.{n}\n" for n in (1, 2, 3))
-        self.file += blocks("leader", "Set it up")[1].split("\n\n")[0] + "\n" + group
+    group, unit, slice = "app", "app.service", "app.slice"
+
+    def __init__(self, candidates=2, group="", unit="", network="IPv4"):
+        self.begin(network)
+        self.file += blocks("leader", OWN_SLICE)[1].split("\n\n")[0] + "\n" + group
         if candidates == 3:
             self.file = self.file.replace("web-1 web-2", "web-1 web-2 web-3")
         self.all = [Server(self, n, n > candidates) for n in (1, 2, 3)]
@@ -165,6 +202,17 @@ class Cluster:
         for server in self.servers:
             server.set_unit(unit)
             server.run("systemctl enable -q hb hb-units")
+
+    def begin(self, network="IPv4"):
+        write(f"{JUDGE}/notes", "")
+        self.file = "[Cluster]\nKey=/etc/hb/key\n" + "".join(
+            f"[Node web-{n}]\nAddress={NETWORKS[network].format(n)}\n" for n in (1, 2, 3))
+
+    def apply(self, *servers):
+        """Give the file to these servers, or to all machines, beginning with the leader."""
+        for machine in servers or sorted(self.all, key=lambda each: each is not self.leader()):
+            machine.copy_file()
+            machine.run(f"systemctl restart {machine.unit}" if machine.witness else "hbctl apply")
 
     def start(self):
         for machine in self.all:

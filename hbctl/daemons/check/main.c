@@ -22,9 +22,12 @@
 #include "daemons/check/user.h"
 #include "state/checks.h"
 #include "state/child.h"
-#include "state/request.h"
+#include "state/runs.h"
+#include "state/services.h"
 
-/* @last: the result that the journal has; at first, a success is no news */
+/* @last: the result that the journal has; at first, a success is no news
+ * @active_ns: the start of the unit of Run that @streak belongs to
+ */
 struct checker {
 	const char *name;
 	struct hb_conn *conn;
@@ -34,6 +37,7 @@ struct checker {
 	struct hb_runner runner;
 	struct streak streak;
 	struct hb_outcome last;
+	__u64 active_ns;
 };
 
 static __u64 timeout_ns(const struct checker *c)
@@ -142,6 +146,56 @@ static enum verdict test_take(struct checker *c)
 			   hb_clock_ns(CLOCK_MONOTONIC) / NS_PER_US);
 }
 
+/* Whether the unit of Run has been active since the last call */
+static bool unit_stays_active(struct checker *c)
+{
+	__u64 was_ns = c->active_ns;
+
+	c->active_ns = hb_run_note_read(c->check.unit).active_ns;
+	if (c->active_ns != was_ns)
+		c->streak = (struct streak){ };
+	return was_ns && c->active_ns == was_ns;
+}
+
+/* A test counts only if one run of the unit has lasted through all of it. */
+static enum verdict unit_test_take(struct checker *c)
+{
+	enum verdict verdict;
+
+	unit_stays_active(c);
+	if (!c->active_ns)
+		return VERDICT_KEEP;
+	verdict = test_take(c);
+	return unit_stays_active(c) ? verdict : VERDICT_KEEP;
+}
+
+/* hb-units stops the service with its unit, see daemons/units/run-check.c. But
+ * it does not run everywhere, and leaves the state that a dead checker causes.
+ * Returns 0 or a negative errno.
+ */
+static int unit_verdict_send(const struct checker *c, enum verdict verdict)
+{
+	const struct hb_rec *service;
+	struct hb_list all = { };
+	bool up = false;
+	int err;
+
+	hb_request(c->conn, HB_CMD_SERVICE_GET);
+	err = hb_send(c->conn, &all);
+	service = hb_checked_service(&all, c->name);
+	if (service)
+		up = hb_uint(service, HB_A_SERVICE_STATE) ==
+		     HB_SERVICE_STATE_UP;
+	if (service && !c->active_ns &&
+	    hb_uint(service, HB_A_SERVICE_REASON) ==
+	    HB_SERVICE_REASON_NO_FOLLOWER)
+		err = hb_service_set_stopped(c->conn, c->name);
+	hb_list_free(&all);
+	if (err < 0 && err != -EAGAIN)
+		return err;
+	return verdict_send(c, rules_for_unit(verdict, up));
+}
+
 /* A request would load the module again. */
 static bool has_module(void)
 {
@@ -173,8 +227,11 @@ static int checker_run(struct checker *c)
 				       "the Check of %s has changed, so it needs a restart",
 				       c->name);
 		next_ns = hb_deadline(c->check.interval_us * NS_PER_US);
-		verdict = test_take(c);
-		err = has_module() ? verdict_send(c, verdict) : -ENOPKG;
+		verdict = c->check.unit ? unit_test_take(c) : test_take(c);
+		if (!has_module())
+			break;
+		err = c->check.unit ? unit_verdict_send(c, verdict) :
+				      verdict_send(c, verdict);
 		if (!err)
 			test_rest(c, next_ns);
 	}

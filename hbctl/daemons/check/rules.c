@@ -27,3 +27,9 @@ enum verdict rules_count(struct streak *streak, bool passed, __u64 failures,
 	 */
 	return streak->has_passed ? VERDICT_KEEP : VERDICT_NONE;
 }
+
+/* A start can be a long recovery, so no failure counts before a success. */
+enum verdict rules_for_unit(enum verdict verdict, bool up)
+{
+	return up || verdict == VERDICT_UP ? verdict : VERDICT_KEEP;
+}

@@ -29,5 +29,7 @@ enum verdict {
 /* Count a test that has ended at @now_us. @failures is CheckFailures. */
 enum verdict rules_count(struct streak *streak, bool passed, __u64 failures,
 			 __u64 deadline_us, __u64 now_us);
+/* The verdict for the unit of a group with Run, whose service is @up or not */
+enum verdict rules_for_unit(enum verdict verdict, bool up);
 
 #endif

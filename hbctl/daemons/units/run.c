@@ -4,6 +4,10 @@
  * The kernel chooses the holder, and fences it. This file only carries facts
  * and steps between the kernel, systemd and run-rules.c. It keeps nothing that
  * safety needs, so the daemon can restart while a unit runs.
+ *
+ * The guard of a unit lets systemd start it only with the permit. That comes
+ * after the lease, and goes before the release. If the lease expires between
+ * the two, the kernel's ban on new programs holds until the release.
  */
 #include <errno.h>
 #include <signal.h>
@@ -12,25 +16,18 @@
 #include <systemd/sd-daemon.h>
 
 #include "base/array.h"
-#include "base/text.h"
-#include "daemons/units/run.h"
+#include "daemons/units/run-check.h"
+#include "daemons/units/run-unit.h"
+#include "runtime/status.h"
 #include "state/cgroup.h"
 #include "state/groups.h"
+#include "state/runs.h"
 
 #define REPORT_NS	NS_PER_SEC
 
 #define for_each_run(run, all) \
 	for ((run) = run_next(all, (all)->v); (run); \
 	     (run) = run_next(all, (run) + 1))
-#define TEXT_SET(field, text)	snprintf(field, sizeof(field), "%s", text)
-
-/* The properties of a unit. The constant texts belong to systemd's answer. */
-struct properties {
-	const char *id, *load, *active, *sub, *slice, *cgroup;
-	char **triggers;
-	uint32_t job, restarts, main;
-	uint64_t stop_us;
-};
 
 /* The first entry from @run on that is in use, or NULL */
 static struct run *run_next(struct runs *all, struct run *run)
@@ -38,185 +35,6 @@ static struct run *run_next(struct runs *all, struct run *run)
 	while (run < all->v + RUNS_MAX && !*run->group)
 		run++;
 	return run < all->v + RUNS_MAX ? run : NULL;
-}
-
-static int names_read(sd_bus_message *msg, char ***names)
-{
-	daemon_must(sd_bus_message_enter_container(msg, 'v', "as"));
-	daemon_must(sd_bus_message_read_strv(msg, names));
-	return sd_bus_message_exit_container(msg);
-}
-
-static void names_free(char **names)
-{
-	for (char **name = names; name && *name; name++)
-		free(*name);
-	free(names);
-}
-
-static int property_read(struct properties *p, const char *name,
-			 sd_bus_message *msg)
-{
-	if (!strcmp(name, "Id"))
-		return sd_bus_message_read(msg, "v", "s", &p->id);
-	if (!strcmp(name, "LoadState"))
-		return sd_bus_message_read(msg, "v", "s", &p->load);
-	if (!strcmp(name, "ActiveState"))
-		return sd_bus_message_read(msg, "v", "s", &p->active);
-	if (!strcmp(name, "SubState"))
-		return sd_bus_message_read(msg, "v", "s", &p->sub);
-	if (!strcmp(name, "Slice"))
-		return sd_bus_message_read(msg, "v", "s", &p->slice);
-	if (!strcmp(name, "ControlGroup"))
-		return sd_bus_message_read(msg, "v", "s", &p->cgroup);
-	if (!strcmp(name, "TriggeredBy"))
-		return names_read(msg, &p->triggers);
-	if (!strcmp(name, "Job"))
-		return sd_bus_message_read(msg, "v", "(uo)", &p->job, NULL);
-	if (!strcmp(name, "NRestarts"))
-		return sd_bus_message_read(msg, "v", "u", &p->restarts);
-	if (!strcmp(name, "MainPID"))
-		return sd_bus_message_read(msg, "v", "u", &p->main);
-	if (!strcmp(name, "TimeoutStopUSec"))
-		return sd_bus_message_read(msg, "v", "t", &p->stop_us);
-	return sd_bus_message_skip(msg, "v");
-}
-
-static void properties_read(struct properties *p, sd_bus_message *msg)
-{
-	const char *name;
-
-	daemon_must(sd_bus_message_enter_container(msg, 'a', "{sv}"));
-	while (daemon_must(sd_bus_message_enter_container(msg, 'e', "sv"))) {
-		daemon_must(sd_bus_message_read(msg, "s", &name));
-		daemon_must(property_read(p, name, msg));
-		daemon_must(sd_bus_message_exit_container(msg));
-	}
-}
-
-/* The unit's next properties show what has come of a command. */
-static int on_command(sd_bus_message *reply, void *data, sd_bus_error *error)
-{
-	const sd_bus_error *refusal = sd_bus_message_get_error(reply);
-
-	(void)data;
-	(void)error;
-	if (refusal)
-		hb_warn("systemd: %s", HB_TEXT(refusal->message ?: ""));
-	return 0;
-}
-
-static void job_add(struct run *run, const char *method, const char *unit)
-{
-	daemon_must(systemd_call(run->all->systemd, method, on_command, NULL,
-				 "ss", unit, "replace"));
-}
-
-static int on_change(sd_bus_message *msg, void *data, sd_bus_error *error)
-{
-	struct run *run = data;
-
-	(void)msg;
-	(void)error;
-	run->stale = true;
-	daemon_wake(run->all->daemon);
-	return 0;
-}
-
-/* Without the reference, systemd forgets an idle unit without a last word. */
-static void run_follow(struct run *run, const char *id)
-{
-	sd_bus *bus = run->all->systemd->bus;
-	char *path;
-
-	TEXT_SET(run->id, id);
-	run->match = sd_bus_slot_unref(run->match);
-	daemon_must(sd_bus_path_encode(SYSTEMD_OBJECT "/unit", id, &path));
-	daemon_must(sd_bus_match_signal_async(bus, &run->match, SYSTEMD, path,
-					      SYSTEMD_PROPERTIES,
-					      "PropertiesChanged", on_change,
-					      systemd_expect, run));
-	daemon_must(sd_bus_call_method_async(bus, NULL, SYSTEMD, path,
-					     SYSTEMD ".Unit", "Ref", on_command,
-					     NULL, ""));
-	free(path);
-	run->stale = true;
-}
-
-/* The kernel grants a lease only if the cgroup of the slice exists. After a
- * change of Slice, a unit keeps its old cgroup until that is empty.
- */
-static void slice_take(struct run *run, const struct properties *p)
-{
-	char *cgroup = run_slice_cgroup(run->all->root, p->slice);
-	bool loaded = !strcmp(p->load, "loaded");
-	bool stays = *p->cgroup &&
-		     !hb_cgroup_is_within(p->cgroup + 1, run->fence);
-	bool fenced = hb_cgroup_is_within(cgroup, run->fence);
-	bool fits = loaded && fenced && !stays;
-
-	if (run->facts.fits && !loaded)
-		hb_warn("group %s: this node cannot run %s, which is %s",
-			run->group, HB_TEXT(run->unit), HB_TEXT(p->load));
-	else if (run->facts.fits && !fenced)
-		hb_warn("group %s: %s would run in the cgroup %s, outside the fence %s; correct its Slice",
-			run->group, HB_TEXT(run->unit), HB_TEXT(cgroup),
-			HB_TEXT(run->fence));
-	else if (run->facts.fits && stays)
-		hb_warn("group %s: %s still has the cgroup %s, outside the fence; end the processes there, and run 'systemctl daemon-reload'",
-			run->group, HB_TEXT(run->unit), HB_TEXT(p->cgroup + 1));
-	if (fits && strcmp(run->slice, p->slice) != 0)
-		job_add(run, "StartUnit", p->slice);
-	TEXT_SET(run->slice, fits ? p->slice : "");
-	run->facts.fits = fits && !run->escaped;
-	free(cgroup);
-}
-
-static int on_properties(sd_bus_message *msg, void *data, sd_bus_error *error)
-{
-	struct properties p = { "", "invalid", "inactive", "", "", "" };
-	int err = sd_bus_message_get_errno(msg);
-	struct run *run = data;
-	bool inactive, restarts;
-
-	if (err != EINVAL && err != EBADR) {
-		systemd_expect(msg, NULL, error);
-		properties_read(&p, msg);
-	}
-	inactive = !strcmp(p.active, "inactive");
-	restarts = !strcmp(p.sub, "auto-restart");
-	run->question = sd_bus_slot_unref(run->question);
-	run->stale = false;
-	run->stop_us = p.stop_us;
-	run->main = p.main;
-	names_free(run->triggers);
-	run->triggers = p.triggers;
-	run->facts.failed = !p.job && !strcmp(p.sub, "failed");
-	run->facts.idle = run->facts.failed || (!p.job && inactive);
-	run->facts.active = !strcmp(p.active, "active") ||
-			    !strcmp(p.active, "reloading");
-	run->facts.queued = restarts || (p.job && inactive);
-	/* systemd counts a restart only when it begins. */
-	run->facts.restarts = p.restarts + restarts;
-	slice_take(run, &p);
-	if (*p.id && strcmp(run->id, p.id) != 0)
-		run_follow(run, p.id);
-	daemon_wake(run->all->daemon);
-	return 0;
-}
-
-/* systemd answers in order, so the answer comes after all earlier commands. */
-static void run_ask(struct run *run)
-{
-	char *path;
-
-	daemon_must(sd_bus_path_encode(SYSTEMD_OBJECT "/unit", run->unit,
-				       &path));
-	daemon_must(sd_bus_call_method_async(run->all->systemd->bus,
-					     &run->question, SYSTEMD, path,
-					     SYSTEMD_PROPERTIES, "GetAll",
-					     on_properties, run, "s", ""));
-	free(path);
 }
 
 static int on_root(sd_bus_message *msg, void *data, sd_bus_error *error)
@@ -232,9 +50,9 @@ static int on_root(sd_bus_message *msg, void *data, sd_bus_error *error)
 
 static void run_drop(struct run *run)
 {
-	sd_bus_slot_unref(run->question);
-	sd_bus_slot_unref(run->match);
-	names_free(run->triggers);
+	hb_permit_withdraw(run->unit);
+	hb_run_note_write(run->unit, &(struct hb_run_note){ });
+	run_unit_free(run);
 	*run = (struct run){ };
 }
 
@@ -242,13 +60,15 @@ static void run_drop(struct run *run)
 static void run_begin(struct runs *all, struct run *run,
 		      const struct hb_rec *group)
 {
+	bool valid = hb_uint(group, HB_A_GROUP_LEASE_STATE) ==
+		     HB_LEASE_STATE_VALID;
+
 	*run = (struct run){
 		.all = all,
-		.stop_us = hb_uint(group, HB_A_GROUP_STOP_TIME_US),
+		.facts.stop_us = hb_uint(group, HB_A_GROUP_STOP_TIME_US),
 		.stale = true,
 		.facts.fits = true,
-		.facts.idle = hb_uint(group, HB_A_GROUP_LEASE_STATE) !=
-			      HB_LEASE_STATE_VALID,
+		.facts.unit = valid ? UNIT_ACTIVE : UNIT_INACTIVE,
 	};
 	TEXT_SET(run->group, hb_str(group, HB_A_GROUP_NAME));
 	TEXT_SET(run->unit, hb_str(group, HB_A_GROUP_RUN));
@@ -291,7 +111,8 @@ static int run_report(const struct run *run, __u64 now)
 	hb_put_uint(conn, HB_A_GROUP_CANDIDACY,
 		    run_candidacy(&run->memory, &run->facts, now));
 	hb_put_uint(conn, HB_A_GROUP_FAILED, run->memory.demoted);
-	hb_put_uint(conn, HB_A_GROUP_STOP_TIME_US, run->stop_us);
+	hb_put_uint(conn, HB_A_GROUP_STOP_TIME_US,
+		    run_stop_us(&run->memory, &run->facts));
 	err = hb_send(conn, NULL);
 	return hb_request_result(conn, err == -ENOENT ? 0 : err, "group",
 				 run->group);
@@ -312,7 +133,7 @@ static void lease_ask(struct run *run, unsigned int cmd, __u64 now)
 	run_count_end(&run->memory, now);
 	/* Somebody may have stopped the slice. */
 	if (err == -ENOENT && *run->slice)
-		job_add(run, "StartUnit", run->slice);
+		run_job_add(run, "StartUnit", run->slice);
 }
 
 static void unit_kill(struct run *run, const char *unit)
@@ -324,8 +145,8 @@ static void unit_kill(struct run *run, const char *unit)
 /* A socket or a timer would start the unit again, without a lease. */
 static void triggers_stop(struct run *run)
 {
-	for (char **name = run->triggers; name && *name; name++)
-		job_add(run, "StopUnit", *name);
+	for (size_t i = 0; i < run->triggers.n; i++)
+		run_job_add(run, "StopUnit", run->triggers.v[i]);
 }
 
 static void step_take(struct run *run, enum run_step step, __u64 now)
@@ -341,15 +162,15 @@ static void step_take(struct run *run, enum run_step step, __u64 now)
 		lease_ask(run, HB_CMD_LEASE_DEL, now);
 		return;
 	case RUN_START:
-		job_add(run, "StartUnit", run->unit);
+		run_job_add(run, "StartUnit", run->unit);
 		break;
 	case RUN_STOP:
 		triggers_stop(run);
-		job_add(run, "StopUnit", run->unit);
+		run_job_add(run, "StopUnit", run->unit);
 		break;
 	case RUN_KILL:
 		triggers_stop(run);
-		job_add(run, "StopUnit", run->unit);
+		run_job_add(run, "StopUnit", run->unit);
 		unit_kill(run, run->unit);
 		/* A container is not in the cgroup of its unit. */
 		if (*run->slice)
@@ -357,7 +178,7 @@ static void step_take(struct run *run, enum run_step step, __u64 now)
 		break;
 	case RUN_RESET:
 		daemon_must(systemd_call(run->all->systemd, "ResetFailedUnit",
-					 on_command, NULL, "s", run->unit));
+					 run_on_command, NULL, "s", run->unit));
 		break;
 	}
 	run->stale = true;
@@ -366,12 +187,13 @@ static void step_take(struct run *run, enum run_step step, __u64 now)
 /* @last: the step before, which is repeated without a word */
 static void step_log(struct run *run, enum run_step step, enum run_step last)
 {
+	bool rests = run->memory.rests_ns > run->all->daemon->now_ns;
 	const char *unit = HB_TEXT(run->unit);
 
-	if (run->memory.rests_ns > run->told_rest_ns)
+	if (rests && !run->told_rest)
 		hb_warn("group %s: %s fails here, so this node gives way",
 			run->group, unit);
-	run->told_rest_ns = run->memory.rests_ns;
+	run->told_rest = rests;
 	if (step == RUN_START)
 		printf("group %s: starting %s\n", run->group, unit);
 	else if (step == RUN_STOP && step != last)
@@ -381,52 +203,177 @@ static void step_log(struct run *run, enum run_step step, enum run_step last)
 			run->group, unit);
 }
 
-/* A login session, as with PAMName or su, takes a process to another slice. */
-static void main_watch(struct run *run)
+/* A foreign unit is outside the fence only until it has stopped. */
+static void fault_tell(struct run *run)
 {
-	char cgroup[PATH_MAX];
+	const char *fault = run->memory.state > RUN_FOREIGN ?
+			    run_unit_fault(run) : "";
+	char text[2 * FAULT_SIZE];
 
-	if (!run->main || !run->facts.fits ||
-	    !hb_cgroup_of((pid_t)run->main, cgroup, sizeof(cgroup)) ||
-	    hb_cgroup_is_within(cgroup, run->fence))
-		return;
-	hb_warn("group %s: %s has moved to the cgroup %s, outside the fence; correct the unit, and run 'systemctl daemon-reload'",
-		run->group, HB_TEXT(run->unit), HB_TEXT(cgroup));
-	run->escaped = true;
-	run->facts.fits = false;
+	snprintf(text, sizeof(text),
+		 "group %s: this node cannot start %s, which %s",
+		 run->group, HB_TEXT(run->unit), fault);
+	if (*fault && strcmp(fault, run->told) != 0)
+		hb_warn("%s", text);
+	TEXT_SET(run->told, fault);
+	status_fault(HB_FAULT_UNFIT, run->unit, *fault ? text : NULL);
 }
 
-static int run_round(struct run *run, const struct hb_rec *group)
+static const char *pause_word(const struct run *run)
 {
-	struct daemon *daemon = run->all->daemon;
-	enum run_step step = RUN_WAIT, last = run->memory.step;
+	if (run->memory.state >= RUN_ENDING ||
+	    run->memory.unit == UNIT_STOPPING)
+		return "stopping";
+	if (run->facts.check == CHECK_FAILED)
+		return "failing its Check";
+	return run->memory.unit == UNIT_DOWN ? "down" : "starting";
+}
+
+static void note_write(const struct run *run)
+{
+	enum run_state state = run->memory.state;
+	struct hb_run_note note = { run->memory.pause_ns };
+
+	if (run->facts.unit == UNIT_ACTIVE &&
+	    (state == RUN_COMING || state == RUN_WORKING))
+		note.active_ns = run->active_ns;
+	TEXT_SET(note.word, note.pause_ns ? pause_word(run) : "");
+	hb_run_note_write(run->unit, &note);
+}
+
+/* Returns false if the permit has just gone. Somebody may have used it since
+ * systemd's last answer, so only the next one shows that the unit is idle.
+ */
+static bool permit_update(struct run *run, __u64 now)
+{
+	int err;
+
+	if (run_is_wanted(&run->memory, &run->facts, now)) {
+		err = hb_permit_give(run->unit);
+		if (err)
+			hb_warn("group %s: cannot let %s start, because of /run/hb-units: %s",
+				run->group, HB_TEXT(run->unit), strerror(err));
+		return true;
+	}
+	if (!hb_permit_withdraw(run->unit))
+		return true;
+	run_unit_doubt(run);
+	return false;
+}
+
+static bool has_standby(const struct run *run, const struct hb_list *members,
+			const char *self)
+{
+	struct hb_rec **member;
+
+	hb_for_each(member, members->v, members->n)
+		if (hb_member_is_in(*member, run->group) &&
+		    strcmp(hb_str(*member, HB_A_MEMBER_NAME), self) != 0 &&
+		    (*member)->tb[HB_A_MEMBER_CANDIDACY] &&
+		    hb_uint(*member, HB_A_MEMBER_CANDIDACY) ==
+		    HB_CANDIDACY_CANDIDATE)
+			return true;
+	return false;
+}
+
+static void kernel_take(struct run *run, const struct hb_groups *groups,
+			const char *self)
+{
+	const struct hb_rec *group = hb_group_find(groups, run->group);
 	struct run_facts *f = &run->facts;
-	bool known = !run->stale && !run->question;
-	__u64 now = daemon->now_ns;
-	int code = 0;
 
 	f->lease = hb_uint(group, HB_A_GROUP_LEASE_STATE);
 	f->holds = hb_uint(group, HB_A_GROUP_HOLDS);
 	f->recalled = hb_uint(group, HB_A_GROUP_RECALLED);
 	f->leaving = run->all->leaving;
+	f->standby = has_standby(run, &groups->members, self);
 	f->populated = *run->slice && hb_cgroup_is_populated(run->fence);
 	f->empty = hb_cgroup_is_empty(run->fence);
-	if (known) {
-		main_watch(run);
-		step = run_decide(&run->memory, f, now);
-	}
+}
+
+/* A member that has never been among the Holders keeps its own unit. */
+static bool is_concerned(const struct run *run, const struct hb_list *members,
+			 const char *self)
+{
+	const struct hb_rec *own = hb_member_find(members, run->group, self);
+
+	return run->memory.state != RUN_UNSEEN ||
+	       run->facts.lease != HB_LEASE_STATE_NONE ||
+	       (own && hb_uint(own, HB_A_MEMBER_RANK)) ||
+	       hb_guard_is_stored(run->unit);
+}
+
+/* No change of the unit tells that a disk has been mounted or unmounted. */
+static bool doubts_disks(const struct run *run, __u64 now)
+{
+	return run->has_disk && run_is_idle(&run->facts) && !run->question &&
+	       (*run->disk || run->facts.holds) &&
+	       now >= run->answered_ns + REPORT_NS;
+}
+
+/* systemd's last answer still holds. */
+static int run_step(struct run *run, __u64 now)
+{
+	enum run_step step, last = run->memory.step;
+	int code = run_check_take(run);
+
+	if (code)
+		return code;
+	run->facts.fits = run_unit_fits(run);
+	step = run_decide(&run->memory, &run->facts, now);
+	if (!permit_update(run, now) && step == RUN_RELEASE)
+		step = RUN_WAIT;
 	step_log(run, step, last);
-	/* If systemd hangs, a unit that runs goes on, but none can start. */
-	if (known || (!f->idle && !f->empty &&
-		      f->lease == HB_LEASE_STATE_VALID))
-		code = run_report(run, now);
+	note_write(run);
+	code = run_report(run, now);
 	if (!code)
 		step_take(run, step, now);
-	if (run->stale && !run->question)
-		run_ask(run);
+	return code;
+}
+
+static int run_round(struct run *run)
+{
+	struct daemon *daemon = run->all->daemon;
+	struct run_facts *f = &run->facts;
+	__u64 now = daemon->now_ns;
+	int code = 0;
+
+	run->stale |= doubts_disks(run, now);
+	if (!run->stale && !run->question) {
+		code = run_step(run, now);
+	} else {
+		permit_update(run, now);
+		/* If systemd hangs, a unit that runs goes on. */
+		if (!run_is_idle(f) && !f->empty &&
+		    f->lease == HB_LEASE_STATE_VALID)
+			code = run_report(run, now);
+	}
+	fault_tell(run);
+	run_unit_refresh(run);
 	if (run->memory.repeat_ns > now)
 		daemon_wake_at(daemon, run->memory.repeat_ns);
-	daemon_wake_at(daemon, now + REPORT_NS);
+	return code;
+}
+
+static int runs_turn(struct runs *all, const struct hb_groups *groups)
+{
+	struct daemon *daemon = all->daemon;
+	struct hb_node *node;
+	struct run *run;
+	int err = hb_get_node(daemon->conn, &node), code = 0;
+
+	if (err)
+		return daemon_fail(daemon, err, "node");
+	for_each_run(run, all) {
+		kernel_take(run, groups, hb_node_name(node));
+		if (is_concerned(run, &groups->members, hb_node_name(node)))
+			code = code ?: run_round(run);
+		else
+			code = code ?: run_check_take(run);
+		daemon_wake_at(daemon, daemon->now_ns + REPORT_NS);
+	}
+	status_faults_publish();
+	hb_node_free(node);
 	return code;
 }
 
@@ -467,9 +414,7 @@ int runs_round(struct runs *all)
 	hb_for_each(group, groups.list.v, groups.list.n)
 		if ((*group)->tb[HB_A_GROUP_RUN])
 			runs_add(all, *group);
-	for_each_run(run, all)
-		code = code ?: run_round(run,
-					 hb_group_find(&groups, run->group));
+	code = runs_turn(all, &groups);
 	if (!code && all->leaving)
 		runs_leave(all);
 	hb_groups_free(&groups);
@@ -482,7 +427,8 @@ void runs_reloaded(struct runs *all)
 
 	for_each_run(run, all) {
 		run->stale = true;
-		run->escaped = false;
+		run->searched = false;
+		*run->escape = 0;
 	}
 }
 

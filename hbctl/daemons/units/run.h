@@ -5,12 +5,17 @@
 
 #include <limits.h>
 
-#include "clients/systemd.h"
+#include "base/text.h"
+#include "daemons/units/run-properties.h"
 #include "daemons/units/run-rules.h"
 #include "runtime/daemon.h"
 
 /* No more groups with a holder fit into a heartbeat. */
 #define RUNS_MAX	3
+#define FAULT_SIZE	(4 * HB_FMT_SIZE)
+
+#define TEXT_SET(field, text)	snprintf(field, sizeof(field), "%s", text)
+#define FAULT_SET(field, ...)	snprintf(field, sizeof(field), __VA_ARGS__)
 
 /**
  * struct run - a group with Run
@@ -20,16 +25,28 @@
  * @fence: the cgroup of its fence
  * @id: the main name of the unit, under which systemd announces changes
  * @slice: the slice of the unit, or "" if it does not fit
- * @triggers: the sockets, timers and paths that start it, or NULL
- * @stop_us: its TimeoutStopSec
+ * @triggers: the sockets, timers and paths that start it
  * @main: its main process, or 0
- * @escaped: that has left the fence since systemd last read its units
- * @question: systemd has not yet answered for the unit
+ * @active_ns: when it has last become active
+ * @passed_ns: the last @active_ns after which its Check has passed
+ * @misfit: why it is not in the fence, or "". The name of the unit comes before
+ *	each of these faults.
+ * @escape: its main process has left the fence since systemd's last reload
+ * @refusal: what speaks against its commands
+ * @disk: what speaks against the units that it needs
+ * @found: the same, as far as the search among these has come
+ * @needs: the units of that search
+ * @asked: the number of those that systemd has been asked for
+ * @searched: a search has ended since systemd last read its units
+ * @has_disk: it has met a disk, which somebody can mount or unmount
+ * @question: systemd has not yet answered for the unit, or for one of @needs
  * @match: the subscription to its changes
  * @stale: it may have changed since the last answer
+ * @answered_ns: the time of that answer
  * @facts: the facts for the rules
  * @memory: their memory
- * @told_rest_ns: the rest that the journal has
+ * @told: the fault that the journal has
+ * @told_rest: the journal has the present rest
  */
 struct run {
 	struct runs *all;
@@ -38,15 +55,21 @@ struct run {
 	char fence[HB_FENCE_TARGET_MAX + 1];
 	char id[HB_UNIT_MAX + 1];
 	char slice[HB_UNIT_MAX + 1];
-	char **triggers;
-	uint64_t stop_us;
+	struct names triggers;
 	uint32_t main;
-	bool escaped;
+	__u64 active_ns, passed_ns;
+	char misfit[FAULT_SIZE], escape[FAULT_SIZE], refusal[FAULT_SIZE];
+	char disk[FAULT_SIZE], found[FAULT_SIZE];
+	struct names needs;
+	size_t asked;
+	bool searched, has_disk;
 	sd_bus_slot *question, *match;
 	bool stale;
+	__u64 answered_ns;
 	struct run_facts facts;
 	struct run_memory memory;
-	__u64 told_rest_ns;
+	char told[FAULT_SIZE];
+	bool told_rest;
 };
 
 /**

@@ -53,6 +53,15 @@ TEST(the_deadline_covers_all_failures_and_a_restart)
 	CHECK(hb_check_deadline_us(SECOND, 5 * SECOND, 3) == 25 * SECOND);
 }
 
+TEST(the_unit_of_a_group_fails_only_after_it_has_been_up)
+{
+	CHECK(rules_for_unit(VERDICT_FAILED, false) == VERDICT_KEEP);
+	CHECK(rules_for_unit(VERDICT_NONE, false) == VERDICT_KEEP);
+	CHECK(rules_for_unit(VERDICT_UP, false) == VERDICT_UP);
+	CHECK(rules_for_unit(VERDICT_FAILED, true) == VERDICT_FAILED);
+	CHECK(rules_for_unit(VERDICT_NONE, true) == VERDICT_NONE);
+}
+
 static bool splits(const char *text, const char *wanted)
 {
 	char **words, got[128] = "";

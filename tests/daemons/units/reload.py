@@ -7,14 +7,13 @@
 import contextlib
 import json
 import os
-import shutil
 import signal
 import sys
 import time
 
 import run_cluster
 from machines import must, shell
-from nodes import HBCTL, ROOT, check, run_tests, wait_for
+from nodes import ROOT, check, run_tests, wait_for
 from pages import blocks
 from run_cluster import Cluster, write
 
@@ -29,7 +28,6 @@ LOG = f"{DKMS}/9.1/build/make.log"
 
 def install():
     run_cluster.install()
-    shutil.copy(f"{os.path.dirname(HBCTL)}/hb-check", "/usr/sbin")
     must(shell(f"""mkdir -p {MODULES}/extra; cp {os.environ["HB_KO"]} {MODULES}/extra/hb.ko
         depmod"""))
 

@@ -56,6 +56,10 @@ def containers(server):
 @contextlib.contextmanager
 def containers_in_a_cluster():
     with Cluster() as cluster:
+        cluster.slice = "hb_app.slice"
+        cluster.file = cluster.file.replace("app.slice", cluster.slice)
+        for machine in cluster.all:
+            machine.copy_file()
         for server in cluster.servers:
             server.run("""systemctl start docker; mkdir /run/image; cd /run/image
                 ln -s usr/bin usr/lib usr/lib64 .; tar -c . | docker import - my-image""")
@@ -96,14 +100,11 @@ def a_container_on_the_standby_is_killed(*_):
     with containers_in_a_cluster() as cluster:
         one, two = cluster.servers
         began = time.time()
-        set_unit(two, "sleep 1000")
-        two.attempt("systemctl start app")
-        wait_for("the kill", lambda: "killing app.service" in two.log())
-        time.sleep(5)
+        two.run("systemctl start app")
         check("the standby", (containers(two), two.works()), ([], False))
-        # Without hb-units, the container has the time to start.
-        two.run("systemctl stop hb-units; systemctl start app")
-        wait_for("the container", lambda: containers(two))
+        two.run("systemctl stop hb-units")
+        two.run(f"docker run --detach --rm --cgroup-parent={cluster.slice} {OPTIONS} sleep 1000")
+        assert containers(two)
         two.run("systemctl start hb-units")
         time.sleep(5)
         check("the standby", (containers(two), two.works()), ([], False))

@@ -10,21 +10,9 @@ import time
 
 import run_cluster
 from nodes import check, run_tests, wait_for
-from run_cluster import CGROUPS, Cluster, until, write
+from run_cluster import CGROUPS, Cluster, leads, says, write
 
 SOCKET = "[Unit]\nDefaultDependencies=no\n[Socket]\nSlice=system.slice\nListenStream=0.0.0.0:7000\n"
-
-
-def says(server, command, code, *words):
-    def said():
-        answers.append(done := server.attempt(command))
-        return done.returncode == code and all(word in done.stdout for word in words)
-    answers = []
-    assert until(said, 30), f"{command}: {answers[-1].returncode} {answers[-1].stdout}"
-
-
-def leads(cluster, server):
-    wait_for(f"a program on {server.name}", lambda: cluster.leader() is server)
 
 
 def a_dead_or_cut_off_leader_is_replaced(*_):
@@ -212,15 +200,15 @@ def no_unit_runs_without_the_lease_or_outside_the_fence(*_):
     with Cluster() as cluster:
         one, two = cluster.servers
         one.set_unit("Slice=other.slice\n")
-        one.run("cd /etc/systemd/system; mkdir boot.target.wants; "
-                "ln -s ../app.service ../app.socket boot.target.wants")
         one.write("/etc/systemd/system/app.socket", SOCKET)
         cluster.start()
         leads(cluster, two)
-        says(one, "hbctl check", 1, "app.service is enabled", "app.socket is enabled",
-             "has it outside the fence")
-        assert "other.slice, outside the fence" in one.log()
+        says(one, "hbctl check", 1, "other.slice, outside the fence", "has it outside the fence")
         check("story", cluster.story(0), ["web-2 start"])
+        # As after an upgrade from a release without guards
+        one.run("cd /etc/systemd/system; mkdir boot.target.wants; rm ../hb-guards/*; "
+                "ln -s ../app.socket boot.target.wants")
+        says(one, "hbctl check", 1, "app.socket is enabled")
         one.run("rm -r /etc/systemd/system/boot.target.wants")
         # A process that an earlier run has left keeps the unit in its old cgroup.
         one.run("systemctl stop hb-units")
@@ -230,7 +218,7 @@ def no_unit_runs_without_the_lease_or_outside_the_fence(*_):
         # This program does not ask the judge.
         one.set_unit("ExecStart=\nExecStart=/bin/sh -c \"trap '' TERM; sleep 1000\"\n")
         one.run("systemctl start hb-units")
-        wait_for("the reason", lambda: "app.service still has the cgroup" in one.log())
+        wait_for("the reason", lambda: "which still has the cgroup" in one.log())
         says(one, "hbctl check", 1, "has it outside the fence")
         write(f"{CGROUPS}/{one.cgroup}/other.slice/cgroup.kill", "1")
         says(one, "systemctl show -p ControlGroup app", 0, "ControlGroup=\n")
@@ -242,7 +230,7 @@ def no_unit_runs_without_the_lease_or_outside_the_fence(*_):
         says(one, "systemctl is-active app app.socket", 3, "\ninactive")
         says(one, "hbctl check", 0)
         assert not one.works()
-        one.run("systemd-run --slice app.slice sleep 1000")
+        one.run("hbctl apply; systemd-run --slice app.slice sleep 1000")
         wait_for("the end of a stray process", lambda: not one.works())
         # As PAMName=login does
         one.set_unit(f"ExecStart=\nExecStart=/bin/sh -c 'sleep 1; echo 0 > {CGROUPS}/cgroup.procs; "

@@ -88,6 +88,7 @@ static void service_print(const struct hb_service_section *service)
 	text("Unit", service->unit);
 	text("User", service->user);
 	text("Check", service->check);
+	text("judges", service->run);
 	number("CheckInterval", service->check_interval);
 	number("CheckTimeout", service->check_timeout);
 	number("CheckFailures", service->check_failures);
