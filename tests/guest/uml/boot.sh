@@ -10,7 +10,7 @@
 # `fast` runs in real time, at the speed of this processor, unless HB_SKIP_SLEEP is set.
 #
 # With HB_KERNEL_CHECKS=kasan, the kernel `debug` runs without lockdep, kmemleak and the
-# tracking of objects.
+# tracking of objects. HB_HEIR names a program that becomes PID 1 when the job begins.
 
 set -eu
 cd "$(dirname "$0")/../../.."
@@ -39,7 +39,7 @@ args=(
 	dummy.numdummies=0 ifb.numifbs=0 bonding.max_bonds=0 fb_tunnels=none
 	printk.devkmsg=on kunit.enable=1 kunit.autorun=1 "init=$PWD/tests/guest/init"
 	hb_overlay=1 hb_tty=tty1 "hb_job=$job" "hb_term=${TERM:-dumb}"
-	${HB_SHELL:+hb_shell=1}
+	${HB_SHELL:+hb_shell=1} ${HB_HEIR:+"hb_heir=$HB_HEIR"}
 )
 [[ $1 == fast && ! ${HB_ICOUNT:-}${HB_SKIP_SLEEP:-} ]] ||
 	args+=("time-travel${HB_ICOUNT:+=inf-cpu}" time-travel-start=1767225600000000000)

@@ -82,6 +82,20 @@ selftests()
 		${pages+"HB_PAGES=$pages"} tests/selftests/run.sh "${tests[@]}"
 }
 
+# with_debian FOLDER: the files of the stage, with this Debian for tests/lib/debian_server.py
+with_debian()
+{
+	local installed status=0
+	mkdir -p build
+	installed=$(mktemp -d -p "$PWD/build")
+	flock build/.tools make -s -j "$(nproc)" -C hbctl install DESTDIR="$installed" PREFIX=/usr >&2 &&
+		HB_HEIR=$PWD/tests/daemons/units/firmware HB_SANITIZE=no \
+		AMOUNT="${AMOUNT:-TIMEOUT=90000} DEBIAN=$1 INSTALLED=$installed" selftests ||
+		status=$?
+	rm -r "$installed"
+	return "$status"
+}
+
 # tool_tests [FILE...]: the same for tests that judge hbctl, or the choices of the module. lockdep,
 # kmemleak and the tracking of objects are slow, so only the runs with a seed have them.
 tool_tests()

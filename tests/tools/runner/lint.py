@@ -17,7 +17,8 @@ TESTS = TOP / "tests"
 # Programs next to the tests that are no tests
 TOOLS = ("tests/selftests/run.sh", "tests/selftests/isolate.sh", "tests/selftests/lib.sh",
          "tests/guest/run", "tests/daemons/act/haproxy.sh", "tests/daemons/clients/etcd.sh",
-         "tests/daemons/kube/programs.sh", "tests/daemons/kube/runtime.sh")
+         "tests/daemons/kube/programs.sh", "tests/daemons/kube/runtime.sh",
+         "tests/daemons/units/debian.sh")
 
 
 def is_test(path: Path) -> bool:
