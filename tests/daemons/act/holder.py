@@ -302,7 +302,11 @@ def check_a_hang(most_ms, *groups):
 
 
 def only_a_hang_of_hb_act_moves_the_address(*_):
+    """No load does, because the thread of the pulse comes before all other programs."""
     n1 = net.nodes[0]
+    threads = os.listdir(f"/proc/{subprocess.getoutput('pgrep -xn hb-act')}/task")
+    check("the priorities", [os.sched_getparam(int(each)).sched_priority for each in threads],
+          [98, 98])
     check_a_hang(3000, "init.scope", "system.slice")
     move_to(n1)
     for verb in ("stop",), ("start",), ("reload",), ("kill", "--signal", "KILL"):
