@@ -263,6 +263,21 @@ def test_commands_keep_the_order_of_their_peer(net):
         check("nothing is killed", ran()[3:], ["n3 down"])
 
 
+def test_the_commands_of_a_flapping_peer_form_a_queue(net):
+    """All events come while the first command runs."""
+    monitor = start(net, *net.nodes[1:])
+    script = "[ $HB_EVENT = state ] || exit; [ $HB_STATE = up ] || sleep 10; echo ran $HB_STATE"
+    with running(monitor, f"exec hbctl monitor --exec '{script}'") as (lines, _):
+        wait_for("the snapshot", lambda: any(" sync " in line for line in lines()))
+        for _ in range(2):
+            with net.unplugged(net.nodes[1]):
+                becomes(monitor, "n2", "down")
+            becomes(monitor, "n2", "up")
+        time.sleep(25)
+        check("the commands", [line[4:] for line in lines() if line.startswith("ran ")],
+              2 * ["down", "up"])
+
+
 def test_the_monitor_misses_its_node(net):
     says(net.client, "monitor --duration 1ms", 0, "this network namespace has no node")
     check("with a node", "no node" in start(net).hbctl("monitor", "--duration", "1ms")[1], False)
