@@ -57,13 +57,13 @@ static int disk_check(void)
 	uname(&name);
 	if (!hb_module_find(name.release, file, sizeof(file)))
 		return hb_fail(HB_EXIT_ABSENT,
-			       VERB ": no module hb is installed for this kernel. %s",
-			       hb_module_remedy(remedy, sizeof(remedy)));
+			       "%s: no module hb is installed for this kernel. %s",
+			       VERB, hb_module_remedy(remedy, sizeof(remedy)));
 	if (hb_installed_version(version) &&
 	    strverscmp(version, HB_VERSION) < 0)
 		return hb_fail(HB_EXIT_ABSENT,
-			       VERB ": the installed module %s is older than this hbctl; first install the module of " HB_VERSION,
-			       HB_TEXT(version));
+			       "%s: the installed module %s is older than this hbctl; first install the module of %s",
+			       VERB, HB_TEXT(version), HB_VERSION);
 	return 0;
 }
 
@@ -117,7 +117,8 @@ static int file_check(const struct hb *hb)
 	hb_for_each(peer, hb->peers.v, hb->peers.n)
 		if (!hb_peer_is_owned(*peer))
 			return hb_fail(HB_EXIT_KERNEL,
-				       VERB ": there is no " HB_CLUSTER_FILE ", so this node would lose its peers; 'hbctl config' prints such a file");
+				       "%s: there is no %s, so this node would lose its peers; 'hbctl config' prints such a file",
+				       VERB, HB_CLUSTER_FILE);
 	return 0;
 }
 
@@ -259,8 +260,8 @@ static int load(struct hb *hb)
 
 	if (!modprobe())
 		return hb_fail(HB_EXIT_ABSENT,
-			       VERB ": this node has no module now. %s Then run 'hbctl apply'.",
-			       hb_module_remedy(remedy, sizeof(remedy)));
+			       "%s: this node has no module now. %s Then run 'hbctl apply'.",
+			       VERB, hb_module_remedy(remedy, sizeof(remedy)));
 	printf("The module hb %s is loaded.\n",
 	       HB_TEXT(hb_file_line("/sys/module/hb/version", version,
 				    sizeof(version))));
@@ -300,7 +301,8 @@ int hb_module_reload(struct hb *hb, int argc, char **argv)
 	(void)argc;
 	(void)argv;
 	if (is_forced(hb) && hb->opts.given & HB_OPT_TIMEOUT)
-		return hb_fail(HB_EXIT_USAGE, "say either --timeout or --force");
+		return hb_fail(HB_EXIT_USAGE,
+			       "say either --timeout or --force");
 	if (geteuid())
 		return hb_fail(HB_EXIT_PERM, VERB ": only root may do this");
 	code = disk_check() ?: node_read(hb) ?: file_check(hb) ?:

@@ -17,9 +17,13 @@
 #include "base/text.h"
 #include "cluster/accepted.h"
 
-#define RECORD_MAX	(1 << 20)
+#define RECORD_MAX	(1024UL * 1024)
 #define GROUP		"group "
 #define END		"end\n"
+#define DAMAGED \
+	"the record of its last Nodes, %s, is damaged or unreadable. If the other members run with the Nodes of this file, %s"
+#define TOO_LARGE \
+	"its last Nodes here were%sand after so large a step, two nodes could %s: add or remove one member, on all members, and then the next one. If no other member runs with the last Nodes, %s"
 
 char *hb_accepted_path(const char *folder, const char *node)
 {
@@ -123,14 +127,12 @@ char *hb_accepted_refusal(struct hb_accepted *a,
 		return NULL;
 	if (!last && a->damaged) {
 		a->blocks = true;
-		return hb_printed("the record of its last Nodes, %s, is damaged or unreadable. If the other members run with the Nodes of this file, %s",
-				  HB_TEXT(a->path), force);
+		return hb_printed(DAMAGED, HB_TEXT(a->path), force);
 	}
 	if (!last || hb_step_is_safe(count(last), spec->n,
 				     count_kept(last, members, spec->n)))
 		return NULL;
-	return hb_printed("its last Nodes here were%sand after so large a step, two nodes could %s: add or remove one member, on all members, and then the next one. If no other member runs with the last Nodes, %s",
-			  HB_TEXT(last->members), spec->floats->run ?
+	return hb_printed(TOO_LARGE, HB_TEXT(last->members), spec->floats->run ?
 			  "run the unit" : "hold the addresses", force);
 }
 

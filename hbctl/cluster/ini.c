@@ -10,6 +10,9 @@
 #include "base/typed.h"
 #include "cluster/ini.h"
 
+#define KEEPALIVED \
+	"this is a line for keepalived; keepalived.rst in hb's manual translates its file"
+
 /* In a file with LF, a stray CR is a blank. */
 void hb_ini_start(struct hb_ini *ini, char *text)
 {
@@ -159,7 +162,7 @@ static const char *read_setting(struct hb_ini *ini, char *line, char *s)
 	if (!strncmp(s, "//", 2) || !strncmp(s, "--", 2))
 		return "a comment begins with # or ;";
 	if (!equals && !strncmp(s, "vrrp_", 5))
-		return "this is a line for keepalived; keepalived.rst in hb's manual translates its file";
+		return KEEPALIVED;
 	if (*s == '{' && s[1] && strchr("{%#", s[1]))
 		return HB_INI_TEMPLATE;
 	if (!strncmp(s, HB_VAULT, strlen(HB_VAULT)))

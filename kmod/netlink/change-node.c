@@ -48,8 +48,8 @@ static int hb_change_check_node(const struct hb_change *c,
 	const struct nlattr *name = attrs->tb[HB_A_NODE_NAME];
 	int err;
 
-	/* Its owner could choose what each heartbeat costs, with a firewall, and
-	 * no cgroup limits the time in softirq.
+	/* Its owner could choose what each heartbeat costs, with a firewall,
+	 * and no cgroup limits the time in softirq.
 	 */
 	if (c->hn->net->user_ns != &init_user_ns)
 		return hb_nl_refuse(attrs->extack, name, -EPERM,

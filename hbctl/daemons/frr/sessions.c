@@ -25,8 +25,8 @@
 /* A verdict waits for at most this number of other sessions. */
 #define BATCH		8
 
-static const char keyless[] =
-	"FRR does not pass its key on; give the key to a [Router] in /etc/hb/hb.conf";
+#define KEYLESS \
+	"FRR does not pass its key on; give the key to a [Router] in /etc/hb/hb.conf"
 
 static struct session *session_add(struct frr *frr)
 {
@@ -169,7 +169,7 @@ static int session_update(struct frr *frr, struct session *session)
 	err = peer_update(frr, session);
 	if (err == -ENOPKG)
 		return daemon_fail(daemon, err, "peers");
-	refusal_note(session, err == -ENOKEY ? keyless :
+	refusal_note(session, err == -ENOKEY ? KEYLESS :
 			      err ? HB_TEXT(hb_strerror(daemon->conn)) : NULL);
 	is_up = session->state.state == HB_BFD_STATE_UP;
 	session->due_ns = daemon->now_ns + SETTLE_NS;

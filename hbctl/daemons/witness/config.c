@@ -15,6 +15,8 @@
 
 #define refuse(at, ...)	hb_fail_at(at, HB_EXIT_USAGE, __VA_ARGS__)
 
+#define FORCE	"run 'hb-witness --force %s', and restart the witness"
+
 /* The names in struct config point into it. */
 static struct hb_cluster cluster;
 static struct hb_accepted accepted;
@@ -95,8 +97,7 @@ static void group_add(struct config *config, const struct hb_group_spec *spec)
 static bool step_is_safe(const struct hb_node_section *self,
 			 const struct hb_group_spec *spec)
 {
-	const char *force = HB_PRINTF("run 'hb-witness --force %s', and restart the witness",
-				      self->name);
+	const char *force = HB_PRINTF(FORCE, self->name);
 	char *why = hb_accepted_refusal(&accepted, spec, force);
 
 	if (!why)
