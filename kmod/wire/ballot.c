@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The ballots for floating addresses in a packet. Pure: no clock, no lock. */
+#include <linux/minmax.h>
 #include <linux/string.h>
 #include <asm/byteorder.h>
 
@@ -108,11 +109,10 @@ static size_t hb_standing_len(u8 flags)
 	       offsetof(struct hb_wire_standing, neighbour);
 }
 
-static size_t hb_standing_write(u32 key, const struct hb_standing *it, u8 *buf)
+static size_t hb_standing_write(const struct hb_standing *it, u8 *buf)
 {
 	struct hb_wire_standing *wire = (struct hb_wire_standing *)buf;
 
-	wire->key = cpu_to_be32(key);
 	wire->holder_age_us = cpu_to_be32(it->holder_age_us);
 	wire->flags = (it->hangs ? HB_WIRE_S_HANGS : 0) |
 		      (it->asks ? HB_WIRE_S_ASKS : 0);
@@ -139,18 +139,21 @@ static void hb_standing_read(const struct hb_wire_standing *wire,
 		memcpy(it->neighbour, wire->neighbour, sizeof(it->neighbour));
 }
 
-static void hb_standing_find(u32 key, const u8 *buf, size_t len,
+/* The packet has a ballot with this key. */
+static void hb_standing_find(u32 key, const struct hb_pdu *pdu,
 			     struct hb_standing *standing)
 {
+	const struct hb_wire_ballot *ballot = (const void *)pdu->ballots;
+	size_t size, len = pdu->standings_len;
 	const struct hb_wire_standing *wire;
-	size_t size;
+	const u8 *buf = pdu->standings;
 
-	for (; len >= hb_standing_len(0); buf += size, len -= size) {
+	for (; len >= hb_standing_len(0); ballot++, buf += size, len -= size) {
 		wire = (const struct hb_wire_standing *)buf;
 		size = hb_standing_len(wire->flags);
 		if (size > len)
 			return;
-		if (be32_to_cpu(wire->key) == key) {
+		if (be32_to_cpu(ballot->key) == key) {
 			hb_standing_read(wire, standing);
 			return;
 		}
@@ -164,16 +167,29 @@ void hb_ballots_add(struct hb_ballots *all, u32 key,
 
 	hb_ballot_write(key, ballot, &all->ballot[all->n]);
 	hb_readiness_write(key, &ballot->readiness, &all->readiness[all->n++]);
-	all->standings_len += hb_standing_write(key, &ballot->standing, end);
+	all->standings_len += hb_standing_write(&ballot->standing, end);
 }
 
-static bool hb_ballots_try(struct hb_pdu *pdu, u8 *buf, u16 type,
-			   const void *value, size_t len)
+static int hb_ballots_room(const struct hb_pdu *pdu)
 {
-	if (pdu->length + HB_WIRE_TLV_HDR_LEN + len > HB_WIRE_MAX_LEN)
-		return false;
-	hb_wire_extend(pdu, buf, type, value, len);
-	return true;
+	return HB_WIRE_MAX_LEN - HB_WIRE_TLV_HDR_LEN - pdu->length;
+}
+
+/* Neighbours can take the room for as long as a cut lasts, so the groups then
+ * take turns.
+ */
+static void hb_readiness_extend(const struct hb_ballots *all,
+				struct hb_pdu *pdu, u8 *buf)
+{
+	const int size = sizeof(*all->readiness);
+	int n = min_t(int, all->n, hb_ballots_room(pdu) / size);
+	u32 first;
+
+	if (n <= 0)
+		return;
+	first = (u32)pdu->seq % (all->n - n + 1);
+	hb_wire_extend(pdu, buf, HB_WIRE_TLV_READINESS,
+		       (const u8 *)&all->readiness[first], n * size);
 }
 
 void hb_ballots_extend(const struct hb_ballots *all, struct hb_pdu *pdu,
@@ -183,10 +199,11 @@ void hb_ballots_extend(const struct hb_ballots *all, struct hb_pdu *pdu,
 		return;
 	hb_wire_extend(pdu, buf, HB_WIRE_TLV_BALLOTS, (const u8 *)all->ballot,
 		       all->n * sizeof(*all->ballot));
-	if (hb_ballots_try(pdu, buf, HB_WIRE_TLV_STANDINGS, all->standings,
-			   all->standings_len))
-		hb_ballots_try(pdu, buf, HB_WIRE_TLV_READINESS, all->readiness,
-			       all->n * sizeof(*all->readiness));
+	if (hb_ballots_room(pdu) < (int)all->standings_len)
+		return;
+	hb_wire_extend(pdu, buf, HB_WIRE_TLV_STANDINGS, all->standings,
+		       all->standings_len);
+	hb_readiness_extend(all, pdu, buf);
 }
 
 bool hb_ballots_read(u32 key, const struct hb_pdu *pdu,
@@ -196,7 +213,6 @@ bool hb_ballots_read(u32 key, const struct hb_pdu *pdu,
 		return false;
 	ballot->readiness = hb_readiness_find(key, pdu->readiness,
 					      pdu->readiness_len);
-	hb_standing_find(key, pdu->standings, pdu->standings_len,
-			 &ballot->standing);
+	hb_standing_find(key, pdu, &ballot->standing);
 	return true;
 }

@@ -228,8 +228,8 @@ struct hb_wire_ballot {
 
 static_assert(sizeof(struct hb_wire_ballot) == 48);
 
-/* HB_WIRE_TLV_READINESS has one for each ballot, if the packet has room for all
- * of them; see &struct hb_readiness. @key is that of the ballot.
+/* HB_WIRE_TLV_READINESS has one for each ballot, as far as the packet has room
+ * for them; see &struct hb_readiness. @key is that of the ballot.
  */
 struct hb_wire_readiness {
 	__be32	key;
@@ -249,16 +249,16 @@ enum hb_wire_standing_flags {
 };
 
 /* HB_WIRE_TLV_STANDINGS has one for each ballot, if the packet has room for all
- * of them; see &struct hb_standing. @key is that of the ballot. An entry
+ * of them; see &struct hb_standing. They are in the order of the ballots,
+ * because keys would leave three groups no room for their readiness. An entry
  * without HB_WIRE_S_ASKS ends before @neighbour.
  */
 struct hb_wire_standing {
-	__be32	key;
 	__be32	holder_age_us;
 	u8	flags;
 	u8	neighbour[16];
 } __packed;
 
-static_assert(sizeof(struct hb_wire_standing) == 25);
+static_assert(sizeof(struct hb_wire_standing) == 21);
 
 #endif /* _HB_PROTO_H */
