@@ -122,16 +122,28 @@ void hb_announce(struct net *net, const struct hb_gate *gate,
 	local_bh_enable();
 }
 
+/* These frames bypass the gate, so they come from the link-local address. For a
+ * global neighbour, the kernel may choose a floating address as the source.
+ */
+static void hb_announce_ask6(struct net_device *dev,
+			     const struct in6_addr *whom)
+{
+	struct in6_addr to, own;
+
+	addrconf_addr_solict_mult(whom, &to);
+	if (IS_ENABLED(CONFIG_IPV6) &&
+	    !ipv6_dev_get_saddr(dev_net(dev), dev, &to, 0, &own))
+		hb_announce6(dev, NULL, whom, &own);
+}
+
 void hb_announce_ask(struct net_device *dev, const struct in6_addr *whom)
 {
 	__be32 whom4 = whom->s6_addr32[3];
-	struct in6_addr own;
 
 	if (ipv6_addr_v4mapped(whom))
 		arp_send(ARPOP_REQUEST, ETH_P_ARP, whom4, dev,
 			 inet_select_addr(dev, whom4, RT_SCOPE_LINK), NULL,
 			 dev->dev_addr, NULL);
-	else if (IS_ENABLED(CONFIG_IPV6) &&
-		 !ipv6_dev_get_saddr(dev_net(dev), dev, whom, 0, &own))
-		hb_announce6(dev, NULL, whom, &own);
+	else
+		hb_announce_ask6(dev, whom);
 }
