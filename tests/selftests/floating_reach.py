@@ -9,13 +9,16 @@ import json
 import os
 import pathlib
 import shutil
+import socket
 import sys
 import time
 
 from nodes import check, wait_for
 from subnet import (ADDRESS, ADDRESS6, CLIENT, batch, candidacies, card, check_within, end, group,
-                    has, inside, main, reaches, says, serve, sysctl, will_say, with_nodes)
+                    has, inside, main, reaches, says, serve, socket_in, sysctl, will_say,
+                    with_nodes)
 
+SOLICITATION = 135
 RELEASE_MS = 20
 # The detection time, a round of questions, and the time in which the standby may notice too
 ASKED_MS = 150 + 100 + 1500 + RELEASE_MS
@@ -190,10 +193,50 @@ def test_the_gateway_tells_it_with_ipv6(net):
 
 
 @with_nodes(2)
+def test_no_question_comes_from_the_virtual_ip(net):
+    """A question bypasses the gate, and tells the neighbour where its source is."""
+    n1, n2 = start_pair(net, f"{ADDRESS6}/64%eth0")
+    n1.ip("addr del fd00::1/64 dev eth0")
+    wait_for("an answer", lambda: reaches(net.client, ADDRESS6))
+    with net.unplugged(n2), socket_in(net.client, socket.AF_INET6, socket.SOCK_RAW, 58) as sock:
+        sock.settimeout(5)
+        while (got := sock.recvfrom(99))[0][0] != SOLICITATION:
+            pass
+        check("the source", got[1][0], "fe80::ff:fe00:1")
+
+
+@with_nodes(2)
+def test_three_groups_fit_into_a_heartbeat(net):
+    """Each one still tells its standing and its readiness, also while all name a neighbour."""
+    def told(field):
+        return [member.get(field) for member in n1.ynl.dump("member-get", {})
+                if member["name"] == "n2"]
+
+    def others(preempt):
+        return "\n".join(f"[Group {name}]\nNodes=n1 n2\nAllowSplitBrain=yes\nAddress={address}\n"
+                         f"Holders=n1 n2\nPreempt={preempt}"
+                         for name, address in (("mail", "10.0.0.101"), ("www", "10.0.0.102")))
+
+    net.more = others("1m")
+    for node in start_pair(net):
+        node.ip(f"route add default via 10.0.0.{CLIENT}")
+    n1, n2 = net.nodes
+    check("the backers", told("backer-count"), 3 * [2])
+    with net.unplugged(n2):
+        wait_for("the standings", lambda: told("neighbours") == 3 * ["silent"])
+        net.more = others("2m")
+        net.write(Preempt="2m")
+        net.apply(n2)
+        wait_for("the readiness", lambda: told("other-preempt") == 3 * [1])
+
+
+@with_nodes(2)
 def test_nobody_can_tell_who_is_cut_off(net):
     n1, n2 = start_pair(net)
     with no_move(n1), net.unplugged(n1):
         will_say(n2, "check", 2, "the holder n1 reaches no member in the network of an address")
+        # The partner then answers ARP on the direct link, which says nothing about the clients.
+        n1.ip("neigh flush dev eth1")
         time.sleep(3)
         check("the neighbours", neighbours(n1), [None, None])
 
@@ -337,6 +380,8 @@ def test_a_holder_that_hangs_gives_way(net):
         net.stays_on(n1, 4)
         says(n3, "check", 2, "the processes of the holder n1 hang")
     with one_pulse(n1):
+        with (other := n1.client()).sock:
+            other.dump("group-get", {})
         net.stays_on(n1, 2.4)
         check_within("the move", 2400 + ms_until_it_holds(n2), HANG_MS + 50)
         says(n3, "group", 0, "because n1 hung")

@@ -335,6 +335,13 @@ def the_winner_in_a_cloud_calls_again(*_):
     time.sleep(1)
     check("the calls", CALLS.read_text().split(), 2 * ["call"])
     await_calls(*3 * ["call"])
+    do("systemctl", "stop", "hb-act")
+    with net.deaf(n1, n2):
+        wait_for("two holders", lambda: has(n2, "10.9.0.100"))
+    wait_for("one holder", lambda: not has(n2, "10.9.0.100"))
+    do("systemctl", "start", "hb-act")
+    time.sleep(1)
+    check("the calls after hb-act has missed it", CALLS.read_text().split(), 4 * ["call"])
     disable("assign.service")
     net.more = ""
     apply()
