@@ -5,8 +5,10 @@
  * A command may stand inside "sh -c", so quotes and the like only separate
  * words here.
  */
+#include <fstab.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "base/array.h"
 #include "base/slice.h"
@@ -95,11 +97,15 @@ bool run_starts_loose_container(const char *line, const char *root,
 	return loose;
 }
 
+/* hb-units has a /dev of its own, without the disks and without /dev/fuse. */
 static bool is_disk(const char *what)
 {
+	struct stat st;
+
 	if (begins_with(what, "/dev/"))
 		return !begins_with(what, "/dev/shm") &&
-		       strcmp(what, "/dev/fuse") != 0;
+		       strcmp(what, "/dev/fuse") != 0 &&
+		       (stat(what, &st) || S_ISBLK(st.st_mode));
 	return begins_with(what, "UUID=") || begins_with(what, "PARTUUID=") ||
 	       begins_with(what, "LABEL=") || begins_with(what, "PARTLABEL=");
 }
@@ -114,6 +120,17 @@ bool run_is_exclusive_disk(const char *what, const char *type)
 	return is_disk(what) && !is_for_clusters(type);
 }
 
+/* mount(8) needs only the folder of a disk that the boot leaves alone. */
+static bool is_folder_of_disk(const char *word)
+{
+	const struct fstab *entry = getfsfile(word);
+	bool disk = entry && strstr(entry->fs_mntops, "noauto") &&
+		    run_is_exclusive_disk(entry->fs_spec, entry->fs_vfstype);
+
+	endfsent();
+	return disk;
+}
+
 bool run_mounts_exclusive_disk(const char *line)
 {
 	char *copy = hb_printed("%s", line), *rest = copy;
@@ -122,7 +139,7 @@ bool run_mounts_exclusive_disk(const char *line)
 
 	program_find(&rest, "mount");
 	while (*(word = word_take(&rest))) {
-		disk |= is_disk(word) && strcmp(word, "/dev/null") != 0;
+		disk |= is_disk(word) || is_folder_of_disk(word);
 		shared |= is_for_clusters(word);
 	}
 	free(copy);

@@ -128,6 +128,7 @@ static void needs_add(struct run *run, const struct properties *p)
 		if (!is_of_kind(*name, ".slice") &&
 		    !is_of_kind(*name, ".device") &&
 		    strcmp(*name, "-.mount") != 0 &&
+		    !names_have(&run->booted, *name) &&
 		    !names_have(&run->needs, *name))
 			names_add(&run->needs, *name);
 }
@@ -175,15 +176,31 @@ static void need_ask(struct run *run)
 	daemon_wake(run->all->daemon);
 }
 
+/* The last unit is a target of the boot, such as local-fs.target. As long as
+ * that is among the needs, its disks look as if only this start mounted them.
+ */
+static void search_again(struct run *run)
+{
+	names_add(&run->booted, run->needs.v[run->asked - 1]);
+	run->searched = false;
+	run_unit_doubt(run);
+	daemon_wake(run->all->daemon);
+}
+
 static int on_need(sd_bus_message *msg, void *data, sd_bus_error *error)
 {
+	struct run *run = data;
 	struct properties p;
 
 	(void)error;
 	properties_read(&p, msg);
-	need_take(data, &p);
+	if (is_of_kind(p.id, ".target") && starts_at_boot(run, &p)) {
+		search_again(run);
+	} else {
+		need_take(run, &p);
+		need_ask(run);
+	}
 	properties_free(&p);
-	need_ask(data);
 	return 0;
 }
 
@@ -254,6 +271,7 @@ void run_unit_free(struct run *run)
 	sd_bus_slot_unref(run->match);
 	names_free(&run->triggers);
 	names_free(&run->needs);
+	names_free(&run->booted);
 }
 
 /* A login session, as with PAMName or su, takes a process to another slice. */

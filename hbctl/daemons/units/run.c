@@ -280,10 +280,13 @@ static void kernel_take(struct run *run, const struct hb_groups *groups,
 			const char *self)
 {
 	const struct hb_rec *group = hb_group_find(groups, run->group);
+	bool holds = hb_uint(group, HB_A_GROUP_HOLDS);
 	struct run_facts *f = &run->facts;
 
+	/* A disk may have been unmounted just after systemd's last answer. */
+	run->stale |= run->has_disk && holds && !f->holds;
 	f->lease = hb_uint(group, HB_A_GROUP_LEASE_STATE);
-	f->holds = hb_uint(group, HB_A_GROUP_HOLDS);
+	f->holds = holds;
 	f->recalled = hb_uint(group, HB_A_GROUP_RECALLED);
 	f->leaving = run->all->leaving;
 	f->standby = has_standby(run, &groups->members, self);
@@ -428,6 +431,7 @@ void runs_reloaded(struct runs *all)
 	for_each_run(run, all) {
 		run->stale = true;
 		run->searched = false;
+		names_free(&run->booted);
 		*run->escape = 0;
 	}
 }

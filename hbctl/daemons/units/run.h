@@ -37,6 +37,7 @@
  * @found: the same, as far as the search among these has come
  * @needs: the units of that search
  * @asked: the number of those that systemd has been asked for
+ * @booted: the targets among those that the boot starts anyway
  * @searched: a search has ended since systemd last read its units
  * @has_disk: it has met a disk, which somebody can mount or unmount
  * @question: systemd has not yet answered for the unit, or for one of @needs
@@ -60,7 +61,7 @@ struct run {
 	__u64 active_ns, passed_ns;
 	char misfit[FAULT_SIZE], escape[FAULT_SIZE], refusal[FAULT_SIZE];
 	char disk[FAULT_SIZE], found[FAULT_SIZE];
-	struct names needs;
+	struct names needs, booted;
 	size_t asked;
 	bool searched, has_disk;
 	sd_bus_slot *question, *match;

@@ -55,6 +55,9 @@ def hb_starts_no_work_that_it_cannot_stop(*_):
         accepts(docker.format("--cgroup-parent=app.slice"))
         refuses("Type=oneshot\n", "in a loop")
         refuses("ExecStartPre=/bin/mount /dev/sdz /mnt\n", "mounts a block device")
+        two.write("/etc/fstab", "UUID=1 /srv ext4 noauto\nUUID=2 /home ext4 defaults\n")
+        accepts("ExecStartPre=/bin/mount --bind /home /mnt\n")
+        refuses("ExecStartPre=/bin/mount /srv\n", "mounts a block device")
         two.write(f"{SYSTEM}/mnt.mount", DISK.format("ext4"))
         two.write(f"{SYSTEM}/first.service", "[Unit]\nRequiresMountsFor=/mnt/data\n"
                   "[Service]\nExecStart=true\n")
@@ -64,7 +67,10 @@ def hb_starts_no_work_that_it_cannot_stop(*_):
         time.sleep(2)
         refuses("[Unit]\nRequiresMountsFor=/mnt\n", "would mount /dev/sdz")
         two.write(f"{SYSTEM}/disks.target", "[Unit]\nWants=mnt.mount\n")
-        two.run("systemctl add-wants default.target disks.target")
+        two.write(f"{SYSTEM}/early.target", "[Unit]\nWants=disks.target\n")
+        # These stand for local-fs.target and sysinit.target.
+        refuses("[Unit]\nRequires=disks.target early.target mnt.mount\n", "would mount /dev/sdz")
+        two.run("systemctl add-wants default.target early.target")
         says(two, "hbctl check", 0)
         two.run("umount /mnt")
         began = time.time()
@@ -80,6 +86,29 @@ def hb_starts_no_work_that_it_cannot_stop(*_):
         says(one, "hbctl check", 1, "mounts a block device")
         time.sleep(2)
         check("story", cluster.story(began), [])
+
+
+def a_guard_outlasts_other_files(*_):
+    """These are a user's drop-in, a part of the cluster file, and a file that no boot reads."""
+    def stays_off():
+        two.run("systemctl daemon-reload; systemctl start app")
+        check("state", two.attempt("systemctl is-active app").stdout, "inactive\n")
+
+    with Cluster() as cluster:
+        one, two = cluster.start()
+        check("leader", cluster.settle(), one)
+        nodes, _, group = two.text().partition("[Group")
+        two.run(f"systemctl stop hb; mkdir {SYSTEM}/app.service.d /etc/hb/hb.conf.d")
+        two.write(f"{SYSTEM}/app.service.d/override.conf", "[Unit]\nConditionPathExists=\n")
+        stays_off()
+        two.write("/etc/hb/hb.conf", nodes)
+        two.write("/etc/hb/hb.conf.d/app.conf", f"[Group{group}Holdres=web-1\n")
+        two.start()
+        assert "uses none of the drop-ins" in two.log()
+        stays_off()
+        two.write("/etc/hb/other.conf", nodes)
+        two.run("hbctl apply /etc/hb/other.conf")
+        stays_off()
 
 
 def a_requested_stop_gets_its_time(*_):
@@ -219,7 +248,8 @@ def each_other_change_ends_with_one_program(*_):
         leads(cluster, one if leader is two else two)
 
 
-sys.exit(run_tests((hb_starts_no_work_that_it_cannot_stop, a_requested_stop_gets_its_time,
+sys.exit(run_tests((hb_starts_no_work_that_it_cannot_stop, a_guard_outlasts_other_files,
+                    a_requested_stop_gets_its_time,
                     a_check_counts_only_after_its_first_success,
                     a_failed_check_needs_a_standby_and_limits_the_stop,
                     harmless_changes_leave_the_program_alone,

@@ -388,6 +388,8 @@ TEST(only_a_cluster_file_system_may_be_on_a_disk)
 	CHECK(run_mounts_exclusive_disk("/bin/sh -c mount LABEL=a /srv"));
 	CHECK(!run_mounts_exclusive_disk("/bin/mount -t gfs2 /dev/sdb /srv"));
 	CHECK(!run_mounts_exclusive_disk("sh -c mount a:/b /c > /dev/null"));
+	CHECK(!run_mounts_exclusive_disk("mount -B /dev/zero /jail/dev/zero"));
+	CHECK(!run_mounts_exclusive_disk("mount -t devpts none /dev/pts"));
 	CHECK(!run_mounts_exclusive_disk("/usr/bin/server /dev/sdb"));
 }
 
