@@ -144,7 +144,8 @@ char *hb_check_of_unit(const char *unit)
 	char *name = NULL;
 
 	for (size_t i = 0; !name && i < all.gl_pathc; i++) {
-		if (!hb_check_read(all.gl_pathv[i], &check) && *check.command &&
+		hb_check_read(all.gl_pathv[i], &check);
+		if (check.command && *check.command &&
 		    !strcmp(check.unit ?: "", unit))
 			name = hb_printed("%s", all.gl_pathv[i]);
 		hb_check_free(&check);

@@ -137,7 +137,8 @@ void properties_read(struct properties *p, sd_bus_message *answer)
 	const char *name;
 
 	*p = (struct properties){
-		"", "invalid", "inactive", "", "success", "", "", "", "none", "",
+		"", "invalid", "inactive", "", "success", "", "",
+		"", "none", "",
 	};
 	if (err == EINVAL || err == EBADR)
 		return;
