@@ -51,7 +51,7 @@ void hb_cgroup_forget(struct hb_cgroup *target);
 void hb_cgroup_exit(void);
 
 /**
- * hb_cgroup_ban() - let execve() fail with EPERM in and below a cgroup
+ * hb_cgroup_ban() - let execve() fail with ECANCELED in and below a cgroup
  * @target: a prepared target
  * @on: false lifts the ban, if there is one
  *

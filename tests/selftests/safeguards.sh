@@ -65,7 +65,7 @@ test_the_fence_kills_before_the_takeover()
 	wait $victim
 	check_eq "its end" $? 137
 	check "another process" kill -0 $other
-	refuse 126 "not permitted" inside "$SLICE" /bin/true
+	refuse 126 "Operation canceled" inside "$SLICE" /bin/true
 	hb "$A" lease db release
 	check "a program after the release" inside "$SLICE" /bin/true
 	ip -n "$S" link set port1 master br0

@@ -59,7 +59,7 @@ is_killed()
 
 is_banned()
 {
-	in_db true 2>&1 | grep 'not permitted'
+	in_db true 2>&1 | grep 'Operation canceled'
 }
 
 # A thaw needs a credit of seconds, which does not fit into a long of 32 bits as nanoseconds.
