@@ -194,7 +194,9 @@ class Cluster:
 
     def __init__(self, candidates=2, group="", unit="", network="IPv4"):
         self.begin(network)
-        self.file += blocks("leader", OWN_SLICE)[1].split("\n\n")[0] + "\n" + group
+        # The third node is web-3 here. Without Nodes, all three are members.
+        section = blocks("leader", OWN_SLICE)[1].split("\n\n")[0]
+        self.file += section.replace("Nodes=web-1 web-2 witness\n", "") + "\n" + group
         if candidates == 3:
             self.file = self.file.replace("web-1 web-2", "web-1 web-2 web-3")
         self.all = [Server(self, n, n > candidates) for n in (1, 2, 3)]
