@@ -15,6 +15,7 @@
 #include "daemons/units/run-reach.h"
 #include "daemons/units/run-unit.h"
 #include "state/cgroup.h"
+#include "state/runs.h"
 
 #define PAGE_CACHE \
 	"but a fence does not stop the page cache; mount a local disk at boot, and give a shared one a cluster file system"
@@ -217,9 +218,22 @@ static void search_begin(struct run *run, const struct properties *p)
 	need_ask(run);
 }
 
-static void facts_take(struct run_facts *f, const struct properties *p)
+/* Without the lease, a start that still waits for other units ends at the
+ * guard. To cancel that start would fail the upgrade of the unit's package.
+ */
+static bool ends_at_guard(const struct run *run, const struct properties *p)
 {
-	f->unit = run_unit_of(p->active, p->sub, p->job);
+	return run->facts.lease == HB_LEASE_STATE_NONE &&
+	       (!strcmp(p->sub, "dead") || !strcmp(p->sub, "failed")) &&
+	       hb_guard_is_loaded(run->unit);
+}
+
+static void facts_take(struct run *run, const struct properties *p)
+{
+	struct run_facts *f = &run->facts;
+
+	f->unit = run_unit_of(p->active, p->sub,
+			      p->job && !ends_at_guard(run, p));
 	f->troubled = strcmp(p->result, "success") != 0;
 	f->notifies = strcmp(p->notify, "none") != 0;
 	/* systemd counts a restart only when it begins. */
@@ -242,7 +256,7 @@ static int on_unit(sd_bus_message *msg, void *data, sd_bus_error *error)
 	names_free(&run->triggers);
 	run->triggers = p.triggers;
 	p.triggers = (struct names){ };
-	facts_take(&run->facts, &p);
+	facts_take(run, &p);
 	slice_take(run, &p);
 	commands_take(run, &p);
 	if (*p.id && strcmp(run->id, p.id) != 0)

@@ -88,6 +88,21 @@ def hb_starts_no_work_that_it_cannot_stop(*_):
         check("story", cluster.story(began), [])
 
 
+def a_start_that_waits_is_left_to_the_guard(*_):
+    """The upgrade of a package fails if somebody cancels its start."""
+    with Cluster() as cluster:
+        one, two = cluster.start()
+        check("leader", cluster.settle(), one)
+        two.write(f"{SYSTEM}/slow.service",
+                  "[Service]\nSlice=system.slice\nType=oneshot\nExecStart=/bin/sleep 3\n")
+        two.set_unit("[Unit]\nWants=slow.service\nAfter=slow.service\n")
+        two.run("systemctl start app.service")
+        check("leader", cluster.settle(), one)
+        two.run("systemctl start --no-block app.service")
+        one.run("hbctl move app")
+        leads(cluster, two)
+
+
 def a_guard_outlasts_other_files(*_):
     """These are a user's drop-in, a part of the cluster file, and a file that no boot reads."""
     def stays_off():
@@ -249,7 +264,7 @@ def each_other_change_ends_with_one_program(*_):
 
 
 sys.exit(run_tests((hb_starts_no_work_that_it_cannot_stop, a_guard_outlasts_other_files,
-                    a_requested_stop_gets_its_time,
+                    a_start_that_waits_is_left_to_the_guard, a_requested_stop_gets_its_time,
                     a_check_counts_only_after_its_first_success,
                     a_failed_check_needs_a_standby_and_limits_the_stop,
                     harmless_changes_leave_the_program_alone,
