@@ -15,6 +15,7 @@ stage of test, test-ci and test-long.
   --record        run nothing, but write the times of their last pass into the table
   --sources       run nothing, but print their sources
   --fingerprint   run nothing, but print the hash of their sources
+  --install       run nothing, but install their packages
   --stage         run one stage, and print its TAP
   --bare          the same, but without the checks of tests/tools/harness/judge
 """
@@ -231,6 +232,8 @@ def main(words: list[str]) -> int:
         print(*sorted(set().union(*map(Sources(stages).of, jobs))), sep="\n")
     elif options == ["--fingerprint"]:
         print(*map(Sources(stages).fingerprint, jobs), sep="\n")
+    elif options == ["--install"]:
+        install_packages(jobs)
     elif options == ["--stage"] and len(jobs) == 1:
         return one_stage(jobs[0], names[0])
     elif options == ["--bare"] and len(jobs) == 1:

@@ -289,6 +289,13 @@ def test_a_stage_without_a_tier_runs_by_name():
     check(run("two")[0], ["two"])
 
 
+def test_the_packages_of_a_stage_are_installed_without_a_run():
+    write("tests/guest/deps.sh", '#!/bin/sh\necho "$@" > build/installed\n')
+    write("tests/stages.ini", TABLE + "packages = engines\n")
+    check(run("--install", "two"), ([], 0, ""))
+    assert "engines" in Path("build/installed").read_text().split()
+
+
 def test_bad_words_run_nothing():
     check(run("one", "three"),
           ([], 2, "tests/run: there is no stage three; tests/run lists the stages"))
