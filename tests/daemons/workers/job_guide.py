@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # What Documentation/workers.rst and services.rst promise beyond the random histories: the
-# scheduler's rules, the lines that report, the job's unit, a drain, and two monitors.
+# scheduler's rules, the lines that report, the job's unit, the whole program, a drain, and two
+# monitors.
 
 import contextlib
 import json
@@ -12,12 +13,16 @@ import time
 
 import job_cluster
 import job_queue
+from cgroups import read
 from job_cluster import SLOTS, job_system, notes
+from machines import cut_off
 from nodes import Node, check, wait_for
 from pages import blocks
 from pools import main
+from run_cluster import CGROUPS
 
 DRAIN, END_DRAIN = blocks("workers", "Drain a worker")
+PROGRAM, DO_JOB, TRY = blocks("workers", "A whole program for a worker")
 ERROR = "cannot report to hb"
 
 
@@ -192,6 +197,78 @@ def test_a_program_that_reports():
 
 def test_a_unit():
     play("unit", a_forgotten_after, a_drain, a_crash_in_a_drain)
+
+
+def results(cluster, count):
+    wait_for("the results", lambda: cluster.redis("LLEN", "results") >= 2 * count)
+    found = cluster.redis("LRANGE", "results", 0, -1)
+    cluster.redis("DEL", "results")
+    return sorted(zip(found[::2], found[1::2]))
+
+
+def runs(worker, job):
+    """Whether the job has a process on this worker"""
+    for pid in read(f"{CGROUPS}/{worker.cgroup}/app.slice/job.service/cgroup.procs").split():
+        with contextlib.suppress(OSError):
+            if read(f"/proc/{pid}/cmdline") == f"sleep\0{job}\0":
+                return True
+    return False
+
+
+def begins(cluster, job):
+    """Returns the worker that has the job."""
+    wait_for(f"the job {job}", lambda: any(job in worker.jobs() and runs(worker, job)
+                                           for worker in cluster.workers))
+    return next(worker for worker in cluster.workers if job in worker.jobs())
+
+
+def the_first_jobs(cluster, _worker):
+    for worker in cluster.workers:
+        for name, text in ("run-jobs", PROGRAM), ("do-job", DO_JOB):
+            worker.run(f"cat > /usr/local/bin/{name} << 'END'\n{text}END\n"
+                       f"chmod +x /usr/local/bin/{name}")
+        worker.write("/etc/systemd/system/job.service", job_cluster.JOB)
+        worker.run("systemctl daemon-reload; systemctl restart job")
+    check("what the page's commands print", cluster.monitors[0].run(TRY).split(),
+          ["2", "2", "0", "3", "0"])
+    results(cluster, 2)
+    cluster.redis("RPUSH", "queue", "no number")
+    check("a job that fails", results(cluster, 1), [("no number", "1")])
+
+
+def a_stop_lets_the_job_end(cluster, _worker):
+    cluster.redis("RPUSH", "queue", "10")
+    worker = begins(cluster, "10")
+    worker.run("systemctl stop job")
+    check("the results at the end", cluster.redis("LRANGE", "results", 0, -1), ["10", "0"])
+    results(cluster, 1)
+    worker.run("systemctl start job")
+
+
+def a_job_outlasts_the_loss_of_hb(cluster, _worker):
+    cluster.redis("RPUSH", "queue", "15")
+    worker = begins(cluster, "15")
+    worker.reload_module()
+    time.sleep(10)
+    assert runs(worker, "15"), "the job has moved"
+    check("the result", results(cluster, 1), [("15", "0")])
+
+
+def a_cut_off_worker_abandons_its_job(cluster, _worker):
+    """The job would never end by itself, and it goes to another worker."""
+    cluster.redis("RPUSH", "queue", "infinity")
+    worker = begins(cluster, "infinity")
+    with cut_off(worker):
+        wait_for("the loss", lambda: not worker.jobs())
+        assert begins(cluster, "infinity") is not worker
+    wait_for("the end of its process", lambda: not runs(worker, "infinity"))
+    check("restarts", worker.run("systemctl show --value -p NRestarts job").strip(), "0")
+    check("services that were frozen", cluster.monitors[0].run("hbctl events").count("frozen"), 0)
+
+
+def test_the_whole_program():
+    play("report", the_first_jobs, a_stop_lets_the_job_end,
+         a_job_outlasts_the_loss_of_hb, a_cut_off_worker_abandons_its_job)
 
 
 def the_second_misses_a_worker(cluster, worker):
