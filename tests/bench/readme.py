@@ -25,9 +25,10 @@ def kernel(figures: Figures) -> Iterator[str]:
         "its heartbeats and keeps its deadlines ahead of the processes. With a real-time loop on "
         f"every CPU and a timeout of {loaded['period_ms']}{BLANK}ms, hb raised "
         f"[{loaded['false'] or 'no'} false alarms]({PAGE}#false-alarms). On an idle machine with "
-        "the default timing, hb typically declared a death "
+        "the default timeout of one second, hb's verdict typically came "
         f"[{round(late) - round(timer)}{BLANK}µs later]"
-        f"({PAGE}#precision-in-real-time) than a bare kernel timer fired. One CPU watched "
+        f"({PAGE}#precision-in-real-time) than a bare kernel timer with the same deadline. "
+        "One CPU watched "
         f"[{most['peers']:,} simulated peers]({PAGE}#many-peers) at an interval of "
         f"{most['interval_ms'] / 1000:g}{BLANK}s. "
         "These figures were measured in QEMU and User-Mode Linux, on a virtual host with two CPUs.")
