@@ -19,7 +19,7 @@
 #define HB_ACTION_LIMIT	3
 
 /* The kinds of actions. X(id, ...) gets the fields of struct hb_action_kind,
- * whose functions are in actions.c. A file in daemons/act/actions/ defines
+ * whose functions are in actions.c. A file in integrations/act/actions/ defines
  * id_action.
  */
 #define HB_ACTIONS(X)							\
