@@ -34,9 +34,7 @@ sudo()
 export -f sudo
 
 cp /etc/hb/hb.conf /drill/before.conf
-block virtual-ip.rst "[Cluster]" | sed -n '/^\[Group/,$ { s/witness/web-3/; p }' >> /etc/hb/hb.conf
-block virtual-ip.rst "[Service nginx]" | grep -v '^\[Group' | sed '/^Service=/d' > /drill/service
-{ block virtual-ip.rst "[Service nginx]" | grep ^Service=; cat /drill/service; } >> /etc/hb/hb.conf
+block virtual-ip.rst "[Service nginx]" | sed s/witness/web-3/ >> /etc/hb/hb.conf
 { block virtual-ip.rst "[Unit]" && printf '[Service]\nExecStart=sleep 1d\n'; } \
 	> /etc/systemd/system/follower.service
 systemctl enable follower
