@@ -156,6 +156,8 @@ def first_node(cluster):
     module_says(cluster, "n1", "lacks the headers of its kernel. Install")
     makefile = pathlib.Path(f"{os.environ['HEADERS']}/Makefile")
     makefile.write_text("export ARCH = um\n" + makefile.read_text())
+    # The compiler that has built this kernel can have a name that the node lacks.
+    run("sed", "-i", '/^CONFIG_CC_VERSION_TEXT=/s/"[^ ]*/"gcc/', f"{makefile.parent}/.config")
     os.symlink(makefile.parent, f"{MODULES}/build")
     releases_during_the_build(cluster, volume)
     module_says(cluster, "n1", f"built and loaded the module {VERSION}")
