@@ -173,7 +173,10 @@ StandardOutput=append:{self.home}/{unit}.log
 
     def power_off(self):
         write(f"/sys/fs/cgroup/{self.node.name}/cgroup.kill", "1")
-        self.cluster.systemctl("kill", "--signal=KILL", *self.units)
+        # "systemctl kill" reads the list of processes, and sometimes fails there with EIO.
+        for unit in self.units:
+            cgroup = self.cluster.systemctl("show", "--value", "-p", "ControlGroup", unit).strip()
+            write(f"/sys/fs/cgroup{cgroup}/cgroup.kill", "1")
         self.cluster.systemctl("stop", *self.units)
         write(f"/sys/fs/cgroup/{self.node.name}/cgroup.kill", "1")
 
