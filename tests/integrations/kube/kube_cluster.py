@@ -264,6 +264,11 @@ class Cluster(Crowd):
         for node in self.nodes:
             with contextlib.suppress(FileNotFoundError):
                 print(node.name, faults(node, "hb-kube"), self.said(node)[-1500:])
+        # A daemon that has died or hangs says nothing.
+        print(subprocess.getoutput("ps -C hb-kube,hb-ring -o pid,stat,time,wchan:24,args"),
+              {name: process.poll() for name, process in self.daemons.items()})
+        for node in self.nodes[:3]:
+            print(node.name, self.hbctl(node, "group")[1])
         print([(name_of(item), item["metadata"].get("annotations"), item["spec"])
                for item in self.view[NODES][:8]])
         print("not ready:", [(name_of(pod), pod["status"])
