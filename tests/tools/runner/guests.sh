@@ -66,6 +66,8 @@ selftests()
 	[[ $# -gt 0 ]] || read -ra tests <<< "$files"
 	[[ ${HB_SANITIZE:-} == no ]] || ! tests_daemons "${tests[@]}" ||
 		runner=tests/tools/sanitizers/guest
+	# QEMU's files may take half of its memory, which these daemons fill at the usual size.
+	[[ ! $runner || $guest != *qemu-* ]] || local guest="--mem 1G $guest"
 	! tests_daemons "${tests[@]}" || local -x HB_KERNEL_CHECKS=${HB_KERNEL_CHECKS:-kasan}
 	# The client comes with the kernel's source, which takes a minute to unpack.
 	YNL=
