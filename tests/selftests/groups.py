@@ -172,7 +172,7 @@ def test_wait(fleet):
 def test_drill(fleet):
     leader = set_group(fleet, 3, FENCE)[0]
     number = take_lease(leader)
-    ssh = f'ssh() {{ hbctl -n hb-n${{1#db-}}-{os.getpid()} events; }}; sleep 0.2\n'
+    ssh = f'ssh() {{ hbctl -n hb-n${{1#web-}}-{os.getpid()} events; }}; sleep 0.2\n'
     report = subprocess.check_output(("ip", "netns", "exec", leader.space, "bash", "-ec",
                                       ssh + "".join(blocks("leader", "Drill"))), text=True)
     check(report, [line.split()[2] for line in report.splitlines() if f"lease {number} " in line],
