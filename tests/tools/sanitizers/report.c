@@ -9,8 +9,18 @@
 #include <string.h>
 #include <unistd.h>
 
-/* The sanitizers call this function by its name. */
+/* The sanitizers call these functions by their names. */
 void __sanitizer_on_print(const char *text);
+const char *__asan_default_options(void);
+
+/* In User-Mode Linux, each page can need a mapping of the host, which allows
+ * 65,530 of them. With the usual 256 MiB of freed memory, a busy daemon reaches
+ * that limit, and then repeats one page fault for ever.
+ */
+const char *__asan_default_options(void)
+{
+	return "quarantine_size_mb=32";
+}
 
 /* Before it looks for leaks, the LeakSanitizer of GCC 16 tries ptrace() in a
  * child. It prints a false warning if a signal ends that child, and can do so if
