@@ -72,6 +72,13 @@ def install_hb():
     os.makedirs("/var/lib/hb")
 
 
+def end_namespace(unshare):
+    """Kill systemd, and wait until its units have ended. isolate.sh cannot find their processes,
+    because they have another environment, and the kernel kills them only late in systemd's exit."""
+    subprocess.call(("pkill", "-KILL", "-P", str(unshare.pid)))
+    unshare.wait()
+
+
 class Manager:
     """systemd, and a connection with it"""
 
@@ -96,7 +103,7 @@ class Manager:
             ("unshare", "--pid", "--kill-child", "--mount-proc", SYSTEMD, "--system",
              "--log-target=null", "--show-status=no"), env=dict(os.environ, container="guest"),
             stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-        atexit.register(process.kill)
+        atexit.register(end_namespace, process)
         self.lib = ctypes.CDLL("libsystemd.so.0")
         self.bus = ctypes.c_void_p()
         wait_for("systemd", lambda: os.path.exists(SOCKET) and
