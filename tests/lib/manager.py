@@ -3,7 +3,6 @@
 # systemd as the manager of units in a guest that has another init. The variable HB_FILES
 # brings systemd and D-Bus into the guest.
 
-import atexit
 import ctypes
 import glob
 import os
@@ -72,13 +71,6 @@ def install_hb():
     os.makedirs("/var/lib/hb")
 
 
-def end_namespace(unshare):
-    """Kill systemd, and wait until its units have ended. isolate.sh cannot find their processes,
-    because they have another environment, and the kernel kills them only late in systemd's exit."""
-    subprocess.call(("pkill", "-KILL", "-P", str(unshare.pid)))
-    unshare.wait()
-
-
 class Manager:
     """systemd, and a connection with it"""
 
@@ -99,11 +91,10 @@ class Manager:
         os.makedirs(os.path.dirname(JOBS), exist_ok=True)
         shutil.copy(f"{ROOT}/hbctl/systemd/systemd-jobs", JOBS)
         run("mount", "-t", "cgroup2", "none", "/sys/fs/cgroup")
-        process = subprocess.Popen(
+        subprocess.Popen(
             ("unshare", "--pid", "--kill-child", "--mount-proc", SYSTEMD, "--system",
              "--log-target=null", "--show-status=no"), env=dict(os.environ, container="guest"),
             stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-        atexit.register(end_namespace, process)
         self.lib = ctypes.CDLL("libsystemd.so.0")
         self.bus = ctypes.c_void_p()
         wait_for("systemd", lambda: os.path.exists(SOCKET) and

@@ -38,14 +38,17 @@ attempt()
 	wait $! 2> /dev/null
 }
 
-# A daemon leaves its process group, but keeps its environment.
+# A daemon leaves its process group, but keeps its environment. A killed process loses the
+# environment early in its exit, so this also waits until the process is a zombie. By then, the
+# first process of a PID namespace has ended the others, such as the units of systemd.
 end_processes()
 {
-	local left tries
+	local left='' tries pid
 	for ((tries = 0; tries < 300; tries++)); do
-		left=$(grep -lsxzF "HB_PROGRESS=$progress" /proc/[0-9]*/environ)
+		left=$(grep -lsxzF "HB_PROGRESS=$progress" /proc/[0-9]*/environ
+			for pid in $left; do grep -ls '^State:.[^ZX]' "/proc/$pid/status"; done)
 		[[ $left ]] || return 0
-		left=${left//[^0-9$'\n']/}
+		left=$(sort -u <<< "${left//[^0-9$'\n']/}")
 		# shellcheck disable=SC2086 # numbers
 		kill -KILL $left 2> /dev/null
 		sleep 0.1
