@@ -15,6 +15,7 @@ fragments=(tests/guest/{kernel,checks}.config tests/guest/uml/uml.config)
 # With KASAN, -O2 takes almost twice as long to compile. Modules still get -O2.
 compiler=(KCFLAGS=-O1 "CC=$PWD/tests/guest/uml/cc.sh")
 [[ $1 == debug ]] || fragments[1]=tests/guest/uml/fast.config compiler=()
+spared=(-d IO_URING -d INPUT -d FW_LOADER)
 
 um()
 {
@@ -26,6 +27,9 @@ build()
 	out=$1
 	source=$(tests/guest/uml/source.sh)
 	configure um "${fragments[@]}"
+	# Only EXPERT can switch these off, but with allnoconfig it would take usual system calls too.
+	"$source/scripts/config" --file "$out/.config" -e EXPERT "${spared[@]}"
+	um olddefconfig
 	say "building User-Mode Linux (about seven minutes on two cores)"
 	um -j "$(nproc)" linux modules
 	find "$out" \( -name '*.[ao]' -o -name '*.o.h' \) ! -path "$out/scripts/*" -delete
@@ -33,6 +37,6 @@ build()
 	sed -i "s|$out|${out%.part}|" "$out/Makefile"
 }
 
-key=$({ grep -h CONFIG_ "${fragments[@]}" && grep -v '^\s*#' tests/guest/uml/cc.sh; } |
-	key_of - tests/guest/uml/*.patch)
+key=$({ echo "${spared[@]}" && grep -h CONFIG_ "${fragments[@]}" &&
+	grep -v '^\s*#' tests/guest/uml/cc.sh; } | key_of - tests/guest/uml/*.patch)
 cached "uml/7.3-$key" build

@@ -4,6 +4,7 @@
 # cc.sh ARG...: gcc for the debug kernel itself, which a cold CI has to build. Modules get the plain
 # gcc with all checks. Run in the build folder.
 
+shopt -s extglob
 object=${*: -2:1} source=${*: -1}
 # The parts of User-Mode Linux that run on the host's libc lack KBUILD_MODNAME.
 [[ $source == *.c && $* == *-DKBUILD_MODNAME* && $* == *" -c -o "* ]] || exec gcc "$@"
@@ -11,9 +12,16 @@ object=${*: -2:1} source=${*: -1}
 # KASAN stays wherever the kernel reads or writes the memory of a module.
 case $object in
 fs/file*.o | fs/[np]*fs.o | fs/seq_file.o | drivers/net/* | drivers/watchdog/*) kasan=yes ;;
-arch/* | block/* | drivers/* | fs/* | init/* | io_uring/* | ipc/* | mm/* | security/* | \
+arch/* | block/* | drivers/* | fs/* | init/* | ipc/* | mm/* | security/* | \
 	kernel/trace/* | kernel/context_tracking.o | lib/debugobjects.o) kasan= ;;
 *) kasan=yes ;;
+esac
+
+# Checks that are calls compile in half the time, so only the code that runs most has them inline.
+case $object in
+net/core/@(dev|skbuff).o | kernel/@(locking|rcu|sched|time)/* | lib/@(list_debug|maple_tree|rbtree|xarray).o | \
+	lib/@(radix-tree|string).o | fs/file*.o) inline=10000 ;;
+*) inline=0 ;;
 esac
 
 flags=() depends='' names=
@@ -22,6 +30,7 @@ for word in "${@:1:$#-4}"; do
 	-fsanitize=kernel-address | -fasan-shadow-offset=*) [[ ! $kasan ]] || flags+=("$word") ;;
 	-fsanitize=*) ;;
 	asan-stack=1) flags+=(asan-stack=0) ;;
+	asan-instrumentation-with-call-threshold=*) flags+=("${word%=*}=$inline") ;;
 	-DKBUILD_* | -D__KBUILD_*) word=${word#-D} && names+="#define ${word/=/ }"$'\n' ;;
 	-Wp,-MMD,*) depends=$word ;;
 	*) flags+=("$word") ;;
@@ -49,7 +58,7 @@ precompile()
 headers=(linux/{module,mm,fs,slab,uaccess,interrupt,sched/signal,seq_file})
 case $object in
 net/* | drivers/net/*) headers+=(net/{sock,ip,ipv6,netlink}) ;;
-block/* | drivers/* | fs/* | io_uring/* | ipc/* | kernel/* | mm/*) ;;
+block/* | drivers/* | fs/* | ipc/* | kernel/* | mm/*) ;;
 *) headers=() ;;
 esac
 # A macro before the first #include may be meant for the headers.
