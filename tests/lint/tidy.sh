@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # tidy.sh FILE: check a file of C for user space with gcc -Werror and with clang-tidy. If HB_TIDY
-# is set, a file that is not among its lines gets only the warnings of gcc's parser.
+# is set, a file that is not among its lines gets only the warnings of gcc's parser. A file of
+# hbctl/ that has an object in HB_OBJECTS has passed gcc already.
 #
 # The search of paths takes most of the time, so it gets a fortieth of its usual budget, except with
 # LINT=deep.
@@ -33,13 +34,16 @@ tests/selftests/*) flags+=(-Itests/selftests/include) ;;
 esac
 [[ $file != *.h ]] || flags+=(-Wno-unused-function)
 
-grep -qxF "$file" <<< "${HB_TIDY-$file}" || exec gcc "${flags[@]}" -x c -fsyntax-only "$file"
+# make builds the witness with fewer warnings.
+name=${file#hbctl/} gcc=gcc
+[[ $name != *.c || $name == daemons/witness/* || ! -e ${HB_OBJECTS:-/none}/${name%.c}.o ]] || gcc=true
+grep -qxF "$file" <<< "${HB_TIDY-$file}" || exec "$gcc" "${flags[@]}" -x c -fsyntax-only "$file"
 
 budget=(-Xclang -analyzer-config -Xclang max-nodes=5625)
 [[ ${LINT:-} != deep ]] || budget=()
 
 status=0
-gcc "${flags[@]}" -x c -S -o /dev/null "$file" || status=1
+"$gcc" "${flags[@]}" -x c -S -o /dev/null "$file" || status=1
 clang-tidy --quiet --config-file=tests/lint/clang-tidy.yaml "$file" -- -x c "${flags[@]}" \
 	"${budget[@]}" 2> /dev/null || status=1
 exit $status

@@ -2,19 +2,12 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # Builds three versions of hb into build/compat: `old` is the release $commit, `new` is this tree,
-# and `later` is this tree after later.py. Each has usr/ as `make install` fills it, and hb.ko
-# for the guest. To source, after tests/guest/cache.sh.
+# and `later` is this tree after later.py. The first two have usr/ as `make install` fills it, and
+# `later` has only hbctl there. To source, after tests/guest/cache.sh.
 
 out=$PWD/build/compat
 kernel=6.12
 commit=$(tail -n 1 tests/system/compat/release)
-
-# programs SOURCE OBJECTS INTO: abidiff needs -g, and nothing needs speed.
-programs()
-{
-	rm -rf "${3:?}/usr"
-	make -s -j "$(nproc)" -C "$1/hbctl" install O="$2" CFLAGS=-g DESTDIR="$3" PREFIX=/usr
-}
 
 # module SOURCE INTO: tests/guest/module.sh explains the variables.
 module()
@@ -33,7 +26,9 @@ released_programs()
 	local into=$1 example
 	mkdir "$into/source"
 	git -C "$(git rev-parse --show-toplevel)" archive "$commit" | tar x -C "$into/source"
-	programs "$into/source" "$into/objects" "$into"
+	# abidiff needs -g, and nothing needs speed.
+	make -s -j "$(nproc)" -C "$into/source/hbctl" install O="$into/objects" CFLAGS=-g \
+		DESTDIR="$into" PREFIX=/usr
 	for example in follow serve; do
 		cc -o "$into/$example" "$into/source/hbctl/libhb/examples/$example.c" \
 			-I "$into/usr/include" -L "$into/usr/lib" -lhb \
@@ -72,13 +67,14 @@ release()
 	cached "$(entry programs)" released_programs
 }
 
+# The other stages have built this tree already.
 build_programs()
 {
 	local old
 	old=$(release)
-	mkdir -p "$out/new"
 	rsync -ac --delete "$old/" "$out/old"
-	programs "$PWD" "$out/new/objects" "$out/new"
+	rm -rf "$out/new"
+	flock build/.tools make -s -j "$(nproc)" -C hbctl install DESTDIR="$out/new" PREFIX=/usr
 }
 
 # tests/unit/hbctl/golden.c with each hbctl. Both kernels have the attributes of the release.
@@ -117,7 +113,8 @@ build_later()
 	tests/system/compat/later.py "$fresh"
 	"$fresh/tests/lint/generate.sh" "$tools" "$fresh"
 	rsync -rcp --delete "${made[@]}" "$fresh/" "$later/source"
-	programs "$later/source" "$later/objects" "$later"
+	make -s -j "$(nproc)" -C "$later/source/hbctl" hbctl O="$later/objects" CFLAGS=-O0
+	install -D -t "$later/usr/sbin" "$later/objects/hbctl"
 	module "$later/source" "$later"
 	read -ra flags < <(pkg-config --cflags --libs libnl-genl-3.0)
 	cc -o "$later/ask" -I "$later/source/hbctl/libhb" -I "$later/source/include/uapi" \
