@@ -426,9 +426,13 @@ def units_learn_why_they_stop(*_):
         f"systemctl is-active {slow}"))
     step_ends()
     settles()
-    for name in slow, "later":
+    manager.write("reboot.target", f"[Unit]\nDefaultDependencies=no\nBefore={slow}\n")
+    systemctl("daemon-reload", "--")
+    systemctl("start", "reboot.target")
+    for name in slow, "later", "reboot.target":
         systemctl("stop", name, "--no-block")
     check("a stop", jobs("unit", slow), "stop")
+    check("the stop of a goal", (jobs("unit", "reboot.target"), jobs("machine")), ("stop", ""))
     check("a job that waits for this unit", jobs("wait", slow), "")
     with subprocess.Popen((JOBS, "wait", "later.service")) as waiter:
         time.sleep(2)
