@@ -30,7 +30,7 @@ build()
 	# Only EXPERT can switch these off, but with allnoconfig it would take usual system calls too.
 	"$source/scripts/config" --file "$out/.config" -e EXPERT "${spared[@]}"
 	um olddefconfig
-	say "building User-Mode Linux (about seven minutes on two cores)"
+	say "building User-Mode Linux (up to a quarter of an hour on two cores)"
 	um -j "$(nproc)" linux modules
 	find "$out" \( -name '*.[ao]' -o -name '*.o.h' \) ! -path "$out/scripts/*" -delete
 	rm -rf "$out"/{.tmp_vmlinux*,vmlinux.unstripped,precompiled}
