@@ -34,7 +34,7 @@ tests/selftests/*) flags+=(-Itests/selftests/include) ;;
 esac
 [[ $file != *.h ]] || flags+=(-Wno-unused-function)
 
-# make builds the witness with fewer warnings.
+# gcc reads the files of the witness again, because make switches some warnings off for them.
 name=${file#hbctl/} gcc=gcc
 [[ $name != *.c || $name == daemons/witness/* || ! -e ${HB_OBJECTS:-/none}/${name%.c}.o ]] || gcc=true
 grep -qxF "$file" <<< "${HB_TIDY-$file}" || exec "$gcc" "${flags[@]}" -x c -fsyntax-only "$file"

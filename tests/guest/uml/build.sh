@@ -15,6 +15,7 @@ fragments=(tests/guest/{kernel,checks}.config tests/guest/uml/uml.config)
 # With KASAN, -O2 takes almost twice as long to compile. Modules still get -O2.
 compiler=(KCFLAGS=-O1 "CC=$PWD/tests/guest/uml/cc.sh")
 [[ $1 == debug ]] || fragments[1]=tests/guest/uml/fast.config compiler=()
+# No test uses these parts, and they take time to compile.
 spared=(-d IO_URING -d INPUT -d FW_LOADER)
 
 um()
@@ -27,10 +28,11 @@ build()
 	out=$1
 	source=$(tests/guest/uml/source.sh)
 	configure um "${fragments[@]}"
-	# Only EXPERT can switch these off, but with allnoconfig it would take usual system calls too.
+	# Only EXPERT can switch the spared parts off. It comes in a second step, because allnoconfig
+	# with EXPERT would also switch off usual system calls.
 	"$source/scripts/config" --file "$out/.config" -e EXPERT "${spared[@]}"
 	um olddefconfig
-	say "building User-Mode Linux (up to a quarter of an hour on two cores)"
+	say "building User-Mode Linux (up to 20 minutes on two cores)"
 	um -j "$(nproc)" linux modules
 	find "$out" \( -name '*.[ao]' -o -name '*.o.h' \) ! -path "$out/scripts/*" -delete
 	rm -rf "$out"/{.tmp_vmlinux*,vmlinux.unstripped,precompiled}
