@@ -17,7 +17,8 @@ arch/* | block/* | drivers/* | fs/* | init/* | ipc/* | mm/* | security/* | \
 *) kasan=yes ;;
 esac
 
-# Checks that are calls compile in half the time, so only the code that runs most has them inline.
+# gcc compiles a call of KASAN's check faster than the inlined check. So only the code that runs
+# most has the checks inline.
 case $object in
 net/core/@(dev|skbuff).o | kernel/@(locking|rcu|sched|time)/* | lib/@(list_debug|maple_tree|rbtree|xarray).o | \
 	lib/@(radix-tree|string).o | fs/file*.o) inline=10000 ;;
