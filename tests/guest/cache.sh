@@ -17,6 +17,9 @@ for ccache_folder in /usr/lib/ccache{,/bin} /usr/lib64/ccache; do
 done
 # Without the depend mode, each miss runs the preprocessor twice, which slows a cold build.
 export CCACHE_DIR=$HB_CACHE/ccache CCACHE_MAXSIZE=1G CCACHE_DEPEND=1 CCACHE_SLOPPINESS=
+# An object serves every clone. Its debug information names the folder of the clone that compiled it.
+CCACHE_BASEDIR=$(realpath "${BASH_SOURCE[0]%/*}/../..")
+export CCACHE_BASEDIR CCACHE_NOHASHDIR=1
 
 die()
 {
