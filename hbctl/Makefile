@@ -21,7 +21,7 @@ $(if $(word 2,$(O)),$(error make cannot build in '$(O)', because this path conta
 
 # The folders that programs share, from the top down; see README.md
 FOR_DAEMONS := integrations/safety integrations/clients common/runtime
-FOR_ALL	:= $(addprefix common/,health plan forecast advice cluster state print base) libhb
+FOR_ALL	:= $(addprefix common/,plan forecast advice cluster state print base) libhb
 SHARED	:= $(FOR_DAEMONS) $(FOR_ALL)
 DAEMON_DIRS := $(patsubst %/main.c,%,$(wildcard daemons/*/main.c integrations/*/main.c))
 ALL_DAEMONS := $(addprefix hb-,$(sort $(notdir $(DAEMON_DIRS))))

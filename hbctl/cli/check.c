@@ -5,8 +5,8 @@
 #include <stdio.h>
 
 #include "base/parse.h"
-#include "cli/health.h"
-#include "health/symptom.h"
+#include "cli/health/show.h"
+#include "cli/health/symptom.h"
 
 /* More would not fit into the buffers of some monitoring systems. */
 #define ADVICE_MAX	3

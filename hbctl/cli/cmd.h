@@ -6,8 +6,8 @@
 #include <stdbool.h>
 
 #include "base/guess.h"
-#include "base/param.h"
 #include "cli/opts.h"
+#include "cli/param.h"
 #include "print/out.h"
 #include "state/groups.h"
 #include "state/peers.h"

@@ -5,10 +5,10 @@
 #include <sys/param.h>
 
 #include "base/clock.h"
-#include "base/moment.h"
 #include "base/parse.h"
 #include "base/text.h"
 #include "cli/cmd.h"
+#include "cli/moment.h"
 #include "print/event.h"
 
 /* A number from here on is a realtime_ns of JSON, because no node has so many

@@ -4,9 +4,9 @@
 #include <sys/param.h>
 
 #include "base/array.h"
+#include "cli/health/groups.h"
 #include "cli/line.h"
 #include "cli/losses.h"
-#include "health/groups.h"
 #include "plan/apply.h"
 #include "print/fmt.h"
 #include "state/runs.h"

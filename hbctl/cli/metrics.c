@@ -3,8 +3,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "cli/health.h"
-#include "state/views.h"
+#include "cli/health/show.h"
+#include "cli/workers/views.h"
 
 /**
  * struct metric - a metric, with one value for each node, peer or path

@@ -22,7 +22,7 @@
 #include "base/file.h"
 #include "base/remedy.h"
 #include "cli/claim.h"
-#include "health/health.h"
+#include "cli/health/health.h"
 #include "plan/apply.h"
 #include "plan/review.h"
 #include "print/fmt.h"

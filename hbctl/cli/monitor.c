@@ -16,9 +16,9 @@
 #include "base/parse.h"
 #include "base/protect.h"
 #include "cli/cmd.h"
+#include "cli/module-state.h"
 #include "print/event.h"
 #include "print/fmt.h"
-#include "state/module.h"
 
 /**
  * struct monitor - progress

@@ -9,10 +9,10 @@
 
 #include "base/guess.h"
 #include "base/message.h"
-#include "base/param.h"
 #include "base/parse.h"
 #include "base/text.h"
 #include "cli/opts.h"
+#include "cli/param.h"
 
 #define AT(field)	offsetof(struct hb_opts, field)
 /* getopt_long() returns this plus the row for an option without a letter. */

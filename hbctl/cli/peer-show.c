@@ -2,7 +2,7 @@
 /* Show peers, as a table or in full. */
 #include <string.h>
 
-#include "cli/health.h"
+#include "cli/health/show.h"
 
 static const struct hb_field peer_columns[] = {
 	{ HB_A_PEER_NAME, "PEER" },

@@ -9,9 +9,9 @@
 
 #include "base/clock.h"
 #include "cli/cmd.h"
+#include "cli/module-state.h"
 #include "cluster/roster.h"
 #include "print/fmt.h"
-#include "state/module.h"
 
 /**
  * struct waiter - what the command waits for

@@ -25,10 +25,10 @@
 #include "plan/reviewer.h"
 #include "played_kernel.h"
 #include "fuzz.h"
-#include "health/symptom.h"
-#include "state/module.h"
+#include "cli/health/symptom.h"
+#include "cli/module-state.h"
 #include "base/array.h"
-#include "state/views.h"
+#include "cli/workers/views.h"
 #include "state/net.h"
 
 /* 2026-01-01 */

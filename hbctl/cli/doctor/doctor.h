@@ -3,7 +3,7 @@
 #ifndef HB_CLI_DOCTOR_H
 #define HB_CLI_DOCTOR_H
 
-#include "cli/health.h"
+#include "cli/health/show.h"
 
 /* An examination. Its symptoms are printed in the order of @found. */
 struct hb_doctor {

@@ -9,7 +9,7 @@
 #include "base/array.h"
 #include "base/clock.h"
 #include "cli/doctor/doctor.h"
-#include "state/failover.h"
+#include "cli/doctor/failover-time.h"
 #include "state/peers.h"
 
 /**

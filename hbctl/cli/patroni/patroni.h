@@ -4,8 +4,8 @@
 #define HB_CLI_PATRONI_H
 
 #include "base/systemctl.h"
+#include "cli/health/patroni.h"
 #include "cluster/cluster.h"
-#include "health/patroni.h"
 
 #define HB_PATRONI_RULES	"hb-patroni-rules.service"
 #define HB_PATRONI_SETUP	"Run 'hbctl patroni setup'."

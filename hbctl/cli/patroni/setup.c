@@ -8,9 +8,9 @@
 #include <sys/stat.h>
 
 #include "base/clock.h"
-#include "cli/health.h"
+#include "cli/health/groups.h"
+#include "cli/health/show.h"
 #include "cli/patroni/patroni.h"
-#include "health/groups.h"
 
 #define LOOK_US		100000
 /* For hb-etcd to reach etcd, and for the leader to get its lease */

@@ -3,7 +3,7 @@
 #ifndef HBCTL_TOP_H
 #define HBCTL_TOP_H
 
-#include "cli/health.h"
+#include "cli/health/show.h"
 #include "cluster/roster.h"
 
 #define HB_TOP_SYMPTOMS	4

@@ -5,9 +5,9 @@
 
 #include "base/array.h"
 #include "base/text.h"
+#include "cli/workers/views.h"
 #include "cli/workers/workers.h"
 #include "print/event.h"
-#include "state/views.h"
 
 static void number_print(struct hb_out *out, const char *key, const char *label,
 			 __u64 number)

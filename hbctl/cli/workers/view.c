@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Publish the view that state/views.c reads. A change appends one line, and the
+/* Publish the view that views.c reads. A change appends one line, and the
  * file is only written anew when it has grown to several times its size.
  */
 #include <errno.h>
@@ -10,9 +10,9 @@
 
 #include "base/file.h"
 #include "base/text.h"
+#include "cli/workers/views.h"
 #include "cli/workers/workers.h"
 #include "state/daemons.h"
-#include "state/views.h"
 
 #define RENEW_NS	(HB_DAEMON_HANGS_S * NS_PER_SEC / 3)
 #define WORKER_LINE	"worker %s %s %s %llu %llu %llu\n"

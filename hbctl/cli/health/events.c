@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The kept events are many, so only a symptom that needs them reads them. */
+#include "cli/health/symptom.h"
+
+const struct hb_list *hb_health_events(struct hb_health *health)
+{
+	if (!health->events.n) {
+		hb_request(health->conn, HB_CMD_EVENT_GET);
+		hb_put_uint(health->conn, HB_A_EVENTS_SINCE, 0);
+		hb_send(health->conn, &health->events);
+	}
+	return &health->events;
+}
