@@ -82,12 +82,12 @@ static void members_print(const struct hb_cluster *cluster)
 	free(roster.v);
 }
 
-static void groups_print(void)
+static void groups_print(const char *folder)
 {
 	const struct hb_accepted_group *group;
 	struct hb_accepted accepted;
 
-	hb_accepted_read(&accepted, "var/lib/hb", "monitor");
+	hb_accepted_read(&accepted, folder, "monitor");
 	if (accepted.last.damaged || accepted.settled.damaged)
 		puts("the groups are damaged");
 	hb_for_each(group, accepted.last.v, accepted.last.n)
@@ -105,10 +105,16 @@ int records_open(const char *file)
 	if (!code) {
 		floating_print(&cluster);
 		members_print(&cluster);
-		groups_print();
+		groups_print("var/lib/hb");
 	}
 	hb_cluster_free(&cluster);
 	return code;
+}
+
+int witness_open(const char *folder)
+{
+	groups_print(folder);
+	return 0;
 }
 
 static void verdict_show(const char *head, const struct worker_verdict *v)

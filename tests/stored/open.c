@@ -12,6 +12,7 @@ static const struct {
 	{ "key", key_open },
 	{ "secret", secret_open },
 	{ "records", records_open },
+	{ "witness", witness_open },
 	{ "deaths", deaths_open_file },
 	{ "workers", workers_open },
 	{ "other-service", other_service_open },

@@ -10,6 +10,8 @@ int key_open(const char *file);
 int secret_open(const char *file);
 /* The files in ./var/lib/hb, for the node "monitor" of this cluster file */
 int records_open(const char *file);
+/* The records of the witness "monitor" */
+int witness_open(const char *folder);
 int workers_open(const char *file);
 /* The same for another service, in which the stored numbers of changes would
  * look like a restart of each worker
