@@ -11,19 +11,10 @@ from results import lost
 
 # Commands whose result was wrong in the release. Their exit code still counts. Say why here.
 CORRECTED = ()
-# Commands that no page of the release has shown, so that nothing promises them
-UNDOCUMENTED = ("--s peer show", "-j tune c detect 45ms", "tune detect 99us")
 
 
 def with_module(text, module):
-    """Each chapter plays this module, although the release's file was written for older ones."""
-    # They refuse some dumps with EOPNOTSUPP.
-    text = re.sub(r"^@ (module .*|refuse \w+_GET 95)\n", "", text, flags=re.M)
-    # They do not tell when the maintenance of a peer ends.
-    text = re.sub(r"^@ peer (?!.*remote-maintenance-us).* remote-maintenance=1",
-                  r"\g<0> remote-maintenance-us=3600000000", text, flags=re.M)
-    # This command would run for ever with a module that it accepts.
-    text = re.sub(r"^\$ workers .*\n1! .* lacks the feature .*\n", "", text, flags=re.M)
+    """Each chapter plays this module, unless it names another one."""
     return re.sub(r"\A|^@ new\n", rf"\g<0>@ module {module}\n", text, flags=re.M)
 
 
@@ -35,11 +26,6 @@ def commands(text):
 
 def exit_code(lines):
     return next((int(found[1]) for line in lines if (found := re.match(r"(\d+)!", line))), 0)
-
-
-def outlives_the_module(was, now):
-    """The changelog says that wait and monitor no longer end with the module."""
-    return exit_code(was) == 4 and any(line.endswith("no next module is played") for line in now)
 
 
 def without_prose(item):
@@ -81,12 +67,10 @@ def compare(old, new):
     before, after = commands(old), commands(new)
     assert len(before) == len(after) > 0, f"{len(after)} of {len(before)} commands ran"
     for (command, was), (_, now) in zip(before, after, strict=True):
-        if command in UNDOCUMENTED:
-            continue
         # A later version can know the words that the release refused.
         if any(line.startswith("2! ") for line in was) and exit_code(now) in (0, 3):
             continue
-        if exit_code(was) != exit_code(now) and not outlives_the_module(was, now):
+        if exit_code(was) != exit_code(now):
             yield f"hbctl {command}: the exit code was {exit_code(was)}, and is {exit_code(now)}"
         elif command not in CORRECTED:
             for place in lost(objects(was, old), objects(now, old)):

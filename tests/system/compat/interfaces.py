@@ -116,14 +116,14 @@ def options():
 
 def names_in_programs():
     """Variables, fields and identities of the journal, and paths. A file *.new exists only until
-    it is renamed. /run/hb/inherited held only marks of a daemon that was older than the release."""
+    it is renamed."""
     def names(program):
         return set(re.findall(
             r"\b(?:HB|ETCDCTL|SERF)_[A-Z_]+|\b[0-9a-f]{32}\b|/(?:run|etc|dev)/hb/[\w./]*\w",
             output("readelf", "-p", ".rodata", program)))
     return gone(lambda build: (
         f"{name} in {program.name}" for program in build.glob("usr/sbin/*")
-        for name in names(program) if not name.endswith((".new", "/run/hb/inherited"))))
+        for name in names(program) if not name.endswith(".new")))
 
 
 def installed_files():

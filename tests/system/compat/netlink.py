@@ -55,9 +55,6 @@ def only_appended(old, new):
                 yield f"{name} has lost {attr['name']}"
     yield from appended("groups", old["mcast-groups"]["list"], new["mcast-groups"]["list"], [])
     before, after = old["operations"]["list"], new["operations"]["list"]
-    # The changelog announces this break: a user namespace can no longer have a node.
-    before = [{**was, "flags": ["admin-perm"]} if was.get("flags") == ["uns-admin-perm"] else was
-              for was in before]
     yield from appended("operations", before, after,
                         ("attribute-set", "flags", "notify", "mcgrp", "value"))
     for was in before:

@@ -176,22 +176,11 @@ nothing_has_moved()
 		daemons_are_new && runs_module "$1"
 }
 
-# reload_web_1 FOLDER WORDS: the block of the page begins with these words.
+# reload_web_1 FOLDER
 reload_web_1()
 {
-	bash -ec "$(block install.rst "$2")" && runs_module "$1" &&
+	bash -ec "$(block install.rst "hbctl module reload")" && runs_module "$1" &&
 		subscribe web-1 && comes holds web-2 && comes hbctl check
-}
-
-# The changelog has the steps for the guard, in both directions.
-guard_comes()
-{
-	hbctl apply && systemctl cat app | grep has-lease
-}
-
-guard_goes()
-{
-	/usr/share/hb/lift-guards && ! systemctl cat app | grep has-lease
 }
 
 standby_stays_off()
@@ -200,17 +189,15 @@ standby_stays_off()
 		grep 'has-lease/app.service was not met' <(systemctl status app)
 }
 
-# roll FROM TO WORDS: the holder comes last.
+# roll FROM TO: the holder comes last.
 roll()
 {
 	step "the witness" witness_gets "$2"
 	step "the standby" web_2_gets "$2"
-	[[ $2 == /drill ]] || step "the holder lifts its guard" guard_goes
 	step "step 1 on the holder" install_from "$2"
-	[[ $2 != /drill ]] || step "apply guards the unit that runs" guard_comes
 	step "DKMS has installed $(version_of "$2/hb.ko")" is_installed "$2"
 	step "the program and the subscriber go on" nothing_has_moved "$1"
-	step "steps 2 to 4" reload_web_1 "$2" "$3"
+	step "steps 2 to 4" reload_web_1 "$2"
 }
 
 # A planned move does not wait for the end of a lease.
@@ -244,11 +231,11 @@ chapter=release
 step "a cluster with a virtual IP and Run" start_cluster
 step "a client" start_client
 chapter=upgrade
-roll /drill/old /drill "hbctl module reload"
+roll /drill/old /drill
 step "systemctl starts no unit on the standby" standby_stays_off
 step "web-1 holds again" move_to_web_1
 chapter="way back"
-roll /drill /drill/old "hbctl ok-to-stop"
+roll /drill /drill/old
 step "the release starts the unit again" move_to_web_1
 # shellcheck disable=SC2034 # step() reads it
 chapter="both ways"
