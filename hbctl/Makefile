@@ -28,7 +28,7 @@ ALL_DAEMONS := $(addprefix hb-,$(sort $(notdir $(DAEMON_DIRS))))
 # $(call folder,DAEMON)
 folder	= $(filter %/$(1:hb-%=%),$(DAEMON_DIRS))
 ALL_UNITS := $(notdir $(wildcard $(addprefix systemd/*.,service target timer)))
-include libraries.mk
+include compiler.mk libraries.mk
 DAEMONS	:= $(filter-out $(LEFT_OUT),$(ALL_DAEMONS))
 PROGRAMS := hbctl $(DAEMONS)
 UNITS	:= $(filter-out $(LEFT_OUT:=%),$(ALL_UNITS))
@@ -54,9 +54,17 @@ HB_CPPFLAGS := -I. -Icommon -I../include/uapi -D_GNU_SOURCE \
 	-D_FILE_OFFSET_BITS=64 -D_TIME_BITS=64 \
 	-D__SANE_USERSPACE_TYPES__ -DHB_VERSION='"$(VERSION)"' \
 	$(WITHOUT) $(shell $(PKG_CONFIG) --cflags $(filter-out -%,$(LIBS)))
-# C23, by the name that the compilers of Debian 12 and RHEL 9 know too
-HB_CFLAGS := -std=gnu2x -Wall -Wextra -Wshadow -Wstrict-prototypes \
+HB_CFLAGS := -std=gnu23 -Wall -Wextra -Wshadow -Wstrict-prototypes \
 	-Wmissing-prototypes -Wno-missing-field-initializers -MMD -MP
+
+# Both compilers take these options for each processor, which is not true of -fhardened. The user's
+# flags come later, and so win. A second _FORTIFY_SOURCE would cause a warning, as would one
+# without optimisation.
+OPTIMISED := $(filter-out -O0,$(lastword $(filter -O%,$(CFLAGS))))
+FORTIFY	:= $(if $(findstring _FORTIFY_SOURCE,$(CPPFLAGS) $(CFLAGS)),,-U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=3)
+HARDEN	:= -fPIE -fstack-protector-strong $(if $(OPTIMISED),$(FORTIFY))
+PIE	:= $(if $(filter -static -static-pie -no-pie,$(LDFLAGS)),,-pie)
+LINK	= $(HB_CC) $(PIE) -Wl,-z,relro,-z,now $(CFLAGS) $(LDFLAGS)
 
 ifeq ($(V),1)
 Q :=
@@ -91,16 +99,16 @@ $(O)/%.a: $$(call objects,$$*) %/.
 
 $(O)/hbctl: $(call objects,cli) $(FOR_ALL:%=$(O)/%.a)
 	$(call say,LD,$(@F))
-	$(Q)$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(call libs,$(LIBS) -lresolv -lm)
+	$(Q)$(LINK) -o $@ $^ $(call libs,$(LIBS) -lresolv -lm)
 
 # A daemon takes from the archives only the files that it needs.
 $(filter-out %/hb-witness,$(DAEMONS:%=$(O)/%)): \
 		$(O)/hb-%: $$(call objects,$$(call folder,$$*)) $(ARCHIVES) $$(call folder,$$*)/libraries
 	$(call say,LD,$(@F))
-	$(Q)$(CC) $(CFLAGS) $(LDFLAGS) -Wl,--as-needed,-z,now -o $@ $(filter %.o %.a,$^) \
+	$(Q)$(LINK) -Wl,--as-needed -o $@ $(filter %.o %.a,$^) \
 		$(call libs,$(LIB_LIBS) $(call needs,$*) -lm)
 
-# hb-witness needs neither netlink nor systemd, so LDFLAGS=-static works. It gets only the files
+# hb-witness needs neither netlink nor systemd, so it can be static. It gets only the files
 # that read hb.conf, and the linker drops those of their functions that would need more.
 WITNESS_SHARES := $(call objects,common/cluster) $(O)/libhb/schema.o $(O)/libhb/watchdog.o \
 	$(O)/common/print/fmt.o $(patsubst %,$(O)/common/base/%.o,address array duration endpoint \
@@ -108,7 +116,7 @@ WITNESS_SHARES := $(call objects,common/cluster) $(O)/libhb/schema.o $(O)/libhb/
 $(WITNESS_SHARES): HB_CFLAGS += -ffunction-sections
 $(O)/hb-witness: $(call objects,daemons/witness) $(WITNESS_SHARES) daemons/witness/libraries
 	$(call say,LD,$(@F))
-	$(Q)$(CC) $(CFLAGS) $(LDFLAGS) -Wl,--gc-sections,--as-needed,-z,now -o $@ $(filter %.o,$^) \
+	$(Q)$(LINK) -Wl,--gc-sections,--as-needed -o $@ $(filter %.o,$^) \
 		$(call libs,$(call needs,witness))
 
 # The module's files follow the rules of the kernel, and its headers clash with those of cluster/.
@@ -118,10 +126,11 @@ $(WITH_KERNEL): HB_CFLAGS += $(KERNEL_FLAGS) -fno-strict-aliasing -Wno-pointer-s
 	-Wno-sign-compare -Wno-unused-parameter -Wno-shadow
 $(WITH_KERNEL): | $(KERNEL_HEADERS)
 
+$(O)/$(LIB): PIE :=
 # The signal handler of hb_protect() must outlast a dlclose().
 $(O)/$(LIB): $(LIB_OBJS) libhb/libhb.map
 	$(call say,LD,$(@F))
-	$(Q)$(CC) $(CFLAGS) $(LDFLAGS) -shared -Wl,-soname,$(LIB),--no-undefined,-z,nodelete \
+	$(Q)$(LINK) -shared -Wl,-soname,$(LIB),--no-undefined,-z,nodelete \
 		-Wl,--version-script,libhb/libhb.map,--no-undefined-version -o $@ $(LIB_OBJS) \
 		$(call libs,$(LIB_LIBS))
 
@@ -129,7 +138,7 @@ $(LIB_OBJS): HB_CFLAGS += -fPIC -fno-semantic-interposition
 $(O)/%.o: %.c Makefile $(wildcard ../VERSION)
 	$(call say,CC,$<)
 	$(Q)mkdir -p $(@D)
-	$(Q)$(CC) $(HB_CPPFLAGS) $(CPPFLAGS) $(HB_CFLAGS) $(CFLAGS) -MT $@ -c -o $@ $<
+	$(Q)$(HB_CC) $(HARDEN) $(HB_CPPFLAGS) $(CPPFLAGS) $(HB_CFLAGS) $(CFLAGS) -MT $@ -c -o $@ $<
 
 install-lib: $(O)/$(LIB)
 	install -D -m 0644 -t $(DESTDIR)$(LIBDIR) $(O)/$(LIB)
@@ -194,9 +203,9 @@ uninstall:
 	[ ! -d $(DESTDIR)/etc/systemd/system ] || find $(DESTDIR)/etc/systemd/system \
 		\( $(ALL_UNITS:%=-lname $(UNITDIR)/% -o) -false \) -delete
 
-# For tests/lint
+# For the tests
 flags:
-	$(info $(filter-out -M%,$(HB_CFLAGS)) $(subst ',,$(HB_CPPFLAGS)))
+	$(info $(filter-out -M%,$(HB_CFLAGS)) $(subst ',,$(HB_CPPFLAGS)) $(CPPFLAGS))
 
 # For tests/unit/hbctl and tests/fuzz: the files of hbctl
 sources:

@@ -6,16 +6,16 @@
 O	:= $(CURDIR)/../../build/bench-helpers
 all: $(O)/mirror $(O)/count.so
 
-include $(CURDIR)/../unit/kernel.mk
+include ../../hbctl/compiler.mk $(CURDIR)/../unit/kernel.mk
 
 MIRROR	:= mirror.c $(addprefix ../../kmod/wire/,auth.c bfd-packet.c packet.c services.c)
 
 $(O)/mirror: $(MIRROR) $(wildcard ../../kmod/wire/*.h) Makefile | $(KERNEL_HEADERS)
-	@$(CC) -O2 -std=gnu2x -Wall -Wno-pointer-sign -D_GNU_SOURCE $(KERNEL_FLAGS) -o $@ $(MIRROR) \
+	@$(HB_CC) -O2 -std=gnu23 -Wall -Wno-pointer-sign -D_GNU_SOURCE $(KERNEL_FLAGS) -o $@ $(MIRROR) \
 		$(KERNEL_LIBS)
 
 $(O)/count.so: count.c Makefile | $(KERNEL_HEADERS)
-	@$(CC) -O2 -std=gnu2x -Wall -shared -fPIC -o $@ $<
+	@$(HB_CC) -O2 -std=gnu23 -Wall -shared -fPIC -o $@ $<
 
 subscribers: $(O)/cutter $(O)/duty $(O)/killed
 observers: $(O)/killed $(O)/stopwatch
@@ -29,7 +29,7 @@ $(PRESENT): FORCE
 $(O)/killed $(O)/stopwatch: observer.c observer.h
 
 $(O)/cutter $(O)/duty $(O)/killed $(O)/stopwatch: $(O)/%: %.c $(LIBHB) Makefile | $(KERNEL_HEADERS)
-	@$(CC) -O2 -std=gnu2x -Wall -D_GNU_SOURCE -I../../hbctl/libhb -I../../include/uapi -Wl,-z,now \
+	@$(HB_CC) -O2 -std=gnu23 -Wall -D_GNU_SOURCE -I../../hbctl/libhb -I../../include/uapi -Wl,-z,now \
 		-o $@ $(filter %.c,$^) $(LIBHB) $(shell pkg-config --cflags --libs libnl-genl-3.0) -pthread
 
 .PHONY: all subscribers observers FORCE

@@ -3,7 +3,7 @@
 
 ROOT	:= $(CURDIR)/../..
 O	:= $(ROOT)/build/fuzz
-CC	:= clang
+CC	:= $(shell command -v ccache) clang-22
 
 CORE	:= $(addprefix $(O)/core_,wire session bfd_wire bfd_session)
 CTL	:= $(addprefix $(O)/ctl_,parse cluster main)
@@ -15,7 +15,7 @@ include ../unit/kernel.mk
 SANITIZE := -fsanitize=fuzzer,address,undefined,float-cast-overflow \
 	-fno-sanitize-recover=all
 # Clang replaces string functions, and AddressSanitizer does not see the result.
-FLAGS	:= -g1 -O1 -std=gnu2x -fno-builtin -Wall -Wno-pointer-sign -MMD -MP \
+FLAGS	:= -g1 -O1 -std=gnu23 -fno-builtin -Wall -Wno-pointer-sign -MMD -MP \
 	$(SANITIZE:-fsanitize=fuzzer%=-fsanitize=fuzzer-no-link%)
 
 # hbctl without its main(), which is in played_kernel.c

@@ -44,6 +44,16 @@ apt_mirror()
 	echo "$site"
 }
 
+# The line for sources.list of the security archive of this suite. Only there, Debian 12 has clang 22.
+apt_security()
+{
+	local site
+	site=$(apt-get indextargets --format "\$(SITE)" \
+		'Origin: Debian' 'Label: Debian-Security' 'Created-By: Packages' | sort -u | head -n 1)
+	[[ $site ]] || site=$(apt_mirror)-security
+	echo "deb $site $1-security main"
+}
+
 apt_fresh()
 {
 	[[ -n $(find "$APT_HOME/updated" -mtime "-$APT_MAX_AGE" 2> /dev/null) ]]

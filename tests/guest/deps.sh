@@ -9,11 +9,21 @@
 
 set -eu
 
+# Debian 12 and 13 lack GCC 16, so clang compiles the programs unless the machine has a compiler for
+# them. Debian's clang does not depend on the libraries of its sanitizers.
+find_compiler=$(dirname "$0")/../../hbctl/find-compiler compiler=
+[[ ${1:-} == --list ]] || compiler=$("$find_compiler" 2> /dev/null) || :
+case $compiler in
+'') c23=clang-22 sanitizers=libclang-rt-22-dev ;;
+clang-22) c23='' sanitizers=libclang-rt-22-dev ;;
+*) c23='' sanitizers='' ;;
+esac
+
 declare -A groups=(
-	[build]="gcc make libc6-dev pkg-config libnl-3-dev libnl-genl-3-dev
+	[build]="$c23 $sanitizers gcc make libc6-dev pkg-config libnl-3-dev libnl-genl-3-dev
 		libncurses-dev libnftables-dev libsystemd-dev libcurl4-openssl-dev libjansson-dev
 		libmsgpack-dev libyaml-dev libb2-dev libsodium-dev kmod rsync"
-	[demo]="gcc make libc6-dev pkg-config libnl-3-dev libnl-genl-3-dev libncurses-dev
+	[demo]="$c23 gcc make libc6-dev pkg-config libnl-3-dev libnl-genl-3-dev libncurses-dev
 		libsystemd-dev kmod rsync qemu-system-x86 busybox-static cpio xz-utils iproute2 python3
 		libyaml-dev debian-archive-keyring zstd"
 	[lean]="gojq nftables ethtool procps"
@@ -29,7 +39,7 @@ declare -A groups=(
 	[checkpatch]="git perl codespell xz-utils debian-archive-keyring"
 	[lint]="sparse shellcheck mandoc codespell perl pyflakes3 xz-utils
 		python3 python3-yaml python3-jsonschema python3-docutils python3-markdown-it
-		clang-tidy mypy python3-sphinx patch systemd"
+		clang-tidy-22 mypy python3-sphinx patch systemd"
 	[html]="python3-sphinx python3-myst-parser furo mandoc"
 	[ccache]="ccache"
 	[browser]="chromium"
@@ -37,8 +47,8 @@ declare -A groups=(
 	[compat]="abigail-tools binutils git etcd-server etcd-client python3 python3-yaml
 		python3-jsonschema xz-utils"
 	[coverage]="gcovr"
-	[unit]="gcc make libc6-dev pkg-config libb2-dev libsodium-dev"
-	[fuzz]="clang libclang-rt-dev make libc6-dev pkg-config libnl-3-dev
+	[unit]="$c23 $sanitizers gcc make libc6-dev pkg-config libb2-dev libsodium-dev"
+	[fuzz]="clang-22 libclang-rt-22-dev make libc6-dev pkg-config libnl-3-dev
 		libnl-genl-3-dev libncurses-dev libb2-dev libsodium-dev libjansson-dev libyaml-dev"
 	[speakers]="jq"
 	[recipes]="haproxy keepalived nftables"
@@ -49,12 +59,12 @@ declare -A groups=(
 	[jobs]="systemd dbus-daemon redis-server python3-redis nftables"
 	[actions]="systemd dbus-daemon haproxy socat postgresql"
 	[model]="spin gcc libc6-dev"
-	[packages]="debhelper dh-dkms dpkg-dev fakeroot lintian mmdebstrap uidmap e2fsprogs"
-	[arm64]="gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-system-arm"
-	[armhf]="gcc-arm-linux-gnueabihf libc6-dev-armhf-cross"
-	[s390x]="gcc-s390x-linux-gnu libc6-dev-s390x-cross qemu-system-misc"
-	[arm64-user]="gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-user"
-	[armhf-user]="gcc-arm-linux-gnueabihf libc6-dev-armhf-cross qemu-user"
+	[packages]="clang-22 debhelper dh-dkms dpkg-dev fakeroot lintian mmdebstrap uidmap e2fsprogs"
+	[arm64]="clang-22 gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-system-arm"
+	[armhf]="clang-22 gcc-arm-linux-gnueabihf libc6-dev-armhf-cross"
+	[s390x]="clang-22 gcc-s390x-linux-gnu libc6-dev-s390x-cross qemu-system-misc"
+	[arm64-user]="clang-22 gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-user"
+	[armhf-user]="clang-22 gcc-arm-linux-gnueabihf libc6-dev-armhf-cross qemu-user"
 	[s390x-user]="gcc-s390x-linux-gnu libc6-dev-s390x-cross qemu-user"
 	[rpm]="rpm rpmlint mmdebstrap uidmap e2fsprogs"
 	[roots]="mmdebstrap uidmap"
@@ -146,6 +156,16 @@ check_conflicts()
 	return 1
 }
 
+# apt would only say that it cannot locate a package.
+check_compiler()
+{
+	[[ " ${wanted[*]} " == *" clang-22 "* ]] || return 0
+	! apt-cache show clang-22 &> /dev/null || return 0
+	echo "Nothing was installed, because no source of apt has clang-22. Debian 12 has it in its" \
+		"security archive. Documentation/install.rst says where to get it, or GCC 16." >&2
+	return 1
+}
+
 removals()
 {
 	LC_ALL=C apt-get --simulate "${as_needed[@]}" install "$@" 2> /dev/null |
@@ -165,6 +185,7 @@ install_missing()
 	export DEBIAN_FRONTEND=noninteractive SYSTEMD_OFFLINE=1
 	# One source that no longer answers is no reason to stop.
 	apt_get update 9<&- || echo "Going on with the lists of packages that apt has." >&2
+	check_compiler
 	check_conflicts
 	apt_get --download-only "${install[@]}" "${wanted[@]}" 9<&-
 	trap 'stopped=1' INT TERM HUP

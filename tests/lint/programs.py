@@ -11,6 +11,7 @@ import sys
 from pathlib import Path
 
 TOP = Path("hbctl")
+BUILD_FILES = ("Makefile", "compiler.mk", "find-compiler", "libraries.mk", "README.md")
 LARGEST_CIRCLE = 3
 PUBLIC_HEADER = "libhb/libhb.h"
 # The files of the module that need nothing of the kernel, so that any folder may include them
@@ -101,7 +102,7 @@ def circles(graph):
 
 def faults(files, includes, calls):
     for path in TOP.iterdir():
-        if path.is_file() and path.name not in ("Makefile", "libraries.mk", "README.md"):
+        if path.is_file() and path.name not in BUILD_FILES:
             yield f"{path.name} belongs in a folder"
     for file in files:
         if not folder_of(file):

@@ -12,9 +12,9 @@ set -eu
 cd "$(dirname "$0")/../.."
 file=$1
 
-# hbctl's flags, whose folders are relative to hbctl/
+# hbctl's flags, whose folders are relative to hbctl/. The headers of libraries get no lint.
 read -ra flags <<< "$(echo "${HB_FLAGS:-$(make -s --no-print-directory -C hbctl flags)}" |
-	sed -E 's| -I([^/])| -Ihbctl/\1|g')"
+	sed -E 's| -I([^/])| -Ihbctl/\1|g; s| -I/| -isystem /|g')"
 flags+=(-Ihbctl -O2 -Werror)
 case $file in
 hbctl/daemons/witness/config.[ch] | tests/unit/hbctl/* | tests/unit/forecast/[!c]* | \
@@ -35,7 +35,7 @@ esac
 [[ $file != *.h ]] || flags+=(-Wno-unused-function)
 
 # gcc reads the files of the witness again, because make switches some warnings off for them.
-name=${file#hbctl/} gcc=gcc
+name=${file#hbctl/} gcc=${HB_COMPILER:-$(hbctl/find-compiler)}
 [[ $name != *.c || $name == daemons/witness/* || ! -e ${HB_OBJECTS:-/none}/${name%.c}.o ]] || gcc=true
 grep -qxF "$file" <<< "${HB_TIDY-$file}" || exec "$gcc" "${flags[@]}" -x c -fsyntax-only "$file"
 
@@ -44,6 +44,6 @@ budget=(-Xclang -analyzer-config -Xclang max-nodes=5625)
 
 status=0
 "$gcc" "${flags[@]}" -x c -S -o /dev/null "$file" || status=1
-clang-tidy --quiet --config-file=tests/lint/clang-tidy.yaml "$file" -- -x c "${flags[@]}" \
+clang-tidy-22 --quiet --config-file=tests/lint/clang-tidy.yaml "$file" -- -x c "${flags[@]}" \
 	"${budget[@]}" 2> /dev/null || status=1
 exit $status

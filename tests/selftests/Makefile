@@ -128,10 +128,12 @@ HELPERS	:= $(TEST_GEN_FILES:%=$(O)/%)
 HEADERS	:= $(CURDIR)/include/linux/build_bug.h \
 	$(CURDIR)/../../kmod/wire/proto.h $(CURDIR)/../../include/uapi/linux/hb.h
 
+# Before lib.mk, which sets CC
+include $(CURDIR)/../../hbctl/compiler.mk
 CFLAGS	?= -O2 -g
 HB_CPPFLAGS := -D_GNU_SOURCE= -I$(CURDIR)/include \
 	-I$(CURDIR)/../../include/uapi
-HB_CFLAGS := -std=gnu2x -fno-strict-aliasing -Wall -Wextra \
+HB_CFLAGS := -std=gnu23 -fno-strict-aliasing -Wall -Wextra \
 	-Wno-missing-field-initializers
 
 ifeq ($(V),1)
@@ -159,12 +161,12 @@ $(O)/genl $(O)/follow-netlink: LIBS := $(shell pkg-config --libs libnl-genl-3.0)
 
 $(O)/%: $(CURDIR)/%.c $(HEADERS) $(CURDIR)/Makefile | $(O)
 	@printf '  %-7s %s\n' CC $(@F)
-	$(Q)$(CC) $(HB_CPPFLAGS) $(CPPFLAGS) $(HB_CFLAGS) $(CFLAGS) $(LDFLAGS) \
+	$(Q)$(HB_CC) $(HB_CPPFLAGS) $(CPPFLAGS) $(HB_CFLAGS) $(CFLAGS) $(LDFLAGS) \
 		-o $@ $< $(LIBS)
 
 $(O)/%.so: $(CURDIR)/%.c $(CURDIR)/Makefile | $(O)
 	@printf '  %-7s %s\n' CC $(@F)
-	$(Q)$(CC) $(HB_CPPFLAGS) $(CPPFLAGS) $(HB_CFLAGS) $(CFLAGS) $(LDFLAGS) -shared -fPIC -o $@ $<
+	$(Q)$(HB_CC) $(HB_CPPFLAGS) $(CPPFLAGS) $(HB_CFLAGS) $(CFLAGS) $(LDFLAGS) -shared -fPIC -o $@ $<
 
 # The example of libhb as users build it, from the installed files. After Ctrl-C, make removes no
 # half-filled folder, so the folder gets its name last.
@@ -176,7 +178,7 @@ $(O)/libhb: $(wildcard $(LIBHB)/*) | $(O)
 	$(Q)mv $@.part $@
 
 $(O)/follow $(O)/serve $(O)/failover: COMPILE := $(CC)
-$(O)/latency: COMPILE := $(CC) $(HB_CPPFLAGS) $(HB_CFLAGS) $(CFLAGS)
+$(O)/latency: COMPILE = $(HB_CC) $(HB_CPPFLAGS) $(HB_CFLAGS) $(CFLAGS)
 # The guests have no libstdc++, and only some compilers drop it by themselves.
 $(O)/follow++: COMPILE := $(CXX) -Wl,--as-needed -x c++
 $(O)/follow $(O)/follow++: $(LIBHB)/examples/follow.c
@@ -192,7 +194,7 @@ $(O)/follow $(O)/follow++ $(O)/serve $(O)/failover $(O)/latency: $(O)/libhb
 
 $(O)/follow-netlink: $(LIBHB)/examples/follow-netlink.c $(HEADERS) | $(O)
 	@printf '  %-7s %s\n' CC $(@F)
-	$(Q)$(CC) $(HB_CPPFLAGS) $(HB_CFLAGS) $(CFLAGS) -o $@ $< $(LIBS)
+	$(Q)$(HB_CC) $(HB_CPPFLAGS) $(HB_CFLAGS) $(CFLAGS) -o $@ $< $(LIBS)
 
 # The kernel's netlink client, and the files of the project that the tests read
 $(O)/pyynl: | $(O)

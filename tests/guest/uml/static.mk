@@ -7,6 +7,6 @@ all: $(O)/static/hbctl
 # glibc stays shared, because a static one crashes in libsystemd and in the modules of NSS.
 $(O)/static/hbctl: $(O)/hbctl ../tests/guest/uml/static.mk
 	@mkdir -p $(@D)
-	@$(CC) -no-pie -o $@ $(call objects,cli) $(ARCHIVES) \
+	@$(HB_CC) -no-pie -o $@ $(call objects,cli) $(ARCHIVES) \
 		-Wl,-Bstatic $(filter-out -lpthread -ldl -lm,$(call libs,$(call packages,$(LIBS)))) \
 		-Wl,-Bdynamic,--as-needed -lresolv -lm -lrt -ldl -pthread

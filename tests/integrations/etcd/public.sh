@@ -10,6 +10,7 @@ tree=$(mktemp -d)
 trap 'rm -rf "$tree"' EXIT
 
 echo 1..1
+compiler=$(hbctl/find-compiler)
 mkdir -p build
 flock build/.tools make -s -C hbctl install-lib DESTDIR="$tree" PREFIX=/usr >&2
 (cd hbctl && cp -r --parents integrations/{etcd,clients} "$tree" &&
@@ -19,7 +20,7 @@ rm runtime/file.c
 mkdir libhb
 ln -s ../usr/include/libhb.h libhb
 # shellcheck disable=SC2046 # pkg-config prints several words.
-"${CC:-gcc}" -D_GNU_SOURCE -DHB_VERSION='"public"' -I. -Iusr/include -o hb-etcd \
+$compiler -std=gnu23 -D_GNU_SOURCE -DHB_VERSION='"public"' -I. -Iusr/include -o hb-etcd \
 	integrations/etcd/*.c runtime/*.c state/*.c integrations/clients/{http,etcd,etcdctl,outcome,reply}.c \
 	base/{array,clock,dkms,duration,file,guess,message,parse,protect,remedy,symptom,text,typed}.c \
 	-Lusr/lib -lhb -lresolv $(pkg-config --cflags --libs libsystemd libcurl jansson) >&2

@@ -86,7 +86,7 @@ build_golden()
 	mkdir -p "$out/ctl"
 	/usr/bin/python3 hbctl/libhb/schema.py \
 		"$out/old/source/Documentation/netlink/specs/hb.yaml" > "$out/ctl/tables.c"
-	make -s -j "$(nproc)" -C tests/unit/hbctl O="$out/ctl" CHECKS=-O0 "$out/ctl/released"
+	make -s -j "$(nproc)" -C tests/unit/hbctl O="$out/ctl" "$out/ctl/released"
 }
 
 # The twin of the released module can be loaded next to this one.

@@ -21,7 +21,7 @@ bootstrap()
 		--dpkgopt "path-exclude=$modules/drivers/*" \
 		--dpkgopt "path-include=$modules/drivers/*virtio*" \
 		"--dpkgopt=path-include=$modules/drivers/net/*"{veth,dummy,macvlan,failover}"*" \
-		"$suite" "$2/root.tar" "deb $(apt_mirror) $suite main"
+		"$suite" "$2/root.tar" "deb $(apt_mirror) $suite main" "$(apt_security "$suite")"
 }
 
 # unpack_root PACKAGES WORD...: users other than root get the rights of root in a user namespace,

@@ -4,22 +4,20 @@
 # tests/unit/hbctl and tests/fuzz run it with sanitizers.
 
 O	:= $(CURDIR)/../../../build/sanitized
-SANITIZE := -O1 -g1 -fsanitize=address,undefined -fno-sanitize-recover=all
+include ../../../hbctl/compiler.mk
 # With two shared libraries, each sanitizer would have its own way to print.
-LINK	:= -static-libasan -static-libubsan $(O)/report.o
+LINK	= $(if $(findstring clang,$(HB_CC)),-static-libsan,-static-libasan -static-libubsan) $(O)/report.o
 
-# The sanitizers hide from gcc that a buffer is large enough.
 all: $(O)/faulty
-	@$(MAKE) -C ../../../hbctl daemons O=$(O) LDFLAGS="$(LINK)" \
-		CFLAGS="$(SANITIZE) -Wno-format-overflow"
+	+@./make daemons LDFLAGS="$(LINK)"
 	@cp -u ../../../build/hbctl/hbctl $(O)/
 
 $(O)/report.o: report.c Makefile
 	@mkdir -p $(O)
 	@$(RM) $(O)/hb-*
-	@$(CC) -O1 -g -c -o $@ $<
+	@$(HB_CC) -std=gnu23 -O1 -g -c -o $@ $<
 
 $(O)/faulty: faulty.c $(O)/report.o
-	@$(CC) $(SANITIZE) -O0 $(LINK) -o $@ $<
+	@$(HB_CC) -std=gnu23 -g1 -fsanitize=address,undefined -fno-sanitize-recover=all $(LINK) -o $@ $<
 
 .PHONY: all

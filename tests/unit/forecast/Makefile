@@ -4,7 +4,7 @@
 ROOT	:= $(CURDIR)/../../..
 O	:= $(ROOT)/build/forecast
 CHECKS	:= -fsanitize=address,undefined -fno-sanitize-recover=all
-FLAGS	:= -g -O2 -std=gnu2x -Wall -MMD -MP -ffunction-sections -fdata-sections
+FLAGS	:= -g -O2 -std=gnu23 -Wall -MMD -MP -ffunction-sections -fdata-sections
 TOOL	:= $(addprefix common/,forecast/forecast.c forecast/read.c state/groups.c) \
 	libhb/rec.c libhb/list.c libhb/schema.c
 WORDS	:= $(addprefix common/,forecast/words.c forecast/moves.c print/fmt.c base/address.c \
@@ -15,18 +15,18 @@ TOOL_FLAGS := $(addprefix -I$(ROOT)/,hbctl hbctl/common hbctl/libhb include/uapi
 all: $(O)/compare $(O)/limits
 .PHONY: all
 
-include ../kernel.mk
+include $(ROOT)/hbctl/compiler.mk ../kernel.mk
 
 $(O)/limits: $(WORDS:%.c=$(O)/%.o)
 $(O)/compare $(O)/limits: %: %.o $(O)/answers.o $(O)/cluster.o $(TOOL:%.c=$(O)/%.o)
-	@$(CC) $(CHECKS) -Wl,--gc-sections -o $@ $^ $(shell pkg-config --libs libnl-3.0)
+	@$(HB_CC) $(CHECKS) -Wl,--gc-sections -o $@ $^ $(shell pkg-config --libs libnl-3.0)
 
 $(O)/cluster.o: cluster.c Makefile | $(KERNEL_HEADERS)
-	@$(CC) $(FLAGS) $(KERNEL_FLAGS) -c -o $@ $<
+	@$(HB_CC) $(FLAGS) $(KERNEL_FLAGS) -c -o $@ $<
 
 vpath %.c $(ROOT)/hbctl
 $(O)/%.o: %.c Makefile
 	@mkdir -p $(@D)
-	@$(CC) $(FLAGS) $(CHECKS) $(TOOL_FLAGS) -c -o $@ $<
+	@$(HB_CC) $(FLAGS) $(CHECKS) $(TOOL_FLAGS) -c -o $@ $<
 
 -include $(wildcard $(O)/*.d $(O)/*/*.d $(O)/*/*/*.d)

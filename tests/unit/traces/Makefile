@@ -4,17 +4,17 @@
 O	:= $(CURDIR)/../../../build/traces
 all: $(O)/replay
 
-include $(CURDIR)/../kernel.mk
+include ../../../hbctl/compiler.mk $(CURDIR)/../kernel.mk
 
 vpath %.c ../../../kmod/rules
 OBJS	:= $(addprefix $(O)/,replay.o trace.o observer.o \
 	blame.o estimator.o patience.o silence.o)
 
 $(O)/replay: $(OBJS)
-	@$(CC) -o $@ $^
+	@$(HB_CC) -o $@ $^
 
 $(O)/%.o: %.c Makefile | $(KERNEL_HEADERS)
-	@$(CC) -g -O2 -std=gnu2x -Wall -MMD -MP $(KERNEL_FLAGS) -MT $@ -c -o $@ $<
+	@$(HB_CC) -g -O2 -std=gnu23 -Wall -MMD -MP $(KERNEL_FLAGS) -MT $@ -c -o $@ $<
 
 # For tests/lint
 flags: | $(KERNEL_HEADERS)
