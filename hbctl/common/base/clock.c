@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The time, and deadlines */
+#include <stdckdint.h>
+
 #include "base/clock.h"
 
 __u64 hb_clock_ns(clockid_t clock)
@@ -17,8 +19,7 @@ __u64 hb_deadline(__u64 duration_ns)
 
 	if (!duration_ns)
 		return 0;
-	if (__builtin_add_overflow(hb_clock_ns(CLOCK_MONOTONIC), duration_ns,
-				   &deadline))
+	if (ckd_add(&deadline, hb_clock_ns(CLOCK_MONOTONIC), duration_ns))
 		return ~0ULL;
 	return deadline;
 }

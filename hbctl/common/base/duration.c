@@ -3,6 +3,7 @@
  * Interval=100 hardly means the 100 seconds that systemd would read.
  */
 #include <ctype.h>
+#include <stdckdint.h>
 #include <string.h>
 
 #include "base/clock.h"
@@ -90,9 +91,8 @@ static const char *part_add(const char **s, __u64 *ns)
 		part /= 10;
 	if (num * part % den)
 		return "is finer than a nanosecond";
-	if (__builtin_mul_overflow(whole, unit, &whole) ||
-	    __builtin_add_overflow(*ns, whole, ns) ||
-	    __builtin_add_overflow(*ns, num * part / den, ns))
+	if (ckd_mul(&whole, whole, unit) || ckd_add(ns, *ns, whole) ||
+	    ckd_add(ns, *ns, num * part / den))
 		return "is too long";
 	return NULL;
 }

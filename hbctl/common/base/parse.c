@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Numbers, keys and units as operators write them. */
 #include <ctype.h>
+#include <stdckdint.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
@@ -20,8 +21,7 @@ const char *hb_parse_digits(const char **s, __u64 *val)
 	if (!isdigit((unsigned char)*p))
 		return "is not a number";
 	for (; isdigit((unsigned char)*p); p++)
-		if (__builtin_mul_overflow(*val, 10ULL, val) ||
-		    __builtin_add_overflow(*val, (__u64)(*p - '0'), val))
+		if (ckd_mul(val, *val, 10) || ckd_add(val, *val, *p - '0'))
 			return NO_FIT;
 	*s = p;
 	return NULL;
@@ -67,7 +67,7 @@ const char *hb_parse_size(const char *s, __u64 *bytes)
 		shift = 20;
 	if (s[shift ? 1 : 0])
 		return "has an unknown suffix; k and M are known";
-	if (__builtin_mul_overflow(*bytes, 1ULL << shift, bytes))
+	if (ckd_mul(bytes, *bytes, 1ULL << shift))
 		return NO_FIT;
 	return NULL;
 }
