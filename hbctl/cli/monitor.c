@@ -362,16 +362,18 @@ void hb_subscriber_protect(struct hb *hb)
 }
 
 /* A reader that continues has these peers from its last monitor. */
-static void peers_note(struct monitor *m)
+static int peers_note(struct monitor *m)
 {
 	struct hb_list peers = { };
 	struct hb_rec **peer;
 
 	hb_request(m->hb->conn, HB_CMD_PEER_GET);
-	hb_send(m->hb->conn, &peers);
+	if (hb_send(m->hb->conn, &peers) < 0)
+		return hb_request_fail(m->hb->conn, "monitor", NULL);
 	hb_for_each(peer, peers.v, peers.n)
 		name_add(&m->known, hb_str(*peer, HB_A_PEER_NAME));
 	hb_list_free(&peers);
+	return 0;
 }
 
 /* A container with a network of its own would wait for ever. */
@@ -402,8 +404,9 @@ int hb_monitor_from(struct hb *hb, __u64 since)
 		hb_warn("event %llu is yet to come, the next is %llu; starting over",
 			since, next);
 	if (since != HB_NOW)
-		peers_note(&m);
-	monitor_loop(&m);
+		m.code = peers_note(&m);
+	if (!m.code)
+		monitor_loop(&m);
 	tdestroy(m.known, free);
 	tdestroy(m.commands, free);
 	return m.code;

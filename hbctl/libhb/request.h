@@ -270,7 +270,7 @@ void hb_nest_end(struct hb_conn *conn);
  * Return: 0, or 1 if changes disturbed every try to read a list, so that it can
  * be incomplete, or a negative errno; see struct hb_error.
  */
-int hb_send(struct hb_conn *conn, struct hb_list *reply);
+[[nodiscard]] int hb_send(struct hb_conn *conn, struct hb_list *reply);
 
 /**
  * struct hb_module - the loaded module
@@ -283,7 +283,7 @@ struct hb_module {
 };
 
 /* This is a request. hb_send() tests the features that other requests need. */
-int hb_module_read(struct hb_conn *conn, struct hb_module *module);
+[[nodiscard]] int hb_module_read(struct hb_conn *conn, struct hb_module *module);
 
 /* The names of the features that this program knows, with commas between */
 void hb_features_text(__u64 features, char *buf, size_t size);
@@ -298,7 +298,7 @@ struct hb_rec *hb_event_rec(const struct hb_event *event);
  * that the kernel has now. Unless @end is NULL, it gets the number after their
  * last. Returns 0 or a negative errno.
  */
-int hb_replay(struct hb_conn *conn, __u64 since, __u64 *end);
+[[nodiscard]] int hb_replay(struct hb_conn *conn, __u64 since, __u64 *end);
 
 /**
  * hb_on_gap() - be told of events that the socket dropped

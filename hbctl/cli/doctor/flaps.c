@@ -79,7 +79,8 @@ void hb_doctor_flaps(struct hb_doctor *doc, const struct hb_list *peers)
 	all = hb_need(calloc(peers->n, sizeof(*all)));
 	hb_request(doc->hb->conn, HB_CMD_EVENT_GET);
 	hb_put_uint(doc->hb->conn, HB_A_EVENTS_SINCE, 0);
-	hb_send(doc->hb->conn, &pages);
+	if (hb_send(doc->hb->conn, &pages) < 0)
+		hb_request_fail(doc->hb->conn, "doctor", NULL);
 	for (i = 0; i < pages.n; i++)
 		hb_for_each_nested(event, pages.v[i], HB_A_EVENTS_EVENT)
 			event_count(peers, all, event);

@@ -43,6 +43,7 @@ enum hb_health_flag {
  * @idle: hb is stopped or not configured, so the peers' states mean nothing
  * @has_frr: hb-frr runs or should run, so the node needs no cluster file
  * @events: the kept events, if a symptom has needed them
+ * @err: why the kernel has not told them, so that @found may lack a symptom
  * @exam: the advice on the network. Its warnings are symptoms too.
  *
  * The caller fills in the fields up to @groups, and keeps what they point to.
@@ -60,6 +61,7 @@ struct hb_health {
 	enum hb_level level;
 	bool idle, has_frr;
 	struct hb_list events;
+	int err;
 	struct hb_exam exam;
 };
 

@@ -25,7 +25,7 @@ static const struct hb_rec *last_overrun(const struct hb_list *pages)
 void hb_overrun_examine(struct hb_health *health)
 {
 	struct hb_conn *conn = health->conn;
-	struct hb_list stats = { }, pages = { };
+	struct hb_list stats = { };
 	const struct hb_rec *event;
 	bool any;
 	__u64 age;
@@ -36,10 +36,7 @@ void hb_overrun_examine(struct hb_health *health)
 	hb_list_free(&stats);
 	if (!any)
 		return;
-	hb_request(conn, HB_CMD_EVENT_GET);
-	hb_put_uint(conn, HB_A_EVENTS_SINCE, 0);
-	hb_send(conn, &pages);
-	event = last_overrun(&pages);
+	event = last_overrun(hb_health_events(health));
 	if (event) {
 		age = hb_clock_ns(CLOCK_MONOTONIC) -
 		      hb_uint(event, HB_A_EVENT_MONOTONIC_NS);
@@ -53,5 +50,4 @@ void hb_overrun_examine(struct hb_health *health)
 		hb_symptom_add(health, HB_REMARK, HB_PROBLEM_OVERRUN, "", HOW,
 			       "a fence has overrun its FenceTime");
 	}
-	hb_list_free(&pages);
 }

@@ -2,6 +2,7 @@
 /* Read what an examination needs, and print its result. */
 #include <string.h>
 
+#include "base/remedy.h"
 #include "cli/health/show.h"
 
 /* More symptoms of one kind would push the others off the screen. */
@@ -20,7 +21,7 @@ int hb_health_read(struct hb *hb, const char *verb, unsigned int flags,
 	/* The peers are worth a report even without the node. */
 	if (!hb->node.n) {
 		hb_request(hb->conn, HB_CMD_NODE_GET);
-		hb_send(hb->conn, &hb->node);
+		(void)hb_send(hb->conn, &hb->node);
 	}
 	*health = (struct hb_health){
 		.conn = hb->conn,
@@ -32,7 +33,13 @@ int hb_health_read(struct hb *hb, const char *verb, unsigned int flags,
 		.groups = &hb->groups,
 	};
 	hb_health_examine(health);
-	return 0;
+	if (!health->err)
+		return 0;
+	code = hb_fail(hb_error_exit(-health->err),
+		       "%s: cannot read the events: %s", verb,
+		       strerror(-health->err));
+	hb_health_free(health);
+	return code;
 }
 
 bool hb_symptom_is_extra(const struct hb_symptom *symptom)

@@ -130,7 +130,9 @@ void excuses_prepare(struct workers *ws, size_t n, __u64 now)
 	if (hb_peers_are_few(n, ws->n))
 		return;
 	hb_request(ws->hb->conn, HB_CMD_PEER_GET);
-	hb_send(ws->hb->conn, &x->peers);
+	/* Without this list, each worker asks for its own peer. */
+	if (hb_send(ws->hb->conn, &x->peers) < 0)
+		return;
 	x->peers_ns = now;
 	hb_for_each(peer, x->peers.v, x->peers.n) {
 		e = entry_find(ws, hb_str(*peer, HB_A_PEER_NAME));
@@ -261,9 +263,8 @@ struct worker_excuse excuse_find(struct workers *ws, struct hb_entry *e)
 		return peer_excuse(ws, e, e->peer);
 	hb_request(ws->hb->conn, HB_CMD_PEER_GET);
 	hb_put_str(ws->hb->conn, HB_A_PEER_NAME, e->name);
-	hb_send(ws->hb->conn, &peers);
 	excuse.lasts = true;
-	if (peers.n)
+	if (!hb_send(ws->hb->conn, &peers))
 		excuse = peer_excuse(ws, e, peers.v[0]);
 	hb_list_free(&peers);
 	return excuse;

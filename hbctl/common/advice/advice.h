@@ -84,7 +84,7 @@ static inline const struct hb_rec *hb_exam_node(struct hb_exam *exam)
 {
 	if (!exam->node.n) {
 		hb_request(exam->conn, HB_CMD_NODE_GET);
-		hb_send(exam->conn, &exam->node);
+		(void)hb_send(exam->conn, &exam->node);
 	}
 	return exam->node.n ? exam->node.v[0] : NULL;
 }

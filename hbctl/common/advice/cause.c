@@ -278,7 +278,8 @@ static bool works_without(struct hb_exam *exam, const struct hb_addr *local)
 
 	if (!exam->all.n) {
 		hb_request(exam->conn, HB_CMD_PEER_GET);
-		hb_send(exam->conn, &exam->all);
+		/* Without the list, no other path is known to work. */
+		(void)hb_send(exam->conn, &exam->all);
 	}
 	for (i = 0; i < exam->all.n; i++) {
 		hb_for_each_path(path, exam->all.v[i]) {

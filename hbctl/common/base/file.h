@@ -41,11 +41,11 @@ FILE *hb_draft_open(struct hb_draft *draft);
  */
 int hb_file_replace(const char *path, struct hb_draft *draft, int *locked);
 /* The same, but it makes the folder, such as HB_STORE_FOLDER, if necessary. */
-int hb_file_store(const char *path, struct hb_draft *draft);
+[[nodiscard]] int hb_file_store(const char *path, struct hb_draft *draft);
 /* Close @draft, add it to the file @path, and wait for the disk. Returns 0 or
  * an errno. A failure or a loss of power can leave a part of it.
  */
-int hb_file_append(const char *path, struct hb_draft *draft);
+[[nodiscard]] int hb_file_append(const char *path, struct hb_draft *draft);
 /* A writer removes the drafts that killed writers of its file have left. This
  * also removes those of files that nobody writes again, in a folder of hb.
  */

@@ -88,7 +88,9 @@ static bool had_holder_since_start(struct hb_conn *conn,
 		return false;
 	hb_request(conn, HB_CMD_EVENT_GET);
 	hb_put_uint(conn, HB_A_EVENTS_SINCE, 0);
-	hb_send(conn, &pages);
+	/* In doubt, the command expects a holder, and so warns without one. */
+	if (hb_send(conn, &pages) < 0)
+		return true;
 	for (size_t i = 0; i < pages.n; i++) {
 		hb_for_each_nested(event, pages.v[i], HB_A_EVENTS_EVENT) {
 			if (is_own_goodbye(event))

@@ -23,7 +23,8 @@ static __u64 peer_read(struct hb_conn *conn, const char *name,
 	struct hb_rec **peer;
 
 	hb_request(conn, HB_CMD_PEER_GET);
-	hb_send(conn, &peers);
+	if (hb_send(conn, &peers) < 0)
+		return 0;
 	hb_for_each(peer, peers.v, peers.n) {
 		if (strcmp(hb_str(*peer, HB_A_PEER_NAME), name) != 0)
 			continue;
