@@ -30,11 +30,10 @@ static void text_print(const char *before, const char *text)
 
 /* @arg points to what comes before the next text. */
 static void symptom_print(void *arg, const char *what,
-			  const struct hb_symptom *symptom)
+			  const struct hb_symptom *)
 {
 	const char **before = arg;
 
-	(void)symptom;
 	text_print(*before, what);
 	*before = "; ";
 }

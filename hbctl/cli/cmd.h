@@ -3,8 +3,6 @@
 #ifndef HBCTL_CMD_H
 #define HBCTL_CMD_H
 
-#include <stdbool.h>
-
 #include "base/guess.h"
 #include "cli/opts.h"
 #include "cli/param.h"

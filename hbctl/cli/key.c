@@ -59,13 +59,12 @@ static int key_write(const char *path, const char *line, size_t len)
 	       hb_file_fail(NULL, "standard output") : 0;
 }
 
-int hb_key_generate(struct hb *hb, int argc, char **argv)
+int hb_key_generate(struct hb *, int argc, char **argv)
 {
 	char line[HB_KEY_TEXT_SIZE + 1];
 	unsigned char key[HB_KEY_LEN];
 	int code;
 
-	(void)hb;
 	if (getentropy(key, sizeof(key)))
 		return hb_file_fail(NULL, "getrandom");
 	hb_parse_format_key(key, line);

@@ -33,11 +33,8 @@
 	"say the service and the command, as in 'pg -- postgres -D data'"
 
 #ifdef HB_WITHOUT_NCURSES
-int hb_top(struct hb *hb, int argc, char **argv)
+int hb_top(struct hb *, int, char **)
 {
-	(void)hb;
-	(void)argc;
-	(void)argv;
 	return hb_fail(HB_EXIT_USAGE,
 		       "this hbctl was built without ncurses, which top needs");
 }

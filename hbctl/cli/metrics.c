@@ -300,14 +300,12 @@ static void health_print(struct hb_health *health)
 	}
 }
 
-int hb_metrics(struct hb *hb, int argc, char **argv)
+int hb_metrics(struct hb *hb, int, char **)
 {
 	struct hb_health health;
 	int code = hb_read(hb, HB_STATS | HB_PEERS, "metrics", NULL) ?:
 		   hb_health_read(hb, "metrics", HB_HEALTH_METRICS, 0, &health);
 
-	(void)argc;
-	(void)argv;
 	if (code)
 		return code;
 	metrics_print(of_node, &hb->stats, NULL);

@@ -3,8 +3,6 @@
 #ifndef HB_STATE_MODULE_H
 #define HB_STATE_MODULE_H
 
-#include <stdbool.h>
-
 #include "libhb/libhb.h"
 
 /* Unlike a request, this does not make the kernel load the module. */

@@ -293,13 +293,11 @@ static int replace(struct hb *hb)
 }
 
 /* Signals wait. A lost login must not leave the node without a module. */
-int hb_module_reload(struct hb *hb, int argc, char **argv)
+int hb_module_reload(struct hb *hb, int, char **)
 {
 	sigset_t all, before;
 	int code;
 
-	(void)argc;
-	(void)argv;
 	if (is_forced(hb) && hb->opts.given & HB_OPT_TIMEOUT)
 		return hb_fail(HB_EXIT_USAGE,
 			       "say either --timeout or --force");

@@ -3,7 +3,6 @@
 #ifndef HB_BASE_MOMENT_H
 #define HB_BASE_MOMENT_H
 
-#include <stdbool.h>
 #include <time.h>
 
 /* Reads a day, a time of day, or both: "yesterday", "03:00", "today 3:00:15" or

@@ -20,18 +20,14 @@
 /* getopt_long() returns this for a word that is no option. */
 #define WORD		1
 
-static int turn_on(const struct hb_param *param, char *text, void *field)
+static int turn_on(const struct hb_param *, char *, void *field)
 {
-	(void)param;
-	(void)text;
 	*(bool *)field = true;
 	return 0;
 }
 
-static int turn_off(const struct hb_param *param, char *text, void *field)
+static int turn_off(const struct hb_param *, char *, void *field)
 {
-	(void)param;
-	(void)text;
 	*(bool *)field = false;
 	return 0;
 }

@@ -4,7 +4,6 @@
 #ifndef HBCTL_OPTS_H
 #define HBCTL_OPTS_H
 
-#include <stdbool.h>
 #include <linux/types.h>
 
 #include "cli/line.h"

@@ -45,9 +45,8 @@ int hb_param_enum(const struct hb_param *param, char *text, void *field)
 	return hb_enum_word(param->arg, text, field);
 }
 
-int hb_param_text(const struct hb_param *param, char *text, void *field)
+int hb_param_text(const struct hb_param *, char *text, void *field)
 {
-	(void)param;
 	*(char **)field = text;
 	return 0;
 }

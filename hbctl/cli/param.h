@@ -6,7 +6,6 @@
 #ifndef HB_BASE_PARAM_H
 #define HB_BASE_PARAM_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <linux/types.h>
 

@@ -206,12 +206,10 @@ static int run_fail(const char *service, int err)
 }
 
 /* SERVICE COMMAND...: the command keeps the descriptor, and so the service. */
-int hb_service_run(struct hb *hb, int argc, char **argv)
+int hb_service_run(struct hb *, int, char **argv)
 {
 	int fd = hb_service_open(argv[0]);
 
-	(void)hb;
-	(void)argc;
 	if (fd < 0)
 		return run_fail(argv[0], -fd);
 	fcntl(fd, F_SETFD, 0);

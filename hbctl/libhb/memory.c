@@ -3,7 +3,6 @@
  * a node dies, so all that is mapped is loaded now.
  */
 #include <malloc.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <sys/mman.h>

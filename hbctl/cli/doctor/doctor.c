@@ -143,9 +143,7 @@ static int report(struct hb *hb)
 	return 0;
 }
 
-int hb_doctor(struct hb *hb, int argc, char **argv)
+int hb_doctor(struct hb *hb, int, char **)
 {
-	(void)argc;
-	(void)argv;
 	return hb->opts.given & HB_OPT_REPORT ? report(hb) : examine(hb);
 }

@@ -155,15 +155,13 @@ static int report(struct hb *hb)
 	return wrong ? HB_EXIT_FOUND : 0;
 }
 
-int hb_patroni_setup(struct hb *hb, int argc, char **argv)
+int hb_patroni_setup(struct hb *hb, int, char **)
 {
 	const struct hb_group_section *group;
 	struct hb_cluster cluster = { };
 	int code = hb_cluster_read(&cluster, HB_CLUSTER_FILE);
 	bool any = false;
 
-	(void)argc;
-	(void)argv;
 	hb_for_each(group, cluster.groups, cluster.n_groups)
 		any |= !!group->patroni;
 	if (!code && !any)

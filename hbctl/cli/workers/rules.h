@@ -5,7 +5,6 @@
 #ifndef HBCTL_WORKERS_RULES_H
 #define HBCTL_WORKERS_RULES_H
 
-#include <stdbool.h>
 #include <linux/hb.h>
 #include <linux/types.h>
 

@@ -3,7 +3,6 @@
 #ifndef HB_BASE_DKMS_H
 #define HB_BASE_DKMS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* It exists while hb-dkms is installed. */

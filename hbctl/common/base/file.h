@@ -4,7 +4,6 @@
 #define HB_BASE_FILE_H
 
 #include <glob.h>
-#include <stdbool.h>
 #include <sys/types.h>
 
 #include "base/message.h"

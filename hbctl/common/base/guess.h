@@ -3,7 +3,6 @@
 #ifndef HB_BASE_GUESS_H
 #define HB_BASE_GUESS_H
 
-#include <stdbool.h>
 #include <linux/types.h>
 
 #include "base/message.h"

@@ -3,8 +3,6 @@
 #ifndef HB_BASE_PROTECT_H
 #define HB_BASE_PROTECT_H
 
-#include <stdbool.h>
-
 #include "libhb/libhb.h"
 
 /* Whether HB_PROTECT allows it. This warns about a wrong value. */

@@ -3,7 +3,6 @@
 #ifndef HB_BASE_REMEDY_H
 #define HB_BASE_REMEDY_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 bool hb_module_find(const char *release, char *file, size_t size);

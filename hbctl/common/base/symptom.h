@@ -5,8 +5,6 @@
 #ifndef HB_BASE_SYMPTOM_H
 #define HB_BASE_SYMPTOM_H
 
-#include <stdbool.h>
-
 #include "base/array.h"
 
 struct hb_rec;

@@ -3,7 +3,6 @@
 #ifndef HB_BASE_SYSTEMCTL_H
 #define HB_BASE_SYSTEMCTL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 bool hb_unit_is_active(const char *unit);

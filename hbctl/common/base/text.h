@@ -3,7 +3,6 @@
 #ifndef HB_BASE_TEXT_H
 #define HB_BASE_TEXT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <linux/types.h>
 

@@ -3,8 +3,6 @@
 #ifndef HB_BASE_TLS_H
 #define HB_BASE_TLS_H
 
-#include <stdbool.h>
-
 /**
  * struct http_tls - the first three are names of files, or NULL
  * @ca: the only authorities to trust, instead of those of the system

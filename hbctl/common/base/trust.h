@@ -3,7 +3,6 @@
 #ifndef HB_BASE_TRUST_H
 #define HB_BASE_TRUST_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
 

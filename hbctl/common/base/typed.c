@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Text as people type, paste and save it */
-#include <stdbool.h>
 #include <string.h>
 
 #include "base/parse.h"

@@ -7,7 +7,6 @@
  * other members may go on with it.
  */
 #include <errno.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>

@@ -3,8 +3,6 @@
 #ifndef HBCTL_ACTION_H
 #define HBCTL_ACTION_H
 
-#include <stdbool.h>
-
 #include "base/message.h"
 
 /* People write 0 for "no limit". */

@@ -3,7 +3,6 @@
  * mean something else in a shell is refused.
  */
 #include <ctype.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

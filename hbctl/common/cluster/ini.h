@@ -5,8 +5,6 @@
 #ifndef HB_CLUSTER_INI_H
 #define HB_CLUSTER_INI_H
 
-#include <stdbool.h>
-
 /**
  * struct hb_ini - a place in the file
  * @next: rest of the text; hb_ini_next() cuts it into strings

@@ -271,12 +271,11 @@ struct failure {
 	char text[1024];
 };
 
-static void failure_keep(void *arg, int code, const struct hb_place *at,
+static void failure_keep(void *arg, int, const struct hb_place *at,
 			 const char *text)
 {
 	struct failure *failure = arg;
 
-	(void)code;
 	failure->at = *at;
 	snprintf(failure->text, sizeof(failure->text), "%s", text);
 }

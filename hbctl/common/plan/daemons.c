@@ -24,9 +24,8 @@ static int compare(const void *a, const void *b)
 	return strcmp(a, b);
 }
 
-static void keep(void *line)
+static void keep(void *)
 {
-	(void)line;
 }
 
 static bool is_nodes(const char *line)

@@ -29,16 +29,14 @@ static bool has_actions(const struct hb_cluster *cluster,
 }
 
 static bool has_engine(const struct hb_cluster *cluster,
-		       const struct hb_node_spec *spec)
+		       const struct hb_node_spec *)
 {
-	(void)spec;
 	return cluster->members.engine;
 }
 
 static bool has_kubernetes(const struct hb_cluster *cluster,
-			   const struct hb_node_spec *spec)
+			   const struct hb_node_spec *)
 {
-	(void)spec;
 	return cluster->members.engine == HB_ENGINE_KUBERNETES;
 }
 

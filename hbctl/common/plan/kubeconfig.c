@@ -23,10 +23,8 @@ static bool is_hidden(const char *path)
 
 #ifdef HB_WITHOUT_YAML
 /* This build has no daemon that reads a kubeconfig. */
-static void content_review(struct hb_review *r, const char *path)
+static void content_review(struct hb_review *, const char *)
 {
-	(void)r;
-	(void)path;
 }
 #else
 static void file_review(const char *kubeconfig, const char *path)

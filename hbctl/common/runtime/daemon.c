@@ -196,12 +196,10 @@ void daemon_wake(struct daemon *daemon)
 	daemon_wake_at(daemon, 0);
 }
 
-static int on_timer(sd_event_source *source, uint64_t us, void *data)
+static int on_timer(sd_event_source *, uint64_t, void *data)
 {
 	struct runtime *run = data;
 
-	(void)source;
-	(void)us;
 	if (hb_clock_ns(CLOCK_MONOTONIC) < run->rested_ns)
 		daemon_timer(&run->daemon, &run->timer, run->rested_ns,
 			     on_timer, run);
@@ -211,13 +209,10 @@ static int on_timer(sd_event_source *source, uint64_t us, void *data)
 }
 
 /* The round after a death does not wait for another turn of the loop. */
-static int on_events(sd_event_source *source, int fd, uint32_t what, void *data)
+static int on_events(sd_event_source *, int, uint32_t, void *data)
 {
 	struct runtime *run = data;
 
-	(void)source;
-	(void)fd;
-	(void)what;
 	if (hb_clock_ns(CLOCK_MONOTONIC) >= run->rested_ns) {
 		round_run(run);
 		return 0;
@@ -227,12 +222,11 @@ static int on_events(sd_event_source *source, int fd, uint32_t what, void *data)
 	return 0;
 }
 
-static int on_signal(sd_event_source *source,
-		     const struct signalfd_siginfo *info, void *data)
+static int on_signal(sd_event_source *, const struct signalfd_siginfo *info,
+		     void *data)
 {
 	struct runtime *run = data;
 
-	(void)source;
 	if (info->ssi_signo == SIGHUP)
 		run->ops->reload(&run->daemon);
 	else
@@ -254,12 +248,10 @@ static bool words_take(struct runtime *run, int argc)
 	       (!n || *daemon->words[0] != '-');
 }
 
-static int on_renewal(sd_event_source *source, uint64_t us, void *data)
+static int on_renewal(sd_event_source *, uint64_t, void *data)
 {
 	struct runtime *run = data;
 
-	(void)source;
-	(void)us;
 	status_renew();
 	daemon_timer(&run->daemon, &run->renewal, hb_deadline(RENEW_NS),
 		     on_renewal, run);

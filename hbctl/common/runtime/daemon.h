@@ -25,7 +25,6 @@
 #ifndef HB_RUNTIME_DAEMON_H
 #define HB_RUNTIME_DAEMON_H
 
-#include <stdbool.h>
 #include <systemd/sd-event.h>
 
 #include "base/clock.h"

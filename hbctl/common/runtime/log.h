@@ -3,7 +3,6 @@
 #ifndef HB_RUNTIME_LOG_H
 #define HB_RUNTIME_LOG_H
 
-#include <stdbool.h>
 #include <syslog.h>
 
 #include "base/message.h"

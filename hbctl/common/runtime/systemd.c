@@ -8,32 +8,26 @@
 
 #define LOCAL	"org.freedesktop.DBus.Local"
 
-int systemd_expect(sd_bus_message *reply, void *data, sd_bus_error *error)
+int systemd_expect(sd_bus_message *reply, void *, sd_bus_error *)
 {
 	int err = sd_bus_message_get_errno(reply);
 
-	(void)data;
-	(void)error;
 	if (err)
 		exit(hb_fail(HB_EXIT_KERNEL, "systemd: %s", strerror(err)));
 	return 0;
 }
 
-static int on_end(sd_bus_message *msg, void *data, sd_bus_error *error)
+static int on_end(sd_bus_message *, void *, sd_bus_error *)
 {
-	(void)msg;
-	(void)data;
-	(void)error;
 	exit(hb_fail(HB_EXIT_KERNEL, "D-Bus has ended"));
 }
 
 /* systemd announces a reload twice, and answers only after the reload. */
-static int on_change(sd_bus_message *msg, void *data, sd_bus_error *error)
+static int on_change(sd_bus_message *msg, void *data, sd_bus_error *)
 {
 	const struct systemd *systemd = data;
 	int begins = 0;
 
-	(void)error;
 	sd_bus_message_read(msg, "b", &begins);
 	if (!begins)
 		systemd->changed(systemd->data);

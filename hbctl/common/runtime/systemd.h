@@ -6,7 +6,6 @@
 #ifndef HB_RUNTIME_SYSTEMD_H
 #define HB_RUNTIME_SYSTEMD_H
 
-#include <stdbool.h>
 #include <systemd/sd-bus.h>
 
 #define SYSTEMD		"org.freedesktop.systemd1"

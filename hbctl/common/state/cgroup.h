@@ -3,7 +3,6 @@
 #ifndef HB_STATE_CGROUP_H
 #define HB_STATE_CGROUP_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 /* Both are false if the state of the cgroup cannot be read. */

@@ -8,7 +8,6 @@
 #define HB_STATE_CHECKS_H
 
 #include <glob.h>
-#include <stdbool.h>
 #include <linux/types.h>
 
 /* Without a check, @command is NULL. An empty @command runs nothing, and an

@@ -4,7 +4,6 @@
 #define HB_STATE_CHILD_H
 
 #include <signal.h>
-#include <stdbool.h>
 #include <linux/types.h>
 
 /* Bytes at the end of the output that are kept */

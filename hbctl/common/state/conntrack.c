@@ -85,9 +85,8 @@ static bool ports_put(struct nl_msg *msg, const struct hb_rec *path)
 	       !nla_nest_end(msg, nest);
 }
 
-static void entry_take(struct nlmsghdr *nlh, void *found)
+static void entry_take(struct nlmsghdr *, void *found)
 {
-	(void)nlh;
 	*(bool *)found = true;
 }
 

@@ -5,7 +5,6 @@
 #ifndef HB_STATE_DAEMONS_H
 #define HB_STATE_DAEMONS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdio.h>
 #include <sys/types.h>

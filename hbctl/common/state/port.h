@@ -2,8 +2,6 @@
 #ifndef HB_STATE_PORT_H
 #define HB_STATE_PORT_H
 
-#include <stdbool.h>
-
 /* Whether a socket has this UDP port, also one of the module. The test binds
  * the port for a moment.
  */

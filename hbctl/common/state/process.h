@@ -3,7 +3,6 @@
 #ifndef HB_STATE_PROCESS_H
 #define HB_STATE_PROCESS_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 typedef void hb_process_fn(void *arg, pid_t pid, const char *name);

@@ -6,7 +6,6 @@
 #define HB_STATE_RUNS_H
 
 #include <glob.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/clock.h"

@@ -3,8 +3,6 @@
 #ifndef HB_STATE_UNIT_H
 #define HB_STATE_UNIT_H
 
-#include <stdbool.h>
-
 enum hb_unit_file { HB_UNIT_MISSING, HB_UNIT_MASKED, HB_UNIT_PRESENT };
 /* What is below /run does not outlast a reboot. */
 enum hb_unit_time { HB_UNIT_NOW, HB_UNIT_AT_BOOT };

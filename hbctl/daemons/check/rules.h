@@ -3,7 +3,6 @@
 #ifndef HB_CHECK_RULES_H
 #define HB_CHECK_RULES_H
 
-#include <stdbool.h>
 #include <linux/types.h>
 
 /**

@@ -3,7 +3,6 @@
 #ifndef HB_CHECK_USER_H
 #define HB_CHECK_USER_H
 
-#include <stdbool.h>
 #include <linux/types.h>
 #include <sys/types.h>
 

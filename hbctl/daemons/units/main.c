@@ -166,12 +166,11 @@ static void facts_read(struct unit_facts *facts, sd_bus_message *msg)
 /* systemd tells the result first, and then the state. A result means nothing
  * until the state has changed.
  */
-static int on_change(sd_bus_message *msg, void *data, sd_bus_error *error)
+static int on_change(sd_bus_message *msg, void *data, sd_bus_error *)
 {
 	struct unit *unit = data;
 	struct unit_facts *facts = &unit->facts, was = *facts;
 
-	(void)error;
 	daemon_must(sd_bus_message_skip(msg, "s"));
 	facts_read(facts, msg);
 	if (!unit->known || !strcmp(facts->value[SUB], was.value[SUB]))

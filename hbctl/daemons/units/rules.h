@@ -3,7 +3,6 @@
 #ifndef HB_UNITS_RULES_H
 #define HB_UNITS_RULES_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <linux/hb.h>
 

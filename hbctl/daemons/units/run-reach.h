@@ -3,8 +3,6 @@
 #ifndef HB_UNITS_RUN_REACH_H
 #define HB_UNITS_RUN_REACH_H
 
-#include <stdbool.h>
-
 /* Whether a command line has a "docker run" whose container would be outside
  * the cgroup @fence. @root is the cgroup of systemd.
  */

@@ -3,7 +3,6 @@
 #ifndef HB_UNITS_RUN_RULES_H
 #define HB_UNITS_RUN_RULES_H
 
-#include <stdbool.h>
 #include <linux/hb.h>
 #include <linux/types.h>
 

@@ -22,12 +22,10 @@
 #define LOOP \
 	"so it would run in a loop; leader.rst shows how to run the job of a timer"
 
-int run_on_command(sd_bus_message *reply, void *data, sd_bus_error *error)
+int run_on_command(sd_bus_message *reply, void *, sd_bus_error *)
 {
 	const sd_bus_error *refusal = sd_bus_message_get_error(reply);
 
-	(void)data;
-	(void)error;
 	if (refusal)
 		hb_warn("systemd: %s", HB_TEXT(refusal->message ?: ""));
 	return 0;
@@ -39,12 +37,10 @@ void run_job_add(struct run *run, const char *method, const char *unit)
 				 NULL, "ss", unit, "replace"));
 }
 
-static int on_change(sd_bus_message *msg, void *data, sd_bus_error *error)
+static int on_change(sd_bus_message *, void *data, sd_bus_error *)
 {
 	struct run *run = data;
 
-	(void)msg;
-	(void)error;
 	run->stale = true;
 	daemon_wake(run->all->daemon);
 	return 0;
@@ -190,12 +186,11 @@ static void search_again(struct run *run)
 	daemon_wake(run->all->daemon);
 }
 
-static int on_need(sd_bus_message *msg, void *data, sd_bus_error *error)
+static int on_need(sd_bus_message *msg, void *data, sd_bus_error *)
 {
 	struct run *run = data;
 	struct properties p;
 
-	(void)error;
 	properties_read(&p, msg);
 	if (is_of_kind(p.id, ".target") && starts_at_boot(run, &p)) {
 		search_again(run);
@@ -254,12 +249,11 @@ static void facts_take(struct run *run, const struct properties *p)
 			MAX(p->left_us, p->began_us) * NS_PER_US : 0;
 }
 
-static int on_unit(sd_bus_message *msg, void *data, sd_bus_error *error)
+static int on_unit(sd_bus_message *msg, void *data, sd_bus_error *)
 {
 	struct run *run = data;
 	struct properties p;
 
-	(void)error;
 	properties_read(&p, msg);
 	run->stale = false;
 	run->answered_ns = hb_clock_ns(CLOCK_MONOTONIC);

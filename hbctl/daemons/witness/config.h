@@ -7,7 +7,6 @@
 
 #include <net/if.h>
 #include <netinet/in.h>
-#include <stdbool.h>
 #include <linux/hb.h>
 #include <linux/types.h>
 

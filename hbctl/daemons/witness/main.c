@@ -26,15 +26,11 @@ static int usage(FILE *to, int code)
 }
 
 /* The log has news exactly when a server dies, so it must never block. */
-static void line_write(void *arg, int code, const struct hb_place *at,
-		       const char *text)
+static void line_write(void *, int, const struct hb_place *, const char *text)
 {
 	struct pollfd log = { STDERR_FILENO, POLLOUT };
 	static unsigned int lost;
 
-	(void)arg;
-	(void)code;
-	(void)at;
 	if (poll(&log, 1, 0) != 1) {
 		lost++;
 		return;

@@ -90,13 +90,11 @@ void deaths_save(struct act *act)
 		hb_warn("%s: %s", DEATHS_FILE, strerror(err));
 }
 
-static int on_writer(sd_event_source *source, int fd, uint32_t what, void *data)
+static int on_writer(sd_event_source *, int fd, uint32_t, void *data)
 {
 	char *text = writer_receive(fd);
 	struct act *act = data;
 
-	(void)source;
-	(void)what;
 	if (!text) {
 		daemon_exit(act->daemon,
 			    hb_fail(HB_EXIT_KERNEL,

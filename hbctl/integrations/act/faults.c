@@ -122,7 +122,7 @@ static void changes_say(const struct faults *before, const struct faults *now)
 	}
 }
 
-static int on_touched(sd_event_source *source, uint64_t us, void *data)
+static int on_touched(sd_event_source *, uint64_t, void *data)
 {
 	static struct faults before;
 	struct faults now = { };
@@ -131,8 +131,6 @@ static int on_touched(sd_event_source *source, uint64_t us, void *data)
 	const struct job *job;
 	size_t i;
 
-	(void)source;
-	(void)us;
 	act->touched = sd_event_source_unref(act->touched);
 	for_each_node(node, act)
 		for_each_job(job, node)

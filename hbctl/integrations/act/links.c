@@ -144,11 +144,10 @@ static void needs_take(const struct act *act, const struct link *link,
 				hb_printed("%s", unit);
 }
 
-static int on_answer(sd_bus_message *reply, void *data, sd_bus_error *error)
+static int on_answer(sd_bus_message *reply, void *data, sd_bus_error *)
 {
 	struct link *link = &links.v[links.asked];
 
-	(void)error;
 	links.call = sd_bus_slot_unref(links.call);
 	if (links.n_needs) {
 		free(links.needs[--links.n_needs]);
@@ -213,10 +212,8 @@ static __u64 files_stamp(void)
 }
 
 /* An edit of a unit that is not loaded counts without a reload of systemd. */
-static int on_look(sd_event_source *source, uint64_t us, void *data)
+static int on_look(sd_event_source *, uint64_t, void *data)
 {
-	(void)source;
-	(void)us;
 	links_try(data, links.bus);
 	return 0;
 }

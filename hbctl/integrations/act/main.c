@@ -15,9 +15,8 @@
 
 #define USAGE	"[--dry-run] [FILE] | --stopped"
 
-static void events_lost(void *arg, __u64 from, __u64 to, bool lost)
+static void events_lost(void *, __u64 from, __u64 to, bool lost)
 {
-	(void)arg;
 	if (lost)
 		hb_warn("events %llu to %llu are lost", from, to);
 }

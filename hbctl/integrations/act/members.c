@@ -57,12 +57,11 @@ struct node *members_need(struct act *act, const char *name)
 	return node;
 }
 
-static int on_change(sd_event_source *source,
-		     const struct inotify_event *event, void *data)
+static int on_change(sd_event_source *, const struct inotify_event *event,
+		     void *data)
 {
 	const char *path = hb_roster_path(), *slash = strrchr(path, '/');
 
-	(void)source;
 	if (!event->len || !strcmp(event->name, slash ? slash + 1 : path))
 		daemon_wake(data);
 	return 0;

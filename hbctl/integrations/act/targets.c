@@ -125,13 +125,12 @@ static void deleted_stop(const struct act *act, const char *unit)
 static void list_ask(void *data);
 
 /* Other units can name a target themselves: systemd has then loaded it. */
-static int on_list(sd_bus_message *reply, void *data, sd_bus_error *error)
+static int on_list(sd_bus_message *reply, void *data, sd_bus_error *)
 {
 	struct act *act = data;
 	struct targets *targets = act->targets;
 	const char *name, *state, *job;
 
-	(void)error;
 	tdestroy(targets->active, free);
 	targets->active = NULL;
 	if (sd_bus_message_enter_container(reply, 'a', "(ssssssouso)") < 0)
@@ -195,14 +194,13 @@ static char *unit_name(const struct node *node, enum target target,
 /* A unit that is not enabled can pull a target in when somebody starts it. This
  * message can come just after the stop was due.
  */
-static int on_unit_new(sd_bus_message *msg, void *data, sd_bus_error *error)
+static int on_unit_new(sd_bus_message *msg, void *data, sd_bus_error *)
 {
 	struct act *act = data;
 	char unit[HB_FMT_SIZE];
 	struct node *node;
 	const char *name;
 
-	(void)error;
 	if (sd_bus_message_read(msg, "s", &name) <= 0 ||
 	    fnmatch("hb-*@*.target", name, 0))
 		return 0;
@@ -251,12 +249,11 @@ static bool is_refusal(const sd_bus_error *why)
 	return why && !sd_bus_error_has_name(why, SYSTEMD ".NoSuchUnit");
 }
 
-static int on_answer(sd_bus_message *msg, void *data, sd_bus_error *error)
+static int on_answer(sd_bus_message *msg, void *data, sd_bus_error *)
 {
 	const sd_bus_error *why = sd_bus_message_get_error(msg);
 	struct node *node = data;
 
-	(void)error;
 	if (is_refusal(why))
 		journal_say(JOURNAL_FAILED, node->name,
 			    "systemd refuses targets of %s: %s", node->name,
@@ -349,13 +346,10 @@ void target_want(struct node *node, enum target target, bool start)
 		node->want[target] = start ? WANT_START : WANT_STOP;
 }
 
-static int on_holder_answer(sd_bus_message *msg, void *data,
-			    sd_bus_error *error)
+static int on_holder_answer(sd_bus_message *msg, void *, sd_bus_error *)
 {
 	const sd_bus_error *why = sd_bus_message_get_error(msg);
 
-	(void)data;
-	(void)error;
 	if (is_refusal(why))
 		hb_warn("systemd refuses the target of a holder: %s",
 			why->message);

@@ -5,7 +5,6 @@
 #ifndef HB_CLIENTS_BIRD_H
 #define HB_CLIENTS_BIRD_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum bird_answer {

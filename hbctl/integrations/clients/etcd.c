@@ -273,11 +273,10 @@ static void stream_take(void *data, const char *line)
 	json_decref(reply);
 }
 
-static void stream_end(void *data, const char *error, const char *body)
+static void stream_end(void *data, const char *error, const char *)
 {
 	struct etcd *etcd = data;
 
-	(void)body;
 	if (etcd->stream.failure == HTTP_TOO_LONG)
 		hb_warn("etcd: %s", error);
 	etcd->take(etcd->data, NULL);

@@ -197,25 +197,21 @@ static void limit(CURL *easy, long timeout_ms, long connect_ms)
 	curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, connect_ms);
 }
 
-static int lookup_late(sd_event_source *source, uint64_t us, void *data)
+static int lookup_late(sd_event_source *, uint64_t, void *data)
 {
 	struct http_running *run = data;
 
-	(void)source;
-	(void)us;
 	snprintf(run->error, sizeof(run->error), "Resolving timed out");
 	running_end(run, CURLE_OPERATION_TIMEDOUT);
 	return 0;
 }
 
-static int lookup_begin(void *resolver, void *reserved, void *data)
+static int lookup_begin(void *, void *, void *data)
 {
 	struct http_running *run = data;
 	long ms = run->request.connect_ms ?: run->request.timeout_ms;
 	__u64 at = run->start_ns + ms * NS_PER_MS;
 
-	(void)resolver;
-	(void)reserved;
 	limit(run->easy, 0, 0);
 	must(sd_event_add_time(run->http->loop, &run->lookup, CLOCK_MONOTONIC,
 			       ms ? at / NS_PER_US : UINT64_MAX, 1,
@@ -246,15 +242,13 @@ static int advance(struct http *http, curl_socket_t fd, int events)
 	return 0;
 }
 
-static int socket_ready(sd_event_source *source, int fd, uint32_t events,
-			void *http)
+static int socket_ready(sd_event_source *, int fd, uint32_t events, void *http)
 {
-	(void)source;
 	return advance(http, fd, (events & ~EPOLLOUT ? CURL_CSELECT_IN : 0) |
 				 (events & EPOLLOUT ? CURL_CSELECT_OUT : 0));
 }
 
-static int socket_watch(CURL *easy, curl_socket_t fd, int what, void *data,
+static int socket_watch(CURL *, curl_socket_t fd, int what, void *data,
 			void *old)
 {
 	uint32_t events = (what & CURL_POLL_IN ? EPOLLIN : 0) |
@@ -262,7 +256,6 @@ static int socket_watch(CURL *easy, curl_socket_t fd, int what, void *data,
 	sd_event_source *source = NULL;
 	struct http *http = data;
 
-	(void)easy;
 	sd_event_source_disable_unref(old);
 	must(!events || sd_event_add_io(http->loop, &source, fd, events,
 					socket_ready, http) >= 0);
@@ -270,19 +263,16 @@ static int socket_watch(CURL *easy, curl_socket_t fd, int what, void *data,
 	return 0;
 }
 
-static int timer_due(sd_event_source *source, uint64_t us, void *http)
+static int timer_due(sd_event_source *, uint64_t, void *http)
 {
-	(void)source;
-	(void)us;
 	return advance(http, CURL_SOCKET_TIMEOUT, 0);
 }
 
-static int timer_set(CURLM *multi, long ms, void *data)
+static int timer_set(CURLM *, long ms, void *data)
 {
 	__u64 at = hb_clock_ns(CLOCK_MONOTONIC) + ms * NS_PER_MS;
 	struct http *http = data;
 
-	(void)multi;
 	sd_event_source_set_time(http->timer, ms > 0 ? at / NS_PER_US + 1 : 0);
 	sd_event_source_set_enabled(http->timer,
 				    ms < 0 ? SD_EVENT_OFF : SD_EVENT_ONESHOT);
@@ -307,13 +297,12 @@ struct http *http_new(sd_event *loop)
 /* The kernel would go on sending a request after its timeout. If the other host
  * returned, it would then take an outdated request for the latest.
  */
-static int socket_prepare(void *data, curl_socket_t fd, curlsocktype type)
+static int socket_prepare(void *data, curl_socket_t fd, curlsocktype)
 {
 	const struct linger discard = { .l_onoff = 1 };
 	const int on = 1, probes = 3;
 	struct http_running *run = data;
 
-	(void)type;
 	lookup_end(run);
 	if (!run->deliver || run->ended)
 		return CURL_SOCKOPT_ERROR;

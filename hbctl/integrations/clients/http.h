@@ -6,7 +6,6 @@
 #ifndef HB_CLIENTS_HTTP_H
 #define HB_CLIENTS_HTTP_H
 
-#include <stdbool.h>
 #include <netinet/in.h>
 #include <systemd/sd-event.h>
 

@@ -95,25 +95,21 @@ static int reply_receive(struct inquiry *inquiry, int fd)
 	return got ? -EAGAIN : 0;
 }
 
-static int on_io(sd_event_source *source, int fd, uint32_t what, void *data)
+static int on_io(sd_event_source *, int fd, uint32_t, void *data)
 {
 	struct inquiry *inquiry = data;
 	int err = inquiry->line ? line_send(inquiry, fd) :
 				  reply_receive(inquiry, fd);
 
-	(void)source;
-	(void)what;
 	if (err != -EAGAIN)
 		finish(inquiry, -err);
 	return 0;
 }
 
-static int on_timer(sd_event_source *source, uint64_t us, void *data)
+static int on_timer(sd_event_source *, uint64_t, void *data)
 {
 	struct inquiry *inquiry = data;
 
-	(void)source;
-	(void)us;
 	finish(inquiry, inquiry->err == EAGAIN ? ETIME : inquiry->err);
 	return 0;
 }

@@ -121,12 +121,10 @@ static void stream_end(void *data, const char *error, const char *body)
 	stream_fail(watch, &reply);
 }
 
-static int on_lasts(sd_event_source *source, uint64_t us, void *data)
+static int on_lasts(sd_event_source *, uint64_t, void *data)
 {
 	struct kube_watch *watch = data;
 
-	(void)source;
-	(void)us;
 	watch->lasts = true;
 	watch->failures = 0;
 	kube_search(watch->kube);
@@ -191,13 +189,11 @@ static void list_end(void *data, const struct kube_reply *reply)
 	}
 }
 
-static int on_due(sd_event_source *source, uint64_t us, void *data)
+static int on_due(sd_event_source *, uint64_t, void *data)
 {
 	struct kube_watch *watch = data;
 	char path[256];
 
-	(void)source;
-	(void)us;
 	if (*watch->version) {
 		stream_open(watch);
 		return 0;

@@ -341,7 +341,7 @@ static void try_end(void *data, const char *error, const char *body)
 	}
 }
 
-static int on_due(sd_event_source *source, uint64_t us, void *data)
+static int on_due(sd_event_source *, uint64_t, void *data)
 {
 	struct kube_call *call = data;
 	const struct kube_request *request = &call->request;
@@ -350,8 +350,6 @@ static int on_due(sd_event_source *source, uint64_t us, void *data)
 	const char *flaw;
 	char *path;
 
-	(void)source;
-	(void)us;
 	if (!hb_time_left(request->until_ns)) {
 		call_end(call, &(struct kube_reply){ KUBE_EXPIRED });
 		return 0;

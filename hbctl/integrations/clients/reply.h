@@ -5,7 +5,6 @@
 #ifndef HB_CLIENTS_REPLY_H
 #define HB_CLIENTS_REPLY_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* hb-act uses the limits, and must build without Jansson. */

@@ -3,7 +3,6 @@
 #ifndef HB_ETCD_CGROUP_H
 #define HB_ETCD_CGROUP_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 typedef bool cgroup_match_fn(pid_t pid, void *data);

@@ -3,7 +3,6 @@
 #ifndef HB_ETCD_DATABASE_H
 #define HB_ETCD_DATABASE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 #include <sys/un.h>

@@ -569,14 +569,10 @@ static void event_take(struct daemon *daemon, const struct hb_event *event)
 		me->fence.acts_ns = hb_event_monotonic_ns(event);
 }
 
-static int on_database_end(sd_event_source *source, int fd, uint32_t what,
-			   void *data)
+static int on_database_end(sd_event_source *, int, uint32_t, void *data)
 {
 	struct keeper *me = data;
 
-	(void)source;
-	(void)fd;
-	(void)what;
 	me->urgent = true;
 	daemon_wake(me->daemon);
 	return 0;

@@ -44,17 +44,14 @@ void proof_init(struct proof *proof, struct daemon *daemon,
 }
 
 /* The next questions repeat a write that has failed. */
-static void on_marked(void *data, const json_t *reply)
+static void on_marked(void *, const json_t *)
 {
-	(void)data;
-	(void)reply;
 }
 
-static void on_unmarked(void *data, const json_t *reply)
+static void on_unmarked(void *data, const json_t *)
 {
 	struct proof *proof = data;
 
-	(void)reply;
 	proof->marked = false;
 }
 
@@ -190,24 +187,19 @@ static int postmaster_end(struct proof *proof)
 }
 
 /* PostgreSQL would log a connection that ends with unread data. */
-static int on_postmaster(sd_event_source *source, int fd, uint32_t what,
-			 void *data)
+static int on_postmaster(sd_event_source *, int fd, uint32_t, void *data)
 {
 	char answer[256];
 
-	(void)source;
-	(void)what;
 	if (recv(fd, answer, sizeof(answer), 0) < 0 && errno == EAGAIN)
 		return 0;
 	return postmaster_end(data);
 }
 
-static int on_postmaster_late(sd_event_source *source, uint64_t us, void *data)
+static int on_postmaster_late(sd_event_source *, uint64_t, void *data)
 {
 	struct proof *proof = data;
 
-	(void)source;
-	(void)us;
 	proof->found = SILENT_DATABASE;
 	return postmaster_end(proof);
 }

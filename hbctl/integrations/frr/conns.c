@@ -180,15 +180,13 @@ static ssize_t bytes_take(struct conn *conn, const unsigned char *data,
 /* A request stays in the socket until it has its answer, because bfdd would
  * otherwise wait for ever after a crash of hb-frr.
  */
-static int on_input(sd_event_source *source, int fd, uint32_t what, void *arg)
+static int on_input(sd_event_source *, int fd, uint32_t, void *arg)
 {
 	static unsigned char data[2 * DPLANE_BUFFER];
 	ssize_t len = recv(fd, data, sizeof(data), MSG_PEEK | MSG_DONTWAIT);
 	struct conn *conn = arg;
 	struct conns *all = conn->all;
 
-	(void)source;
-	(void)what;
 	if (len < 0 && (errno == EAGAIN || errno == EINTR))
 		return 0;
 	if (len > 0) {
@@ -254,13 +252,12 @@ void conns_inherit(struct conns *all)
 	}
 }
 
-static int on_new_file(sd_event_source *source,
-		       const struct inotify_event *event, void *data)
+static int on_new_file(sd_event_source *, const struct inotify_event *event,
+		       void *data)
 {
 	struct conns *all = data;
 	const char *slash = strrchr(all->socket.path, '/');
 
-	(void)source;
 	if (!event->len ||
 	    strcmp(event->name, slash ? slash + 1 : all->socket.path) != 0)
 		return 0;

@@ -62,13 +62,10 @@ static void event_take(struct nlmsghdr *nlh, void *frr)
 		vrf_note_deletion(frr, nla_get_string(name));
 }
 
-static int on_events(sd_event_source *source, int fd, uint32_t what, void *data)
+static int on_events(sd_event_source *, int, uint32_t, void *data)
 {
 	struct frr *frr = data;
 
-	(void)source;
-	(void)fd;
-	(void)what;
 	frr->net_ns = 0;
 	if (hb_rtnl_receive(frr->devices, event_take, frr) == -ENOBUFS)
 		device_detach(frr, NULL);

@@ -34,11 +34,10 @@ static void on_pod(void *data, const json_t *object)
 }
 
 /* A server that is down must not keep the kubelet from the others. */
-static void on_listed(void *data, const struct kube_reply *reply)
+static void on_listed(void *data, const struct kube_reply *)
 {
 	struct job *job = data;
 
-	(void)reply;
 	daemon_wake(job->ctrl->daemon);
 }
 

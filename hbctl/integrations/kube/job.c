@@ -115,9 +115,8 @@ static enum flow back_off(struct job *job)
 	return FLOW_LATER;
 }
 
-enum flow job_again(struct job *job)
+enum flow job_again(struct job *)
 {
-	(void)job;
 	return FLOW_AGAIN;
 }
 

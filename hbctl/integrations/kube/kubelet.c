@@ -208,16 +208,14 @@ int kubelet_wait_round(struct controller *ctrl)
 	return 0;
 }
 
-static void on_nothing(void *data)
+static void on_nothing(void *)
 {
-	(void)data;
 }
 
-static int on_restart(sd_bus_message *reply, void *unit, sd_bus_error *error)
+static int on_restart(sd_bus_message *reply, void *unit, sd_bus_error *)
 {
 	const sd_bus_error *refusal = sd_bus_message_get_error(reply);
 
-	(void)error;
 	if (refusal)
 		hb_warn("cannot restart %s: %s", (const char *)unit,
 			HB_TEXT(refusal->message ?: ""));

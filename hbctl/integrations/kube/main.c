@@ -130,13 +130,11 @@ static void controller_event(struct daemon *daemon,
  * takeover follows. The unit sends this signal. With the file, hb.service
  * leaves the goodbye to the kernel, so that no slow shutdown is fenced.
  */
-static int on_shutdown(sd_event_source *source,
-		       const struct signalfd_siginfo *info, void *data)
+static int on_shutdown(sd_event_source *, const struct signalfd_siginfo *,
+		       void *data)
 {
 	struct controller *ctrl = data;
 
-	(void)source;
-	(void)info;
 	if (!own_is_free(ctrl) && !ctrl->own.is.dry &&
 	    mknod(KEEPS_LEASE, S_IFREG | 0644, 0) && errno != EEXIST)
 		hb_file_fail(NULL, KEEPS_LEASE);

@@ -107,10 +107,8 @@ static void probe_all(struct store *store)
 	probe(store, MAX(store->etcd.settings.n, 2));
 }
 
-static int on_retry(sd_event_source *source, uint64_t us, void *store)
+static int on_retry(sd_event_source *, uint64_t, void *store)
 {
-	(void)source;
-	(void)us;
 	probe_all(store);
 	return 0;
 }
@@ -289,11 +287,10 @@ static bool granted(struct store *store, const json_t *reply)
 				  store->address), store->lease, registered);
 }
 
-static bool is_alive(struct store *store, const json_t *reply)
+static bool is_alive(struct store *, const json_t *reply)
 {
 	bool alive = etcd_number(json_object_get(reply, "result"), "TTL");
 
-	(void)store;
 	if (reply && !alive)
 		hb_warn("etcd has removed this node");
 	return alive;
@@ -416,9 +413,8 @@ static void etcd_tend(struct engine *engine)
 	proceed(store);
 }
 
-static bool news_stored(struct store *store, const json_t *reply)
+static bool news_stored(struct store *, const json_t *reply)
 {
-	(void)store;
 	return reply;
 }
 

@@ -77,10 +77,8 @@ static bool own_is_right(const struct slices *slices)
 
 static void own_write(struct slices *slices);
 
-static int on_retry(sd_event_source *source, uint64_t us, void *slices)
+static int on_retry(sd_event_source *, uint64_t, void *slices)
 {
-	(void)source;
-	(void)us;
 	own_write(slices);
 	return 0;
 }

@@ -102,15 +102,13 @@ static void flush(struct serf *serf)
 				      EPOLLIN | (out->size ? EPOLLOUT : 0));
 }
 
-static int socket_ready(sd_event_source *source, int fd, uint32_t events,
-			void *data)
+static int socket_ready(sd_event_source *, int fd, uint32_t events, void *data)
 {
 	struct serf *serf = data;
 	char bytes[CHUNK];
 	const char *why;
 	ssize_t len;
 
-	(void)source;
 	if (events == EPOLLOUT) {
 		flush(serf);
 		return 0;
@@ -146,12 +144,10 @@ static void serf_tend(struct engine *engine)
 	flush(serf);
 }
 
-static int greeting_due(sd_event_source *source, uint64_t us, void *data)
+static int greeting_due(sd_event_source *, uint64_t, void *data)
 {
 	struct serf *serf = data;
 
-	(void)source;
-	(void)us;
 	if (serf->engine->nodes->complete)
 		return 0;
 	return fail(serf, "the agent does not answer");
@@ -251,13 +247,10 @@ static void *dial(void *data)
 	return NULL;
 }
 
-static int dial_done(sd_event_source *source, int fd, uint32_t events,
-		     void *data)
+static int dial_done(sd_event_source *source, int, uint32_t, void *data)
 {
 	struct serf *serf = data;
 
-	(void)fd;
-	(void)events;
 	sd_event_source_set_enabled(source, SD_EVENT_OFF);
 	pthread_join(serf->dialer, NULL);
 	if (serf->refusal)

@@ -6,7 +6,6 @@
 #ifndef HB_SAFETY_JUDGE_H
 #define HB_SAFETY_JUDGE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <linux/types.h>
 

@@ -3,7 +3,6 @@
 #ifndef HB_SAFETY_TURN_H
 #define HB_SAFETY_TURN_H
 
-#include <stdbool.h>
 #include <linux/types.h>
 #include <sys/param.h>
 

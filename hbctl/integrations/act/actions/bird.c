@@ -108,9 +108,8 @@ static void on_reply(struct inquiry *inquiry, char *reply, int err)
 	free(request);
 }
 
-static bool is_whole(const char *reply, size_t len)
+static bool is_whole(const char *reply, size_t)
 {
-	(void)len;
 	return bird_answer(reply, NULL, 0) != BIRD_PARTIAL;
 }
 

@@ -5,7 +5,6 @@
 #ifndef HB_ACT_HAPROXY_NOTES_H
 #define HB_ACT_HAPROXY_NOTES_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/address.h"

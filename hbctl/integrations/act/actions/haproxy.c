@@ -301,13 +301,11 @@ static void requests_prune(struct proxy *proxy)
 	}
 }
 
-static int on_again(sd_event_source *source, uint64_t us, void *data)
+static int on_again(sd_event_source *, uint64_t, void *data)
 {
 	struct proxy *proxy = data;
 	struct request *request;
 
-	(void)source;
-	(void)us;
 	for_each_request(request, proxy)
 		request->late &= proxy->pass.runs;
 	pass_begin(&proxy->pass);

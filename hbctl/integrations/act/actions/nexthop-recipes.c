@@ -178,10 +178,8 @@ struct hb_addr recipe_gateway(struct recipe *recipe)
 	return gateway;
 }
 
-static void ignore(struct nlmsghdr *nlh, void *arg)
+static void ignore(struct nlmsghdr *, void *)
 {
-	(void)nlh;
-	(void)arg;
 }
 
 int recipe_follow(struct recipe *recipe, const struct member *members, size_t n)

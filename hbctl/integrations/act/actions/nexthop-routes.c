@@ -62,14 +62,11 @@ static void route_take(struct nlmsghdr *nlh, void *data)
 		recipes_put(&survey->found, recipe);
 }
 
-static int on_piece(sd_event_source *source, int fd, uint32_t what, void *data)
+static int on_piece(sd_event_source *, int, uint32_t, void *data)
 {
 	struct survey *survey = data;
 	int ret = hb_rtnl_receive(survey->reader, route_take, survey);
 
-	(void)source;
-	(void)fd;
-	(void)what;
 	if (!ret) {
 		survey->done(survey);
 		reading_end(survey);

@@ -368,11 +368,8 @@ static enum outcome nexthop_run(struct task *task)
 }
 
 /* The file has lost an action or a node whose gateway is out. */
-static int on_unclaimed(sd_event_source *source, uint64_t us, void *data)
+static int on_unclaimed(sd_event_source *, uint64_t, void *)
 {
-	(void)source;
-	(void)us;
-	(void)data;
 	for (size_t i = 0; i < absences.n;) {
 		struct absence one = absences.v[i++];
 		struct task task = { .name = one.name };
