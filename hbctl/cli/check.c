@@ -46,7 +46,6 @@ static bool is_state(const struct hb_symptom *symptom)
 /* Warnings come first, because nothing else in the line shows them. */
 static void advice_print(const struct hb_exam *exam)
 {
-	const struct hb_symptom *advice;
 	char subject[HB_ADVICE_SIZE];
 	unsigned int printed = 0;
 	enum hb_level level;
@@ -72,7 +71,6 @@ static void holders_print(const struct hb_health *health, const char **before)
 {
 	const struct hb_list *groups = &health->groups->list;
 	struct hb_forecast f;
-	struct hb_rec **group;
 
 	hb_for_each(group, groups->v, health->idle ? 0 : groups->n) {
 		if (!hb_group_floats(*group))

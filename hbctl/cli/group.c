@@ -162,7 +162,6 @@ static void group_print(struct hb *hb, const struct hb_rec *group)
 
 static void groups_print(struct hb *hb, const char *only)
 {
-	struct hb_rec **group;
 	const char *name;
 
 	hb->out.style = HB_STYLE_LINE;
@@ -186,7 +185,6 @@ static bool begins_with_verb(const struct hb *hb, int argc, char **argv)
 static int groups_read(struct hb *hb)
 {
 	int code = hb_read(hb, HB_GROUPS, "group", NULL);
-	struct hb_rec **group;
 
 	hb_for_each(group, hb->groups.list.v, code ? 0 : hb->groups.list.n)
 		if (hb_group_elects(*group))

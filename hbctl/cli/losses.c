@@ -125,7 +125,6 @@ struct hb_symptoms hb_losses_foresee(struct hb *hb, enum hb_step step,
 	struct hb_symptoms losses = { };
 	size_t n = groups_peek(hb, hb_forecasts_read);
 	struct hb_forecast f;
-	struct hb_rec **group;
 
 	hb_for_each(group, hb->groups.list.v, n) {
 		if (!hb_group_floats(*group))
@@ -141,8 +140,6 @@ struct hb_symptoms hb_losses_foresee(struct hb *hb, enum hb_step step,
 
 int hb_losses_warn(struct hb_symptoms *losses, int code)
 {
-	const struct hb_symptom *loss;
-
 	hb_for_each_symptom(loss, losses)
 		if (!code)
 			hb_warn("%s", loss->what);
@@ -154,7 +151,6 @@ struct hb_held hb_holders_note(struct hb *hb, const char *peer)
 {
 	size_t n = groups_peek(hb, groups_read);
 	struct hb_held held = { };
-	struct hb_rec **group;
 
 	hb_for_each(group, hb->groups.list.v, n)
 		if (hb->node.n &&
@@ -204,7 +200,6 @@ static void lost_members_hint(const struct hb *hb, const struct hb_rec *group)
 /* A request would load the module. */
 int hb_lost_members_hint(struct hb *hb, int code)
 {
-	struct hb_rec **group;
 	size_t n;
 
 	if ((code != HB_EXIT_KERNEL && code != HB_EXIT_USAGE) ||

@@ -188,8 +188,6 @@ static void metrics_print(const struct metric *m, const struct hb_list *list,
 /* The other peers are too many for a line that would say nothing. */
 static void info_print(const struct hb_list *peers)
 {
-	struct hb_rec **peer;
-
 	puts("# HELP hb_peer_info A router or a peer with an owner; always 1.");
 	puts("# TYPE hb_peer_info gauge");
 	hb_for_each(peer, peers->v, peers->n) {
@@ -208,7 +206,6 @@ static void info_print(const struct hb_list *peers)
 static void view_print(const struct hb_view *view)
 {
 	size_t counts[HB_VIEW_STATES] = { };
-	const struct hb_view_worker *w;
 
 	hb_for_each(w, view->v, view->n)
 		counts[w->state]++;
@@ -224,7 +221,6 @@ static void view_print(const struct hb_view *view)
 static void workers_print(void)
 {
 	struct hb_views all = hb_views_read();
-	const struct hb_view *view;
 
 	puts("# HELP hb_workers Workers that hbctl workers has in this state.");
 	puts("# TYPE hb_workers gauge");
@@ -238,7 +234,6 @@ static void workers_print(void)
 static unsigned int count_cause(const struct hb_exam *exam,
 				const struct hb_symptom *first)
 {
-	const struct hb_symptom *advice;
 	unsigned int n = 0;
 
 	hb_for_each_symptom(advice, &exam->found) {
@@ -253,7 +248,6 @@ static unsigned int count_cause(const struct hb_exam *exam,
 
 static void problems_print(const struct hb_exam *exam)
 {
-	const struct hb_symptom *advice;
 	unsigned int n;
 
 	puts("# HELP hb_problems Peers and paths that hbctl has advice for.");

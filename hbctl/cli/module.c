@@ -105,7 +105,6 @@ static int members_check(const struct hb *hb)
 static int file_check(const struct hb *hb)
 {
 	struct hb_symptoms found;
-	struct hb_rec **peer;
 	int code;
 
 	if (has_file()) {
@@ -125,7 +124,6 @@ static int file_check(const struct hb *hb)
 static void process_name(void *arg, pid_t pid, const char *name)
 {
 	const struct hb *hb = arg;
-	struct hb_rec **service;
 
 	hb_for_each(service, hb->services.v, hb->services.n) {
 		if (hb_uint(*service, HB_A_SERVICE_PID) != (__u64)pid)
@@ -150,7 +148,6 @@ static bool is_armed(const struct hb_rec *group)
 static bool keepers_name(struct hb *hb, bool units)
 {
 	bool found = hb_process_each_with_file(DEVICE, process_name, hb);
-	struct hb_rec **group;
 	bool runs;
 
 	hb_for_each(group, hb->groups.list.v, hb->groups.list.n) {
@@ -202,8 +199,6 @@ static void claim_end(struct hb *hb, __u64 end_ns)
 
 static bool unit_has_lease(const struct hb *hb)
 {
-	struct hb_rec **group;
-
 	hb_for_each(group, hb->groups.list.v, hb->groups.list.n)
 		if ((*group)->tb[HB_A_GROUP_RUN] && is_armed(*group))
 			return true;

@@ -365,7 +365,6 @@ void hb_subscriber_protect(struct hb *hb)
 static int peers_note(struct monitor *m)
 {
 	struct hb_list peers = { };
-	struct hb_rec **peer;
 
 	hb_request(m->hb->conn, HB_CMD_PEER_GET);
 	if (hb_send(m->hb->conn, &peers) < 0)

@@ -165,7 +165,6 @@ int hb_yield_set(struct hb *hb, const char *group, bool yields)
 /* [end] */
 int hb_node_yield(struct hb *hb, int argc, char **argv)
 {
-	struct hb_rec **group;
 	const char *name;
 	int code;
 

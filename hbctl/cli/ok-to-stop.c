@@ -323,7 +323,6 @@ static int losses_find_for(struct hb *hb, const char *node,
 			   struct hb_symptoms *losses)
 {
 	struct question q = { .hb = hb, .losses = losses };
-	struct hb_rec **group;
 	int code;
 
 	hb_symptoms_free(losses);
@@ -350,8 +349,6 @@ static int losses_find(struct hb *hb, struct hb_symptoms *losses)
 static void json_print(struct hb_out *out, const struct hb_symptoms *losses,
 		       bool claimed)
 {
-	const struct hb_symptom *loss;
-
 	hb_out_array(out, NULL);
 	hb_out_obj(out, NULL);
 	hb_json_bool(out, "ok", !losses->n);
@@ -371,8 +368,6 @@ static void json_print(struct hb_out *out, const struct hb_symptoms *losses,
 /* A witness has no hb-etcd, so only the fence tells of an application. */
 static bool has_fence(const struct hb *hb)
 {
-	struct hb_rec **group;
-
 	hb_for_each(group, hb->groups.list.v, hb->groups.list.n)
 		if (hb_uint(*group, HB_A_GROUP_FENCE) &&
 		    !(*group)->tb[HB_A_GROUP_RUN])
@@ -384,7 +379,6 @@ static bool has_fence(const struct hb *hb)
 static bool is_in_ordinary_maintenance(const struct hb *hb)
 {
 	const char *self = hb_str(hb->node.v[0], HB_A_NODE_NAME);
-	struct hb_rec **member;
 
 	hb_for_each(member, hb->groups.members.v, hb->groups.members.n)
 		if (!strcmp(hb_str(*member, HB_A_MEMBER_NAME), self) &&
@@ -407,7 +401,6 @@ static void claim_print(const struct hb *hb)
 static void units_print(const struct hb *hb, const char *node)
 {
 	struct hb_forecast f;
-	struct hb_rec **group;
 
 	hb_for_each(group, hb->groups.list.v, hb->groups.list.n) {
 		hb_forecast_of(hb, *group, &f);
@@ -422,8 +415,6 @@ static void units_print(const struct hb *hb, const char *node)
 static void text_print(const struct hb *hb, const char *node,
 		       const struct hb_symptoms *losses, bool claimed)
 {
-	const struct hb_symptom *loss;
-
 	printf(losses->n ? "not ok to stop %s:\n" : "ok to stop %s\n",
 	       node ? HB_TEXT(node) : "this node");
 	hb_for_each_symptom(loss, losses)
@@ -469,7 +460,6 @@ static bool prevents_start(const struct hb_symptom *symptom)
 /* The others survive the reboot, so the answer stays. */
 static void start_warn(struct hb *hb)
 {
-	const struct hb_symptom *symptom;
 	struct hb_listener silent = { };
 	struct hb_health health = { };
 

@@ -29,7 +29,6 @@ static const struct hb_field peer_columns[] = {
 void hb_advice_print(struct hb *hb, const struct hb_exam *exam, bool hint)
 {
 	char subject[HB_ADVICE_SIZE];
-	const struct hb_symptom *advice;
 	const char *before = "\n";
 
 	hb_for_each_symptom(advice, &exam->found) {

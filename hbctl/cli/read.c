@@ -30,7 +30,7 @@ static int one_read(struct hb *hb, unsigned int cmd, const char *verb,
  */
 static void path_stats_join(struct hb *hb)
 {
-	struct hb_rec *path = NULL, **peer = hb->peers.v, **stats;
+	struct hb_rec *path = NULL, **peer = hb->peers.v;
 	size_t i = 0;
 
 	hb_for_each(stats, hb->path_stats.v, hb->path_stats.n) {
@@ -93,7 +93,6 @@ int hb_read_members(struct hb *hb, const char *verb)
 {
 	const struct hb_list *members = &hb->groups.members;
 	const char **names = NULL, *name;
-	struct hb_rec **member;
 	size_t n = 0;
 	int code;
 

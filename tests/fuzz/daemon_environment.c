@@ -22,7 +22,6 @@ int played_setenv(const char *name, const char *value, int replace)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	char *text = fuzz_string(data, size);
-	struct etcd_endpoint *endpoint;
 	struct etcdctl settings;
 	FILE *errors = stderr;
 	char *said = NULL;

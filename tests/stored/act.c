@@ -9,7 +9,6 @@ int deaths_open_file(const char *file)
 {
 	static struct act act;
 	int code = hb_cluster_read(&act.cluster, file);
-	const struct node *node;
 	char *text;
 
 	if (code)

@@ -57,8 +57,6 @@ static void floating_print(const struct hb_cluster *cluster)
 {
 	struct hb_node_spec spec = { .self = hb_cluster_self(cluster) };
 	struct hb_plan plan = { .spec = &spec };
-	const struct hb_group_section *group;
-	const struct hb_addr *addr;
 
 	hb_for_each(group, cluster->groups, cluster->n_groups)
 		hb_for_each(addr, group->addresses.v, group->addresses.n)
@@ -69,7 +67,6 @@ static void floating_print(const struct hb_cluster *cluster)
 /* The time of a member's last change does not outlast a boot. */
 static void members_print(const struct hb_cluster *cluster)
 {
-	const struct hb_listed *node;
 	struct hb_roster roster;
 
 	hb_roster_recall(&roster, cluster);
@@ -84,7 +81,6 @@ static void members_print(const struct hb_cluster *cluster)
 
 static void groups_print(const char *folder)
 {
-	const struct hb_accepted_group *group;
 	struct hb_accepted accepted;
 
 	hb_accepted_read(&accepted, folder, "monitor");

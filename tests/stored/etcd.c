@@ -37,8 +37,6 @@ static const char *state_word(enum hb_roster_state state)
 
 static void nodes_print(const char *title, const struct keys *keys)
 {
-	const struct node *node;
-
 	printf("%s: own_address=%s\n", title, keys->own_address);
 	hb_for_each(node, keys->nodes->v, keys->nodes->n)
 		printf("\t%s %s engine=%s news=%s order=%llu\n",

@@ -31,7 +31,6 @@ static int node_examine(struct hb_doctor *doc)
 /* Programs count the entries, so notes are only in the text. */
 static void json_print(struct hb_out *out, const struct hb_symptoms *found)
 {
-	const struct hb_symptom *symptom;
 	char *sentence;
 
 	hb_out_array(out, NULL);

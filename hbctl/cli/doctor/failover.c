@@ -32,7 +32,6 @@ struct device {
 /* Virtual machines on a bridge are no second way to another machine. */
 static bool has_spare_port(const struct hb_net *net, const struct hb_link *link)
 {
-	const struct hb_link *port;
 	size_t n = 0;
 
 	if (strcmp(link->kind, "bond") != 0 &&
@@ -57,7 +56,6 @@ static struct device *slowest_at(const struct hb_net *net, struct device *all,
 				 const struct hb_link *link)
 {
 	struct device *device = &all[link - net->links], *below;
-	const struct hb_link *lower;
 
 	if (device->slowest)
 		return device->slowest;

@@ -9,7 +9,6 @@ static void members_add(struct hb_layout *layout, struct hb_health *health,
 			const char *group)
 {
 	const struct hb_rec *member;
-	struct hb_rec **peer;
 
 	hb_for_each(peer, health->peers->v, health->peers->n) {
 		member = hb_member_find(&health->groups->members, group,
@@ -56,8 +55,6 @@ static void check_layout(struct hb_doctor *doc, struct hb_health *health,
 
 void hb_doctor_layouts(struct hb_doctor *doc, struct hb_health *health)
 {
-	struct hb_rec **group;
-
 	if (!health->node)
 		return;
 	hb_for_each(group, health->groups->list.v, health->groups->list.n)

@@ -68,7 +68,6 @@ static void group_check(struct hb_doctor *doc, const struct hb_rec *group,
 void hb_doctor_moves(struct hb_doctor *doc, struct hb_health *health)
 {
 	const struct hb_list *groups = &health->groups->list;
-	struct hb_rec **group;
 
 	hb_for_each(group, groups->v, groups->n)
 		if (hb_uint(*group, HB_A_GROUP_HOLDER_CHANGES) >= OFTEN)

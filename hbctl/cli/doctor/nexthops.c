@@ -37,7 +37,6 @@ static void group_take(struct nlmsghdr *nlh, void *arg)
 
 static bool actions_name(const struct hb_actions *actions, __u32 id)
 {
-	const struct hb_action *action;
 	__u64 named;
 
 	hb_for_each(action, actions->v, actions->n)

@@ -37,8 +37,6 @@ static void check_port(struct hb_doctor *doc, const struct hb_rec *node)
 /* Other causes look like a firewall too, such as reverse path filtering. */
 static bool is_explained(const struct hb_exam *exam, const struct hb_rec *path)
 {
-	const struct hb_symptom *advice;
-
 	hb_for_each_symptom(advice, &exam->found)
 		if (advice->path == path && advice->level > HB_REMARK &&
 		    (advice->cause == HB_CAUSE_RP_FILTER ||
@@ -147,8 +145,6 @@ static const struct hb_rec *check_paths(struct hb_doctor *doc,
 static bool is_in_trouble(const struct hb_health *health,
 			  const struct hb_rec *peer)
 {
-	const struct hb_symptom *symptom;
-
 	hb_for_each_symptom(symptom, &health->found)
 		if (symptom->peer == peer && symptom->level >= HB_WARNING)
 			return true;
@@ -179,7 +175,6 @@ static void advice_rate(struct hb_doctor *doc, const struct hb_health *health,
 static void check_peers(struct hb_doctor *doc, struct hb_health *health)
 {
 	struct hb_exam *exam = &health->exam;
-	const struct hb_symptom *advice;
 	const struct hb_rec *explained;
 
 	explained = check_paths(doc, hb_uint(health->node, HB_A_NODE_PORT),

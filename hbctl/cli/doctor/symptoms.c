@@ -8,8 +8,6 @@
 /* doctor has printed the advice, which says more than the state. */
 static bool has_advice(const struct hb_exam *exam, const struct hb_rec *peer)
 {
-	const struct hb_symptom *advice;
-
 	hb_for_each_symptom(advice, &exam->found)
 		if (advice->peer == peer && advice->level != HB_REMARK)
 			return true;
@@ -26,8 +24,6 @@ static bool is_unsaid(const struct hb_symptom *symptom)
 
 void hb_doctor_symptoms(struct hb_doctor *doc, const struct hb_health *health)
 {
-	const struct hb_symptom *symptom;
-
 	hb_for_each_symptom(symptom, &health->found) {
 		if (!is_unsaid(symptom) ||
 		    (symptom->peer &&

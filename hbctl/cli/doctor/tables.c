@@ -13,8 +13,6 @@
 
 static bool has_cause(const struct hb_exam *exam, enum hb_cause cause)
 {
-	const struct hb_symptom *advice;
-
 	hb_for_each_symptom(advice, &exam->found)
 		if (advice->cause == cause)
 			return true;

@@ -87,7 +87,6 @@ static void status_examine(struct hb_health *health, const struct instance *it,
 {
 	const struct hb_daemon_words *unready = &it->kind->unready;
 	const char *name = it->name;
-	const struct hb_symptom *fault;
 
 	if (daemon->mute)
 		hb_symptom_add(health, HB_WARNING, HB_PROBLEM_DAEMON, name,
@@ -172,7 +171,6 @@ static void roster_examine(struct hb_health *health, const struct instance *it)
 static bool has_units(const struct hb_health *health)
 {
 	const struct hb_groups *groups = health->groups;
-	struct hb_rec **rec;
 
 	hb_for_each(rec, health->services->v, health->services->n)
 		if (*hb_str(*rec, HB_A_SERVICE_UNIT))
@@ -211,7 +209,6 @@ static bool owes_pulse(const struct hb_health *health,
 		       const struct instance *it)
 {
 	const struct hb_list *groups = &health->groups->list;
-	struct hb_rec **group;
 
 	if (!(it->kind->flags & HB_GIVES_PULSE) || !machine->managed ||
 	    !machine->systemd)
@@ -280,9 +277,7 @@ void hb_daemons_examine(struct hb_health *health,
 			const struct hb_machine *machine)
 {
 	const struct hb_list *groups = &health->groups->list;
-	const struct hb_daemon_kind *kind;
 	bool writes = groups->n;
-	struct hb_rec **group;
 
 	hb_for_each_daemon(kind) {
 		if (health->idle && !(kind->flags & HB_STANDS_ALONE))

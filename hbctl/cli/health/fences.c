@@ -85,7 +85,7 @@ static void overlap_check(const struct hb_rec *one, const struct hb_rec *other,
 void hb_shared_fences_check(const struct hb_groups *groups,
 			    struct hb_symptoms *found)
 {
-	struct hb_rec **group, **earlier;
+	struct hb_rec **earlier;
 
 	hb_for_each(group, groups->list.v, groups->list.n)
 		for (earlier = groups->list.v; earlier < group; earlier++)
@@ -95,7 +95,6 @@ void hb_shared_fences_check(const struct hb_groups *groups,
 void hb_fences_examine(struct hb_health *health)
 {
 	struct hb_forecast f;
-	struct hb_rec **group;
 	enum hb_fence fence;
 
 	hb_shared_fences_check(health->groups, &health->found);

@@ -90,7 +90,6 @@ enum reading { READING_GOOD, READING_REFUSED, READING_NONE };
 static enum reading review(struct hb_health *health, bool systemd, bool keys)
 {
 	enum reading result = READING_GOOD;
-	const struct hb_symptom *finding;
 	struct hb_symptoms found;
 
 	if (access(HB_CLUSTER_FILE, R_OK) && geteuid())

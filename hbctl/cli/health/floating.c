@@ -48,7 +48,6 @@ static const char *vacancy_remedy(const struct hb_groups *groups,
 				  size_t size)
 {
 	const struct hb_rec *vetoed = NULL;
-	struct hb_rec **member;
 
 	if (hb_group_lacks_most(group, groups))
 		return LOST;
@@ -84,7 +83,6 @@ static void vacancy_add(struct hb_health *health, const struct hb_rec *group)
 {
 	const struct hb_list *members = &health->groups->members;
 	const char *name = HB_ATTR(group, HB_A_GROUP_NAME), *before = ":";
-	struct hb_rec **member;
 	char *text = NULL;
 	size_t size;
 	FILE *fp = hb_need(open_memstream(&text, &size));
@@ -186,7 +184,6 @@ static bool misses_a_member(const struct hb_health *health,
 {
 	const struct hb_list *members = &health->groups->members;
 	const char *group = hb_str(holder, HB_A_MEMBER_GROUP);
-	struct hb_rec **member;
 
 	hb_for_each(member, members->v, members->n)
 		if (*member != holder && hb_member_is_in(*member, group) &&
@@ -285,8 +282,6 @@ static void member_examine(struct hb_health *health, const struct hb_rec *group,
 static bool carries_heartbeats(struct hb_health *health,
 			       const struct hb_rec *group, unsigned int ifindex)
 {
-	struct hb_rec **peer;
-
 	hb_for_each(peer, health->peers->v, health->peers->n) {
 		if (!hb_member_find(&health->groups->members,
 				    hb_str(group, HB_A_GROUP_NAME),
@@ -356,7 +351,6 @@ static void others_find(const struct hb_health *health, const char *group,
 			struct hb_subnet_users *users)
 {
 	const struct hb_rec *member;
-	struct hb_rec **peer;
 	struct hb_addr to;
 
 	hb_for_each(peer, health->peers->v, health->peers->n) {
@@ -425,7 +419,6 @@ static void holders_examine(struct hb_health *health,
 	const struct hb_list *members = &health->groups->members;
 	const char *name = HB_ATTR(group, HB_A_GROUP_NAME);
 	const struct hb_rec *first = NULL;
-	struct hb_rec **member;
 
 	hb_for_each(member, members->v, members->n) {
 		if (!hb_member_is_in(*member, hb_str(group, HB_A_GROUP_NAME)) ||
@@ -448,7 +441,6 @@ static void group_examine(struct hb_health *health, const struct hb_rec *group)
 {
 	const struct hb_list *members = &health->groups->members;
 	const char *name = HB_ATTR(group, HB_A_GROUP_NAME);
-	struct hb_rec **member;
 
 	if (!partner_examine(health, group) && !group->tb[HB_A_GROUP_HOLDER])
 		vacancy_add(health, group);
@@ -468,8 +460,6 @@ static void group_examine(struct hb_health *health, const struct hb_rec *group)
 
 void hb_floating_examine(struct hb_health *health)
 {
-	struct hb_rec **group;
-
 	hb_for_each(group, health->groups->list.v, health->groups->list.n)
 		if (hb_group_elects(*group))
 			group_examine(health, *group);

@@ -44,7 +44,6 @@ static void unit_examine(struct hb_health *health,
 			 const struct hb_unit_states *states)
 {
 	char *instance = instance_of(target), *name = unit_of(link, instance);
-	const struct hb_unit_state *unit;
 	char how[2 * HB_FMT_SIZE];
 
 	hb_for_each(unit, states->v, states->n) {
@@ -88,8 +87,6 @@ static void hold_examine(struct hb_health *health,
 void hb_followers_examine(struct hb_health *health,
 			  const struct hb_followers *all)
 {
-	const struct hb_unit_state *target;
-	const struct hb_follower *link;
 	struct hb_unit_states states;
 	char **patterns = NULL;
 	size_t n = 0;
@@ -129,9 +126,6 @@ static bool kernel_knows(const struct hb_health *health, bool holder,
 static bool file_knows(const struct hb_cluster *cluster, bool holder,
 		       char *name)
 {
-	const struct hb_service_section *service;
-	const struct hb_router_section *router;
-	const struct hb_group_section *group;
 	char *colon = strrchr(name, ':');
 
 	hb_for_each(group, cluster->groups, cluster->n_groups)
@@ -167,7 +161,6 @@ void hb_instances_examine(struct hb_health *health,
 			  const struct hb_followers *all)
 {
 	bool holder, tried = false, readable = false;
-	const struct hb_follower *link;
 	struct hb_cluster cluster = { };
 	char *name;
 

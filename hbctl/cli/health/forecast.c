@@ -139,7 +139,6 @@ static void votes_examine(struct hb_health *health,
 void hb_forecast_examine(struct hb_health *health)
 {
 	struct hb_forecast now, later;
-	struct hb_rec **group;
 
 	hb_for_each(group, health->groups->list.v, health->groups->list.n) {
 		if ((*group)->tb[HB_A_GROUP_SUBJECT])

@@ -142,7 +142,6 @@ void hb_groups_examine(struct hb_health *health)
 {
 	const struct hb_groups *groups = health->groups;
 	const struct hb_rec *group;
-	struct hb_rec **rec;
 
 	hb_for_each(rec, groups->list.v, groups->list.n)
 		group_examine(health, *rec);

@@ -18,7 +18,6 @@ static enum hb_level twin_level(const struct hb_health *health,
 static void network_examine(struct hb_health *health)
 {
 	char subject[HB_ADVICE_SIZE];
-	const struct hb_symptom *advice;
 
 	hb_examine(health->conn, health->peers->v, health->n_peers,
 		   health->flags & HB_HEALTH_QUICK, &health->exam);

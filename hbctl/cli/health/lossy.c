@@ -92,7 +92,6 @@ void hb_lossy_examine(struct hb_health *health, const struct hb_rec *group,
 	const char *name = HB_ATTR(group, HB_A_GROUP_NAME);
 	struct hb_addr addr = hb_floating_of(address);
 	char buf[HB_FMT_SIZE];
-	struct hb_rec **peer;
 	const char *trouble;
 
 	hb_for_each(peer, health->peers->v, ifindex ? health->peers->n : 0) {

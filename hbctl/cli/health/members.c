@@ -38,7 +38,6 @@ static bool is_left_to_monitors(const struct hb_health *health,
 
 static __u64 shares_of(const struct hb_roster *roster)
 {
-	const struct hb_listed *listed;
 	__u64 up = 0;
 
 	hb_for_each(listed, roster->v, roster->n)
@@ -57,7 +56,6 @@ void hb_members_examine(struct hb_health *health,
 	__u64 now = hb_clock_ns(CLOCK_MONOTONIC), shares = shares_of(roster);
 	__u64 own = hb_ring_hash(roster->self) % shares;
 	size_t unnamed[HB_ROSTER_STATES] = { };
-	const struct hb_listed *listed;
 
 	hb_for_each(listed, roster->v, roster->n) {
 		if (!strcmp(listed->name, roster->self) ||

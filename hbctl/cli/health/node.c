@@ -32,7 +32,6 @@ struct census {
 static struct census census_of(const struct hb_list *peers)
 {
 	struct census n = { };
-	struct hb_rec **peer;
 	__u64 state;
 
 	hb_for_each(peer, peers->v, peers->n) {

@@ -215,8 +215,6 @@ static void extra_time_examine(struct hb_health *health,
 void hb_peers_examine(struct hb_health *health,
 		      const struct hb_machine *machine)
 {
-	struct hb_rec **peer;
-
 	hb_for_each(peer, health->peers->v, health->n_peers) {
 		peer_examine(health, *peer);
 		extra_time_examine(health, *peer);

@@ -76,8 +76,6 @@ bool hb_member_is_serviced(const struct hb_health *health,
 
 static bool has_yield_symptom(const struct hb_health *health, const char *name)
 {
-	const struct hb_symptom *symptom;
-
 	hb_for_each_symptom(symptom, &health->found)
 		if (symptom->problem == HB_PROBLEM_YIELD &&
 		    !strcmp(symptom->subject, name))
@@ -101,7 +99,6 @@ void hb_yields_examine(struct hb_health *health)
 {
 	const struct hb_list *members = &health->groups->members;
 	char how[HB_ADVICE_SIZE];
-	struct hb_rec **member;
 
 	hb_for_each(member, members->v, members->n) {
 		const char *name = HB_ATTR(*member, HB_A_MEMBER_NAME);
@@ -129,7 +126,6 @@ void hb_yields_examine(struct hb_health *health)
 static bool is_harmlessly_isolated(const struct hb_health *health)
 {
 	size_t nodes = 0, missed = 0;
-	struct hb_rec **rec;
 
 	hb_for_each(rec, health->groups->list.v, health->groups->list.n)
 		if (hb_uint(*rec, HB_A_GROUP_LEASE_STATE) >
@@ -183,7 +179,6 @@ static bool follows_from_maintenance(const struct hb_health *health,
 
 void hb_maintenance_excuse(struct hb_health *health)
 {
-	struct hb_symptom *symptom;
 	bool isolated;
 
 	if (!is_in_maintenance(health))

@@ -26,7 +26,6 @@ void hb_ring_examine(struct hb_health *health, const struct hb_machine *machine)
 {
 	const struct hb_list *groups = &health->groups->list;
 	const struct hb_rec *own;
-	struct hb_rec **group;
 
 	if (!machine->needs.of[HB_DAEMON_KUBE].work || !health->node)
 		return;

@@ -78,8 +78,6 @@ static void failure_examine(struct hb_health *health,
 
 void hb_runs_examine(struct hb_health *health)
 {
-	struct hb_rec **group;
-
 	hb_for_each(group, health->groups->list.v, health->groups->list.n) {
 		if (!(*group)->tb[HB_A_GROUP_RUN])
 			continue;

@@ -103,8 +103,6 @@ static void socket_examine(struct hb_health *health,
 
 void hb_sockets_examine(struct hb_health *health)
 {
-	struct hb_rec **service;
-
 	hb_for_each(service, health->services->v, health->services->n)
 		socket_examine(health, *service);
 }
@@ -143,7 +141,6 @@ static unsigned int ends_count(struct hb_health *health, struct ends *ends,
 {
 	enum hb_service_state state = hb_uint(service, HB_A_SERVICE_STATE);
 	__u64 since_ns = hb_uint(service, HB_A_SERVICE_SINCE_NS);
-	struct hb_rec **end;
 	unsigned int n = 0;
 
 	if (!since_ns || since_ns >= CALM_NS ||
@@ -175,7 +172,6 @@ static void loop_examine(struct hb_health *health, struct ends *ends,
 
 void hb_services_examine(struct hb_health *health)
 {
-	struct hb_rec **service;
 	struct ends ends = { };
 
 	hb_for_each(service, health->services->v, health->services->n) {

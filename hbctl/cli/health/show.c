@@ -86,8 +86,6 @@ static void remedy_print(const struct hb_symptom *symptom)
 /* An outage must not hide behind notes. */
 void hb_remedies_print(const struct hb_symptoms *all)
 {
-	const struct hb_symptom *symptom;
-
 	hb_for_each_symptom(symptom, all)
 		if (symptom->level == HB_CRITICAL)
 			remedy_print(symptom);
@@ -99,8 +97,6 @@ void hb_remedies_print(const struct hb_symptoms *all)
 void hb_health_json(struct hb_out *out, const char *key,
 		    const struct hb_health *health)
 {
-	const struct hb_symptom *symptom;
-
 	hb_out_obj(out, key);
 	hb_out_str(out, "status", NULL, hb_health_word(health));
 	hb_out_array(out, "symptoms");

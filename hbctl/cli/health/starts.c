@@ -118,7 +118,6 @@ static bool is_restarting(const struct hb_health *health,
 void hb_starts_read(struct hb_health *health)
 {
 	const struct hb_list *members = &health->groups->members;
-	struct hb_rec **member;
 
 	hb_for_each(member, members->v, members->n)
 		if (is_restarting(health, *member))
@@ -168,7 +167,6 @@ static bool confirms_no_lease(struct hb_health *health,
 	const struct hb_list *members = &health->groups->members;
 	bool hears = false, leases = hb_group_fences(group);
 	const struct hb_rec *peer;
-	struct hb_rec **member;
 
 	hb_for_each(member, members->v, members->n) {
 		if (!hb_member_is_in(*member, hb_str(group, HB_A_GROUP_NAME)))
@@ -217,7 +215,6 @@ void hb_starts_examine(struct hb_health *health)
 {
 	const struct hb_list *members = &health->groups->members;
 	const struct hb_rec *group;
-	struct hb_rec **member;
 
 	hb_for_each(member, members->v, members->n) {
 		group = group_of(health, *member);

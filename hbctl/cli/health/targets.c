@@ -62,7 +62,6 @@ void hb_targets_examine(struct hb_health *health)
 {
 	struct search search = { health };
 	struct hb_followers *all = &search.followers;
-	struct hb_follower *each;
 
 	hb_unit_paths(LINKS, link_examine, &search);
 	hb_instances_examine(health, all);

@@ -10,7 +10,7 @@ static void handlers_examine(struct hb_health *health,
 			     const struct hb_view *view)
 {
 	__u64 now = hb_clock_ns(CLOCK_MONOTONIC);
-	const struct hb_view_worker *w, *first = NULL;
+	const struct hb_view_worker *first = NULL;
 	size_t n = 0;
 
 	hb_for_each(w, view->v, view->n) {
@@ -31,7 +31,6 @@ static void handlers_examine(struct hb_health *health,
 void hb_workers_examine(struct hb_health *health)
 {
 	struct hb_views all = hb_views_read();
-	const struct hb_view *view;
 	char how[HB_FMT_SIZE];
 
 	hb_for_each(view, all.v, all.n) {

@@ -52,7 +52,6 @@ static void section_check(struct hb_conn *conn,
 
 void hb_patroni_check_files(struct hb_conn *conn, struct hb_symptoms *found)
 {
-	const struct hb_group_section *section;
 	struct hb_cluster cluster = { };
 	struct hb_group *group;
 

@@ -105,7 +105,6 @@ static int group_set_up(struct hb_conn *conn, const struct hb_cluster *cluster,
 /* hb-act looks for the sets of its actions when it reads the file. */
 static int node_set_up(struct hb *hb, const struct hb_cluster *cluster)
 {
-	const struct hb_group_section *group;
 	struct hb_conn *conn = hb->conn;
 	struct hb_node *node = NULL;
 	int code = 0;
@@ -157,7 +156,6 @@ static int report(struct hb *hb)
 
 int hb_patroni_setup(struct hb *hb, int, char **)
 {
-	const struct hb_group_section *group;
 	struct hb_cluster cluster = { };
 	int code = hb_cluster_read(&cluster, HB_CLUSTER_FILE);
 	bool any = false;

@@ -15,8 +15,6 @@
 
 static bool have_rules(const struct hb_actions *actions)
 {
-	const struct hb_action *action;
-
 	hb_for_each(action, actions->v, actions->n)
 		if (action->arg[2] && !strcmp(action->arg[1], "hb_patroni"))
 			return true;
@@ -25,8 +23,6 @@ static bool have_rules(const struct hb_actions *actions)
 
 bool hb_patroni_needs_rules(const struct hb_cluster *cluster)
 {
-	const struct hb_node_section *node;
-
 	hb_for_each_node(node, cluster)
 		if (have_rules(&node->actions))
 			return true;

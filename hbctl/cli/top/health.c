@@ -32,7 +32,6 @@ static void holders_keep(struct hb_top *top, const struct hb_groups *groups)
 {
 	struct hb_top_holder *kept;
 	struct hb_forecast f;
-	struct hb_rec **group;
 
 	top->n_holders = 0;
 	hb_for_each(group, groups->list.v, groups->list.n) {
@@ -66,7 +65,6 @@ void hb_top_examine(struct hb_top *top, const struct hb_rec *node)
 {
 	__u64 begin = hb_clock_ns(CLOCK_MONOTONIC), end;
 	struct hb_listener silence = { };
-	const struct hb_symptom *symptom;
 	struct hb_groups groups = { };
 	struct hb_health health = {
 		top->hb->conn, HB_HEALTH_QUICK, node, &top->peers, top->peers.n,

@@ -195,7 +195,6 @@ static void print_leases(struct hb *hb, const struct hb_tune_advice *a)
 	__u64 to = hb_lease_default_us(interval_us(&a->best),
 				       a->best.multiplier), from;
 	struct hb_out *out = &hb->out;
-	struct hb_rec **group;
 
 	hb_out_array(out, "groups");
 	hb_for_each(group, hb->groups.list.v, hb->groups.list.n) {

@@ -36,8 +36,6 @@ static struct way way_of(const struct excuses *x, const struct hb_link *link,
 static bool has_address(const struct hb_net *net, const struct hb_link *link,
 			bool ip6)
 {
-	const struct hb_own *own;
-
 	hb_for_each(own, net->own, net->n_own)
 		if (own->addr.ifindex == link->index &&
 		    own->addr.len == (ip6 ? 16 : 4) &&
@@ -117,7 +115,6 @@ void excuse_note_device(struct workers *ws, struct hb_entry *e,
 void excuses_prepare(struct workers *ws, size_t n, __u64 now)
 {
 	struct excuses *x = &ws->excuses;
-	struct hb_rec **peer;
 	struct hb_entry *e;
 
 	if (x->peers.n && now - x->peers_ns < NS_PER_SEC)
@@ -165,7 +162,6 @@ static struct worker_excuse device_excuse(const struct excuses *x,
 					  const char *dev, bool ip6)
 {
 	struct worker_excuse all = { .lasts = true };
-	const struct hb_link *link;
 
 	hb_for_each(link, x->net.links, x->net.n_links)
 		if (*dev ? !strcmp(link->name, dev) :
@@ -220,7 +216,6 @@ static bool has_taken_device(const struct workers *ws, const struct hb_entry *e,
 			     const struct hb_rec *peer)
 {
 	const struct hb_net *net = &ws->excuses.net;
-	const struct hb_link *link;
 
 	hb_for_each(link, net->links, net->n_links)
 		if (!strcmp(link->name, e->dev) &&

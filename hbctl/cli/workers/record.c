@@ -108,7 +108,6 @@ static size_t changes_write(FILE *fp, const struct workers *ws)
 {
 	size_t lines = ws->store.gone.n;
 	const struct hb_entry *e;
-	char **name;
 
 	hb_for_each(name, ws->store.gone.v, ws->store.gone.n)
 		fprintf(fp, "gone %s\n", *name);

@@ -49,7 +49,6 @@ void verdict_print(struct hb *hb, const char *name,
 
 static void view_print(struct hb *hb, const struct hb_view *view)
 {
-	const struct hb_view_worker *w;
 	struct worker_verdict verdict;
 
 	hb_out_array(&hb->out, NULL);
@@ -81,7 +80,7 @@ static int view_show(struct hb *hb, const struct hb_view *view)
 int views_show(struct hb *hb, const struct settings *s)
 {
 	char *path = s->state_file ? hb_view_path(s->state_file) : NULL;
-	const struct hb_view *view, *found = NULL;
+	const struct hb_view *found = NULL;
 	struct hb_views all = hb_views_read();
 	int code = 0;
 

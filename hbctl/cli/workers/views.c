@@ -178,8 +178,6 @@ struct hb_views hb_views_read(void)
 
 void hb_views_free(struct hb_views *all)
 {
-	struct hb_view *view;
-
 	hb_for_each(view, all->v, all->n) {
 		free(view->path);
 		free(view->v);

@@ -32,8 +32,6 @@ static bool says_the_same(const struct hb_symptom *a,
 static void add_once(struct hb_exam *exam, const struct hb_symptom *advice,
 		     bool any_text)
 {
-	struct hb_symptom *old;
-
 	if (!advice->cause)
 		return;
 	hb_for_each_symptom(old, &exam->found) {
@@ -341,7 +339,6 @@ static void refer_to_owner(struct hb_symptom *advice)
 void hb_examine(struct hb_conn *conn, struct hb_rec *const *peers, size_t n,
 		bool quick, struct hb_exam *exam)
 {
-	struct hb_symptom *advice;
 	bool twin;
 	size_t i;
 
@@ -367,8 +364,6 @@ void hb_examine(struct hb_conn *conn, struct hb_rec *const *peers, size_t n,
 
 bool hb_exam_is_open(const struct hb_exam *exam, enum hb_level least)
 {
-	const struct hb_symptom *advice;
-
 	hb_for_each_symptom(advice, &exam->found) {
 		if (advice->level >= least && !hb_advice_is_sure(advice) &&
 		    advice->path && hb_path_has_failed(advice->path) &&

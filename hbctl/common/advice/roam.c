@@ -31,7 +31,6 @@ static const struct hb_link *called_link(struct hb_exam *exam)
 	const struct hb_node_section *self = own_section(exam);
 	const struct hb_net *net = &exam->net;
 	const struct hb_link *link = hb_net_link(net, 0);
-	const struct hb_own *own;
 
 	hb_for_each(own, net->own, net->n_own) {
 		if (self ? !hb_addrs_have(&self->addresses, &own->addr) :

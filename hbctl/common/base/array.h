@@ -27,8 +27,8 @@ void hb_sort(void *v, size_t n, size_t size,
  */
 #define hb_append(v, n)	((v) = hb_array_grow(v, n, sizeof(*(v))), &(v)[(n)++])
 
-/* Let @p point to each of the @n elements of @v. */
+/* Declare @p, and let it point to each of the @n elements of @v. */
 #define hb_for_each(p, v, n) \
-	for ((p) = (v); (p) && (p) < (v) + (n); (p)++)
+	for (auto p = (v); (p) && (p) < (v) + (n); (p)++)
 
 #endif

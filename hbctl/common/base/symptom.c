@@ -48,7 +48,6 @@ struct hb_symptom *hb_symptoms_copy(struct hb_symptoms *all,
 
 enum hb_level hb_symptoms_level(const struct hb_symptoms *all)
 {
-	const struct hb_symptom *symptom;
 	enum hb_level level = HB_NOTE;
 
 	hb_for_each_symptom(symptom, all)
@@ -60,8 +59,6 @@ enum hb_level hb_symptoms_level(const struct hb_symptoms *all)
 const struct hb_symptom *hb_symptoms_find(const struct hb_symptoms *all,
 					  enum hb_problem problem)
 {
-	const struct hb_symptom *symptom;
-
 	hb_for_each_symptom(symptom, all)
 		if (symptom->problem == problem)
 			return symptom;
@@ -70,8 +67,6 @@ const struct hb_symptom *hb_symptoms_find(const struct hb_symptoms *all,
 
 void hb_symptoms_free(struct hb_symptoms *all)
 {
-	struct hb_symptom *symptom;
-
 	hb_for_each_symptom(symptom, all) {
 		free(symptom->subject);
 		free(symptom->what);

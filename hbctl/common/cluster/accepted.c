@@ -77,7 +77,6 @@ static void lists_read(struct hb_lists *lists)
 
 static int lists_write(const struct hb_lists *lists)
 {
-	const struct hb_accepted_group *group;
 	struct hb_draft draft;
 	FILE *fp;
 
@@ -104,8 +103,6 @@ static void lists_free(struct hb_lists *lists)
 static struct hb_accepted_group *group_find(const struct hb_lists *lists,
 					    const char *name)
 {
-	struct hb_accepted_group *group;
-
 	hb_for_each(group, lists->v, lists->n)
 		if (!strcmp(group->name, name))
 			return group;
@@ -305,7 +302,6 @@ int hb_accepted_write(const struct hb_accepted *a)
 
 int hb_settled_store(const char *folder, const char *node, const char *lines)
 {
-	const struct hb_accepted_group *group;
 	struct hb_lists seen = { };
 	struct hb_accepted a;
 	int err;

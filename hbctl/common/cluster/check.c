@@ -16,7 +16,6 @@
 static int name_check(const struct hb_cluster *cluster,
 		      const struct hb_place *at, const char *name)
 {
-	const struct hb_node_section *node;
 	struct hb_guess guess;
 
 	if (hb_cluster_find(cluster, name))
@@ -84,7 +83,6 @@ static int line_check(const struct hb_cluster *cluster,
 static int list_check(const struct hb_cluster *cluster,
 		      const struct hb_node_list *list)
 {
-	const struct hb_list_line *line;
 	uintptr_t *unknown = NULL;
 	size_t n = 0;
 	int code = 0;
@@ -215,7 +213,6 @@ static int services_count(const struct hb_cluster *cluster)
 {
 	size_t *own = hb_need(calloc(cluster->n_nodes + 1, sizeof(*own)));
 	size_t common = services_common(cluster), i;
-	const struct hb_service_section *service;
 	int code = 0;
 
 	hb_for_each(service, cluster->services, cluster->n_services)

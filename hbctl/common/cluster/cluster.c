@@ -121,7 +121,6 @@ void hb_node_inherit(const struct hb_cluster *cluster,
 {
 	const struct hb_node_options *common = &cluster->defaults;
 	struct hb_node_options *own = &node->own;
-	const struct hb_tunable *t;
 
 	hb_tuning_use_profile(&own->tuning, own->profile);
 	hb_for_each_tunable(t)

@@ -84,9 +84,7 @@ static int by_subnets_and_place(const void *va, const void *vb)
 
 static struct sites sites_make(const struct hb_cluster *cluster)
 {
-	const struct hb_node_section *v;
 	struct sites sites = { };
-	struct neighbours *near;
 	size_t n = 0;
 
 	hb_for_each_node(v, cluster) {
@@ -98,7 +96,7 @@ static struct sites sites_make(const struct hb_cluster *cluster)
 			two_offer(&sites.all, v);
 	}
 	if (n)
-		qsort(sites.near, n, sizeof(*near), by_subnets_and_place);
+		qsort(sites.near, n, sizeof(*sites.near), by_subnets_and_place);
 	hb_for_each(near, sites.near, n)
 		if (sites.n && !by_subnets(&sites.near[sites.n - 1], near))
 			two_offer(&sites.near[sites.n - 1].two, near->two.v[0]);
@@ -135,7 +133,7 @@ static bool site_doubt(const struct sites *sites,
 /* A drop-in that was copied, and still has the name of the old node */
 static bool copy_doubt(const struct hb_node_section *v)
 {
-	const struct hb_addr *first = v->addresses.v, *addr;
+	const struct hb_addr *first = v->addresses.v;
 
 	hb_for_each(addr, v->addresses.v, v->addresses.n) {
 		if (addr->at.file == first->at.file ||
@@ -152,8 +150,6 @@ static bool copy_doubt(const struct hb_node_section *v)
 /* Debian writes this address for the host name into /etc/hosts. */
 static bool hosts_doubt(const struct hb_node_section *v)
 {
-	const struct hb_addr *addr;
-
 	hb_for_each(addr, v->addresses.v, v->addresses.n) {
 		if (addr->len != 4 || memcmp(addr->bytes, "\x7f\0\1\1", 4) != 0)
 			continue;
@@ -167,8 +163,6 @@ static bool hosts_doubt(const struct hb_node_section *v)
 
 static bool netmask_doubt(const struct hb_node_section *v)
 {
-	const struct hb_addr *addr;
-
 	hb_for_each(addr, v->addresses.v, v->addresses.n) {
 		if (addr->len != 4 || addr->bytes[0] != 255)
 			continue;
@@ -195,7 +189,6 @@ static unsigned int only_family(const struct hb_node_section *node)
 static void only_routers_doubt(const struct hb_cluster *cluster)
 {
 	const struct hb_node_section *node = cluster->nodes;
-	const struct hb_tunable *t;
 	bool common;
 
 	if (cluster->actions.n)
@@ -217,8 +210,6 @@ static void only_routers_doubt(const struct hb_cluster *cluster)
 static void skips_warn(const struct hb_actions *actions,
 		       const struct hb_node_section *v)
 {
-	const struct hb_action *action;
-
 	hb_for_each(action, actions->v, actions->n) {
 		if (!hb_action_needs_address(action))
 			continue;
@@ -253,8 +244,6 @@ static void skips_doubt(const struct hb_cluster *cluster,
 static void roaming_doubt(const struct hb_cluster *cluster)
 {
 	static const struct hb_node_list all;
-	const struct hb_service_section *service;
-	const struct hb_node_section *v;
 
 	skips_doubt(cluster, &cluster->actions, &all);
 	hb_for_each_node(v, cluster)
@@ -268,8 +257,6 @@ static void roaming_doubt(const struct hb_cluster *cluster)
 
 static void only_roaming_doubt(const struct hb_cluster *cluster)
 {
-	const struct hb_node_section *v;
-
 	if (cluster->n_nodes < 2)
 		return;
 	hb_for_each_node(v, cluster)
@@ -282,8 +269,6 @@ static void only_roaming_doubt(const struct hb_cluster *cluster)
 /* A drop-in may have taken the Check back, so this is no error. */
 static void checks_doubt(const struct hb_cluster *cluster)
 {
-	const struct hb_service_section *it;
-
 	hb_for_each(it, cluster->services, cluster->n_services)
 		if (!it->check && (it->check_interval.set ||
 				   it->check_timeout.set ||
@@ -295,7 +280,7 @@ static void checks_doubt(const struct hb_cluster *cluster)
 
 void hb_cluster_doubt(const struct hb_cluster *cluster)
 {
-	const struct hb_node_section *v, *ip4 = NULL, *ip6 = NULL;
+	const struct hb_node_section *ip4 = NULL, *ip6 = NULL;
 	struct sites sites = sites_make(cluster);
 	unsigned int warned = 0;
 

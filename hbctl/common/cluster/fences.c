@@ -44,8 +44,6 @@ static bool overlap_doubt(const struct hb_cluster *cluster,
 
 static const struct hb_action *abort_of(const struct hb_actions *actions)
 {
-	const struct hb_action *action;
-
 	hb_for_each(action, actions->v, actions->n)
 		if (action->kind == tcp_abort_kind)
 			return action;
@@ -74,7 +72,6 @@ static bool abort_doubt(const struct hb_cluster *cluster,
 /* One mistake concerns each member, so each kind is told once. */
 void hb_fences_doubt(const struct hb_cluster *cluster)
 {
-	const struct hb_node_section *node;
 	bool overlap = false, aborts = false;
 
 	hb_for_each_node(node, cluster) {

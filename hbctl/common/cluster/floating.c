@@ -44,9 +44,6 @@ static void uses_add(struct uses *uses, const struct hb_addr *v, size_t n,
 
 static struct uses uses_list(const struct hb_cluster *cluster)
 {
-	const struct hb_router_section *router;
-	const struct hb_group_section *group;
-	const struct hb_node_section *node;
 	struct uses uses = { };
 
 	hb_for_each_node(node, cluster) {
@@ -56,7 +53,8 @@ static struct uses uses_list(const struct hb_cluster *cluster)
 			 false);
 	}
 	hb_for_each_router(router, cluster) {
-		node = &router->node;
+		const struct hb_node_section *node = &router->node;
+
 		uses_add(&uses, node->addresses.v, node->addresses.n,
 			 node->name, false);
 		uses_add(&uses, router->local.v, router->local.n, node->name,
@@ -80,7 +78,7 @@ struct hb_taken hb_floating_taken(const struct hb_cluster *cluster)
 {
 	struct use found = { .order = SIZE_MAX };
 	struct uses uses = uses_list(cluster);
-	const struct use *use, *first = uses.v;
+	const struct use *first = uses.v;
 
 	if (uses.n)
 		qsort(uses.v, uses.n, sizeof(*uses.v), use_order);
@@ -206,7 +204,6 @@ static int settings_check(const struct hb_group_section *group, size_t members,
 static int no_addresses_check(const struct hb_group_section *group)
 {
 	const char *key = group->holders.text ? "Holders" : NULL;
-	const struct hb_group_setting *s;
 
 	hb_for_each_group_setting(s)
 		if (!key && s->flags & HB_OF_ADDRESSES &&
@@ -221,8 +218,6 @@ int hb_floating_check(const struct hb_cluster *cluster,
 		      const struct hb_group_spec *spec, __u64 interval_us,
 		      const struct hb_taken *taken)
 {
-	const struct hb_addr *addr;
-
 	/* A line that was meant for a node may have slipped into the group. */
 	hb_for_each(addr, group->addresses.v, group->addresses.n)
 		if (address_check(addr, taken))

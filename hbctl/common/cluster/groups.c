@@ -62,7 +62,6 @@ static __u64 spec_make(const struct hb_cluster *cluster,
 		       struct hb_group_spec *spec)
 {
 	__u64 longest = 0, lease = 0, *val = spec->val;
-	const struct hb_group_setting *s;
 	const struct hb_tuning *its;
 
 	*spec = (struct hb_group_spec){ .target = group->fence.target };

@@ -73,7 +73,6 @@ static int address_add(const struct hb_line *line, struct hb_addrs *addrs,
 		       const char *word)
 {
 	struct hb_addr addr = { };
-	const struct hb_addr *old;
 	const char *why;
 
 	if (address_read(line, word, &addr))
@@ -126,7 +125,6 @@ static int floating_add(const struct hb_line *line,
 			struct hb_floating_addrs *all, const char *word)
 {
 	struct hb_addr addr = { };
-	const struct hb_addr *old;
 
 	if (address_read(line, word, &addr))
 		return HB_EXIT_USAGE;
@@ -173,8 +171,6 @@ const struct hb_type hb_type_floating = {
 int hb_addresses_finish(const struct hb_addrs *addrs, struct hb_value *port,
 			const char *key)
 {
-	const struct hb_addr *addr;
-
 	hb_for_each(addr, addrs->v, addrs->n) {
 		if (!addr->port)
 			continue;
@@ -223,7 +219,6 @@ static int parse_bfd_keys(const struct hb_line *line, void *field)
 	struct hb_bfd_key_file key = { line->text, line->at };
 	const char *why = hb_parse_key_id(&key.path, &key.id);
 	struct hb_bfd_key_files *keys = field;
-	const struct hb_bfd_key_file *old;
 
 	key.path = hb_typed_unquote(hb_typed_trim((char *)key.path));
 	if (!why && *key.path != '/')
@@ -251,7 +246,6 @@ const struct hb_type hb_type_bfd_keys = {
 static int parse_actions(const struct hb_line *line, void *field)
 {
 	struct hb_actions *all = field;
-	const struct hb_action *old;
 	struct hb_action action;
 	int code = hb_action_parse(&line->at, &action, line->text,
 				   !line->is_literal);

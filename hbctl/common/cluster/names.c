@@ -39,7 +39,6 @@ struct hb_named *hb_named_find(const struct hb_name_table *table,
 static void table_grow(struct hb_name_table *table)
 {
 	struct hb_name_table old = *table;
-	const struct hb_named *entry;
 
 	table->size = 2 * old.size ?: 16;
 	table->v = hb_need(calloc(table->size, sizeof(*table->v)));

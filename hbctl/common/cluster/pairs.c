@@ -56,7 +56,6 @@ bool hb_pair_is_linked(const struct hb_cluster *cluster,
 static size_t links_count(const struct hb_cluster *cluster,
 			  const struct hb_node_section *node)
 {
-	const struct hb_node_section *other;
 	size_t n = 0;
 
 	hb_for_each_node(other, cluster)
@@ -85,7 +84,7 @@ static const struct hb_node_section *
 crowded_find(const struct hb_cluster *cluster, const size_t *routers)
 {
 	size_t *listed = hb_need(calloc(cluster->n_nodes + 1, sizeof(*listed)));
-	const struct hb_node_section *node, *found = NULL;
+	const struct hb_node_section *found = NULL;
 	size_t watch_all = 0, fixed = 0, most, more;
 
 	hb_for_each_node(node, cluster) {
@@ -94,7 +93,8 @@ crowded_find(const struct hb_cluster *cluster, const size_t *routers)
 		fixed += !hb_node_roams(node);
 	}
 	for (size_t i = 0; !found && i < cluster->n_nodes; i++) {
-		node = &cluster->nodes[i];
+		const struct hb_node_section *node = &cluster->nodes[i];
+
 		more = routers ? routers[i] : 0;
 		most = hb_node_roams(node) ? fixed : cluster->n_nodes - 1;
 		if (!hb_node_watches_all(cluster, node))
@@ -129,7 +129,6 @@ int hb_peers_check(const struct hb_cluster *cluster,
 
 void hb_peers_doubt(const struct hb_cluster *cluster)
 {
-	const struct hb_router_section *router;
 	const struct hb_node_section *node;
 	size_t *routers, common = 0, n;
 
@@ -176,8 +175,6 @@ static __u64 detect_us(const struct hb_tuning *tuning)
 
 static bool has_timing(const struct hb_tuning *tuning)
 {
-	const struct hb_tunable *t;
-
 	hb_for_each_tunable(t)
 		if (t->of_pair && hb_tuned(tuning, t)->set)
 			return true;
@@ -229,7 +226,6 @@ struct hb_tuning hb_pair_tuning(const struct hb_cluster *cluster,
 	const struct hb_tuning *common = &cluster->defaults.tuning;
 	const struct hb_tuning *its = &peer->own.tuning;
 	const struct hb_tuning *pair = timing_of(&self->own.tuning, its);
-	const struct hb_tunable *t;
 	struct hb_tuning tuning = { };
 	struct hb_value *value;
 

@@ -257,10 +257,6 @@ static void default_give(struct hb_value *value, __u64 val)
 static int sections_finish(struct hb_cluster *cluster)
 {
 	struct hb_node_options *common = &cluster->defaults;
-	struct hb_service_section *service;
-	struct hb_group_section *group;
-	struct hb_node_section *node;
-	const struct hb_tunable *t;
 
 	default_give(&common->port, HB_DEFAULT_PORT);
 	default_give(&common->report_absent, true);

@@ -95,7 +95,6 @@ void hb_roster_recall(struct hb_roster *roster,
 {
 	const struct hb_node_section *self;
 	struct hb_listener silent = { };
-	struct hb_listed *listed;
 	char *path;
 
 	if (hb_roster_read(roster) || !hb_is_pool(cluster))

@@ -25,7 +25,6 @@ static void host_add(struct hb_cluster *cluster)
 static void router_finish(struct hb_router_section *router)
 {
 	struct hb_node_options *own = &router->node.own;
-	const struct hb_tunable *t;
 	struct hb_value *value;
 
 	hb_list_finish(&router->nodes);
@@ -42,8 +41,6 @@ static void router_finish(struct hb_router_section *router)
 
 void hb_routers_finish(struct hb_cluster *cluster)
 {
-	struct hb_router_section *router;
-
 	hb_for_each_router(router, cluster)
 		router_finish(router);
 	if (cluster->n_routers && !cluster->n_nodes && !cluster->members.engine)
@@ -105,8 +102,6 @@ static const char *unserved(const struct hb_cluster *cluster,
 			    const struct hb_router_section *router,
 			    const struct hb_service_section *service)
 {
-	const struct hb_node_section *node;
-
 	if (!service->nodes.text)
 		return NULL;
 	for (size_t i = 0; i < router->nodes.n; i++)
@@ -179,7 +174,6 @@ static int session_order(const void *va, const void *vb)
 int hb_sessions_check(const struct hb_cluster *cluster,
 		      const struct hb_node_section *node)
 {
-	const struct hb_router_section *router;
 	struct session *all = NULL;
 	size_t n = 0, i;
 	int code = 0;

@@ -72,11 +72,11 @@ const struct hb_node_section *hb_cluster_host(const struct hb_cluster *cluster,
 					      const char *host,
 					      const struct hb_addr *addr)
 {
-	const struct hb_node_section *v = hb_cluster_find(cluster, host);
+	const struct hb_node_section *named = hb_cluster_find(cluster, host);
 	struct choice best = { };
 
-	if (v)
-		return v;
+	if (named)
+		return named;
 	hb_for_each_node(v, cluster)
 		if (hb_addrs_have(&v->addresses, addr) ||
 		    hb_addrs_have(&v->external, addr))
@@ -140,8 +140,6 @@ static struct local *local_find(const struct locals *all,
 static void locals_count(const struct locals *all,
 			 const struct hb_cluster *cluster)
 {
-	const struct hb_node_section *v;
-	const struct hb_addr *addr;
 	struct local *local;
 
 	hb_for_each_node(v, cluster) {
@@ -204,7 +202,6 @@ const struct hb_node_section *hb_cluster_self(const struct hb_cluster *cluster)
 {
 	struct choice named = { }, found = { };
 	char host[HB_NAME_MAX + 1] = "";
-	const struct hb_node_section *v;
 	struct locals all = { };
 	size_t with_address = 0;
 	unsigned int score;
@@ -241,7 +238,6 @@ void hb_self_doubt(const struct hb_cluster *cluster,
 		   const struct hb_node_section *self)
 {
 	char host[HB_NAME_MAX + 1] = "";
-	const struct hb_node_section *v;
 	struct choice named = { };
 
 	gethostname(host, sizeof(host) - 1);

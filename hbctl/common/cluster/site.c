@@ -64,7 +64,6 @@ static int endpoint_order(const void *va, const void *vb)
 static size_t endpoints_list(const struct hb_cluster *cluster,
 			     struct hb_endpoint **all)
 {
-	const struct hb_node_section *node;
 	unsigned int external, i;
 	struct hb_contact at;
 	size_t n = 0;
@@ -125,7 +124,7 @@ struct hb_clash hb_site_clash(const struct hb_cluster *cluster)
 static int twice_check(const struct hb_node_section *node,
 		       const struct hb_addrs *addrs)
 {
-	const struct hb_addr *a, *b;
+	const struct hb_addr *b;
 
 	hb_for_each(a, addrs->v, addrs->n)
 		for (b = addrs->v; b < a; b++)

@@ -19,8 +19,6 @@ static const struct hb_place *strict_at(const struct hb_cluster *cluster,
 /* Where the file has Strict=yes, or NULL */
 static const struct hb_place *strict_find(const struct hb_cluster *cluster)
 {
-	const struct hb_node_section *node;
-
 	hb_for_each_node(node, cluster)
 		if (node->own.strict.val)
 			return strict_at(cluster, node);
@@ -105,7 +103,7 @@ static int node_check(const struct hb_cluster *cluster,
  */
 static int pairs_check(const struct hb_cluster *cluster)
 {
-	const struct hb_node_section *meekest[KINDS] = { }, **least, *node;
+	const struct hb_node_section *meekest[KINDS] = { }, **least;
 
 	hb_for_each_node(node, cluster) {
 		least = &meekest[kind_of(cluster, node)];
@@ -121,7 +119,6 @@ static int pairs_check(const struct hb_cluster *cluster)
 int hb_strict_check(const struct hb_cluster *cluster)
 {
 	const struct hb_place *at = strict_find(cluster);
-	const struct hb_node_section *node;
 
 	if (!at)
 		return 0;
@@ -170,8 +167,6 @@ void hb_strict_warn_exempt(const struct hb_cluster *cluster,
 			   const struct hb_node_section *self)
 {
 	struct names members = { }, routers = { };
-	const struct hb_router_section *router;
-	const struct hb_node_section *node;
 
 	if (!self->own.strict.val)
 		return;
@@ -212,9 +207,7 @@ static bool has_strict_peer(const struct hb_cluster *cluster,
 static const struct hb_action *action_find(const struct hb_cluster *cluster,
 					   const struct hb_node_section *self)
 {
-	const struct hb_service_section *service;
 	static const struct hb_node_list all;
-	const struct hb_node_section *node;
 
 	hb_for_each_node(node, cluster)
 		if (node->actions.n && is_strict_peer(cluster, self, node))

@@ -70,7 +70,7 @@ struct hb_tunable {
 extern const struct hb_tunable hb_tunables[HB_TUNABLES];
 
 #define hb_for_each_tunable(t) \
-	for ((t) = hb_tunables; (t) < hb_tunables + HB_TUNABLES; (t)++)
+	for (auto t = hb_tunables; (t) < hb_tunables + HB_TUNABLES; (t)++)
 
 static inline struct hb_value *hb_tuned(const struct hb_tuning *tuning,
 					const struct hb_tunable *t)

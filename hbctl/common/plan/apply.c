@@ -76,8 +76,6 @@ static int spec_make(struct work *w, const struct hb_roster *roster, bool keys)
 
 static bool any_runs(const struct hb_list *peers)
 {
-	struct hb_rec **peer;
-
 	hb_for_each(peer, peers->v, peers->n)
 		if (hb_uint(*peer, HB_A_PEER_ENABLED) &&
 		    !hb_peer_is_owned(*peer))
@@ -155,8 +153,6 @@ static int restart_advise(const struct work *w)
  */
 static int left_check(const struct work *w)
 {
-	struct hb_rec **peer;
-
 	hb_for_each(peer, w->now.peers.v, w->now.peers.n)
 		if (hb_uint(*peer, HB_A_PEER_ENABLED) &&
 		    !hb_peer_is_bfd(*peer) && hb_plan_renames(&w->plan))
@@ -229,8 +225,6 @@ static void plan_rehearse(struct work *w, struct hb_conn *conn,
 
 static bool has_text(const struct hb_symptoms *all, const char *text)
 {
-	const struct hb_symptom *each;
-
 	hb_for_each_symptom(each, all)
 		if (!strcmp(each->what, text))
 			return true;
@@ -240,7 +234,6 @@ static bool has_text(const struct hb_symptoms *all, const char *text)
 static void refusals_warn(struct work *w, struct hb_conn *conn,
 			  unsigned int flags, const struct hb_symptoms *said)
 {
-	const struct hb_symptom *warning;
 	struct rehearsal r = { };
 
 	plan_rehearse(w, conn, flags, &r);
@@ -308,7 +301,6 @@ static int peer_enable(struct hb_conn *conn, const char *name)
 static int peers_enable(struct hb_conn *conn)
 {
 	struct hb_list peers = { };
-	struct hb_rec **peer;
 	bool owned = false;
 	int code;
 
@@ -415,7 +407,6 @@ static bool holders_are_lost(const struct work *w, struct hb_conn *conn,
 			     unsigned int flags)
 {
 	const struct hb_groups *groups = &w->now.groups;
-	const struct hb_group_spec *spec;
 	const struct hb_rec *group;
 	struct hb_held held = { };
 	bool needs_force = false;

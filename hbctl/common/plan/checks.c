@@ -167,7 +167,6 @@ static bool has_checks(const struct hb_node_spec *spec)
 
 void hb_checks_fit(struct hb_node_spec *spec, const struct hb_present *now)
 {
-	struct hb_service_spec *service;
 	bool trusted = !has_checks(spec) ||
 		       !hb_parts_are_open(spec->file, spec->open_file,
 					  sizeof(spec->open_file));
@@ -226,7 +225,6 @@ void hb_checks_review(const struct hb_node_spec *spec)
 void hb_checks_warn(const struct hb_plan *plan)
 {
 	const struct hb_node_spec *spec = plan->spec;
-	const struct hb_service_spec *service;
 
 	if (*spec->open_file)
 		open_file_warn(spec->open_file);
@@ -289,7 +287,6 @@ static bool wants_check(const struct hb_node_spec *spec, const char *name)
 int hb_checks_apply(const struct hb_plan *plan, bool revive)
 {
 	const struct hb_node_spec *spec = plan->spec;
-	const struct hb_service_spec *service;
 	glob_t had = hb_checks_list();
 	int code, worst = 0;
 

@@ -62,7 +62,6 @@ static void peer_compare(struct hb_plan *plan, const struct hb_rec *from,
 	};
 	bool differs = !from || !to || change.paths || change.keys ||
 		       hb_service_differs(&change);
-	const struct hb_tunable *t;
 
 	hb_for_each_tunable(t)
 		differs = differs || hb_tunable_differs(&change, t);
@@ -136,7 +135,6 @@ char hb_service_sign(const struct hb_present *now,
 static bool settings_differ(const struct hb_rec *group,
 			    const struct hb_group_spec *spec, unsigned int kind)
 {
-	const struct hb_group_setting *s;
 	const char *text;
 
 	hb_for_each_group_setting(s) {
@@ -207,8 +205,6 @@ char hb_group_sign(const struct hb_present *now,
 bool hb_plan_touches(const struct hb_plan *plan,
 		     const struct hb_group_spec *spec)
 {
-	const struct hb_peer_change *change;
-
 	hb_for_each(change, plan->peers, plan->n_peers)
 		for (size_t i = 0; change->to && i < spec->n; i++)
 			if (change->to->node == spec->member[i])

@@ -129,8 +129,6 @@ static int unreported_reload(const char *name, pid_t pid)
 static void faults_print(const struct hb_daemon_kind *kind,
 			 const struct hb_daemon *daemon)
 {
-	const struct hb_symptom *fault;
-
 	hb_for_each_symptom(fault, &daemon->faults) {
 		if (fault->level == HB_REMARK)
 			continue;
@@ -258,7 +256,6 @@ static int own_file_reload(const struct hb_daemon_kind *kind,
 
 int hb_daemons_reload(const struct hb_cluster *cluster)
 {
-	const struct hb_daemon_kind *kind;
 	struct hb_daemon daemon;
 	int code, worst = 0;
 
@@ -281,7 +278,6 @@ int hb_daemons_reload(const struct hb_cluster *cluster)
 
 int hb_daemons_diff(const struct hb_cluster *cluster)
 {
-	const struct hb_daemon_kind *kind;
 	struct hb_loaded wanted;
 	struct hb_daemon daemon;
 	struct change change;

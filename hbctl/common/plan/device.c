@@ -14,7 +14,6 @@ enum fit { FIT_NONE, FIT_HOST, FIT_BESIDE, FIT_SUBNET };
 static bool floats(const struct hb_plan *plan, const struct hb_addr *addr)
 {
 	const struct hb_list *groups = &plan->now->groups.list;
-	struct hb_rec **group;
 	struct hb_addr each;
 
 	hb_for_each(group, groups->v, groups->n) {
@@ -56,7 +55,6 @@ static struct hb_device by_subnet(const struct hb_plan *plan,
 	struct hb_device its, best = { HB_DEVICE_MISSING };
 	unsigned int score, most = 0;
 	const struct hb_link *link;
-	const struct hb_own *own;
 
 	hb_for_each(own, net->own, net->n_own) {
 		link = hb_net_link(net, own->addr.ifindex);

@@ -23,7 +23,6 @@ void hb_diff_uint(const struct hb_attr *attr, __u64 from, __u64 to)
 static void settings_print(const struct hb_rec *group,
 			   const struct hb_group_spec *spec, unsigned int kind)
 {
-	const struct hb_group_setting *s;
 	const struct hb_attr *attr;
 	const char *text;
 
@@ -52,7 +51,6 @@ static void members_print(const struct hb_list *members,
 			  const struct hb_group_spec *spec)
 {
 	const struct hb_rec *from;
-	struct hb_rec **old;
 
 	for (size_t i = 0; i < spec->n; i++) {
 		from = hb_member_find(members, spec->name,
@@ -93,8 +91,6 @@ static void ranks_print(const struct hb_list *members,
 static bool wants_address(const struct hb_floating_addrs *all,
 			  const struct hb_addr *addr)
 {
-	const struct hb_addr *each;
-
 	hb_for_each(each, all->v, all->n)
 		if (hb_floating_same(each, addr))
 			return true;
@@ -104,7 +100,6 @@ static bool wants_address(const struct hb_floating_addrs *all,
 static void addresses_print(const struct hb_rec *group,
 			    const struct hb_floating_addrs *all)
 {
-	const struct hb_addr *each;
 	struct hb_addr old;
 
 	hb_for_each(each, all->v, all->n)

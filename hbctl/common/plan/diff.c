@@ -29,8 +29,6 @@ static void print_paths(const struct hb_peer_spec *spec, bool with_local)
 
 static void print_peer(const struct hb_peer_change *change)
 {
-	const struct hb_tunable *t;
-
 	printf("%c peer %s", change->from ? '~' : '+', change->to->node->name);
 	hb_for_each_tunable(t)
 		if (change->from && hb_tunable_differs(change, t))
@@ -77,9 +75,7 @@ static void print_service_change(const struct hb_rec *from,
 static void print_services(const struct hb_node_spec *spec,
 			   const struct hb_present *now)
 {
-	const struct hb_service_spec *service;
 	const struct hb_rec *from;
-	struct hb_rec **old;
 
 	hb_for_each(service, spec->services, spec->n_services) {
 		if (!hb_service_sign(now, service))
@@ -102,8 +98,6 @@ static void print_services(const struct hb_node_spec *spec,
 static void print_groups(const struct hb_node_spec *spec,
 			 const struct hb_present *now)
 {
-	const struct hb_group_spec *group;
-	struct hb_rec **old;
 	bool ring = false;
 	char sign;
 
@@ -160,8 +154,6 @@ static void print_node(const struct hb_plan *plan)
 
 void hb_plan_print(const struct hb_plan *plan)
 {
-	const struct hb_peer_change *change;
-
 	if (plan->node)
 		print_node(plan);
 	hb_for_each(change, plan->peers, plan->n_peers)

@@ -58,9 +58,7 @@ static bool is_accepted(const struct hb_plan *plan, const struct hb_net *net,
 
 static void addresses_print(FILE *fp, const struct hb_plan *plan)
 {
-	const struct hb_group_spec *group;
 	char line[INET6_ADDRSTRLEN];
-	const struct hb_addr *addr;
 	struct hb_net net = { };
 
 	hb_for_each(group, plan->spec->groups, plan->spec->n_groups) {

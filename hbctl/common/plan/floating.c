@@ -65,8 +65,6 @@ static bool carries_heartbeats(const struct hb_plan *plan,
 			       const struct hb_group_spec *group,
 			       const struct hb_link *link)
 {
-	const struct hb_peer_spec *peer;
-
 	hb_for_each(peer, plan->spec->peers, plan->spec->n_peers) {
 		if (!is_member(group, peer->node))
 			continue;
@@ -107,7 +105,6 @@ static void subnets_doubt(const struct hb_plan *plan, const struct hb_net *net,
 	const struct hb_floating_addrs *all = &group->floats->addresses;
 	const struct hb_node_section *node;
 	struct hb_subnet_users users = { };
-	const struct hb_addr *addr;
 	char doubt[HB_FMT_SIZE];
 
 	hb_subnet_users_add_floating(&users, &plan->now->groups);
@@ -130,8 +127,6 @@ static void subnets_doubt(const struct hb_plan *plan, const struct hb_net *net,
 
 int hb_plan_check_floating(const struct hb_plan *plan, unsigned int flags)
 {
-	const struct hb_group_spec *group;
-	const struct hb_addr *addr;
 	const struct hb_rec *now;
 	struct hb_net net = { };
 	int code = 0;
@@ -166,8 +161,6 @@ static void layout_add_members(struct hb_layout *layout,
 			       const struct hb_plan *plan,
 			       const struct hb_group_spec *group)
 {
-	const struct hb_peer_spec *peer;
-
 	hb_for_each(peer, plan->spec->peers, plan->spec->n_peers) {
 		for (size_t i = 0; i < group->n; i++) {
 			if (peer->node != group->member[i])
@@ -191,7 +184,6 @@ static void layout_warn(const struct hb_plan *plan, const struct hb_net *net,
 	};
 	struct hb_layout_words words;
 	const struct hb_link *link;
-	const struct hb_addr *addr;
 
 	hb_for_each(addr, all->v, all->n) {
 		link = hb_device_choose(plan, net, addr).link;
@@ -206,7 +198,6 @@ static void layout_warn(const struct hb_plan *plan, const struct hb_net *net,
 
 void hb_plan_warn_layouts(const struct hb_plan *plan)
 {
-	const struct hb_group_spec *group;
 	struct hb_net net = { };
 
 	hb_for_each(group, plan->spec->groups, plan->spec->n_groups)

@@ -32,8 +32,6 @@ static const char *unit_of(const struct hb_plan *plan,
 
 static bool is_running(const struct hb_present *now)
 {
-	struct hb_rec **peer;
-
 	hb_for_each(peer, now->peers.v, now->peers.n)
 		if (hb_uint(*peer, HB_A_PEER_ENABLED) && !hb_peer_is_bfd(*peer))
 			return true;
@@ -56,7 +54,6 @@ static bool is_new(const struct hb_present *now, const char *unit)
 
 int hb_guards_check(const struct hb_plan *plan)
 {
-	const struct hb_group_spec *group;
 	const char *unit;
 
 	for_each_group(group, plan) {
@@ -127,8 +124,6 @@ int hb_guards_send(struct hb_conn *conn, const struct hb_plan *plan,
 
 static bool names_unit(const struct hb_cluster *cluster, const char *unit)
 {
-	const struct hb_group_section *group;
-
 	hb_for_each(group, cluster->groups, cluster->n_groups)
 		if (group->run && !strcmp(group->run, unit))
 			return true;
@@ -169,7 +164,6 @@ static int guards_lift(const struct hb_cluster *cluster, bool *changed)
 int hb_guards_apply(const struct hb_plan *plan,
 		    const struct hb_cluster *cluster, bool whole)
 {
-	const struct hb_group_spec *group;
 	bool changed = false;
 	const char *unit;
 	int code = 0;

@@ -32,7 +32,6 @@ struct step {
 static bool devices_run(struct step *s)
 {
 	const struct hb_floating_addrs *all = &s->spec->floats->addresses;
-	const struct hb_addr *addr;
 	struct hb_device device;
 	struct hb_net net;
 
@@ -52,8 +51,6 @@ static bool devices_run(struct step *s)
 static const struct hb_service_spec *service_of(const struct hb_node_spec *spec,
 						const char *name)
 {
-	const struct hb_service_spec *each;
-
 	hb_for_each(each, spec->services, spec->n_services)
 		if (!strcmp(each->section->name, name))
 			return each;
@@ -219,8 +216,6 @@ static int loss_tell(const struct step *s, struct hb_conn *conn, bool force)
 /* Whoever removes the addresses, or begins a dry run, means to lose them. */
 static bool is_meant(const struct hb_cluster *cluster, const char *name)
 {
-	const struct hb_group_section *group;
-
 	hb_for_each(group, cluster->groups, cluster->n_groups)
 		if (!strcmp(group->name, name))
 			return !hb_section_elects(group) ||
@@ -264,7 +259,6 @@ int hb_plan_check_holders(struct hb_conn *conn, const struct hb_plan *plan,
 			  const struct hb_cluster *cluster, bool force)
 {
 	const struct hb_list *groups = &plan->now->groups.list;
-	struct hb_rec **group;
 	const char *name;
 	struct step s;
 	int code = 0;

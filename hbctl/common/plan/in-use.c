@@ -51,8 +51,6 @@ static bool is_session(const struct hb_rec *path,
 static const struct hb_peer_spec *claimant(const struct hb_node_spec *spec,
 					   const struct hb_rec *peer)
 {
-	const struct hb_peer_spec *to;
-
 	if (!spec->n_routers || !hb_peer_is_bfd(peer))
 		return NULL;
 	hb_for_each(to, spec->peers, spec->n_peers)
@@ -112,8 +110,6 @@ static bool has_port(const struct hb_list *peers, __u64 port)
 
 static int port_check(const struct hb_plan *plan, unsigned int port)
 {
-	const struct hb_peer_spec *to;
-
 	hb_for_each(to, plan->spec->peers, plan->spec->n_peers) {
 		if (!to->router || to->port.val != port)
 			continue;
@@ -131,7 +127,6 @@ int hb_plan_check_in_use(const struct hb_plan *plan)
 {
 	const struct hb_node_spec *spec = plan->spec;
 	const struct hb_peer_spec *to;
-	struct hb_rec **peer;
 
 	hb_for_each(peer, plan->now->peers.v, plan->now->peers.n) {
 		to = hb_peer_is_owned(*peer) ? namesake(spec, *peer) : NULL;

@@ -8,10 +8,6 @@
 static bool has_actions(const struct hb_cluster *cluster,
 			const struct hb_node_spec *spec)
 {
-	const struct hb_service_section *service;
-	const struct hb_router_section *router;
-	const struct hb_node_section *node;
-	const struct hb_peer_spec *peer;
 	bool has = cluster->actions.n;
 
 	hb_for_each(service, cluster->services, cluster->n_services)
@@ -94,8 +90,6 @@ const struct hb_daemon_kind hb_daemon_kinds[] = {
 
 const struct hb_daemon_kind *hb_daemon_kind(const char *name)
 {
-	const struct hb_daemon_kind *kind;
-
 	hb_for_each_daemon(kind)
 		if (!strcmp(kind->name, name))
 			return kind;

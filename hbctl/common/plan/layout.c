@@ -87,7 +87,6 @@ void hb_layout_add_path(struct hb_layout *layout, unsigned int device)
 static unsigned int lease_detour(const struct hb_layout *layout)
 {
 	unsigned int needed = layout->pair ? 2 : layout->quorum;
-	const struct hb_layout_member *member;
 	unsigned int heard = 1, device = 0;
 
 	hb_for_each(member, layout->member, layout->n) {
@@ -102,8 +101,6 @@ static unsigned int lease_detour(const struct hb_layout *layout)
  */
 static bool can_prove_cut(const struct hb_layout *layout)
 {
-	const struct hb_layout_member *member;
-
 	hb_for_each(member, layout->member, layout->n)
 		if (member->may_hold && member->beside && member->detour)
 			return !layout->follows;
@@ -112,8 +109,6 @@ static bool can_prove_cut(const struct hb_layout *layout)
 
 static bool has_successor(const struct hb_layout *layout)
 {
-	const struct hb_layout_member *member;
-
 	hb_for_each(member, layout->member, layout->n)
 		if (member->may_hold)
 			return true;

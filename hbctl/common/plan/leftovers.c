@@ -16,8 +16,6 @@ static const char *const folders[] = { "/run/hb/dead", "/run/hb/out" };
 
 static bool deletes_peer(const struct hb_plan *plan, const char *name)
 {
-	const struct hb_peer_change *change;
-
 	hb_for_each(change, plan->peers, plan->n_peers)
 		if (!change->to &&
 		    !strcmp(hb_str(change->from, HB_A_PEER_NAME), name))
@@ -28,8 +26,6 @@ static bool deletes_peer(const struct hb_plan *plan, const char *name)
 static bool has_service(const struct hb_cluster *cluster, const char *node,
 			const char *name)
 {
-	const struct hb_service_section *service;
-
 	hb_for_each(service, cluster->services, cluster->n_services)
 		if (!strcmp(service->name, name))
 			return hb_list_names(&service->nodes, node);

@@ -61,7 +61,6 @@ static __u64 nodes_sum(const struct hb_cluster *cluster)
 {
 	__u64 hash, sum = mix(cluster->ring.val, NULL,
 			      cluster->defaults.port.val);
-	const struct hb_node_section *node;
 
 	hb_for_each_node(node, cluster) {
 		/* hb_ring_make() has added it. */
@@ -125,8 +124,6 @@ static void leave_add(struct hb_writer *w, const struct hb_cluster *cluster,
 __u64 hb_act_settings(struct hb_writer *w, const struct hb_cluster *cluster)
 {
 	__u64 sum = mix(!cluster->n_groups, NULL, cluster->members.engine);
-	const struct hb_service_section *service;
-	const struct hb_node_section *node;
 
 	rules_add(w, cluster);
 	if (cluster->workers_roam.val)
@@ -169,8 +166,6 @@ __u64 hb_ring_settings(struct hb_writer *w, const struct hb_cluster *cluster)
 /* hb-kube finds its group by the members. The kernel tells it all else. */
 __u64 hb_kube_settings(struct hb_writer *w, const struct hb_cluster *cluster)
 {
-	const struct hb_group_section *group;
-	const struct hb_node_section *node;
 	__u64 sum = 0;
 
 	ring_add(w, cluster);

@@ -116,7 +116,6 @@ static void track_file_review(const struct probe *p,
 static void actions_review(const struct probe *p, const struct hb_actions *all)
 {
 	const struct hb_action_kind *kind;
-	const struct hb_action *action;
 	char why[2 * HB_FMT_SIZE];
 
 	hb_for_each(action, all->v, all->n) {
@@ -139,10 +138,6 @@ void hb_review_actions(struct hb_review *r, bool on_this_machine)
 		r, on_this_machine, hb_unit_is_changed(UNIT, "ReadWritePaths"),
 		hb_unit_is_changed(UNIT, "ProtectHome"),
 	};
-	const struct hb_service_section *service;
-	const struct hb_router_section *router;
-	const struct hb_node_section *node;
-	const struct hb_action *action;
 
 	actions_review(&p, &cluster->actions);
 	hb_for_each(action, cluster->actions.v, cluster->actions.n)

@@ -18,9 +18,7 @@ struct targets {
 static struct targets targets_of(const struct hb_node_spec *spec,
 				 unsigned int len)
 {
-	const struct hb_peer_spec *peer;
 	struct targets all = { };
-	const struct hb_addr *to;
 
 	hb_for_each(peer, spec->peers, spec->n_peers)
 		hb_for_each(to, peer->paths.v, peer->paths.n)
@@ -37,7 +35,6 @@ static size_t count_needed(const struct targets *all,
 			   const struct hb_neighbours *table)
 {
 	const struct hb_neighbour *entry;
-	const struct target *to;
 	struct hb_net net;
 	size_t n = 0;
 

@@ -19,7 +19,6 @@ int hb_plan_check_run(struct hb_conn *conn, const struct hb_plan *plan)
 {
 	const struct hb_group_spec *spec;
 	struct hb_groups now = { };
-	struct hb_rec **member;
 	int code = 0;
 
 	hb_groups_read(conn, "apply", &now);
@@ -55,7 +54,6 @@ bool hb_plan_recall(struct hb_conn *conn, const struct hb_plan *plan,
 {
 	const struct hb_rec *group;
 	struct hb_groups now = { };
-	struct hb_rec **member;
 	bool asked = false;
 	const char *name;
 

@@ -14,7 +14,6 @@
 static bool has_gate(const struct hb_plan *plan, const struct hb_addr *addr)
 {
 	const struct hb_list *groups = &plan->now->groups.list;
-	struct hb_rec **group;
 	struct hb_addr each;
 
 	hb_for_each(group, groups->v, groups->n) {
@@ -65,9 +64,6 @@ static bool sends_from(const struct hb_rec *peer, const struct hb_addr *addr)
 static const char *user_of(const struct hb_plan *plan, const struct hb_net *net,
 			   const struct hb_addr *addr)
 {
-	const struct hb_peer_spec *wanted;
-	struct hb_rec **peer;
-
 	hb_for_each(wanted, plan->spec->peers, plan->spec->n_peers)
 		if (would_send_from(wanted, net, addr))
 			return wanted->node->name;
@@ -113,8 +109,6 @@ static int address_check(struct hb_plan *plan, const struct hb_net *net,
 
 int hb_plan_reclaim(struct hb_plan *plan)
 {
-	const struct hb_group_spec *group;
-	const struct hb_addr *addr;
 	struct hb_net net = { };
 	int code = 0;
 

@@ -68,7 +68,6 @@ static __u64 peer_digest(const struct hb_rec *peer, bool optional)
 {
 	__u64 own = DIGEST(0, peer, HB_A_PEER_NAME, HB_A_PEER_SERVICE,
 			   HB_A_PEER_KEYS_SET, HB_A_PEER_KEY_SEND);
-	const struct hb_tunable *t;
 	__u64 sum = 0;
 
 	if (hb_peer_is_owned(peer))
@@ -89,8 +88,6 @@ static __u64 peer_digest(const struct hb_rec *peer, bool optional)
 static __u64 settings_digest(__u64 hash, const struct hb_rec *group,
 			     unsigned int kind)
 {
-	const struct hb_group_setting *s;
-
 	hb_for_each_group_setting(s)
 		if ((s->flags & HB_OF_ADDRESSES) == kind &&
 		    (s->flags & HB_ALWAYS_RECORDED || group->tb[s->attr]))
@@ -103,7 +100,6 @@ static __u64 floating_digest(const struct hb_rec *group,
 {
 	__u64 own = settings_digest(DIGEST(0, group, HB_A_GROUP_NAME), group,
 				    HB_OF_ADDRESSES), sum = 0;
-	struct hb_rec **member;
 
 	hb_for_each_nested(address, group, HB_A_GROUP_ADDRESS)
 		sum += DIGEST(own, address, HB_A_ADDRESS_ADDR4,
@@ -135,7 +131,6 @@ static __u64 digest_of(const struct hb_rec *node, const struct hb_list *peers,
 {
 	__u64 sum = DIGEST(0, node, HB_A_NODE_NAME, HB_A_NODE_PORT,
 			   HB_A_NODE_KEYS_SET, HB_A_NODE_KEY_SEND);
-	struct hb_rec **rec;
 
 	if (node->tb[HB_A_NODE_REPORT_ABSENT])
 		sum = DIGEST(sum, node, HB_A_NODE_REPORT_ABSENT);
@@ -170,9 +165,6 @@ bool hb_record_fits(const struct hb_record *record, const struct hb_rec *node,
 
 static bool names_optional(const struct hb_cluster *cluster)
 {
-	const struct hb_router_section *router;
-	const struct hb_tunable *t;
-
 	hb_for_each_router(router, cluster)
 		hb_for_each_tunable(t)
 			if (t->optional &&
@@ -221,7 +213,6 @@ static bool plan_digest(struct hb_conn *conn, const struct hb_plan *plan,
 			bool optional, __u64 *digest)
 {
 	const struct hb_present *now = plan->now;
-	const struct hb_peer_change *change;
 	struct hb_list peer = { };
 
 	*digest = digest_of(now->node.v[0], &now->peers, &now->services,
@@ -292,9 +283,6 @@ static void parts_note(FILE *fp, __u64 begin_ns)
 static void keys_note(FILE *fp, const struct hb_cluster *cluster,
 		      __u64 begin_ns)
 {
-	const struct hb_router_section *router;
-	const struct hb_pair_section *pair;
-
 	hb_for_each_router(router, cluster)
 		for (unsigned int i = 0; i < router->keys.n; i++)
 			file_note(fp, 'k', router->keys.v[i].path, begin_ns);
@@ -309,7 +297,6 @@ static void keys_note(FILE *fp, const struct hb_cluster *cluster,
 
 void hb_needs_of_file(struct hb_needs *needs, const struct hb_cluster *cluster)
 {
-	const struct hb_daemon_kind *kind;
 	struct hb_loaded loaded;
 	struct hb_need *need;
 

@@ -123,7 +123,6 @@ static __u64 lease_us(const struct hb_held_group *it,
 		      const struct hb_groups *groups)
 {
 	const struct hb_rec *group = hb_group_find(groups, it->name);
-	struct hb_rec **member;
 
 	if (!group || !hb_group_floats(group))
 		return 0;

@@ -25,8 +25,8 @@ static void take(void *arg, int code, const struct hb_place *at,
 	/* Without hb.service, its sandbox does no harm. */
 	if (code && is_sandbox && level == HB_WARNING)
 		level = HB_CRITICAL;
-	hb_for_each_symptom(finding, r->found)
-		alike += finding->level == level && finding->cause == r->topic;
+	hb_for_each_symptom(other, r->found)
+		alike += other->level == level && other->cause == r->topic;
 	if (alike >= TOPIC_MAX)
 		return;
 	finding = hb_symptoms_add(r->found, level, level == HB_CRITICAL ?
@@ -40,7 +40,6 @@ static void take(void *arg, int code, const struct hb_place *at,
 static void addresses_review(const struct hb_node_section *self)
 {
 	unsigned int lacks = hb_machine_lacks(&self->addresses);
-	const struct hb_addr *addr;
 
 	hb_for_each(addr, self->addresses.v, self->addresses.n)
 		if (lacks & 1U << (addr - self->addresses.v))
@@ -55,7 +54,6 @@ static void router_review(const struct hb_router_section *router,
 	unsigned int lacks = router->local.n ?
 			     hb_machine_lacks(&router->local) : 0;
 	const struct hb_addrs *far = &router->node.addresses;
-	const struct hb_addr *addr;
 
 	/* A link-local address can be the router's on another link. */
 	hb_for_each(addr, far->v, far->n)
@@ -90,9 +88,7 @@ static void user_review(const struct hb_service_section *service)
 static void self_review(struct hb_review *r)
 {
 	const struct hb_node_spec *spec = r->spec;
-	const struct hb_service_spec *service;
 	const struct hb_present nothing = { };
-	const struct hb_peer_spec *peer;
 
 	hb_review_topic(r, HB_CAUSE_SELF, HB_CRITICAL);
 	hb_spec_check_machine(spec->self);
@@ -172,7 +168,6 @@ int hb_plan_review(const char *file, enum hb_review_depth depth,
 		found, &cluster, &spec, HB_CAUSE_FILE, HB_CRITICAL,
 	};
 	struct hb_listener listener = { take, &r };
-	const struct hb_symptom *finding;
 
 	*found = (struct hb_symptoms){ };
 	hb_listen(&listener);
@@ -191,7 +186,6 @@ int hb_plan_review(const char *file, enum hb_review_depth depth,
 int hb_plan_check(const char *file, enum hb_review_depth depth,
 		  struct hb_symptoms *found)
 {
-	const struct hb_symptom *finding;
 	int code = 0;
 
 	hb_plan_review(file, depth, found);
@@ -210,7 +204,6 @@ void hb_plan_foresee(const struct hb_cluster *cluster,
 	struct hb_symptoms found = { };
 	struct hb_review r = { &found, cluster, spec };
 	struct hb_listener listener = { take, &r };
-	const struct hb_symptom *finding;
 
 	hb_listen(&listener);
 	hb_review_sandbox(&r);

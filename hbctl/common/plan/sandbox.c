@@ -154,8 +154,6 @@ static void keys_review(const struct hb_cluster *cluster,
 static void router_review(const struct hb_cluster *cluster,
 			  const struct hb_router_section *router)
 {
-	const struct hb_bfd_key_file *key;
-
 	hb_for_each(key, router->keys.v, router->keys.n)
 		path_review(&key->at, key->path,
 			    !hb_cluster_is_default(cluster->file));
@@ -213,8 +211,6 @@ static void ignored_review(const struct hb_cluster *cluster)
 
 void hb_review_sandbox(struct hb_review *r)
 {
-	const struct hb_peer_spec *peer;
-
 	hb_review_topic(r, HB_CAUSE_DOUBT, HB_WARNING);
 	ignored_review(r->cluster);
 	hb_review_topic(r, HB_CAUSE_SANDBOX, hb_unit_is_installed(UNIT) ?

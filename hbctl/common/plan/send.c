@@ -62,7 +62,6 @@ void hb_spec_put_path(struct hb_conn *conn, const struct hb_peer_spec *peer,
 void hb_spec_put_peer(struct hb_conn *conn, const struct hb_peer_spec *peer,
 		      bool with_paths)
 {
-	const struct hb_tunable *t;
 	unsigned int i;
 
 	for (i = 0; with_paths && i < peer->paths.n; i++) {
@@ -140,7 +139,6 @@ static void put_floating(struct hb_conn *conn, const struct hb_plan *plan,
 			 const struct hb_group_spec *spec)
 {
 	const struct hb_group_section *group = spec->floats;
-	const struct hb_addr *addr;
 
 	hb_for_each(addr, group->addresses.v, group->addresses.n) {
 		hb_nest_begin(conn, HB_A_GROUP_ADDRESS);
@@ -160,7 +158,6 @@ static void put_floating(struct hb_conn *conn, const struct hb_plan *plan,
 static void put_settings(struct hb_conn *conn, const struct hb_group_spec *spec,
 			 unsigned int kind)
 {
-	const struct hb_group_setting *s;
 	const char *text;
 
 	hb_for_each_group_setting(s) {
@@ -220,8 +217,6 @@ int hb_plan_port_fail(const struct hb_plan *plan)
 /* The peer that the first request wants in its change number @i, or NULL */
 static const struct hb_peer_spec *peer_at(const struct hb_plan *plan, size_t i)
 {
-	const struct hb_peer_change *change;
-
 	hb_for_each(change, plan->peers, plan->n_peers)
 		if (!change->later && !i--)
 			return change->to;
@@ -234,7 +229,6 @@ static int addresses_explain(const struct hb_plan *plan,
 {
 	const struct hb_place *at = HB_AT(plan->spec->self->at.file);
 	const struct hb_groups *groups = &plan->now->groups;
-	struct hb_rec **group;
 
 	hb_for_each(group, groups->list.v, groups->list.n)
 		if (error->code == EAGAIN &&
@@ -313,7 +307,6 @@ static int plan_try(struct hb_conn *conn, const struct hb_plan *plan,
 
 static int deferred_send(struct hb_conn *conn, const struct hb_plan *plan)
 {
-	const struct hb_peer_change *change;
 	size_t n = 0;
 
 	hb_for_each(change, plan->peers, plan->n_peers)

@@ -20,7 +20,6 @@ static __u64 peer_read(struct hb_conn *conn, const char *name,
 {
 	struct hb_list peers = { };
 	__u64 heard_ns = 0;
-	struct hb_rec **peer;
 
 	hb_request(conn, HB_CMD_PEER_GET);
 	if (hb_send(conn, &peers) < 0)

@@ -13,8 +13,6 @@
 void hb_spec_locate_keys(const struct hb_node_spec *spec,
 			 struct hb_cluster *cluster)
 {
-	const struct hb_peer_spec *peer;
-
 	hb_keys_locate(cluster, &cluster->keys);
 	hb_for_each(peer, spec->peers, spec->n_peers)
 		if (peer->pair)
@@ -36,7 +34,6 @@ static int keys_take(const struct hb_key_files *files,
 
 static int router_keys_check(const struct hb_router_section *router)
 {
-	const struct hb_bfd_key_file *file;
 	int code = 0;
 
 	hb_for_each(file, router->keys.v, router->keys.n)
@@ -48,7 +45,6 @@ static int router_keys_read(struct hb_peer_spec *peer)
 {
 	const struct hb_bfd_key_files *files = &peer->router->keys;
 	bool sha1 = peer->tuning.bfd_auth.val >= HB_BFD_AUTH_KEYED_SHA1;
-	const struct hb_bfd_key_file *file;
 	struct hb_bfd_key *key;
 	int code;
 
@@ -71,7 +67,6 @@ static int router_keys_read(struct hb_peer_spec *peer)
 
 int hb_spec_read_router_keys(struct hb_node_spec *spec)
 {
-	struct hb_peer_spec *peer;
 	int code = 0;
 
 	hb_for_each(peer, spec->peers, spec->n_peers)
@@ -83,7 +78,6 @@ int hb_spec_read_router_keys(struct hb_node_spec *spec)
 int hb_spec_check_keys(const struct hb_node_spec *spec,
 		       struct hb_cluster *cluster)
 {
-	const struct hb_peer_spec *peer;
 	int code;
 
 	hb_spec_locate_keys(spec, cluster);
@@ -99,7 +93,6 @@ int hb_spec_check_keys(const struct hb_node_spec *spec,
 
 int hb_spec_read_keys(struct hb_node_spec *spec, struct hb_cluster *cluster)
 {
-	struct hb_peer_spec *peer;
 	int code;
 
 	hb_spec_locate_keys(spec, cluster);
@@ -171,10 +164,6 @@ static int by_name(const void *va, const void *vb)
 void hb_spec_make(struct hb_node_spec *spec, const struct hb_cluster *cluster,
 		  const struct hb_node_section *self)
 {
-	const struct hb_service_section *service;
-	const struct hb_router_section *router;
-	const struct hb_node_section *node;
-
 	spec->self = self;
 	spec->file = cluster->file;
 	hb_for_each_router(router, cluster)
@@ -199,7 +188,6 @@ void hb_spec_make(struct hb_node_spec *spec, const struct hb_cluster *cluster,
 const char *hb_spec_find_devices(struct hb_peer_spec *peer)
 {
 	const char *missing = NULL;
-	struct hb_addr *path;
 
 	hb_for_each(path, peer->paths.v, peer->paths.n) {
 		if (!*path->dev)

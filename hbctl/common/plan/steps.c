@@ -17,7 +17,6 @@ static size_t voters_of(const struct hb_rec *group, const struct hb_list *all,
 			const char **members)
 {
 	const char *name = hb_str(group, HB_A_GROUP_NAME);
-	struct hb_rec **member;
 	size_t n = 0;
 
 	if (!hb_group_elects(group) ||
@@ -49,7 +48,6 @@ void hb_steps_recall(struct hb_accepted *a, const struct hb_plan *plan)
 {
 	const struct hb_groups *groups = &plan->now->groups;
 	const char *self = plan->spec->self->name;
-	struct hb_rec **group;
 
 	hb_accepted_read(a, HB_STORE_FOLDER, self);
 	hb_for_each(group, groups->list.v, groups->list.n)
@@ -61,7 +59,6 @@ char *hb_steps_settled(const struct hb_rec *node,
 		       const struct hb_groups *groups)
 {
 	const char *members[HB_MEMBERS_MAX];
-	struct hb_rec **group;
 	struct hb_draft draft;
 	size_t n;
 
@@ -91,7 +88,6 @@ bool hb_steps_may_keep_off(const struct hb_groups *running)
 {
 	char *pattern = hb_accepted_path(HB_STORE_FOLDER, "*");
 	size_t node_at = strlen(pattern) - 1;
-	const struct hb_accepted_group *group;
 	struct hb_accepted a;
 	glob_t files = { };
 	bool may = false;
@@ -114,7 +110,6 @@ bool hb_steps_keep_off(struct hb_accepted *a, struct hb_node_spec *spec,
 		       const struct hb_groups *running)
 {
 	size_t all = spec->n_groups;
-	struct hb_group_spec *group;
 	char *why;
 
 	spec->n_groups = 0;
@@ -134,7 +129,6 @@ bool hb_steps_keep_off(struct hb_accepted *a, struct hb_node_spec *spec,
 int hb_steps_check(struct hb_accepted *a, const struct hb_plan *plan,
 		   const struct hb_groups *running)
 {
-	const struct hb_group_spec *group;
 	int code = 0;
 	char *why;
 
@@ -152,7 +146,6 @@ int hb_steps_check(struct hb_accepted *a, const struct hb_plan *plan,
 void hb_steps_find_off(struct hb_accepted *a, const struct hb_plan *plan,
 		       struct hb_group_off *off)
 {
-	const struct hb_group_spec *group;
 	char *why;
 
 	hb_for_each(group, plan->spec->groups, plan->spec->n_groups) {
@@ -171,7 +164,6 @@ void hb_steps_find_off(struct hb_accepted *a, const struct hb_plan *plan,
 void hb_steps_store(struct hb_accepted *a, const struct hb_plan *plan,
 		    const struct hb_groups *running, bool taken)
 {
-	const struct hb_group_spec *spec;
 	const struct hb_rec *group;
 	int err;
 

@@ -20,7 +20,6 @@ void hb_subnet_users_add(struct hb_subnet_users *users,
 void hb_subnet_users_add_floating(struct hb_subnet_users *users,
 				  const struct hb_groups *groups)
 {
-	struct hb_rec **group;
 	struct hb_addr addr;
 
 	hb_for_each(group, groups->list.v, groups->list.n) {
@@ -46,8 +45,6 @@ bool hb_own_is_in_subnet(const struct hb_own *own, const struct hb_addr *addr)
 static bool floats(const struct hb_subnet_users *users,
 		   const struct hb_addr *addr)
 {
-	const struct hb_subnet_user *user;
-
 	hb_for_each(user, users->v, users->n)
 		if (!user->holder && hb_addr_same(&user->addr, addr))
 			return true;
@@ -70,7 +67,6 @@ static const struct hb_link *link_in_subnet(const struct hb_net *net,
 					    const struct hb_link *named)
 {
 	const struct hb_link *link, *found = NULL;
-	const struct hb_own *own;
 
 	hb_for_each(own, net->own, net->n_own) {
 		link = hb_net_link(net, own->addr.ifindex);
@@ -92,7 +88,6 @@ static const char *holder_in_subnet(const struct hb_subnet_users *users,
 				    const struct hb_addr *addr)
 {
 	unsigned int usual = addr->len == 4 ? 24 : 64;
-	const struct hb_subnet_user *user;
 
 	hb_for_each(user, users->v, users->n)
 		if (user->holder && hb_addr_common(&user->addr, addr) >=

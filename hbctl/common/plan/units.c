@@ -41,8 +41,6 @@ static void daemon_await(const char *name, const char *instance, __u64 end_ns)
 static void daemons_await(const struct hb_cluster *cluster)
 {
 	__u64 end_ns = hb_deadline(PATIENCE_NS);
-	const struct hb_group_section *group;
-	const struct hb_daemon_kind *kind;
 
 	hb_for_each_daemon(kind) {
 		if (!(kind->flags & (HB_PER_GROUP | HB_ON_DEMAND)))
@@ -77,7 +75,6 @@ static void absence_warn(const struct hb_daemon_kind *kind)
 /* The daemon of the actions has stopped with hb.service. */
 static int service_start(const struct hb_cluster *cluster)
 {
-	const struct hb_daemon_kind *kind;
 	int code = hb_unit_start("hb.service");
 
 	hb_for_each_daemon(kind)
@@ -97,7 +94,6 @@ bool hb_units_are_usable(void)
 int hb_units_start(const struct hb_cluster *cluster)
 {
 	bool inside = hb_process_is_in_unit("hb.service");
-	const struct hb_daemon_kind *kind;
 	int code = 0;
 
 	if (!hb_units_are_usable())

@@ -34,8 +34,6 @@ static bool is_node_up(const struct hb_rec *peer)
 /* Whether a peer is up on paths that stay */
 static bool is_proven(const struct hb_plan *plan)
 {
-	const struct hb_peer_change *change;
-	struct hb_rec **peer;
 	size_t up = 0;
 
 	hb_for_each(peer, plan->now->peers.v, plan->now->peers.n)
@@ -93,9 +91,7 @@ static void device_look(const struct hb_plan *plan, struct seen *seen,
 void hb_plan_warn_devices(const struct hb_plan *plan,
 			  const struct hb_cluster *cluster)
 {
-	const struct hb_node_section *self = plan->spec->self, *node;
-	const struct hb_peer_spec *peer;
-	const struct hb_addr *to;
+	const struct hb_node_section *self = plan->spec->self;
 	struct seen seen = { };
 	struct hb_contact at;
 

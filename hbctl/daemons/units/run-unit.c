@@ -121,8 +121,6 @@ static bool is_of_kind(const char *unit, const char *kind)
 
 static void needs_add(struct run *run, const struct properties *p)
 {
-	char **name;
-
 	hb_for_each(name, p->needs.v, p->needs.n)
 		if (!is_of_kind(*name, ".slice") &&
 		    !is_of_kind(*name, ".device") &&
@@ -137,8 +135,6 @@ static void needs_add(struct run *run, const struct properties *p)
  */
 static bool starts_at_boot(const struct run *run, const struct properties *p)
 {
-	char **name;
-
 	hb_for_each(name, p->users.v, p->users.n)
 		if (is_of_kind(*name, ".target") &&
 		    !names_have(&run->needs, *name))

@@ -27,7 +27,7 @@
 #define REPORT_NS	NS_PER_SEC
 
 #define for_each_run(run, all) \
-	for ((run) = run_next(all, (all)->v); (run); \
+	for (auto run = run_next(all, (all)->v); (run); \
 	     (run) = run_next(all, (run) + 1))
 
 /* The first entry from @run on that is in use, or NULL */
@@ -89,7 +89,7 @@ static bool run_is_of(const struct run *run, const struct hb_rec *group)
 
 static void runs_add(struct runs *all, const struct hb_rec *group)
 {
-	struct run *run, *unused = NULL;
+	struct run *unused = NULL;
 
 	hb_for_each(run, all->v, RUNS_MAX) {
 		if (run_is_of(run, group))
@@ -273,8 +273,6 @@ static bool permit_update(struct run *run, __u64 now)
 static bool has_standby(const struct run *run, const struct hb_list *members,
 			const char *self)
 {
-	struct hb_rec **member;
-
 	hb_for_each(member, members->v, members->n)
 		if (hb_member_is_in(*member, run->group) &&
 		    strcmp(hb_str(*member, HB_A_MEMBER_NAME), self) != 0 &&
@@ -371,7 +369,6 @@ static int runs_turn(struct runs *all, const struct hb_groups *groups)
 {
 	struct daemon *daemon = all->daemon;
 	struct hb_node *node;
-	struct run *run;
 	int err = hb_get_node(daemon->conn, &node), code = 0;
 
 	if (err)
@@ -392,7 +389,6 @@ static int runs_turn(struct runs *all, const struct hb_groups *groups)
 /* systemd waits as long as the kernel does. */
 static void runs_leave(struct runs *all)
 {
-	struct run *run;
 	bool done = true;
 
 	for_each_run(run, all) {
@@ -408,8 +404,6 @@ static void runs_leave(struct runs *all)
 int runs_round(struct runs *all)
 {
 	struct hb_groups groups = { };
-	struct hb_rec **group;
-	struct run *run;
 	int code;
 
 	if (!all->look && !run_next(all, all->v))
@@ -435,8 +429,6 @@ int runs_round(struct runs *all)
 
 void runs_reloaded(struct runs *all)
 {
-	struct run *run;
-
 	for_each_run(run, all) {
 		run->stale = true;
 		run->searched = false;

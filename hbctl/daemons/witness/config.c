@@ -78,7 +78,6 @@ static void group_add(struct config *config, const struct hb_group_spec *spec)
 {
 	struct config_group *group = hb_append(config->groups,
 					       config->n_groups);
-	const struct hb_addr *addr;
 
 	group->name = hb_cluster_printf(&cluster, "%s", spec->name);
 	group->unsettled = spec->floats &&
@@ -181,7 +180,6 @@ static void peer_fill(struct config_peer *peer, const struct hb_contact *at,
 
 static int peers_add(struct config *config, const struct hb_node_section *self)
 {
-	const struct hb_node_section *node;
 	struct config_peer *peer, common = { };
 	struct hb_tuning tuning;
 	struct hb_contact at;
@@ -211,7 +209,6 @@ static int peers_add(struct config *config, const struct hb_node_section *self)
 
 static int name_refuse(const char *name)
 {
-	const struct hb_node_section *node;
 	char names[HB_FMT_SIZE] = "";
 	size_t len = 0;
 

@@ -93,7 +93,6 @@ void group_start(const struct witness *w, struct group *g,
 void groups_contact(struct witness *w, const struct peer *p,
 		    enum hb_contact contact)
 {
-	struct group *g;
 	u8 i;
 
 	for_each_group(g, w) {
@@ -130,7 +129,6 @@ static void view_hear(struct group *g, u8 i, const struct hb_pdu *pdu, u64 now)
 bool groups_hear(struct witness *w, const struct hb_pdu *pdu)
 {
 	bool urgent = false;
-	struct group *g;
 	u8 i;
 
 	for_each_group(g, w) {
@@ -148,7 +146,6 @@ bool groups_hear(struct witness *w, const struct hb_pdu *pdu)
 void groups_hear_question(struct witness *w, const struct hb_pdu *pdu)
 {
 	struct hb_ballot ballot;
-	struct group *g;
 	u8 i;
 
 	for_each_group(g, w) {
@@ -166,7 +163,6 @@ static void views_tell(struct witness *w, struct hb_pdu *pdu, u8 *buf)
 {
 	u8 views[HB_VIEWS_MAX], i;
 	struct hb_view view;
-	struct group *g;
 	size_t len = 0;
 
 	for_each_group(g, w) {
@@ -185,7 +181,6 @@ static void ballots_tell(struct witness *w, struct hb_pdu *pdu, u8 *buf)
 {
 	struct hb_ballots all = { };
 	struct hb_ballot ballot;
-	struct group *g;
 	u8 i;
 
 	for_each_group(g, w) {

@@ -93,8 +93,6 @@ static void goodbye_take(struct witness *w, struct peer *p,
 /* Nothing proves that a question is new, but a second copy of one is not. */
 static bool question_is_new(struct peer *p, const struct hb_pdu *pdu)
 {
-	struct asker *known;
-
 	hb_for_each(known, p->askers, ASKERS_MAX) {
 		if (known->session != pdu->session)
 			continue;
@@ -103,7 +101,8 @@ static bool question_is_new(struct peer *p, const struct hb_pdu *pdu)
 		known->seq = pdu->seq;
 		return true;
 	}
-	memmove(p->askers + 1, p->askers, sizeof(p->askers) - sizeof(*known));
+	memmove(p->askers + 1, p->askers,
+		sizeof(p->askers) - sizeof(*p->askers));
 	*p->askers = (struct asker){ pdu->session, pdu->seq };
 	return true;
 }

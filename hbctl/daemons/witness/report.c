@@ -311,8 +311,6 @@ static void vote_report(struct group *g, struct look *look)
 u64 report_changes(struct witness *w)
 {
 	struct look look = { w->now, U64_MAX };
-	struct group *g;
-	struct peer *p;
 
 	for_each_peer(p, w)
 		peer_report(w, p, &look);
@@ -361,7 +359,7 @@ static const char *const drop_texts[HB_A_STATS_MAX + 1] = {
 static bool drop_is_news(struct witness *w, const struct drop *new)
 {
 	struct drop *half = w->drops + (new->peer ? DROPS_MAX / 2 : 0);
-	struct drop *drop, *unused = NULL;
+	struct drop *unused = NULL;
 
 	hb_for_each(drop, half, DROPS_MAX / 2) {
 		if (!drop->reason ||

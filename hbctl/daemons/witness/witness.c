@@ -118,8 +118,6 @@ static void socket_empty(struct witness *w)
 
 static void ballots_hasten(struct witness *w, struct group *g)
 {
-	struct peer *p;
-
 	g->b.send_now = false;
 	for_each_peer(p, w)
 		if (member_number(g, p->id) != HB_NOBODY)
@@ -129,8 +127,6 @@ static void ballots_hasten(struct witness *w, struct group *g)
 u64 witness_round(struct witness *w)
 {
 	u64 next = U64_MAX;
-	struct group *g;
-	struct peer *p;
 
 	socket_empty(w);
 	for_each_peer(p, w)
@@ -149,8 +145,6 @@ u64 witness_round(struct witness *w)
 
 void witness_leave(struct witness *w)
 {
-	struct peer *p;
-
 	w->now = system_now();
 	for_each_peer(p, w)
 		peer_say_goodbye(w, p);

@@ -180,7 +180,7 @@ struct act {
 };
 
 #define for_each_node(node, act) \
-	for ((node) = (act)->nodes; (node); (node) = (node)->next)
+	for (auto node = (act)->nodes; (node); (node) = (node)->next)
 #define for_each_job(job, node)	hb_for_each(job, (node)->jobs, (node)->n_jobs)
 
 /* The TCP port of a service. 0 means all ports of the node. */

@@ -23,7 +23,6 @@ static bool is_in_roster(struct act *act, const struct node *node,
 			 const struct hb_addr *addr)
 {
 	const struct hb_roster *roster;
-	const struct hb_listed *listed;
 	struct hb_addr its;
 
 	if (node->service || !act->cluster.members.engine ||
@@ -75,7 +74,6 @@ static bool is_shared(const struct node *node, const struct hb_addr *addr,
 		      enum scope scope)
 {
 	struct act *act = node->act;
-	const struct node *other;
 	struct hb_contact its;
 
 	for_each_node(other, act) {
@@ -96,8 +94,6 @@ static bool is_shared(const struct node *node, const struct hb_addr *addr,
 
 static bool has_worker(const struct node *node, const struct hb_addr *addr)
 {
-	const struct node *other;
-
 	for_each_node(other, node->act)
 		if (may_share(node, other) && is_heard_at(other->host, addr))
 			return true;

@@ -70,7 +70,6 @@ void deaths_parse(struct act *act, char *text)
 void deaths_save(struct act *act)
 {
 	struct deaths *deaths = &act->deaths;
-	const struct node *node;
 	struct hb_draft draft;
 	int err;
 

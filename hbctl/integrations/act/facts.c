@@ -131,8 +131,6 @@ struct decision facts_judge_peer(const struct node *node,
 static bool is_heard_by_a_member(const struct hb_groups *groups,
 				 const char *node)
 {
-	struct hb_rec **member;
-
 	hb_for_each(member, groups->members.v, groups->members.n)
 		if (!strcmp(hb_str(*member, HB_A_MEMBER_NAME), node) &&
 		    hb_uint(*member, HB_A_MEMBER_HEARD_BY))
@@ -196,7 +194,6 @@ struct decision facts_judge_member(const struct node *node,
 		.since = listed->since_ns,
 		.tcp_ms = TCP_UNASKED,
 	};
-	const struct hb_listed *each;
 	struct decision decision;
 	const struct node *other;
 	struct selector sel;
@@ -224,7 +221,6 @@ struct decision facts_judge_member(const struct node *node,
 struct decision facts_judge_service(const struct node *node)
 {
 	struct history history = history_of(node);
-	const struct node *other;
 	unsigned int failed = 1;
 
 	for_each_node(other, node->act)

@@ -127,8 +127,6 @@ static int on_touched(sd_event_source *, uint64_t, void *data)
 	static struct faults before;
 	struct faults now = { };
 	struct act *act = data;
-	const struct node *node;
-	const struct job *job;
 	size_t i;
 
 	act->touched = sd_event_source_unref(act->touched);

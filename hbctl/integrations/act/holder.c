@@ -85,7 +85,6 @@ static void held_start(struct act *act, const struct hb_rec *group)
 
 void holder_take(struct act *act, const struct hb_groups *groups)
 {
-	struct hb_rec **group;
 	bool elects = false;
 
 	/* With its option, this process is not the daemon of the machine. */

@@ -297,8 +297,6 @@ void job_start(struct job *job, bool down)
 
 void jobs_run(struct node *node)
 {
-	struct job *job;
-
 	/* A reload repeats the steps of thousands of nodes in one round. */
 	daemon_progress(node->act->daemon);
 	for_each_job(job, node)
@@ -308,8 +306,6 @@ void jobs_run(struct node *node)
 
 void jobs_release(struct node *node)
 {
-	struct job *job;
-
 	for_each_job(job, node)
 		if (job->in_force &&
 		    hb_action_kinds[job->action->kind].by_address)
@@ -411,8 +407,6 @@ void jobs_tend(struct act *act)
 {
 	__u64 now = act->daemon->now_ns;
 	bool keep = act->keep_ns <= now, try = act->try_ns <= now;
-	const struct node *node;
-	struct job *job;
 
 	if (keep)
 		act->keep_ns = now + KEEP_NS;
@@ -430,8 +424,6 @@ void jobs_tend(struct act *act)
 
 void jobs_resume(struct act *act)
 {
-	const struct node *node;
-	struct job *job;
 	size_t i;
 
 	if (act->dry_run)

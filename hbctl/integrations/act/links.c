@@ -59,8 +59,6 @@ static struct links {
 
 void links_clear(void)
 {
-	struct link *link;
-
 	hb_for_each(link, links.v, links.n) {
 		free(link->path);
 		free(link->unit);
@@ -105,7 +103,6 @@ void links_add(const struct act *act, const char *parent, const char *name)
 
 static void answers_publish(struct act *act)
 {
-	const struct link *link;
 	char **units = NULL;
 	size_t n = 0;
 
@@ -201,7 +198,6 @@ static void stamp_add(char *path, void *stamp)
 /* Drop-ins can also belong to a template, or to all services. */
 static __u64 files_stamp(void)
 {
-	const struct link *link;
 	__u64 stamp = 0;
 
 	hb_for_each(link, links.v, links.n)

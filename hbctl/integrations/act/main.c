@@ -24,7 +24,6 @@ static void events_lost(void *, __u64 from, __u64 to, bool lost)
 /* jobs_resume() comes before the first round, and has to spare the workers. */
 static int workers_find(struct act *act)
 {
-	const struct hb_node_section *section;
 	struct hb_list peers = { };
 	int code;
 
@@ -112,7 +111,6 @@ static int act_round(struct daemon *daemon)
 static void act_reload(struct daemon *daemon)
 {
 	struct act *act = daemon->data;
-	const struct node *node;
 
 	if (!daemon_file_is_right(act->cluster.file))
 		return;

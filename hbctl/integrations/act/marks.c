@@ -50,7 +50,6 @@ void mark_set(const struct node *node, enum mark mark, bool exists)
 void mark_busy_update(const struct node *node)
 {
 	bool busy = state_rules[node->state].unfinished || node->calls;
-	const struct job *job;
 	bool retry = false;
 	unsigned int i;
 
@@ -81,7 +80,6 @@ static __u64 marked_ns(const struct node *node, enum mark mark)
 static void node_load(struct node *node)
 {
 	bool has[MARKS];
-	struct job *job;
 	unsigned int i;
 
 	for (i = 0; i < MARKS; i++)
@@ -127,7 +125,6 @@ static void folder_prepare(const struct act *act, const char *folder)
 
 void marks_load(struct act *act)
 {
-	struct node *node;
 	unsigned int i;
 
 	mkdir("/run/hb", 0755);

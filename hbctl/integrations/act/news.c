@@ -10,13 +10,11 @@
 #define LAG_NS		(60 * NS_PER_SEC)
 
 #define for_each_of_host(each, node) \
-	for ((each) = (node); (each) && (each)->host == (node); \
+	for (auto each = (node); (each) && (each)->host == (node); \
 	     (each) = (each)->next)
 
 static bool has_actions(const struct node *host)
 {
-	const struct node *each;
-
 	for_each_of_host(each, host)
 		if (each->n_jobs)
 			return true;
@@ -28,7 +26,6 @@ static bool is_displaced(const struct hb_roster *roster,
 			 const struct node *node)
 {
 	const char *address = HB_ADDR(node->member->addresses.v);
-	const struct hb_listed *listed;
 
 	hb_for_each(listed, roster->v, roster->n)
 		if (listed->state == HB_ROSTER_UP &&
@@ -43,7 +40,6 @@ static void member_update(const struct hb_roster *roster, struct node *node)
 {
 	const struct hb_listed *listed = hb_roster_find(roster, node->name);
 	struct hb_node_section now = *node->member;
-	struct node *each;
 
 	node->displaced = (node_is_gone(node) || !listed ||
 			   listed->state != HB_ROSTER_UP) &&
@@ -60,8 +56,6 @@ static void member_update(const struct hb_roster *roster, struct node *node)
 
 static void addresses_take(struct act *act)
 {
-	struct node *node;
-
 	if (!act->roster_is_new)
 		return;
 	act->roster_is_new = false;
@@ -92,7 +86,6 @@ static void returns_take(struct act *act)
 {
 	const struct hb_roster *roster;
 	const struct hb_listed *listed;
-	struct node *node, *each;
 
 	for_each_node(node, act) {
 		if (node->service || node->router ||
@@ -137,7 +130,6 @@ static void absence_take(struct act *act, const struct hb_listed *listed)
 
 static bool is_wanted(const struct act *act)
 {
-	const struct hb_service_section *service;
 	const struct node *node;
 	bool wanted = act->cluster.actions.n;
 
@@ -152,7 +144,6 @@ static bool is_wanted(const struct act *act)
 void news_take(struct act *act)
 {
 	const struct hb_roster *roster;
-	const struct hb_listed *listed;
 
 	returns_take(act);
 	if (!is_wanted(act))

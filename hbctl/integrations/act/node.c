@@ -69,8 +69,6 @@ bool node_see(struct node *node, enum observed seen)
 
 static bool has_changed_routes(const struct node *node)
 {
-	const struct job *job;
-
 	for_each_job(job, node)
 		if (job_is_routed(job) && job->down)
 			return true;

@@ -30,8 +30,6 @@ void reads_note(struct act *act, const struct hb_event *event)
 /* No event tells of a path that is new, gone or still unheard. */
 static bool follows_paths(const struct node *node)
 {
-	const struct job *job;
-
 	for_each_job(job, node)
 		if (job_kind(job)->trigger == TRIGGER_NOT_UP)
 			return true;
@@ -43,8 +41,6 @@ static bool follows_paths(const struct node *node)
  */
 static bool needs_workers(const struct node *node)
 {
-	const struct job *job;
-
 	if (!node->act->roams || hb_node_roams(node->section))
 		return false;
 	for_each_job(job, node)
@@ -81,8 +77,6 @@ static void node_keep(struct node *node)
 
 void reads_plan(struct act *act, struct view *view)
 {
-	struct node *node;
-
 	act->round++;
 	view->whole = roster_has_changed(act) || !act->reads.current;
 	for_each_node(node, act)

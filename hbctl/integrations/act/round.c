@@ -170,7 +170,6 @@ static int services_take(struct act *act, const struct view *view)
 {
 	struct hb_conn *conn = act->daemon->conn;
 	struct hb_list services = { };
-	struct node *node;
 	size_t i;
 	int code;
 

@@ -105,7 +105,6 @@ void routes_see(struct node *node, const struct hb_rec *peer)
 	bool up = state == HB_STATE_UP, started = false;
 	bool changed = node->n_jobs &&
 		       dead_paths_find(node, peer, up && allowed);
-	struct job *job;
 
 	node->routes_round = node->act->round;
 	node->routes_cause = state_word(state);

@@ -19,8 +19,6 @@ static char *sent;
  */
 static void groups_look(struct act *act, const struct hb_groups *groups)
 {
-	struct hb_rec **group;
-
 	hb_for_each(group, groups->list.v, groups->list.n) {
 		if (2 * hb_uint(*group, HB_A_GROUP_PRESENT) <=
 		    hb_uint(*group, HB_A_GROUP_MEMBERS)) {

@@ -58,7 +58,6 @@ static struct node *host_add(struct act *act,
 			     const struct hb_node_section *section, bool all)
 {
 	struct node *host = node_add(act, act->last, section, NULL);
-	const struct hb_service_section *service;
 
 	if (host->router)
 		return host;
@@ -77,8 +76,6 @@ struct node *table_add(struct act *act, const struct hb_node_section *section)
 void table_make(struct act *act)
 {
 	const struct hb_cluster *cluster = &act->cluster;
-	const struct hb_service_section *service;
-	const struct hb_node_section *section;
 	struct node *host;
 	size_t i;
 

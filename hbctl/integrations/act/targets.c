@@ -320,7 +320,6 @@ static void want_send(struct node *node, enum target target)
 
 static void wants_send(struct act *act, enum want want)
 {
-	struct node *node;
 	unsigned int i;
 
 	for_each_node(node, act)

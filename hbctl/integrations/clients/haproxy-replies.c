@@ -190,7 +190,6 @@ static bool server_read(char *line, const int at[COLUMNS],
 /* HAProxy lists one backend after the other. */
 static void backends_number(struct haproxy_servers *servers)
 {
-	struct haproxy_server *server;
 	const char *last = "";
 
 	hb_for_each(server, servers->v, servers->n) {

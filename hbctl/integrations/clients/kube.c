@@ -393,8 +393,6 @@ void kube_call(struct kube *kube, struct kube_call *call,
 static size_t known_drop(const struct kube *kube, struct kube_server *v,
 			 size_t n)
 {
-	const struct kube_server *known;
-
 	hb_for_each(known, kube->config.servers, kube->config.n)
 		for (size_t i = n; i--;)
 			if (!strcmp(v[i].place, known->place))

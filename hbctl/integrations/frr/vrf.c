@@ -30,8 +30,6 @@ static const struct hb_link *vrf_of(const struct hb_net *net,
 static const struct hb_link *by_device(const struct hb_net *net,
 				       const char *dev)
 {
-	const struct hb_link *link;
-
 	hb_for_each(link, net->links, net->n_links)
 		if (!strcmp(link->name, dev))
 			return vrf_of(net, link);
@@ -50,7 +48,6 @@ static const struct hb_link *by_address(const struct hb_net *net,
 					const struct bfd_key *key)
 {
 	const struct hb_link *found = NULL, *vrf;
-	const struct hb_own *own;
 	bool several = false;
 
 	hb_for_each(own, net->own, net->n_own) {
@@ -111,7 +108,6 @@ bool vrf_is_namespace(const char *name)
 bool vrf_guess(const struct frr *frr, struct bfd_key *key)
 {
 	const struct hb_link *vrf;
-	const struct hb_own *own;
 
 	if (key->multihop && !*key->dev && !key->local.len)
 		return true;
@@ -129,8 +125,6 @@ bool vrf_guess(const struct frr *frr, struct bfd_key *key)
 
 bool vrf_exists(const struct frr *frr)
 {
-	const struct hb_link *link;
-
 	hb_for_each(link, frr->net.links, frr->net.n_links)
 		if (is_vrf(link))
 			return true;

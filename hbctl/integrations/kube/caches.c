@@ -19,7 +19,6 @@ static void on_pod(void *data, const json_t *object)
 {
 	struct job *job = data;
 	struct own *own = job->owner;
-	const struct pod *fresh;
 	struct pod pod;
 
 	if (!pod_of(object, &pod) || !may_move(&pod))

@@ -196,7 +196,7 @@ struct controller {
 };
 
 #define for_each_remote(remote, ctrl) \
-	for ((remote) = (ctrl)->remotes; (remote); \
+	for (auto remote = (ctrl)->remotes; (remote); \
 	     (remote) = (remote)->next)
 
 static inline __u64 clock_ms(void)

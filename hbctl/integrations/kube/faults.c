@@ -19,8 +19,6 @@
 
 static const char *api_fault(const struct controller *ctrl)
 {
-	const struct remote *remote;
-
 	if (*ctrl->trouble)
 		return ctrl->trouble;
 	if (*ctrl->trial.fault)
@@ -62,7 +60,6 @@ static void holds_tell(const struct controller *ctrl)
 {
 	char text[sizeof(FENCED) + HB_NAME_MAX];
 	const struct kube_node *mark;
-	const struct remote *remote;
 
 	for_each_remote(remote, ctrl) {
 		mark = marked_find(ctrl, remote->name);

@@ -373,7 +373,6 @@ static bool needs(const struct pod *pod, enum pod_change change, bool reset)
 
 size_t job_choose_pods(struct job *job, enum pod_change change, bool reset)
 {
-	struct pod *pod;
 	size_t n = 0;
 
 	hb_for_each(pod, job->pods, job->n_pods)

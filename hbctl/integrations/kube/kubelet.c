@@ -23,8 +23,6 @@
 static const struct hb_group_section *group_of(const struct hb_cluster *cluster,
 					       const char *node)
 {
-	const struct hb_group_section *group;
-
 	hb_for_each(group, cluster->groups, cluster->n_groups)
 		if (group->move_pods && hb_list_names(&group->nodes, node))
 			return group;
@@ -97,8 +95,6 @@ static bool is_armed(const struct hb_cluster *cluster,
 
 static bool any_is_armed(const struct hb_cluster *cluster)
 {
-	const struct hb_group_section *section;
-
 	hb_for_each(section, cluster->groups, cluster->n_groups)
 		if (is_armed(cluster, section))
 			return true;

@@ -11,8 +11,6 @@
 const struct kube_node *marked_find(const struct controller *ctrl,
 				    const char *name)
 {
-	const struct kube_node *node;
-
 	hb_for_each(node, ctrl->marked, ctrl->n_marked)
 		if (!strcmp(node->name, name))
 			return node;
@@ -22,7 +20,6 @@ const struct kube_node *marked_find(const struct controller *ctrl,
 /* Otherwise each mark that proves wrong would make room for the next one. */
 void marked_count(struct controller *ctrl, const struct kube_node *node)
 {
-	const struct kube_node *old;
 	__u64 now_ms = clock_ms();
 	size_t n = 0;
 
@@ -36,7 +33,8 @@ void marked_count(struct controller *ctrl, const struct kube_node *node)
 		if (strcmp(old->name, node->name) != 0 &&
 		    rule_is_recent(old->down_ms, now_ms))
 			ctrl->deaths[n++] = *old;
-	ctrl->deaths = hb_need(reallocarray(ctrl->deaths, n + 1, sizeof(*old)));
+	ctrl->deaths = hb_need(reallocarray(ctrl->deaths, n + 1,
+					    sizeof(*node)));
 	ctrl->deaths[n] = *node;
 	ctrl->n_deaths = n + 1;
 }
@@ -61,7 +59,6 @@ static void on_changed(void *data, const struct kube_node *node, bool gone)
 	struct controller *ctrl = data;
 	struct kube_node *old = ctrl->marked;
 	size_t n = ctrl->n_marked;
-	struct remote *remote;
 
 	ctrl->marked = NULL;
 	ctrl->n_marked = 0;

@@ -34,7 +34,6 @@ static bool must_wait(struct job *job, struct remote *remote)
 /* Returns how many pods are to be marked. */
 static size_t pods_choose(struct job *job)
 {
-	const struct pod *pod;
 	size_t ignored = 0;
 
 	hb_for_each(pod, job->pods, job->n_pods)

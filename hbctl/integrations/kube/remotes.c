@@ -22,12 +22,10 @@
 static struct remote *remote_find(const struct controller *ctrl,
 				  const char *name)
 {
-	struct remote *remote;
-
 	for_each_remote(remote, ctrl)
 		if (!strcmp(remote->name, name))
-			break;
-	return remote;
+			return remote;
+	return NULL;
 }
 
 static struct remote *remote_need(struct controller *ctrl, const char *name)
@@ -65,8 +63,6 @@ static void remotes_prune(struct controller *ctrl)
 
 void remotes_touch(struct controller *ctrl, const char *name)
 {
-	struct remote *remote;
-
 	for_each_remote(remote, ctrl)
 		if (!name || !strcmp(remote->name, name))
 			remote->state = REMOTE_ALIVE;
@@ -446,8 +442,6 @@ static bool may_take_over(const struct controller *ctrl,
 
 bool remotes_need_peers(const struct controller *ctrl)
 {
-	const struct remote *remote;
-
 	for_each_remote(remote, ctrl)
 		if ((remote->state != REMOTE_ALIVE &&
 		     remote->state != REMOTE_DONE) ||

@@ -40,8 +40,6 @@ static bool is_populated(const char *cgroup)
 /* Other pods stay at a takeover, or belong to a cluster in a container. */
 static bool would_move(const struct job *job, const char *uid)
 {
-	const struct pod *pod;
-
 	hb_for_each(pod, job->pods, job->n_pods)
 		if (!strcmp(pod->uid, uid))
 			return rule_must_go(pod, false);

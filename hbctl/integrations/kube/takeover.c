@@ -97,7 +97,6 @@ static enum flow takeover_claim(struct job *job)
 {
 	const struct remote *remote = job->owner;
 	const char *effect = "its pods move";
-	const struct pod *pod;
 
 	if (job->node.mark == KUBE_FENCED)
 		return FLOW_NEXT;
@@ -114,7 +113,6 @@ static enum flow takeover_claim(struct job *job)
 static enum flow pods_choose(struct job *job)
 {
 	struct remote *remote = job->owner;
-	const struct pod *pod;
 
 	remote->stateful = false;
 	hb_for_each(pod, job->pods, job->n_pods)

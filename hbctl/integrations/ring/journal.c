@@ -12,7 +12,6 @@ static size_t changes_take(struct nodes *nodes, enum hb_roster_state state,
 {
 	size_t size, n = 0;
 	FILE *fp = hb_need(open_memstream(names, &size));
-	struct node *node;
 
 	hb_for_each(node, nodes->v, nodes->n) {
 		if (node->listed.state != state || node->logged == state)

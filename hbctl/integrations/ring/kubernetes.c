@@ -80,7 +80,7 @@ static const char *address_of(const struct follower *f,
 static const struct kube_node *self_among(const struct follower *f,
 					  const struct kube_node *v, size_t n)
 {
-	const struct kube_node *node, *found = NULL;
+	const struct kube_node *found = NULL;
 	struct ifaddrs *own;
 
 	hb_for_each(node, v, n)
@@ -104,9 +104,7 @@ static bool worker_adopt(const struct follower *f)
 {
 	struct nodes *nodes = f->engine->nodes;
 	const struct hb_cluster *cluster = nodes->cluster;
-	const struct hb_node_section *node, *self = hb_cluster_find(cluster,
-								    f->name);
-	const struct hb_group_section *group;
+	const struct hb_node_section *self = hb_cluster_find(cluster, f->name);
 	struct ifaddrs *own;
 	struct hb_addr addr;
 
@@ -163,7 +161,6 @@ static void on_listed(void *data, struct kube_node *v, size_t n)
 	struct nodes *nodes = f->engine->nodes;
 	const struct kube_node *self = self_among(f, v, n);
 	struct report *reports = NULL;
-	const struct kube_node *node;
 	size_t count = 0;
 
 	f->absent = !self;
@@ -234,7 +231,6 @@ static void kubernetes_open(struct engine *engine, const char *place)
 		"", on_listed, on_changed, on_trouble,
 	};
 	struct follower *f = engine->own;
-	struct node *node;
 
 	f->engine = engine;
 	if (identity_name(f->name, sizeof(f->name))) {

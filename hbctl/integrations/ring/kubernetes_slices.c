@@ -23,8 +23,6 @@
 static struct kube_node *cache_find(const struct slices_cache *cache,
 				    const char *name)
 {
-	struct kube_node *node;
-
 	hb_for_each(node, cache->v, cache->n)
 		if (!strcmp(node->name, name))
 			return node;
@@ -41,7 +39,6 @@ static const struct kube_node *member_find(const struct slices *slices,
 static void trouble_tell(const struct slices *slices)
 {
 	const char *why = *slices->trouble ? slices->trouble : NULL;
-	const struct slices_cache *cache;
 
 	hb_for_each(cache, slices->caches, SLICES_SOURCES)
 		if (*cache->trouble)
@@ -129,7 +126,6 @@ static void list_tell(struct slices *slices)
 {
 	const struct slices_cache *members = &slices->caches[SLICES_MEMBERS];
 	const struct slices_cache *marked = &slices->caches[SLICES_MARKED];
-	const struct kube_node *node;
 	struct kube_node *v = NULL;
 	size_t n = 0;
 
@@ -148,8 +144,6 @@ static void list_tell(struct slices *slices)
  */
 static void reconcile(struct slices *slices)
 {
-	const struct slices_cache *cache;
-
 	hb_for_each(cache, slices->caches, SLICES_SOURCES)
 		if (!cache->listed)
 			return;
@@ -210,7 +204,6 @@ void slices_start(struct slices *slices)
 		[SLICES_MARKED] = { "labelSelector=" KUBE_DOWN "&" },
 		[SLICES_OWN] = { slices->own_query },
 	};
-	struct slices_cache *cache;
 
 	snprintf(slices->own_query, sizeof(slices->own_query),
 		 "fieldSelector=metadata.name%%3D%s&", slices->name);

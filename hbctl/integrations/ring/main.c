@@ -140,7 +140,6 @@ static bool is_missed(const struct hb_rec *peer)
 static int peers_renew(struct ring *ring, struct hb_conn *conn)
 {
 	struct hb_list *peers = &ring->peers;
-	struct hb_rec **peer;
 	size_t missed = 0;
 	int code = 0;
 

@@ -44,7 +44,6 @@ void nodes_recall(struct nodes *nodes, const struct hb_cluster *cluster,
 		  bool lossy)
 {
 	__u64 now = hb_clock_ns(CLOCK_MONOTONIC);
-	const struct hb_listed *old;
 	struct hb_roster roster;
 	struct node *node;
 
@@ -112,14 +111,14 @@ static const char *name_of(struct nodes *nodes, const char *host,
 /* The node that the engine has reported under this name, or NULL */
 static struct node *reported_as(const struct nodes *nodes, const char *host)
 {
-	struct node *node = nodes_find(nodes, host);
+	struct node *named = nodes_find(nodes, host);
 
-	if (node && !strcmp(node->host, host))
-		return node;
+	if (named && !strcmp(named->host, host))
+		return named;
 	hb_for_each(node, nodes->v, nodes->n)
 		if (!strcmp(node->host, host))
 			return node;
-	return nodes_find(nodes, host);
+	return named;
 }
 
 /* Single changes can add more members than any list may have. */
@@ -206,8 +205,6 @@ static int by_host(const void *a, const void *b)
 /* In another order, each new node would move many others. */
 void nodes_list(struct nodes *nodes, struct report *v, size_t n)
 {
-	const struct report *report;
-
 	if (n)
 		qsort(v, n, sizeof(*v), by_host);
 	hb_for_each(report, v, n)
@@ -218,8 +215,6 @@ void nodes_list(struct nodes *nodes, struct report *v, size_t n)
 void nodes_miss(struct nodes *nodes, const struct report *v, size_t n,
 		bool with_dead)
 {
-	struct node *node;
-
 	hb_for_each(node, nodes->v, nodes->n) {
 		if (n && bsearch(node->host, v, n, sizeof(*v), by_host))
 			continue;
@@ -303,7 +298,7 @@ static struct roster_entry entry_of(const struct nodes *nodes,
 
 __u64 nodes_settle(struct nodes *nodes, __u64 now)
 {
-	struct node *node, *kept = nodes->v;
+	struct node *kept = nodes->v;
 	__u64 wake_ns = NEVER;
 	struct roster_entry is;
 

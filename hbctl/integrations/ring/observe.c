@@ -68,8 +68,6 @@ static void observe(struct engine *engine, const struct hb_list *members,
 void observe_all(struct engine *engine, const struct hb_groups *groups,
 		 const struct hb_list *peers)
 {
-	struct hb_rec **group, **peer;
-
 	hb_for_each(group, groups->list.v, groups->list.n)
 		hb_for_each(peer, peers->v, peers->n)
 			if (!strcmp(hb_str(*peer, HB_A_PEER_NAME),

@@ -20,7 +20,6 @@ int pool_check_self(const struct nodes *nodes)
 {
 	const struct node *self = nodes_find(nodes, nodes->self);
 	const struct hb_cluster *cluster = nodes->cluster;
-	const struct hb_node_section *node;
 	struct hb_addr addr;
 
 	if (hb_cluster_find(cluster, nodes->self) ||
@@ -38,8 +37,6 @@ int pool_check_self(const struct nodes *nodes)
 
 static bool sends_heartbeats(const struct hb_list *peers)
 {
-	struct hb_rec **peer;
-
 	hb_for_each(peer, peers->v, peers->n)
 		if (hb_uint(*peer, HB_A_PEER_ENABLED) &&
 		    !hb_peer_is_bfd(*peer) && !hb_peer_is_owned(*peer))
@@ -101,15 +98,14 @@ static void watch(struct engine *engine, struct node *node,
 void pool_watch(struct engine *engine, const struct hb_list *peers)
 {
 	struct nodes *nodes = engine->nodes;
-	struct hb_rec **peer;
-	struct node *node;
 
 	if (!hb_is_monitor(nodes->cluster, nodes->self))
 		return;
 	hb_for_each(node, nodes->v, nodes->n)
 		node->heard = false;
 	hb_for_each(peer, peers->v, peers->n) {
-		node = nodes_find(nodes, hb_str(*peer, HB_A_PEER_NAME));
+		auto node = nodes_find(nodes, hb_str(*peer, HB_A_PEER_NAME));
+
 		if (node && !hb_peer_is_owned(*peer))
 			watch(engine, node, *peer);
 	}

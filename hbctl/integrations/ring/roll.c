@@ -59,7 +59,6 @@ static void roll_call(struct engine *engine, struct due *v, size_t n)
 {
 	__u64 now = engine->daemon->now_ns;
 	char text[HB_FMT_SIZE];
-	struct due *due;
 
 	qsort(v, n, sizeof(*v), by_age);
 	n = text_make(v, n, text);
@@ -77,7 +76,6 @@ void roll_tend(struct engine *engine)
 	size_t n = 0, rank = rank_of(nodes);
 	__u64 at_ns, first_ns = NEVER;
 	struct due *v = NULL;
-	struct node *node;
 
 	if (!engine->ops->call_roll)
 		return;

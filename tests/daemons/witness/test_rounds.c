@@ -78,7 +78,6 @@ ssize_t system_receive(u8 *buf, size_t size, struct route *from)
 
 int system_send(const u8 *buf, size_t len, const struct route *to)
 {
-	struct server *s;
 	struct hb_pdu pdu;
 
 	CHECK(!hb_wire_decode(buf, len, &pdu));
@@ -107,7 +106,6 @@ static void start(void)
 {
 	static struct hb_listener log = { line_take };
 	struct server *s;
-	struct peer *p;
 
 	hb_listen(&log);
 	witness_start(&w, &config);
@@ -204,8 +202,6 @@ static u64 silence_ns(void)
 
 TEST(each_peer_is_found_and_gets_a_heartbeat_when_its_session_begins)
 {
-	struct server *s;
-
 	start();
 	hb_for_each(s, servers, ARRAY_SIZE(servers)) {
 		CHECK(s->got_ns);
@@ -310,8 +306,6 @@ TEST(the_last_eight_askers_cannot_repeat_a_question)
 
 TEST(a_changed_vote_goes_at_once_and_only_to_the_group)
 {
-	struct server *s;
-
 	start();
 	pass(6000);
 	say(a);

@@ -61,9 +61,9 @@ TEST(news_give_one_result_in_any_order)
 	} against_5[] = {
 		{ DOWN, 6, UP }, { UP, 6, DOWN }, { UP, 5, LEFT },
 		{ LEFT, 5, DOWN }, { DOWN, 4, SUSPECT }, { LEFT, 4, SUSPECT },
-	}, *c;
+	};
 
-	hb_for_each(c, against_5, sizeof(against_5) / sizeof(*c)) {
+	hb_for_each(c, against_5, sizeof(against_5) / sizeof(*against_5)) {
 		CHECK(after(c->winner, c->order, c->loser, 5) == c->winner);
 		CHECK(after(c->loser, 5, c->winner, c->order) == c->winner);
 	}
@@ -130,7 +130,7 @@ static const struct absence absences[] = {
 
 TEST(the_node_that_knows_more_answers_a_roll_call)
 {
-	const struct absence *known, *told, *best;
+	const struct absence *best;
 
 	hb_for_each(known, absences, ARRAY_SIZE(absences)) {
 		hb_for_each(told, absences, ARRAY_SIZE(absences)) {

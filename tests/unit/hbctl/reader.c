@@ -55,8 +55,6 @@ static void keys(struct hb_cluster *cluster, struct hb_key_files *files)
 
 static void options(const struct hb_node_options *own)
 {
-	const struct hb_tunable *t;
-
 	printf("Port %llu\n", own->port.val);
 	number("Profile", own->profile);
 	number("ActOnLeave", own->act_on_leave);
@@ -100,8 +98,6 @@ static void service_print(const struct hb_service_section *service)
 
 static void group_print(const struct hb_group_section *group)
 {
-	const struct hb_addr *addr;
-
 	text("group", group->name);
 	list("Nodes", &group->nodes);
 	number("Quorum", group->quorum);
@@ -128,7 +124,6 @@ static void group_print(const struct hb_group_section *group)
 
 static void router_print(const struct hb_router_section *router)
 {
-	const struct hb_bfd_key_file *file;
 	struct hb_listener silent = { };
 	struct hb_bfd_key key;
 

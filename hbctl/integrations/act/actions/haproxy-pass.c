@@ -187,8 +187,6 @@ static void neighbours_free(struct pass *pass,
 /* A node can return without hb, as with a new kernel that lacks the module. */
 static void lives_find(struct pass *pass)
 {
-	const struct haproxy_server *server;
-
 	hb_for_each(server, pass->servers.v, pass->servers.n) {
 		if (!is_of_a_dead_node(pass, server))
 			continue;
@@ -207,7 +205,6 @@ static void lives_find(struct pass *pass)
 /* On the fast path, a new action's server can have come up since the list. */
 static void backends_count(struct pass *pass)
 {
-	const struct haproxy_server *server;
 	struct pass_backend *backend;
 	unsigned int want;
 
@@ -282,7 +279,7 @@ static bool server_tend(struct pass *pass, const struct haproxy_server *server)
 /* Returns a server whose state has to change, or NULL. */
 static const struct haproxy_server *cmds_make(struct pass *pass)
 {
-	const struct haproxy_server *server, *wrong = NULL;
+	const struct haproxy_server *wrong = NULL;
 
 	backends_count(pass);
 	hb_for_each(server, pass->servers.v, pass->servers.n)
@@ -294,8 +291,6 @@ static const struct haproxy_server *cmds_make(struct pass *pass)
 
 static void looks_make(struct pass *pass)
 {
-	const struct haproxy_server *server;
-
 	if (!pass->servers.n)
 		return;
 	memset(pass->wants, 0, pass->servers.n * sizeof(*pass->wants));
@@ -314,8 +309,6 @@ static void looks_make(struct pass *pass)
  */
 static void closes_run(struct pass *pass)
 {
-	const struct pass_cmd *cmd;
-
 	if (pass->n_cmds && !pass->fast)
 		tcp_forget();
 	hb_for_each(cmd, pass->cmds, pass->n_cmds)

@@ -66,7 +66,7 @@ struct tally {
 };
 
 #define for_each_request(request, proxy) \
-	for ((request) = (proxy)->requests; (request); \
+	for (auto request = (proxy)->requests; (request); \
 	     (request) = (request)->next)
 
 static bool is_stuck(const struct haproxy_server *server)
@@ -94,7 +94,6 @@ static struct tally servers_visit(struct pass *pass, const struct selector *sel,
 				  unsigned int want)
 {
 	struct haproxy_server *server = NULL;
-	const struct hb_addr *addr;
 	struct pass_want *its;
 	struct tally n = { };
 	unsigned int note;
@@ -145,8 +144,6 @@ static void workers_want(struct pass *pass, const struct selector *sel)
 
 static void requests_want(struct pass *pass)
 {
-	struct request *request;
-
 	for_each_request(request, (struct proxy *)pass) {
 		servers_visit(pass, &request->task.sel, want_of(request));
 		workers_want(pass, &request->task.sel);
@@ -160,7 +157,6 @@ static void requests_want(struct pass *pass)
 
 static bool requests_fast_want(struct pass *pass)
 {
-	struct request *request;
 	bool any = false;
 
 	for_each_request(request, (struct proxy *)pass)
@@ -304,7 +300,6 @@ static void requests_prune(struct proxy *proxy)
 static int on_again(sd_event_source *, uint64_t, void *data)
 {
 	struct proxy *proxy = data;
-	struct request *request;
 
 	for_each_request(request, proxy)
 		request->late &= proxy->pass.runs;
@@ -317,7 +312,6 @@ static void requests_end(struct pass *pass, const char *why)
 {
 	struct proxy *proxy = (struct proxy *)pass;
 	bool serves = false, again = false;
-	struct request *request;
 	__u64 due_ns = 0;
 
 	if (!why)

@@ -31,7 +31,6 @@ bool members_have(const struct member *members, size_t n, __u32 id)
 static void members_clean(struct nexthop *group, const struct nlattr *flags)
 {
 	bool wide = flags && nla_get_u32(flags) & NHA_REPLY_WIDE;
-	struct member *member;
 
 	hb_for_each(member, group->members, group->n) {
 		member->reserved = 0;

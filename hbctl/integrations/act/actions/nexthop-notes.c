@@ -35,7 +35,6 @@ void absences_load(struct absences *all)
 int absences_save(struct absences *all)
 {
 	struct absences kept = { };
-	const struct absence *one;
 	struct hb_draft draft;
 	FILE *fp;
 
@@ -66,7 +65,7 @@ static const struct absence *missing_find(const struct absences *all,
 					  const struct member *members,
 					  size_t n)
 {
-	const struct absence *one, *found = NULL;
+	const struct absence *found = NULL;
 
 	hb_for_each(one, all->v, all->n)
 		if (one->group == group &&
@@ -96,8 +95,6 @@ size_t absences_undo(const struct absences *all, const struct nexthop *group,
 
 static bool is_out(const struct absences *all, __u32 group, __u32 id)
 {
-	const struct absence *one;
-
 	hb_for_each(one, all->v, all->n)
 		if (one->group == group && one->member.id == id && !one->over)
 			return true;

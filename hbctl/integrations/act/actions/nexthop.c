@@ -72,7 +72,7 @@ static bool is_on_dead_path(const struct task *task, __u32 id)
 static bool absence_note(const struct task *task, struct member member,
 			 size_t place)
 {
-	struct absence *one;
+	struct absence *added;
 	bool same;
 
 	for_each_absence(one) {
@@ -83,18 +83,16 @@ static bool absence_note(const struct task *task, struct member member,
 		one->over = false;
 		return !same;
 	}
-	one = hb_append(absences.v, absences.n);
-	*one = (struct absence){ group_of(task), member, place };
-	one->claimed = true;
-	snprintf(one->name, sizeof(one->name), "%s", task->name);
+	added = hb_append(absences.v, absences.n);
+	*added = (struct absence){ group_of(task), member, place };
+	added->claimed = true;
+	snprintf(added->name, sizeof(added->name), "%s", task->name);
 	return true;
 }
 
 /* A member that is out can get another gateway, or the node another address. */
 static bool absence_end(const struct task *task, __u32 id)
 {
-	struct absence *one;
-
 	for_each_absence(one)
 		if (is_for(one, task) && one->member.id == id)
 			return one->over = true;
@@ -133,7 +131,6 @@ static bool gateway_find(const struct task *task, const struct nexthop *group)
 /* Nothing is left of a nexthop that the operator has deleted. */
 static void lost_forget(__u32 group)
 {
-	struct absence *one;
 	struct nexthop nexthop;
 
 	for_each_absence(one) {
@@ -203,7 +200,6 @@ static enum outcome group_open(struct task *task, __u32 id,
 /* After a failure, the notes stay for the next try. */
 static void absences_settle(enum outcome outcome)
 {
-	struct absence *one;
 	bool any = false;
 
 	for_each_absence(one) {
@@ -235,7 +231,6 @@ static enum outcome gateway_put_back(struct task *task, __u32 id)
 {
 	enum outcome outcome = OUTCOME_NONE;
 	struct nexthop group;
-	struct absence *one;
 	bool any = false;
 	int err;
 
@@ -356,8 +351,6 @@ static enum outcome gateway_tend_up(struct task *task)
 
 static enum outcome nexthop_run(struct task *task)
 {
-	struct absence *one;
-
 	for_each_absence(one)
 		one->claimed |= is_for(one, task);
 	if (save_err)

@@ -79,7 +79,6 @@ static enum outcome set_fail(struct task *task, int err)
 static enum outcome set_open(struct task *task, struct set *set)
 {
 	int err = set_read(task->arg, set);
-	const struct hb_addr *addr;
 
 	if (err)
 		return set_fail(task, err);
@@ -114,7 +113,6 @@ static enum outcome table_try(struct task *task)
 /* The element of a living node stays, because it can be the operator's. */
 static enum outcome set_try(struct task *task)
 {
-	const struct hb_addr *addr;
 	struct set set = { };
 
 	context();
@@ -135,7 +133,6 @@ static enum outcome set_add(struct task *task)
 	struct set set = { };
 	enum outcome outcome = set_open(task, &set);
 	unsigned int port = task->sel.port;
-	const struct hb_addr *addr;
 
 	for_each_address(addr, task) {
 		if (!set_takes(&set, addr, port) ||
@@ -171,7 +168,6 @@ static enum outcome set_remove(struct task *task)
 {
 	enum outcome outcome = OUTCOME_NONE;
 	unsigned int port = task->sel.port;
-	const struct hb_addr *addr;
 	struct set set;
 	int err = set_read(task->arg, &set);
 

@@ -101,8 +101,6 @@ static bool leads_to(const struct inet_diag_sockid *id, int family,
 static bool is_with_node(const struct inet_diag_msg *diag,
 			 const struct hb_addrs *node)
 {
-	const struct hb_addr *addr;
-
 	hb_for_each(addr, node->v, node->n)
 		if (leads_to(&diag->id, diag->idiag_family, addr) &&
 		    is_reached(addr, diag->id.idiag_if))
@@ -207,7 +205,6 @@ static bool is_seen(const struct selector *sel)
 static int look(const struct selector *sel)
 {
 	struct hb_addrs node = sel->addresses;
-	struct hb_addr *addr;
 	struct nl_sock *sk;
 	int err;
 
