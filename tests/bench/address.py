@@ -26,7 +26,7 @@ from loads import hurry
 sys.path.insert(0, f"{os.path.dirname(os.path.abspath(__file__))}/../lib")
 import bfd_speakers
 import nodes
-from nodes import HBCTL, check, run_tests, stalls, wait_for
+from nodes import HBCTL, check, main, stalls, wait_for
 from subnet import ADDRESS, ADDRESS6, Subnet, batch, candidacies, group, has, reaches, socket_in
 from witnesses import WAITS, Witness, slewed
 
@@ -217,7 +217,7 @@ def outage_ms(net, tool, ms, fault, phase):
     return max(each.outage_ms for each in seen)
 
 
-def power(*_):
+def test_power(*_):
     for kind, ms, short in ((Hb, None, False), (Keepalived, None, False), (Hb, 10, False),
                             (Hb, 10, True), (Keepalived, 10, False), (Hb, 2, True)):
         times = REPEATS * (10 if short or ms and kind is Keepalived else 1)
@@ -226,7 +226,7 @@ def power(*_):
                    ms=[outage_ms(net, tool, ms, net.unplugged, n / times) for n in range(times)])
 
 
-def witnesses(*_):
+def test_witnesses(*_):
     """The same losses of power with each kind of witness"""
     for ms, times in (None, REPEATS), (10, 3 * REPEATS):
         for daemon in False, True:
@@ -237,7 +237,7 @@ def witnesses(*_):
                            for n in range(times)])
 
 
-def cuts(*_):
+def test_cuts(*_):
     """A process that runs already does the cuts, so that they have their length."""
     with running(Hb, 100000, ms=10, short=True) as (net, tool), subprocess.Popen(
             ("ip", "-n", net.switch.space, "-batch", "-"), stdin=subprocess.PIPE, bufsize=0) as ip:
@@ -253,7 +253,7 @@ def cuts(*_):
         report(what="cuts", cuts=4 * REPEATS, lost=lost)
 
 
-def planned(*_):
+def test_planned(*_):
     @contextlib.contextmanager
     def move(node):
         tool.move_from(node)
@@ -301,7 +301,7 @@ def spin():
     return ctypes.CFUNCTYPE(None)(page)()
 
 
-def hogs(*_):
+def test_hogs(*_):
     """A false move has happened if the standby took the address. The log or the module counts."""
     def takeovers(tool):
         if tool.name == "hb":
@@ -322,7 +322,7 @@ def hogs(*_):
                    moves=takeovers(tool) - before, outage_ms=seen.outage_ms)
 
 
-def families(*_):
+def test_families(*_):
     """How long after a planned move does the client get an answer from each address?"""
     def move_ms():
         time.sleep(1 + random.random())
@@ -476,7 +476,7 @@ class Faults:
                    round(max(each.outage_ms for each in seen)))
 
 
-def faults(*_):
+def test_faults(*_):
     """Both get the same draws. For each kind, the figures are the number of faults, and the number
     of those in which two nodes answered. The times follow, without the zeros."""
     for kind in Hb, Keepalived:
@@ -492,7 +492,7 @@ def faults(*_):
             assert kind is Keepalived or not any(two.values()), two
 
 
-def gate(*_):
+def test_gate(*_):
     """Datagrams from n2 to itself pass the hook for leaving and the one for arriving."""
     def instructions(to):
         with socket_in(node, socket.AF_INET6 if ":" in to else socket.AF_INET,
@@ -525,5 +525,4 @@ def gate(*_):
 
 
 if __name__ == "__main__":
-    sys.exit(run_tests([power, witnesses, cuts, planned, hogs, families, faults, gate],
-                       bfd_speakers.prepare))
+    sys.exit(main(globals(), bfd_speakers.prepare))

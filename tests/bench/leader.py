@@ -20,7 +20,7 @@ sys.path.insert(0, f"{os.path.dirname(os.path.abspath(__file__))}/../lib")
 import run_cluster
 import work_log
 from machines import UNITS
-from nodes import run_tests
+from nodes import main
 from run_cluster import Cluster, write
 from work_log import Work, need, now, until
 
@@ -290,4 +290,5 @@ def measure(name, *_):
             assert not limit or own["idle"] <= limit, own
 
 
-sys.exit(run_tests([(name, functools.partial(measure, name)) for name in SITUATIONS], install))
+tests_of_situations = {name: functools.partial(measure, name) for name in SITUATIONS}
+sys.exit(main(globals(), install))

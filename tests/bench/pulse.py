@@ -18,7 +18,7 @@ import types
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../lib"))
 import loads                                                        # noqa: E402
 from actor import ACT                                               # noqa: E402
-from nodes import HELPERS, check, load_helper, run_tests, wait_for  # noqa: E402
+from nodes import HELPERS, check, load_helper, main, wait_for       # noqa: E402
 from subnet import end, group, has, with_new_subnet                 # noqa: E402
 
 NAMES = (os.environ.get("LOADS") or "fifo-97").split(",")
@@ -80,7 +80,7 @@ def prepare():
     loads.hurry(0)
 
 
+tests_under_load = {name: functools.partial(the_address_stays, name) for name in NAMES}
+
 if __name__ == "__main__":
-    sys.exit(run_tests([(name, functools.partial(with_new_subnet,
-                                                 functools.partial(the_address_stays, name)))
-                        for name in NAMES], prepare))
+    sys.exit(main(globals(), prepare, with_new_subnet))

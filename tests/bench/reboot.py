@@ -17,7 +17,7 @@ from pathlib import Path
 # This folder has another nodes.py.
 sys.path.insert(0, f"{os.path.dirname(os.path.abspath(__file__))}/../lib")
 from manager import Manager, install_hb
-from nodes import check, run, run_tests, sets_up, wait_for
+from nodes import check, main, run, sets_up, wait_for
 from subnet import ADDRESS, Subnet, end, has
 
 RIVALS, REPEATS = os.environ["RIVALS"], int(os.environ.get("REPEATS", 10))
@@ -49,7 +49,7 @@ def spawn(node, *words, **options):
 
 
 @sets_up
-def start(*_):
+def test_start(*_):
     """The server closes its port at once, and needs two seconds more to end."""
     global net
     install_hb()
@@ -86,7 +86,7 @@ def reboots(tool, fetch_back):
     print("#", json.dumps({"what": "reboot", "tool": tool, "ms": outages}), flush=True)
 
 
-def with_hb(*_):
+def test_with_hb(*_):
     _, n2, witness = net.nodes
     net.file, net.settings = "/run/peers.conf", {"Key": net.settings["Key"]}
     net.write()
@@ -117,7 +117,7 @@ def keepalived(number):
             f"-r {conf}.vrrp")
 
 
-def with_keepalived(*_):
+def test_with_keepalived(*_):
     (UNITS / "keepalived.service").write_text(f"[Service]\nExecStart={keepalived(1)}\n{WANTED}")
     systemctl("enable", "keepalived")
     standby = spawn(net.nodes[1], *keepalived(2).split())
@@ -126,4 +126,4 @@ def with_keepalived(*_):
     standby.wait()
 
 
-sys.exit(run_tests([start, with_hb, with_keepalived]))
+sys.exit(main(globals()))

@@ -34,7 +34,7 @@ sys.path.insert(0, f"{os.path.dirname(os.path.abspath(__file__))}/../lib")
 import routing_daemons
 from dplane_messages import DOWN, STATE
 from nexthops import Actor, all_up, gateways, members, routers
-from nodes import Node, check, enter, plug, run_tests, wait_for
+from nodes import Node, check, enter, main, plug, wait_for
 from played_bfdd import HB_FRR
 from routing_daemons import OURS, THEIRS, BgpBird, Router, has_route, sessions
 
@@ -137,7 +137,7 @@ def cpu_ns(pid):
     return int(Path(f"/proc/{pid}/schedstat").read_text().split()[0])
 
 
-def verdict(*_):
+def test_verdict(*_):
     def measure(number):
         check("sessions", count_up(frr, number), number)
         times, since, began, used = [], 1, time.monotonic_ns(), cpu_ns(pid)
@@ -163,7 +163,7 @@ def verdict(*_):
         measure(101)
 
 
-def gateway(*_):
+def test_gateway(*_):
     """The host sends every 0.5 ms. With its weight, the first gateway gets this flow."""
     times = []
     with gateways(2, 10) as (host, one, two), Actor(host, routers(2, ms=10)):
@@ -226,7 +226,7 @@ def route_lost_ms(a, b):
     return (lost - heard[-1]) / 1e6 - 30
 
 
-def failover(*_):
+def test_failover(*_):
     for kind in "hb", "frr":
         times = []
         with bgp_pair(kind) as (near, far):
@@ -237,7 +237,7 @@ def failover(*_):
         report(what="failover", bfd=kind, ms=times)
 
 
-def restart(*_):
+def test_restart(*_):
     """A static route has the same router, and staticd asks first."""
     def start():
         began = time.monotonic()
@@ -268,7 +268,7 @@ def restart(*_):
     assert found["hb"] <= found["frr"] + 3
 
 
-def arrival(*_):
+def test_arrival(*_):
     def count(kind, after):
         up = count_up(frr, SESSIONS)
         version = re.search(r"FRRouting (\S+)", frr.ask("bfdd", "show version"))[1]
@@ -308,7 +308,7 @@ def hog(cpu):
     return ctypes.CFUNCTYPE(None)(page)()
 
 
-def hogs(*_):
+def test_hogs(*_):
     """The kernel leaves 5 % of each second to ordinary processes."""
     def counts(router):
         return router.resets(), sum(peer["session-down"]
@@ -338,4 +338,4 @@ def prepare():
 
 
 if __name__ == "__main__":
-    sys.exit(run_tests([verdict, gateway, failover, restart, arrival, hogs], prepare))
+    sys.exit(main(globals(), prepare))

@@ -15,7 +15,7 @@ import time
 
 import worker
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../lib"))
-from nodes import add_both, check, enter, run, run_tests     # noqa: E402
+from nodes import add_both, check, enter, main, run          # noqa: E402
 
 TIMES = int((sys.argv + [11])[1])
 PATIENCE_S = 10
@@ -110,7 +110,7 @@ def once(a, b, fault):
     return (verdict[1] - begin) / 1e6, verdict[0]
 
 
-def each_fault_is_reported(a, b):
+def test_each_fault_is_reported(a, b):
     enter(f"/run/netns/{b.space}")
     add_both(a, b)
     a.do("service-new", {"name": "pg", "detect-us": 30000})
@@ -130,4 +130,4 @@ write(f"{TRACING}/trace_clock", "mono")
 write(f"{TRACING}/events/oom/mark_victim/enable", 1)
 # Nothing delays the look at the clock, and other programs run as usual.
 os.sched_setscheduler(0, os.SCHED_FIFO | os.SCHED_RESET_ON_FORK, os.sched_param(1))
-sys.exit(run_tests([each_fault_is_reported]))
+sys.exit(main(globals()))

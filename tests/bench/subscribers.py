@@ -17,7 +17,7 @@ import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../lib"))
 import loads                                            # noqa: E402
-from nodes import HBCTL, HELPERS, add_both, check, run_tests, sets_up, wait_for     # noqa: E402
+from nodes import HBCTL, HELPERS, add_both, check, main, sets_up, wait_for          # noqa: E402
 
 DEATHS = int(os.environ.get("DEATHS") or 1)
 NAMES = (os.environ.get("LOADS") or "fifo-97").split(",")
@@ -95,12 +95,15 @@ def load_test(name):
 
 
 @sets_up
-def prepare(a, b):
+def test_prepare(a, b):
     add_both(a, b, interval_us=50000, multiplier=10)
     loads.hurry(0)
 
 
-def commands_are_ordinary_unless_asked(a, b):
+tests_under_load = map(load_test, NAMES)
+
+
+def test_commands_are_ordinary_unless_asked(a, b):
     """The fields 19 and 41 are the nice value and the policy."""
     command = (*MONITOR, "--exec", "echo ran $(cut -d' ' -f19,41 /proc/$$/stat)")
     for before, protect, own, said in (((), "yes", os.SCHED_FIFO, "ran 0 0\n"),
@@ -113,7 +116,7 @@ def commands_are_ordinary_unless_asked(a, b):
             check("the command", next(line for line in process.stdout if "ran" in line), said)
 
 
-def doctor_names_a_busy_process(a, _b):
+def test_doctor_names_a_busy_process(a, _b):
     """Each process computes at first, and then sleeps. The monitor has hb's own limit. This process
     is busy too, so it leaves SCHED_DEADLINE meanwhile."""
     def start(priority, seconds):
@@ -138,6 +141,12 @@ def doctor_names_a_busy_process(a, _b):
     check("the processes", named, [(str(busy), "the real-time priority 98")])
 
 
+def test_any_user_can_subscribe(a, _b):
+    with subscribed(a, ("setpriv", "--reuid", "65534", *MONITOR)) as process:
+        check("policy", policy(process.pid), os.SCHED_OTHER)
+        assert "SNAPSHOT" in (line := process.stdout.readline()).upper(), line
+
+
 def forbid(call):
     """As SystemCallFilter= of systemd: load the number, compare it, and kill or allow."""
     rules = ctypes.create_string_buffer(struct.pack(
@@ -146,7 +155,7 @@ def forbid(call):
     assert not ctypes.CDLL(None).prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, program)
 
 
-def a_filter_of_system_calls_kills_no_subscriber(a, b):
+def test_a_filter_of_system_calls_kills_no_subscriber(a, b):
     for call, own in (SYS_SCHED_SETATTR, os.SCHED_OTHER), (SYS_REBOOT, os.SCHED_FIFO):
         wait_for("up", lambda: a.peer("b")["state"] == "up")
         with subscribed(a, SUBSCRIBERS["wait"], preexec_fn=lambda call=call: forbid(call)) as wait:
@@ -155,12 +164,4 @@ def a_filter_of_system_calls_kills_no_subscriber(a, b):
                 check("exit code", wait.wait(), 0)
 
 
-def any_user_can_subscribe(a, _b):
-    with subscribed(a, ("setpriv", "--reuid", "65534", *MONITOR)) as process:
-        check("policy", policy(process.pid), os.SCHED_OTHER)
-        assert "SNAPSHOT" in (line := process.stdout.readline()).upper(), line
-
-
-sys.exit(run_tests([prepare, *map(load_test, NAMES), commands_are_ordinary_unless_asked,
-                    doctor_names_a_busy_process, any_user_can_subscribe,
-                    a_filter_of_system_calls_kills_no_subscriber]))
+sys.exit(main(globals()))

@@ -14,8 +14,9 @@ import socket
 import struct
 import time
 
+import nodes
 from cables import with_new_nodes
-from nodes import WAIT, check, enter, is_edit, run_tests, steady
+from nodes import WAIT, check, enter, is_edit, steady
 from promptly import MS, PROGRAM, S, dashed, need_virtual_time, reset, sleep
 
 PORT, MULTIHOP_PORT = 3784, 4784
@@ -288,11 +289,12 @@ def on_the_same_nodes(test, a, b):
     play(test, a, b)
 
 
+def on_new_nodes(test, *_):
+    with_new_nodes(functools.partial(play, test))
+
+
 def main(functions, new_nodes=False):
-    """Run all functions whose names begin with test_, each with node a and a router."""
+    """Each test gets node a and a router."""
     need_virtual_time()
     gc.disable()        # A collection would count as the time of an answer.
-    return run_tests([
-        (name[5:], functools.partial(with_new_nodes, functools.partial(play, test)) if new_nodes
-         else functools.partial(on_the_same_nodes, test))
-        for name, test in functions.items() if name.startswith("test_")])
+    return nodes.main(functions, fixture=on_new_nodes if new_nodes else on_the_same_nodes)

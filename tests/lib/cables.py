@@ -6,8 +6,9 @@
 import functools
 import time
 
+import nodes
 from attributes import key
-from nodes import Node, check, is_edit, plug, run, run_tests, wait_for
+from nodes import Node, check, is_edit, plug, run, wait_for
 
 INTERVAL_US = 100000
 
@@ -73,7 +74,4 @@ def with_new_nodes(test, *_):
         b.close()
 
 
-def main(functions):
-    """Run all functions whose names begin with test_."""
-    return run_tests([(name[5:], functools.partial(with_new_nodes, test))
-                      for name, test in functions.items() if name.startswith("test_")])
+main = functools.partial(nodes.main, fixture=with_new_nodes)

@@ -3,13 +3,12 @@
 # Many nodes on one bridge that share a cluster file. Node N has eth0 with 10.0.0.N.
 
 import contextlib
-import functools
 import os
 import random
 import subprocess
 import time
 
-from nodes import HBCTL, Node, check, run, run_tests, sets_up
+from nodes import HBCTL, Node, check, main, run
 
 COUNT = int(os.environ.get("NODES", 8))
 # One CPU sends and receives for all nodes.
@@ -118,12 +117,9 @@ class Fleet:
                 check(f"{node.name}: {peer['name']}", (peer["ups"], peer["downs"]), (1, 0))
 
     def run_tests(self, prepare, functions):
-        """Run all functions whose names begin with test_."""
-        tests = [("prepare", sets_up(prepare))]
-        tests += [(name[5:], functools.wraps(test)(lambda a, b, test=test: test(self)))
-                  for name, test in functions.items() if name.startswith("test_")]
+        """Each test gets this fleet."""
         try:
-            return run_tests(tests)
+            return main(functions, fixture=lambda test, *_: test(self), first=prepare)
         finally:
             self.close()
 

@@ -13,6 +13,7 @@
 
 import contextlib
 import ctypes
+import functools
 import importlib.util
 import json
 import os
@@ -339,6 +340,11 @@ def sets_up(test):
     return test
 
 
+def only_if(condition):
+    """Marks a test that exists only with some versions or settings of another program."""
+    return lambda test: test if condition else None
+
+
 def in_virtual_time(test):
     """Marks a test that is complete only in the virtual time of QEMU.
     See tests/tools/runner/marks.py."""
@@ -369,16 +375,33 @@ def passes(number, name, test, nodes):
     return True
 
 
-def run_tests(tests, prepare=None):
-    """Run functions, or pairs of a name and a function, with two nodes; the exit code. After a
-    failure, isolate.sh starts the file again with the next test. TESTS="NAME..." runs only these
-    tests, and those that set something up."""
+def find_tests(names, fixture):
+    """test_NAME is the test NAME. A table of tests is called tests_*, and has their names and
+    functions as a dict or as pairs."""
+    for name, value in list(names.items()):
+        table = value if name.startswith("tests_") else \
+            {name[5:]: value} if name.startswith("test_") and value else {}
+        for title, test in table.items() if isinstance(table, dict) else table:
+            if fixture:
+                test = functools.wraps(test)(functools.partial(fixture, test))
+            yield title, test
+
+
+def main(names, prepare=None, fixture=None, first=None):
+    """Run the tests among a file's globals() in the order of the file; the exit code.
+
+    Each test gets two nodes, or fixture(test, a, b) calls it. prepare() runs before the module is
+    loaded. first(a, b) sets up what all tests need, and counts as the test "prepare".
+
+    After a failure, isolate.sh starts the file again with the next test. TESTS="NAME..." runs only
+    these tests, and those that set something up."""
     if os.geteuid():
         skip("only root may do this")
     if prepare:
         prepare()
     Node.load()
-    tests = [test if isinstance(test, tuple) else (test.__name__, test) for test in tests]
+    tests = [("prepare", sets_up(first))] if first else []
+    tests += find_tests(names, fixture)
     if wanted := os.environ.get("TESTS", "").split():
         unknown = set(wanted) - {name for name, _ in tests}
         if unknown and not os.environ.get("HB_OTHER_FILES"):

@@ -4,6 +4,7 @@
 # all share /etc/hb. They have no systemd, so that 30 of them fit into a guest.
 
 import contextlib
+import functools
 import json
 import os
 import signal
@@ -257,6 +258,4 @@ class Subscriber:
             raise
 
 
-def main(functions):
-    return nodes.run_tests([(name[5:], lambda a, b, test=test: test())
-                            for name, test in functions.items() if name.startswith("test_")])
+main = functools.partial(nodes.main, fixture=lambda test, *_: test())

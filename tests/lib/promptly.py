@@ -10,14 +10,14 @@
 # The bounds are in virtual time, in which the guest runs 500 million instructions a second.
 
 import contextlib
-import functools
 import gc
 import os
 import select
 import subprocess
 import time
 
-from nodes import HBCTL, check, plug, run, run_tests, skip
+import nodes
+from nodes import HBCTL, check, plug, run, skip
 
 US, MS, S = 10 ** 3, 10 ** 6, 10 ** 9       # ns
 PERIOD = 60 * S         # the longest interval
@@ -194,8 +194,6 @@ def need_virtual_time():
 
 
 def main(functions, prepare=None):
-    """Run all functions whose names begin with test_."""
     need_virtual_time()
     gc.disable()        # A collection would count as the time of a request.
-    return run_tests([(name[5:], functools.partial(afresh, test))
-                      for name, test in functions.items() if name.startswith("test_")], prepare)
+    return nodes.main(functions, prepare, afresh)

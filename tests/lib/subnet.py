@@ -5,7 +5,6 @@
 
 import collections
 import contextlib
-import functools
 import os
 import socket
 import struct
@@ -14,7 +13,8 @@ import tempfile
 import time
 from pathlib import Path
 
-from nodes import HBCTL, HELPERS, Node, check, enter, run, run_tests, wait_for
+import nodes
+from nodes import HBCTL, HELPERS, Node, check, enter, run, wait_for
 
 ADDRESS, ADDRESS6 = "10.0.0.100", "fd00::100"
 CLIENT = 99
@@ -329,6 +329,4 @@ def prompt_softirqs():
 
 @prompt_softirqs()
 def main(functions):
-    """Run all functions whose names begin with test_."""
-    return run_tests([(name[5:], functools.partial(with_new_subnet, test))
-                      for name, test in functions.items() if name.startswith("test_")])
+    return nodes.main(functions, fixture=with_new_subnet)

@@ -4,7 +4,6 @@
 
 import contextlib
 import ctypes
-import functools
 import os
 import shutil
 import signal
@@ -14,7 +13,8 @@ import subprocess
 import tempfile
 from pathlib import Path
 
-from nodes import HBCTL, check, run_tests, wait_for
+import nodes
+from nodes import HBCTL, check, wait_for
 from subnet import Subnet, candidacies, check_within, group, prompt_softirqs, socket_in
 
 HB_WITNESS = shutil.which("hb-witness") or f"{os.path.dirname(HBCTL)}/hb-witness"
@@ -179,6 +179,4 @@ def with_new_subnet(test, *_):
 
 @prompt_softirqs()
 def main(functions):
-    """Run all functions whose names begin with test_."""
-    return run_tests([(name[5:], functools.partial(with_new_subnet, test))
-                      for name, test in functions.items() if name.startswith("test_")])
+    return nodes.main(functions, fixture=with_new_subnet)

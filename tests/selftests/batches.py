@@ -12,7 +12,7 @@ import socket
 import sys
 import time
 
-from nodes import HEADER, FakePeer, run_tests, skip, stalls
+from nodes import HEADER, FakePeer, main, skip, stalls
 
 PORT = 7700
 SO_RCVBUFFORCE = 33
@@ -117,5 +117,4 @@ def test_nodes_fall_out_of_step(a, b):
 
 if not os.environ.get("HB_ICOUNT"):
     skip("this needs virtual time (tests/guest/run --icount)")
-sys.exit(run_tests([(name[5:], test) for name, test in globals().items()
-                    if name.startswith("test_")]))
+sys.exit(main(globals()))

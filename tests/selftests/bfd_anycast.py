@@ -22,7 +22,7 @@ import sys
 from bfd import Peer, now
 from bfd_speakers import ANYCAST, ROOT, Bird, Frr, frr_waits_for_bfd, prepare
 from cables import with_new_nodes
-from nodes import HELPERS, WAIT, check, enter, run_tests, wait_for
+from nodes import HELPERS, WAIT, check, enter, main, only_if, wait_for
 from promptly import MS, S, need_virtual_time, sleep
 
 DEATHS = int(os.environ.get("DEATHS", 2))
@@ -136,7 +136,17 @@ def bird_waits(name, a, b):
         check("the route is back", returns_too_early(peer, b), name == "bgp")
 
 
-def bird_and_a_reboot(a, b):
+def with_each_router():
+    for name in ROUTERS:
+        for how, number in ("killed", signal.SIGKILL), ("frozen", signal.SIGSTOP):
+            yield f"{how}_{name}", functools.partial(death, name, number)
+        yield f"bird_waits_{name}", functools.partial(bird_waits, name)
+
+
+tests_of_routers = with_each_router()
+
+
+def test_bird_and_a_reboot(a, b):
     with host(a, ROUTERS["bgp"][0]) as peer, Bird(b) as router:
         router.configure(ROUTERS["bgp"][1])
         with service(peer, b):
@@ -145,7 +155,8 @@ def bird_and_a_reboot(a, b):
     assert gone - began < 100 * MS, gone - began
 
 
-def frr_waits(a, b):
+@only_if(os.path.exists(f"{ROOT}/usr/lib/frr"))
+def test_frr_waits(a, b):
     """Few versions do by themselves. bfd_manual.py has the remedies."""
     with host(a, ROUTERS["bgp"][0]) as peer, Frr(b) as router:
         router.begin()
@@ -158,16 +169,5 @@ def frr_waits(a, b):
         check("the route is back", returns_too_early(peer, b), not frr_waits_for_bfd())
 
 
-def tests():
-    for name in ROUTERS:
-        for how, number in ("killed", signal.SIGKILL), ("frozen", signal.SIGSTOP):
-            yield f"{how}_{name}", functools.partial(death, name, number)
-        yield f"bird_waits_{name}", functools.partial(bird_waits, name)
-    yield "bird_and_a_reboot", bird_and_a_reboot
-    if os.path.exists(f"{ROOT}/usr/lib/frr"):
-        yield "frr_waits", frr_waits
-
-
 need_virtual_time()
-sys.exit(run_tests([(name, functools.partial(with_new_nodes, test)) for name, test in tests()],
-                   prepare))
+sys.exit(main(globals(), prepare, with_new_nodes))

@@ -81,6 +81,11 @@ def sequence_numbers(kind, _a, r):
         r.counts(counter, encode(r.own, r.key, r.seq + ahead))
 
 
+tests_of_types = {f"{test.__name__}_{kind}": functools.partial(test, kind)
+                  for test, kinds in ((sent_packets, TYPES), (wrong_packets, TYPES),
+                                      (sequence_numbers, NUMBERED)) for kind in kinds}
+
+
 def test_forgery_teaches_no_number(_a, r):
     """6.7.3 would learn the number first, and so lock the peer out."""
     r.key = Key("meticulous-sha1", 1, b"secret")
@@ -143,7 +148,4 @@ def test_a_key_is_found_but_not_shown(a, r):
         has(a.do("node-get", {"key-peer": name, "bfd-key": key}), key_found=found)
 
 
-sys.exit(main({**{f"test_{test.__name__}_{kind}": functools.partial(test, kind)
-                  for test, kinds in ((sent_packets, TYPES), (wrong_packets, TYPES),
-                                      (sequence_numbers, NUMBERED)) for kind in kinds},
-               **globals()}))
+sys.exit(main(globals()))

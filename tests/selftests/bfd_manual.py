@@ -17,7 +17,7 @@ from pathlib import Path
 from bfd_speakers import (ANYCAST, HAS_MGMTD, ROOT, Bird, Frr, frr_version, frr_waits_for_bfd,
                           prepare)
 from cables import with_new_nodes
-from nodes import HBCTL, check, run, run_tests, wait_for
+from nodes import HBCTL, check, main, only_if, run, wait_for
 from pages import blocks, text_of
 from promptly import S, need_virtual_time, sleep
 
@@ -75,7 +75,7 @@ def the_route_follows(a, b, meanwhile=lambda: None, after=0):
     works(a, b)
 
 
-def first_session(a, b):
+def test_first_session(a, b):
     with Bird(b) as router:
         router.configure(KERNEL + example("protocol static"))
         run(*shell(a, example("hbctl peer add")))
@@ -84,7 +84,7 @@ def first_session(a, b):
         the_route_follows(a, b)
 
 
-def keys(a, b):
+def test_keys(a, b):
     """Each of the three steps on one end after the other"""
     def configure(*ids):
         passwords = "".join(password.replace("SECRET", f"secret {i}").replace("id 1", f"id {i}")
@@ -109,17 +109,6 @@ def keys(a, b):
         check("ups and downs", (a.peer("tor-1")["ups"], a.peer("tor-1")["downs"]), (1, 0))
 
 
-def frr_static(a, b):
-    with Frr(b) as router:
-        router.begin()
-        router.configure("bfdd", *example("detect-multiplier").strip().splitlines())
-        router.daemon("staticd")
-        # mgmtd keeps the route until staticd has connected to it.
-        router.configure("mgmtd", example("10.0.0.1 bfd profile").strip())
-        serve(a)
-        the_route_follows(a, b)
-
-
 @contextlib.contextmanager
 def bird_router(b):
     with Bird(b) as router:
@@ -142,22 +131,6 @@ def frr_router(b):
         accepted = router.ask("bgpd", "configure terminal", lines[0], strict).endswith(4 * "\0")
         check(f"it knows '{strict.strip()}'", accepted, frr_version() >= (10, 4))
         yield accepted or frr_waits_for_bfd()
-
-
-def frr_strict(a, b):
-    """The node always announces the address. bgpd would take it again within two minutes."""
-    def stays_away():
-        for _ in range(150):
-            sleep(S)
-            check("the route is back", is_routed(b), False)
-
-    serve(a)
-    with Bird(a) as bird:
-        run(*shell(a, example("type dummy")))
-        bird.configure(example("protocol direct").replace("neighbor", f"{EAGER} neighbor"))
-        with frr_router(b):
-            # bgpd ignores a failure in the second in which it has connected.
-            the_route_follows(a, b, stays_away, 2 * S)
 
 
 @contextlib.contextmanager
@@ -192,24 +165,45 @@ def the_node_stops_announcing(router, a, b):
             check("the route is back", is_routed(b), False)
 
 
+test_bgp_with_bird = functools.partial(the_node_stops_announcing, bird_router)
+if os.path.exists(f"{ROOT}/usr/lib/frr"):
+    test_bgp_with_frr = functools.partial(the_node_stops_announcing, frr_router)
+
+
+@only_if(HAS_MGMTD)
+def test_frr_static(a, b):
+    with Frr(b) as router:
+        router.begin()
+        router.configure("bfdd", *example("detect-multiplier").strip().splitlines())
+        router.daemon("staticd")
+        # mgmtd keeps the route until staticd has connected to it.
+        router.configure("mgmtd", example("10.0.0.1 bfd profile").strip())
+        serve(a)
+        the_route_follows(a, b)
+
+
+@only_if(frr_version() >= (10, 4))
+def test_frr_strict(a, b):
+    """The node always announces the address. bgpd would take it again within two minutes."""
+    def stays_away():
+        for _ in range(150):
+            sleep(S)
+            check("the route is back", is_routed(b), False)
+
+    serve(a)
+    with Bird(a) as bird:
+        run(*shell(a, example("type dummy")))
+        bird.configure(example("protocol direct").replace("neighbor", f"{EAGER} neighbor"))
+        with frr_router(b):
+            # bgpd ignores a failure in the second in which it has connected.
+            the_route_follows(a, b, stays_away, 2 * S)
+
+
 def at_254(test, a, b):
     b.ip("addr del 10.0.0.2/24 dev eth0")
     b.ip("addr add 10.0.0.254/24 dev eth0")
     test(a, b)
 
 
-def tests():
-    yield "first_session", first_session
-    yield "keys", keys
-    yield "bgp_with_bird", functools.partial(the_node_stops_announcing, bird_router)
-    if os.path.exists(f"{ROOT}/usr/lib/frr"):
-        yield "bgp_with_frr", functools.partial(the_node_stops_announcing, frr_router)
-    if HAS_MGMTD:
-        yield "frr_static", frr_static
-    if frr_version() >= (10, 4):
-        yield "frr_strict", frr_strict
-
-
 need_virtual_time()
-sys.exit(run_tests([(name, functools.partial(with_new_nodes, functools.partial(at_254, test)))
-                    for name, test in tests()], prepare))
+sys.exit(main(globals(), prepare, lambda test, *_: with_new_nodes(functools.partial(at_254, test))))

@@ -16,7 +16,7 @@ from attributes import bfd_key
 from bfd import MULTIHOP_PORT, PORT, TYPES, Key, P, Peer, Router, decode, has
 from bfd_speakers import ROOT, Bird, Frr, Keepalived, OpenVswitch, prepare
 from cables import with_new_nodes
-from nodes import check, enter, run_tests, stalls, wait_for
+from nodes import check, enter, main, only_if, stalls, wait_for
 from promptly import S, need_virtual_time, sleep
 
 
@@ -182,7 +182,8 @@ def all_kinds_of_packets(a, b):
                         yield frame, decode(frame[payload:]), number
 
 
-def tshark(a, b):
+@only_if(os.path.exists(f"{ROOT}/usr/bin/tshark"))
+def test_tshark(a, b):
     """It finds the same fields, and has no remark."""
     packets = list(all_kinds_of_packets(a, b))
     check("kinds", len({(packet.state, number) for _, packet, number in packets}), 4 * 6)
@@ -200,9 +201,7 @@ def tshark(a, b):
     print(f"# {len(packets)} packets")
 
 
-def tests():
-    if os.path.exists(f"{ROOT}/usr/bin/tshark"):
-        yield "tshark", tshark
+def with_each_speaker():
     for kind, program in ((Bird, "sbin/bird"), (Frr, "lib/frr"), (Keepalived, "sbin/keepalived"),
                           (OpenVswitch, "bin/ovs-vsctl")):
         if not os.path.exists(f"{ROOT}/usr/{program}"):
@@ -214,6 +213,6 @@ def tests():
                 yield f"bird_{name}", functools.partial(authentication, name)
 
 
+tests_of_speakers = with_each_speaker()
 need_virtual_time()
-sys.exit(run_tests([(name, functools.partial(with_new_nodes, test)) for name, test in tests()],
-                   prepare))
+sys.exit(main(globals(), prepare, with_new_nodes))

@@ -17,7 +17,7 @@ import subprocess
 import sys
 
 from attributes import key
-from nodes import check, load_helper, run, run_tests, sets_up, skip, wait_for
+from nodes import check, load_helper, main, run, sets_up, skip, wait_for
 
 DRIVER = "/sys/bus/virtio/drivers/virtio_net"
 GASP = "/sys/module/hb/parameters/gasp"
@@ -49,7 +49,7 @@ def prepare():
 
 
 @sets_up
-def plug_cards(a, b):
+def test_plug_cards(a, b):
     for number, (node, card) in enumerate(zip((a, b), cards), 1):
         run("ip", "link", "set", card, "netns", node.space, "name", "card")
         node.ip(f"addr add 10.8.0.{number}/24 dev card")
@@ -89,7 +89,7 @@ def dead(*nodes):
     nft("delete table inet dead")
 
 
-def panic(a, b):
+def test_panic(a, b):
     """Each node hears of it from the other one, and drops the other copies."""
     def told(node):
         return [(event["to"], event["reason"]) for event in node.events(since[node]["events"] + 1)]
@@ -111,7 +111,7 @@ def panic(a, b):
     run("rmmod", "hb_panic")
 
 
-def nothing_is_ready_in_vain(a, b):
+def test_nothing_is_ready_in_vain(a, b):
     meet(a, b, "addr4", "10.8.0.")
     a.ip("link set card down")
     ready(0, a, b)
@@ -125,7 +125,7 @@ def nothing_is_ready_in_vain(a, b):
     ready(0, a, b)
 
 
-def cards_go(a, b):
+def test_cards_go(a, b):
     """While frames for them are ready"""
     meet(a, b, "addr4", "10.8.0.")
     for card in cards:
@@ -133,4 +133,4 @@ def cards_go(a, b):
         wait_for(f"the end of {card}", lambda: remover.poll() is not None)
 
 
-sys.exit(run_tests((plug_cards, panic, nothing_is_ready_in_vain, cards_go), prepare))
+sys.exit(main(globals(), prepare))

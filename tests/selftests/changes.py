@@ -13,7 +13,7 @@ import sys
 import time
 
 from attributes import key, settings
-from nodes import HEADER, check, enter, run_tests, sets_up, skip, wait_for
+from nodes import HEADER, check, enter, main, sets_up, skip, wait_for
 
 US, MS, S = 10 ** 3, 10 ** 6, 10 ** 9       # ns
 LATE = 2 * MS           # at most, for a verdict
@@ -100,7 +100,33 @@ def timing(change, a, b):
         configure(a, {**PEER, **new})
 
 
-def shorter_during_a_silence(a, b):
+def cut(change, a, _b):
+    events = a.client()
+    events.ntf_subscribe("events")
+    configure(a, PEER)
+    a.do("peer-set", {**PEER, **change})
+    check_death(events, last_beat(a), PEER)
+    configure(a, PEER)
+
+
+@sets_up
+def test_pair_is_up(a, b):
+    a.do("node-set", {"name": "a"})
+    b.do("node-set", {"name": "b"})
+    a.do("peer-new", PEER)
+    b.do("peer-new", {"name": "a", "path": [{"addr4": "10.0.0.1"}], "auth": "none",
+                      "interval-us": 1000, "multiplier": 255})
+    wait_for("up", lambda: settled(a, PEER))
+    # Silences in a row can make b lose its neighbour. ARP would then hold a heartbeat back, and
+    # a would rightly be patient with this queue.
+    b.ip("neigh change 10.0.0.1 dev eth0 nud permanent")
+
+
+tests_of_timings = {name: functools.partial(timing, change) for name, change in TIMINGS.items()}
+tests_of_cuts = {name: functools.partial(cut, change) for name, change in CUTS.items()}
+
+
+def test_shorter_during_a_silence(a, b):
     """The verdict does not wait for the next heartbeat of a."""
     events = a.client()
     events.ntf_subscribe("events")
@@ -114,16 +140,7 @@ def shorter_during_a_silence(a, b):
     configure(a, PEER)
 
 
-def cut(change, a, _b):
-    events = a.client()
-    events.ntf_subscribe("events")
-    configure(a, PEER)
-    a.do("peer-set", {**PEER, **change})
-    check_death(events, last_beat(a), PEER)
-    configure(a, PEER)
-
-
-def port(a, b):
+def test_port(a, b):
     """Nobody hears a at another port. Node b says so when its own detection time is over."""
     events = a.client()
     events.ntf_subscribe("events")
@@ -135,7 +152,7 @@ def port(a, b):
     configure(a, PEER)
 
 
-def enabled(a, _b):
+def test_enabled(a, _b):
     events = a.client()
     events.ntf_subscribe("events")
     for value, state in ((0, "admin-down"), (1, "up")):
@@ -145,7 +162,7 @@ def enabled(a, _b):
         assert event["monotonic-ns"] - began < 300 * MS, event
 
 
-def adaptive_again(a, _b):
+def test_adaptive_again(a, _b):
     """The time with fixed detection is no late beat, from which adaptive detection learns."""
     adaptive = {**PEER, "detect": "adaptive", "ceiling-us": 9000000}
     a.do("peer-set", adaptive)
@@ -159,7 +176,7 @@ def adaptive_again(a, _b):
     a.do("peer-set", PEER)
 
 
-def hold_up(a, b):
+def test_hold_up(a, b):
     """It is in force for a peer that is back already."""
     events = a.client()
     events.ntf_subscribe("events")
@@ -171,25 +188,6 @@ def hold_up(a, b):
     a.do("peer-set", {"name": "b", "hold-up-us": 0})
     event = change_to(events, "up")
     assert event["monotonic-ns"] - began < 300 * MS, event
-
-
-def maintenance(a, b):
-    """A silence in it is no death until it ends, whoever announced it."""
-    events = a.client()
-    events.ntf_subscribe("events")
-    for node, request in ((a, ("peer-set", {"name": "b"})), (b, ("node-set", {}))):
-        configure(a, PEER)
-        node.do(request[0], {**request[1], "maintenance-us": 3600000000})
-        wait_for("maintenance", lambda: a.peer("b").get("maintenance-us") or
-                 a.peer("b")["remote-maintenance"])
-        with b.silent():
-            event = change_to(events, "left")
-            check("reason", event["reason"], "maintenance")
-            began = time.monotonic_ns()
-            a.do("peer-set", {"name": "b", "maintenance-us": 0})
-            event = change_to(events, "down")
-            assert event["monotonic-ns"] - began < 300 * MS, event
-        node.do(request[0], {**request[1], "maintenance-us": 0})
 
 
 def play_reboot(sock, reason):
@@ -230,31 +228,34 @@ def time_to_return(setting, why, a, b):
             a.do("peer-del", {"name": "r"})
 
 
-@sets_up
-def pair_is_up(a, b):
-    a.do("node-set", {"name": "a"})
-    b.do("node-set", {"name": "b"})
-    a.do("peer-new", PEER)
-    b.do("peer-new", {"name": "a", "path": [{"addr4": "10.0.0.1"}], "auth": "none",
-                      "interval-us": 1000, "multiplier": 255})
-    wait_for("up", lambda: settled(a, PEER))
-    # Silences in a row can make b lose its neighbour. ARP would then hold a heartbeat back, and
-    # a would rightly be patient with this queue.
-    b.ip("neigh change 10.0.0.1 dev eth0 nud permanent")
+def test_maintenance(a, b):
+    """A silence in it is no death until it ends, whoever announced it."""
+    events = a.client()
+    events.ntf_subscribe("events")
+    for node, request in ((a, ("peer-set", {"name": "b"})), (b, ("node-set", {}))):
+        configure(a, PEER)
+        node.do(request[0], {**request[1], "maintenance-us": 3600000000})
+        wait_for("maintenance", lambda: a.peer("b").get("maintenance-us") or
+                 a.peer("b")["remote-maintenance"])
+        with b.silent():
+            event = change_to(events, "left")
+            check("reason", event["reason"], "maintenance")
+            began = time.monotonic_ns()
+            a.do("peer-set", {"name": "b", "maintenance-us": 0})
+            event = change_to(events, "down")
+            assert event["monotonic-ns"] - began < 300 * MS, event
+        node.do(request[0], {**request[1], "maintenance-us": 0})
 
 
-def every_setting_has_a_test(_a, _b):
+test_return_within = functools.partial(time_to_return, "return-within-us", "reboot")
+test_device_return = functools.partial(time_to_return, "device-return-us", "device")
+
+
+def test_every_setting_has_a_test(_a, _b):
     check("settings", {setting.path for setting in settings("peer-set")},
           {*TIMINGS, *CUTS, *REST, *INERT})
 
 
 if not os.environ.get("HB_ICOUNT"):
     skip("this needs virtual time (tests/guest/run --icount)")
-sys.exit(run_tests((
-    pair_is_up,
-    *((name, functools.partial(timing, change)) for name, change in TIMINGS.items()),
-    *((name, functools.partial(cut, change)) for name, change in CUTS.items()),
-    shorter_during_a_silence, port, enabled, adaptive_again, hold_up, maintenance,
-    ("return_within", functools.partial(time_to_return, "return-within-us", "reboot")),
-    ("device_return", functools.partial(time_to_return, "device-return-us", "device")),
-    every_setting_has_a_test)))
+sys.exit(main(globals()))

@@ -5,14 +5,13 @@
 # kernel has what the file says, and nobody who stays in the file notices anything. Broken
 # files name the broken line, and change nothing.
 
-import functools
 import os
 import random
 import sys
 import tempfile
 import time
 
-from nodes import HBCTL, check, enter, run, run_tests, sets_up, wait_for
+from nodes import HBCTL, check, enter, main, run, sets_up, wait_for
 
 EDITS = int(os.environ.get("EDITS", 20))
 BREAKS = {
@@ -258,15 +257,13 @@ def test_a_thousand_nodes(a, _b, file):
     a.do("peer-del", {"all": True})
 
 
-def main():
+def with_a_file():
     with tempfile.TemporaryDirectory() as folder:
         file = File(folder)
         for key in file.keys:
             run(HBCTL, "key", "generate", key)
-        tests = [(name[5:], functools.wraps(test)(lambda a, b, test=test: test(a, b, file)))
-                 for name, test in globals().items() if name.startswith("test_")]
-        return run_tests(tests)
+        return main(globals(), fixture=lambda test, a, b: test(a, b, file))
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    sys.exit(with_a_file())

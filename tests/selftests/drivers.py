@@ -17,7 +17,7 @@ import subprocess
 import sys
 import time
 
-from nodes import Skip, check, load_helper, run, run_tests, sets_up, skip, wait_for
+from nodes import Skip, check, load_helper, main, run, sets_up, skip, wait_for
 
 ALL = "/sys/module/hb/parameters/gasp_all"
 PCI = "/sys/bus/pci/drivers"
@@ -55,7 +55,7 @@ def take(node, driver, number):
 
 
 @sets_up
-def plug_b(a, b):
+def test_plug_b(a, b):
     take(b, "virtio-pci", 2)
     for node in a, b:
         node.do("node-set", {"name": node.name})
@@ -97,14 +97,14 @@ def is_told(a, b):
     return any(event.get("reason") == "panic" for event in b.events(since))
 
 
-def a_safe_driver_tells(a, b):
+def test_a_safe_driver_tells(a, b):
     with card(a, b, "e1000e"):
         check("ready", is_ready(a), True)
         check("doctor", "no last message" in a.hbctl("doctor")[1], False)
         check("told", is_told(a, b), True)
 
 
-def another_driver_tells_only_on_request(a, b):
+def test_another_driver_tells_only_on_request(a, b):
     with card(a, b, "vmxnet3"):
         check("ready", is_ready(a), False)
         check("doctor", "gasp_all" in a.hbctl("doctor")[1], True)
@@ -127,7 +127,7 @@ def set_iommu(driver, kind):
     write(f"{PCI}/{driver}/bind", os.path.basename(slot))
 
 
-def a_translating_iommu_is_not_safe(a, b):
+def test_a_translating_iommu_is_not_safe(a, b):
     set_iommu("e1000e", "DMA")
     try:
         with card(a, b, "e1000e"):
@@ -138,5 +138,4 @@ def a_translating_iommu_is_not_safe(a, b):
         set_iommu("e1000e", "identity")
 
 
-sys.exit(run_tests((plug_b, a_safe_driver_tells, another_driver_tells_only_on_request,
-                    a_translating_iommu_is_not_safe), prepare))
+sys.exit(main(globals(), prepare))

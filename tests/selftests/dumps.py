@@ -10,7 +10,7 @@ import sys
 import time
 
 from attributes import key
-from nodes import Netlink, NlError, add_both, check, run_tests, sets_up, wait_for
+from nodes import Netlink, NlError, add_both, check, main, sets_up, wait_for
 from lib.ynl import NlAttr, NlMsgs      # nodes.py has found this folder
 
 INTERRUPTED = 0x10          # NLM_F_DUMP_INTR
@@ -49,13 +49,13 @@ def check_names(what, names, want):
 
 
 @sets_up
-def many_peers(a, _b):
+def test_many_peers(a, _b):
     a.do("node-set", {"name": "a"})
     for name in STAY:
         add(a, name)
 
 
-def whole(a, _b):
+def test_whole(a, _b):
     for request in DUMPS:
         names, intr = dump(a.client(), request)
         check_names(request, names, STAY)
@@ -66,7 +66,7 @@ def whole(a, _b):
           [])
 
 
-def change_is_marked(a, _b):
+def test_change_is_marked(a, _b):
     def once(change, done, _seen):
         if not done:
             done.append(a.do(*change))
@@ -80,7 +80,7 @@ def change_is_marked(a, _b):
         check(f"mark after {change[0]}", intr, change[0] != "stats-get")
 
 
-def peers_come_and_go(a, _b):
+def test_peers_come_and_go(a, _b):
     """A dump would never end if peers were added after each part until its end."""
     others, numbers = [], itertools.count()
 
@@ -102,7 +102,7 @@ def peers_come_and_go(a, _b):
         a.do("peer-del", {"name": name})
 
 
-def one_peer(a, _b):
+def test_one_peer(a, _b):
     for request, name in DUMPS.items():
         check(request, [peer[name] for peer in a.ynl.dump(request, {name: "stay7"})],
               ["stay7"])
@@ -114,7 +114,7 @@ def one_peer(a, _b):
             raise AssertionError(f"{request} finds nobody")
 
 
-def events(a, _b):
+def test_events(a, _b):
     """There is a message even if there is no event, and as many as are needed."""
     since = a.ynl.dump("event-get", {})[0]["next"]
     check("no event", len(a.ynl.dump("event-get", {"since": since})), 1)
@@ -126,7 +126,7 @@ def events(a, _b):
     check("numbers", numbers, list(range(since, since + 3 * len(STAY))))
 
 
-def full_at_each_attribute(a, b):
+def test_full_at_each_attribute(a, b):
     """Messages get 4 bytes longer each time, until each attribute of each peer was the
     first one without room. A peer is then in the next message, and whole."""
     a.do("peer-del", {"all": True})
@@ -153,5 +153,4 @@ def full_at_each_attribute(a, b):
             check(f"{request} in {room} bytes", dump(client, request, room), (want, False))
 
 
-sys.exit(run_tests((many_peers, whole, change_is_marked, peers_come_and_go, one_peer, events,
-                    full_at_each_attribute)))
+sys.exit(main(globals()))

@@ -15,7 +15,7 @@ import socket
 import sys
 
 from attributes import bfd_key, key
-from nodes import SPEC, NlError, YnlFamily, add_both, check, run, run_tests, sets_up, skip
+from nodes import SPEC, NlError, YnlFamily, add_both, check, main, run, sets_up, skip
 
 DEBUGFS = "/sys/kernel/debug"
 FAULTS = ("failslab", "fail_page_alloc")
@@ -125,12 +125,12 @@ def sweep_request(node, request, attrs, undo):
 
 
 @sets_up
-def pair_is_up(a, b):
+def test_pair_is_up(a, b):
     add_both(a, b)
     limit_to(*text_of_module())
 
 
-def requests(a, _b):
+def test_requests(a, _b):
     forget = ("peer-del", {"name": "c"})
     failed = sweep_request(a, "node-set", {"key": [key(1)], "key-send": 1},
                            ("node-set", {"key": [{"slot": 1}]}))
@@ -162,7 +162,7 @@ def requests(a, _b):
     assert failed > 10, f"only {failed} allocations"
 
 
-def requests_for_bfd(a, _b):
+def test_requests_for_bfd(a, _b):
     a.do("peer-new", ROUTER)
     more = {"name": "c", "path": [{"addr6": "fd00::5"}]}
     assert sweep_request(a, "path-new", more, ("path-del", more))
@@ -171,7 +171,7 @@ def requests_for_bfd(a, _b):
     a.do("peer-del", {"name": "c"})
 
 
-def keys_of_all_peers(a, _b):
+def test_keys_of_all_peers(a, _b):
     """A new key of the node is used for all of its peers, or for none."""
     new = [("node-set", {"key": [key(2, byte)], "key-send": 2}) for byte in (1, 2)]
     a.do(*new[0])
@@ -184,7 +184,7 @@ def keys_of_all_peers(a, _b):
         a.do("peer-del", {"name": name})
 
 
-def replies(a, _b):
+def test_replies(a, _b):
     """The kernel allocates the messages of dumps itself."""
     for request in ("node-get", "stats-get"):
         assert sweep(request, lambda name=request: a.do(name), lambda error: None)
@@ -233,7 +233,7 @@ def start_bfd(nth):
     return struck, error
 
 
-def namespaces(_a, _b):
+def test_namespaces(_a, _b):
     for what, call in (("a namespace", lambda nth: failing(nth, unshare)),
                        ("a node", start_node), ("a BFD peer", start_bfd)):
         nth, code = 0, 1
@@ -245,7 +245,7 @@ def namespaces(_a, _b):
         assert nth > 2, nth
 
 
-def nobody_died(a, b):
+def test_nobody_died(a, b):
     for node, name in ((a, "b"), (b, "a")):
         check("state and deaths", (node.peer(name)["state"], node.peer(name)["downs"]),
               ("up", 0))
@@ -260,7 +260,7 @@ def load():
             raise OSError(ctypes.get_errno(), "finit_module")
 
 
-def loading(_a, _b):
+def test_loading(_a, _b):
     """Only allocations below the function that calls the init functions of a module: the
     kernel itself makes others. When a slab cache can't be created, the kernel complains on
     the console, so these allocations do not fail."""
@@ -281,8 +281,7 @@ def loading(_a, _b):
     assert refused
 
 
-STATUS = run_tests((pair_is_up, requests, requests_for_bfd, keys_of_all_peers, replies, namespaces,
-                    nobody_died, loading), prepare)
+STATUS = main(globals(), prepare)
 limit_to(0, 2 ** 64 - 1)        # as before, for other tests
 limit_to(0, 0, "reject")
 sys.exit(STATUS)

@@ -16,7 +16,7 @@ import sys
 import tempfile
 import time
 
-from nodes import HBCTL, HELPERS, ROOT, Node, add_both, check, plug, run, run_tests, wait_for
+from nodes import HBCTL, HELPERS, ROOT, Node, add_both, check, main, plug, run, wait_for
 
 KEPT = 8192             # events in the kernel's ring
 ADDRESSES = {"b": "10.0.0.2", "c": "10.1.0.2", **{f"x{i}": f"10.0.0.{10 + i}" for i in range(6)}}
@@ -193,21 +193,6 @@ class Operator(contextlib.ExitStack):
         self.check()
 
 
-def a_random_operator(a, b):
-    seed = int(os.environ.get("SEED", 1))
-    print(f"# seed {seed}")
-    with Operator(a, b, random.Random(seed)) as it:
-        rounds = [(it.overflow,), (it.overflow, it.loss), (it.reload,), (it.overflow, it.reload)]
-        for _ in range(int(os.environ.get("ROUNDS", 1))):
-            for troubles in it.rng.sample(rounds, len(rounds)):
-                for step in *4 * [it.step], it.edit:
-                    step()
-                    it.check()
-                it.play(*troubles)
-            it.reload()
-            it.check()
-
-
 def told(node, command):
     """The events of a command"""
     since = node.json("stats")[0]["events"] + 1
@@ -218,7 +203,7 @@ def told(node, command):
             if event["event"] in ("state", "service", "removed", "replaced")]
 
 
-def what_comes_and_goes(a, b):
+def test_what_comes_and_goes(a, b):
     """A removal is admin-down, because programs may act on down and on left."""
     add_both(a, b)
     b.do("service-new", {"name": "web", "state": "up"})
@@ -247,7 +232,22 @@ def what_comes_and_goes(a, b):
     b.do("peer-del", {"all": True})
 
 
-def a_monitor_that_continues(*_):
+def test_a_random_operator(a, b):
+    seed = int(os.environ.get("SEED", 1))
+    print(f"# seed {seed}")
+    with Operator(a, b, random.Random(seed)) as it:
+        rounds = [(it.overflow,), (it.overflow, it.loss), (it.reload,), (it.overflow, it.reload)]
+        for _ in range(int(os.environ.get("ROUNDS", 1))):
+            for troubles in it.rng.sample(rounds, len(rounds)):
+                for step in *4 * [it.step], it.edit:
+                    step()
+                    it.check()
+                it.play(*troubles)
+            it.reload()
+            it.check()
+
+
+def test_a_monitor_that_continues(*_):
     """Its reader knows a peer that causes no event before the module goes."""
     with contextlib.closing(Node("d")) as node:
         does(node, "node", "set", "name", "d")
@@ -261,7 +261,7 @@ def a_monitor_that_continues(*_):
             wait_for("the end of the peer", lambda: not monitor.read())
 
 
-def commands_that_outlive_the_module(_a, _b):
+def test_commands_that_outlive_the_module(_a, _b):
     """The monitor stands still while the next module gets its peer, and must miss no event."""
     def start(*words):
         return stack.enter_context(Subscriber(node, HBCTL, *words))
@@ -309,5 +309,4 @@ def commands_that_outlive_the_module(_a, _b):
 
 
 # The clients of this file do not outlive a reload, so the tests with one come last.
-sys.exit(run_tests([what_comes_and_goes, a_random_operator, a_monitor_that_continues,
-                    commands_that_outlive_the_module]))
+sys.exit(main(globals()))

@@ -23,8 +23,7 @@ import sys
 import time
 
 from attributes import ADDRESS, bfd_key, key, settings
-from nodes import (HEADER, Netlink, Node, add_both, check, enter, run, run_tests, sets_up, skip,
-                   wait_for)
+from nodes import HEADER, Netlink, Node, add_both, check, enter, main, run, sets_up, skip, wait_for
 
 COUNT = int(os.environ.get("COUNT", 20000))
 SEED = os.environ.get("SEED", str(random.randrange(2 ** 32)))
@@ -130,7 +129,7 @@ def good_requests(node):
             for request, attrs in requests]
 
 
-def requests(_a, _b):
+def test_requests(_a, _b):
     node = Node("f")
     interval = node.ynl.attr_sets["peer"]["interval-us"].value
 
@@ -205,11 +204,11 @@ def inject(tun, port, data):
 
 
 @sets_up
-def pair_is_up(a, b):
+def test_pair_is_up(a, b):
     add_both(a, b)
 
 
-def packets(a, b):
+def test_packets(a, b):
     tun = open_tun(a)
     a.do("peer-new", {"name": "f", "path": [{"addr4": "10.0.9.2"}], "interval-us": 100000,
                       "auth": "none"})
@@ -259,7 +258,7 @@ def packets(a, b):
     os.close(tun)
 
 
-def bfd_packets(a, _b):
+def test_bfd_packets(a, _b):
     """Peer f has a single hop, and g has multihop and a password. Meanwhile f is changed."""
     tun = open_tun(a)
     peers = {"f": {}, "g": {"multihop": 1, "bfd-auth": "simple", "bfd-key": [bfd_key(1)]}}
@@ -290,7 +289,7 @@ def bfd_packets(a, _b):
     os.close(tun)
 
 
-def still_works(a, b):
+def test_still_works(a, b):
     with b.silent():
         wait_for("the death of b", lambda: a.peer("b")["state"] == "down")
     wait_for("its return", lambda: a.peer("b")["state"] == "up")
@@ -299,4 +298,4 @@ def still_works(a, b):
 subprocess.run(("modprobe", "-q", "tun"), check=False)
 if not os.path.exists("/dev/net/tun"):
     skip("there is no TUN device here")
-sys.exit(run_tests((requests, pair_is_up, packets, bfd_packets, still_works)))
+sys.exit(main(globals()))

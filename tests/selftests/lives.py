@@ -12,7 +12,7 @@ import sys
 import time
 
 from attributes import bfd_key, key
-from nodes import WAIT, check, index_of, run_tests, sets_up, skip, wait_for
+from nodes import WAIT, check, index_of, main, sets_up, skip, wait_for
 
 MS = 10 ** 6            # ns
 T, K = 500 * MS, 5      # interval and multiplier
@@ -369,7 +369,16 @@ def objects():
                    if words[0].startswith(("kmalloc", "hb_")))
 
 
-def requests_leave_nothing(a, b):
+@sets_up
+def test_link_local_addresses(a, b):
+    for number, node in enumerate((a, b), 1):
+        node.ip(f"addr add fe80::{number}/64 dev eth0 nodad")
+
+
+tests_of_lives = {kind: functools.partial(life, kind) for kind in KINDS}
+
+
+def test_requests_leave_nothing(a, b):
     """What a request allocates is free when its peer has gone, or when it is refused."""
     times = 50
     for node in a, b:
@@ -399,14 +408,6 @@ def requests_leave_nothing(a, b):
     wait_for("all memory free", lambda: objects() < before + times / 2)
 
 
-@sets_up
-def link_local_addresses(a, b):
-    for number, node in enumerate((a, b), 1):
-        node.ip(f"addr add fe80::{number}/64 dev eth0 nodad")
-
-
 if not os.environ.get("HB_ICOUNT"):
     skip("this needs virtual time (tests/guest/run --icount)")
-sys.exit(run_tests((link_local_addresses,
-                    *((kind, functools.partial(life, kind)) for kind in KINDS),
-                    requests_leave_nothing)))
+sys.exit(main(globals()))

@@ -6,14 +6,13 @@
 
 import collections
 import contextlib
-import functools
 import os
 import socket
 import struct
 import sys
 import time
 
-from nodes import BEAT, GOODBYE, HEADER, FakePeer, check, is_edit, run_tests, skip, stalls
+from nodes import BEAT, GOODBYE, HEADER, FakePeer, check, is_edit, main, skip, stalls
 
 MS, S = 10 ** 6, 10 ** 9        # ns
 DEFECT, MAINTENANCE, PAUSES, INCARNATIONS = 2, 4, 32, 64  # flags, as in kmod/wire/proto.h
@@ -437,5 +436,4 @@ def play(test, a, b):
 
 if not os.environ.get("HB_ICOUNT"):
     skip("this needs virtual time (tests/guest/run --icount)")
-sys.exit(run_tests([(name[5:], functools.partial(play, test))
-                    for name, test in globals().items() if name.startswith("test_")]))
+sys.exit(main(globals(), fixture=play))

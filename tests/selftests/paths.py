@@ -13,8 +13,8 @@ import sys
 import time
 
 from attributes import key
-from nodes import (Node, check, in_virtual_time, index_of, is_edit, plug, run, run_tests,
-                   sets_up, stalls, wait_for)
+from nodes import (Node, check, in_virtual_time, index_of, is_edit, main, plug, run, sets_up,
+                   stalls, wait_for)
 
 SHORT = {"auth": "none", "interval-us": 10000, "multiplier": 3}
 # For tests in which no path may time out. In real time, the host may stop a CPU for long.
@@ -55,7 +55,7 @@ def meet(a, b):
 
 
 @sets_up
-def second_cable(a, b):
+def test_second_cable(a, b):
     plug(a, b, "eth1", 1)
     for node in (a, b):
         node.do("node-set", {"name": node.name})
@@ -64,7 +64,7 @@ def second_cable(a, b):
     check("counters", [path["index"] for path in a.ynl.dump("path-stats-get", {})], [0, 1])
 
 
-def one_path_is_enough(a, b):
+def test_one_path_is_enough(a, b):
     """Cables fail in turn. The peer is up all the time."""
     for dev, index in (("eth0", 0), ("eth1", 1)):
         since = next_event(a)
@@ -79,7 +79,7 @@ def one_path_is_enough(a, b):
 
 
 @in_virtual_time
-def all_paths_fail(a, b):
+def test_all_paths_fail(a, b):
     """In every order, the death is told a detection time after the last heartbeat."""
     for order in (0, 1), (1, 0):
         since = next_event(a)
@@ -97,7 +97,7 @@ def all_paths_fail(a, b):
             check("silence", death["silence-ns"] - death["late-ns"], death["detect-ns"])
 
 
-def one_direction_fails(a, b):
+def test_one_direction_fails(a, b):
     since = next_event(b)
     with a.silent("eth1"):
         wait_for("path 1 down at b", lambda: states(b, "a")[1] == "down")
@@ -108,7 +108,7 @@ def one_direction_fails(a, b):
     check("changes of a", [event for event in events(b, since) if event[0] == "state"], [])
 
 
-def a_device_goes_down(a, b):
+def test_a_device_goes_down(a, b):
     """Its path says goodbye. The node does not."""
     since = next_event(b)
     a.ip("link set eth1 down")
@@ -120,7 +120,7 @@ def a_device_goes_down(a, b):
           [("path", 1, "down"), ("path", 1, "up")])
 
 
-def the_carrier_is_lost(a, b):
+def test_the_carrier_is_lost(a, b):
     """A cable to a switch comes loose for less than the detection time."""
     switch = Node("switch")
     switch.ip("link add br0 type bridge")
@@ -147,7 +147,7 @@ def the_carrier_is_lost(a, b):
     switch.close()
 
 
-def a_port_goes_down(a, b):
+def test_a_port_goes_down(a, b):
     """The device below a VLAN has another port, so nobody says goodbye."""
     kinds = {"bond0": ["add bond0 up type bond mode active-backup miimon 100",
                        "set port0 master bond0", "set port1 master bond0",
@@ -177,7 +177,7 @@ def a_port_goes_down(a, b):
             a.ip(f"link del {port}")
 
 
-def a_device_goes_down_slowly(a, b):
+def test_a_device_goes_down_slowly(a, b):
     """hb hears nothing meanwhile, which is not the fault of the peer."""
     meet(a, b)
     a.do("path-del", {"name": "b", "path": [{"index": 0}]})
@@ -192,7 +192,7 @@ def a_device_goes_down_slowly(a, b):
     assert death["monotonic-ns"] > began + 10 ** 9, (death, began)
 
 
-def a_failed_path_stays_ready(a, b):
+def test_a_failed_path_stays_ready(a, b):
     """While the peer is up, hb asks on all paths at full rate. The other cable may fail next."""
     def sent():
         return a.ynl.dump("path-stats-get", {})[1]["tx-beats"]
@@ -204,7 +204,7 @@ def a_failed_path_stays_ready(a, b):
         wait_for("100 questions", lambda: sent() > before + 100)
 
 
-def addresses_change(a, b):
+def test_addresses_change(a, b):
     """A path keeps its session when it leads to another address."""
     meet(a, b)
     # a drops what comes from the new address, until the path leads there.
@@ -224,7 +224,7 @@ def addresses_change(a, b):
     b.ip("addr del 10.1.0.3/25 dev eth1")
 
 
-def paths_come_and_go(a, b):
+def test_paths_come_and_go(a, b):
     """The peer stays up while one path is left."""
     meet(a, b)
     since = next_event(a), next_event(b)
@@ -243,30 +243,7 @@ def paths_come_and_go(a, b):
     a.ip("addr add 10.1.0.1/24 dev eth1")
 
 
-def paths_follow_routes_and_devices(a, b):
-    """A path with a device ignores a better route. A maintenance excuses no single path."""
-    a.ip("route add 10.1.0.2 dev eth0")
-    for node, name, number in (a, "b", 2), (b, "a", 1):
-        node.do("peer-del", {"all": True})
-        node.do("peer-new", {"name": name, **SHORT, "maintenance-us": 10 ** 9, "path": [
-            {"addr6": f"fd00::{number}"},
-            {"addr4": f"10.1.0.{number}", "ifindex": index_of(node, "eth1")}]})
-    up((a, "b"), (b, "a"))
-    since = next_event(a)
-    with b.silent("eth1"):
-        wait_for("path 1 down", lambda: states(a, "b") == ["up", "down"])
-    up((a, "b"), (b, "a"))
-    a.ip("route add prohibit fd00::2")
-    wait_for("no route", lambda: a.path("b").get("obstacle") == "no-route")
-    for route in "prohibit fd00::2", "10.1.0.2":
-        a.ip(f"route del {route}")
-    down = [event for event in a.events(since) if (event["type"], event["to"]) == ("path", "down")]
-    check("events", [(event["from"], event.get("ifindex"), event.get("addr6")) for event in down],
-          [("up", index_of(a, "eth1"), None), ("up", None, "fd00::2")])
-    assert down[0]["reason"] in ("timeout", "remote-defect"), down
-
-
-def the_last_path_is_deleted(a, b):
+def test_the_last_path_is_deleted(a, b):
     """Another path, which had failed, answers for the silence from then on."""
     meet(a, b)
     with b.silent("eth1"):
@@ -280,7 +257,7 @@ def the_last_path_is_deleted(a, b):
 
 
 @in_virtual_time
-def the_working_path_ends_first(a, b):
+def test_the_working_path_ends_first(a, b):
     """The other path is already silent. The last heartbeat counts, on whatever path."""
     detect_s = 2        # The silent path must not time out first.
     timing = {"interval-us": 100000, "multiplier": 10 * detect_s}
@@ -308,7 +285,30 @@ def the_working_path_ends_first(a, b):
     meet(a, b)
 
 
-def only_one_node_knows_both_cables(a, b):
+def test_paths_follow_routes_and_devices(a, b):
+    """A path with a device ignores a better route. A maintenance excuses no single path."""
+    a.ip("route add 10.1.0.2 dev eth0")
+    for node, name, number in (a, "b", 2), (b, "a", 1):
+        node.do("peer-del", {"all": True})
+        node.do("peer-new", {"name": name, **SHORT, "maintenance-us": 10 ** 9, "path": [
+            {"addr6": f"fd00::{number}"},
+            {"addr4": f"10.1.0.{number}", "ifindex": index_of(node, "eth1")}]})
+    up((a, "b"), (b, "a"))
+    since = next_event(a)
+    with b.silent("eth1"):
+        wait_for("path 1 down", lambda: states(a, "b") == ["up", "down"])
+    up((a, "b"), (b, "a"))
+    a.ip("route add prohibit fd00::2")
+    wait_for("no route", lambda: a.path("b").get("obstacle") == "no-route")
+    for route in "prohibit fd00::2", "10.1.0.2":
+        a.ip(f"route del {route}")
+    down = [event for event in a.events(since) if (event["type"], event["to"]) == ("path", "down")]
+    check("events", [(event["from"], event.get("ifindex"), event.get("addr6")) for event in down],
+          [("up", index_of(a, "eth1"), None), ("up", None, "fd00::2")])
+    assert down[0]["reason"] in ("timeout", "remote-defect"), down
+
+
+def test_only_one_node_knows_both_cables(a, b):
     """The second path finds nobody, and disturbs nobody."""
     meet(a, b)
     b.do("peer-set", {"name": "a", "path": [{"addr4": "10.0.0.1"}]})
@@ -318,7 +318,7 @@ def only_one_node_knows_both_cables(a, b):
     check("events", (events(a, since[0]), events(b, since[1])), ([], []))
 
 
-def a_question_waits_for_its_own_path(a, b):
+def test_a_question_waits_for_its_own_path(a, b):
     """b ends its session unnoticed, and asks again. The idle path must not answer. The busy path
     answers only a question that names the session which has ended."""
     slow = {"key": [{"slot": 1, "secret": bytes(range(32))}], "interval-us": 5000000}
@@ -340,7 +340,7 @@ def a_question_waits_for_its_own_path(a, b):
 
 
 @in_virtual_time
-def one_address_is_enough_for_two_paths(a, b):
+def test_one_address_is_enough_for_two_paths(a, b):
     """b has two addresses. a has one, so b knows one path, and keeps its session.
 
     With a key, an address proves nothing, so any path might fit. The session may move if a
@@ -395,7 +395,7 @@ def the_spare_path_takes_over(a, b):
 
 
 @in_virtual_time
-def a_spare_path_waits_for_a_failure(a, b):
+def test_a_spare_path_waits_for_a_failure(a, b):
     """Lost heartbeats move no session, but a failure does in time."""
     with_a_spare_path(a, b, 10)
     since = next_event(a), next_event(b)
@@ -409,7 +409,7 @@ def a_spare_path_waits_for_a_failure(a, b):
 
 
 @in_virtual_time
-def a_spare_path_keeps_a_lease(a, b):
+def test_a_spare_path_keeps_a_lease(a, b):
     """The lease is shorter than half the detection time, and the third member is absent."""
     def group():
         return b.ynl.dump("group-get", {})[0]
@@ -433,7 +433,7 @@ def a_spare_path_keeps_a_lease(a, b):
 
 
 @in_virtual_time
-def a_spare_path_ignores_a_longer_adaptive_time(a, b):
+def test_a_spare_path_ignores_a_longer_adaptive_time(a, b):
     """Only b has it, so a would declare b dead after a second."""
     with_a_spare_path(a, b, 10)
     b.do("peer-set", {"name": "a", "detect": "adaptive", "floor-us": 5 * 10**6})
@@ -444,7 +444,7 @@ def a_spare_path_ignores_a_longer_adaptive_time(a, b):
     assert waited_ms < 1000 or not os.environ.get("HB_ICOUNT"), waited_ms
 
 
-def one_path_is_slow(a, b):
+def test_one_path_is_slow(a, b):
     """Late packets of a session, or of a life, that is over change nothing."""
     def off_and_on():
         for enabled in (0, 1):
@@ -471,7 +471,7 @@ def one_path_is_slow(a, b):
         leaves_once(new_life)
 
 
-def a_second_path_holds_nobody(a, b):
+def test_a_second_path_holds_nobody(a, b):
     """A peer that was down is heard on one path. The other path returns later."""
     meet(a, b)
     a.do("peer-set", {"name": "b", "hold-up-us": HOLD_S * 10 ** 6})
@@ -489,7 +489,7 @@ def a_second_path_holds_nobody(a, b):
     check("mistakes", a.peer("b")["mistakes"], a.peer("b")["downs"])
 
 
-def a_thousand_peers_in_one_request(a, b):
+def test_a_thousand_peers_in_one_request(a, b):
     """With two paths each. Those that do not answer do not disturb b."""
     meet(a, b)
     since = next_event(a)
@@ -502,13 +502,4 @@ def a_thousand_peers_in_one_request(a, b):
     check("peers", a.do("node-get")["peers"], 1)
 
 
-sys.exit(run_tests((second_cable, one_path_is_enough, all_paths_fail, one_direction_fails,
-                    a_device_goes_down, the_carrier_is_lost, a_port_goes_down,
-                    a_device_goes_down_slowly, a_failed_path_stays_ready,
-                    addresses_change, paths_come_and_go, the_last_path_is_deleted,
-                    the_working_path_ends_first, paths_follow_routes_and_devices,
-                    only_one_node_knows_both_cables, a_question_waits_for_its_own_path,
-                    one_address_is_enough_for_two_paths, a_spare_path_waits_for_a_failure,
-                    a_spare_path_keeps_a_lease, a_spare_path_ignores_a_longer_adaptive_time,
-                    one_path_is_slow, a_second_path_holds_nobody,
-                    a_thousand_peers_in_one_request)))
+sys.exit(main(globals()))

@@ -13,7 +13,7 @@ import subprocess
 import sys
 import time
 
-from nodes import HELPERS, Skip, add_both, check, run, run_tests, stalls, wait_for
+from nodes import HELPERS, Skip, add_both, check, main, run, stalls, wait_for
 
 LATENCY = f"{HELPERS}/latency"
 MS = 1000       # us
@@ -73,7 +73,7 @@ def modules():
     return sorted(re.findall(r"^\w+", pathlib.Path("/proc/modules").read_text(), re.M))
 
 
-def a_calm_machine_is_precise(_a, _b):
+def test_a_calm_machine_is_precise(_a, _b):
     need_virtual_time()
     calm = Measurement(2).end()
     deaths, verdict, subscriber = (calm.count("deaths"), calm.figures("verdict"),
@@ -85,7 +85,7 @@ def a_calm_machine_is_precise(_a, _b):
     check("histogram", [sum(column) for column in zip(*calm.histogram())][1:], [deaths, deaths])
 
 
-def a_stall_shows_in_the_verdict(_a, _b):
+def test_a_stall_shows_in_the_verdict(_a, _b):
     """It postpones the verdict, so the event's `late` does not show it. The peer is alive for three
     quarters of the time, so one of several stalls meets a silence."""
     need_virtual_time()
@@ -102,7 +102,7 @@ def a_stall_shows_in_the_verdict(_a, _b):
     assert 50 * MS <= stalled.pause() < 53 * MS, stalled.text
 
 
-def a_stopped_process_shows_only_in_the_subscriber(_a, _b):
+def test_a_stopped_process_shows_only_in_the_subscriber(_a, _b):
     need_virtual_time()
     stopped = Measurement(60).begun()
     for pause in PAUSES:
@@ -116,7 +116,7 @@ def a_stopped_process_shows_only_in_the_subscriber(_a, _b):
     assert stopped.pause() < 5 * MS, stopped.text
 
 
-def a_cluster_is_left_alone(a, b):
+def test_a_cluster_is_left_alone(a, b):
     """Its node has the same port, and is in the namespace in which the program starts."""
     add_both(a, b)
     before, loaded = a.state(), modules()
@@ -143,7 +143,7 @@ def heartbeats_are_sent():
         instance.rmdir()
 
 
-def nothing_remains(_a, _b):
+def test_nothing_remains(_a, _b):
     for number in signal.SIGINT, signal.SIGKILL:
         ended = Measurement(60).begun()
         assert heartbeats_are_sent()
@@ -173,7 +173,7 @@ def loader_trap():
         mark.unlink(missing_ok=True)
 
 
-def wrong_words_are_refused(_a, _b):
+def test_wrong_words_are_refused(_a, _b):
     for word in "0", "3601", "-1", "5s", "":
         check(repr(word), refusal(LATENCY, word),
               (2, "latency: the duration must be 1 to 3600 seconds"))
@@ -181,7 +181,7 @@ def wrong_words_are_refused(_a, _b):
           (1, "latency: only root can measure"))
 
 
-def nothing_is_loaded(_a, _b):
+def test_nothing_is_loaded(_a, _b):
     """hbctl shows that the trap works. The nodes of this file end with the module."""
     if not os.environ.get("HB_KO"):
         raise Skip("HB_KO does not name the module")
@@ -197,6 +197,4 @@ def nothing_is_loaded(_a, _b):
             run("insmod", os.environ["HB_KO"])
 
 
-sys.exit(run_tests((a_calm_machine_is_precise, a_stall_shows_in_the_verdict,
-                    a_stopped_process_shows_only_in_the_subscriber, a_cluster_is_left_alone,
-                    nothing_remains, wrong_words_are_refused, nothing_is_loaded)))
+sys.exit(main(globals()))

@@ -15,8 +15,7 @@ import sys
 import time
 
 import pages
-from nodes import (HELPERS, add_both, check, enter, in_virtual_time, run, run_tests, sets_up,
-                   wait_for)
+from nodes import HELPERS, add_both, check, enter, in_virtual_time, main, run, sets_up, wait_for
 
 DEVICE = "/dev/hb/service"
 MORTAL = f"{HELPERS}/mortal"
@@ -133,13 +132,13 @@ def exited_before_its_children(a, b, process):
 
 
 @sets_up
-def pair_is_up(a, b):
+def test_pair_is_up(a, b):
     check("a node without services", error_of(serve(a)), "ENOENT")
     add_both(a, b)
 
 
 @in_virtual_time
-def service_ends_with_its_process(a, b):
+def test_service_ends_with_its_process(a, b):
     add(a)
     becomes(b, "stopped")
     for how, reason in ((lambda fd: os._exit(0), "none"), (lambda fd: os._exit(7), "error"),
@@ -159,7 +158,7 @@ def service_ends_with_its_process(a, b):
     becomes(b, "exited")
 
 
-def children_live_on(a, b):
+def test_children_live_on(a, b):
     """They keep the descriptor open, but cannot report."""
     add(a)
     read, write = os.pipe()
@@ -180,22 +179,7 @@ def children_live_on(a, b):
         os.close(fd)
 
 
-def a_child_shares_the_memory(a, b):
-    """The child of posix_spawn() hangs before it begins its program."""
-    add(a)
-    os.mkfifo("/run/hang")
-    process = serve(a, lambda fd: os.posix_spawn("/bin/true", ["true"], {}, file_actions=[
-        (os.POSIX_SPAWN_OPEN, 0, "/run/hang", os.O_RDONLY, 0)]))
-    process.wait_for_child()
-    time.sleep(2)
-    process.end()
-    becomes(b, "exited")
-    check("reason", last(b), ("exited", "killed"))
-    process.end_children()
-    os.unlink("/run/hang")
-
-
-def signals(a, b):
+def test_signals(a, b):
     """They come while the process registers."""
     add(a)
 
@@ -217,7 +201,7 @@ def signals(a, b):
 
 
 @in_virtual_time
-def frozen(a, b):
+def test_frozen(a, b):
     """Stopped, and without a CPU"""
     add(a, **{"detect-us": DETECT * 1000})
     process = serve(a, report)
@@ -246,7 +230,7 @@ def frozen(a, b):
     becomes(b, "exited")
 
 
-def new_program(a, b):
+def test_new_program(a, b):
     """A program that keeps the descriptor is the same process."""
     add(a)
 
@@ -278,7 +262,7 @@ def write_as_root(_ready):
     os.write(fd, b"pg")
 
 
-def any_program(a, b):
+def test_any_program(a, b):
     """hbctl begins to report, and becomes the program."""
     add(a)
     program = subprocess.Popen(("hbctl", "-n", a.space, "service", "run", "pg", "--", "sh", "-c",
@@ -296,7 +280,7 @@ def any_program(a, b):
     check("reason", last(b), ("exited", "killed"))
 
 
-def who_may_report(a, b):
+def test_who_may_report(a, b):
     """Root, and the user that root has named, for nobody else's service"""
     add(a)
     add(a, "web", user=NOBODY - 1)
@@ -327,7 +311,7 @@ def report_late(fd):
     os._exit(0)
 
 
-def too_often(a, _b):
+def test_too_often(a, _b):
     """Processes that come and go cannot flood the listeners."""
     add(a, **{"detect-us": DETECT * 1000})
     before, began = a.do("stats-get")["events"], time.monotonic()
@@ -342,7 +326,7 @@ def too_often(a, _b):
     check("a second later", serve(a, lambda fd: os._exit(0)).wait(), 0)
 
 
-def all_at_once(a, b):
+def test_all_at_once(a, b):
     """Processes end in all ways while their service comes and goes."""
     with contextlib.ExitStack() as stack:
         mortals = [stack.enter_context(subprocess.Popen(
@@ -355,7 +339,7 @@ def all_at_once(a, b):
     becomes(b, "stopped")
 
 
-def maintenance(a, b):
+def test_maintenance(a, b):
     """After a maintenance, the service has the state of its process."""
     add(a)
     process = serve(a)
@@ -398,7 +382,91 @@ def is_program(node, number, *want):
         if item.get("incarnation") == number] == [want])
 
 
-def incarnations(a, b):
+def test_removed_service(a, b):
+    add(a)
+    read, write = os.pipe()
+    process = serve(a, lambda fd: os.read(read, 1) and os.write(fd, b"\n"))
+    becomes(b, "up")
+    a.do("service-del", {"name": "pg"})
+    os.write(write, b"x")
+    check("error", error_of(process), "ENOENT")
+    for fd in read, write:
+        os.close(fd)
+
+
+def test_a_child_shares_the_memory(a, b):
+    """The child of posix_spawn() hangs before it begins its program."""
+    add(a)
+    os.mkfifo("/run/hang")
+    process = serve(a, lambda fd: os.posix_spawn("/bin/true", ["true"], {}, file_actions=[
+        (os.POSIX_SPAWN_OPEN, 0, "/run/hang", os.O_RDONLY, 0)]))
+    process.wait_for_child()
+    time.sleep(2)
+    process.end()
+    becomes(b, "exited")
+    check("reason", last(b), ("exited", "killed"))
+    process.end_children()
+    os.unlink("/run/hang")
+
+
+def test_module_stays(a, b):
+    """While a process reports, the kernel refuses to unload the module. Nobody notices."""
+    add(a)
+    process = serve(a)
+    becomes(b, "up")
+    before = a.do("stats-get")["events"], b.do("stats-get")["events"]
+    said = subprocess.run(("rmmod", "hb"), check=False, stderr=subprocess.PIPE)
+    assert said.returncode and b"in use" in said.stderr, said
+    time.sleep(1)
+    check("events", (a.do("stats-get")["events"], b.do("stats-get")["events"]), before)
+    check("peer", b.peer("a")["state"], "up")
+    process.end()
+
+
+def test_no_module_no_file(_a, _b):
+    """Without the module, a shell creates no file in place of the device."""
+    assert os.path.exists(DEVICE)
+    space = f"mount -t tmpfs none /dev && echo > {DEVICE}"
+    assert subprocess.run(("unshare", "--mount", "sh", "-c", space), check=False,
+                          stderr=subprocess.DEVNULL).returncode
+
+
+def test_a_sandbox_is_named(a, _b):
+    """The module is loaded and the service exists, so neither gets the blame."""
+    add(a)
+    run = "hbctl service run pg -- true"
+    for kind, script, code, why in (
+            ("--net", run, 6, "this network namespace"),
+            ("--mount", f"mount -t tmpfs none /dev; {run}", 4, "/dev/hb/service is hidden")):
+        done = subprocess.run(("ip", "netns", "exec", a.space, "unshare", kind, "sh", "-c", script),
+                              check=False, stderr=subprocess.PIPE, text=True)
+        check(done.stderr, (done.returncode, why in done.stderr), (code, True))
+
+
+def test_the_recipes_need_no_module(a, b):
+    """Those of the page on services report, and work on without the device or the service."""
+    loop, python = pages.blocks("services", "Let a process report")[1:]
+    plain = pages.blocks("services", "Watch an ordinary program")[0]
+    shell = "do_a_bit_of_work() { echo works; read -r _; }\n"
+    recipes = (("worker", "sh", shell + loop),
+               ("web", "sh", plain.replace("nginx -g", "sh -c 'echo works; read -r _'")),
+               ("worker", sys.executable, "import contextlib, os\ndef do_a_bit_of_work():\n"
+                " print('works', flush=True)\n return os.read(0, 1)\n" + python))
+    for name, program, text in recipes:
+        add(a, name)
+        for sandbox in (), ("unshare", "--net"), ("unshare", "--mount", "sh", "-c",
+                                                  'mount -t tmpfs none /dev/hb; '
+                                                  'mount -o remount,ro /dev/hb; exec "$@"', "-"):
+            with subprocess.Popen(("ip", "netns", "exec", a.space, *sandbox, program, "-c", text),
+                                  stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                                  stderr=subprocess.DEVNULL) as process:
+                check((text, sandbox), process.stdout.readline(), b"works\n")
+                if not sandbox:
+                    becomes(b, "up", name)
+        a.do("service-del", {"name": name})
+
+
+def test_incarnations(a, b):
     """The number changes with the process and after a stop, and with nothing else."""
     add(a)
     shell = Shell(a)
@@ -430,7 +498,7 @@ def incarnations(a, b):
     check("different numbers", len(set(numbers)), 4)
 
 
-def an_incarnation_outlasts_the_module(a, _b):
+def test_an_incarnation_outlasts_the_module(a, _b):
     add(a)
     shell = Shell(a)
     number = shell.register()
@@ -444,77 +512,4 @@ def an_incarnation_outlasts_the_module(a, _b):
     shell.end()
 
 
-def removed_service(a, b):
-    add(a)
-    read, write = os.pipe()
-    process = serve(a, lambda fd: os.read(read, 1) and os.write(fd, b"\n"))
-    becomes(b, "up")
-    a.do("service-del", {"name": "pg"})
-    os.write(write, b"x")
-    check("error", error_of(process), "ENOENT")
-    for fd in read, write:
-        os.close(fd)
-
-
-def module_stays(a, b):
-    """While a process reports, the kernel refuses to unload the module. Nobody notices."""
-    add(a)
-    process = serve(a)
-    becomes(b, "up")
-    before = a.do("stats-get")["events"], b.do("stats-get")["events"]
-    said = subprocess.run(("rmmod", "hb"), check=False, stderr=subprocess.PIPE)
-    assert said.returncode and b"in use" in said.stderr, said
-    time.sleep(1)
-    check("events", (a.do("stats-get")["events"], b.do("stats-get")["events"]), before)
-    check("peer", b.peer("a")["state"], "up")
-    process.end()
-
-
-def no_module_no_file(_a, _b):
-    """Without the module, a shell creates no file in place of the device."""
-    assert os.path.exists(DEVICE)
-    space = f"mount -t tmpfs none /dev && echo > {DEVICE}"
-    assert subprocess.run(("unshare", "--mount", "sh", "-c", space), check=False,
-                          stderr=subprocess.DEVNULL).returncode
-
-
-def a_sandbox_is_named(a, _b):
-    """The module is loaded and the service exists, so neither gets the blame."""
-    add(a)
-    run = "hbctl service run pg -- true"
-    for kind, script, code, why in (
-            ("--net", run, 6, "this network namespace"),
-            ("--mount", f"mount -t tmpfs none /dev; {run}", 4, "/dev/hb/service is hidden")):
-        done = subprocess.run(("ip", "netns", "exec", a.space, "unshare", kind, "sh", "-c", script),
-                              check=False, stderr=subprocess.PIPE, text=True)
-        check(done.stderr, (done.returncode, why in done.stderr), (code, True))
-
-
-def the_recipes_need_no_module(a, b):
-    """Those of the page on services report, and work on without the device or the service."""
-    loop, python = pages.blocks("services", "Let a process report")[1:]
-    plain = pages.blocks("services", "Watch an ordinary program")[0]
-    shell = "do_a_bit_of_work() { echo works; read -r _; }\n"
-    recipes = (("worker", "sh", shell + loop),
-               ("web", "sh", plain.replace("nginx -g", "sh -c 'echo works; read -r _'")),
-               ("worker", sys.executable, "import contextlib, os\ndef do_a_bit_of_work():\n"
-                " print('works', flush=True)\n return os.read(0, 1)\n" + python))
-    for name, program, text in recipes:
-        add(a, name)
-        for sandbox in (), ("unshare", "--net"), ("unshare", "--mount", "sh", "-c",
-                                                  'mount -t tmpfs none /dev/hb; '
-                                                  'mount -o remount,ro /dev/hb; exec "$@"', "-"):
-            with subprocess.Popen(("ip", "netns", "exec", a.space, *sandbox, program, "-c", text),
-                                  stdin=subprocess.PIPE, stdout=subprocess.PIPE,
-                                  stderr=subprocess.DEVNULL) as process:
-                check((text, sandbox), process.stdout.readline(), b"works\n")
-                if not sandbox:
-                    becomes(b, "up", name)
-        a.do("service-del", {"name": name})
-
-
-sys.exit(run_tests((
-    pair_is_up, service_ends_with_its_process, children_live_on, signals, frozen, new_program,
-    any_program, who_may_report, too_often, all_at_once, maintenance, removed_service,
-    a_child_shares_the_memory, module_stays, no_module_no_file, a_sandbox_is_named,
-    the_recipes_need_no_module, incarnations, an_incarnation_outlasts_the_module)))
+sys.exit(main(globals()))

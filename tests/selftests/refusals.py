@@ -21,7 +21,8 @@ import tempfile
 import time
 
 from attributes import OF_A_PATH, bfd_key, key, settings
-from nodes import FIRST, HBCTL, ROOT, NlError, Node, Skip, add_both, check, enter, run_tests, sets_up, wait_for
+from nodes import (FIRST, HBCTL, ROOT, NlError, Node, Skip, add_both, check, enter, main, sets_up,
+                   wait_for)
 
 AT = [{"addr4": "10.0.0.9"}]
 NO_NAME = "name this node first: hbctl node set name NAME"
@@ -91,15 +92,7 @@ def needs_privilege(op):
     return "admin-perm" in op.yaml.get("flags", ())
 
 
-@sets_up
-def pair_is_up(a, b):
-    add_both(a, b)
-    for name in ("c", "gone"):
-        a.do("peer-new", {"name": name, "path": AT, "auth": "none", "interval-us": 10000,
-                          "multiplier": 3})
-
-
-def node_without_a_name(_a, _b):
+def test_node_without_a_name(_a, _b):
     c = Node("c")
     no(c, "EINVAL", "no name", NO_NAME, "node-set", port=7000)
     no(c, "EINVAL", "no name", NO_NAME, "node-set")
@@ -124,18 +117,7 @@ def node_without_a_name(_a, _b):
     c.close()
 
 
-def node(a, _b):
-    no(a, "EBUSY", "name", "name can't change while a peer is enabled", "node-set", name="c")
-    no(a, "EBUSY", "port", "port can't change while a peer is enabled", "node-set", port=7001)
-    no(a, "EBUSY", "name", IN_USE, "node-del", name="a")
-    yes(a, "node-set", name="a", port=7694)
-    no(a, "EINVAL", "port", "leave goes with leave-reason only", "node-set", leave=True,
-       port=7694)
-    no(a, "EINVAL", "leave-reason", "a node leaves with reason leave, reboot or shutdown",
-       "node-set", leave=True, leave_reason="panic")
-
-
-def end_of_a_node(_a, _b):
+def test_end_of_a_node(_a, _b):
     """Its port and its key go, and it can begin again."""
     def port_is_open():
         return b":7694" in subprocess.check_output(("ip", "netns", "exec", c.space, "ss", "-Hlun"))
@@ -170,7 +152,7 @@ def end_of_a_node(_a, _b):
     c.close()
 
 
-def another_name(_a, _b):
+def test_another_name(_a, _b):
     """Of a node whose peers are all disabled"""
     c = Node("c")
     off = {"path": AT, "enabled": 0}
@@ -190,7 +172,26 @@ def another_name(_a, _b):
     c.close()
 
 
-def keys_of_the_node(a, _b):
+@sets_up
+def test_pair_is_up(a, b):
+    add_both(a, b)
+    for name in ("c", "gone"):
+        a.do("peer-new", {"name": name, "path": AT, "auth": "none", "interval-us": 10000,
+                          "multiplier": 3})
+
+
+def test_node(a, _b):
+    no(a, "EBUSY", "name", "name can't change while a peer is enabled", "node-set", name="c")
+    no(a, "EBUSY", "port", "port can't change while a peer is enabled", "node-set", port=7001)
+    no(a, "EBUSY", "name", IN_USE, "node-del", name="a")
+    yes(a, "node-set", name="a", port=7694)
+    no(a, "EINVAL", "port", "leave goes with leave-reason only", "node-set", leave=True,
+       port=7694)
+    no(a, "EINVAL", "leave-reason", "a node leaves with reason leave, reboot or shutdown",
+       "node-set", leave=True, leave_reason="panic")
+
+
+def test_keys_of_the_node(a, _b):
     empty = "key-send names an empty key slot, the other one holds the key"
     no(a, "EINVAL", "key-send", "key-send needs a key", "node-set", key_send=1)
     no(a, "EINVAL", "key-send", empty, "node-set", key=[key(1)], key_send=2)
@@ -220,7 +221,7 @@ def keys_of_the_node(a, _b):
     yes(a, "node-set", key=[{"slot": 1}])
 
 
-def peers(a, _b):
+def test_peers(a, _b):
     no(a, "EINVAL", "no name", "name the peer", "peer-new", path=AT)
     no(a, "EINVAL", "no path", "a new peer needs 1 path", "peer-new", name="d")
     no(a, "EINVAL", "no name", "name the peer", "peer-set", multiplier=2)
@@ -240,7 +241,7 @@ def peers(a, _b):
     no(a, "EINVAL", "no enabled", "all goes with enabled, 0 or 1", "peer-set", all=True)
 
 
-def keys_of_a_peer(a, _b):
+def test_keys_of_a_peer(a, _b):
     own = "a key of the peer's own goes with auth peer-key"
     no(a, "ENOKEY", "no key", "auth peer-key needs a key", "peer-set", name="b",
        auth="peer-key")
@@ -258,7 +259,7 @@ def keys_of_a_peer(a, _b):
     no(a, "ENOKEY", "auth", NO_KEY, "peer-set", name="c", auth="node-key")
 
 
-def addresses(a, _b):
+def test_addresses(a, _b):
     one = "a path has one address, addr4 or addr6"
     family = "local4 goes with addr4, and local6 with addr6"
     loopback = "a loopback address reaches no other machine"
@@ -287,7 +288,7 @@ def addresses(a, _b):
        path=[{"addr4": "10.0.0.3", "ifindex": 9999}])
 
 
-def paths(a, _b):
+def test_paths(a, _b):
     same = "two paths can't be the same"
     most = "a peer has at most 8 paths"
     none = "there is no such path"
@@ -313,7 +314,79 @@ def paths(a, _b):
        name="c", path=AT)
 
 
-def transactions(a, _b):
+def test_detection(a, _b):
+    floor = "floor is at least 1 interval"
+    ceiling = "ceiling is at least the floor, which is the fixed detection time unless given"
+    most = "floor and ceiling are at most 15300 s"
+    yes(a, "peer-set", name="c", detect="adaptive", floor_us=10000)
+    no(a, "EINVAL", "floor-us", floor, "peer-set", name="c", floor_us=9999)
+    no(a, "EINVAL", "interval-us", floor, "peer-set", name="c", interval_us=10001)
+    no(a, "EINVAL", "ceiling-us", ceiling, "peer-set", name="c", ceiling_us=9999)
+    yes(a, "peer-set", name="c", floor_us=0, ceiling_us=30000)
+    no(a, "EINVAL", "multiplier", ceiling, "peer-set", name="c", multiplier=4)
+    no(a, "EINVAL", "interval-us", ceiling, "peer-set", name="c", interval_us=10001)
+    no(a, "EINVAL", "floor-us", ceiling, "peer-set", name="c", floor_us=30001)
+    no(a, "ERANGE", "ceiling-us", most, "peer-set", name="c", ceiling_us=15300000001)
+
+
+def test_bfd_peers(a, _b):
+    new = {"name": "r", "protocol": "bfd", "path": AT}
+    for setting in settings("peer-set", bfd=True):
+        no(a, "EINVAL", setting.path, "only a peer with protocol bfd has this setting", "peer-set",
+           name="b", **{setting.path: setting.good[0][setting.path]})
+    yes(a, "peer-new", **new)
+    for name, protocol in ("b", "bfd"), ("r", "native"):
+        no(a, "EINVAL", "protocol", "the protocol of a peer can't change: delete the peer first",
+           "peer-set", name=name, protocol=protocol)
+    no(a, "EINVAL", "detect", "BFD has no adaptive detection, because the peer decides the "
+       "detection time", "peer-set", name="r", detect="adaptive")
+    for name in "owner", "service":
+        no(a, "EINVAL", name, "an owner or a service has letters, digits and ._-:@ only",
+           "peer-set", name="r", **{name: "a/b"})
+    no(a, "ERANGE", "rx-interval-us", "rx-interval is at least 100 us", "peer-set", name="r",
+       rx_interval_us=99)
+    for multihop, port in (0, 4784), (1, 3784):
+        no(a, "EINVAL", "path", "BFD has port 3784, or 4784 with multihop", "peer-set", name="r",
+           multihop=multihop, path=[{**AT[0], "port": port}])
+    why = "another peer has a BFD session with this address, and a router keeps only one"
+    tested.add(why)
+    for more in {}, {"ifname": "eth0"}, {"local4": "10.0.0.1"}:
+        check_refusal(a, "peer-new", {**new, "name": "s", "path": [{**AT[0], **more}]},
+                      ("EEXIST", ".path", why))
+    # The address is free for multihop, and for a peer that takes the place of the other.
+    yes(a, "peer-new", **{**new, "name": "s"}, multihop=1)
+    check_refusal(a, "peer-set", {"name": "s", "multihop": 0}, ("EEXIST", None, why))
+    yes(a, "change", peer_del=[{"name": "r"}], peer_set=[{"name": "s", "multihop": 0}])
+    yes(a, "peer-del", name="s")
+
+
+def test_keys_of_bfd(a, _b):
+    def refused(code, blame, why, **attrs):
+        no(a, code, blame, why, "peer-set", name="r", **attrs)
+
+    long = "a password or a key for MD5 has at most 16 bytes"
+    yes(a, "peer-new", name="r", protocol="bfd", path=AT)
+    for blame, value in ("key", [key(1)]), ("key-send", 1), ("auth", "node-key"):
+        refused("EINVAL", blame, "a BFD peer can't use the keys of hb's own protocol: give it a "
+                "type of BFD and a key", **{blame: value})
+    refused("EINVAL", "bfd-key", "a key of BFD needs a type of authentication",
+            bfd_key=[bfd_key(1)])
+    refused("ENOKEY", "bfd-auth", "this type of authentication needs a key", bfd_auth="simple")
+    yes(a, "peer-set", name="r", bfd_auth="keyed-sha1", bfd_key=[bfd_key(1, 17 * b"k")])
+    refused("EINVAL", "bfd-auth", long, bfd_auth="meticulous-md5")
+    refused("EINVAL", "bfd-key", long, bfd_auth="simple", bfd_key=[bfd_key(1, 17 * b"k")])
+    refused("E2BIG", "bfd-key", "a BFD peer has at most 8 keys",
+            bfd_key=list(map(bfd_key, range(9))))
+    refused("EINVAL", "bfd-key", "two keys can't have one id", bfd_key=2 * [bfd_key(1)])
+    for empty in {"id": 1}, bfd_key(1, b""):
+        refused("EINVAL", "bfd-key", "a key of BFD has a secret of 1 to 20 bytes", bfd_key=[empty])
+    for bad in bfd_key(256), bfd_key(1, 21 * b"k"):
+        a.refuses("peer-set", {"name": "r", "bfd-key": [bad]})
+    refused("EINVAL", "bfd-key-send", "bfd-key-send names no key of the peer", bfd_key_send=2)
+    yes(a, "peer-del", name="r")
+
+
+def test_transactions(a, _b):
     """The other parts of a refused transaction are good."""
     once = "a request names each peer once"
     for part in ("peer-set", "peer-del"):
@@ -334,7 +407,7 @@ def transactions(a, _b):
     a.do("peer-del", {"name": "new"})
 
 
-def packets_of_a_new_peer(a, b):
+def test_packets_of_a_new_peer(a, b):
     """They come while a long request adds the peer, and is refused at its end."""
     a.do("peer-del", {"name": "b"})
     b.do("peer-set", {"name": "a", "interval-us": 200})
@@ -348,7 +421,7 @@ def packets_of_a_new_peer(a, b):
     wait_for("b up", lambda: a.peer("b")["state"] == "up")
 
 
-def user_namespace(_a, _b):
+def test_user_namespace(_a, _b):
     """Not even the root of the host can make a node there, but reading works."""
     with subprocess.Popen(("unshare", "--user", "--net", "sh", "-c", "echo; exec sleep 1d"),
                           stdout=subprocess.PIPE) as process:
@@ -366,22 +439,7 @@ def user_namespace(_a, _b):
     c.close()
 
 
-def detection(a, _b):
-    floor = "floor is at least 1 interval"
-    ceiling = "ceiling is at least the floor, which is the fixed detection time unless given"
-    most = "floor and ceiling are at most 15300 s"
-    yes(a, "peer-set", name="c", detect="adaptive", floor_us=10000)
-    no(a, "EINVAL", "floor-us", floor, "peer-set", name="c", floor_us=9999)
-    no(a, "EINVAL", "interval-us", floor, "peer-set", name="c", interval_us=10001)
-    no(a, "EINVAL", "ceiling-us", ceiling, "peer-set", name="c", ceiling_us=9999)
-    yes(a, "peer-set", name="c", floor_us=0, ceiling_us=30000)
-    no(a, "EINVAL", "multiplier", ceiling, "peer-set", name="c", multiplier=4)
-    no(a, "EINVAL", "interval-us", ceiling, "peer-set", name="c", interval_us=10001)
-    no(a, "EINVAL", "floor-us", ceiling, "peer-set", name="c", floor_us=30001)
-    no(a, "ERANGE", "ceiling-us", most, "peer-set", name="c", ceiling_us=15300000001)
-
-
-def services(a, _b):
+def test_services(a, _b):
     states = "a service is up, frozen, exited, failed, stopped or in maintenance"
     none = "this node has no such service"
     no(a, "ENOENT", "name", none, "service-del", name="s0")
@@ -431,23 +489,7 @@ def services(a, _b):
     check("services", a.ynl.dump("service-get", {}), [])
 
 
-def deadlines(a, _b):
-    for more in {"user": 0}, {"detect-us": 10000}, {"state": "up"}, {"unit": "u"}:
-        no(a, "EINVAL", "deadline-us", "with a deadline, omit state, user, detect and unit",
-           "service-new", name="pg", deadline_us=10000, **more)
-    yes(a, "service-new", name="pg", deadline_us=3600000000)
-    yes(a, "service-new", name="web")
-    no(a, "ENOENT", "renew", "this service has no deadline", "service-set", name="web", renew=True)
-    for more in {"unit": "u"}, {"reason": "error"}:
-        no(a, "EINVAL", "renew", "a renewal has no unit, and a reason only with a state",
-           "service-set", name="pg", renew=True, **more)
-    no(a, "EINVAL", "state", "a renewal says up, failed or stopped", "service-set", name="pg",
-       renew=True, state="exited")
-    for name in "pg", "web":
-        yes(a, "service-del", name=name)
-
-
-def units(a, _b):
+def test_units(a, _b):
     for more in {"user": 0}, {"detect-us": 10000}, {"state": "up"}:
         no(a, "EINVAL", "unit", "systemd judges a unit: omit state, user and detect",
            "service-new", name="pg", unit="pg.service", **more)
@@ -470,12 +512,28 @@ def units(a, _b):
         yes(a, "service-del", name=name)
 
 
+def test_deadlines(a, _b):
+    for more in {"user": 0}, {"detect-us": 10000}, {"state": "up"}, {"unit": "u"}:
+        no(a, "EINVAL", "deadline-us", "with a deadline, omit state, user, detect and unit",
+           "service-new", name="pg", deadline_us=10000, **more)
+    yes(a, "service-new", name="pg", deadline_us=3600000000)
+    yes(a, "service-new", name="web")
+    no(a, "ENOENT", "renew", "this service has no deadline", "service-set", name="web", renew=True)
+    for more in {"unit": "u"}, {"reason": "error"}:
+        no(a, "EINVAL", "renew", "a renewal has no unit, and a reason only with a state",
+           "service-set", name="pg", renew=True, **more)
+    no(a, "EINVAL", "state", "a renewal says up, failed or stopped", "service-set", name="pg",
+       renew=True, state="exited")
+    for name in "pg", "web":
+        yes(a, "service-del", name=name)
+
+
 def group(members="abx", name="g", **attrs):
     return {"name": name, "member": [{"name": each} for each in members],
             "lease-time-us": 10 ** 6, **hyphens(attrs)}
 
 
-def groups(a, _b):
+def test_groups(a, _b):
     bare = {"name": "g", "member": group()["member"]}
     cgroup = {"fence": "cgroup", "fence_time_us": 1000}
     for blame, why, *cases in (
@@ -522,7 +580,7 @@ def groups(a, _b):
     c.close()
 
 
-def floating_addresses(a, _b):
+def test_floating_addresses(a, _b):
     """floating_changes.py has the refusals that need a running group."""
     one = [{"addr4": "10.0.0.100"}]
     bare = {"name": "g", "member": group()["member"], "address": one}
@@ -578,7 +636,7 @@ def floating_addresses(a, _b):
     yes(a, "change", groups={})
 
 
-def programs(a, _b):
+def test_programs(a, _b):
     """b is no member, because its answer to the new group would look like a refusal's effect."""
     def group(**more):
         return {"name": "g", "member": [{"name": name, "rank": 1} for name in "axy"],
@@ -607,64 +665,7 @@ def programs(a, _b):
     yes(a, "change", groups={})
 
 
-def bfd_peers(a, _b):
-    new = {"name": "r", "protocol": "bfd", "path": AT}
-    for setting in settings("peer-set", bfd=True):
-        no(a, "EINVAL", setting.path, "only a peer with protocol bfd has this setting", "peer-set",
-           name="b", **{setting.path: setting.good[0][setting.path]})
-    yes(a, "peer-new", **new)
-    for name, protocol in ("b", "bfd"), ("r", "native"):
-        no(a, "EINVAL", "protocol", "the protocol of a peer can't change: delete the peer first",
-           "peer-set", name=name, protocol=protocol)
-    no(a, "EINVAL", "detect", "BFD has no adaptive detection, because the peer decides the "
-       "detection time", "peer-set", name="r", detect="adaptive")
-    for name in "owner", "service":
-        no(a, "EINVAL", name, "an owner or a service has letters, digits and ._-:@ only",
-           "peer-set", name="r", **{name: "a/b"})
-    no(a, "ERANGE", "rx-interval-us", "rx-interval is at least 100 us", "peer-set", name="r",
-       rx_interval_us=99)
-    for multihop, port in (0, 4784), (1, 3784):
-        no(a, "EINVAL", "path", "BFD has port 3784, or 4784 with multihop", "peer-set", name="r",
-           multihop=multihop, path=[{**AT[0], "port": port}])
-    why = "another peer has a BFD session with this address, and a router keeps only one"
-    tested.add(why)
-    for more in {}, {"ifname": "eth0"}, {"local4": "10.0.0.1"}:
-        check_refusal(a, "peer-new", {**new, "name": "s", "path": [{**AT[0], **more}]},
-                      ("EEXIST", ".path", why))
-    # The address is free for multihop, and for a peer that takes the place of the other.
-    yes(a, "peer-new", **{**new, "name": "s"}, multihop=1)
-    check_refusal(a, "peer-set", {"name": "s", "multihop": 0}, ("EEXIST", None, why))
-    yes(a, "change", peer_del=[{"name": "r"}], peer_set=[{"name": "s", "multihop": 0}])
-    yes(a, "peer-del", name="s")
-
-
-def keys_of_bfd(a, _b):
-    def refused(code, blame, why, **attrs):
-        no(a, code, blame, why, "peer-set", name="r", **attrs)
-
-    long = "a password or a key for MD5 has at most 16 bytes"
-    yes(a, "peer-new", name="r", protocol="bfd", path=AT)
-    for blame, value in ("key", [key(1)]), ("key-send", 1), ("auth", "node-key"):
-        refused("EINVAL", blame, "a BFD peer can't use the keys of hb's own protocol: give it a "
-                "type of BFD and a key", **{blame: value})
-    refused("EINVAL", "bfd-key", "a key of BFD needs a type of authentication",
-            bfd_key=[bfd_key(1)])
-    refused("ENOKEY", "bfd-auth", "this type of authentication needs a key", bfd_auth="simple")
-    yes(a, "peer-set", name="r", bfd_auth="keyed-sha1", bfd_key=[bfd_key(1, 17 * b"k")])
-    refused("EINVAL", "bfd-auth", long, bfd_auth="meticulous-md5")
-    refused("EINVAL", "bfd-key", long, bfd_auth="simple", bfd_key=[bfd_key(1, 17 * b"k")])
-    refused("E2BIG", "bfd-key", "a BFD peer has at most 8 keys",
-            bfd_key=list(map(bfd_key, range(9))))
-    refused("EINVAL", "bfd-key", "two keys can't have one id", bfd_key=2 * [bfd_key(1)])
-    for empty in {"id": 1}, bfd_key(1, b""):
-        refused("EINVAL", "bfd-key", "a key of BFD has a secret of 1 to 20 bytes", bfd_key=[empty])
-    for bad in bfd_key(256), bfd_key(1, 21 * b"k"):
-        a.refuses("peer-set", {"name": "r", "bfd-key": [bad]})
-    refused("EINVAL", "bfd-key-send", "bfd-key-send names no key of the peer", bfd_key_send=2)
-    yes(a, "peer-del", name="r")
-
-
-def bfd_and_groups(a, _b):
+def test_bfd_and_groups(a, _b):
     """Whichever comes second"""
     why = "a BFD peer can't be a member of a group, because BFD carries no votes"
     new, want = {"name": "x", "protocol": "bfd", "path": AT}, ("EINVAL", None, why)
@@ -679,7 +680,7 @@ def bfd_and_groups(a, _b):
     yes(a, "change", groups={})
 
 
-def strict(a, _b):
+def test_strict(a, _b):
     adaptive = "EINVAL", None, "a strict node can't have a peer with adaptive detection"
     new = {"name": "x", "path": AT, "auth": "none", "detect": "adaptive"}
     tested.add(adaptive[2])
@@ -692,7 +693,7 @@ def strict(a, _b):
     yes(a, "node-set", strict=0)
 
 
-def any_address(a, _b):
+def test_any_address(a, _b):
     roams = [{"any-address": 1}]
     new = {"name": "x", "path": roams, "key": [key(1)]}
     for name, value in ("addr4", "10.0.0.3"), ("port", 1), ("ifname", "lo"), ("local6", "fd00::1"):
@@ -720,7 +721,7 @@ def any_address(a, _b):
     yes(a, "change", groups={})
 
 
-def ports_of_bfd(a, _b):
+def test_ports_of_bfd(a, _b):
     for multihop, port in enumerate((3784, 4784)):
         why = f"UDP port {port} is in use: switch off BFD in FRR, BIRD or whichever program has it"
         tested.add(why)
@@ -737,7 +738,7 @@ def ports_of_bfd(a, _b):
                                               "multihop": multihop}, ("EADDRINUSE", None, why))
 
 
-def leases(a, b):
+def test_leases(a, b):
     def refused(code, why, name, lease=1, **attrs):
         tested.add(why)
         check_refusal(a, "lease-new", {"name": name, "lease": lease, **hyphens(attrs)},
@@ -789,7 +790,7 @@ def leases(a, b):
     yes(a, "change", groups={})
 
 
-def attributes_of_replies(a, _b):
+def test_attributes_of_replies(a, _b):
     """No request takes an attribute that only replies have."""
     def blamed(request, attrs):
         try:
@@ -816,7 +817,7 @@ def attributes_of_replies(a, _b):
     check("state", a.state(), before)
 
 
-def privileges(a, _b):
+def test_privileges(a, _b):
     """Whoever has none may read all but the discriminators of sessions."""
     yes(a, "peer-new", name="r", protocol="bfd", path=AT)
     assert "session" in a.path("b") and "session" in a.path("r")
@@ -845,7 +846,7 @@ def privileges(a, _b):
     yes(a, "peer-del", name="r")
 
 
-def privileges_of_hbctl(a, _b):
+def test_privileges_of_hbctl(a, _b):
     with tempfile.TemporaryDirectory() as folder:
         os.chmod(folder, 0o755)
         hbctl = shutil.copy(HBCTL, folder)
@@ -859,7 +860,7 @@ def privileges_of_hbctl(a, _b):
         enter("/proc/1/ns/net")
 
 
-def every_text_has_a_test(_a, _b):
+def test_every_text_has_a_test(_a, _b):
     if FIRST > 1 or "TESTS" in os.environ:
         raise Skip("not all tests before this one have run and passed")
     texts = set()
@@ -880,10 +881,4 @@ def every_text_has_a_test(_a, _b):
     check("texts without a test", texts - tested, set())
 
 
-sys.exit(run_tests((
-    node_without_a_name, end_of_a_node, another_name, pair_is_up, node, keys_of_the_node, peers,
-    keys_of_a_peer, addresses, paths, detection, bfd_peers, keys_of_bfd, transactions,
-    packets_of_a_new_peer, user_namespace, services, units, deadlines, groups,
-    floating_addresses, programs,
-    bfd_and_groups, strict, any_address, ports_of_bfd, leases, attributes_of_replies, privileges,
-    privileges_of_hbctl, every_text_has_a_test)))
+sys.exit(main(globals()))

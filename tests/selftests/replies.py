@@ -8,7 +8,7 @@ import sys
 import time
 
 from attributes import bfd_key
-from nodes import add_both, check, run_tests, sets_up, wait_for
+from nodes import add_both, check, main, sets_up, wait_for
 
 # hbctl names these in another way.
 NAMES = {"path": "paths", "addr4": "addr", "addr6": "addr", "type": "event",
@@ -61,7 +61,7 @@ def compare(where, ask, node, *words):
 
 
 @sets_up
-def pair_lives(a, b):
+def test_pair_lives(a, b):
     """With a death, a return and lost beats in its past."""
     add_both(a, b, multiplier=5)
     with b.silent():
@@ -76,7 +76,7 @@ def pair_lives(a, b):
                          "incarnation": 2 ** 63 + 1, "phase": "stopping"})
 
 
-def replies(a, b):
+def test_replies(a, b):
     """While b is silent: a beat would begin its silence anew."""
     with b.silent():
         compare("node", lambda: [a.do("node-get")], a, "node", "show")
@@ -89,7 +89,7 @@ def replies(a, b):
                                   for event in page["event"]], a, "events")
 
 
-def digits(a, _b):
+def test_digits(a, _b):
     """The text shows all digits of a share, such as 99.05%, also a zero behind the point."""
     qos = a.peer("b")["qos"]
     time.sleep((105 * qos["duration-avg-ns"] - qos["observed-ns"]) / 10 ** 9)
@@ -100,7 +100,7 @@ def digits(a, _b):
     assert f"accuracy: {share:.9g}%" in text, f"{share}: {text}"
 
 
-def bfd(a, b):
+def test_bfd(a, b):
     """A session that is up, and that the other side has ended once"""
     for node, number in (a, 2), (b, 1):
         node.do("peer-del", {"all": True})
@@ -112,7 +112,7 @@ def bfd(a, b):
         b.do("peer-set", {"name": "r", "withdraw": withdraw})
         wait_for("the change", lambda up=not withdraw: (a.peer("r")["state"] == "up") == up)
     wait_for("the end of the Polls", lambda: not a.path("r")["polling"] + b.path("r")["polling"])
-    replies(a, b)
+    test_replies(a, b)
 
 
-sys.exit(run_tests((pair_lives, replies, digits, bfd)))
+sys.exit(main(globals()))

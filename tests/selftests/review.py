@@ -6,7 +6,6 @@
 
 import contextlib
 import ctypes
-import functools
 import os
 import re
 import shutil
@@ -16,7 +15,7 @@ import sys
 import time
 
 import large_files
-from nodes import HBCTL, Skip, check, in_virtual_time, run, run_tests, wait_for
+from nodes import HBCTL, Skip, check, in_virtual_time, main, run, wait_for
 
 FILE, KEY, OWN = "/etc/hb/hb.conf", "/etc/hb/key", "/etc/hb/own.key"
 NODES = "[Node a]", "Address=10.0.0.1", "[Node b]", "Address=10.0.0.2"
@@ -364,23 +363,20 @@ def forget(node):
     says(node, "apply /run/alone.conf", 0)
 
 
-def on_a_new_machine(test):
-    @functools.wraps(test)
-    def wrapped(a, b):
-        os.makedirs("/etc/hb", exist_ok=True)
-        if os.listdir("/etc/hb"):
-            raise Skip("this machine has a cluster file")
-        try:
-            socket.sethostname("nobody")
-            run(HBCTL, "key", "generate", KEY)
-            forget(a)
-            forget(b)
-            test(a, b)
-        finally:
-            run("find", "/etc/hb", "-mindepth", "1", "-delete")
-            with contextlib.suppress(OSError):  # isolate.sh may have mounted it
-                os.rmdir("/etc/hb")
-    return test.__name__[5:], wrapped
+def on_a_new_machine(test, a, b):
+    os.makedirs("/etc/hb", exist_ok=True)
+    if os.listdir("/etc/hb"):
+        raise Skip("this machine has a cluster file")
+    try:
+        socket.sethostname("nobody")
+        run(HBCTL, "key", "generate", KEY)
+        forget(a)
+        forget(b)
+        test(a, b)
+    finally:
+        run("find", "/etc/hb", "-mindepth", "1", "-delete")
+        with contextlib.suppress(OSError):  # isolate.sh may have mounted it
+            os.rmdir("/etc/hb")
 
 
 def own_host_name():
@@ -388,5 +384,4 @@ def own_host_name():
 
 
 if __name__ == "__main__":
-    sys.exit(run_tests([on_a_new_machine(test) for name, test in list(globals().items())
-                        if name.startswith("test_")], own_host_name))
+    sys.exit(main(globals(), own_host_name, on_a_new_machine))

@@ -11,10 +11,10 @@ import sys
 import tempfile
 
 from fleet import COUNT, INTERVAL_MS, Fleet
-from nodes import check, run_tests
+from nodes import check, main
 
 
-def test_nobody_dies(fleet):
+def nobody_dies(fleet):
     old, new = fleet.keys
     for _ in range(COUNT - 1):
         fleet.join()
@@ -32,16 +32,16 @@ def test_nobody_dies(fleet):
     fleet.check_lives()
 
 
-def main():
-    def in_fleet(_a, _b):
-        with tempfile.TemporaryDirectory() as folder:
-            fleet = Fleet(folder)
-            try:
-                test_nobody_dies(fleet)
-            finally:
-                fleet.close()
-    return run_tests([(f"nobody_dies_among_{COUNT}", in_fleet)])
+def in_a_fleet(test, *_):
+    with tempfile.TemporaryDirectory() as folder:
+        fleet = Fleet(folder)
+        try:
+            test(fleet)
+        finally:
+            fleet.close()
 
+
+tests_of_sizes = {f"nobody_dies_among_{COUNT}": nobody_dies}
 
 if __name__ == "__main__":
-    sys.exit(main())
+    sys.exit(main(globals(), fixture=in_a_fleet))

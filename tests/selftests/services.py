@@ -13,7 +13,7 @@ import struct
 import sys
 import time
 
-from nodes import HEADER, HELPERS, add_both, check, enter, in_virtual_time, run_tests, wait_for
+from nodes import HEADER, HELPERS, add_both, check, enter, in_virtual_time, main, wait_for
 
 KEPT = 64               # services, and changes, that a node keeps
 STATES = ("up", "frozen", "exited", "failed", "stopped", "maintenance")
@@ -63,8 +63,24 @@ def meet(a, b):
 ## Tests
 
 
+def test_same_bytes(a, b):
+    """Only news make a packet longer, and only until they have arrived."""
+    add_both(a, b)
+    enter(f"/run/netns/{b.space}")
+    with socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM, socket.htons(0x800)) as sniffer:
+        enter("/proc/1/ns/net")
+
+        def length():
+            return len(sniffer.recv(600)) - 28
+        check("without services", {length() for _ in range(9)}, {HEADER.size})
+        a.do("service-new", {"name": "pg", "state": "up"})
+        wait_for("news", lambda: length() > HEADER.size)
+        learn(b, "a", {"pg": "up"})
+        wait_for("no news", lambda: length() == length() == length() == HEADER.size)
+
+
 @in_virtual_time
-def peers_learn(a, b):
+def test_peers_learn(a, b):
     meet(a, b)
     since, at_home = next_event(b), next_event(a)
     a.do("service-new", {"name": "pg"})
@@ -91,8 +107,25 @@ def peers_learn(a, b):
     assert max(ages) < 10 ** 6 or not os.environ.get("HB_ICOUNT"), ages
 
 
+def test_of_one_node(a, b):
+    def read(of):
+        return sorted((item["node"], item["name"])
+                      for item in b.ynl.dump("service-get", {"of-node": of}))
+
+    # They need several messages.
+    names = [f"{number:063}" for number in range(KEPT)]
+    meet(a, b)
+    b.do("service-new", {"name": "own"})
+    for name in names:
+        a.do("service-new", {"name": name})
+    learn(b, "a", dict.fromkeys(names, "stopped"))
+    check("of a peer", read("a"), [("a", name) for name in names])
+    check("of this node", (read("b"), read("")), 2 * ([("b", "own")],))
+    check("of an unknown node", read("c"), [])
+
+
 @in_virtual_time
-def units_and_ages(a, b):
+def test_units_and_ages(a, b):
     """Peers learn a reason, and since when it holds. A maintenance hides the reason."""
     def shows(*want):
         def find(node):
@@ -129,52 +162,7 @@ def programs(node, since):
             for event in node.events(since) if event["type"] == "service"]
 
 
-def incarnations(a, b):
-    """A new number or phase is news, also in a maintenance. The age stays that of the state."""
-    meet(a, b)
-    firsts = next_event(a), next_event(b)
-    a.do("service-new", {"name": "u", "unit": "u.service"})
-    for _ in range(2):
-        report(a, "u", "up", incarnation=2 ** 63 + 1)
-    report(a, "u", "unknown", reason="no-follower")
-    put(a, "u", "maintenance")
-    time.sleep(0.5)
-    report(a, "u", "stopped", incarnation=2 ** 63 + 1, phase="ended")
-    report(a, "u", "up", incarnation=2)
-    wait_for("the number", lambda: b.ynl.dump("service-get", {})[0].get("incarnation") == 2)
-    for node in a, b:
-        assert node.ynl.dump("service-get", {})[0]["since-ns"] >= 5 * 10 ** 8
-    put(a, "u", "up")
-    # A change from up to up would look like a restart.
-    report(a, "u", "up")
-    report(a, "u", "failed")
-    learn(b, "a", {"u": "failed"})
-    for node, first in zip((a, b), firsts):
-        check("news", programs(node, first), [
-            ("unknown", None, None), ("up", 2 ** 63 + 1, "running"),
-            ("unknown", 2 ** 63 + 1, "running"), ("maintenance", 2 ** 63 + 1, "running"),
-            ("maintenance", 2 ** 63 + 1, "ended"), ("maintenance", 2, "running"),
-            ("up", 2, "running"), ("failed", None, None)])
-
-
-def beside_full_views(a, b):
-    """Six groups with leases leave exactly the room for the longest change."""
-    meet(a, b)
-    groups = [{"name": f"g{number}", "member": [{"name": name} for name in "abc"],
-               "lease-time-us": 10 ** 7} for number in range(6)]
-    for node in a, b:
-        node.do("change", {"groups": {"group": groups}})
-    name, since = "n" * 63, next_event(b)
-    a.do("service-new", {"name": name, "unit": "u.service"})
-    report(a, name, "up", incarnation=7)
-    learn(b, "a", {name: "up"})
-    check("news", programs(b, since)[-1], ("up", 7, "running"))
-    check("lost views", [event for event in b.events(since) if event["type"] == "differs"], [])
-    for node in a, b:
-        node.do("change", {"groups": {}})
-
-
-def libhb_agrees(a, b):
+def test_libhb_agrees(a, b):
     """Each function of libhb(3) says what the kernel says. Node a has one service."""
     lib = ctypes.CDLL(f"{HELPERS}/libhb/usr/lib/libhb.so.0")
     pointer = ctypes.POINTER(ctypes.c_char)
@@ -226,7 +214,7 @@ def libhb_agrees(a, b):
     lib.hb_close(conn)
 
 
-def each_change_in_order(a, b):
+def test_each_change_in_order(a, b):
     """Each packet has a chance of 40% to get lost, in both directions."""
     meet(a, b)
     a.do("service-new", {"name": "pg", "state": "up"})
@@ -239,7 +227,7 @@ def each_change_in_order(a, b):
     check("news", news(b, since), list(zip(("pg",) * 99, ("up", *states), states)))
 
 
-def missed_changes(a, b):
+def test_missed_changes(a, b):
     """After the death of a node, its peers learn the last changes in order."""
     meet(a, b)
     a.do("service-new", {"name": "pg", "state": "up"})
@@ -256,7 +244,7 @@ def missed_changes(a, b):
 
 
 @in_virtual_time
-def whole_table(a, b):
+def test_whole_table(a, b):
     """A new watcher learns each service once, whatever happened before."""
     meet(a, b)
     names = [f"{number:02}{'n' * 61}" for number in range(KEPT)]
@@ -279,7 +267,7 @@ def whole_table(a, b):
           [(name, "none", services(a, "a")[name]) for name in names])
 
 
-def another_number(a, b):
+def test_another_number(a, b):
     """A service that is deleted and added again while nobody hears it"""
     meet(a, b)
     a.do("service-new", {"name": "pg", "state": "up"})
@@ -301,7 +289,7 @@ def another_number(a, b):
     check("after all news", state, services(a, "a"))
 
 
-def node_is_down(a, b):
+def test_node_is_down(a, b):
     meet(a, b)
     a.do("service-new", {"name": "pg", "state": "up"})
     learn(b, "a", {"pg": "up"})
@@ -312,7 +300,7 @@ def node_is_down(a, b):
     learn(b, "a", {"pg": "failed"})
 
 
-def new_life(a, b):
+def test_new_life(a, b):
     """Node a gets its name again, and so another incarnation."""
     meet(a, b)
     a.do("service-new", {"name": "pg", "state": "up"})
@@ -383,7 +371,7 @@ def meet_fake(a, b):
     return fake
 
 
-def contradictions(a, b):
+def test_contradictions(a, b):
     """A peer whose news make no sense is alive, but its news are ignored."""
     fake = meet_fake(a, b)
     known = struct.pack(">Q", 0)
@@ -419,18 +407,52 @@ def contradictions(a, b):
     fake.socket.close()
 
 
-def answers_have_news(a, b):
-    """An answer makes b up, so it has the news. It acknowledges nothing of another session."""
-    fake = meet_fake(a, b)
-    fake.beat()
-    b.do("service-new", {"name": "postgres"})
-    fake.beat(ask=78)
-    more = fake.hear_echo(78)
-    check("news, and heard_seq", (b"postgres" in more, fake.last[16]), (True, 0))
-    fake.socket.close()
+def test_incarnations(a, b):
+    """A new number or phase is news, also in a maintenance. The age stays that of the state."""
+    meet(a, b)
+    firsts = next_event(a), next_event(b)
+    a.do("service-new", {"name": "u", "unit": "u.service"})
+    for _ in range(2):
+        report(a, "u", "up", incarnation=2 ** 63 + 1)
+    report(a, "u", "unknown", reason="no-follower")
+    put(a, "u", "maintenance")
+    time.sleep(0.5)
+    report(a, "u", "stopped", incarnation=2 ** 63 + 1, phase="ended")
+    report(a, "u", "up", incarnation=2)
+    wait_for("the number", lambda: b.ynl.dump("service-get", {})[0].get("incarnation") == 2)
+    for node in a, b:
+        assert node.ynl.dump("service-get", {})[0]["since-ns"] >= 5 * 10 ** 8
+    put(a, "u", "up")
+    # A change from up to up would look like a restart.
+    report(a, "u", "up")
+    report(a, "u", "failed")
+    learn(b, "a", {"u": "failed"})
+    for node, first in zip((a, b), firsts):
+        check("news", programs(node, first), [
+            ("unknown", None, None), ("up", 2 ** 63 + 1, "running"),
+            ("unknown", 2 ** 63 + 1, "running"), ("maintenance", 2 ** 63 + 1, "running"),
+            ("maintenance", 2 ** 63 + 1, "ended"), ("maintenance", 2, "running"),
+            ("up", 2, "running"), ("failed", None, None)])
 
 
-def only_who_asks_gets_incarnations(a, b):
+def test_beside_full_views(a, b):
+    """Six groups with leases leave exactly the room for the longest change."""
+    meet(a, b)
+    groups = [{"name": f"g{number}", "member": [{"name": name} for name in "abc"],
+               "lease-time-us": 10 ** 7} for number in range(6)]
+    for node in a, b:
+        node.do("change", {"groups": {"group": groups}})
+    name, since = "n" * 63, next_event(b)
+    a.do("service-new", {"name": name, "unit": "u.service"})
+    report(a, name, "up", incarnation=7)
+    learn(b, "a", {name: "up"})
+    check("news", programs(b, since)[-1], ("up", 7, "running"))
+    check("lost views", [event for event in b.events(since) if event["type"] == "differs"], [])
+    for node in a, b:
+        node.do("change", {"groups": {}})
+
+
+def test_only_who_asks_gets_incarnations(a, b):
     """0.8.0 does not ask. A question decides about its answer, and a session about the rest."""
     fake = meet_fake(a, b)
     b.do("service-new", {"name": "u", "unit": "u.service"})
@@ -447,7 +469,18 @@ def only_who_asks_gets_incarnations(a, b):
     fake.socket.close()
 
 
-def a_new_life_need_not_ask(a, b):
+def test_answers_have_news(a, b):
+    """An answer makes b up, so it has the news. It acknowledges nothing of another session."""
+    fake = meet_fake(a, b)
+    fake.beat()
+    b.do("service-new", {"name": "postgres"})
+    fake.beat(ask=78)
+    more = fake.hear_echo(78)
+    check("news, and heard_seq", (b"postgres" in more, fake.last[16]), (True, 0))
+    fake.socket.close()
+
+
+def test_a_new_life_need_not_ask(a, b):
     """A peer knew the services of b, and has restarted."""
     fake = meet_fake(a, b)
     b.do("service-new", {"name": "postgres"})
@@ -461,41 +494,4 @@ def a_new_life_need_not_ask(a, b):
     fake.socket.close()
 
 
-def same_bytes(a, b):
-    """Only news make a packet longer, and only until they have arrived."""
-    add_both(a, b)
-    enter(f"/run/netns/{b.space}")
-    with socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM, socket.htons(0x800)) as sniffer:
-        enter("/proc/1/ns/net")
-
-        def length():
-            return len(sniffer.recv(600)) - 28
-        check("without services", {length() for _ in range(9)}, {HEADER.size})
-        a.do("service-new", {"name": "pg", "state": "up"})
-        wait_for("news", lambda: length() > HEADER.size)
-        learn(b, "a", {"pg": "up"})
-        wait_for("no news", lambda: length() == length() == length() == HEADER.size)
-
-
-def of_one_node(a, b):
-    def read(of):
-        return sorted((item["node"], item["name"])
-                      for item in b.ynl.dump("service-get", {"of-node": of}))
-
-    # They need several messages.
-    names = [f"{number:063}" for number in range(KEPT)]
-    meet(a, b)
-    b.do("service-new", {"name": "own"})
-    for name in names:
-        a.do("service-new", {"name": name})
-    learn(b, "a", dict.fromkeys(names, "stopped"))
-    check("of a peer", read("a"), [("a", name) for name in names])
-    check("of this node", (read("b"), read("")), 2 * ([("b", "own")],))
-    check("of an unknown node", read("c"), [])
-
-
-sys.exit(run_tests((
-    same_bytes, peers_learn, of_one_node, units_and_ages, libhb_agrees, each_change_in_order,
-    missed_changes, whole_table, another_number, node_is_down, new_life, contradictions,
-    incarnations, beside_full_views, only_who_asks_gets_incarnations, answers_have_news,
-    a_new_life_need_not_ask)))
+sys.exit(main(globals()))

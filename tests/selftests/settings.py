@@ -13,8 +13,9 @@ import struct
 import sys
 import tempfile
 
+import nodes
 from attributes import ADDRESS, OF_BFD, key, settings
-from nodes import Node, check, run_tests
+from nodes import Node, check
 
 PEER = {"name": "p", "path": [{"addr4": ADDRESS}], "enabled": 0}
 UNITS = {"ns": 1, "us": 10 ** 3, "ms": 10 ** 6, "s": 10 ** 9, "m": 60 * 10 ** 9,
@@ -210,7 +211,19 @@ def all_are_taken(request, node, _other):
     node.do(request, {**all_at_once(request), **fresh(node, request)})
 
 
-def transaction(node, _other):
+def test_keys(node, _other):
+    """A key is never shown, but which slots have one."""
+    for request, get in (("node-set", lambda: node.do("node-get")),
+                         ("peer-set", lambda: node.peer("p"))):
+        attrs = fresh(node, request)
+        node.do(request, {**attrs, "key": [key(1), key(2)], "key-send": 2})
+        check("both slots", (get()["keys-set"], get()["key-send"]), (3, 2))
+        node.do(request, {**attrs, "key": [{"slot": 1}]})
+        check("the second slot", (get()["keys-set"], get()["key-send"]), (2, 2))
+        assert "key" not in get()
+
+
+def test_transaction(node, _other):
     """One request starts the node with two peers. Another one changes all there is."""
     node.do("peer-del", {"all": True})
     settings_of = {request: all_at_once(request) for request in REQUESTS}
@@ -234,18 +247,6 @@ def transaction(node, _other):
     check("key", node.do("node-get")["key-send"], 1)
 
 
-def keys(node, _other):
-    """A key is never shown, but which slots have one."""
-    for request, get in (("node-set", lambda: node.do("node-get")),
-                         ("peer-set", lambda: node.peer("p"))):
-        attrs = fresh(node, request)
-        node.do(request, {**attrs, "key": [key(1), key(2)], "key-send": 2})
-        check("both slots", (get()["keys-set"], get()["key-send"]), (3, 2))
-        node.do(request, {**attrs, "key": [{"slot": 1}]})
-        check("the second slot", (get()["keys-set"], get()["key-send"]), (2, 2))
-        assert "key" not in get()
-
-
 def main():
     with tempfile.TemporaryDirectory() as folder:
         key_file = f"{folder}/key"
@@ -254,7 +255,7 @@ def main():
             with open(path, "w", encoding="ascii") as file:
                 print(text, file=file)
         Node.load()
-        tests = [keys, transaction]
+        tests = []
         for request in REQUESTS:
             tests.append((f"{request}: all at once",
                           functools.partial(all_are_taken, request)))
@@ -262,7 +263,7 @@ def main():
                 for what in (is_taken, is_refused):
                     tests.append((f"{request}: {setting.path} {what.__name__}",
                                   functools.partial(what, request, setting, key_file)))
-        return run_tests(tests)
+        return nodes.main({**globals(), "tests_of_settings": tests})
 
 
 sys.exit(main())

@@ -13,7 +13,7 @@ import subprocess
 import sys
 import time
 
-from nodes import Node, Skip, add_both, check, enter, kernel_lacks, run, run_tests, skip, wait_for
+from nodes import Node, Skip, add_both, check, enter, kernel_lacks, main, run, skip, wait_for
 
 MS = 10 ** 6
 CGROUP = "/sys/fs/cgroup/hb-box"
@@ -66,68 +66,7 @@ def undisturbed(a, b, late_ms):
             node.do("peer-del", {"all": True})
 
 
-def a_container_with_a_large_firewall(a, b):
-    """A slice ends with the heartbeat that exceeds it, so it takes about 1 ms here. A timer can
-    wait for two: the running one, and one for the container's older deadlines."""
-    with undisturbed(a, b, 2.5), box() as node:
-        add_peers(node, 100, 10000)
-        firewall(node, 0.3)
-        time.sleep(0.4)
-
-
-@contextlib.contextmanager
-def crowd(node, count):
-    resource.setrlimit(resource.RLIMIT_NOFILE, (20000, 20000))
-    events = node.ynl.nlproto.genl_family["mcast"]["events"]
-    enter(f"/run/netns/{node.space}")
-    socks = [socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, 16) for _ in range(count)]
-    enter("/proc/1/ns/net")
-    for sock in socks:
-        sock.bind((0, 0))
-        sock.setsockopt(270, 1, events)
-    yield socks
-    for sock in socks:
-        sock.close()
-
-
-def a_crowd_of_listeners(a, b):
-    with crowd(a, 1500) as socks, undisturbed(a, b, 0.5):
-        a.do("peer-new", {"name": "c", "auth": "none", "path": [{"addr4": "10.0.0.9"}]})
-        a.do("peer-set", {"name": "c", "enabled": 0})
-        a.do("peer-del", {"name": "c"})
-        for sock in socks[0], socks[-1]:
-            sock.settimeout(5)
-            while b"c\0" not in sock.recv(8192)[20:]:
-                pass
-
-
-def the_thread_for_crowds_keeps_its_share(a, _b):
-    """It has the highest priority, and would starve heartbeats that run in threads."""
-    def used_ns():
-        with open(f"/proc/{thread}/schedstat", encoding="ascii") as file:
-            return int(file.read().split()[0])
-    thread = int(subprocess.check_output(("pgrep", "-x", "hb-events")))
-    check("its policy", os.sched_getscheduler(thread), os.SCHED_FIFO)
-    a.do("node-set", {"name": "a"})
-    with crowd(a, 1500):
-        before, began = used_ns(), time.monotonic_ns()
-        for count in 64, 0, 64, 0:
-            a.do("change", {"services": {"service": [{"name": f"s{n}"} for n in range(count)]}})
-        time.sleep(0.2)
-        share = (used_ns() - before) / (time.monotonic_ns() - began)
-    print(f"# the thread takes {share:.1%} of the CPU")
-    assert 0.01 < share < 0.1
-
-
-def a_crowd_in_another_namespace(a, b):
-    """The kernel has one list of listeners. hb counts the sockets once a second."""
-    with box() as node, crowd(node, 12000), crowd(a, 1):
-        time.sleep(1.5)
-        with undisturbed(a, b, 0.25):
-            time.sleep(0.01)
-
-
-def services_of_peers_are_charged(a, b):
+def test_services_of_peers_are_charged(a, b):
     """The cgroup that has named a node pays for what packets make it allocate."""
     def charged():
         with open(f"{CGROUP}/memory.stat", encoding="ascii") as file:
@@ -155,8 +94,67 @@ def services_of_peers_are_charged(a, b):
     os.rmdir(CGROUP)
 
 
+def test_a_container_with_a_large_firewall(a, b):
+    """A slice ends with the heartbeat that exceeds it, so it takes about 1 ms here. A timer can
+    wait for two: the running one, and one for the container's older deadlines."""
+    with undisturbed(a, b, 2.5), box() as node:
+        add_peers(node, 100, 10000)
+        firewall(node, 0.3)
+        time.sleep(0.4)
+
+
+@contextlib.contextmanager
+def crowd(node, count):
+    resource.setrlimit(resource.RLIMIT_NOFILE, (20000, 20000))
+    events = node.ynl.nlproto.genl_family["mcast"]["events"]
+    enter(f"/run/netns/{node.space}")
+    socks = [socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, 16) for _ in range(count)]
+    enter("/proc/1/ns/net")
+    for sock in socks:
+        sock.bind((0, 0))
+        sock.setsockopt(270, 1, events)
+    yield socks
+    for sock in socks:
+        sock.close()
+
+
+def test_a_crowd_of_listeners(a, b):
+    with crowd(a, 1500) as socks, undisturbed(a, b, 0.5):
+        a.do("peer-new", {"name": "c", "auth": "none", "path": [{"addr4": "10.0.0.9"}]})
+        a.do("peer-set", {"name": "c", "enabled": 0})
+        a.do("peer-del", {"name": "c"})
+        for sock in socks[0], socks[-1]:
+            sock.settimeout(5)
+            while b"c\0" not in sock.recv(8192)[20:]:
+                pass
+
+
+def test_a_crowd_in_another_namespace(a, b):
+    """The kernel has one list of listeners. hb counts the sockets once a second."""
+    with box() as node, crowd(node, 12000), crowd(a, 1):
+        time.sleep(1.5)
+        with undisturbed(a, b, 0.25):
+            time.sleep(0.01)
+
+
+def test_the_thread_for_crowds_keeps_its_share(a, _b):
+    """It has the highest priority, and would starve heartbeats that run in threads."""
+    def used_ns():
+        with open(f"/proc/{thread}/schedstat", encoding="ascii") as file:
+            return int(file.read().split()[0])
+    thread = int(subprocess.check_output(("pgrep", "-x", "hb-events")))
+    check("its policy", os.sched_getscheduler(thread), os.SCHED_FIFO)
+    a.do("node-set", {"name": "a"})
+    with crowd(a, 1500):
+        before, began = used_ns(), time.monotonic_ns()
+        for count in 64, 0, 64, 0:
+            a.do("change", {"services": {"service": [{"name": f"s{n}"} for n in range(count)]}})
+        time.sleep(0.2)
+        share = (used_ns() - before) / (time.monotonic_ns() - began)
+    print(f"# the thread takes {share:.1%} of the CPU")
+    assert 0.01 < share < 0.1
+
+
 if os.cpu_count() > 1 or not os.environ.get("HB_ICOUNT"):
     skip("this needs one CPU in virtual time (tests/guest/run --icount)")
-sys.exit(run_tests((services_of_peers_are_charged, a_container_with_a_large_firewall,
-                    a_crowd_of_listeners, a_crowd_in_another_namespace,
-                    the_thread_for_crowds_keeps_its_share)))
+sys.exit(main(globals()))

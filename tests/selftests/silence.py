@@ -7,8 +7,7 @@
 import sys
 import time
 
-from nodes import (BEAT, GOODBYE, FakePeer, add_both, check, run_tests, sets_up,
-                   stalls, wait_for)
+from nodes import BEAT, GOODBYE, FakePeer, add_both, check, main, sets_up, stalls, wait_for
 
 REBOOT, DEVICE = 3, 13                          # include/uapi/linux/hb.h
 KEY = [{"slot": 1, "secret": bytes([byte] * 32)} for byte in (1, 2)]
@@ -18,7 +17,7 @@ def obstacle(node, name):
     return node.path(name).get("obstacle")
 
 
-def nobody_is_there(a, _b):
+def test_nobody_is_there(a, _b):
     a.do("node-set", {"name": "a"})
     for name, *addresses in (("addr4", "10.0.0.2", "10.0.0.3", "192.0.2.1"),
                              ("addr6", "fd00::2", "fd00::3", "2001:db8::1")):
@@ -29,12 +28,12 @@ def nobody_is_there(a, _b):
 
 
 @sets_up
-def names(a, b):
+def test_names(a, b):
     for node in (a, b):
         node.do("node-set", {"name": node.name})
 
 
-def the_nodes_disagree(a, b):
+def test_the_nodes_disagree(a, b):
     for for_a, for_b, at_a, at_b in (
             ({"name": "b", "key": KEY[:1]}, {"name": "a", "key": KEY[1:]}, "key", "key"),
             ({"name": "b", "key": KEY[:1]}, {"name": "a", "auth": "none"}, "unsigned", "signed"),
@@ -48,7 +47,7 @@ def the_nodes_disagree(a, b):
             node.do("peer-del", {"all": True})
 
 
-def two_addresses_are_refused(a, b):
+def test_two_addresses_are_refused(a, b):
     """hb remembers a reason for each."""
     for node, peers, number in (a, "xy", 2), (b, "az", 1):
         for name, path in zip(peers, ({"addr4": f"10.0.0.{number}"},
@@ -66,7 +65,7 @@ def make_room_for_a_fake(*nodes):
         node.do("node-set", {"port": 7000})
 
 
-def a_silent_peer_is_asked_less_often(a, b):
+def test_a_silent_peer_is_asked_less_often(a, b):
     """After 10 s once a second, and soon when it answers."""
     make_room_for_a_fake(a, b)
     a.do("peer-new", {"name": "b", "path": [{"addr4": "10.0.0.2", "port": 7694}],
@@ -82,7 +81,7 @@ def a_silent_peer_is_asked_less_often(a, b):
     fake.sock.close()
 
 
-def a_peer_that_reboots_is_expected_back(a, b):
+def test_a_peer_that_reboots_is_expected_back(a, b):
     """Also if its shutdown stops the network first. A longer maintenance gives it more time."""
     for reason, maintenance in (REBOOT, 0), (DEVICE, 0), (REBOOT, 9000000):
         make_room_for_a_fake(a, b)
@@ -100,7 +99,7 @@ def a_peer_that_reboots_is_expected_back(a, b):
         fake.sock.close()
 
 
-def a_short_stall_is_an_excuse(a, b):
+def test_a_short_stall_is_an_excuse(a, b):
     """Half of an interval is enough. The timer of a fast peer notices the whole stall."""
     for node in a, b:
         node.do("peer-del", {"all": True})
@@ -114,7 +113,7 @@ def a_short_stall_is_an_excuse(a, b):
     check("blame", death.get("blame"), "local")
 
 
-def the_key_fits_a_new_name(a, b):
+def test_the_key_fits_a_new_name(a, b):
     for node, other, number in (a, "b", 2), (b, "new", 1):
         node.do("peer-del", {"all": True})
         node.do("node-set", {"key": KEY[:1]})
@@ -124,7 +123,4 @@ def the_key_fits_a_new_name(a, b):
     wait_for("up", lambda: a.peer("b")["state"] == "up")
 
 
-sys.exit(run_tests((nobody_is_there, names, the_nodes_disagree, two_addresses_are_refused,
-                    a_silent_peer_is_asked_less_often,
-                    a_peer_that_reboots_is_expected_back, a_short_stall_is_an_excuse,
-                    the_key_fits_a_new_name)))
+sys.exit(main(globals()))

@@ -10,8 +10,7 @@ import subprocess
 import sys
 import time
 
-from nodes import (HBCTL, ROOT, Node, add_both, check, in_virtual_time, plug,
-                   run_tests, sets_up, wait_for)
+from nodes import HBCTL, ROOT, Node, add_both, check, in_virtual_time, main, plug, sets_up, wait_for
 from terminal import Terminal
 
 OFF = {"name": "aa-off", "path": [{"addr4": "10.0.0.3"}], "auth": "none", "enabled": 0}
@@ -45,7 +44,7 @@ def shows(terminal, *texts):
 
 @sets_up
 @in_virtual_time
-def three_peers(a, b):
+def test_three_peers(a, b):
     # top has to read while the peer has missed heartbeats, but is still up. After each reading it
     # pauses nine times as long.
     add_both(a, b, multiplier=20 if os.environ.get("HB_ICOUNT") else 100,
@@ -54,7 +53,7 @@ def three_peers(a, b):
     a.do("peer-new", {**OFF, "name": "zz-new", "enabled": 1})
 
 
-def problems_come_first(a, b):
+def test_problems_come_first(a, b):
     with top(a) as terminal:
         order(terminal, "zz-new", "aa-off", "b")
         with b.silent():
@@ -71,7 +70,7 @@ def problems_come_first(a, b):
         order(terminal, "zz-new", "aa-off", "b")
 
 
-def keys_sort_and_filter(a, _b):
+def test_keys_sort_and_filter(a, _b):
     with top(a) as terminal:
         order(terminal, "zz-new", "aa-off", "b")
         terminal.press("s")
@@ -86,7 +85,7 @@ def keys_sort_and_filter(a, _b):
         order(terminal, "zz-new")
 
 
-def it_fits_any_terminal(a, _b):
+def test_it_fits_any_terminal(a, _b):
     with top(a) as terminal:
         order(terminal, "zz-new", "aa-off", "b")
         for columns, lines in (132, 40), (80, 24), (20, 5), (1, 1), (300, 100):
@@ -96,7 +95,7 @@ def it_fits_any_terminal(a, _b):
                                   ("10.0.0.2" in "".join(lines)) == wide and "quit" in lines[-1])
 
 
-def it_scrolls_to_the_last_peer(a, _b):
+def test_it_scrolls_to_the_last_peer(a, _b):
     with top(a, lines=5) as terminal:
         shows(terminal, "zz-new")
         terminal.press("\x1b[B" * 3)
@@ -104,7 +103,7 @@ def it_scrolls_to_the_last_peer(a, _b):
                           any(line[2:].startswith("b ") for line in lines))
 
 
-def it_needs_no_colours(a, _b):
+def test_it_needs_no_colours(a, _b):
     for options, variables, colours in ((), {}, True), (("--color=never",), {}, False), \
             ((), {"NO_COLOR": "1"}, False), ((), {"TERM": "vt100", "LC_ALL": "C"}, False):
         with top(a, *options, **variables) as terminal:
@@ -112,7 +111,7 @@ def it_needs_no_colours(a, _b):
             check("colours", terminal.colours() != {"default"}, colours)
 
 
-def loss_counts_on_all_paths(a, b):
+def test_loss_counts_on_all_paths(a, b):
     plug(a, b, "eth1", 1)
     for node, name, number in (a, "b", 2), (b, "a", 1):
         node.do("path-new", {"name": name, "path": [{"addr4": f"10.1.0.{number}"}]})
@@ -124,7 +123,7 @@ def loss_counts_on_all_paths(a, b):
                                                               "".join(lines[2:6])))
 
 
-def broken_services_come_first(a, b):
+def test_broken_services_come_first(a, b):
     for number in range(20):
         b.do("service-new", {"name": f"web{number}", "state": "up"})
     with top(a) as terminal:
@@ -138,7 +137,7 @@ def broken_services_come_first(a, b):
         b.do("service-del", {"name": f"web{number}"})
 
 
-def the_demo_stops_nodes(_a, _b):
+def test_the_demo_stops_nodes(_a, _b):
     """`make demo` on a terminal"""
     terminal = Terminal(f"{ROOT}/tests/demo/top.sh")
     for count, state in ("4 up", "up"), ("1 down, 3 up", "down, timeout"), ("4 up", "up"):
@@ -165,7 +164,7 @@ def finds(terminal, pattern):
 
 
 @in_virtual_time
-def the_demo_moves_an_address(_a, _b):
+def test_the_demo_moves_an_address(_a, _b):
     """The user stops the holder, and sees its silence, the move, and the gap of the client."""
     with contextlib.closing(Terminal(f"{ROOT}/tests/demo/top.sh")) as terminal:
         shows(terminal, "4 peers, 4 up", "the emulator makes all times longer")
@@ -184,7 +183,7 @@ def the_demo_moves_an_address(_a, _b):
         check("the client is on the screen", "client:" in "".join(terminal.screen.display), False)
 
 
-def the_module_can_go_and_return(a, _b):
+def test_the_module_can_go_and_return(a, _b):
     with top(a) as terminal:
         order(terminal, "zz-new", "aa-off", "b")
         wait_for("the end of the module", lambda: not subprocess.call(("rmmod", "hb")))
@@ -193,7 +192,4 @@ def the_module_can_go_and_return(a, _b):
         shows(terminal, "no peers")
 
 
-sys.exit(run_tests([three_peers, problems_come_first, keys_sort_and_filter, it_fits_any_terminal,
-                    it_scrolls_to_the_last_peer, it_needs_no_colours, loss_counts_on_all_paths,
-                    broken_services_come_first, the_demo_stops_nodes, the_demo_moves_an_address,
-                    the_module_can_go_and_return]))
+sys.exit(main(globals()))

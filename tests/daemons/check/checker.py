@@ -11,7 +11,7 @@ import subprocess
 import sys
 import time
 
-from nodes import HBCTL, Node, check, run, run_tests, sets_up, wait_for
+from nodes import HBCTL, Node, check, main, run, sets_up, wait_for
 from subnet import serve
 
 CHECKER = os.path.join(os.path.dirname(HBCTL), "hb-check")
@@ -75,7 +75,7 @@ def runs(pattern):
 
 
 @sets_up
-def pair_is_up(a, b):
+def test_pair_is_up(a, b):
     FOLDER.mkdir(exist_ok=True)
     run("mount", "-t", "tmpfs", "-o", "mode=755", "none", str(FOLDER))
     run(HBCTL, "key", "generate", f"{FOLDER}/key")
@@ -85,7 +85,7 @@ def pair_is_up(a, b):
     wait_for("up", lambda: b.peer("a")["state"] == "up")
 
 
-def only_a_renewal_moves_the_deadline(a, b):
+def test_only_a_renewal_moves_the_deadline(a, b):
     def fails_after_a_minute():
         with undisturbed(b):
             time.sleep(50)
@@ -121,7 +121,7 @@ def only_a_renewal_moves_the_deadline(a, b):
     time.sleep(12)
 
 
-def a_test_that_never_passed_fails_with_its_reason(a, b):
+def test_a_test_that_never_passed_fails_with_its_reason(a, b):
     script = f"sh -c 'test ! -e {SICK} || {{ seq 200; echo the end >&2; exit 7; }}'"
     assert NO_SYSTEMD in anew(a, f"Check={script}")
     SICK.touch()
@@ -137,7 +137,7 @@ def a_test_that_never_passed_fails_with_its_reason(a, b):
     check("the journal", success, "passes again")
 
 
-def a_restart_keeps_the_state_but_a_death_does_not(a, b):
+def test_a_restart_keeps_the_state_but_a_death_does_not(a, b):
     anew(a, HEALTHY)
     with checking(a):
         becomes(b, "up")
@@ -153,7 +153,7 @@ def a_restart_keeps_the_state_but_a_death_does_not(a, b):
         check("the end with the service", checker.wait(), 0)
 
 
-def a_loop_of_restarts_hides_no_failure(a, b):
+def test_a_loop_of_restarts_hides_no_failure(a, b):
     anew(a, HEALTHY, "CheckInterval=3s", "CheckTimeout=2s", "CheckFailures=2")
     with checking(a):
         becomes(b, "up")
@@ -164,7 +164,7 @@ def a_loop_of_restarts_hides_no_failure(a, b):
     check("the state", state(b), ["failed no-follower"])
 
 
-def slow_failures_all_count(a, b):
+def test_slow_failures_all_count(a, b):
     anew(a, f"Check=sh -c 'test ! -e {SICK} || {{ echo x >> {SICK}; exec sleep 9; }}'",
          "CheckTimeout=5s")
     with checking(a):
@@ -177,7 +177,7 @@ def slow_failures_all_count(a, b):
     check("the journal", logged(), ["times out after 5s"])
 
 
-def many_tests_use_up_no_descriptors(a, b):
+def test_many_tests_use_up_no_descriptors(a, b):
     anew(a, HEALTHY)
     with checking(a, "prlimit", "--nofile=16"):
         becomes(b, "up")
@@ -186,7 +186,7 @@ def many_tests_use_up_no_descriptors(a, b):
     check("the journal", logged(), [])
 
 
-def a_timeout_kills_the_children_too(a, b):
+def test_a_timeout_kills_the_children_too(a, b):
     anew(a, "Check=sh -c 'setsid -f sleep 111; timeout 1h sleep 112; true'", "CheckFailures=1",
          "CheckInterval=1min", "CheckTimeout=5s")
     with checking(a):
@@ -195,7 +195,7 @@ def a_timeout_kills_the_children_too(a, b):
         wait_for("their end", lambda: not runs("sleep 11[12]"))
 
 
-def the_test_runs_as_its_user_without_a_priority(a, b):
+def test_the_test_runs_as_its_user_without_a_priority(a, b):
     anew(a, "Check=sh -c 'id -u; id -G; echo $HOME; ps -o cls= $$; exit 1'", "User=daemon",
          "CheckTimeout=10s", "CheckFailures=1")
     with checking(a, "chrt", "--fifo", "5"):
@@ -207,7 +207,7 @@ def the_test_runs_as_its_user_without_a_priority(a, b):
     check("the journal", logged(), ["cannot start: no-such-user: this machine has no such user"])
 
 
-def a_typo_replaces_no_check(a, b):
+def test_a_typo_replaces_no_check(a, b):
     anew(a, HEALTHY)
     with checking(a) as checker:
         becomes(b, "up")
@@ -221,7 +221,7 @@ def a_typo_replaces_no_check(a, b):
         check("the end of an outdated checker", checker.wait(), 1)
 
 
-def a_check_that_will_not_run_ends_no_process(a, b):
+def test_a_check_that_will_not_run_ends_no_process(a, b):
     """holder.py has the switch under systemd."""
     anew(a, "Detect=1min")
     with serve(a) as old:
@@ -232,7 +232,7 @@ def a_check_that_will_not_run_ends_no_process(a, b):
         old.kill()
 
 
-def the_switch_back_to_a_process(a, b):
+def test_the_switch_back_to_a_process(a, b):
     anew(a, HEALTHY)
     with checking(a):
         becomes(b, "up")
@@ -244,7 +244,7 @@ def the_switch_back_to_a_process(a, b):
     becomes(b, "stopped")
 
 
-def others_choose_no_command(a, b):
+def test_others_choose_no_command(a, b):
     def is_critical(path):
         code, out = a.hbctl("check")
         return code == 2 and f"others than root can write {path}," in out
@@ -281,7 +281,7 @@ def others_choose_no_command(a, b):
         becomes(b, "up")
 
 
-def a_doubtful_program_gets_a_warning(a, _b):
+def test_a_doubtful_program_gets_a_warning(a, _b):
     (program := FOLDER / "test").touch()
     assert "make it executable" in anew(a, f"Check={program}")
     program.chmod(0o777)
@@ -292,12 +292,4 @@ def a_doubtful_program_gets_a_warning(a, _b):
     assert "there is no program 'no-such-program'" in a.hbctl("apply", "--check")[1]
 
 
-sys.exit(run_tests([pair_is_up, only_a_renewal_moves_the_deadline,
-                    a_test_that_never_passed_fails_with_its_reason,
-                    a_restart_keeps_the_state_but_a_death_does_not,
-                    a_loop_of_restarts_hides_no_failure, slow_failures_all_count,
-                    many_tests_use_up_no_descriptors, a_timeout_kills_the_children_too,
-                    the_test_runs_as_its_user_without_a_priority,
-                    a_typo_replaces_no_check, a_check_that_will_not_run_ends_no_process,
-                    the_switch_back_to_a_process, others_choose_no_command,
-                    a_doubtful_program_gets_a_warning]))
+sys.exit(main(globals()))

@@ -17,7 +17,7 @@ import sys
 import time
 
 from manager import SOCKET, Manager, install_hb
-from nodes import ROOT, check, run, run_tests, sets_up, skip, wait_for
+from nodes import ROOT, check, main, run, sets_up, skip, wait_for
 from table import rows
 from terminal import Terminal
 
@@ -777,47 +777,35 @@ def old_metrics():
     os.remove(PROM)
 
 
-def no_module(_a, _b):
-    name = "the module is unloaded"
-    row = rows(ROOT)[name]
-    do("systemctl stop hb")
-    run("rmmod", "hb")
-    await_check(row.status, row.text)
-    code, out = sh("hbctl doctor")
-    check(out, (code, row.text in out), (3, True))
-    tell_all("no_module", PEERS)
-    print("# row no_module", name)
-    run("insmod", os.environ["HB_KO"])
-    apply()
+@sets_up
+def test_never_configured(a, b):
+    install_hb()
+    subprocess.run(("ip", "link", "del", "br0"), check=False, stderr=subprocess.DEVNULL)
+    run("ip", "link", "add", "br0", "up", "type", "bridge")
+    run("ip", "addr", "add", "10.9.0.1/24", "dev", "br0")
+    for number, node in enumerate((a, b), 2):
+        PEERS[f"web-{number}"] = node
+        run("ip", "link", "add", f"p{number}-{os.getpid()}", "up", "master", "br0", "type", "veth",
+            "peer", "name", "eth1", "netns", node.space)
+        node.ip(f"addr add 10.9.0.{number}/24 dev eth1")
+        node.ip("link set eth1 up")
+    Manager()
+    ENTER[:] = "nsenter", "--mount", "--pid", "--target", subprocess.getoutput("pgrep -xn systemd")
+    await_check("UNKNOWN", "not configured")
+    assert "not configured" in do("hbctl")
+    assert "is not configured" in sh("hbctl doctor")[1]
+    only_frr()
+    do(f"hbctl key generate {KEY}")
+    shutil.copy(KEY, "/run/peers.key")
+    write(CONF, conf())
+    await_check("CRITICAL", "hb is stopped on this node")
+    do("systemctl enable hb hb-act hb-units hb-ring hb-kube")
+    do("systemctl start hb")
     apply_on_peers()
     is_well()
 
 
-def new_module(_a, _b):
-    """Step 3 of an upgrade. systemd is about to restart the daemons."""
-    run("rmmod", "hb")
-    run("insmod", os.environ["HB_KO"])
-    said = do("hbctl apply") + do("hbctl")
-    assert "does not run" not in said, said
-    apply_on_peers()
-    is_well()
-
-
-def slow_start(_a, _b):
-    """The node is not protected yet, but needs no restart."""
-    os.makedirs(folder := "/etc/systemd/system/hb-act.service.d", exist_ok=True)
-    write(f"{folder}/slow.conf", "[Service]\nExecStartPre=/bin/sleep 20\n")
-    do("systemctl daemon-reload")
-    do("systemctl stop hb-act")
-    do("systemctl start --no-block hb-act")
-    wait_for("the advice", lambda: "look again in a moment" in sh("hbctl")[1])
-    os.remove(f"{folder}/slow.conf")
-    do("systemctl daemon-reload")
-    do("systemctl start hb-act")
-    is_well()
-
-
-def silence_means_well(_a, _b):
+def test_silence_means_well(_a, _b):
     """Also after changes that mean nothing"""
     write(CONF, "# a comment\n" + conf().replace("500ms", "0.5s"))
     is_well()
@@ -829,65 +817,7 @@ def silence_means_well(_a, _b):
     print("# row silence_means_well")
 
 
-def full_run(_a, _b):
-    """hb-act then cannot tell that its set is gone."""
-    run("nft", "table ip t { set dead { type ipv4_addr; }; }")
-    apply("Action=nftables ip t dead")
-    is_well()
-    room = os.statvfs("/run")
-    run("mount", "-o", f"remount,nr_blocks={room.f_blocks - room.f_bfree + 256}", "/run")
-    try:
-        sh(fill := "dd if=/dev/zero of=/run/filler bs=4k oflag=append conv=notrunc")
-        run("nft", "flush ruleset")
-        time.sleep(20)
-        # A daemon that cannot write empties its status, which frees a page.
-        sh(fill)
-        await_check("WARNING", "/run is full")
-    finally:
-        os.remove("/run/filler")
-        run("mount", "-o", f"remount,nr_blocks={room.f_blocks}", "/run")
-    await_check("WARNING", "Action=nftables ip t dead cannot work")
-    apply()
-    is_well()
-
-
-def clock_goes_back(_a, _b):
-    """The timer goes on. Without it, a file from the future is as bad as an old one."""
-    def step(seconds):
-        time.clock_settime(time.CLOCK_REALTIME, time.time() + seconds)
-
-    time.sleep(max(0, 121 - time.monotonic()))
-    do("systemctl start hb-metrics.timer")
-    wait_for("the file", lambda: os.path.exists(PROM))
-    step(-3600)
-    try:
-        wait_for("a new file", lambda: os.stat(PROM).st_mtime <= time.time())
-        do("systemctl stop hb-metrics.timer hb-metrics")
-        step(-3600)
-        await_check("WARNING", "hb.prom is old")
-    finally:
-        step(7200)
-        os.remove(PROM)
-
-
-def linked_file(_a, _b):
-    """Kubernetes and NixOS turn a link to a new file, and NixOS gives all files one time."""
-    for name, text in ("a", conf()), ("b", conf().replace("500ms", "400ms")):
-        write(f"/etc/hb/{name}/hb.conf", text)
-        os.utime(f"/etc/hb/{name}/hb.conf", (1, 1))
-    os.remove(CONF)
-    os.symlink("data/hb.conf", CONF)
-    os.symlink("a", "/etc/hb/data")
-    do("hbctl apply")
-    is_well()
-    run("ln", "-sfn", "b", "/etc/hb/data")
-    await_check("WARNING", "this node does not do what")
-    os.remove(CONF)
-    apply()
-    is_well()
-
-
-def closed_file(_a, _b):
+def test_closed_file(_a, _b):
     """A user who may not read the file still learns of its changes, and of the kernel's."""
     os.chmod(CONF, 0o600)
     apply()
@@ -907,7 +837,7 @@ def closed_file(_a, _b):
     is_well()
 
 
-def key_of_a_pair(_a, _b):
+def test_key_of_a_pair(_a, _b):
     """A user who has no key finds no difference in the keys, but sees that one is replaced."""
     pair = "[Pair web-1 web-2]\nKey=/etc/hb/pair\n"
     do("hbctl key generate /etc/hb/pair")
@@ -923,7 +853,7 @@ def key_of_a_pair(_a, _b):
     is_well()
 
 
-def no_reading_while_nothing_changes(_a, _b):
+def test_no_reading_while_nothing_changes(_a, _b):
     """That keeps a file of any size cheap."""
     apply()
     os.utime(CONF, ns=(0, os.stat(CONF).st_mtime_ns))
@@ -934,7 +864,7 @@ def no_reading_while_nothing_changes(_a, _b):
     assert os.stat(CONF).st_atime_ns, "this file system keeps no time of reading"
 
 
-def top_shows_it(_a, _b):
+def test_top_shows_it(_a, _b):
     terminal = Terminal(*ENTER, *NOBODY, "hbctl", "top")
     try:
         do("systemctl stop hb-act")
@@ -947,7 +877,7 @@ def top_shows_it(_a, _b):
         terminal.close()
 
 
-def wrong_address(_a, _b):
+def test_wrong_address(_a, _b):
     """The host name fits, so the file is applied. doctor must not blame the others."""
     do("hostname web-1")
     write(CONF, conf().replace("10.9.0.1%", "10.9.0.11%"))
@@ -969,7 +899,20 @@ def wrong_address(_a, _b):
     is_well()
 
 
-def new_port(_a, _b):
+def test_new_node(_a, _b):
+    """web-2 still has a file without web-1."""
+    on("web-2", "peer del web-1")
+    do("hbctl peer del web-2")
+    apply()
+    assert "still have a cluster file without this node" in do("hbctl")
+    time.sleep(2)
+    assert "A node that is not a peer here sends" in PEERS["web-2"].hbctl("doctor")[1]
+    apply_on_peers()
+    is_well()
+    assert "not a peer here" not in on("web-2", "doctor")
+
+
+def test_new_port(_a, _b):
     """apply advises only a restart that works, also with a port that needs a privilege."""
     write(CONF, conf(f"{ACTION}\nPort=694"))
     for family in socket.AF_INET, socket.AF_INET6:
@@ -988,20 +931,7 @@ def new_port(_a, _b):
     is_well()
 
 
-def new_node(_a, _b):
-    """web-2 still has a file without web-1."""
-    on("web-2", "peer del web-1")
-    do("hbctl peer del web-2")
-    apply()
-    assert "still have a cluster file without this node" in do("hbctl")
-    time.sleep(2)
-    assert "A node that is not a peer here sends" in PEERS["web-2"].hbctl("doctor")[1]
-    apply_on_peers()
-    is_well()
-    assert "not a peer here" not in on("web-2", "doctor")
-
-
-def other_namespace(_a, _b):
+def test_other_namespace(_a, _b):
     """The file and the units of web-1 do not concern a node with another file."""
     write(CONF, "a mistake")
     do("systemctl --no-reload disable hb")
@@ -1011,7 +941,65 @@ def other_namespace(_a, _b):
     apply()
 
 
-def socket_activation(_a, _b):
+def test_full_run(_a, _b):
+    """hb-act then cannot tell that its set is gone."""
+    run("nft", "table ip t { set dead { type ipv4_addr; }; }")
+    apply("Action=nftables ip t dead")
+    is_well()
+    room = os.statvfs("/run")
+    run("mount", "-o", f"remount,nr_blocks={room.f_blocks - room.f_bfree + 256}", "/run")
+    try:
+        sh(fill := "dd if=/dev/zero of=/run/filler bs=4k oflag=append conv=notrunc")
+        run("nft", "flush ruleset")
+        time.sleep(20)
+        # A daemon that cannot write empties its status, which frees a page.
+        sh(fill)
+        await_check("WARNING", "/run is full")
+    finally:
+        os.remove("/run/filler")
+        run("mount", "-o", f"remount,nr_blocks={room.f_blocks}", "/run")
+    await_check("WARNING", "Action=nftables ip t dead cannot work")
+    apply()
+    is_well()
+
+
+def test_clock_goes_back(_a, _b):
+    """The timer goes on. Without it, a file from the future is as bad as an old one."""
+    def step(seconds):
+        time.clock_settime(time.CLOCK_REALTIME, time.time() + seconds)
+
+    time.sleep(max(0, 121 - time.monotonic()))
+    do("systemctl start hb-metrics.timer")
+    wait_for("the file", lambda: os.path.exists(PROM))
+    step(-3600)
+    try:
+        wait_for("a new file", lambda: os.stat(PROM).st_mtime <= time.time())
+        do("systemctl stop hb-metrics.timer hb-metrics")
+        step(-3600)
+        await_check("WARNING", "hb.prom is old")
+    finally:
+        step(7200)
+        os.remove(PROM)
+
+
+def test_linked_file(_a, _b):
+    """Kubernetes and NixOS turn a link to a new file, and NixOS gives all files one time."""
+    for name, text in ("a", conf()), ("b", conf().replace("500ms", "400ms")):
+        write(f"/etc/hb/{name}/hb.conf", text)
+        os.utime(f"/etc/hb/{name}/hb.conf", (1, 1))
+    os.remove(CONF)
+    os.symlink("data/hb.conf", CONF)
+    os.symlink("a", "/etc/hb/data")
+    do("hbctl apply")
+    is_well()
+    run("ln", "-sfn", "b", "/etc/hb/data")
+    await_check("WARNING", "this node does not do what")
+    os.remove(CONF)
+    apply()
+    is_well()
+
+
+def test_socket_activation(_a, _b):
     """The server ends when it has had its client. Only its socket tells whether it can serve."""
     def state():
         return json.loads(on("web-2", "-j service"))[0]["state"]
@@ -1040,7 +1028,7 @@ def socket_activation(_a, _b):
     is_well()
 
 
-def crash_loop(_a, _b):
+def test_crash_loop(_a, _b):
     """The warning lasts while the program is up between its crashes, here and on the peers."""
     write(f"{UNITS}/loop.service", "[Service]\nRestart=always\nExecStart=/bin/sleep 1d\n")
     do("systemctl daemon-reload")
@@ -1058,38 +1046,49 @@ def crash_loop(_a, _b):
     do("systemctl stop loop")
 
 
-@sets_up
-def never_configured(a, b):
-    install_hb()
-    subprocess.run(("ip", "link", "del", "br0"), check=False, stderr=subprocess.DEVNULL)
-    run("ip", "link", "add", "br0", "up", "type", "bridge")
-    run("ip", "addr", "add", "10.9.0.1/24", "dev", "br0")
-    for number, node in enumerate((a, b), 2):
-        PEERS[f"web-{number}"] = node
-        run("ip", "link", "add", f"p{number}-{os.getpid()}", "up", "master", "br0", "type", "veth",
-            "peer", "name", "eth1", "netns", node.space)
-        node.ip(f"addr add 10.9.0.{number}/24 dev eth1")
-        node.ip("link set eth1 up")
-    Manager()
-    ENTER[:] = "nsenter", "--mount", "--pid", "--target", subprocess.getoutput("pgrep -xn systemd")
-    await_check("UNKNOWN", "not configured")
-    assert "not configured" in do("hbctl")
-    assert "is not configured" in sh("hbctl doctor")[1]
-    only_frr()
-    do(f"hbctl key generate {KEY}")
-    shutil.copy(KEY, "/run/peers.key")
-    write(CONF, conf())
-    await_check("CRITICAL", "hb is stopped on this node")
-    do("systemctl enable hb hb-act hb-units hb-ring hb-kube")
-    do("systemctl start hb")
+tests_of_breaks = BREAKS
+
+
+def test_slow_start(_a, _b):
+    """The node is not protected yet, but needs no restart."""
+    os.makedirs(folder := "/etc/systemd/system/hb-act.service.d", exist_ok=True)
+    write(f"{folder}/slow.conf", "[Service]\nExecStartPre=/bin/sleep 20\n")
+    do("systemctl daemon-reload")
+    do("systemctl stop hb-act")
+    do("systemctl start --no-block hb-act")
+    wait_for("the advice", lambda: "look again in a moment" in sh("hbctl")[1])
+    os.remove(f"{folder}/slow.conf")
+    do("systemctl daemon-reload")
+    do("systemctl start hb-act")
+    is_well()
+
+
+def test_new_module(_a, _b):
+    """Step 3 of an upgrade. systemd is about to restart the daemons."""
+    run("rmmod", "hb")
+    run("insmod", os.environ["HB_KO"])
+    said = do("hbctl apply") + do("hbctl")
+    assert "does not run" not in said, said
+    apply_on_peers()
+    is_well()
+
+
+def test_no_module(_a, _b):
+    name = "the module is unloaded"
+    row = rows(ROOT)[name]
+    do("systemctl stop hb")
+    run("rmmod", "hb")
+    await_check(row.status, row.text)
+    code, out = sh("hbctl doctor")
+    check(out, (code, row.text in out), (3, True))
+    tell_all("no_module", PEERS)
+    print("# row no_module", name)
+    run("insmod", os.environ["HB_KO"])
+    apply()
     apply_on_peers()
     is_well()
 
 
 if not os.environ.get("HB_VEHICLE", "").startswith("uml"):
     skip("this test replaces the units and programs of its machine")
-sys.exit(run_tests([never_configured, silence_means_well, closed_file, key_of_a_pair,
-                    no_reading_while_nothing_changes, top_shows_it, wrong_address, new_node,
-                    new_port, other_namespace, full_run, clock_goes_back, linked_file,
-                    socket_activation, crash_loop, *BREAKS, slow_start,
-                    new_module, no_module]))
+sys.exit(main(globals()))

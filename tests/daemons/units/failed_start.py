@@ -11,7 +11,7 @@ import time
 from pathlib import Path
 
 from manager import Manager, install_hb
-from nodes import HBCTL, check, run, run_tests, sets_up, skip, wait_for
+from nodes import HBCTL, check, main, run, sets_up, skip, wait_for
 
 CONF, SAID = Path("/etc/hb/hb.conf"), Path("/run/said")
 FILE = "[Cluster]\nKey=/etc/hb/key\n[Node n1]\nAddress=10.0.0.1\n[Node n2]\nAddress=10.0.0.2\n"
@@ -52,7 +52,7 @@ def without_the_module():
 
 
 @sets_up
-def start(*_):
+def test_start(*_):
     install_hb()
     run(HBCTL, "key", "generate", "/etc/hb/key")
     run("ip", "address", "add", "10.0.0.1/24", "dev", "lo")
@@ -65,7 +65,7 @@ def start(*_):
     do("systemctl enable hb hb-act hb-units hb-ring hb-kube hb-etcd@db")
 
 
-def only_hb_service_misses_the_module(*_):
+def test_only_hb_service_misses_the_module(*_):
     with without_the_module():
         said = said_after_start("hb")
         check(f"the lines {said}", (1 < len(said) <= 4, len(set(said))), (True, 1))
@@ -73,7 +73,7 @@ def only_hb_service_misses_the_module(*_):
     await_active("hb", "hb-act", "hb-act-cleanup", "hb-units")
 
 
-def also_if_the_key_or_the_address_is_missing(*_):
+def test_also_if_the_key_or_the_address_is_missing(*_):
     for text in FILE.replace("hb/key", "hb/none"), FILE.replace("10.0.0.1", "10.0.0.3"):
         with without_the_module():
             CONF.write_text(text)
@@ -85,7 +85,7 @@ def also_if_the_key_or_the_address_is_missing(*_):
         await_active("hb")
 
 
-def hb_frr_and_hb_kube_try_as_seldom(*_):
+def test_hb_frr_and_hb_kube_try_as_seldom(*_):
     with without_the_module():
         CONF.write_text("[Cluster]\nKey=/etc/hb/key\nWatch=ring 8\nMembers=kubernetes\n")
         said = said_after_start("hb-frr hb-kube")
@@ -96,7 +96,7 @@ def hb_frr_and_hb_kube_try_as_seldom(*_):
     await_active("hb-frr")
 
 
-def the_daemons_try_as_seldom_after_a_failed_upgrade(*_):
+def test_the_daemons_try_as_seldom_after_a_failed_upgrade(*_):
     """hb.service stays active, so it leaves no mark."""
     do("systemctl stop hb-frr")
     do("systemctl start hb")
@@ -111,7 +111,7 @@ def the_daemons_try_as_seldom_after_a_failed_upgrade(*_):
     await_active("hb", "hb-act", "hb-units")
 
 
-def only_hb_service_refuses_the_file(*_):
+def test_only_hb_service_refuses_the_file(*_):
     do("systemctl disable hb-etcd@db")
     do("systemctl stop hb hb-frr")
     CONF.write_text(f"{FILE}Intervall=50ms\n")
@@ -124,7 +124,7 @@ def only_hb_service_refuses_the_file(*_):
     await_active("hb", "hb-act", "hb-act-cleanup", "hb-units")
 
 
-def ok_to_stop_warns_of_a_unit_that_is_not_enabled(*_):
+def test_ok_to_stop_warns_of_a_unit_that_is_not_enabled(*_):
     do("systemctl start hb")
     check("the answer", do("hbctl ok-to-stop"), "ok to stop this node\n")
     do("systemctl disable hb")
@@ -134,8 +134,4 @@ def ok_to_stop_warns_of_a_unit_that_is_not_enabled(*_):
 
 if not os.environ.get("HB_VEHICLE", "").startswith("uml"):
     skip("this test replaces the units and programs of its machine")
-sys.exit(run_tests([start, only_hb_service_misses_the_module,
-                    also_if_the_key_or_the_address_is_missing, hb_frr_and_hb_kube_try_as_seldom,
-                    the_daemons_try_as_seldom_after_a_failed_upgrade,
-                    only_hb_service_refuses_the_file,
-                    ok_to_stop_warns_of_a_unit_that_is_not_enabled]))
+sys.exit(main(globals()))

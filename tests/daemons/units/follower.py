@@ -14,7 +14,7 @@ import time
 
 from leases import take_lease
 from manager import UNITS, Manager
-from nodes import HBCTL, HELPERS, ROOT, add_both, check, run, run_tests, sets_up, wait_for
+from nodes import HBCTL, HELPERS, ROOT, add_both, check, main, run, sets_up, wait_for
 
 FOLLOWER = os.path.join(os.path.dirname(HBCTL), "hb-units")
 PROGRAM = """import os, signal, socket, time
@@ -94,12 +94,12 @@ def only(a, b, *services):
 
 
 @sets_up
-def pair_is_up(a, b):
+def test_pair_is_up(a, b):
     add_both(a, b)
     manager.write("program", PROGRAM)
 
 
-def life_of_a_unit(a, b):
+def test_life_of_a_unit(a, b):
     with following(a):
         with news(b, "unknown no-follower", "unknown no-unit"):
             check("add", a.hbctl("service", "add", "app", "unit", "app.service"), (0, ""))
@@ -122,7 +122,7 @@ def life_of_a_unit(a, b):
             job("Restart")
 
 
-def systemd_restarts_the_unit(a, b):
+def test_systemd_restarts_the_unit(a, b):
     """A new follower finds the service. A maintenance hides the changes."""
     manager.write("app.service", SERVICE + "Restart=always\n")
     manager.call(b"Reload")
@@ -143,7 +143,7 @@ def systemd_restarts_the_unit(a, b):
             a.do("service-set", {"name": "app", "state": "up"})
 
 
-def each_invocation_is_an_incarnation(a, b):
+def test_each_invocation_is_an_incarnation(a, b):
     """The program writes down its number. It needs a second to stop, and so does a crash."""
     def numbers():
         with open("/run/numbers", encoding="ascii") as file:
@@ -191,7 +191,7 @@ def each_invocation_is_an_incarnation(a, b):
     check("an end stays", a.json("service")[0]["phase"], "ended")
 
 
-def alias_and_unit_without_a_process(a, b):
+def test_alias_and_unit_without_a_process(a, b):
     only(a, b)
     manager.write("app.service", SERVICE)
     os.symlink("app.service", f"{UNITS}/alias.service")
@@ -208,7 +208,7 @@ def alias_and_unit_without_a_process(a, b):
                 job("Start", f"{name}.service")
 
 
-def other_failures(a, b):
+def test_other_failures(a, b):
     """hb-units leaves a service without a unit alone, and survives a deleted service."""
     manager.write("slow.service", "[Service]\nType=notify\nTimeoutStartSec=3\n"
                   "ExecStart=/bin/sleep 1d\n")
@@ -237,7 +237,7 @@ def other_failures(a, b):
     check("without a follower", states(a), {"by-hand": "up", "slow": "unknown"})
 
 
-def a_planned_stop_is_no_crash(a, b):
+def test_a_planned_stop_is_no_crash(a, b):
     """Java answers SIGTERM with 143, and another program with 1. systemd calls both failed."""
     def start(code):
         with news(b, "up"):
@@ -269,7 +269,7 @@ def a_planned_stop_is_no_crash(a, b):
             kill(signal.SIGTERM, "code143")
 
 
-def many_units_in_an_incomplete_list(a, b):
+def test_many_units_in_an_incomplete_list(a, b):
     """No event follows, so hb-units has to read again by itself. D-Bus allows 16 open calls."""
     only(a, b, *(f"absent{number}" for number in range(20)))
     with open("/run/disturb", "w", encoding="ascii") as file:
@@ -280,7 +280,7 @@ def many_units_in_an_incomplete_list(a, b):
             os.remove("/run/disturb")
 
 
-def a_fenced_slice_stays_dead(a, b):
+def test_a_fenced_slice_stays_dead(a, b):
     """systemd restarts the service, but the service fails until the next lease."""
     with open(f"{ROOT}/hbctl/patroni/patroni.conf", encoding="ascii") as file:
         drop_in = file.read().replace("@SLICE@", "db.slice").replace("@GROUP@", "db")
@@ -303,7 +303,4 @@ def a_fenced_slice_stays_dead(a, b):
     wait_for("the next start", lambda: os.path.getsize("/run/starts") == 2)
 
 
-sys.exit(run_tests((pair_is_up, life_of_a_unit, systemd_restarts_the_unit,
-                    each_invocation_is_an_incarnation,
-                    alias_and_unit_without_a_process, other_failures, a_planned_stop_is_no_crash,
-                    many_units_in_an_incomplete_list, a_fenced_slice_stays_dead)))
+sys.exit(main(globals()))

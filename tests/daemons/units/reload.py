@@ -13,7 +13,7 @@ import time
 
 import run_cluster
 from machines import must, shell
-from nodes import ROOT, check, run_tests, wait_for
+from nodes import ROOT, check, main, wait_for
 from pages import blocks
 from run_cluster import Cluster, write
 
@@ -96,7 +96,7 @@ def a_death_is_reported(cluster):
     says(two, "hbctl wait down web-1 --timeout 10s", 0)
 
 
-def the_address_moves_before_the_module_goes(*_):
+def test_the_address_moves_before_the_module_goes(*_):
     with cluster_with(ADDRESS) as cluster:
         one, two = cluster.servers
         says(one, "hbctl reload", 0)
@@ -109,7 +109,7 @@ def the_address_moves_before_the_module_goes(*_):
         says(one, "systemctl is-active hb", 0)
 
 
-def a_failed_check_changes_nothing(*_):
+def test_a_failed_check_changes_nothing(*_):
     with cluster_with(ADDRESS + "[Service job]\nNodes=web-1\nDetect=1h\n") as cluster:
         one, two = cluster.servers
         time.sleep(5)
@@ -143,7 +143,7 @@ def a_failed_check_changes_nothing(*_):
         a_death_is_reported(cluster)
 
 
-def an_armed_fence_is_named(*_):
+def test_an_armed_fence_is_named(*_):
     with Cluster(candidates=3) as cluster:
         change(cluster, "[Group db]\nLeaseTime=2s\nFence=cgroup app.slice\n")
         one = cluster.start()[0]
@@ -154,7 +154,7 @@ def an_armed_fence_is_named(*_):
         reloads(one)
 
 
-def only_force_overrides_a_no(*_):
+def test_only_force_overrides_a_no(*_):
     with cluster_with(ADDRESS) as cluster:
         one, two = cluster.servers
         two.run("hbctl node maintenance for 1h")
@@ -170,7 +170,7 @@ def only_force_overrides_a_no(*_):
         reloads(one, f"{RELOAD} --force")
 
 
-def a_failed_unload_ends_the_claim(*_):
+def test_a_failed_unload_ends_the_claim(*_):
     """The command waits for the unit. Then the fence of web-2 keeps the shared module."""
     with Cluster() as cluster:
         one, _ = cluster.servers
@@ -184,7 +184,7 @@ def a_failed_unload_ends_the_claim(*_):
         a_death_is_reported(cluster)
 
 
-def a_signal_ends_the_claim(*_):
+def test_a_signal_ends_the_claim(*_):
     with Cluster() as cluster:
         one, _ = cluster.servers
         one.habit("linger", 60)
@@ -195,7 +195,7 @@ def a_signal_ends_the_claim(*_):
         a_death_is_reported(cluster)
 
 
-def an_earlier_claim_stays(*_):
+def test_an_earlier_claim_stays(*_):
     with cluster_with(ADDRESS) as cluster:
         one, _ = cluster.servers
         one.run("hbctl ok-to-stop --claim --timeout 1min")
@@ -205,7 +205,7 @@ def an_earlier_claim_stays(*_):
         assert 150 < left < 200, left
 
 
-def after_the_unload_a_signal_waits_and_a_refusal_is_told(*_):
+def test_after_the_unload_a_signal_waits_and_a_refusal_is_told(*_):
     with cluster_with(ADDRESS) as cluster:
         one, _ = cluster.servers
         one.run("mkdir /run/modprobe.d")
@@ -217,7 +217,7 @@ def after_the_unload_a_signal_waits_and_a_refusal_is_told(*_):
         must(shell("modprobe hb"))
 
 
-def a_check_goes_after_the_groups_that_follow_it(*_):
+def test_a_check_goes_after_the_groups_that_follow_it(*_):
     service = "[Service www]\nNodes=web-1 web-2\nCheck=/bin/true\n"
     with Cluster() as cluster:
         change(cluster, f"{ADDRESS}Service=www\n{service}")
@@ -233,7 +233,7 @@ def a_check_goes_after_the_groups_that_follow_it(*_):
             wait_for("no symptom", lambda s=server: not s.check()[0])
 
 
-def run_goes_with_its_fence_or_its_group(*_):
+def test_run_goes_with_its_fence_or_its_group(*_):
     for address, rest in ("Address=10.0.0.100/24\n", ADDRESS.replace("web]", "app]")), ("", ""):
         with Cluster(group=address) as cluster:
             one, two = cluster.start()
@@ -246,7 +246,7 @@ def run_goes_with_its_fence_or_its_group(*_):
             assert not address or "is on web-" in one.run("hbctl group")
 
 
-def a_failed_build_is_named_and_a_purge_unloads(*_):
+def test_a_failed_build_is_named_and_a_purge_unloads(*_):
     with cluster_with(ADDRESS) as cluster, without_the_file_of_the_module():
         one, _ = cluster.servers
         one.run(f"mkdir -p {os.path.dirname(LOG)}; touch {LOG} /boot/vmlinuz-{KERNEL}")
@@ -264,10 +264,4 @@ def a_failed_build_is_named_and_a_purge_unloads(*_):
         assert not stays
 
 
-sys.exit(run_tests((the_address_moves_before_the_module_goes, a_failed_check_changes_nothing,
-                    an_armed_fence_is_named, only_force_overrides_a_no,
-                    a_failed_unload_ends_the_claim, a_signal_ends_the_claim, an_earlier_claim_stays,
-                    after_the_unload_a_signal_waits_and_a_refusal_is_told,
-                    a_check_goes_after_the_groups_that_follow_it,
-                    run_goes_with_its_fence_or_its_group,
-                    a_failed_build_is_named_and_a_purge_unloads), install))
+sys.exit(main(globals(), install))

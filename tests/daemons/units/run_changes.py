@@ -8,7 +8,7 @@ import sys
 import time
 
 import run_cluster
-from nodes import check, run_tests, wait_for
+from nodes import check, main, wait_for
 from run_cluster import Cluster, leads, says
 
 SYSTEM = "/etc/systemd/system"
@@ -40,7 +40,7 @@ def passes_again(server):
     time.sleep(2.5)
 
 
-def hb_starts_no_work_that_it_cannot_stop(*_):
+def test_hb_starts_no_work_that_it_cannot_stop(*_):
     def refuses(unit, *words):
         two.set_unit(unit)
         says(two, "hbctl check", 1, "cannot start app.service", *words)
@@ -90,26 +90,7 @@ def hb_starts_no_work_that_it_cannot_stop(*_):
         check("story", cluster.story(began), [])
 
 
-def a_start_that_waits_is_left_to_the_guard(*_):
-    """The upgrade of a package fails if somebody cancels its start."""
-    with Cluster() as cluster:
-        one, two = cluster.start()
-        check("leader", cluster.settle(), one)
-        two.write(f"{SYSTEM}/slow.service",
-                  "[Service]\nSlice=system.slice\nType=oneshot\nExecStart=/bin/sleep 3\n")
-        two.set_unit("[Unit]\nWants=slow.service\nAfter=slow.service\n")
-        two.run("systemctl start app.service")
-        # The end of a stray process in the slice cancels nothing either.
-        two.run("systemd-run --on-active 1 --timer-property AccuracySec=1ms "
-                "--slice app.slice sleep 1000; systemctl start app.service")
-        assert "killing app.service" in two.log() and not two.works()
-        check("leader", cluster.settle(), one)
-        two.run("systemctl start --no-block app.service")
-        one.run("hbctl move app")
-        leads(cluster, two)
-
-
-def a_guard_outlasts_other_files(*_):
+def test_a_guard_outlasts_other_files(*_):
     """These are a user's drop-in, a part of the cluster file, and a file that no boot reads."""
     def stays_off():
         two.run("systemctl daemon-reload; systemctl start app")
@@ -132,7 +113,46 @@ def a_guard_outlasts_other_files(*_):
         stays_off()
 
 
-def a_unit_that_has_lost_its_guard_is_critical(*_):
+def test_a_start_that_waits_is_left_to_the_guard(*_):
+    """The upgrade of a package fails if somebody cancels its start."""
+    with Cluster() as cluster:
+        one, two = cluster.start()
+        check("leader", cluster.settle(), one)
+        two.write(f"{SYSTEM}/slow.service",
+                  "[Service]\nSlice=system.slice\nType=oneshot\nExecStart=/bin/sleep 3\n")
+        two.set_unit("[Unit]\nWants=slow.service\nAfter=slow.service\n")
+        two.run("systemctl start app.service")
+        # The end of a stray process in the slice cancels nothing either.
+        two.run("systemd-run --on-active 1 --timer-property AccuracySec=1ms "
+                "--slice app.slice sleep 1000; systemctl start app.service")
+        assert "killing app.service" in two.log() and not two.works()
+        check("leader", cluster.settle(), one)
+        two.run("systemctl start --no-block app.service")
+        one.run("hbctl move app")
+        leads(cluster, two)
+
+
+def test_a_requested_stop_gets_its_time(*_):
+    """The first stop asks for more time, and the second outlasts the patience for a failure."""
+    with Cluster(unit=EXTENDS) as cluster:
+        one, two = cluster.servers
+        two.set_unit("TimeoutStopSec=200\n")
+        two.habit("linger", 100)
+        cluster.start()
+        check("leader", cluster.settle(), one)
+        began = time.time()
+        two.attempt("hbctl move app")
+        leads(cluster, two, 40)
+        check("story", cluster.story(began), ["web-1 stop", "web-2 start"])
+        began = time.time()
+        two.run("systemctl --no-block restart app")
+        time.sleep(92)
+        says(two, "hbctl check", 2, "app.service has not worked", "is stopping")
+        cluster.start_after(began)
+        check("story", cluster.story(began), ["web-2 stop", "web-2 start"])
+
+
+def test_a_unit_that_has_lost_its_guard_is_critical(*_):
     """The first drop-in takes the place of the guard, and the second comes even later."""
     with Cluster() as cluster:
         one, two = cluster.start()
@@ -150,7 +170,7 @@ def a_unit_that_has_lost_its_guard_is_critical(*_):
         check("story", cluster.story(0), ["web-1 start"])
 
 
-def a_oneshot_that_remains_needs_a_process(*_):
+def test_a_oneshot_that_remains_needs_a_process(*_):
     """The program of web-2 stays in the background, and the job of web-1 ends."""
     oneshot = "Type=oneshot\nRemainAfterExit=yes\nRestart=no\nExecStart=\nExecStart={}\n".format
     with Cluster() as cluster:
@@ -166,7 +186,7 @@ def a_oneshot_that_remains_needs_a_process(*_):
         check("jobs", one.run("cat /run/jobs"), "\n")
 
 
-def a_command_that_ends_before_the_stop_says_so(*_):
+def test_a_command_that_ends_before_the_stop_says_so(*_):
     with Cluster(unit=EXTENDS) as cluster:
         one, two = cluster.servers
         cluster.start()
@@ -187,27 +207,7 @@ def a_command_that_ends_before_the_stop_says_so(*_):
         check("settings", two.run("hbctl config"), before)
 
 
-def a_requested_stop_gets_its_time(*_):
-    """The first stop asks for more time, and the second outlasts the patience for a failure."""
-    with Cluster(unit=EXTENDS) as cluster:
-        one, two = cluster.servers
-        two.set_unit("TimeoutStopSec=200\n")
-        two.habit("linger", 100)
-        cluster.start()
-        check("leader", cluster.settle(), one)
-        began = time.time()
-        two.attempt("hbctl move app")
-        leads(cluster, two, 40)
-        check("story", cluster.story(began), ["web-1 stop", "web-2 start"])
-        began = time.time()
-        two.run("systemctl --no-block restart app")
-        time.sleep(92)
-        says(two, "hbctl check", 2, "app.service has not worked", "is stopping")
-        cluster.start_after(began)
-        check("story", cluster.story(began), ["web-2 stop", "web-2 start"])
-
-
-def a_check_counts_only_after_its_first_success(*_):
+def test_a_check_counts_only_after_its_first_success(*_):
     with checked(unit="ExecStartPre=/bin/sleep 3\n") as cluster:
         one, two = cluster.servers
         fail(one, 1000)
@@ -237,7 +237,7 @@ def a_check_counts_only_after_its_first_success(*_):
         says(two, "hbctl service", 0, "stopped")
 
 
-def a_failed_check_needs_a_standby_and_limits_the_stop(*_):
+def test_a_failed_check_needs_a_standby_and_limits_the_stop(*_):
     with checked(unit="TimeoutStopSec=infinity\n") as cluster:
         one, two = cluster.servers
         one.habit("linger", 1000)
@@ -261,7 +261,7 @@ def a_failed_check_needs_a_standby_and_limits_the_stop(*_):
         assert start.name == "web-2" and 89 < start.time - began < 93, (began, start)
 
 
-def harmless_changes_leave_the_program_alone(*_):
+def test_harmless_changes_leave_the_program_alone(*_):
     with checked(unit="ExecReload=/bin/sleep 3\n") as cluster:
         one, two = cluster.start()
         check("leader", cluster.settle(), one)
@@ -292,7 +292,7 @@ def harmless_changes_leave_the_program_alone(*_):
         leads(cluster, two)
 
 
-def each_other_change_ends_with_one_program(*_):
+def test_each_other_change_ends_with_one_program(*_):
     def recovers():
         time.sleep(1)
         assert run_cluster.until(cluster.leader, 30), "no leader"
@@ -322,12 +322,4 @@ def each_other_change_ends_with_one_program(*_):
         leads(cluster, one if leader is two else two)
 
 
-sys.exit(run_tests((hb_starts_no_work_that_it_cannot_stop, a_guard_outlasts_other_files,
-                    a_start_that_waits_is_left_to_the_guard, a_requested_stop_gets_its_time,
-                    a_unit_that_has_lost_its_guard_is_critical,
-                    a_oneshot_that_remains_needs_a_process,
-                    a_command_that_ends_before_the_stop_says_so,
-                    a_check_counts_only_after_its_first_success,
-                    a_failed_check_needs_a_standby_and_limits_the_stop,
-                    harmless_changes_leave_the_program_alone,
-                    each_other_change_ends_with_one_program), run_cluster.install))
+sys.exit(main(globals(), run_cluster.install))

@@ -10,7 +10,7 @@ import time
 
 import debian_server
 from debian_server import SYSTEM, WORK, Lab
-from nodes import check, run, run_tests, wait_for
+from nodes import check, main, run, wait_for
 from pages import blocks
 from run_cluster import leads, says, until
 
@@ -18,7 +18,7 @@ APP = f"[Service]\nExecStart={WORK} 1d\nRestart=always\n"
 SOCKET = "[Socket]\nListenStream=7000\nService=redis-server.service\n"
 
 
-def only_the_lease_starts_the_unit(*_):
+def test_only_the_lease_starts_the_unit(*_):
     def stays_off(*commands):
         for command in commands:
             one.attempt(command)
@@ -59,7 +59,7 @@ def only_the_lease_starts_the_unit(*_):
             run("insmod", os.environ["HB_KO"])
 
 
-def no_data_is_lost_when_hb_takes_the_unit(*_):
+def test_no_data_is_lost_when_hb_takes_the_unit(*_):
     def keys():
         return one.run("redis-cli dbsize").strip()
 
@@ -97,7 +97,7 @@ def no_data_is_lost_when_hb_takes_the_unit(*_):
         check("keys", keys(), "1")
 
 
-def su_stays_in_the_slice(*_):
+def test_su_stays_in_the_slice(*_):
     unit = ("[Service]\nType=forking\n"
             f"ExecStart=su -s /bin/sh nobody -c 'setsid -f {WORK} 1d'\n"
             f"ExecStartPost=runuser -l root -c 'setsid -f {WORK} 1d'\n")
@@ -112,7 +112,7 @@ def su_stays_in_the_slice(*_):
         time.sleep(1)
 
 
-def su_stays_in_the_slice_after_an_upgrade_of_pam(*_):
+def test_su_stays_in_the_slice_after_an_upgrade_of_pam(*_):
     """The upgrade also brings a module without which no session opens."""
     with Lab("cron") as lab:
         one, two = lab.start()
@@ -133,7 +133,7 @@ def su_stays_in_the_slice_after_an_upgrade_of_pam(*_):
         time.sleep(1)
 
 
-def a_unit_that_is_down_gives_way(*_):
+def test_a_unit_that_is_down_gives_way(*_):
     """Each of these would last for ever."""
     def gives_way(command):
         leads(lab, one)
@@ -161,7 +161,7 @@ def a_unit_that_is_down_gives_way(*_):
                   "systemctl restart hb-units")
 
 
-def a_hung_server_moves_each_time(*_):
+def test_a_hung_server_moves_each_time(*_):
     with Lab(more=blocks("leader", "Move a server that hangs")[0]) as lab:
         one, two = lab.start()
         for _ in range(2):
@@ -177,7 +177,7 @@ def a_hung_server_moves_each_time(*_):
             time.sleep(11)
 
 
-def a_fence_leaves_systemd_as_it_was(*_):
+def test_a_fence_leaves_systemd_as_it_was(*_):
     """Since version 254, systemd does not ask the guard before an automatic restart. Since 256, it
     starts a process right in its cgroup, until that fails for a lack of rights."""
     def way_to_start(name):
@@ -200,7 +200,7 @@ def a_fence_leaves_systemd_as_it_was(*_):
         time.sleep(1)
 
 
-def a_timer_runs_its_job_only_on_the_holder(*_):
+def test_a_timer_runs_its_job_only_on_the_holder(*_):
     def runs():
         return int(one.run("cat /run/reports 2> /dev/null | wc -l"))
 
@@ -226,8 +226,4 @@ def a_timer_runs_its_job_only_on_the_holder(*_):
         check("runs", runs(), 2)
 
 
-sys.exit(run_tests((only_the_lease_starts_the_unit, no_data_is_lost_when_hb_takes_the_unit,
-                    su_stays_in_the_slice, su_stays_in_the_slice_after_an_upgrade_of_pam,
-                    a_unit_that_is_down_gives_way,
-                    a_hung_server_moves_each_time, a_fence_leaves_systemd_as_it_was,
-                    a_timer_runs_its_job_only_on_the_holder), debian_server.install))
+sys.exit(main(globals(), debian_server.install))

@@ -13,7 +13,7 @@ import time
 import run_cluster
 from machines import UNITS, must, shell
 from manager import SOCKET
-from nodes import check, run_tests, wait_for
+from nodes import check, main, wait_for
 from pages import blocks
 from run_cluster import JUDGE, Cluster, write
 
@@ -71,7 +71,7 @@ def containers_in_a_cluster():
         yield cluster
 
 
-def a_move_stops_the_container_in_order(*_):
+def test_a_move_stops_the_container_in_order(*_):
     with containers_in_a_cluster() as cluster:
         for old, new in cluster.servers, cluster.servers[::-1]:
             began = time.time()
@@ -82,7 +82,7 @@ def a_move_stops_the_container_in_order(*_):
             check("containers", (containers(old), containers(new)), ([], ["app"]))
 
 
-def a_cut_kills_the_container(*_):
+def test_a_cut_kills_the_container(*_):
     """The second cut shows that the first one has left nothing in the way."""
     with containers_in_a_cluster() as cluster:
         for old, new in cluster.servers, cluster.servers[::-1]:
@@ -95,7 +95,7 @@ def a_cut_kills_the_container(*_):
             check("story", cluster.story(began), [f"{new.name} start"])
 
 
-def a_container_on_the_standby_is_killed(*_):
+def test_a_container_on_the_standby_is_killed(*_):
     """This program does not ask the judge, and ignores SIGTERM as the container's first process."""
     with containers_in_a_cluster() as cluster:
         one, two = cluster.servers
@@ -112,5 +112,4 @@ def a_container_on_the_standby_is_killed(*_):
         check("story", cluster.story(began), [])
 
 
-sys.exit(run_tests((a_move_stops_the_container_in_order, a_cut_kills_the_container,
-                    a_container_on_the_standby_is_killed), install))
+sys.exit(main(globals(), install))

@@ -11,7 +11,7 @@ import random
 import sys
 
 import run_cluster
-from nodes import run_tests
+from nodes import main
 from run_cluster import NETWORKS, Cluster
 from run_history import History
 
@@ -36,5 +36,5 @@ def history(number, *_):
 
 
 numbers = range(int(os.environ.get("FIRST", "1")), int(os.environ.get("LAST", "1")) + 1)
-sys.exit(run_tests([(f"history_{n}", functools.partial(history, n)) for n in numbers],
-                   run_cluster.install))
+tests_of_histories = {f"history_{n}": functools.partial(history, n) for n in numbers}
+sys.exit(main(globals(), run_cluster.install))

@@ -12,7 +12,7 @@ import sys
 
 import debian_server
 from debian_server import Lab
-from nodes import run_tests
+from nodes import main
 from pages import blocks
 from run_history import History
 
@@ -70,5 +70,6 @@ def history(server, number, *_):
 
 
 numbers = range(int(os.environ.get("FIRST", "1")), int(os.environ.get("LAST", "1")) + 1)
-sys.exit(run_tests([(f"{server}_{n}", functools.partial(history, server, n))
-                    for n in numbers for server in SERVERS], debian_server.install))
+tests_of_histories = {f"{server}_{n}": functools.partial(history, server, n)
+                      for n in numbers for server in SERVERS}
+sys.exit(main(globals(), debian_server.install))

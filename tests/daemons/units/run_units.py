@@ -9,13 +9,13 @@ import sys
 import time
 
 import run_cluster
-from nodes import check, run_tests, wait_for
+from nodes import check, main, wait_for
 from run_cluster import CGROUPS, Cluster, leads, says, write
 
 SOCKET = "[Unit]\nDefaultDependencies=no\n[Socket]\nSlice=system.slice\nListenStream=0.0.0.0:7000\n"
 
 
-def a_dead_or_cut_off_leader_is_replaced(*_):
+def test_a_dead_or_cut_off_leader_is_replaced(*_):
     with Cluster(group="Address=10.0.0.100/24\n") as cluster:
         one, two = cluster.start()
         check("leader", cluster.settle(), one)
@@ -45,7 +45,7 @@ def a_dead_or_cut_off_leader_is_replaced(*_):
         assert start.name == "web-2" and start.time - began < 8, (began, start)
 
 
-def planned_work_stops_the_unit_in_order(*_):
+def test_planned_work_stops_the_unit_in_order(*_):
     """Each stop takes longer than a lease, and the last two than an absence of hb-units."""
     with Cluster() as cluster:
         one, two = cluster.servers
@@ -74,7 +74,7 @@ def planned_work_stops_the_unit_in_order(*_):
         moves(two, one, two.shut_down)
 
 
-def a_followed_unit_leaves_only_at_a_shutdown(*_):
+def test_a_followed_unit_leaves_only_at_a_shutdown(*_):
     """The unit has no After=, and outlasts hb-units."""
     def phases():
         return [(event["service_to"], event.get("service_phase"))
@@ -93,7 +93,7 @@ def a_followed_unit_leaves_only_at_a_shutdown(*_):
               [("unknown", "running"), ("unknown", "leaving")])
 
 
-def a_stop_that_takes_too_long_ends_with_the_fence(*_):
+def test_a_stop_that_takes_too_long_ends_with_the_fence(*_):
     """systemd would wait for ExecStop, and then as long again for the program."""
     unit = "TimeoutStopSec=4\nExecStop=/bin/sleep 3\n"
     with Cluster(group="Preempt=2s\n", unit=unit) as cluster:
@@ -110,7 +110,7 @@ def a_stop_that_takes_too_long_ends_with_the_fence(*_):
         says(two, "hbctl check", 0)
 
 
-def a_release_kills_what_the_unit_has_left(*_):
+def test_a_release_kills_what_the_unit_has_left(*_):
     with Cluster(unit="KillMode=process\n") as cluster:
         one, two = cluster.servers
         one.habit("fork")
@@ -122,7 +122,7 @@ def a_release_kills_what_the_unit_has_left(*_):
         says(one, "hbctl check", 0)
 
 
-def only_a_long_absence_fences_and_only_with_a_standby(*_):
+def test_only_a_long_absence_fences_and_only_with_a_standby(*_):
     with Cluster() as cluster:
         one, two = cluster.start()
         check("leader", cluster.settle(), one)
@@ -165,7 +165,7 @@ def only_a_long_absence_fences_and_only_with_a_standby(*_):
         cluster.settle()
 
 
-def a_failing_unit_gives_way(*_):
+def test_a_failing_unit_gives_way(*_):
     with Cluster(group="Preempt=1s\n") as cluster:
         one, two = cluster.servers
         one.habit("exit", 0)
@@ -196,7 +196,7 @@ def a_failing_unit_gives_way(*_):
         leads(cluster, one)
 
 
-def no_unit_runs_without_the_lease_or_outside_the_fence(*_):
+def test_no_unit_runs_without_the_lease_or_outside_the_fence(*_):
     with Cluster() as cluster:
         one, two = cluster.servers
         one.set_unit("Slice=other.slice\n")
@@ -244,7 +244,7 @@ def no_unit_runs_without_the_lease_or_outside_the_fence(*_):
         says(one, "hbctl lease app request 7", 1, "only hb-units requests its lease")
 
 
-def a_new_file_restarts_the_unit_in_order(*_):
+def test_a_new_file_restarts_the_unit_in_order(*_):
     with Cluster(candidates=3) as cluster:
         one, two, three = cluster.servers
         one.habit("linger", 12)
@@ -269,7 +269,7 @@ def a_new_file_restarts_the_unit_in_order(*_):
         assert not [note for note in cluster.notes() if note.name != "web-1"]
 
 
-def a_group_with_a_lease_does_not_get_run(*_):
+def test_a_group_with_a_lease_does_not_get_run(*_):
     with Cluster(candidates=3, group="LeaseTime=2s\n") as cluster:
         one, two, three = cluster.servers
         new = cluster.file
@@ -303,11 +303,4 @@ def a_group_with_a_lease_does_not_get_run(*_):
         check("story", cluster.story(0), ["web-1 start"])
 
 
-sys.exit(run_tests((a_dead_or_cut_off_leader_is_replaced, planned_work_stops_the_unit_in_order,
-                    a_followed_unit_leaves_only_at_a_shutdown,
-                    a_stop_that_takes_too_long_ends_with_the_fence,
-                    a_release_kills_what_the_unit_has_left,
-                    only_a_long_absence_fences_and_only_with_a_standby, a_failing_unit_gives_way,
-                    no_unit_runs_without_the_lease_or_outside_the_fence,
-                    a_new_file_restarts_the_unit_in_order, a_group_with_a_lease_does_not_get_run),
-                   run_cluster.install))
+sys.exit(main(globals(), run_cluster.install))

@@ -10,7 +10,7 @@ import sys
 from pathlib import Path
 
 from manager import Manager, install_hb
-from nodes import HBCTL, check, run, run_tests, sets_up, skip, wait_for
+from nodes import HBCTL, check, main, run, sets_up, skip, wait_for
 from witnesses import HB_WITNESS
 
 CONF = Path("/etc/hb/hb.conf")
@@ -36,21 +36,21 @@ def systemctl(verb):
 
 
 @sets_up
-def start(*_):
+def test_start(*_):
     install_hb()
     run(HBCTL, "key", "generate", "/etc/hb/key")
     Manager()
     ENTER[:] = "nsenter", "--mount", "--pid", "--target", subprocess.getoutput("pgrep -xn systemd")
 
 
-def a_restart_fails_without_a_key_or_with_a_mistake(*_):
+def test_a_restart_fails_without_a_key_or_with_a_mistake(*_):
     for text, works in ((FILE, True), (FILE.replace("/key", "/key2"), False), (FILE, True),
                         (FILE.replace("Holders", "Holder"), False)):
         CONF.write_text(text)
         check(f"the restart with {text}", systemctl("restart"), works)
 
 
-def the_unit_keeps_the_members(*_):
+def test_the_unit_keeps_the_members(*_):
     def record():
         return subprocess.check_output((*ENTER, "cat", "/var/lib/hb-witness/groups.n3"), text=True)
     CONF.write_text(FILE)
@@ -63,7 +63,7 @@ def the_unit_keeps_the_members(*_):
     check("the record", record(), "group web n1 n2 n3 n4 n5\nend\n")
 
 
-def a_start_fails_while_another_copy_has_the_port(*_):
+def test_a_start_fails_while_another_copy_has_the_port(*_):
     """That copy tells of its own start through an abstract socket."""
     CONF.write_text(FILE)
     systemctl("stop")
@@ -83,5 +83,4 @@ def a_start_fails_while_another_copy_has_the_port(*_):
 
 if not os.environ.get("HB_VEHICLE", "").startswith("uml"):
     skip("this test replaces the units and programs of its machine")
-sys.exit(run_tests([start, a_restart_fails_without_a_key_or_with_a_mistake,
-                    the_unit_keeps_the_members, a_start_fails_while_another_copy_has_the_port]))
+sys.exit(main(globals()))

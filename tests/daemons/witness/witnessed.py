@@ -7,7 +7,6 @@
 import base64
 import contextlib
 import ctypes
-import functools
 import hashlib
 import itertools
 import signal
@@ -18,7 +17,7 @@ import threading
 import time
 from pathlib import Path
 
-from nodes import HBCTL, check, run, run_tests, wait_for
+from nodes import HBCTL, check, main, run, wait_for
 from subnet import (ADDRESS, batch, group, has, inside, prompt_softirqs, says, socket_in, sysctl,
                     will_say)
 from witnesses import WAITS, Witness, Witnessed
@@ -388,5 +387,4 @@ def with_new_subnet(test, *_):
 
 
 with prompt_softirqs():
-    sys.exit(run_tests([(name[5:], functools.partial(with_new_subnet, test))
-                        for name, test in list(globals().items()) if name.startswith("test_")]))
+    sys.exit(main(globals(), fixture=with_new_subnet))

@@ -9,7 +9,7 @@ import sys
 import time
 
 import routing_daemons
-from nodes import check, run_tests, wait_for
+from nodes import check, main, wait_for
 from routing_daemons import SHARED, BgpBird, has_route
 from nexthops import Actor, all_up
 from statuses import faults
@@ -18,7 +18,7 @@ ROUTER = "[Router tor]\nAddress=10.0.0.2\nInterval=100ms\n"
 SOCKET = f"{SHARED}/a/ctl"
 
 
-def a_death_ends_the_routes(a, b):
+def test_a_death_ends_the_routes(a, b):
     with BgpBird(a) as bird, BgpBird(b) as other, \
             Actor(a, f"{ROUTER}Action=bird {SOCKET} to_%n\n") as actor:
         def restarts():
@@ -39,7 +39,7 @@ def a_death_ends_the_routes(a, b):
         check("restarts", restarts(), 1)
 
 
-def bird_hangs_for_a_while(a, b):
+def test_bird_hangs_for_a_while(a, b):
     with BgpBird(a) as bird, BgpBird(b) as other, \
             Actor(a, f"{ROUTER}Action=bird {SOCKET} uplink\n") as actor:
         bird.bgp(bfd=False)
@@ -56,7 +56,7 @@ def bird_hangs_for_a_while(a, b):
             check("the route", has_route(a), False)
 
 
-def trials_find_mistakes(a, b):
+def test_trials_find_mistakes(a, b):
     """More trials run at once than BIRD lets wait."""
     many = "".join(f"[Router r{number}]\nAddress=10.0.0.{number}\nAction=bird {SOCKET} uplink\n"
                    for number in range(10, 30))
@@ -69,5 +69,4 @@ def trials_find_mistakes(a, b):
 
 
 if __name__ == "__main__":
-    sys.exit(run_tests([a_death_ends_the_routes, bird_hangs_for_a_while, trials_find_mistakes],
-                       routing_daemons.prepare))
+    sys.exit(main(globals(), routing_daemons.prepare))

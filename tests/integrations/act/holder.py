@@ -18,7 +18,7 @@ import time
 
 import firewalls
 from manager import Manager, install_hb
-from nodes import HBCTL, HELPERS, ROOT, check, run_tests, sets_up, skip, wait_for
+from nodes import HBCTL, HELPERS, ROOT, check, main, sets_up, skip, wait_for
 from pages import blocks
 from subnet import (ADDRESS, ADDRESS6, Subnet, batch, candidacies, check_within, end, group, has,
                     inside, reaches, serve, socket_in)
@@ -74,7 +74,7 @@ def await_calls(*want):
 
 
 @sets_up
-def start(*_):
+def test_start(*_):
     global net
     install_hb()
     subprocess.run(("ip", "link", "del", "eth0"), check=False, stderr=subprocess.DEVNULL)
@@ -92,7 +92,7 @@ def start(*_):
     move_to(net.nodes[0])
 
 
-def notify_scripts_run_only_on_the_holder(*_):
+def test_notify_scripts_run_only_on_the_holder(*_):
     n1, n2, _ = net.nodes
     script = pathlib.Path("/run/notify")
     script.write_text(f"#!/bin/sh\necho $3 >> {CALLS}\n")
@@ -112,7 +112,25 @@ def notify_scripts_run_only_on_the_holder(*_):
     disable_notify()
 
 
-def conntrackd_keeps_the_connections_after_a_reboot_of_the_standby(*_):
+def test_a_route_follows(*_):
+    n1, n2, _ = net.nodes
+    for node in n1, n2:
+        batch(node, "link add eth1 up type dummy")
+    enable("route.service", FOLLOWS + ROUTE)
+    apply(Address=f"{ADDRESS}/24 192.0.2.2/30%eth1")
+    for node in n2, n1, n2, n1:
+        move_to(node)
+        wait_for("the route", lambda node=node: ("via 192.0.2.1" in inside(n1, "ip", "route")) ==
+                 (node is n1))
+    # A network manager that sets the device up anew deletes all that it does not know.
+    for command in "addr del 192.0.2.2/30 dev eth1", "route del default":
+        n1.ip(command)
+        wait_for(f"the route after {command}", lambda: "via 192.0.2.1" in inside(n1, "ip", "route"))
+    disable("route.service")
+    apply(Address=f"{ADDRESS}/24")
+
+
+def test_conntrackd_keeps_the_connections_after_a_reboot_of_the_standby(*_):
     n1, n2, _ = net.nodes
     move_to(n2)
     with firewalls.Pair(net, UNITS) as pair:
@@ -132,24 +150,6 @@ def conntrackd_keeps_the_connections_after_a_reboot_of_the_standby(*_):
         disable("conntrackd")
         apply(Address=f"{ADDRESS}/24")
     net.tally()
-
-
-def a_route_follows(*_):
-    n1, n2, _ = net.nodes
-    for node in n1, n2:
-        batch(node, "link add eth1 up type dummy")
-    enable("route.service", FOLLOWS + ROUTE)
-    apply(Address=f"{ADDRESS}/24 192.0.2.2/30%eth1")
-    for node in n2, n1, n2, n1:
-        move_to(node)
-        wait_for("the route", lambda node=node: ("via 192.0.2.1" in inside(n1, "ip", "route")) ==
-                 (node is n1))
-    # A network manager that sets the device up anew deletes all that it does not know.
-    for command in "addr del 192.0.2.2/30 dev eth1", "route del default":
-        n1.ip(command)
-        wait_for(f"the route after {command}", lambda: "via 192.0.2.1" in inside(n1, "ip", "route"))
-    disable("route.service")
-    apply(Address=f"{ADDRESS}/24")
 
 
 class Page(http.server.BaseHTTPRequestHandler):
@@ -204,19 +204,6 @@ def group_follows_www():
     check("the checker afterwards", checker(), "0")
 
 
-def an_http_check_rises_and_falls(*_):
-    Page.plan = [200, 500, 200, 200, 500, 500, 200, 500, 500, 500]
-    with group_follows_www(), http.server.HTTPServer(("127.0.0.1", 80), Page) as server:
-        threading.Thread(target=server.serve_forever).start()
-        try:
-            declare(CHECKED + "CheckTimeout=10s")
-            time.sleep(10)
-            wait_for("the answers", lambda: len(Page.states) > 10)
-        finally:
-            server.shutdown()
-    check("the service", Page.states[:11], 4 * [False] + 6 * [True] + [False])
-
-
 def upgrade_with_a_typo():
     """The guest has the files of its host, which in a container forbid packages to start units."""
     pathlib.Path(CONF).write_text("a typo")
@@ -224,7 +211,7 @@ def upgrade_with_a_typo():
        f"sh {ROOT}/debian/hbctl.postinst configure")
 
 
-def no_work_on_the_checker_moves_the_address(*_):
+def test_no_work_on_the_checker_moves_the_address(*_):
     """The server's command line has the name of its service."""
     n1, n2, _ = net.nodes
     enable("www.service", "[Service]\nExecStart=@/bin/sleep www 1d\n"
@@ -250,7 +237,7 @@ def no_work_on_the_checker_moves_the_address(*_):
     disable("www.service")
 
 
-def a_check_rides_out_a_restart_and_finds_a_hang(*_):
+def test_a_check_rides_out_a_restart_and_finds_a_hang(*_):
     """First the server hangs, and then systemd with all its units."""
     n1, n2, _ = net.nodes
     enable("www.service", f"[Service]\nExecStartPre=/bin/sleep 1.5\nExecStart={HELPERS}/echoer 1\n"
@@ -301,7 +288,7 @@ def check_a_hang(most_ms, *groups):
     await_candidate()
 
 
-def only_a_hang_of_hb_act_moves_the_address(*_):
+def test_only_a_hang_of_hb_act_moves_the_address(*_):
     """No load does, because the thread of the pulse comes before all other programs."""
     n1 = net.nodes[0]
     threads = os.listdir(f"/proc/{subprocess.getoutput('pgrep -xn hb-act')}/task")
@@ -315,7 +302,7 @@ def only_a_hang_of_hb_act_moves_the_address(*_):
     check_a_hang(3000, "system.slice/hb-act.service")
 
 
-def check_misses_the_pulse(*_):
+def test_check_misses_the_pulse(*_):
     """No action and no unit needs hb-act here."""
     def says():
         return subprocess.run((*ENTER, "hbctl", "check"), capture_output=True, text=True,
@@ -326,7 +313,7 @@ def check_misses_the_pulse(*_):
     assert "hb-act" not in says(), says()
 
 
-def the_winner_in_a_cloud_calls_again(*_):
+def test_the_winner_in_a_cloud_calls_again(*_):
     """It does so at once when its partner has given way, and then every ten seconds."""
     n1, n2, _ = net.nodes
     script = pathlib.Path("/run/assign-address")
@@ -359,6 +346,19 @@ def the_winner_in_a_cloud_calls_again(*_):
     net.tally()
 
 
+def test_an_http_check_rises_and_falls(*_):
+    Page.plan = [200, 500, 200, 200, 500, 500, 200, 500, 500, 500]
+    with group_follows_www(), http.server.HTTPServer(("127.0.0.1", 80), Page) as server:
+        threading.Thread(target=server.serve_forever).start()
+        try:
+            declare(CHECKED + "CheckTimeout=10s")
+            time.sleep(10)
+            wait_for("the answers", lambda: len(Page.states) > 10)
+        finally:
+            server.shutdown()
+    check("the service", Page.states[:11], 4 * [False] + 6 * [True] + [False])
+
+
 def boot(*commands):
     """The module and /run forget this node, the network comes up, and hb starts. Returns whether
     it does."""
@@ -381,7 +381,7 @@ def await_candidate():
     wait_for("a candidate", lambda: candidacies(net.nodes[1])["n1"] == "candidate")
 
 
-def a_node_boots_with_the_address(*_):
+def test_a_node_boots_with_the_address(*_):
     """The floating address comes first, so the own one is only a secondary address."""
     n1, n2, _ = net.nodes
     apply(Address=f"{ADDRESS}/24 {ADDRESS6}/64")
@@ -406,7 +406,7 @@ def a_node_boots_with_the_address(*_):
     check("the draft of a killed apply", draft.exists(), False)
 
 
-def the_heartbeats_need_the_address(*_):
+def test_the_heartbeats_need_the_address(*_):
     """The node lacks its own address, so it finds itself in the file by its name."""
     n1, name = net.nodes[0], socket.gethostname()
     socket.sethostname("n1")
@@ -421,7 +421,7 @@ def the_heartbeats_need_the_address(*_):
     net.tally()
 
 
-def a_mistyped_address_stays_across_a_reboot(*_):
+def test_a_mistyped_address_stays_across_a_reboot(*_):
     """The management address has once floated, and has been part of a dry run since."""
     n1, own = net.nodes[0], "192.0.2.7"
     batch(n1, "link add mgmt up type dummy", "addr add 192.0.2.1/24 dev mgmt")
@@ -449,7 +449,7 @@ def a_mistyped_address_stays_across_a_reboot(*_):
     await_candidate()
 
 
-def the_address_by_hand_after_a_stop(*_):
+def test_the_address_by_hand_after_a_stop(*_):
     n1, n2, n3 = net.nodes
     move_to(n1)
     do("systemctl", "stop", "hb")
@@ -466,7 +466,7 @@ def the_address_by_hand_after_a_stop(*_):
     await_candidate()
 
 
-def a_removal_leaves_no_filter(*_):
+def test_a_removal_leaves_no_filter(*_):
     """The node runs without hb.service, and a process keeps the module loaded."""
     n1, n2, _ = net.nodes
     for package in "hbctl", "hb-dkms":
@@ -485,11 +485,11 @@ def a_removal_leaves_no_filter(*_):
         net.apply(n2)
 
 
-def the_file_for_two_nodes(*_):
+def test_the_file_for_two_nodes(*_):
     subprocess.run((HBCTL, "apply", "--syntax", "-"), input=TWO_NODES, text=True, check=True)
 
 
-def the_address_moves_before_the_server_stops(*_):
+def test_the_address_moves_before_the_server_stops(*_):
     """reboot.target only stops the units here."""
     n1, n2, _ = net.nodes
     pathlib.Path(UNITS, "reboot.target").write_text(
@@ -522,13 +522,4 @@ def the_address_moves_before_the_server_stops(*_):
 
 if not os.environ.get("HB_VEHICLE", "").startswith("uml"):
     skip("this test replaces the units and programs of its machine")
-sys.exit(run_tests([start, notify_scripts_run_only_on_the_holder, a_route_follows,
-                    conntrackd_keeps_the_connections_after_a_reboot_of_the_standby,
-                    no_work_on_the_checker_moves_the_address,
-                    a_check_rides_out_a_restart_and_finds_a_hang,
-                    only_a_hang_of_hb_act_moves_the_address, check_misses_the_pulse,
-                    the_winner_in_a_cloud_calls_again,
-                    an_http_check_rises_and_falls, a_node_boots_with_the_address,
-                    the_heartbeats_need_the_address, a_mistyped_address_stays_across_a_reboot,
-                    the_address_by_hand_after_a_stop, a_removal_leaves_no_filter,
-                    the_file_for_two_nodes, the_address_moves_before_the_server_stops]))
+sys.exit(main(globals()))

@@ -19,7 +19,7 @@ from pathlib import Path
 
 from actor import Actor
 from manager import JOBS, Manager
-from nodes import HBCTL, ROOT, Node, check, enter, kernel_lacks, plug, run, run_tests, wait_for
+from nodes import HBCTL, ROOT, Node, check, enter, kernel_lacks, main, plug, run, wait_for
 
 FOLDER = Path(tempfile.mkdtemp())
 FILE = FOLDER / "hb.conf"
@@ -74,7 +74,7 @@ def hears(node, name="r"):
 
 
 @fresh
-def commands_and_config(x, y):
+def test_commands_and_config(x, y):
     does(x, "peer add r addr 10.0.0.2%eth0 protocol bfd")
     does(y, "peer add r addr 10.0.0.1 protocol bfd passive")
     meet(x, y)
@@ -90,7 +90,7 @@ def commands_and_config(x, y):
 
 
 @fresh
-def keys_change_without_a_flap(x, y):
+def test_keys_change_without_a_flap(x, y):
     old, new = secret("old", "sesame"), secret("new", "twenty bytes of text")
     same = secret("hex", "hex:" + b"twenty bytes of text".hex())
     head = ROUTER + "Auth=meticulous-sha1\n"
@@ -112,7 +112,7 @@ def keys_change_without_a_flap(x, y):
 
 
 @fresh
-def the_file_changes_a_protocol(x, y):
+def test_the_file_changes_a_protocol(x, y):
     apply(y, CLUSTER + NODES)
     does(y, "peer add r addr 10.0.0.1 protocol bfd owner me")
     group = "[Node z]\nAddress=10.0.0.3\n[Group g]\n"
@@ -125,7 +125,7 @@ def the_file_changes_a_protocol(x, y):
 
 
 @fresh
-def the_file_takes_a_session_only_from_frr(x, _):
+def test_the_file_takes_a_session_only_from_frr(x, _):
     does(x, "peer add other addr 10.0.0.2%eth0 protocol bfd owner me")
     assert "belongs to me" in apply(x, ROUTER, code=1)
     does(x, "peer set other owner frr")
@@ -135,7 +135,7 @@ def the_file_takes_a_session_only_from_frr(x, _):
 
 
 @fresh
-def a_port_is_taken(x, _):
+def test_a_port_is_taken(x, _):
     enter(f"/run/netns/{x.space}")
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as rival:
         enter("/proc/1/ns/net")
@@ -221,6 +221,7 @@ ADVICE = {
         does(x, "peer add far addr fd00::2 protocol bfd multihop"),
         does(y, "peer add near addr fd00::1 protocol bfd"))),
 }
+tests_of_advice = {f"advice_{name}": test for name, test in ADVICE.items()}
 
 
 def probe_test(mine, its, cause, text, prepare, healthy=None):
@@ -274,10 +275,11 @@ PROBES = {
     "other_session": probe_test(TO + "multihop", BACK, "silence", "a multihop BFD session",
                                 other_session, healthy="good"),
 }
+tests_of_probes = {f"probe_{name}": test for name, test in PROBES.items()}
 
 
 @fresh
-def a_local_address_is_missing(x, _):
+def test_a_local_address_is_missing(x, _):
     assert "LocalAddress" not in apply(x, ROUTER + "LocalAddress=10.0.0.1", "--check")
     said = apply(x, ROUTER + "LocalAddress=10.0.0.8", "--check")
     assert "hb.conf:3" in said and "LocalAddress 10.0.0.8, but this machine does not" in said, said
@@ -286,7 +288,7 @@ def a_local_address_is_missing(x, _):
 
 
 @fresh
-def the_source_is_the_address_of_the_node(x, y):
+def test_the_source_is_the_address_of_the_node(x, y):
     """Only on request. A passive router does not tell which source it expects."""
     x.ip("addr add 10.0.0.5/24 dev eth0")
     text = f"{CLUSTER}Source=address\n[Node x]\nAddress=10.0.0.5\n{ROUTER}"
@@ -301,7 +303,7 @@ def the_source_is_the_address_of_the_node(x, y):
 
 
 @fresh
-def actions(x, y):
+def test_actions(x, y):
     def tracks():
         return {path.name: path.read_text().strip() for path in (FOLDER / "track").iterdir()}
 
@@ -345,7 +347,7 @@ def actions(x, y):
 
 
 @fresh
-def an_action_on_routes_finds_nothing(x, y):
+def test_an_action_on_routes_finds_nothing(x, y):
     """That is a mistake for a router of this node. Below a node, it may be meant for others."""
     def warns(action):
         wait_for(action, lambda: f"Action={action} cannot work" in x.hbctl("check")[1])
@@ -366,7 +368,7 @@ def an_action_on_routes_finds_nothing(x, y):
 
 
 @fresh
-def owned_peers_need_no_file(x, _):
+def test_owned_peers_need_no_file(x, _):
     does(x, "peer add r addr 10.0.0.2 protocol bfd owner mine")
     assert "a reboot loses" not in x.hbctl("doctor")[1]
     does(x, "peer add s addr 10.0.0.3 protocol bfd")
@@ -386,7 +388,7 @@ def systemctl(verb, unit="hb", *options):
     subprocess.run(("systemctl", *options, verb, unit), check=True)
 
 
-def units_learn_why_they_stop(*_):
+def test_units_learn_why_they_stop(*_):
     """systemd-jobs reads real jobs. Each step of slow.service lasts until the test ends it."""
     def jobs(*words):
         return subprocess.check_output((JOBS, *words), text=True).strip()
@@ -441,7 +443,7 @@ def units_learn_why_they_stop(*_):
     check("the wait for another unit", (early, waiter.returncode), (None, 0))
 
 
-def units(*_):
+def test_units(*_):
     """What the router hears. The session r is from the file, and o has an owner."""
     def heard(name):
         return [(event["to"], event.get("remote-diagnostic")) for event in y.events(first)
@@ -500,11 +502,4 @@ def prepare():
 
 
 if __name__ == "__main__":
-    sys.exit(run_tests([
-        commands_and_config, keys_change_without_a_flap, the_file_changes_a_protocol,
-        the_file_takes_a_session_only_from_frr, a_port_is_taken,
-        *((f"advice_{name}", test) for name, test in ADVICE.items()),
-        *((f"probe_{name}", test) for name, test in PROBES.items()),
-        a_local_address_is_missing, the_source_is_the_address_of_the_node,
-        actions, an_action_on_routes_finds_nothing,
-        owned_peers_need_no_file, units_learn_why_they_stop, units], prepare))
+    sys.exit(main(globals(), prepare))

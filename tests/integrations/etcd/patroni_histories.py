@@ -30,8 +30,9 @@ import sys
 import tempfile
 import time
 
+import nodes
 from machines import cut_off
-from nodes import check, load_helper, run_tests
+from nodes import check, load_helper
 from pages import blocks
 from patroni_clients import Served
 from patroni_cluster import DATA, FILE, LOOP, PG_CTL, TTL, UNIT, WITNESS_UNIT, encode, need, until
@@ -678,9 +679,9 @@ def main():
     first = int(os.environ.get("FIRST", 1))
     numbers = range(first, int(os.environ.get("LAST", first)) + 1)
     with contextlib.ExitStack() as stack:
-        return run_tests([(f"{test.__name__}_{number}", functools.partial(test, stack, number))
-                          for test in ((control, history) if CONTROL else (history,))
-                          for number in numbers])
+        tests = {f"{test.__name__}_{number}": functools.partial(test, stack, number)
+                 for test in ((control, history) if CONTROL else (history,)) for number in numbers}
+        return nodes.main({**globals(), "tests_of_histories": tests})
 
 
 if __name__ == "__main__":

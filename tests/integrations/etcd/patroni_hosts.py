@@ -13,7 +13,7 @@ import sys
 import time
 
 from machines import cut_off
-from nodes import check, run_tests
+from nodes import check, main
 from pages import blocks
 from patroni_cluster import FILE, UNIT, Cluster, Writer, need, until
 
@@ -74,19 +74,19 @@ def fail_over(c, phase, power):
     return seconds, shared
 
 
-def the_replica_uses_the_member_of_the_primary(c):
+def test_the_replica_uses_the_member_of_the_primary(c):
     for phase, power in (0.5, True), (5, False), (9, True):
         assert steer(c, c.primary, 60)
         assert fail_over(c, phase, power)[1]
 
 
-def the_replica_uses_another_member(c):
+def test_the_replica_uses_another_member(c):
     for phase, power in (0.5, False), (9, True):
         assert steer(c, c.witness, 60)
         assert fail_over(c, phase, power)[0] < LATE
 
 
-def each_patroni_knows_only_its_own_member_and_the_third(c):
+def test_each_patroni_knows_only_its_own_member_and_the_third(c):
     """The settings of the guide. Even a failure of both members does not move Patroni."""
     block = blocks("integrations/patroni", "etcd on the database nodes")[0]
     settings = block.split("\n", 1)[1].rstrip()
@@ -114,12 +114,6 @@ def cluster(stack):
     return c
 
 
-def main():
-    with contextlib.ExitStack() as stack:
-        return run_tests([(test.__name__, lambda *_, test=test: test(cluster(stack))) for test in (
-            the_replica_uses_the_member_of_the_primary, the_replica_uses_another_member,
-            each_patroni_knows_only_its_own_member_and_the_third)])
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    with contextlib.ExitStack() as STACK:
+        sys.exit(main(globals(), fixture=lambda test, *_: test(cluster(STACK))))

@@ -12,7 +12,7 @@ import sys
 import time
 
 from machines import cut_off, must, shell
-from nodes import ROOT, check, run_tests
+from nodes import ROOT, check, main
 from patroni_clients import Served
 from patroni_cluster import DATA, LOOP, PREFIX, TTL, UNIT, http, need
 
@@ -93,11 +93,11 @@ def has_lease(c):
     return not c.primary.attempt("hbctl lease pg").returncode
 
 
-def tls_and_users(c):
+def test_tls_and_users(c):
     fail_over(c, power=True)
 
 
-def quorum(c):
+def test_quorum(c):
     """One replica that could take over is enough for the lease. The marks need a login too."""
     replicas = [server for server in c.servers if server is not c.primary]
     for server, lease in zip(replicas, (True, False)):
@@ -110,7 +110,7 @@ def quorum(c):
     fail_over(c, power=False)
 
 
-def linked_data_directory(c):
+def test_linked_data_directory(c):
     """The server leads with the link, and again after reinit."""
     def lead_and_fail():
         c.settle()
@@ -128,7 +128,7 @@ def linked_data_directory(c):
     lead_and_fail()
 
 
-def failsafe_mode(c):
+def test_failsafe_mode(c):
     """The primary outlasts its key if it reaches all members, also one that hb calls dead."""
     c.apply(fast=True)
     c.settle()
@@ -152,7 +152,7 @@ def failsafe_mode(c):
     fail_over(c, power=False)
 
 
-def upgrade_of_the_rules(c):
+def test_upgrade_of_the_rules(c):
     """The script of the package replaces a rule that refuses all connections without end. The
     policy of a container's image would keep it from touching any unit of this machine."""
     c.primary.run(f"""systemctl start hb-patroni-rules
@@ -180,11 +180,6 @@ def attempt(stack, test, *_):
         test(c)
 
 
-def main():
-    with contextlib.ExitStack() as stack:
-        return run_tests([(test.__name__, functools.partial(attempt, stack, test)) for test in (
-            tls_and_users, quorum, linked_data_directory, failsafe_mode, upgrade_of_the_rules)])
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    with contextlib.ExitStack() as STACK:
+        sys.exit(main(globals(), fixture=functools.partial(attempt, STACK)))

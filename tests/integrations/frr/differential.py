@@ -42,7 +42,7 @@ import time
 import bfd_speakers
 import routing_daemons
 from bfd_speakers import Bird
-from nodes import Node, enter, run, run_tests, sets_up, wait_for
+from nodes import Node, enter, main, run, sets_up, wait_for
 from routing_daemons import Router, Unit
 from subnet import sysctl
 
@@ -454,11 +454,13 @@ def compare(seed):
 
 
 @sets_up
-def systemd_starts(a, _):
+def test_systemd_starts(a, _):
     Unit.install(a)
     a.ip("link del eth0")
 
 
+tests_of_seeds = map(compare, range(FIRST, LAST + 1))
+
+
 if __name__ == "__main__":
-    sys.exit(run_tests([systemd_starts, *map(compare, range(FIRST, LAST + 1))],
-                       routing_daemons.prepare))
+    sys.exit(main(globals(), routing_daemons.prepare))

@@ -16,7 +16,7 @@ import time
 
 from dplane_messages import (ADD, ADMIN_DOWN, ASK, COUNTERS, DELETE, DOWN, INIT, MULTIHOP, UP,
                              message, session)
-from nodes import check, enter, plug, run_tests, wait_for
+from nodes import check, enter, main, plug, wait_for
 from played_bfdd import HB_FRR, SOCKET, log, running, vty
 from statuses import faults
 
@@ -25,7 +25,7 @@ def path_becomes(node, peer, index, state):
     wait_for(f"{peer} {state}", lambda: node.path(peer, index)["state"] == state)
 
 
-def what_hb_cannot_serve_stays_down(a, b):
+def test_what_hb_cannot_serve_stays_down(a, b):
     with running(a, b) as bfdd:
         bfdd.say(session(1))
         for lid, (words, why) in enumerate((
@@ -44,19 +44,7 @@ def what_hb_cannot_serve_stays_down(a, b):
         wait_for("the end of the fault", lambda: not faults(a, "hb-frr"))
 
 
-def check_misses_the_module_of_the_next_boot(a, b):
-    """Such a router has no cluster file."""
-    os.makedirs("/boot", exist_ok=True)
-    try:
-        with open("/boot/vmlinuz-99", "w", encoding="ascii"), running(a, b) as bfdd:
-            bfdd.say(session(1))
-            bfdd.hears(1, UP)
-            assert "Kernel 99 has no module" in a.hbctl("check")[1]
-    finally:
-        os.remove("/boot/vmlinuz-99")
-
-
-def a_port_that_is_taken(a, b):
+def test_a_port_that_is_taken(a, b):
     enter(f"/run/netns/{a.space}")
     with socket.socket(type=socket.SOCK_DGRAM) as other:
         enter("/proc/1/ns/net")
@@ -69,7 +57,7 @@ def a_port_that_is_taken(a, b):
             wait_for("the end of the fault", lambda: not faults(a, "hb-frr"))
 
 
-def bad_messages_do_no_harm(a, b):
+def test_bad_messages_do_no_harm(a, b):
     with running(a, b) as bfdd:
         bfdd.say(message(7, bytes(60000)) + message(ADD, b"short") + session(9, DELETE))
         wait_for("the renewal of the link that was full", lambda: bfdd.closed)
@@ -85,7 +73,7 @@ def bad_messages_do_no_harm(a, b):
         check("the router", (b.peer("a")["ups"], b.peer("a")["downs"]), (1, 0))
 
 
-def a_failure_is_told_even_if_it_is_over(a, b):
+def test_a_failure_is_told_even_if_it_is_over(a, b):
     with running(a, b) as bfdd:
         bfdd.say(session(1))
         bfdd.hears(1, UP)
@@ -99,7 +87,18 @@ def a_failure_is_told_even_if_it_is_over(a, b):
         bfdd.hears(1, UP)
 
 
-def each_client_hears_each_failure(a, b):
+def test_a_bfdd_that_hangs_keeps_its_sessions(a, b):
+    with running(a, b) as bfdd:
+        bfdd.say(session(1, us=1000000))
+        bfdd.hears(1, UP)
+        with bfdd.lock:
+            time.sleep(30)
+            wait_for("the fault", lambda: "has read nothing" in faults(a, "hb-frr"))
+        wait_for("its end", lambda: not faults(a, "hb-frr"))
+        check("deaths", b.peer("a")["downs"], 0)
+
+
+def test_each_client_hears_each_failure(a, b):
     """The failures are over before hb-frr runs again. The other sessions stay as they are."""
     with running(a, b) as bfdd:
         b.ip("addr add 10.0.0.3/24 dev eth0")
@@ -122,32 +121,7 @@ def each_client_hears_each_failure(a, b):
     b.ip("addr del 10.0.0.3/24 dev eth0")
 
 
-def each_admin_down_gets_its_time(a, b):
-    with running(a, b) as bfdd:
-        bfdd.say(session(1))
-        for _ in range(2):
-            bfdd.hears(1, UP)
-            bfdd.heard.clear()
-            b.do("peer-set", {"name": "a", "enabled": 0})
-            time.sleep(1.5)
-            check("states", set(bfdd.states(1)) - {UP}, {ADMIN_DOWN})
-            bfdd.hears(1, DOWN)
-            b.do("peer-set", {"name": "a", "enabled": 1})
-
-
-def a_restart_keeps_a_session_of_ipv6(a, b):
-    request = session(1, to="fd00::2", source="fd00::1")
-    with running(a, b) as bfdd:
-        b.do("peer-new", {"name": "a6", "protocol": "bfd", "path": [{"addr6": "fd00::1"}]})
-        bfdd.say(request)
-        bfdd.hears(1, UP)
-        bfdd.daemon_replace(a, request, unread=b"")
-        bfdd.hears(1, UP)
-        time.sleep(1)
-        check("states, and failures", (set(bfdd.states(1)), b.peer("a6")["downs"]), ({UP}, 0))
-
-
-def the_settings_follow_all_clients(a, b):
+def test_the_settings_follow_all_clients(a, b):
     def has_interval(ms):
         wait_for(f"{ms} ms", lambda: [peer["interval-us"] for peer in a.peers()] == [1000 * ms])
     with running(a, b) as bfdd:
@@ -162,7 +136,7 @@ def the_settings_follow_all_clients(a, b):
             has_interval(ms)
 
 
-def a_shared_peer_has_several_paths(a, b):
+def test_a_shared_peer_has_several_paths(a, b):
     """The session is the second path of the second peer, and fails only with that path."""
     plug(a, b, "eth1", 1)
     with running(a, b) as bfdd:
@@ -186,7 +160,42 @@ def a_shared_peer_has_several_paths(a, b):
     a.ip("link del eth1")
 
 
-def a_session_with_a_key_never_runs_without_one(a, b):
+def test_each_admin_down_gets_its_time(a, b):
+    with running(a, b) as bfdd:
+        bfdd.say(session(1))
+        for _ in range(2):
+            bfdd.hears(1, UP)
+            bfdd.heard.clear()
+            b.do("peer-set", {"name": "a", "enabled": 0})
+            time.sleep(1.5)
+            check("states", set(bfdd.states(1)) - {UP}, {ADMIN_DOWN})
+            bfdd.hears(1, DOWN)
+            b.do("peer-set", {"name": "a", "enabled": 1})
+
+
+def test_a_restart_keeps_a_session_of_ipv6(a, b):
+    request = session(1, to="fd00::2", source="fd00::1")
+    with running(a, b) as bfdd:
+        b.do("peer-new", {"name": "a6", "protocol": "bfd", "path": [{"addr6": "fd00::1"}]})
+        bfdd.say(request)
+        bfdd.hears(1, UP)
+        bfdd.daemon_replace(a, request, unread=b"")
+        bfdd.hears(1, UP)
+        time.sleep(1)
+        check("states, and failures", (set(bfdd.states(1)), b.peer("a6")["downs"]), ({UP}, 0))
+
+
+def test_bfdd_starts_later(a, b):
+    with running(a, b) as bfdd:
+        bfdd.daemon_kill()
+        os.rename(SOCKET, f"{SOCKET}.later")
+        bfdd.daemon_start(a)
+        wait_for("the fault", lambda: "no bfdd runs" in faults(a, "hb-frr"))
+        os.rename(f"{SOCKET}.later", SOCKET)
+        wait_for("its end", lambda: not faults(a, "hb-frr"))
+
+
+def test_a_session_with_a_key_never_runs_without_one(a, b):
     """bfdd sends the session again when its key chain comes or goes, with the same bytes."""
     def stays_down():
         bfdd.hears(1, DOWN)
@@ -218,28 +227,7 @@ def a_session_with_a_key_never_runs_without_one(a, b):
         wait_for("the end of the fault", lambda: not faults(a, "hb-frr"))
 
 
-def bfdd_starts_later(a, b):
-    with running(a, b) as bfdd:
-        bfdd.daemon_kill()
-        os.rename(SOCKET, f"{SOCKET}.later")
-        bfdd.daemon_start(a)
-        wait_for("the fault", lambda: "no bfdd runs" in faults(a, "hb-frr"))
-        os.rename(f"{SOCKET}.later", SOCKET)
-        wait_for("its end", lambda: not faults(a, "hb-frr"))
-
-
-def a_bfdd_that_hangs_keeps_its_sessions(a, b):
-    with running(a, b) as bfdd:
-        bfdd.say(session(1, us=1000000))
-        bfdd.hears(1, UP)
-        with bfdd.lock:
-            time.sleep(30)
-            wait_for("the fault", lambda: "has read nothing" in faults(a, "hb-frr"))
-        wait_for("its end", lambda: not faults(a, "hb-frr"))
-        check("deaths", b.peer("a")["downs"], 0)
-
-
-def every_state_is_repeated(a, b):
+def test_every_state_is_repeated(a, b):
     """More sessions are due together than one round takes."""
     lids = range(1, 21)
     with running(a, b) as bfdd:
@@ -254,7 +242,7 @@ def every_state_is_repeated(a, b):
         b.ip(f"addr del 10.0.0.{100 + lid}/24 dev eth0")
 
 
-def a_restart_is_no_failure(a, b):
+def test_a_restart_is_no_failure(a, b):
     """One session has no device. The last hb-frr has not read another, which lacks its own."""
     with running(a, b) as bfdd:
         bfdd.say(session(1, dev=b""))
@@ -267,7 +255,7 @@ def a_restart_is_no_failure(a, b):
         wait_for("the device", lambda: "frr-fe80::2@eth0" in [peer["name"] for peer in a.peers()])
 
 
-def a_crash_leaves_nothing_behind(a, b):
+def test_a_crash_leaves_nothing_behind(a, b):
     """bfdd waits for counters, and has deleted the session meanwhile."""
     with running(a, b) as bfdd:
         bfdd.say(session(1))
@@ -278,7 +266,7 @@ def a_crash_leaves_nothing_behind(a, b):
         check("peers", a.peers(), [])
 
 
-def a_renewal_in_a_burst_is_repeated(a, b):
+def test_a_renewal_in_a_burst_is_repeated(a, b):
     """The sessions that move fill bfdd's buffer, so it may have dropped a change."""
     burst = b"".join(session(lid) for lid in range(1, 59))
     with running(a, b) as bfdd:
@@ -293,7 +281,7 @@ def a_renewal_in_a_burst_is_repeated(a, b):
         wait_for("the second renewal", lambda: bfdd.closed > 1)
 
 
-def a_stop_ends_the_sessions(a, b):
+def test_a_stop_ends_the_sessions(a, b):
     with running(a, b) as bfdd:
         bfdd.say(session(2, to="10.0.0.7") + session(1) + session(3, to="10.0.0.8"))
         bfdd.hears(1, UP)
@@ -304,7 +292,7 @@ def a_stop_ends_the_sessions(a, b):
         bfdd.daemon_start(a)
 
 
-def two_sessions_never_have_one_name(a, b):
+def test_two_sessions_never_have_one_name(a, b):
     def peers():
         return sorted(peer["multihop"] for peer in a.peers())
     with running(a, b) as bfdd:
@@ -318,7 +306,7 @@ def two_sessions_never_have_one_name(a, b):
         wait_for("both peers", lambda: peers() == [0, 1])
 
 
-def a_device_moves_into_a_vrf(a, b):
+def test_a_device_moves_into_a_vrf(a, b):
     plug(a, b, "eth1", 1)
     with running(a, b) as bfdd:
         b.do("peer-new", {"name": "a1", "protocol": "bfd", "path": [{"addr4": "10.1.0.1"}]})
@@ -333,7 +321,59 @@ def a_device_moves_into_a_vrf(a, b):
         a.ip(f"link del {device}")
 
 
-def a_held_session_ends_when_its_device_changes_the_vrf(a, b):
+def test_an_address_in_two_vrfs(a, b):
+    in_two_vrfs(a, b, flags=MULTIHOP, source="10.7.0.1")
+
+
+def test_a_subnet_in_two_vrfs(a, b):
+    in_two_vrfs(a, b, to="10.7.0.2")
+
+
+def test_a_vrf_that_bfdd_does_not_tell(a, b):
+    """The session runs outside of VRFs until bfdd answers."""
+    a.ip("link add red up type vrf table 7")
+    with running(a, b) as bfdd:
+        bfdd.say(session(1, dev=b""))
+        bfdd.hears(1, UP)
+        wait_for("the warning", lambda: "has to guess the VRF" in a.hbctl("check")[1])
+        with vty({1: "red"}):
+            bfdd.hears(1, DOWN)
+            wait_for("its end", lambda: not faults(a, "hb-frr"))
+            check("devices", [peer["path"][0]["ifname"] for peer in a.peers()], ["red"])
+    a.ip("link del red")
+
+
+def test_a_vrf_that_is_a_namespace(a, b):
+    with running(a, b) as bfdd, vty({1: b.space}):
+        bfdd.say(session(1))
+        wait_for("the cause", lambda: "its VRF is a network namespace" in a.hbctl("check")[1])
+        check("the journal, and peers", (log().count("stays down"), a.peers()), (1, []))
+
+
+def test_bfdd_in_another_namespace(a, b):
+    with running(a, b) as bfdd, vty({1: "default"}):
+        bfdd.daemon_kill()
+        wait_for("the end of the links", lambda: not bfdd.links)
+        bfdd.daemon_start(b)
+        bfdd.say(session(1))
+        wait_for("the cause", lambda: "another network namespace" in faults(b, "hb-frr"))
+        check("the journal", log().count("stays down"), 1)
+
+
+def test_a_death_is_never_swallowed(a, b):
+    """bgpd ignores a Down unless it has seen an Up."""
+    with running(a, b) as bfdd:
+        bfdd.say(session(1))
+        bfdd.hears(1, UP)
+        bfdd.say(session(2, dev=b""))
+        bfdd.hears(2, INIT)
+        with b.silent():
+            bfdd.hears(2, DOWN)
+        states = bfdd.states(2)
+        check("the state before Down", states[states.index(DOWN) - 1], UP)
+
+
+def test_a_held_session_ends_when_its_device_changes_the_vrf(a, b):
     plug(a, b, "eth1", 1)
     with running(a, b, HB_FRR_HOLD="2min") as bfdd:
         bfdd.say(session(1, to="10.1.0.2", dev=b"eth1"))
@@ -348,7 +388,7 @@ def a_held_session_ends_when_its_device_changes_the_vrf(a, b):
         a.ip(f"link del {device}")
 
 
-def a_device_in_a_vrf_goes_down(a, b):
+def test_a_device_in_a_vrf_goes_down(a, b):
     """staticd would keep a Down for ever if the VRF is being deleted. bfdd moves a session to
     another connection only while its VRF exists, see bfd_session_enable() in FRR."""
     request = session(1, to="10.1.0.2", dev=b"eth1")
@@ -375,7 +415,7 @@ def a_device_in_a_vrf_goes_down(a, b):
     check("the device goes", states_after("link del eth1"), {DOWN})
 
 
-def a_vrf_is_made_again(a, b):
+def test_a_vrf_is_made_again(a, b):
     """BGP and OSPF begin anew in it, and may be up before bfdd has found it again. So a Down that
     follows an Up would reset them once more."""
     def make_vrf():
@@ -435,59 +475,7 @@ def in_two_vrfs(a, b, **fields):
     a.ip("link del red")
 
 
-def an_address_in_two_vrfs(a, b):
-    in_two_vrfs(a, b, flags=MULTIHOP, source="10.7.0.1")
-
-
-def a_subnet_in_two_vrfs(a, b):
-    in_two_vrfs(a, b, to="10.7.0.2")
-
-
-def a_vrf_that_bfdd_does_not_tell(a, b):
-    """The session runs outside of VRFs until bfdd answers."""
-    a.ip("link add red up type vrf table 7")
-    with running(a, b) as bfdd:
-        bfdd.say(session(1, dev=b""))
-        bfdd.hears(1, UP)
-        wait_for("the warning", lambda: "has to guess the VRF" in a.hbctl("check")[1])
-        with vty({1: "red"}):
-            bfdd.hears(1, DOWN)
-            wait_for("its end", lambda: not faults(a, "hb-frr"))
-            check("devices", [peer["path"][0]["ifname"] for peer in a.peers()], ["red"])
-    a.ip("link del red")
-
-
-def a_vrf_that_is_a_namespace(a, b):
-    with running(a, b) as bfdd, vty({1: b.space}):
-        bfdd.say(session(1))
-        wait_for("the cause", lambda: "its VRF is a network namespace" in a.hbctl("check")[1])
-        check("the journal, and peers", (log().count("stays down"), a.peers()), (1, []))
-
-
-def bfdd_in_another_namespace(a, b):
-    with running(a, b) as bfdd, vty({1: "default"}):
-        bfdd.daemon_kill()
-        wait_for("the end of the links", lambda: not bfdd.links)
-        bfdd.daemon_start(b)
-        bfdd.say(session(1))
-        wait_for("the cause", lambda: "another network namespace" in faults(b, "hb-frr"))
-        check("the journal", log().count("stays down"), 1)
-
-
-def a_death_is_never_swallowed(a, b):
-    """bgpd ignores a Down unless it has seen an Up."""
-    with running(a, b) as bfdd:
-        bfdd.say(session(1))
-        bfdd.hears(1, UP)
-        bfdd.say(session(2, dev=b""))
-        bfdd.hears(2, INIT)
-        with b.silent():
-            bfdd.hears(2, DOWN)
-        states = bfdd.states(2)
-        check("the state before Down", states[states.index(DOWN) - 1], UP)
-
-
-def up_waits_only_for_an_old_bgpd(a, b):
+def test_up_waits_only_for_an_old_bgpd(a, b):
     """After a restart, bgpd asks without the device that the session has. bfdd would count a
     failure for each Down or AdminDown."""
     for version, states in ("10.3", [UP, UP]), ("9.1", [INIT, UP]), ("8.4.4", [INIT, INIT]):
@@ -501,7 +489,7 @@ def up_waits_only_for_an_old_bgpd(a, b):
             bfdd.hears(2, UP)
 
 
-def check_warns_of_admin_down(a, b):
+def test_check_warns_of_admin_down(a, b):
     """The router's death would go unnoticed."""
     def warns():
         return "BFD with this node is switched off on frr-10.0.0.2" in a.hbctl("check")[1]
@@ -518,14 +506,14 @@ def check_warns_of_admin_down(a, b):
         check("a warning in a maintenance", warns(), False)
 
 
-def advice_refers_to_frr(a, b):
+def test_advice_refers_to_frr(a, b):
     with running(a, b) as bfdd:
         bfdd.say(session(1, dev=b"absent"))
         wait_for("the advice", lambda: "correct the name. The peer belongs to frr, so change its"
                  in " ".join(a.hbctl("check")[1].split()))
 
 
-def changes_by_hand_are_undone(a, b):
+def test_changes_by_hand_are_undone(a, b):
     name = "frr-10.0.0.2"
     with running(a, b) as bfdd:
         bfdd.say(session(1))
@@ -548,7 +536,7 @@ def changes_by_hand_are_undone(a, b):
               ("admin-down", "down"))
 
 
-def a_wrong_setting_and_a_second_daemon(a, b):
+def test_a_wrong_setting_and_a_second_daemon(a, b):
     with running(a, b, HB_FRR_HOLD="1h"):
         wait_for("the fault", lambda: "must be at most 2min" in faults(a, "hb-frr"))
         for words in (), ("--stopped",):
@@ -557,20 +545,17 @@ def a_wrong_setting_and_a_second_daemon(a, b):
             check(done.stderr, (done.returncode, "another hb-frr" in done.stderr), (1, True))
 
 
+def test_check_misses_the_module_of_the_next_boot(a, b):
+    """Such a router has no cluster file."""
+    os.makedirs("/boot", exist_ok=True)
+    try:
+        with open("/boot/vmlinuz-99", "w", encoding="ascii"), running(a, b) as bfdd:
+            bfdd.say(session(1))
+            bfdd.hears(1, UP)
+            assert "Kernel 99 has no module" in a.hbctl("check")[1]
+    finally:
+        os.remove("/boot/vmlinuz-99")
+
+
 if __name__ == "__main__":
-    sys.exit(run_tests([
-        what_hb_cannot_serve_stays_down, a_port_that_is_taken, bad_messages_do_no_harm,
-        a_failure_is_told_even_if_it_is_over, a_bfdd_that_hangs_keeps_its_sessions,
-        each_client_hears_each_failure, the_settings_follow_all_clients,
-        a_shared_peer_has_several_paths, each_admin_down_gets_its_time,
-        a_restart_keeps_a_session_of_ipv6, bfdd_starts_later,
-        a_session_with_a_key_never_runs_without_one,
-        every_state_is_repeated, a_restart_is_no_failure, a_crash_leaves_nothing_behind,
-        a_renewal_in_a_burst_is_repeated, a_stop_ends_the_sessions,
-        two_sessions_never_have_one_name, a_device_moves_into_a_vrf, an_address_in_two_vrfs,
-        a_subnet_in_two_vrfs, a_vrf_that_bfdd_does_not_tell, a_vrf_that_is_a_namespace,
-        bfdd_in_another_namespace, a_death_is_never_swallowed,
-        a_held_session_ends_when_its_device_changes_the_vrf, a_device_in_a_vrf_goes_down,
-        a_vrf_is_made_again, up_waits_only_for_an_old_bgpd, check_warns_of_admin_down,
-        advice_refers_to_frr, changes_by_hand_are_undone,
-        a_wrong_setting_and_a_second_daemon, check_misses_the_module_of_the_next_boot]))
+    sys.exit(main(globals()))

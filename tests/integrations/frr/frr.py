@@ -13,7 +13,7 @@ import time
 
 import bfd_speakers
 import routing_daemons
-from nodes import Node, check, plug, run, run_tests, sets_up, wait_for
+from nodes import Node, check, main, only_if, plug, run, sets_up, wait_for
 from routing_daemons import OURS, THEIRS, BgpBird, Router, Unit, has_route, profile, sessions
 from statuses import faults
 
@@ -25,7 +25,7 @@ HAS_STATIC = bfd_speakers.HAS_MGMTD
 
 
 @sets_up
-def systemd_starts(a, b):
+def test_systemd_starts(a, b):
     Unit.install(a)
     b.do("node-set", {"name": "b"})
 
@@ -88,7 +88,7 @@ def becomes(frr, *states):
     wait_for(f"the states {set(states)}", lambda: frr.states() == list(states))
 
 
-def bgp_outlives_the_daemon(a, b):
+def test_bgp_outlives_the_daemon(a, b):
     with bgp_with_bird(a, b) as (frr, bird):
         resets, saw, (peer,) = frr.resets(), bird.saw(), sessions(a)
         shown, = frr.show("bfdd", "bfd peers")
@@ -111,7 +111,7 @@ def bgp_outlives_the_daemon(a, b):
         check("sessions after a stop", sessions(a), [])
 
 
-def a_death_during_a_crash(a, b):
+def test_a_death_during_a_crash(a, b):
     with bgp_with_bird(a, b) as (frr, _):
         time.sleep(2)
         Unit.systemctl("kill", "--signal=STOP", "hb-frr")
@@ -121,7 +121,7 @@ def a_death_during_a_crash(a, b):
             wait_for("the end of the route", lambda: not has_route(a))
 
 
-def a_graceful_restart_keeps_the_routes(a, b):
+def test_a_graceful_restart_keeps_the_routes(a, b):
     with bgp_with_bird(a, b) as (frr, bird), with_a_round_trip(b):
         saw = bird.saw()
         for number in signal.SIGKILL, signal.SIGINT:
@@ -134,17 +134,7 @@ def a_graceful_restart_keeps_the_routes(a, b):
             check(f"what the router saw after {number!r}", (bird.saw(), frr.resets()), (saw, 0))
 
 
-def a_passive_neighbour_after_a_restart(a, b):
-    """bgpd 10.3 accepts no connection until BFD is up. The hold time outlasts the wait here."""
-    with bgp_with_bird(a, b, "2min") as (frr, _), with_a_round_trip(b):
-        frr.end(*reversed(frr.named))
-        forget_routes(a)
-        frr.bgp(passive=True)
-        wait_for_bgp(a, b, frr)
-        check("resets and failures", (frr.resets(), frr.failures()), (0, 0))
-
-
-def a_restart_of_bfdd_keeps_the_session(a, b):
+def test_a_restart_of_bfdd_keeps_the_session(a, b):
     """bgpd resets BGP all the same, because a new bfdd first reports Down."""
     with bgp_with_bird(a, b) as (frr, _):
         session = sessions(a)[0]["path"][0]["session"]
@@ -156,7 +146,7 @@ def a_restart_of_bfdd_keeps_the_session(a, b):
               (session, 1))
 
 
-def bfdd_restarts_after_the_daemon(a, b):
+def test_bfdd_restarts_after_the_daemon(a, b):
     """A restarted hb-frr has inherited its connections, so it has never waited for the socket.
     ospfd lets go of its session when the new bfdd reports Down."""
     with Router(b, plane=False) as other, frr_on(a, b) as frr:
@@ -174,7 +164,7 @@ def bfdd_restarts_after_the_daemon(a, b):
         check("failures at the router", b.peer("a")["downs"], 0)
 
 
-def the_hold_time_ends_with_down(a, b):
+def test_the_hold_time_ends_with_down(a, b):
     with frr_on(a, b, "3s") as frr:
         answer(b)
         frr.begin()
@@ -189,7 +179,7 @@ def the_hold_time_ends_with_down(a, b):
         check("the router", b.peer("a")["state"], "down")
 
 
-def admin_down_resets_nothing(a, b):
+def test_admin_down_resets_nothing(a, b):
     with bgp_with_bird(a, b) as (frr, bird):
         bird.bgp(bfd=False)
         wait_for("the port", lambda: "3784" not in subprocess.getoutput(f"ss -N {b.space} -uln"))
@@ -209,7 +199,7 @@ def admin_down_resets_nothing(a, b):
         check("resets", frr.resets(), resets)
 
 
-def a_client_lets_go(a, b):
+def test_a_client_lets_go(a, b):
     """bfdd silently sets the session Down."""
     with bgp_with_bird(a, b) as (frr, _):
         frr.set("bfdd", "bfd\npeer 10.0.0.2 local-address 10.0.0.1 interface eth0")
@@ -219,7 +209,7 @@ def a_client_lets_go(a, b):
         check("the session", (frr.states(), len(sessions(a))), (["up"], 1))
 
 
-def ospf_and_isis_share_a_session(a, b):
+def test_ospf_and_isis_share_a_session(a, b):
     with Router(b, plane=False) as other, frr_on(a, b) as frr:
         for router in frr, other:
             router.begin()
@@ -243,7 +233,204 @@ def ospf_and_isis_share_a_session(a, b):
             wait_for("the end of both", lambda: neighbours() == (False, False))
 
 
-def a_static_route(a, b):
+def test_link_local_on_two_devices(a, b):
+    """The sessions exist before hb-frr connects, and one device is made again."""
+    def cable(number):
+        plug(a, b, f"eth{number}", number)
+        for node, address in (a, 1), (b, 2):
+            node.ip(f"addr add fe80::{address}/64 dev eth{number} nodad")
+    with frr_on(a, b, started=False) as frr:
+        frr.begin()
+        for number in 1, 2:
+            cable(number)
+            answer(b, f"a{number}", {"addr6": "fe80::1", "local6": "fe80::2",
+                                     "ifname": f"eth{number}"})
+            frr.set("bfdd", f"bfd\npeer fe80::2 local-address fe80::1 interface eth{number}")
+        frr.set("bfdd", "bfd\npeer 10.9.0.2 interface missing")
+        with Unit.running(frr):
+            wait_for("two sessions", lambda: frr.states().count("up") == 2)
+            check("names", sorted(peer["name"] for peer in sessions(a)),
+                  ["frr-fe80::2@eth1", "frr-fe80::2@eth2"])
+            a.ip("link del eth1")
+            wait_for("a death", lambda: frr.states().count("up") == 1)
+            cable(1)
+            frr.set("bfdd", "bfd\npeer fe80::2 local-address fe80::1 interface eth1\n"
+                    "detect-multiplier 5")
+            wait_for("the return", lambda: frr.states().count("up") == 2 and
+                     a.peer("frr-fe80::2@eth1")["multiplier"] == 5)
+            links = frr.ask("bfdd", "show bfd distributed").count("File descriptor")
+            check("connections", links, 3)
+    for number in 1, 2:
+        a.ip(f"link del eth{number}")
+
+
+def test_multihop_in_a_vrf(a, b):
+    plug(a, b, "eth1", 1)
+    for command in "link add red up type vrf table 7", "link set eth1 master red":
+        a.ip(command)
+    with frr_on(a, b) as frr:
+        answer(b, path={"addr4": "10.1.0.1"}, multihop=1)
+        frr.begin()
+        frr.set("bfdd", "bfd\npeer 10.1.0.2 multihop local-address 10.1.0.1 vrf red")
+        becomes(frr, "up")
+        check("the device", sessions(a)[0]["path"][0]["ifname"], "red")
+    for device in "red", "eth1":
+        a.ip(f"link del {device}")
+
+
+def test_a_neighbour_in_a_vrf(a, b):
+    """bfdd names neither a device nor a local address, as for a static route."""
+    plug(a, b, "eth1", 1)
+    for command in "link add red up type vrf table 7", "link set eth1 master red":
+        a.ip(command)
+    with frr_on(a, b) as frr:
+        answer(b, path={"addr4": "10.1.0.1"})
+        frr.begin()
+        frr.set("bfdd", "bfd\npeer 10.1.0.2 vrf red")
+        becomes(frr, "up")
+        Unit.replace("restart")
+        time.sleep(3)
+        check("the session", [(peer["path"][0]["ifname"], peer["downs"]) for peer in sessions(a)],
+              [("red", 0)])
+    for device in "red", "eth1":
+        a.ip(f"link del {device}")
+
+
+def test_a_source_that_is_missing(a, b):
+    """The router would answer packets from the first address."""
+    for version, near, far, wrong in ((4, "10.0.0.1", "10.0.0.2", "10.0.0.5"),
+                                      (6, "fd00::1", "fd00::2", "fd00::5")):
+        with frr_on(a, b) as frr:
+            answer(b, path={f"addr{version}": near}, multihop=1)
+            frr.begin()
+            frr.set("bfdd", f"bfd\npeer {far} multihop local-address {wrong}")
+            wait_for("the session", lambda: sessions(a))
+            time.sleep(5)
+            check("both ends", (frr.states(), b.peer("a")["state"]), (["down"], "init"))
+            answer(b, "second", {f"addr{version}": wrong}, multihop=1)
+            a.ip(f"addr add {wrong}/24 dev eth0")
+            becomes(frr, "up")
+            a.ip(f"addr del {wrong}/24 dev eth0")
+
+
+def test_a_router_of_the_cluster_file(a, b):
+    """FRR comes first, and the file takes the session over."""
+    with frr_on(a, b) as frr:
+        answer(b)
+        frr.begin()
+        frr.set("bfdd", PEER)
+        becomes(frr, "up")
+        with open("/run/hb.conf", "w", encoding="ascii") as file:
+            file.write("[Router gateway]\nAddress=10.0.0.2\n")
+        check("apply", a.hbctl("apply", "/run/hb.conf")[0], 0)
+        wait_for("the shared session", lambda: "is that of the peer gateway" in Unit.log())
+        becomes(frr, "up")
+        with b.silent():
+            becomes(frr, "down")
+        a.do("peer-del", {"name": "gateway"})
+        wait_for("its own session", lambda: sessions(a) and frr.states() == ["up"])
+
+
+def test_more_than_a_buffer_holds(a, b):
+    """bfdd drops all but 58 messages of a burst."""
+    addresses = [f"10.64.0.{number + 1}" for number in range(MANY)]
+    peers = [f"peer {address} multihop local-address 10.0.0.1" for address in addresses]
+
+    def all_have(ms):
+        wait_for(f"{ms} ms", lambda: [peer["interval-us"] for peer in sessions(a)] ==
+                 [1000 * ms] * MANY and frr.states() == ["up"] * MANY)
+    a.ip("route replace 10.64.0.0/16 via 10.0.0.2")
+    subprocess.run(("ip", "-n", b.space, "-batch", "-"), check=True, text=True, input="".join(
+        f"addr replace {address}/32 dev lo\n" for address in addresses))
+    with frr_on(a, b, "1s") as frr:
+        for address in addresses:
+            answer(b, address, {"addr4": "10.0.0.1", "local4": address}, multihop=1)
+        frr.begin()
+        frr.set("bfdd", profile(1000))
+        frr.batch(*(line for peer in peers for line in (peer, "profile fast", "exit")))
+        all_have(1000)
+        frr.set("bfdd", "bfd\nprofile fast\ntransmit-interval 2000")
+        all_have(2000)
+        Unit.replace("kill", "--signal=KILL")
+        time.sleep(3)
+        all_have(2000)
+        for _ in range(3):
+            low = {each["peer"]: each for each in a.ynl.dump("path-stats-get", {})}
+            counted = frr.show("bfdd", "bfd peers counters")
+            high = {each["peer"]: each for each in a.ynl.dump("path-stats-get", {})}
+            for each in counted:
+                name = f"frr-{each['peer']}"
+                for ours, theirs in ("rx-beats", "input"), ("tx-beats", "output"):
+                    assert 0 < low[name][ours] <= each[f"control-packet-{theirs}"] <= \
+                        high[name][ours], (each, low[name], high[name])
+            time.sleep(2)
+        check("deaths", sum(peer["downs"] for peer in b.peers()), 0)
+        frr.batch(*(f"no {peer}" for peer in peers))
+        wait_for("no sessions", lambda: not sessions(a))
+
+
+def test_one_address_in_three_vrfs(a, b):
+    others = {name: Node(name) for name in ("red", "blue")}
+
+    def states():
+        return {peer["vrf"]: peer["status"] for peer in frr.show("bfdd", "bfd peers")}
+    for table, (name, node) in enumerate(others.items(), 7):
+        a.ip(f"link add {name} up type vrf table {table}")
+        plug(a, node, f"eth{table}")
+        a.ip(f"link set eth{table} master {name}")
+        node.do("node-set", {"name": name})
+    with frr_on(a, b) as frr:
+        frr.begin()
+        for name, node in ("default", b), *others.items():
+            answer(node)
+            frr.set("bfdd", f"bfd\npeer 10.0.0.2 vrf {name}")
+        becomes(frr, "up", "up", "up")
+        Unit.replace("restart")
+        with others["red"].silent("eth7"):
+            wait_for("the death", lambda: states() ==
+                     {"default": "up", "red": "down", "blue": "up"})
+        check("faults", faults(a, "hb-frr"), "")
+    for table, (name, node) in enumerate(others.items(), 7):
+        a.ip(f"link del eth{table}")
+        a.ip(f"link del {name}")
+        node.close()
+
+
+def test_a_stop_after_a_crash(a, b):
+    with frr_on(a, b) as frr:
+        answer(b)
+        frr.begin()
+        frr.set("bfdd", PEER)
+        becomes(frr, "up")
+        Unit.systemctl("kill", "--signal=KILL", "hb-frr")
+        wait_for("the pause", lambda: "auto-restart" in Unit.systemctl("show", "-pSubState",
+                                                                       "hb-frr"))
+        Unit.systemctl("stop", "hb-frr")
+        wait_for("Down", lambda: not sessions(a) and b.peer("a")["state"] == "down")
+
+
+def test_restarts_while_bfdd_hangs(a, b):
+    def stored():
+        return Unit.systemctl("show", "-pNFileDescriptorStore", "hb-frr")
+    with frr_on(a, b) as frr:
+        answer(b)
+        frr.begin()
+        frr.set("bfdd", PEER)
+        becomes(frr, "up")
+        before = stored()
+        frr.named["bfdd"].send_signal(signal.SIGSTOP)
+        for _ in range(3):
+            Unit.systemctl("restart", "hb-frr")
+        time.sleep(1)
+        check("connections", stored(), before)
+        frr.named["bfdd"].send_signal(signal.SIGCONT)
+        with b.silent():
+            becomes(frr, "down")
+        becomes(frr, "up")
+
+
+@only_if(HAS_STATIC)
+def test_a_static_route(a, b):
     with frr_on(a, b) as frr:
         answer(b)
         frr.begin()
@@ -256,7 +443,8 @@ def a_static_route(a, b):
         wait_for("its return", lambda: has_route(a))
 
 
-def a_static_route_after_admin_down(a, b):
+@only_if(HAS_STATIC)
+def test_a_static_route_after_admin_down(a, b):
     with frr_on(a, b) as frr:
         answer(b)
         frr.begin()
@@ -269,7 +457,8 @@ def a_static_route_after_admin_down(a, b):
         wait_for("its return", lambda: has_route(a))
 
 
-def staticd_asks_first_after_a_restart(a, b):
+@only_if(HAS_STATIC)
+def test_staticd_asks_first_after_a_restart(a, b):
     """bgpd comes late, and its graceful restart still works."""
     with bgp_with_bird(a, b, "2min") as (frr, bird):
         saw = bird.saw()
@@ -291,7 +480,8 @@ def staticd_asks_first_after_a_restart(a, b):
             wait_for("the end of both", lambda: not has_route(a) and not has_route(a, STATIC))
 
 
-def a_stop_removes_static_routes(a, b):
+@only_if(HAS_STATIC)
+def test_a_stop_removes_static_routes(a, b):
     """Also while the session shows `shutdown`, which bfdd never fails."""
     def static_route(words):
         frr.begin()
@@ -314,7 +504,8 @@ def a_stop_removes_static_routes(a, b):
         stop()
 
 
-def a_twin_of_a_device_that_returns(a, b):
+@only_if(HAS_STATIC)
+def test_a_twin_of_a_device_that_returns(a, b):
     def cable(number):
         plug(a, b, f"eth{number}", number)
         for node, address in (a, 1), (b, 2):
@@ -353,34 +544,8 @@ def a_twin_of_a_device_that_returns(a, b):
         a.ip(f"link del eth{number}")
 
 
-def one_address_in_three_vrfs(a, b):
-    others = {name: Node(name) for name in ("red", "blue")}
-
-    def states():
-        return {peer["vrf"]: peer["status"] for peer in frr.show("bfdd", "bfd peers")}
-    for table, (name, node) in enumerate(others.items(), 7):
-        a.ip(f"link add {name} up type vrf table {table}")
-        plug(a, node, f"eth{table}")
-        a.ip(f"link set eth{table} master {name}")
-        node.do("node-set", {"name": name})
-    with frr_on(a, b) as frr:
-        frr.begin()
-        for name, node in ("default", b), *others.items():
-            answer(node)
-            frr.set("bfdd", f"bfd\npeer 10.0.0.2 vrf {name}")
-        becomes(frr, "up", "up", "up")
-        Unit.replace("restart")
-        with others["red"].silent("eth7"):
-            wait_for("the death", lambda: states() ==
-                     {"default": "up", "red": "down", "blue": "up"})
-        check("faults", faults(a, "hb-frr"), "")
-    for table, (name, node) in enumerate(others.items(), 7):
-        a.ip(f"link del eth{table}")
-        a.ip(f"link del {name}")
-        node.close()
-
-
-def seamless_bfd_is_named(a, b):
+@only_if(HAS_STATIC)
+def test_seamless_bfd_is_named(a, b):
     with frr_on(a, b) as frr:
         frr.begin()
         frr.set("bfdd", "bfd\npeer fd00::2 bfd-mode sbfd-init bfd-name s multihop "
@@ -389,176 +554,18 @@ def seamless_bfd_is_named(a, b):
         check("the journal, and peers", (Unit.log().count("stays down"), sessions(a)), (1, []))
 
 
-def a_stop_after_a_crash(a, b):
-    with frr_on(a, b) as frr:
-        answer(b)
-        frr.begin()
-        frr.set("bfdd", PEER)
-        becomes(frr, "up")
-        Unit.systemctl("kill", "--signal=KILL", "hb-frr")
-        wait_for("the pause", lambda: "auto-restart" in Unit.systemctl("show", "-pSubState",
-                                                                       "hb-frr"))
-        Unit.systemctl("stop", "hb-frr")
-        wait_for("Down", lambda: not sessions(a) and b.peer("a")["state"] == "down")
+@only_if(HAS_STATIC)
+def test_a_passive_neighbour_after_a_restart(a, b):
+    """bgpd 10.3 accepts no connection until BFD is up. The hold time outlasts the wait here."""
+    with bgp_with_bird(a, b, "2min") as (frr, _), with_a_round_trip(b):
+        frr.end(*reversed(frr.named))
+        forget_routes(a)
+        frr.bgp(passive=True)
+        wait_for_bgp(a, b, frr)
+        check("resets and failures", (frr.resets(), frr.failures()), (0, 0))
 
 
-def restarts_while_bfdd_hangs(a, b):
-    def stored():
-        return Unit.systemctl("show", "-pNFileDescriptorStore", "hb-frr")
-    with frr_on(a, b) as frr:
-        answer(b)
-        frr.begin()
-        frr.set("bfdd", PEER)
-        becomes(frr, "up")
-        before = stored()
-        frr.named["bfdd"].send_signal(signal.SIGSTOP)
-        for _ in range(3):
-            Unit.systemctl("restart", "hb-frr")
-        time.sleep(1)
-        check("connections", stored(), before)
-        frr.named["bfdd"].send_signal(signal.SIGCONT)
-        with b.silent():
-            becomes(frr, "down")
-        becomes(frr, "up")
-
-
-def link_local_on_two_devices(a, b):
-    """The sessions exist before hb-frr connects, and one device is made again."""
-    def cable(number):
-        plug(a, b, f"eth{number}", number)
-        for node, address in (a, 1), (b, 2):
-            node.ip(f"addr add fe80::{address}/64 dev eth{number} nodad")
-    with frr_on(a, b, started=False) as frr:
-        frr.begin()
-        for number in 1, 2:
-            cable(number)
-            answer(b, f"a{number}", {"addr6": "fe80::1", "local6": "fe80::2",
-                                     "ifname": f"eth{number}"})
-            frr.set("bfdd", f"bfd\npeer fe80::2 local-address fe80::1 interface eth{number}")
-        frr.set("bfdd", "bfd\npeer 10.9.0.2 interface missing")
-        with Unit.running(frr):
-            wait_for("two sessions", lambda: frr.states().count("up") == 2)
-            check("names", sorted(peer["name"] for peer in sessions(a)),
-                  ["frr-fe80::2@eth1", "frr-fe80::2@eth2"])
-            a.ip("link del eth1")
-            wait_for("a death", lambda: frr.states().count("up") == 1)
-            cable(1)
-            frr.set("bfdd", "bfd\npeer fe80::2 local-address fe80::1 interface eth1\n"
-                    "detect-multiplier 5")
-            wait_for("the return", lambda: frr.states().count("up") == 2 and
-                     a.peer("frr-fe80::2@eth1")["multiplier"] == 5)
-            links = frr.ask("bfdd", "show bfd distributed").count("File descriptor")
-            check("connections", links, 3)
-    for number in 1, 2:
-        a.ip(f"link del eth{number}")
-
-
-def multihop_in_a_vrf(a, b):
-    plug(a, b, "eth1", 1)
-    for command in "link add red up type vrf table 7", "link set eth1 master red":
-        a.ip(command)
-    with frr_on(a, b) as frr:
-        answer(b, path={"addr4": "10.1.0.1"}, multihop=1)
-        frr.begin()
-        frr.set("bfdd", "bfd\npeer 10.1.0.2 multihop local-address 10.1.0.1 vrf red")
-        becomes(frr, "up")
-        check("the device", sessions(a)[0]["path"][0]["ifname"], "red")
-    for device in "red", "eth1":
-        a.ip(f"link del {device}")
-
-
-def a_source_that_is_missing(a, b):
-    """The router would answer packets from the first address."""
-    for version, near, far, wrong in ((4, "10.0.0.1", "10.0.0.2", "10.0.0.5"),
-                                      (6, "fd00::1", "fd00::2", "fd00::5")):
-        with frr_on(a, b) as frr:
-            answer(b, path={f"addr{version}": near}, multihop=1)
-            frr.begin()
-            frr.set("bfdd", f"bfd\npeer {far} multihop local-address {wrong}")
-            wait_for("the session", lambda: sessions(a))
-            time.sleep(5)
-            check("both ends", (frr.states(), b.peer("a")["state"]), (["down"], "init"))
-            answer(b, "second", {f"addr{version}": wrong}, multihop=1)
-            a.ip(f"addr add {wrong}/24 dev eth0")
-            becomes(frr, "up")
-            a.ip(f"addr del {wrong}/24 dev eth0")
-
-
-def a_neighbour_in_a_vrf(a, b):
-    """bfdd names neither a device nor a local address, as for a static route."""
-    plug(a, b, "eth1", 1)
-    for command in "link add red up type vrf table 7", "link set eth1 master red":
-        a.ip(command)
-    with frr_on(a, b) as frr:
-        answer(b, path={"addr4": "10.1.0.1"})
-        frr.begin()
-        frr.set("bfdd", "bfd\npeer 10.1.0.2 vrf red")
-        becomes(frr, "up")
-        Unit.replace("restart")
-        time.sleep(3)
-        check("the session", [(peer["path"][0]["ifname"], peer["downs"]) for peer in sessions(a)],
-              [("red", 0)])
-    for device in "red", "eth1":
-        a.ip(f"link del {device}")
-
-
-def a_router_of_the_cluster_file(a, b):
-    """FRR comes first, and the file takes the session over."""
-    with frr_on(a, b) as frr:
-        answer(b)
-        frr.begin()
-        frr.set("bfdd", PEER)
-        becomes(frr, "up")
-        with open("/run/hb.conf", "w", encoding="ascii") as file:
-            file.write("[Router gateway]\nAddress=10.0.0.2\n")
-        check("apply", a.hbctl("apply", "/run/hb.conf")[0], 0)
-        wait_for("the shared session", lambda: "is that of the peer gateway" in Unit.log())
-        becomes(frr, "up")
-        with b.silent():
-            becomes(frr, "down")
-        a.do("peer-del", {"name": "gateway"})
-        wait_for("its own session", lambda: sessions(a) and frr.states() == ["up"])
-
-
-def more_than_a_buffer_holds(a, b):
-    """bfdd drops all but 58 messages of a burst."""
-    addresses = [f"10.64.0.{number + 1}" for number in range(MANY)]
-    peers = [f"peer {address} multihop local-address 10.0.0.1" for address in addresses]
-
-    def all_have(ms):
-        wait_for(f"{ms} ms", lambda: [peer["interval-us"] for peer in sessions(a)] ==
-                 [1000 * ms] * MANY and frr.states() == ["up"] * MANY)
-    a.ip("route replace 10.64.0.0/16 via 10.0.0.2")
-    subprocess.run(("ip", "-n", b.space, "-batch", "-"), check=True, text=True, input="".join(
-        f"addr replace {address}/32 dev lo\n" for address in addresses))
-    with frr_on(a, b, "1s") as frr:
-        for address in addresses:
-            answer(b, address, {"addr4": "10.0.0.1", "local4": address}, multihop=1)
-        frr.begin()
-        frr.set("bfdd", profile(1000))
-        frr.batch(*(line for peer in peers for line in (peer, "profile fast", "exit")))
-        all_have(1000)
-        frr.set("bfdd", "bfd\nprofile fast\ntransmit-interval 2000")
-        all_have(2000)
-        Unit.replace("kill", "--signal=KILL")
-        time.sleep(3)
-        all_have(2000)
-        for _ in range(3):
-            low = {each["peer"]: each for each in a.ynl.dump("path-stats-get", {})}
-            counted = frr.show("bfdd", "bfd peers counters")
-            high = {each["peer"]: each for each in a.ynl.dump("path-stats-get", {})}
-            for each in counted:
-                name = f"frr-{each['peer']}"
-                for ours, theirs in ("rx-beats", "input"), ("tx-beats", "output"):
-                    assert 0 < low[name][ours] <= each[f"control-packet-{theirs}"] <= \
-                        high[name][ours], (each, low[name], high[name])
-            time.sleep(2)
-        check("deaths", sum(peer["downs"] for peer in b.peers()), 0)
-        frr.batch(*(f"no {peer}" for peer in peers))
-        wait_for("no sessions", lambda: not sessions(a))
-
-
-def a_new_module(a, b):
+def test_a_new_module(a, b):
     with bgp_with_bird(a, b) as (frr, _):
         if HAS_STATIC:
             frr.daemon("staticd")
@@ -581,16 +588,4 @@ def a_new_module(a, b):
 
 
 if __name__ == "__main__":
-    sys.exit(run_tests([
-        systemd_starts, bgp_outlives_the_daemon, a_death_during_a_crash,
-        a_graceful_restart_keeps_the_routes, a_restart_of_bfdd_keeps_the_session,
-        bfdd_restarts_after_the_daemon, the_hold_time_ends_with_down,
-        admin_down_resets_nothing, a_client_lets_go, ospf_and_isis_share_a_session,
-        link_local_on_two_devices, multihop_in_a_vrf, a_neighbour_in_a_vrf,
-        a_source_that_is_missing, a_router_of_the_cluster_file, more_than_a_buffer_holds,
-        one_address_in_three_vrfs, a_stop_after_a_crash, restarts_while_bfdd_hangs,
-        *[a_static_route, a_static_route_after_admin_down, staticd_asks_first_after_a_restart,
-          a_stop_removes_static_routes, a_twin_of_a_device_that_returns,
-          seamless_bfd_is_named, a_passive_neighbour_after_a_restart] * HAS_STATIC,
-        a_new_module],
-        routing_daemons.prepare))
+    sys.exit(main(globals(), routing_daemons.prepare))

@@ -20,7 +20,7 @@ import nodes
 from crowd import Crowd, write
 from kubelets import Kubelets, condition, is_ready
 from manager import Manager, install_hb
-from nodes import ROOT, Node, check, enter, run_tests, sets_up, skip, wait_for
+from nodes import ROOT, Node, check, enter, skip, wait_for
 from plane import EVENTS, IMAGE, NODES, PODS, SHARED, SLICES, Plane, View, name_of, start
 from statuses import faults
 
@@ -294,10 +294,7 @@ def main(functions, prepare=None, units=True):
         skip("this test replaces the units and programs of its machine")
     Node.load()
     cluster = Cluster(tempfile.mkdtemp(dir="/run"), units)
-    tests = [("prepare", sets_up(functools.partial(call, prepare or usual)))]
-    tests += [(name[5:], functools.partial(call, test)) for name, test in functions.items()
-              if name.startswith("test_")]
-    sys.exit(run_tests(tests))
+    sys.exit(nodes.main(functions, fixture=call, first=functools.partial(call, prepare or usual)))
 
 
 def marked(cluster, node):

@@ -25,7 +25,7 @@ import sys
 
 import programs
 from judge import Judge
-from nodes import check, run_tests
+from nodes import check, main
 from sites import Setup
 from steps import History
 
@@ -75,4 +75,4 @@ def test_histories(*_):
                                if not passes(number)], [])
 
 
-sys.exit(run_tests([("histories", test_histories)], programs.prepare))
+sys.exit(main(globals(), programs.prepare))

@@ -9,7 +9,7 @@ import signal
 import subprocess
 import sys
 
-from nodes import add_both, check, run, run_tests, sets_up
+from nodes import add_both, check, main, run, sets_up
 
 FILE = pathlib.Path("/run/spoiled")
 
@@ -20,26 +20,31 @@ def spoil(node):
     FILE.touch()
 
 
-@sets_up
-def fixture(a, b):
-    add_both(a, b)
-
-
-def fails(a, _b):
-    spoil(a)
-    raise AssertionError("on purpose")
-
-
-def crashes(a, _b):
-    spoil(a)
-    os.kill(os.getpid(), signal.SIGKILL)
-
-
 def is_clean(a, _b):
     check("peer, file and process", (a.peer("b")["state"], FILE.exists(),
                                      subprocess.call(("pgrep", "-f", "sleep 4711"))),
           ("up", False, 1))
 
 
-sys.exit(run_tests((fixture, fails, ("after_a_failure", is_clean), crashes,
-                    ("after_a_crash", is_clean))))
+@sets_up
+def test_fixture(a, b):
+    add_both(a, b)
+
+
+def test_fails(a, _b):
+    spoil(a)
+    raise AssertionError("on purpose")
+
+
+test_after_a_failure = is_clean
+
+
+def test_crashes(a, _b):
+    spoil(a)
+    os.kill(os.getpid(), signal.SIGKILL)
+
+
+test_after_a_crash = is_clean
+
+
+sys.exit(main(globals()))
