@@ -283,6 +283,28 @@ run = bash tests/selftests/one.sh "$files"
     check(run("test"), ([], 2, "tests/run: stages.ini: [two]: two.sh is not among its files"))
 
 
+def test_make_runs_again_after_each_change():
+    def builds():
+        write("build/ran", "")
+        code = subprocess.call(("tests/guest/make.sh", ".lock", "build/out", "-C", "hbctl"),
+                               env=ENV, stderr=subprocess.DEVNULL)
+        return bool(Path("build/ran").read_text()), code
+
+    shutil.copy(TOP / "tests/guest/make.sh", "tests/guest")
+    write("hbctl/Makefile", "all:\n\techo > ../build/ran; test ! -e ../build/broken\n")
+    write("build/out/program", "")
+    check([builds(), builds()], [(True, 0), (False, 0)])
+    for change in ("echo >> hbctl/a.c", "touch -d 2001-01-01 hbctl/a.c", "rm kmod/a.c",
+                   "rm build/out/program"):
+        # The clock of files is coarse, so a change waits for its next tick.
+        subprocess.run('touch build/then; until touch build/now; [ build/now -nt build/then ]; '
+                       f'do :; done; {change}', shell=True, check=True)
+        check((change, builds(), builds()), (change, (True, 0), (False, 0)))
+    write("build/broken", "")
+    shutil.rmtree("build/out")
+    check([builds(), builds()], [(True, 2), (True, 2)])
+
+
 def test_a_stage_without_a_tier_runs_by_name():
     write("tests/stages.ini", TABLE.replace("tiers = test\nfiles = two", "files = two"))
     check(run("test-full")[0], ["one"])
