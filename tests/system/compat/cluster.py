@@ -15,7 +15,8 @@ import time
 from pathlib import Path
 
 from machines import (
-    CONF, KEY, RUN, SWITCH, Machine, Program, configure, content, ip, load, network, run, wait_for,
+    CONF, KEY, RUN, SWITCH, Machine, Program, configure, content, ip, load, network, run,
+    start_client, wait_for,
 )
 from results import BUILDS, check, report
 
@@ -181,6 +182,32 @@ def address():
         new.hbctl("ok-to-stop --timeout 30s")
 
 
+def node_by_node():
+    """The steps of the manual take a cluster to this tree and back, and its client loses no ping.
+    The machines share the released module, so "node del" stands for its unloading."""
+    def replace(machine, version):
+        machine.version = version
+        machine.hbctl("ok-to-stop --claim --timeout 30s")
+        machine.hbctl("node del")
+        machine.use_module(twin=version == "old")
+        machine.hbctl(f"apply {CONF}")
+        for each in machines:
+            wait_for(f"OK at {each.name}", lambda one=each: not one.call("hbctl", "check")[0])
+
+    with network() as stack:
+        machines = n1, n2, n3 = [Machine(stack, number, "old", twin=True) for number in (1, 2, 3)]
+        configure(machines, sections=f"[Group site]\nAddress={FLOATING}/24\nHolders=n1 n2")
+        n3.hbctl("ok-to-stop --timeout 30s")
+        wait_for("the move", lambda: not n1.call("hbctl", "move", "site", "n1")[0])
+        tally = start_client(stack)
+        tally(1)
+        for machine, version, card in ((n3, "new", 1), (n2, "new", 1), (n1, "new", 2),
+                                       (n3, "old", 2), (n1, "old", 2), (n2, "old", 1)):
+            replace(machine, version)
+            check(f"the outage, two holders, and the holder with a {version} {machine.name}",
+                  tally(1), (0, 0, card))
+
+
 def deaf_holder():
     """A holder that hears nothing gives way, whichever member has the old module."""
     for versions in ("old", "new", "new"), ("new", "old", "new"), ("new", "new", "old"):
@@ -197,8 +224,8 @@ def deaf_holder():
 
 
 def direct_link():
-    """The clients' switch fails. That demotes only the new machine of a mixed pair, because the
-    old one asks no neighbour. So the address must not move for that demotion."""
+    """The clients' switch fails. That demotes both machines of a mixed pair, so the address must
+    not move."""
     with network() as stack:
         machines = [Machine(stack, 1, "old", twin=True), Machine(stack, 2, "new")]
         ip("link add eth1 type veth peer name eth1 netns n2", space="n1")
@@ -213,7 +240,10 @@ def direct_link():
             with machines[0].cut_off(), machines[1].cut_off():
                 time.sleep(4)
                 check("the holders", holders_among(machines), [holder])
-                assert '"neighbours":"silent"' in machines[1].hbctl("-j group")
+                for one in machines:
+                    check(f"the neighbours, as {one.name} knows them", [
+                        member.get("neighbours") for member in one.json("group")[0]["member"]],
+                        ["silent"] * 2)
 
 
 def pair():
@@ -342,6 +372,6 @@ load("new")
 run("insmod", BUILDS / "old/ho.ko")
 run("mount", "-t", "cgroup2", "none", CGROUP.parent)
 CGROUP.mkdir()
-for test in (heartbeats, workers, leases, leader_key, ring, address, deaf_holder, pair,
-             direct_link, firewall_and_force):
+for test in (heartbeats, workers, leases, leader_key, ring, address, node_by_node, deaf_holder,
+             pair, direct_link, firewall_and_force):
     report(test.__name__, test)

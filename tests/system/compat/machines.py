@@ -18,6 +18,7 @@ from results import BUILDS, check
 RUN = Path("/run/compat")
 CONF, KEY = RUN / "hb.conf", RUN / "key"
 SWITCH = "10.0.0.254"
+ASKER = Path(__file__).resolve().parents[3] / "build/selftests/asker"
 
 
 def run(*words):
@@ -67,12 +68,16 @@ class Machine:
     def __init__(self, stack, number, version, twin=False):
         self.stack, self.name, self.version = stack, f"n{number}", version
         self.env = {**os.environ, "HB_NAME": self.name, "HB_MEMBERS": f"{RUN}/{self.name}.members",
-                    "ETCDCTL_ENDPOINTS": f"{SWITCH}:2379",
-                    "LD_PRELOAD": f"{BUILDS}/old/twin.so" if twin else ""}
+                    "ETCDCTL_ENDPOINTS": f"{SWITCH}:2379"}
+        self.use_module(twin)
         ip(f"netns add {self.name}",
            f"link add {self.name} up arp off master br0 type veth peer name eth0 netns {self.name}")
         stack.callback(ip, f"link del {self.name}", f"netns del {self.name}")
-        ip(f"addr add 10.0.0.{number}/24 dev eth0", "link set eth0 up", space=self.name)
+        ip(f"addr add 10.0.0.{number}/24 dev eth0",
+           f"link set eth0 up address 02:00:00:00:00:{number:02x}", space=self.name)
+
+    def use_module(self, twin):
+        self.env["LD_PRELOAD"] = f"{BUILDS}/old/twin.so" if twin else ""
 
     def command(self, program, words, version):
         path = BUILDS / (version or self.version) / "usr/sbin" / program
@@ -119,6 +124,22 @@ class Machine:
             run("tc", "qdisc", "del", "dev", self.name, "root")
 
 
+def start_client(stack):
+    """n99 pings 10.0.0.100 every 10 ms, and also asks the cards of n1 and n2 directly."""
+    def tally(seconds):
+        """The longest outage, whether two cards have answered, and the card that answers"""
+        time.sleep(seconds)
+        asker.stdin.write(b"\n")
+        outage_us, overlaps, _, card = map(int, asker.stdout.readline().split())
+        return outage_us / 1e6, overlaps, card
+
+    Machine(stack, 99, "old")
+    asker = stack.enter_context(subprocess.Popen(
+        ("nsenter", "--net=/run/netns/n99", ASKER, "10000", "2"), bufsize=0,
+        stdin=subprocess.PIPE, stdout=subprocess.PIPE))
+    return tally
+
+
 def load(version):
     if os.path.isdir("/sys/module/hb"):
         run("rmmod", "hb")
@@ -133,7 +154,7 @@ def network():
             folder.mkdir()
             stack.callback(shutil.rmtree, folder)
         # Otherwise the bridge takes the address of a port, and changes it with that port.
-        ip("link add br0 up address 02:00:00:00:00:01 type bridge",
+        ip("link add br0 up address 02:00:00:00:00:fe type bridge",
            f"addr add {SWITCH}/24 dev br0")
         stack.callback(ip, "link del br0")
         run(BUILDS / "old/usr/sbin/hbctl", "key", "generate", KEY)

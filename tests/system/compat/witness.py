@@ -10,22 +10,17 @@ import subprocess
 import time
 from pathlib import Path
 
-from machines import CONF, KEY, Machine, ip, load, network, run, wait_for
+from machines import CONF, KEY, Machine, ip, load, network, run, start_client, wait_for
 from results import check, report
 
-ASKER = Path(__file__).resolve().parents[3] / "build/selftests/asker"
 CGROUP = Path("/sys/fs/cgroup/db")
 
 
 @contextlib.contextmanager
 def group(lines):
     with network() as stack:
-        ip("link set br0 address 02:00:00:00:00:fe")
         machines = [Machine(stack, number, "new" if number == 3 else "old")
-                    for number in (1, 2, 3, 99)]
-        for machine in machines:
-            ip(f"link set eth0 address 02:00:00:00:00:{int(machine.name[1:]):02x}",
-               space=machine.name)
+                    for number in (1, 2, 3)]
         CONF.write_text(f"[Cluster]\nKey={KEY}\nInterval=100ms\nMultiplier=5\n" + "".join(
             f"[Node n{number}]\nAddress=10.0.0.{number}\n" for number in (1, 2, 3)) + lines)
         for server in machines[:2]:
@@ -46,18 +41,10 @@ def parted(one, *others):
 
 
 def address():
-    def tally(seconds):
-        """The longest outage, whether two cards have answered, and the card that answers"""
-        time.sleep(seconds)
-        asker.stdin.write(b"\n")
-        outage_us, overlaps, _, card = map(int, asker.stdout.readline().split())
-        return outage_us / 1e6, overlaps, card
     with group("[Group web]\nAddress=10.0.0.100/24\nHolders=n1 n2\nPreempt=1s\n") as \
             (stack, n1, n2, witness):
         witness.wait("votes for n1")
-        asker = stack.enter_context(subprocess.Popen(
-            ("nsenter", "--net=/run/netns/n99", ASKER, "10000", "2"), bufsize=0,
-            stdin=subprocess.PIPE, stdout=subprocess.PIPE))
+        tally = start_client(stack)
         check("the holder", tally(4)[1:], (0, 1))
         for server in n1, n2:
             server.hbctl("check")
