@@ -5,6 +5,16 @@
 #ifndef _HB_COMPAT_H
 #define _HB_COMPAT_H
 
+/* 7.4: each namespace has its own neighbour tables. nd_tbl is still declared
+ * there, but has no entries, so only the functions show the change.
+ */
+#ifndef HB_HAVE_ARP_TABLE
+#define arp_table(net)	((void)(net), &arp_tbl)
+#endif
+#ifndef HB_HAVE_ND_TABLE
+#define nd_table(net)	((void)(net), &nd_tbl)
+#endif
+
 /* 6.13: hrtimer_setup() */
 #ifndef HB_HAVE_HRTIMER_SETUP
 #include <linux/hrtimer.h>

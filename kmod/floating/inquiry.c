@@ -108,7 +108,8 @@ static void hb_inquiry_search4(struct hb_inquiry_search *s)
 			hb_inquiry_note(s, &gateway, 0);
 		ip_rt_put(rt);
 	}
-	neigh_for_each(&arp_tbl, hb_inquiry_note_neighbour, s);
+	neigh_for_each(arp_table(dev_net(s->dev)), hb_inquiry_note_neighbour,
+		       s);
 }
 
 static void hb_inquiry_search6(struct hb_inquiry_search *s)
@@ -126,7 +127,7 @@ static void hb_inquiry_search6(struct hb_inquiry_search *s)
 	if (!dst->error && dst->dev == s->dev && rt->rt6i_flags & RTF_GATEWAY)
 		hb_inquiry_note(s, &rt->rt6i_gateway, 0);
 	dst_release(dst);
-	neigh_for_each(&nd_tbl, hb_inquiry_note_neighbour, s);
+	neigh_for_each(nd_table(dev_net(s->dev)), hb_inquiry_note_neighbour, s);
 }
 
 /* The gate hears answers only in the families of its addresses. */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Read a neighbour table. Its sysctls exist only in the first network
- * namespace, but netlink tells its limit in each.
+/* Read a neighbour table. Before Linux 7.4, its sysctls exist only in the first
+ * network namespace, but netlink tells its limit in each.
  */
 #include <stdlib.h>
 #include <string.h>
