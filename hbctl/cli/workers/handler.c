@@ -88,7 +88,7 @@ static void handler_start(struct workers *ws, struct hb_entry *e,
 	e->is_running = true;
 	ws->running[place] = e;
 	memcpy(order.name, e->name, sizeof(order.name));
-	helper_send(ws->starter.sk, &order, sizeof(order));
+	hb_helper_send(ws->starter.sk, &order, sizeof(order));
 	if (e->tried_ns)
 		return;
 	e->tried_ns = hb_clock_ns(CLOCK_MONOTONIC);
@@ -136,8 +136,8 @@ static bool results_read(struct workers *ws, __u64 until_ns)
 	struct result result;
 	int ret;
 
-	while ((ret = helper_receive(ws->starter.sk, &result, sizeof(result),
-				     until_ns)) > 0)
+	while ((ret = hb_helper_receive(ws->starter.sk, &result, sizeof(result),
+					until_ns)) > 0)
 		handler_end(ws, &result);
 	return !ret;
 }
@@ -147,7 +147,7 @@ int handlers_reap(struct workers *ws)
 	if (ws->starter.sk < 0 ||
 	    results_read(ws, hb_clock_ns(CLOCK_MONOTONIC)))
 		return 0;
-	return helper_fail(&ws->starter);
+	return hb_helper_fail(&ws->starter);
 }
 
 void handlers_lock(struct workers *ws)
@@ -155,7 +155,7 @@ void handlers_lock(struct workers *ws)
 	const struct order order = { .place = ORDER_LOCK };
 
 	if (ws->starter.sk >= 0)
-		helper_send(ws->starter.sk, &order, sizeof(order));
+		hb_helper_send(ws->starter.sk, &order, sizeof(order));
 }
 
 /* A handler that hangs on a disk cannot be killed. */

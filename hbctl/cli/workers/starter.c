@@ -49,7 +49,7 @@ static void result_send(struct starter *s, unsigned int place, bool is_good)
 	const struct result result = { place, is_good };
 
 	s->guards[place] = 0;
-	helper_send(s->sk, &result, sizeof(result));
+	hb_helper_send(s->sk, &result, sizeof(result));
 }
 
 static void guard_start(struct starter *s, const struct order *order)
@@ -91,7 +91,7 @@ static bool order_take(struct starter *s)
 {
 	struct order order;
 
-	if (helper_receive(s->sk, &order, sizeof(order), 0) < 1)
+	if (hb_helper_receive(s->sk, &order, sizeof(order), 0) < 1)
 		return false;
 	if (order.place == ORDER_LOCK)
 		orphans_await(s->ws);
@@ -100,14 +100,14 @@ static bool order_take(struct starter *s)
 	return true;
 }
 
-void starter_run(struct workers *ws, int sk)
+void starter_run(void *ws, int sk)
 {
 	struct pollfd pfd[] = { { sk, POLLIN }, { -1, POLLIN } };
 	struct starter s = { ws, sk };
 	struct signalfd_siginfo info;
 	sigset_t set;
 
-	workers_signals(&set);
+	workers_block(ws, &set);
 	pfd[1].fd = signalfd(-1, &set, SFD_CLOEXEC);
 	while (pfd[1].fd >= 0 && poll(pfd, ARRAY_SIZE(pfd), -1) > 0) {
 		if (pfd[1].revents && read(pfd[1].fd, &info, sizeof(info)) > 0)

@@ -64,7 +64,7 @@ static void save(struct workers *ws, bool is_whole)
 		return;
 	}
 	request.size = ftell(s->text);
-	helper_send(s->writer.sk, &request, sizeof(request));
+	hb_helper_send(s->writer.sk, &request, sizeof(request));
 	s->asked_ns = hb_clock_ns(CLOCK_MONOTONIC);
 }
 
@@ -105,9 +105,9 @@ static int answer_await(struct workers *ws, __u64 until_ns)
 	struct store *s = &ws->store;
 	int err, ret;
 
-	ret = helper_receive(s->writer.sk, &err, sizeof(err), until_ns);
+	ret = hb_helper_receive(s->writer.sk, &err, sizeof(err), until_ns);
 	if (ret <= 0)
-		return ret ? helper_fail(&s->writer) : 0;
+		return ret ? hb_helper_fail(&s->writer) : 0;
 	if (s->is_read)
 		result_note(ws, err);
 	s->asked_ns = 0;
@@ -184,7 +184,7 @@ int store_open(struct workers *ws)
 		return hb_fail(HB_EXIT_KERNEL, "memfd_create: %s",
 			       strerror(errno));
 	s->asked_ns = hb_clock_ns(CLOCK_MONOTONIC);
-	code = helper_start(ws, &s->writer) ?:
+	code = hb_helper_start(&s->writer, ws) ?:
 	       answer_await(ws, s->asked_ns + START_NS);
 	if (code)
 		return code;

@@ -206,7 +206,7 @@ static int starter_start(struct workers *ws)
 {
 	/* If the parent ignores this signal, children leave no exit status. */
 	signal(SIGCHLD, SIG_DFL);
-	return ws->settings.handler ? helper_start(ws, &ws->starter) : 0;
+	return ws->settings.handler ? hb_helper_start(&ws->starter, ws) : 0;
 }
 
 int hb_workers(struct hb *hb, int argc, char **argv)

@@ -13,7 +13,7 @@
 #include <sys/queue.h>
 #include <sys/types.h>
 
-#include "base/clock.h"
+#include "base/helper.h"
 #include "cli/cmd.h"
 #include "cli/workers/rules.h"
 #include "cluster/sections.h"
@@ -143,18 +143,6 @@ struct excuses {
 	__u64 peers_ns;
 };
 
-/**
- * struct helper - a process that works for the command
- * @name: its name in the list of processes
- * @run: its work, with its end of the socket
- * @sk: the command's end, or -1
- */
-struct helper {
-	const char *name;
-	void (*run)(struct workers *ws, int sk);
-	int sk;
-};
-
 /* To the writer: save the first @size bytes of &store.text. */
 struct request {
 	size_t size;
@@ -198,7 +186,7 @@ enum queue { QUEUE_LOST, QUEUE_LOST_AGAIN, QUEUE_OTHERS, QUEUES };
  * @has_warned: its present trouble has been logged
  */
 struct store {
-	struct helper writer;
+	struct hb_helper writer;
 	FILE *text;
 	__u64 asked_ns;
 	int err;
@@ -258,7 +246,7 @@ struct workers {
 	struct excuses excuses;
 	struct store store;
 	struct view view;
-	struct helper starter;
+	struct hb_helper starter;
 	void *by_name;
 	size_t n, busy, doubted;
 	struct entries all, timed, touched, unsaved, waiting[QUEUES];
@@ -291,6 +279,13 @@ static inline void workers_signals(sigset_t *set)
 	sigaddset(set, SIGCHLD);
 	sigaddset(set, SIGINT);
 	sigaddset(set, SIGTERM);
+}
+
+/* In a helper: a signal for all processes leaves the end to the command. */
+static inline void workers_block(struct workers *ws, sigset_t *set)
+{
+	workers_signals(set);
+	sigprocmask(SIG_BLOCK, set, &ws->mask);
 }
 
 /* table.c */
@@ -372,17 +367,10 @@ int handlers_reap(struct workers *ws);
 void handlers_lock(struct workers *ws);
 void handlers_stop(struct workers *ws);
 
-/* helper.c */
-int helper_start(struct workers *ws, struct helper *h);
-int helper_fail(const struct helper *h);
-void helper_send(int sk, const void *message, size_t size);
-/* Returns 1, or 0 at @until_ns, or -1 if the other side has ended. */
-int helper_receive(int sk, void *message, size_t size, __u64 until_ns);
-
 /* writer.c and starter.c. The first function returns as open(). */
 int lock_file_open(const struct workers *ws);
-void writer_run(struct workers *ws, int sk);
-void starter_run(struct workers *ws, int sk);
+void writer_run(void *ws, int sk);
+void starter_run(void *ws, int sk);
 
 /* guard.c: run a handler, in a new child of @parent */
 int guard_run(const struct workers *ws, const struct order *order,

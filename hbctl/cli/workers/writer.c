@@ -54,18 +54,21 @@ static int request_do(const struct workers *ws, const struct request *request,
 				   hb_file_append(path, &draft);
 }
 
-void writer_run(struct workers *ws, int sk)
+void writer_run(void *data, int sk)
 {
+	struct workers *ws = data;
 	mode_t mask = umask(0);
 	struct request request;
+	sigset_t set;
 	int err = 0;
 
+	workers_block(ws, &set);
 	umask(mask);
 	hb_subscriber_protect(ws->hb);
 	files_fetch(ws);
-	helper_send(sk, &err, sizeof(err));
-	while (helper_receive(sk, &request, sizeof(request), 0) > 0) {
+	hb_helper_send(sk, &err, sizeof(err));
+	while (hb_helper_receive(sk, &request, sizeof(request), 0) > 0) {
 		err = request_do(ws, &request, 0666 & ~mask);
-		helper_send(sk, &err, sizeof(err));
+		hb_helper_send(sk, &err, sizeof(err));
 	}
 }

@@ -5,6 +5,7 @@
 #ifndef HB_ACT_H
 #define HB_ACT_H
 
+#include "base/helper.h"
 #include "cluster/cluster.h"
 #include "integrations/act/actions/action.h"
 #include "integrations/act/rules.h"
@@ -102,12 +103,12 @@ struct node {
 
 /**
  * struct deaths - the record of deaths
- * @writer: the socket to the process of writer.c
+ * @writer: the process of writer.c
  * @loaded: that process has sent the record
  * @unsent: it lacks a change
  */
 struct deaths {
-	int writer;
+	struct hb_helper writer;
 	bool loaded, unsent;
 };
 
@@ -246,8 +247,8 @@ void deaths_save(struct act *act);
 
 #define DEATHS_FILE	"/var/lib/hb/dead"
 
-/* writer.c. Start its process, and return the socket, or -1 and errno. */
-int writer_start(void);
+/* writer.c */
+void writer_serve(void *data, int sk);
 /* Neither waits. The first returns an errno, and the second NULL or a text. */
 int writer_send(int sk, const char *text);
 char *writer_receive(int sk);

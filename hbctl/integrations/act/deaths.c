@@ -80,7 +80,7 @@ void deaths_save(struct act *act)
 		if (node->recorded)
 			fprintf(draft.fp, "%s\n", node->name);
 	fclose(draft.fp);
-	err = writer_send(deaths->writer, draft.text);
+	err = writer_send(deaths->writer.sk, draft.text);
 	free(draft.text);
 	deaths->unsent = err == EAGAIN;
 	if (deaths->unsent)
@@ -95,9 +95,7 @@ static int on_writer(sd_event_source *, int fd, uint32_t, void *data)
 	struct act *act = data;
 
 	if (!text) {
-		daemon_exit(act->daemon,
-			    hb_fail(HB_EXIT_KERNEL,
-				    "the process hb-act-writer was killed"));
+		daemon_exit(act->daemon, hb_helper_fail(&act->deaths.writer));
 		return 0;
 	}
 	/* The file may name nodes that are heard, or no longer exist. */
@@ -112,6 +110,7 @@ static int on_writer(sd_event_source *, int fd, uint32_t, void *data)
 
 void deaths_open(struct act *act)
 {
-	daemon_must(sd_event_add_io(act->daemon->loop, NULL, act->deaths.writer,
-				    EPOLLIN, on_writer, act));
+	daemon_must(sd_event_add_io(act->daemon->loop, NULL,
+				    act->deaths.writer.sk, EPOLLIN, on_writer,
+				    act));
 }

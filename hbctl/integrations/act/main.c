@@ -3,7 +3,6 @@
  * say that something changed. What to do follows from the state of the peers
  * then, so the death of a node that is back already causes no action.
  */
-#include <errno.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -151,17 +150,17 @@ int main(int argc, char **argv)
 		.option = "--stopped",
 		.start = stopped_start,
 	};
-	static struct act act;
+	static struct act act = {
+		.deaths.writer = { "hb-act-writer", writer_serve, -1, true },
+	};
 	int code;
 
 	if (argc > 1 && !strcmp(argv[1], stopped.option))
 		return daemon_main(&stopped, NULL, argc, argv);
-	/* Before the daemon has memory and files that a child would share */
-	act.deaths.writer = writer_start();
-	if (act.deaths.writer < 0)
-		return hb_fail(HB_EXIT_KERNEL, "cannot start hb-act-writer: %s",
-			       strerror(errno));
-	code = daemon_main(&ops, &act, argc, argv);
+	/* The kernel reaps the writer, also after a reload of hb-act. */
+	signal(SIGCHLD, SIG_IGN);
+	code = hb_helper_start(&act.deaths.writer, NULL) ?:
+	       daemon_main(&ops, &act, argc, argv);
 	if (code == HB_EXIT_ABSENT)
 		holder_end(&act);
 	return code;

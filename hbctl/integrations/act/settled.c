@@ -40,7 +40,7 @@ void settled_take(struct act *act, const struct hb_groups *groups)
 		text = hb_steps_settled(node.v[0], groups);
 	hb_list_free(&node);
 	if (text && (!sent || strcmp(text, sent) != 0) &&
-	    writer_send(act->deaths.writer, text)) {
+	    writer_send(act->deaths.writer.sk, text)) {
 		free(text);
 		text = NULL;
 		daemon_wake_at(act->daemon, hb_deadline(LOOK_NS));

@@ -9,8 +9,6 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
-#include <sys/prctl.h>
 #include <sys/socket.h>
 
 #include "base/array.h"
@@ -88,12 +86,14 @@ static bool text_renew(int sk, char **text)
 }
 
 /* It ends after hb-act, when it has stored the last text. */
-static void writer_run(int sk)
+void writer_serve(void *, int sk)
 {
 	struct pollfd pfd = { sk, POLLIN }, end = { sk };
-	char *text = writer_read();
 	int err = 0;
+	char *text;
 
+	signal(SIGHUP, SIG_IGN);
+	text = writer_read();
 	if (writer_send(sk, text))
 		writer_send(sk, "");
 	while (!end.revents) {
@@ -102,24 +102,4 @@ static void writer_run(int sk)
 		if (text_renew(sk, &text) || err)
 			err = text_store(text, err);
 	}
-}
-
-int writer_start(void)
-{
-	pid_t pid = -1;
-	int fds[2];
-
-	/* The kernel reaps it, also after a reload of hb-act. */
-	signal(SIGCHLD, SIG_IGN);
-	if (!socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, fds))
-		pid = fork();
-	if (pid < 0)
-		return -1;
-	close(fds[!!pid]);
-	if (pid)
-		return fds[0];
-	prctl(PR_SET_NAME, "hb-act-writer");
-	signal(SIGHUP, SIG_IGN);
-	writer_run(fds[1]);
-	_exit(EXIT_SUCCESS);
 }

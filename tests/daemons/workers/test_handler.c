@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Which handler gets the next free place. The test is the starter. */
-// Links: cli/workers/handler.c cli/workers/helper.c cli/workers/table.c cli/workers/timers.c
+// Links: cli/workers/handler.c common/base/helper.c cli/workers/table.c cli/workers/timers.c
 // Links: cli/workers/rules.c cli/workers/view.c common/base/array.c common/base/clock.c
 // Links: common/base/message.c common/base/text.c common/base/typed.c
 #include <string.h>
@@ -59,7 +59,7 @@ static void end(unsigned int place, bool is_good)
 {
 	const struct result result = { place, is_good };
 
-	helper_send(starter, &result, sizeof(result));
+	hb_helper_send(starter, &result, sizeof(result));
 	CHECK(!handlers_reap(&ws));
 }
 
