@@ -56,11 +56,10 @@ void hb_upcall_life_ended(struct hb_peer *peer, struct hb_effects *fx, u64 now)
 		hb_news_end(peer, fx, now);
 }
 
-void hb_upcall_beat_noted(struct hb_path *path, struct hb_effects *fx,
-			  const struct hb_pdu *question, u64 now)
+void hb_upcall_beat_noted(struct hb_path *path, struct hb_effects *fx, u64 now)
 {
 	if (READ_ONCE(path->hn->services))
-		hb_news_attach(path, fx, question, now);
+		hb_news_attach(path, fx, now);
 }
 
 void hb_upcall_packet_written(struct hb_effects *fx, u8 *buf, bool views)
@@ -68,8 +67,8 @@ void hb_upcall_packet_written(struct hb_effects *fx, u8 *buf, bool views)
 	struct hb_pdu *pdu = &fx->pdu;
 
 	if (fx->letter)
-		hb_wire_extend(pdu, buf, fx->letter->type, fx->letter->value,
-			       fx->letter->len);
+		hb_wire_extend(pdu, buf, HB_WIRE_TLV_INCARNATIONS,
+			       fx->letter->value, fx->letter->len);
 	if (views && pdu->type == HB_WIRE_BEAT)
 		hb_groups_tell(fx->path->hn, pdu, buf);
 	if (views)

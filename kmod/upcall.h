@@ -30,11 +30,8 @@ void hb_upcall_session_began(struct hb_path *path);
 void hb_upcall_peer_changed(struct hb_peer *peer, bool silent);
 void hb_upcall_life_ended(struct hb_peer *peer, struct hb_effects *fx, u64 now);
 
-/* @fx notes a heartbeat, which may get a letter; under the peer's lock. It
- * answers @question, unless that is NULL.
- */
-void hb_upcall_beat_noted(struct hb_path *path, struct hb_effects *fx,
-			  const struct hb_pdu *question, u64 now);
+/* @fx notes a heartbeat, which may get a letter; under the peer's lock */
+void hb_upcall_beat_noted(struct hb_path *path, struct hb_effects *fx, u64 now);
 /* @buf has the packet of @fx, unsigned, in HB_WIRE_MAX_LEN bytes. It has room
  * for the letter, and for @views if they are wanted. Under RCU, BH disabled.
  */

@@ -190,7 +190,7 @@ void hb_list_free(struct hb_list *list);
 
 /**
  * struct hb_error - why the last request failed
- * @code: errno. ENOPKG: the module is not loaded, or is older than 0.8.0.
+ * @code: errno. ENOPKG: the module is not loaded, or is older than 0.9.0.
  *	EOPNOTSUPP: it lacks a feature, and has changed nothing.
  * @text: explanation, by the kernel or this library; may be empty
  * @path: attribute that is wrong or missing, like peer.path.port; may be empty

@@ -369,12 +369,9 @@ static const struct hb_set service_set = {
 	{ "deadline-us", HB_KIND_US, 4,
 	  .min = HB_SERVICE_DETECT_MIN_US, .max = HB_SERVICE_DETECT_MAX_US },
 	{ "renew", HB_KIND_NONE },
-	{ "incarnation", HB_KIND_HEX,
-	  .needs = HB_FEATURE_SERVICE_INCARNATIONS },
-	{ "phase", HB_KIND_ENUM, 4, .names = &service_phase_names,
-	  .needs = HB_FEATURE_SERVICE_INCARNATIONS },
-	{ "of-node", HB_KIND_STRING,
-	  .needs = HB_FEATURE_SERVICES_OF_NODE },
+	{ "incarnation", HB_KIND_HEX },
+	{ "phase", HB_KIND_ENUM, 4, .names = &service_phase_names },
+	{ "of-node", HB_KIND_STRING },
 } };
 
 static const struct hb_set services_set = {
@@ -710,5 +707,5 @@ const struct hb_operation hb_operations[] = {
 	[HB_CMD_LEADERSHIP_SET] = { &group_set },
 	[HB_CMD_NODE_DEL] = { &node_set },
 	[HB_CMD_PROGRAM_SET] = { &group_set },
-	[HB_CMD_PULSE] = { &node_set, .needs = HB_FEATURE_PULSE },
+	[HB_CMD_PULSE] = { &node_set },
 };

@@ -138,7 +138,7 @@ void hb_beat_due(struct hb_path *path, struct hb_effects *fx, u64 now, u64 late)
 		hb_beat_doubt(path, late);
 	hb_beat_send(path, fx, HB_WIRE_BEAT, now);
 	if (hb_session_live(&path->session))
-		hb_upcall_beat_noted(path, fx, NULL, now);
+		hb_upcall_beat_noted(path, fx, now);
 }
 
 bool hb_beat_is_agreed(const struct hb_path *path)

@@ -169,7 +169,6 @@ struct hb_told {
  * @rx_elsewhere: the last packet did not come from the address of @route
  * @crossed: likewise for the last packet that its session has accepted
  * @knows_pauses: the peer has begun its last session with HB_WIRE_F_PAUSES
- * @knows_incarnations: likewise with HB_WIRE_F_INCARNATIONS
  * @roams: the peer has no fixed address, see peer/roam.c; written under the
  *	namespace's lock too
  * @repeats: how often a shorter interval was announced; 0 if that is over
@@ -247,7 +246,6 @@ struct hb_path {
 	bool rx_elsewhere;
 	bool crossed;
 	bool knows_pauses:1;
-	bool knows_incarnations:1;
 	bool roams;
 	u8 repeats;
 	u8 asks;

@@ -298,7 +298,7 @@ static int hb_hear_asked(struct hb_path *path, struct hb_effects *fx,
 	 * address gets no more bytes than it has sent.
 	 */
 	if (!fx->elsewhere)
-		hb_upcall_beat_noted(path, fx, pdu, now);
+		hb_upcall_beat_noted(path, fx, now);
 	/* What we heard in another session acknowledges nothing. */
 	if (pdu->session != path->session.theirs) {
 		fx->pdu.heard_seq = 0;
@@ -404,7 +404,6 @@ static void hb_hear_new_session(struct hb_path *path, struct hb_effects *fx,
 	}
 	path->peer->incarnation = pdu->incarnation;
 	path->knows_pauses = pdu->flags & HB_WIRE_F_PAUSES;
-	path->knows_incarnations = pdu->flags & HB_WIRE_F_INCARNATIONS;
 	hb_clues_session(path);
 	path->cut_off = false;
 	path->detour_seq = 0;

@@ -344,7 +344,7 @@ void hb_backing_hear(struct hb_backing *b, u8 member,
 	/* Changes of services have left no room in this packet. */
 	if (!ballot->readiness.backers)
 		it->says.readiness = known;
-	if (!hb_choice_knows_standing(ballot))
+	if (!ballot->standing.told)
 		it->says.standing = stood;
 	it->shared = hb_backing_shared(b, ballot);
 	it->heard_ns = now;

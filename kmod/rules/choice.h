@@ -20,14 +20,6 @@ static inline u64 hb_backing_sooner(u64 next, u64 at, u64 now)
 	return at > now ? min(next, at) : next;
 }
 
-/* A standing comes before the readiness in a packet. So a ballot with only a
- * readiness shows that its sender has no standing to tell.
- */
-static inline bool hb_choice_knows_standing(const struct hb_ballot *ballot)
-{
-	return ballot->standing.told || ballot->readiness.backers;
-}
-
 /* The choice asks the lease. None of these functions changes anything. */
 
 /* After this time, each lease has ended on every clock. */

@@ -128,25 +128,16 @@ static bool hb_pair_is_demoted(const struct hb_pair *p,
 	       hb_backing_own(b)->rank & HB_RANK_DEMOTED;
 }
 
-/* Version 0.8.0 never tells that it is idle, so it would always come first. */
-static bool hb_pair_is_idle(const struct hb_backing *b)
-{
-	const struct hb_ballot *partner = &b->member[!b->terms.self].says;
-	const struct hb_ballot *own = hb_backing_own(b);
-
-	return own->holds && own->standing.idle &&
-	       (partner->standing.told || !hb_choice_knows_standing(partner));
-}
-
 /* A firewall that refuses the heartbeats may refuse all replies to the clients,
  * or none. So such a node comes after a partner that is about to stop, but
  * before one that certainly cannot serve.
  */
 static u8 hb_pair_rank(const struct hb_pair *p, const struct hb_backing *b)
 {
-	u8 rank = hb_backing_own(b)->rank;
+	const struct hb_ballot *own = hb_backing_own(b);
+	u8 rank = own->rank;
 
-	if (hb_pair_is_idle(b))
+	if (own->holds && own->standing.idle)
 		rank |= HB_RANK_IDLE;
 	if (p->refused_ns)
 		rank |= HB_RANK_DEMOTED | HB_PAIR_RANK_REFUSED;

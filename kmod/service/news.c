@@ -128,7 +128,7 @@ void hb_news_hear(struct hb_path *path, struct hb_effects *fx,
 	u64 known = heard ? heard->changes : 0;
 	struct hb_news news;
 
-	if (!hb_news_read(pdu->news_type, pdu->news, pdu->news_len, &news)) {
+	if (!hb_news_read(pdu->news, pdu->news_len, &news)) {
 		hb_stats_add(path->hn->counters, HB_A_STATS_RX_BAD_SERVICES);
 		return;
 	}
@@ -139,18 +139,7 @@ void hb_news_hear(struct hb_path *path, struct hb_effects *fx,
 	hb_pace_hasten(path, now);
 }
 
-/* A question can come from another life of the peer than the last session. */
-static u8 hb_news_type(const struct hb_path *path,
-		       const struct hb_pdu *question)
-{
-	bool known = question ? question->flags & HB_WIRE_F_INCARNATIONS :
-				path->knows_incarnations;
-
-	return known ? HB_WIRE_TLV_INCARNATIONS : HB_WIRE_TLV_SERVICES;
-}
-
-void hb_news_attach(struct hb_path *path, struct hb_effects *fx,
-		    const struct hb_pdu *question, u64 now)
+void hb_news_attach(struct hb_path *path, struct hb_effects *fx, u64 now)
 {
 	struct hb_services *services = READ_ONCE(path->hn->services);
 	struct hb_known *known = &path->peer->known;
@@ -177,7 +166,7 @@ void hb_news_attach(struct hb_path *path, struct hb_effects *fx,
 		return;
 	}
 	room = HB_WIRE_NEWS_MAX - READ_ONCE(path->hn->views_len);
-	hb_news_begin(fx->letter, hb_news_type(path, question), known->heard);
+	hb_news_begin(fx->letter, known->heard);
 	last = hb_services_write(services, known->heard, known->from, now,
 				 fx->letter, room);
 	if (told->seq)

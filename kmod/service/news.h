@@ -21,15 +21,13 @@ struct hb_peer_services {
  * hb_news_attach() - tell the peer of changed services with the heartbeat
  * @path: the path; its node has a table of services
  * @fx: a heartbeat is noted here
- * @question: the packet that this heartbeat answers, or NULL
  * @now: CLOCK_MONOTONIC in ns
  *
  * Every heartbeat repeats the news until the peer has heard one of them.
  *
  * Context: BH disabled, under the peer's lock.
  */
-void hb_news_attach(struct hb_path *path, struct hb_effects *fx,
-		    const struct hb_pdu *question, u64 now);
+void hb_news_attach(struct hb_path *path, struct hb_effects *fx, u64 now);
 
 /**
  * hb_news_hear() - a heartbeat has news about the services of the peer

@@ -25,7 +25,6 @@ void hb_ballot_write(u32 key, const struct hb_ballot *ballot,
 		.candidacy = ballot->candidacy,
 		.flags = (ballot->claims ? HB_WIRE_B_CLAIMS : 0) |
 			 (ballot->holds ? HB_WIRE_B_HOLDS : 0) |
-			 HB_WIRE_B_DETAILED |
 			 (ballot->waits ? HB_WIRE_B_WAITS : 0) |
 			 (ballot->paths_down ? HB_WIRE_B_PATHS_DOWN : 0) |
 			 (ballot->reaches ? HB_WIRE_B_REACHES : 0) |

@@ -121,9 +121,7 @@ static int hb_wire_walk(const u8 *pos, size_t left, struct hb_pdu *pdu)
 			return HB_A_STATS_RX_DROP_TLV;
 		if (be16_to_cpu(tlv.type) & HB_WIRE_TLV_CRITICAL)
 			return HB_A_STATS_RX_DROP_CRITICAL;
-		if (tlv.type == cpu_to_be16(HB_WIRE_TLV_SERVICES) ||
-		    tlv.type == cpu_to_be16(HB_WIRE_TLV_INCARNATIONS)) {
-			pdu->news_type = be16_to_cpu(tlv.type);
+		if (tlv.type == cpu_to_be16(HB_WIRE_TLV_INCARNATIONS)) {
 			pdu->news = pos + sizeof(tlv);
 			pdu->news_len = size - sizeof(tlv);
 		} else if (tlv.type == cpu_to_be16(HB_WIRE_TLV_GROUPS)) {

@@ -32,7 +32,6 @@ struct hb_pdu {
 	u8 multiplier;
 	u8 reason;
 	/* Only in a packet that was received: the values of extensions */
-	u8 news_type;
 	u16 news_len;
 	u16 views_len;
 	u16 ballots_len;

@@ -15,13 +15,14 @@ enum hb_wire_limits {
 	HB_WIRE_MAX_LEN = 512,		/* header, extensions and tag */
 };
 
-/* Types of extensions. A receiver skips those that it does not know. */
+/* Types of extensions. A receiver skips those that it does not know. Never use
+ * the type 1, because 0.9.0 reads it as news about services.
+ */
 enum hb_wire_tlv_type {
-	HB_WIRE_TLV_SERVICES = 1,	/* news about the sender's services */
 	HB_WIRE_TLV_GROUPS = 2,		/* whom the sender hears */
 	HB_WIRE_TLV_BALLOTS = 3,	/* who may hold floating addresses */
 	HB_WIRE_TLV_READINESS = 4,	/* could the sender take them over? */
-	HB_WIRE_TLV_INCARNATIONS = 5,	/* the news, with incarnations */
+	HB_WIRE_TLV_INCARNATIONS = 5,	/* news about the sender's services */
 	HB_WIRE_TLV_STANDINGS = 6,	/* could the sender serve clients? */
 };
 
@@ -30,6 +31,9 @@ enum hb_wire_type {
 	HB_WIRE_GOODBYE = 2,
 };
 
+/* Nothing here reads HB_WIRE_F_INCARNATIONS, but each heartbeat must have it.
+ * Otherwise 0.9.0 sends its news with the type 1, which this module skips.
+ */
 enum hb_wire_flags {
 	HB_WIRE_F_TAG = 0x0001,		/* a tag ends the packet */
 	HB_WIRE_F_DEFECT = 0x0002,	/* I do not hear you */
@@ -130,7 +134,7 @@ static_assert(sizeof(struct hb_wire_tlv) == HB_WIRE_TLV_HDR_LEN);
  * @reason: enum hb_service_reason
  * @name_len: length of the name
  *
- * HB_WIRE_TLV_SERVICES contains the number of the last change that the receiver
+ * HB_WIRE_TLV_INCARNATIONS has the number of the last change that the receiver
  * knows, 8 bytes, and then the changes after this one.
  */
 struct hb_wire_service {
@@ -147,8 +151,7 @@ struct hb_wire_service {
  * @incarnation: its number, or 0
  * @phase: enum hb_service_phase
  *
- * HB_WIRE_TLV_INCARNATIONS is HB_WIRE_TLV_SERVICES with this after each name. A
- * packet has only one of the two, because full views leave no room for both.
+ * This follows the name of each &struct hb_wire_service.
  */
 struct hb_wire_program {
 	__be64	incarnation;
@@ -194,10 +197,10 @@ struct hb_wire_lease {
 	__be64	lease;
 } __packed;
 
+/* 0.9.0 always sets 0x04, so that flag can get no meaning next to it. */
 enum hb_wire_ballot_flags {
 	HB_WIRE_B_CLAIMS = 0x01,
 	HB_WIRE_B_HOLDS = 0x02,
-	HB_WIRE_B_DETAILED = 0x04,	/* always set, because 0.8.0 reads it */
 	HB_WIRE_B_WAITS = 0x08,
 	HB_WIRE_B_PATHS_DOWN = 0x10,
 	HB_WIRE_B_REACHES = 0x20,

@@ -8,13 +8,6 @@
 
 #include "wire/services.h"
 
-/* Number of bytes that follow the name of a service */
-static size_t hb_news_tail(u8 type)
-{
-	return type == HB_WIRE_TLV_INCARNATIONS ?
-	       sizeof(struct hb_wire_program) : 0;
-}
-
 static void hb_news_append(struct hb_letter *letter, const void *bytes,
 			   size_t len)
 {
@@ -22,11 +15,10 @@ static void hb_news_append(struct hb_letter *letter, const void *bytes,
 	letter->len += len;
 }
 
-void hb_news_begin(struct hb_letter *letter, u8 type, u64 after)
+void hb_news_begin(struct hb_letter *letter, u64 after)
 {
 	__be64 wire = cpu_to_be64(after);
 
-	letter->type = type;
 	letter->len = 0;
 	hb_news_append(letter, &wire, sizeof(wire));
 }
@@ -48,13 +40,13 @@ bool hb_news_add(struct hb_letter *letter, size_t room,
 		.incarnation = cpu_to_be64(service->incarnation),
 		.phase = service->phase,
 	};
-	size_t tail = hb_news_tail(letter->type);
+	size_t size = sizeof(wire) + service->name_len + sizeof(program);
 
-	if (letter->len + sizeof(wire) + service->name_len + tail > room)
+	if (letter->len + size > room)
 		return false;
 	hb_news_append(letter, &wire, sizeof(wire));
 	hb_news_append(letter, service->name, service->name_len);
-	hb_news_append(letter, &program, tail);
+	hb_news_append(letter, &program, sizeof(program));
 	return true;
 }
 
@@ -79,9 +71,9 @@ static bool hb_news_change_ok(const struct hb_wire_service *wire,
 	       hb_news_name_ok(name, wire->name_len);
 }
 
-bool hb_news_read(u8 type, const u8 *buf, size_t len, struct hb_news *news)
+bool hb_news_read(const u8 *buf, size_t len, struct hb_news *news)
 {
-	size_t tail = hb_news_tail(type);
+	size_t tail = sizeof(struct hb_wire_program);
 	struct hb_wire_service wire;
 	u64 last, change;
 	__be64 after;
@@ -92,9 +84,7 @@ bool hb_news_read(u8 type, const u8 *buf, size_t len, struct hb_news *news)
 	buf += sizeof(after);
 	len -= sizeof(after);
 	last = be64_to_cpu(after);
-	*news = (struct hb_news) {
-		.after = last, .pos = buf, .left = len, .type = type,
-	};
+	*news = (struct hb_news) { .after = last, .pos = buf, .left = len };
 	for (; len; last = change) {
 		if (len < sizeof(wire) + tail)
 			return false;
@@ -119,8 +109,8 @@ static u64 hb_news_since_ns(u64 age_us, u64 now)
 
 bool hb_news_next(struct hb_news *news, u64 now, struct hb_service *service)
 {
-	size_t size, tail = hb_news_tail(news->type);
-	struct hb_wire_program program = {};
+	size_t size, tail = sizeof(struct hb_wire_program);
+	struct hb_wire_program program;
 	struct hb_wire_service wire;
 
 	if (!news->left)

@@ -41,23 +41,19 @@ struct hb_service {
  * @after: the receiver has to know all changes up to this one
  * @pos: the first change that was not read yet
  * @left: bytes from there on
- * @type: HB_WIRE_TLV_SERVICES or HB_WIRE_TLV_INCARNATIONS
  */
 struct hb_news {
 	u64 after;
 	const u8 *pos;
 	size_t left;
-	u8 type;
 };
 
 /**
  * struct hb_letter - news about services, for a packet
- * @type: HB_WIRE_TLV_SERVICES or HB_WIRE_TLV_INCARNATIONS
  * @len: length of @value
  * @value: value of the extension
  */
 struct hb_letter {
-	u8 type;
 	size_t len;
 	u8 value[HB_WIRE_NEWS_MAX];
 };
@@ -65,12 +61,11 @@ struct hb_letter {
 /**
  * hb_news_begin() - write the beginning of the news
  * @letter: filled
- * @type: HB_WIRE_TLV_SERVICES or HB_WIRE_TLV_INCARNATIONS
  * @after: number of the last change that the receiver knows
  *
  * Context: any.
  */
-void hb_news_begin(struct hb_letter *letter, u8 type, u64 after);
+void hb_news_begin(struct hb_letter *letter, u64 after);
 
 /**
  * hb_news_add() - write one change
@@ -87,15 +82,14 @@ bool hb_news_add(struct hb_letter *letter, size_t room,
 
 /**
  * hb_news_read() - check the news in a packet
- * @type: type of the extension
- * @buf: its value
+ * @buf: value of the extension
  * @len: its length in bytes
  * @news: filled
  *
  * Context: any.
  * Return: false if the bytes make no sense, or contradict each other.
  */
-bool hb_news_read(u8 type, const u8 *buf, size_t len, struct hb_news *news);
+bool hb_news_read(const u8 *buf, size_t len, struct hb_news *news);
 
 /**
  * hb_news_next() - read the next change

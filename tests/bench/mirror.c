@@ -65,7 +65,7 @@ static void tell_services(struct peer *peer, struct hb_pdu *said, u8 *buf)
 	struct hb_service service = { .state = HB_SERVICE_STATE_UP };
 	struct hb_letter letter;
 
-	hb_news_begin(&letter, HB_WIRE_TLV_SERVICES, peer->services_told);
+	hb_news_begin(&letter, peer->services_told);
 	for (; peer->services_told < services; peer->services_told++) {
 		service.slot = peer->services_told;
 		service.change = service.slot + 1;
@@ -74,7 +74,8 @@ static void tell_services(struct peer *peer, struct hb_pdu *said, u8 *buf)
 		if (!hb_news_add(&letter, HB_WIRE_NEWS_MAX, &service, 0))
 			break;
 	}
-	hb_wire_extend(said, buf, letter.type, letter.value, letter.len);
+	hb_wire_extend(said, buf, HB_WIRE_TLV_INCARNATIONS, letter.value,
+		       letter.len);
 }
 
 /* Returns the length of the answer in @buf, or 0. */

@@ -91,16 +91,16 @@ static void encode_again(const u8 *buf, const struct hb_pdu *pdu)
 }
 
 /* News that are accepted are written as the same bytes. */
-static void write_again(u8 type, const u8 *value, size_t len)
+static void write_again(const u8 *value, size_t len)
 {
 	const u64 now = U64_MAX;
 	struct hb_service service;
 	struct hb_letter out;
 	struct hb_news news;
 
-	if (!hb_news_read(type, value, len, &news) || len > sizeof(out.value))
+	if (!hb_news_read(value, len, &news) || len > sizeof(out.value))
 		return;
-	hb_news_begin(&out, type, news.after);
+	hb_news_begin(&out, news.after);
 	while (hb_news_next(&news, now, &service)) {
 		FUZZ_CHECK(service.slot < HB_SERVICES_MAX);
 		FUZZ_CHECK(service.name_len <= HB_NAME_MAX);
@@ -126,7 +126,7 @@ static void try(const u8 *buf, size_t len)
 	FUZZ_CHECK(pdu.reason < HB_REASONS);
 	encode_again(buf, &pdu);
 	if (pdu.news)
-		write_again(pdu.news_type, pdu.news, pdu.news_len);
+		write_again(pdu.news, pdu.news_len);
 	if (hb_view_find(0, pdu.views, pdu.views_len, &view))
 		FUZZ_CHECK(hb_view_len(&view.terms) <= pdu.views_len);
 	if (hb_ballots_read(0, &pdu, &ballot))

@@ -16,7 +16,7 @@ from nodes import BEAT, GOODBYE, HEADER, FakePeer, check, is_edit, main, skip, s
 
 MS, S = 10 ** 6, 10 ** 9        # ns
 DEFECT, MAINTENANCE, PAUSES, INCARNATIONS = 2, 4, 32, 64  # flags, as in kmod/wire/proto.h
-SERVICES, BALLOTS = 1, 3                                  # extensions, likewise
+SERVICES, BALLOTS = 5, 3                                  # extensions, likewise
 NO_HOLD = 2 ** 32 - 1
 Packet = collections.namedtuple("Packet", """version type flags length multiplier reserved1 src dst
     session echo seq incarnation interval_us min_rx_us maintenance_s stalled_us heard_seq hold_us
@@ -119,7 +119,7 @@ def test_subscribers_go_before_the_acknowledgment(_a, b):
     """But only after one new change, because nothing waits for the acknowledgment then."""
     def news(after, last):
         return SERVICES, struct.pack(">Q", after) + b"".join(
-            struct.pack(">QQBBBB2s", change, 0, 0, 1 + change % 2, 0, 2, b"pg")
+            struct.pack(">QQBBBB2sQB", change, 0, 0, 1 + change % 2, 0, 2, b"pg", 0, 0)
             for change in range(after + 1, last + 1))
 
     b.meet(interval_us=20 * 10 ** 6, min_rx_us=20 * 10 ** 6)

@@ -17,8 +17,8 @@ from nodes import HEADER, HELPERS, add_both, check, enter, in_virtual_time, main
 
 KEPT = 64               # services, and changes, that a node keeps
 STATES = ("up", "frozen", "exited", "failed", "stopped", "maintenance")
-NEWS, FULL_NEWS = 1, 5  # types of the extension, without incarnations and with them
-UP, DEFECT, NEWS_LOST, INCARNATIONS = 1, 2, 8, 64
+NEWS = 5                # type of the extension
+UP, DEFECT, NEWS_LOST = 1, 2, 8
 
 
 def services(node, of):
@@ -325,7 +325,7 @@ class Fake:
         self.socket = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
         self.socket.bind(("10.0.0.1", 7000))
         enter("/proc/1/ns/net")
-        self.seq = self.flags = 0
+        self.seq = 0
 
     def hear(self):
         data = self.socket.recv(512)
@@ -346,13 +346,14 @@ class Fake:
         more = b"" if value is None else struct.pack(">HH", NEWS, len(value)) + value
         echo = session if agree or not ask else 0
         self.socket.sendto(HEADER.pack(
-            1, 1, self.flags, HEADER.size + len(more), 200, 0, fake, b, ask or 77, echo,
+            1, 1, 0, HEADER.size + len(more), 200, 0, fake, b, ask or 77, echo,
             self.seq, 99 + ask, 10 ** 5, 10 ** 5, 0, 0, seq, 0, 0, 0, 0, 0, 0) + more,
             ("10.0.0.2", 7694))
 
 
 def change(number, slot, state, name=b"", reason=0, age_us=0):
-    return struct.pack(">QQBBBB", number, age_us, slot, state, reason, len(name)) + name
+    """It has neither an incarnation nor a phase."""
+    return struct.pack(">QQBBBB", number, age_us, slot, state, reason, len(name)) + name + bytes(9)
 
 
 def meet_fake(a, b):
@@ -450,23 +451,6 @@ def test_beside_full_views(a, b):
     check("lost views", [event for event in b.events(since) if event["type"] == "differs"], [])
     for node in a, b:
         node.do("change", {"groups": {}})
-
-
-def test_only_who_asks_gets_incarnations(a, b):
-    """0.8.0 does not ask. A question decides about its answer, and a session about the rest."""
-    fake = meet_fake(a, b)
-    b.do("service-new", {"name": "u", "unit": "u.service"})
-    report(b, "u", "up", incarnation=0x0102030405060708, phase="leaving")
-    tails = {NEWS: b"\1u", FULL_NEWS: b"\1u\1\2\3\4\5\6\7\10\2"}
-    for ask, fake.flags, kind in (80, INCARNATIONS, FULL_NEWS), (81, 0, NEWS):
-        fake.beat(ask=ask)
-        answer = fake.hear_echo(ask)
-        # Let b send one more packet of the old session.
-        select.select([fake.socket], [], [])
-        fake.beat(ask=ask, agree=True)
-        for more in answer, fake.hear_echo(ask):
-            check("news", (more[1], more.endswith(tails[kind])), (kind, True))
-    fake.socket.close()
 
 
 def test_answers_have_news(a, b):

@@ -97,8 +97,6 @@ static void hb_float_write(struct hb_float_flight *flight,
 	all.standings_len = 0;
 	hb_wire_encode(&pdu, flight->packet);
 	hb_ballots_add(&all, 7, ballot);
-	if (fl.node[flight->from].is_old)
-		all.standings_len = 0;
 	hb_ballots_extend(&all, &pdu, flight->packet);
 	flight->length = pdu.length;
 }

@@ -40,7 +40,6 @@
  * @asks: nodes that get only questions from it
  * @delay: how late its ballots are
  * @runs: it is in its list
- * @is_old: it tells no standing, as version 0.8.0
  */
 struct hb_float_node {
 	struct hb_backing b;
@@ -49,7 +48,7 @@ struct hb_float_node {
 	u64 beat[NODES];
 	u8 list, cut, asks;
 	enum hb_candidacy candidacy;
-	bool runs, is_old;
+	bool runs;
 };
 
 struct hb_float_flight {

@@ -189,23 +189,14 @@ static void hb_pair_lets_exactly_one_give_way(struct kunit *test)
 	}
 }
 
-/* The preferred node is idle. Returns whether it stays. */
-static bool hb_pair_stays_idle(struct kunit *test, bool told, u64 backers)
+/* Node 0 is the preferred one. */
+static void hb_pair_gives_way_if_it_is_idle(struct kunit *test)
 {
 	hb_pair_split(test);
-	RULES(0)->member[1].says.standing.told = told;
-	RULES(0)->member[1].says.readiness.backers = backers;
 	OWN(0)->standing.idle = true;
 	hb_pair_hail(0, hb_only);
-	HB_LIMIT_IS(OWN(0)->holds != OWN(1)->holds, true);
-	return OWN(0)->holds;
-}
-
-static void hb_pair_is_idle_only_next_to_its_version(struct kunit *test)
-{
-	HB_LIMIT_IS(hb_pair_stays_idle(test, true, 1), false);
-	HB_LIMIT_IS(hb_pair_stays_idle(test, false, 0), false);
-	HB_LIMIT_IS(hb_pair_stays_idle(test, false, 1), true);
+	HB_LIMIT_IS(OWN(0)->holds, false);
+	HB_LIMIT_IS(OWN(1)->holds, true);
 }
 
 static void hb_pair_announces_when_the_rival_is_gone(struct kunit *test)
@@ -501,7 +492,7 @@ static struct kunit_case hb_pair_cases[] = {
 	KUNIT_CASE(hb_pair_limits_the_period),
 	KUNIT_CASE(hb_pair_needs_an_answer_on_each_device),
 	KUNIT_CASE(hb_pair_lets_exactly_one_give_way),
-	KUNIT_CASE(hb_pair_is_idle_only_next_to_its_version),
+	KUNIT_CASE(hb_pair_gives_way_if_it_is_idle),
 	KUNIT_CASE(hb_pair_announces_when_the_rival_is_gone),
 	KUNIT_CASE(hb_pair_gives_way_to_lasting_announcements),
 	KUNIT_CASE(hb_pair_forgets_all_at_a_ballot),

@@ -17,7 +17,7 @@ static const struct hb_service hb_pg = {
 	.name_len = 2, .name = "pg",
 };
 
-/* These bytes never change. HB_WIRE_TLV_SERVICES lacks the last line. */
+/* These bytes never change. */
 static const u8 hb_news_bytes[] = {
 	0x00, 0x00, 0x10, 0x11, 0x12, 0x13, 0x14, 0x14,
 	0x00, 0x00, 0x10, 0x11, 0x12, 0x13, 0x14, 0x15,
@@ -26,41 +26,24 @@ static const u8 hb_news_bytes[] = {
 	0x31, 0x32, 0x33, 0x34, 0x35, 0x36, 0x37, 0x38, 0x02,
 };
 
-static size_t hb_news_golden_len(u8 type)
+static void hb_news_have_golden_bytes(struct kunit *test)
 {
-	return sizeof(hb_news_bytes) - (type == HB_WIRE_TLV_SERVICES ? 9 : 0);
-}
-
-static void hb_news_check_golden(struct kunit *test, u8 type)
-{
-	size_t len = hb_news_golden_len(type);
+	size_t len = sizeof(hb_news_bytes);
 	struct hb_service service;
 	struct hb_letter letter;
 	struct hb_news news;
 
-	hb_news_begin(&letter, type, hb_pg.change - 1);
+	hb_news_begin(&letter, hb_pg.change - 1);
 	KUNIT_EXPECT_FALSE(test, hb_news_add(&letter, len - 1, &hb_pg, HB_NOW));
 	KUNIT_EXPECT_TRUE(test, hb_news_add(&letter, len, &hb_pg, HB_NOW));
 	KUNIT_ASSERT_EQ(test, letter.len, len);
 	KUNIT_EXPECT_MEMEQ(test, letter.value, hb_news_bytes, len);
-	KUNIT_EXPECT_FALSE(test,
-			   hb_news_read(type, letter.value, len - 1, &news));
-	KUNIT_ASSERT_TRUE(test, hb_news_read(type, letter.value, len, &news));
+	KUNIT_EXPECT_FALSE(test, hb_news_read(letter.value, len - 1, &news));
+	KUNIT_ASSERT_TRUE(test, hb_news_read(letter.value, len, &news));
 	KUNIT_EXPECT_EQ(test, news.after, hb_pg.change - 1);
 	KUNIT_ASSERT_TRUE(test, hb_news_next(&news, HB_NOW, &service));
-	if (type == HB_WIRE_TLV_SERVICES) {
-		KUNIT_EXPECT_EQ(test, service.incarnation | service.phase, 0);
-		service.incarnation = hb_pg.incarnation;
-		service.phase = hb_pg.phase;
-	}
 	KUNIT_EXPECT_MEMEQ(test, &service, &hb_pg, sizeof(service));
 	KUNIT_EXPECT_FALSE(test, hb_news_next(&news, HB_NOW, &service));
-}
-
-static void hb_news_have_golden_bytes(struct kunit *test)
-{
-	hb_news_check_golden(test, HB_WIRE_TLV_SERVICES);
-	hb_news_check_golden(test, HB_WIRE_TLV_INCARNATIONS);
 }
 
 /* The clock was read before another CPU changed the service. */
@@ -70,15 +53,15 @@ static void hb_news_are_never_from_the_future(struct kunit *test)
 	struct hb_letter letter;
 	struct hb_news news;
 
-	hb_news_begin(&letter, HB_WIRE_TLV_SERVICES, hb_pg.change - 1);
+	hb_news_begin(&letter, hb_pg.change - 1);
 	hb_news_add(&letter, HB_WIRE_NEWS_MAX, &hb_pg, hb_pg.since_ns - 1);
-	KUNIT_ASSERT_TRUE(test, hb_news_read(letter.type, letter.value,
-					     letter.len, &news));
+	KUNIT_ASSERT_TRUE(test, hb_news_read(letter.value, letter.len, &news));
 	KUNIT_ASSERT_TRUE(test, hb_news_next(&news, HB_NOW, &service));
 	KUNIT_EXPECT_EQ(test, service.since_ns, HB_NOW);
 }
 
-static void hb_news_check_longest(struct kunit *test, u8 type)
+/* The longest news fit into a signed packet, which is then read again. */
+static void hb_news_fill_a_packet(struct kunit *test)
 {
 	struct hb_pdu pdu = {
 		.type = HB_WIRE_BEAT, .flags = HB_WIRE_F_TAG, .session = 1,
@@ -91,29 +74,21 @@ static void hb_news_check_longest(struct kunit *test, u8 type)
 	struct hb_news news;
 
 	memset(service.name, 'n', HB_NAME_MAX);
-	hb_news_begin(&letter, type, 0);
+	hb_news_begin(&letter, 0);
 	/* Shorter names fill the rest. */
 	for (service.name_len = HB_NAME_MAX; service.name_len; service.change++)
 		if (!hb_news_add(&letter, HB_WIRE_NEWS_MAX, &service, HB_NOW))
 			service.name_len--;
-	KUNIT_EXPECT_GT(test, letter.len + hb_news_golden_len(type) -
+	KUNIT_EXPECT_GT(test, letter.len + sizeof(hb_news_bytes) -
 			sizeof(__be64) - 1, HB_WIRE_NEWS_MAX);
 	hb_wire_encode(&pdu, buf);
-	hb_wire_extend(&pdu, buf, type, letter.value, letter.len);
+	hb_wire_extend(&pdu, buf, HB_WIRE_TLV_INCARNATIONS, letter.value,
+		       letter.len);
 	KUNIT_EXPECT_LE(test, pdu.length, HB_WIRE_MAX_LEN);
 	KUNIT_ASSERT_EQ(test, hb_wire_decode(buf, pdu.length, &pdu), 0);
-	KUNIT_ASSERT_EQ(test, pdu.news_type, type);
 	KUNIT_ASSERT_EQ(test, pdu.news_len, letter.len);
 	KUNIT_EXPECT_MEMEQ(test, pdu.news, letter.value, letter.len);
-	KUNIT_EXPECT_TRUE(test,
-			  hb_news_read(type, pdu.news, pdu.news_len, &news));
-}
-
-/* The longest news fit into a signed packet, which is then read again. */
-static void hb_news_fill_a_packet(struct kunit *test)
-{
-	hb_news_check_longest(test, HB_WIRE_TLV_SERVICES);
-	hb_news_check_longest(test, HB_WIRE_TLV_INCARNATIONS);
+	KUNIT_EXPECT_TRUE(test, hb_news_read(pdu.news, pdu.news_len, &news));
 }
 
 /* Good news with one or two wrong bytes, in memory of exactly their size */
@@ -123,19 +98,18 @@ static void hb_news_random_bytes_do_no_harm(struct kunit *test)
 	struct hb_service service;
 	struct rnd_state rnd;
 	struct hb_news news;
-	u8 type, *copy;
 	size_t len;
+	u8 *copy;
 
 	prandom_seed_state(&rnd, 64);
 	for (i = 0; i < 20000; i++) {
-		type = i % 2 ? HB_WIRE_TLV_INCARNATIONS : HB_WIRE_TLV_SERVICES;
-		len = hb_news_golden_len(type) - prandom_u32_state(&rnd) % 3;
+		len = sizeof(hb_news_bytes) - prandom_u32_state(&rnd) % 3;
 		copy = kmalloc(len, GFP_KERNEL);
 		KUNIT_ASSERT_NOT_NULL(test, copy);
 		memcpy(copy, hb_news_bytes, len);
 		copy[prandom_u32_state(&rnd) % len] = prandom_u32_state(&rnd);
 		copy[prandom_u32_state(&rnd) % len] = prandom_u32_state(&rnd);
-		if (hb_news_read(type, copy, len, &news)) {
+		if (hb_news_read(copy, len, &news)) {
 			good++;
 			while (hb_news_next(&news, HB_NOW, &service))
 				KUNIT_ASSERT_LT(test, service.slot,

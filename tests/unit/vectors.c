@@ -177,9 +177,10 @@ static void news_print(void)
 	u8 buf[HB_WIRE_MAX_LEN];
 
 	hb_wire_encode(&pdu, buf);
-	hb_news_begin(&letter, HB_WIRE_TLV_INCARNATIONS, 1);
+	hb_news_begin(&letter, 1);
 	hb_news_add(&letter, HB_WIRE_NEWS_MAX, &nginx, 1000000);
-	extend(&pdu, buf, "news", letter.type, letter.value, letter.len);
+	extend(&pdu, buf, "news", HB_WIRE_TLV_INCARNATIONS, letter.value,
+	       letter.len);
 }
 
 int main(void)

@@ -946,8 +946,8 @@ definitions:
     render-max: true
     doc: |
       What a module can do. The programs of hb demand all features up to
-      programs. If an operation, an attribute or a value of a request needs a
-      later feature, its description names that feature.
+      services-of-node. If an operation, an attribute or a value of a request
+      needs a later feature, its description names that feature.
     entries:
       -
         name: base
@@ -2312,28 +2312,25 @@ attribute-sets:
         name: renew
         type: flag
         doc: |
-          The deadline begins anew. The request can also give the state up or
-          failed, with a reason. With the feature stopped-renewals, it can give
-          the state stopped too.
+          The deadline begins anew. The request can also give the state up,
+          failed or stopped, with a reason.
       -
         name: incarnation
         type: uint
         doc: |
           Number that changes exactly when the program of the service is a new
-          one. Omitted if no process or unit has told which program it is. Needs
-          the feature service-incarnations.
+          one. Omitted if no process or unit has told which program it is.
       -
         name: phase
         type: u32
         enum: service-phase
-        doc: Phase of this incarnation. Needs the feature service-incarnations.
+        doc: Phase of this incarnation.
       -
         name: of-node
         type: string
         doc: |
           Read only the services of the node with this name. The empty name also
-          means this node, and an unknown node has no services. Needs the
-          feature services-of-node.
+          means this node, and an unknown node has no services.
         checks:
           max-len: name-max
   -
@@ -2534,8 +2531,7 @@ attribute-sets:
         type: u32
         doc: |
           1 if the member says that it is the holder, in its heartbeats or
-          together with lives. Omitted otherwise. The module of 0.8.0 tells
-          this only together with lives.
+          together with lives. Omitted otherwise.
       -
         name: rolled-back
         type: u32
@@ -3914,7 +3910,7 @@ operations:
         second. Two seconds after the last pulse, the node is demoted in each
         group that has neither run nor follow-leader. That ends with the next
         pulse, when the socket of the last one is closed, or when its thread
-        ends. Needs the feature pulse.
+        ends.
       attribute-set: node
       flags: [admin-perm]
       do: {}

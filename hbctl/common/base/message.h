@@ -12,7 +12,7 @@ enum hb_exit {
 	HB_EXIT_KERNEL = 1,	/* the kernel, netlink or a file refused */
 	HB_EXIT_USAGE = 2,
 	HB_EXIT_FOUND = 3,	/* a difference, a problem, or no lease */
-	HB_EXIT_ABSENT = 4,	/* no module, or one before 0.8.0 */
+	HB_EXIT_ABSENT = 4,	/* no module, or one before 0.9.0 */
 	HB_EXIT_PERM = 5,
 	HB_EXIT_NOSUCH = 6,	/* peer, device or network namespace */
 	HB_EXIT_AGAIN = 75,	/* no error yet, see state/request.h */

@@ -175,11 +175,8 @@ static bool names_optional(const struct hb_cluster *cluster)
 
 static bool dump(struct hb_conn *conn, unsigned int cmd, struct hb_list *list)
 {
-	int err;
-
 	hb_request(conn, cmd);
-	err = hb_send(conn, list);
-	return !err || err == -EOPNOTSUPP;
+	return !hb_send(conn, list);
 }
 
 static bool kernel_digest(struct hb_conn *conn, bool optional, __u64 *digest)

@@ -26,17 +26,13 @@ static int services_sort(struct hb_list *list, int err)
 	return err;
 }
 
-static int all_get(struct hb_conn *conn, struct hb_list *list)
-{
-	hb_request(conn, HB_CMD_SERVICE_GET);
-	return services_sort(list, hb_send(conn, list));
-}
-
 /* Read the services of all nodes, in the order of their names. */
 int hb_services_read(struct hb_conn *conn, const char *verb,
 		     struct hb_list *list)
 {
-	return hb_request_result(conn, all_get(conn, list), verb, NULL);
+	hb_request(conn, HB_CMD_SERVICE_GET);
+	return hb_request_result(conn, services_sort(list, hb_send(conn, list)),
+				 verb, NULL);
 }
 
 int hb_services_get_of(struct hb_conn *conn, const char *const *nodes, size_t n,
@@ -54,8 +50,7 @@ int hb_services_get_of(struct hb_conn *conn, const char *const *nodes, size_t n,
 		err = hb_send(conn, &some);
 		hb_list_move(list, &some);
 	}
-	return err == -EOPNOTSUPP ? all_get(conn, list) :
-				    services_sort(list, err);
+	return services_sort(list, err);
 }
 
 int hb_services_read_of(struct hb_conn *conn, const char *verb,

@@ -8,9 +8,7 @@
 int hb_service_order(const void *a, const void *b);
 int hb_services_read(struct hb_conn *conn, const char *verb,
 		     struct hb_list *list);
-/* The same for the services of the @n @nodes. The list can have more, because
- * the module of 0.8.0 only tells those of all nodes.
- */
+/* The same for the services of the @n @nodes */
 int hb_services_read_of(struct hb_conn *conn, const char *verb,
 			const char *const *nodes, size_t n,
 			struct hb_list *list);

@@ -59,7 +59,6 @@ struct unit {
  * @asked: number of those that systemd has answered for. D-Bus limits the open
  *	calls, so hb-units asks for one unit after the other.
  * @stale: the services or the units have changed
- * @has_incarnations: the module takes them; that of 0.8.0 does not
  * @runs: the groups with Run
  */
 struct units {
@@ -68,7 +67,7 @@ struct units {
 	struct hb_list services;
 	struct unit v[HB_SERVICES_MAX];
 	size_t n, asked;
-	bool stale, has_incarnations;
+	bool stale;
 	struct runs runs;
 };
 
@@ -87,7 +86,7 @@ static void report_send(struct unit *unit, const struct report *report)
 		   hb_str(unit->service, HB_A_SERVICE_UNIT));
 	hb_put_uint(conn, HB_A_SERVICE_STATE, report->state);
 	hb_put_uint(conn, HB_A_SERVICE_REASON, report->reason);
-	if (unit->program.incarnation && unit->all->has_incarnations) {
+	if (unit->program.incarnation) {
 		hb_put_uint(conn, HB_A_SERVICE_INCARNATION,
 			    unit->program.incarnation);
 		hb_put_uint(conn, HB_A_SERVICE_PHASE, unit->program.phase);
@@ -265,17 +264,6 @@ static uint64_t asked_before(const struct units *all,
 	return 0;
 }
 
-static int features_read(struct units *all)
-{
-	struct hb_conn *conn = all->daemon->conn;
-	uint64_t features;
-
-	if (hb_get_features(conn, &features))
-		return hb_request_fail(conn, "services", NULL);
-	all->has_incarnations = features & HB_FEATURE_SERVICE_INCARNATIONS;
-	return 0;
-}
-
 static struct unit unit_of(struct units *all, const struct hb_rec *service)
 {
 	return (struct unit){
@@ -338,7 +326,7 @@ static int services_round(struct daemon *daemon)
 
 	if (daemon->starting || !all->stale || all->asked < all->n)
 		return 0;
-	code = features_read(all) ?: units_read(all);
+	code = units_read(all);
 	if (code)
 		return code;
 	if (!daemon->option) {

@@ -15,7 +15,7 @@
 
 #define PERIOD_US	250000
 
-/* The thread runs, or the module knows no pulse. */
+/* The thread runs. */
 static atomic_bool settled;
 
 static int pulse_give(struct hb_conn *conn)
@@ -69,8 +69,6 @@ void pulse_start(void)
 	if (!err)
 		return;
 	hb_close(conn);
-	if (err == -EOPNOTSUPP)
-		return;
 	hb_warn("cannot give the pulse, so a hang of this machine moves no address: %s",
 		strerror(-err));
 	settled = false;

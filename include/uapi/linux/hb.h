@@ -668,8 +668,8 @@ enum hb_service_phase {
 
 /**
  * enum hb_feature - What a module can do. The programs of hb demand all
- *   features up to programs. If an operation, an attribute or a value of a
- *   request needs a later feature, its description names that feature.
+ *   features up to services-of-node. If an operation, an attribute or a value
+ *   of a request needs a later feature, its description names that feature.
  * @HB_FEATURE_BASE: Nodes, peers, paths, events, services, groups and leases.
  * @HB_FEATURE_NETWORKS: A path follows its device by name and has a local
  *   address, and a peer has a time of its own to return after its device went

@@ -79,7 +79,6 @@ int sd_bus_attach_event(sd_bus *bus, sd_event *loop, int priority) { return 0; }
 int sd_bus_message_get_errno(sd_bus_message *message) { return 0; }
 int sd_bus_message_enter_container(sd_bus_message *message, char type,
 				   const char *contents) { return 0; }
-int hb_get_features(struct hb_conn *conn, uint64_t *features) { return *features = 0; }
 int runs_round(struct runs *all) { return 0; }
 void runs_reloaded(struct runs *all) { }
 void runs_stop(struct runs *all) { }

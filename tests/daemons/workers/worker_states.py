@@ -487,20 +487,6 @@ def test_other_words_disturb_no_worker():
         check("the view", len(monitor.json("workers show")), 2)
 
 
-def test_the_way_back():
-    """The manual's command gives version 1, which is read as strictly as 0.8.0 reads it."""
-    with open(f"{nodes.ROOT}/hbctl/man/hbctl.8", encoding="utf-8") as page:
-        sed = re.search(r"(?ms)^sed -i.*? FILE$", page.read())[0].replace("\\e", "\\")
-    with working(2, f"{STORED} handler false") as (command, monitor, w1, _):
-        w1.stop("job")
-        command.tells(w1="lost service-exited")
-        command.stop(signal.SIGTERM)
-        monitor.run(sed.replace("FILE", STATE_FILE))
-        check("its head", lines_of(monitor, "workers")[0], "hbctl-workers 1")
-        command.start()
-        command.tells(w1="lost service-exited", w2="ready")
-
-
 def flap(command, worker, times):
     for _ in range(times):
         for state, story in ("maintenance", "paused service-maintenance"), ("up", "ready"):

@@ -48,5 +48,5 @@ TEST(a_missing_module_gets_a_remedy)
 
 TEST(a_refused_module_gets_no_second_remedy)
 {
-	CHECK(!*added_to("the loaded module hb is older than 0.8.0; install"));
+	CHECK(!*added_to("the loaded module hb is older than 0.9.0; install"));
 }

@@ -243,7 +243,7 @@ health_check()
 	ok "a file with a check" add_check "test ! -e /run/sick" nobody
 	ok "the check passes" sees www up
 	old=$(checker)
-	ok "the package is configured again" /var/lib/dpkg/info/hbctl.postinst configure 0.8.0
+	ok "the package is configured again" /var/lib/dpkg/info/hbctl.postinst configure 0.9.0
 	ok "that restarts the checker" test "$(checker)" -ne "$old" -a "$(checker)" -ne 0
 	ok "and keeps the state" sh -c '! hbctl events | grep "www.*up ->"'
 	touch /run/sick
