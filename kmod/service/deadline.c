@@ -62,24 +62,15 @@ static bool hb_deadline_judge_locked(struct hb_deadline *d)
 	return hb_services_update_locked(d->hn, slot);
 }
 
-/* A node can have thousands of peers, so the timer tells them in parts. */
 static void hb_deadline_expired(struct hb_timer *timer)
 {
 	struct hb_deadline *d = container_of(timer, struct hb_deadline, timer);
 	struct hb_services *services = d->hn->services;
-	unsigned long next;
 
 	spin_lock(&services->lock);
-	next = hb_deadline_judge_locked(d) ? HB_NEWS_FIRST : d->untold;
-	d->untold = 0;
-	spin_unlock(&services->lock);
-	next = next ? hb_news_spread_from(d->hn, next) : 0;
-	if (!next)
-		return;
-	spin_lock(&services->lock);
-	/* The timer may have run on another CPU meanwhile. */
-	d->untold = min_not_zero(d->untold, next);
-	if (services->served[d - services->deadline].deadline_us)
+	if (hb_news_spread_part(d->hn, hb_deadline_judge_locked(d),
+				&d->untold) &&
+	    services->served[d - services->deadline].deadline_us)
 		hb_timer_arm(timer, ktime_get_ns());
 	spin_unlock(&services->lock);
 }

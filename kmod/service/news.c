@@ -12,6 +12,8 @@
 #include "service/services.h"
 #include "upcall.h"
 
+/* The lowest number of a peer */
+#define HB_NEWS_FIRST	1
 /* Number of peers that are told without a break */
 #define HB_NEWS_PEERS	32
 /* So long may subscribers have the CPU before the acknowledgment leaves. The
@@ -233,7 +235,8 @@ static void hb_news_tell(struct hb_peer *peer, u64 now)
 	spin_unlock_bh(&peer->lock);
 }
 
-unsigned long hb_news_spread_from(struct hb_net *hn, unsigned long first)
+/* Returns the number of the next peer, or 0 if all were told. */
+static unsigned long hb_news_spread_from(struct hb_net *hn, unsigned long first)
 {
 	unsigned int left = HB_NEWS_PEERS;
 	u64 now = ktime_get_ns();
@@ -253,6 +256,21 @@ unsigned long hb_news_spread_from(struct hb_net *hn, unsigned long first)
 	local_bh_enable();
 	rcu_read_unlock();
 	return peer ? i : 0;
+}
+
+bool hb_news_spread_part(struct hb_net *hn, bool changed, unsigned long *untold)
+{
+	unsigned long next = changed ? HB_NEWS_FIRST : *untold;
+
+	if (!next)
+		return false;
+	*untold = 0;
+	spin_unlock(&hn->services->lock);
+	next = hb_news_spread_from(hn, next);
+	spin_lock(&hn->services->lock);
+	/* The timer may have run on another CPU meanwhile. */
+	*untold = min_not_zero(*untold, next);
+	return next;
 }
 
 void hb_news_spread(struct hb_net *hn)

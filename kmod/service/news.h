@@ -87,17 +87,16 @@ void hb_news_retell(struct hb_peer *peer);
  */
 void hb_news_spread(struct hb_net *hn);
 
-/* The lowest number of a peer */
-#define HB_NEWS_FIRST	1
-
 /**
- * hb_news_spread_from() - do a short part of hb_news_spread()
- * @hn: the node
- * @first: HB_NEWS_FIRST, or the result of the last part
+ * hb_news_spread_part() - do a short part of hb_news_spread(), in a timer
+ * @hn: the node, which can have thousands of peers
+ * @changed: a service has just changed, so begin with the first peer
+ * @untold: number of the first peer that the timer has still to tell, or 0
  *
- * Context: process, or softirq; under no lock of ours but the namespace's.
- * Return: number of the next peer, or 0 if all were told.
+ * Context: softirq, under &hb_services.lock, which it drops meanwhile.
+ * Return: whether the timer has to run again.
  */
-unsigned long hb_news_spread_from(struct hb_net *hn, unsigned long first);
+bool hb_news_spread_part(struct hb_net *hn, bool changed,
+			 unsigned long *untold);
 
 #endif /* _HB_SERVICE_NEWS_H */

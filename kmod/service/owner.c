@@ -378,28 +378,17 @@ static bool hb_owner_judge_locked(struct hb_owner *owner)
 	return hb_owner_set_locked(owner, HB_SERVICE_STATE_FROZEN, reason);
 }
 
-/* A node can have thousands of peers, so the timer tells them in parts. Whoever
- * ends the owner meanwhile tells all peers anew.
- */
+/* Whoever ends the owner between two parts tells all peers anew. */
 static void hb_owner_judge(struct hb_timer *timer)
 {
 	struct hb_owner *owner = container_of(timer, struct hb_owner, timer);
-	struct hb_services *services = owner->hn->services;
-	unsigned long next;
+	struct hb_net *hn = owner->hn;
 
-	spin_lock(&services->lock);
-	next = hb_owner_judge_locked(owner) ? HB_NEWS_FIRST : owner->untold;
-	owner->untold = 0;
-	spin_unlock(&services->lock);
-	next = next ? hb_news_spread_from(owner->hn, next) : 0;
-	if (!next)
-		return;
-	spin_lock(&services->lock);
-	/* The timer may have run on another CPU meanwhile. */
-	owner->untold = min_not_zero(owner->untold, next);
-	if (owner->slot >= 0)
-		hb_timer_arm(&owner->timer, ktime_get_ns());
-	spin_unlock(&services->lock);
+	spin_lock(&hn->services->lock);
+	if (hb_news_spread_part(hn, hb_owner_judge_locked(owner),
+				&owner->untold) && owner->slot >= 0)
+		hb_timer_arm(timer, ktime_get_ns());
+	spin_unlock(&hn->services->lock);
 }
 
 /* @left_ns: what has to be left afterwards */
