@@ -272,6 +272,7 @@ void hb_backing_tell(struct hb_backing *b, u8 member, u64 now,
 	ballot->stamp = b->stamp_ns + b->life;
 	ballot->echo = it->says.stamp;
 	ballot->reaches = b->reaches & BIT_ULL(member);
+	ballot->standing.told = true;
 	ballot->standing.holder_age_us = hb_choice_holder_age_us(b, now);
 	if (member != b->backs)
 		return;

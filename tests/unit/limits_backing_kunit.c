@@ -38,7 +38,7 @@ static void hb_limit_split(struct kunit *test, u8 all, u8 quorum, u8 side)
 
 	HB_LIMIT_STORY("%u of %#x, side %#x", quorum, all, side);
 	hb_rounds_split(side);
-	hb_rounds_talk(last + L - 1);
+	hb_rounds_run(last + L - 1);
 	HB_LIMIT_IS(hb_rounds_holders(last + L - 1), BIT(0));
 	hb_rounds_talk(last + L + AHEAD);
 	HB_LIMIT_IS(hb_rounds_holders(last + L + AHEAD), keeper);
@@ -120,7 +120,7 @@ static void hb_limit_split_lists(struct kunit *test, u8 old, u8 new, u8 side)
 	u8 holders;
 
 	hb_rounds_split(side);
-	hb_rounds_talk(last + L - 1);
+	hb_rounds_run(last + L - 1);
 	hb_rounds_talk(last + S);
 	holders = hb_rounds_holders(NOW);
 	HB_LIMIT_IS(!!(holders & side), hb_limit_may_hold(side, old, new));
