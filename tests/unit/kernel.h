@@ -21,6 +21,7 @@ struct timerqueue_head {
 
 static inline void *kmalloc(size_t size, int flags)
 {
+	(void)flags;
 	return malloc(size);
 }
 

@@ -127,7 +127,7 @@ static void hb_machine_send(struct hb_machine *m, u8 name)
 		hb_view_write(GROUP, &view, flight.bytes);
 		flight.len = hb_view_len(&view.terms);
 	}
-	for (; flight.to < HB_MACHINES; flight.to++) {
+	for (; flight.to < (u8)HB_MACHINES; flight.to++) {
 		to = &hb_site.machine[flight.to];
 		if (!to->on || to->name != name || to->away || m->away ||
 		    m->cut & BIT(flight.to) || hb_site.flights == HB_FLIGHTS ||

@@ -37,10 +37,10 @@ static void line_take(struct hb_etcd_status *status, const char *name,
 	for (size_t i = 0; i < ARRAY_SIZE(fields); i++) {
 		if (strcmp(fields[i].name, name) != 0)
 			continue;
-		if (fields[i].text)
-			snprintf(fields[i].text, HB_FMT_SIZE, "%s", value);
-		else
+		if (fields[i].flag)
 			*fields[i].flag = !strcmp(value, "yes");
+		else
+			snprintf(fields[i].text, HB_FMT_SIZE, "%s", value);
 	}
 }
 

@@ -54,6 +54,7 @@ static void save(struct workers *ws, bool is_whole)
 	struct store *s = &ws->store;
 	struct request request = { .is_whole = is_whole || !s->lines };
 
+	/* NOLINTNEXTLINE(*unsafe-functions,cert-msc*): the text is in memory */
 	rewind(s->text);
 	s->lines = record_write(s->text, ws, request.is_whole ? 0 : s->lines);
 	if (request.is_whole)

@@ -33,7 +33,7 @@ struct hb_listed *hb_roster_find(const struct hb_roster *roster,
 	return bsearch(name, roster->v, roster->n, sizeof(*roster->v), by_name);
 }
 
-/* NOLINTBEGIN(cert-err34-c): hb-ring has written the numbers. */
+/* NOLINTBEGIN(*-to-number-*): hb-ring has written the numbers. */
 /* NAME ADDRESS STATE SINCE SEATED */
 static bool line_read(FILE *fp, struct hb_roster *roster)
 {
@@ -77,7 +77,7 @@ static bool file_read(struct hb_roster *roster, const char *path)
 	return ok;
 }
 
-/* NOLINTEND(cert-err34-c) */
+/* NOLINTEND(*-to-number-*) */
 
 bool hb_roster_read(struct hb_roster *roster)
 {

@@ -454,6 +454,7 @@ void hb_record_read(struct hb_record *record)
 		record->kernel = strtoull(line, &rest, 16);
 		record->exists = needs_parse(record->needs.of, rest);
 	}
+	/* NOLINTNEXTLINE(*unix.Stream): after a failure, this only fails too */
 	while (fgets(line, sizeof(line), fp))
 		if (!strcmp(line, KEY_SET))
 			record->key_set = true;

@@ -144,7 +144,7 @@ __u64 marks_event_load(struct act *act)
 	act->incarnation = hb_incarnation(act->daemon->conn);
 	if (!fp)
 		return HB_NOW;
-	/* NOLINTNEXTLINE(cert-err34-c): any number is a valid place */
+	/* NOLINTNEXTLINE(*-to-number-*): any number is a valid place */
 	if (fscanf(fp, "%llu %llu", &life, &seq) != 2 ||
 	    life != act->incarnation)
 		seq = HB_NOW;

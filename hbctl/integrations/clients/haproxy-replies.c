@@ -224,10 +224,13 @@ const char *haproxy_servers_read(char *reply, struct haproxy_servers *servers)
 	    !head_read(strsep(&list, "\n"), at))
 		return "it lists no servers; is this the master's socket?";
 	while ((line = strsep(&list, "\n"))) {
+		struct haproxy_server *server;
+
 		if (servers->n == SERVERS_MAX)
 			return "its list " REPLY_EXCEEDS(SERVERS_MAX,
 							 "servers");
-		if (!server_read(line, at, hb_append(servers->v, servers->n)))
+		server = hb_append(servers->v, servers->n);
+		if (!server_read(line, at, server))
 			return "its list of servers has a wrong line";
 	}
 	backends_number(servers);

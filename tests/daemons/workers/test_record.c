@@ -19,6 +19,7 @@ static void begin(struct workers *w)
 	static char path[32];
 
 	file = file ?: fdopen(memfd_create("state", 0), "w");
+	CHECK(file);
 	snprintf(path, sizeof(path), "/proc/self/fd/%d", fileno(file));
 	if (w->settings.service)
 		table_free(w);

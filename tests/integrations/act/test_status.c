@@ -72,8 +72,8 @@ static void has_the_unknown_fault(const struct hb_daemon *daemon)
 /* A close() would end the lock, so the file stays open. */
 TEST(a_fault_of_another_version_is_shown)
 {
+	static FILE *fp;
 	char *path;
-	FILE *fp;
 
 	status_begin();
 	status_exposed("a\tb");

@@ -87,6 +87,7 @@ typedef __s64 s64;
 static inline void sort(void *base, size_t n, size_t size,
 			int (*order)(const void *a, const void *b), void *swap)
 {
+	(void)swap;
 	qsort(base, n, size, order);
 }
 

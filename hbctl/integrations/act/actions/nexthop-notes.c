@@ -22,7 +22,7 @@ void absences_load(struct absences *all)
 
 	if (!fp)
 		return;
-	/* NOLINTNEXTLINE(cert-err34-c): the kernel judges the numbers */
+	/* NOLINTNEXTLINE(*-to-number-*): the kernel judges the numbers */
 	while (fscanf(fp, "%u %u %u %zu %127s", &one.group, &one.member.id,
 		      &weight, &one.place, one.name) == 5) {
 		one.member.weight = weight - 1;
