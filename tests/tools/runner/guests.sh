@@ -119,6 +119,14 @@ marked_selftests()
 		selftests $(cut -d ' ' -f 1 <<< "$marked" | uniq)
 }
 
+# long_daemon_tests [FILE...]: the same for long tests of daemons that have sanitizers in other stages
+# of CI. Sanitizers would add about half to the time, so only the runs with a seed have them.
+long_daemon_tests()
+{
+	[[ $seed ]] || local -x HB_SANITIZE=${HB_SANITIZE:-no}
+	selftests "$@"
+}
+
 # with_systemd FILE...: for tests/lib/manager.py. The guest's files may take half of its memory, and
 # systemd and the daemons with sanitizers fill that half of the usual size.
 with_systemd()
