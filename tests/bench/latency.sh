@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# latency.sh [DEATHS [MEDIAN_NS]]: the time from a deadline (last beat plus K times T) to the end
+# latency.sh [DEATHS]: the time from a deadline (last beat plus K times T) to the end
 # of the multicast that reports the death. One peer dies 1000 times, or DEATHS times, at each
 # interval. Runs in a virtual machine with virtual time (--icount), where every run has the
 # same figures. Prints TAP.
@@ -11,7 +11,7 @@
 
 DEATHS=${1:-1000}
 # 2 % more than the present 12.1 us on Linux 6.12
-MEDIAN_NS=${2:-12350}
+MEDIAN_NS=${MEDIAN_NS:-12350}
 BATCH=1000		# fits into the trace buffer
 TRACING=/sys/kernel/tracing
 ALL_TESTS="at_10ms at_1ms"
@@ -67,4 +67,6 @@ listen "$A" "$TMP/monitor"
 # only changes of state to down
 echo 'type == 0 && to == 2' > $TRACING/events/hb/hb_event_sent/filter
 echo 1 > $TRACING/events/hb/hb_event_sent/enable
+# The tracepoint would add to the costs that the next file counts.
+defer eval "echo 0 > $TRACING/events/hb/hb_event_sent/enable"
 run_tests

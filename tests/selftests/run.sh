@@ -4,6 +4,7 @@
 # run.sh [TEST...]: run test files one after another and print TAP: one line for each
 # test function. The test files themselves print KTAP. Without a TEST, run TEST_PROGS of the
 # Makefile. A TEST is a file of this folder, or of a folder in ../daemons or ../integrations.
+# FILE=FUNCTION,... runs only these tests of the file.
 
 cd "$(dirname "$0")" || exit
 export PYTHONPATH=$PWD${PYTHONPATH:+:$PYTHONPATH}
@@ -49,11 +50,15 @@ translate()
 
 echo "TAP version 13"
 for file in "${tests[@]}"; do
-	start=$SECONDS planned='?' ran=0 failed=0 reason=
+	start=$SECONDS planned='?' ran=0 failed=0 reason='' some=()
+	if [[ $file == *=* ]]; then
+		functions=${file#*=} file=${file%%=*}
+		some=(env "TESTS=${functions//,/ }" HB_OTHER_FILES=)
+	fi
 	path=$file
 	[[ -e $path ]] || path=$(compgen -G "../daemons/*/$file") ||
 		path=$(compgen -G "../integrations/*/$file") || path=$file
-	translate "$file" < <(./isolate.sh "./$path" 2>&1 < /dev/null)
+	translate "$file" < <("${some[@]}" ./isolate.sh "./$path" 2>&1 < /dev/null)
 	wait $!
 	code=$?
 	[[ $ran == "$planned" ]] || reason="$ran of $planned tests ran"

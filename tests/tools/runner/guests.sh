@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# What the commands in tests/stages.ini can call. stages.py sets `guest` and `files` from the
-# table, and `seed` from STAGE@SEED.
+# What the commands in tests/stages.ini can call. stages.py sets `guest`, `files` and `marked` from
+# the table, and `seed` from STAGE@SEED.
 
-: "${guest=}" "${files=}" "${seed=}"
+: "${guest=}" "${files=}" "${marked=}" "${seed=}"
 # This machine's kernel stands in for the usual one.
 [[ ! ${HB_KERNEL:-} ]] || guest=${guest/%qemu-6.12/qemu-host}
 # The memory that hb uses. Poison in all caches would cost 15 % of the time.
@@ -56,12 +56,27 @@ tests_daemons()
 	return 1
 }
 
+# with_marks FILE...: print the words for tests/selftests/run.sh. Of the files in `marked`, it gets only
+# the tests with the mark in_virtual_time, unless TESTS names others.
+with_marks()
+{
+	local file some=()
+	for file; do
+		if [[ " $marked " == *" $file "* && ! ${TESTS:-} ]]; then
+			some+=("$file")
+		else
+			echo "$file"
+		fi
+	done
+	[[ ${#some[@]} -eq 0 ]] || python3 -B tests/tools/runner/marks.py "${some[@]}"
+}
+
 # selftests [FILE...]: run these files, or those of the stage. AMOUNT has variables for them. The
 # daemons have ASan and UBSan, unless a measurement sets HB_SANITIZE=no. Their debug kernel
 # has only KASAN, because the module's own stages have the other checks.
 selftests()
 {
-	local tests=("$@") amount runner='' poison=slub_debug=FZP,$poisoned
+	local tests=("$@") amount words runner='' poison=slub_debug=FZP,$poisoned
 	read -ra amount <<< "${AMOUNT:-}"
 	[[ $# -gt 0 ]] || read -ra tests <<< "$files"
 	[[ ${HB_SANITIZE:-} == no ]] || ! tests_daemons "${tests[@]}" ||
@@ -69,6 +84,9 @@ selftests()
 	# QEMU's files may take half of its memory, which these daemons fill at the usual size.
 	[[ ! $runner || $guest != *qemu-* ]] || local guest="--mem 1G $guest"
 	! tests_daemons "${tests[@]}" || local -x HB_KERNEL_CHECKS=${HB_KERNEL_CHECKS:-kasan}
+	words=$(with_marks "${tests[@]}")
+	[[ $words ]] || { echo "${tests[*]}: no test has the mark in_virtual_time" >&2 && return 1; }
+	mapfile -t tests <<< "$words"
 	# The client comes with the kernel's source, which takes a minute to unpack.
 	YNL=
 	[[ ${tests[*]} != *.py* ]] || YNL=$(ynl)
@@ -105,18 +123,6 @@ tool_tests()
 {
 	[[ $seed ]] || local -x HB_KERNEL_CHECKS=${HB_KERNEL_CHECKS:-kasan}
 	selftests "$@"
-}
-
-# marked_selftests [FILE...]: of these files or those of the stage, only the tests with the mark
-# in_virtual_time
-marked_selftests()
-{
-	local marked
-	# shellcheck disable=SC2048,SC2086 # names of files
-	marked=$(python3 -B tests/tools/runner/marks.py ${*:-$files})
-	# shellcheck disable=SC2046 # likewise
-	TESTS=${TESTS:-$(cut -d ' ' -f 2 <<< "$marked" | sort -u | paste -sd ,)} \
-		selftests $(cut -d ' ' -f 1 <<< "$marked" | uniq)
 }
 
 # long_daemon_tests [FILE...]: the same for long tests of daemons that have sanitizers in other stages

@@ -61,8 +61,7 @@ def tests_outside_of_ci(stages: dict[str, Stage]) -> Iterator[str]:
 
 def wrong_marks(stages: dict[str, Stage]) -> Iterator[str]:
     """Of some files, CI runs only the marked tests in virtual time."""
-    files = {path_of(file) for stage in stages.values() if "marked_selftests" in stage.run
-             for file in stage.files.split()}
+    files = {path_of(file) for stage in stages.values() for file in stage.marked.split()}
     for file in sorted(all_tests()):
         text = (TOP / file).read_text()
         if file in files:

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0
 #
-# marks.py FILE...: print the file and the name of each test that has the mark in_virtual_time. It
+# marks.py FILE...: print FILE=TEST,... for the tests that have the mark in_virtual_time. It
 # stands in the line above the test: in Python as a decorator, and in the shell as a comment.
 
 import re
@@ -29,5 +29,5 @@ def lacking(text: str) -> list[str]:
 
 if __name__ == "__main__":
     for file in sys.argv[1:]:
-        for test in marked((TOP / str(path_of(file))).read_text()):
-            print(file, test.removeprefix("test_"))
+        if tests := marked((TOP / str(path_of(file))).read_text()):
+            print(f"{file}={','.join(test.removeprefix('test_') for test in tests)}")

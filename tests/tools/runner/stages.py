@@ -39,6 +39,7 @@ class Stage:
     why: str = ""
     guest: str = ""
     files: str = ""
+    marked: str = ""
     run: str = 'selftests "$@"'
     words: str = ""
     superset: str = ""
@@ -93,7 +94,8 @@ class Job:
         return int(times[self.words]) if self.words in times else None
 
     def command(self) -> list[str]:
-        variables = {"guest": self.stage.guest, "files": self.stage.files, "seed": self.seed}
+        variables = {"guest": self.stage.guest, "files": self.stage.files,
+                     "marked": self.stage.marked, "seed": self.seed}
         if not self.has_other_files():
             variables["pages"] = self.stage.reads
         lines = [f"{name}={shlex.quote(value)}" for name, value in variables.items()]
@@ -129,11 +131,12 @@ def load() -> dict[str, Stage]:
         keys = {key: value if key == "run" else " ".join(value.split())
                 for key, value in parser[name].items()}
         try:
-            for other in re.findall(r"@(\S+)", keys.get("files", "")):
-                keys["files"] = keys["files"].replace(f"@{other}", stages[other].files, 1)
-                keys["reads"] = f"{keys.get('reads', '')} {stages[other].reads}".strip()
-            if "files" in keys:
-                keys["files"] = without_exceptions(name, keys["files"].split())
+            for key in "files", "marked":
+                for other in re.findall(r"@(\S+)", keys.get(key, "")):
+                    keys[key] = keys[key].replace(f"@{other}", stages[other].files, 1)
+                    keys["reads"] = f"{keys.get('reads', '')} {stages[other].reads}".strip()
+                keys[key] = without_exceptions(name, keys.get(key, "").split())
+            keys["files"] = f"{keys['files']} {keys['marked']}".strip()
             stages[name] = Stage(name, **keys)
         except KeyError as error:
             raise UsageError(f"{TABLE.name}: [{name}]: no stage {error} stands above") from None

@@ -347,7 +347,7 @@ def test_the_mark_for_virtual_time():
     def said(program):
         return subprocess.getoutput(f"{sys.executable} -B tests/tools/runner/{program}")
     write("tests/stages.ini", TABLE + "[exact]\nabout = marks\ntiers = test-ci\n"
-                                      "files = three.py four.sh\nrun = marked_selftests\n")
+                                      "marked = three.py four.sh\n")
     python = "def late():\n    return HB_ICOUNT\n\n%sdef test_a(a):\n    late()\n"
     shell = "%stest_b()\n{\n\t[[ $HB_ICOUNT ]]\n}\n\ntest_c()\n{\n\t:\n}\n"
     write("tests/selftests/three.py", python % "")
@@ -355,7 +355,7 @@ def test_the_mark_for_virtual_time():
     check([line.split()[1] for line in said("lint.py").splitlines()], ["test_b", "late"])
     write("tests/selftests/three.py", python % "@in_virtual_time\n")
     write("tests/selftests/four.sh", shell % "# @in_virtual_time\n")
-    check((said("lint.py"), said("marks.py three.py four.sh")), ("", "three.py a\nfour.sh b"))
+    check((said("lint.py"), said("marks.py three.py four.sh")), ("", "three.py=a\nfour.sh=b"))
 
 
 def main():
