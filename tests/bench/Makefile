@@ -20,7 +20,8 @@ $(O)/count.so: count.c Makefile | $(KERNEL_HEADERS)
 subscribers: $(O)/cutter $(O)/duty $(O)/killed
 observers: $(O)/killed $(O)/stopwatch
 
-PRESENT	:= $(CURDIR)/../../hbctl/../build/hbctl/libhb.a
+# make compares the names of targets as text, so this is the spelling of hbctl/Makefile.
+PRESENT	:= $(abspath ../../hbctl)/../build/hbctl/libhb.a
 LIBHB	:= $(PRESENT)
 
 $(PRESENT): FORCE
