@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # What the commands in tests/stages.ini can call. stages.py sets `guest`, `files` and `marked` from
-# the table, and `seed` from STAGE@SEED.
+# the table, and `seed` from STAGE@SEED. For `tests/run FILE`, `only` names that file.
 
-: "${guest=}" "${files=}" "${marked=}" "${seed=}"
+: "${guest=}" "${files=}" "${marked=}" "${seed=}" "${only=}"
 # This machine's kernel stands in for the usual one.
 [[ ! ${HB_KERNEL:-} ]] || guest=${guest/%qemu-6.12/qemu-host}
 # The memory that hb uses. Poison in all caches would cost 15 % of the time.
@@ -84,6 +84,8 @@ selftests()
 	# QEMU's files may take half of its memory, which these daemons fill at the usual size.
 	[[ ! $runner || $guest != *qemu-* ]] || local guest="--mem 1G $guest"
 	! tests_daemons "${tests[@]}" || local -x HB_KERNEL_CHECKS=${HB_KERNEL_CHECKS:-kasan}
+	# One file gets the guest that it has among the others.
+	[[ ! $only ]] || tests=("$only")
 	words=$(with_marks "${tests[@]}")
 	[[ $words ]] || { echo "${tests[*]}: no test has the mark in_virtual_time" >&2 && return 1; }
 	mapfile -t tests <<< "$words"

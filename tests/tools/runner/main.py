@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-"""usage: tests/run [--resume] TIER|STAGE[:WORD,...][@SEED]...
+"""usage: tests/run [--resume] TIER|STAGE[:WORD,...][@SEED]|FILE[@SEED]...
 
 Runs the stages of tests/stages.ini, two at a time (JOBS). The tiers are the commands of make:
 check, test, test-ci, test-long, test-full and soak. build/results (RESULTS) keeps the output of
@@ -7,6 +7,9 @@ each stage. The last line counts the tests. CI runs test, and then test-ci.
 
 The words replace the files of a stage, or mean what the table says. A seed gives the guests other
 random numbers and another start. seeds:1,20 runs the tier `seeded` with each of these seeds.
+
+FILE is the name or the path of a test file. It runs as in CI: in each stage of CI that has it, but
+without the other files.
 
 STAGE-on-5.10 runs a stage on qemu-5.10 instead of qemu-6.12. suite-5.10 does so with each such
 stage of test, test-ci and test-long.
@@ -226,7 +229,7 @@ def main(words: list[str]) -> int:
         return run(stages, jobs, bool(options))
     if options == ["--record"]:
         table.record({job: round(result.seconds) or 1 for job in jobs
-                      if not job.seed and job.stage.name in stages and
+                      if not job.seed and not job.only and job.stage.name in stages and
                       (result := results.passed(job))})
     elif options == ["--sources"]:
         print(*sorted(set().union(*map(Sources(stages).of, jobs))), sep="\n")

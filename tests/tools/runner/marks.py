@@ -6,8 +6,6 @@
 import re
 import sys
 
-from stages import TOP, path_of
-
 MARK = "@in_virtual_time"
 # The mark, the name, and all lines up to the next one that begins a word in the first column
 FUNCTION = re.compile(rf"^((?:# )?{MARK}\n)?(?:def )?(\w+)\((?:\)|.*[:,])$((?:\n(?![\w@#]).*)*)",
@@ -28,6 +26,8 @@ def lacking(text: str) -> list[str]:
 
 
 if __name__ == "__main__":
+    from stages import TOP, path_of     # which imports this file
+
     for file in sys.argv[1:]:
         if tests := marked((TOP / str(path_of(file))).read_text()):
             print(f"{file}={','.join(test.removeprefix('test_') for test in tests)}")

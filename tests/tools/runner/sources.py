@@ -84,6 +84,6 @@ class Sources:
     def fingerprint(self, job: Job) -> str:
         stage = dataclasses.replace(job.stage, about="", tiers="", why="", alias="", seconds="")
         variables = sorted(each for each in os.environ.items() if matches(each[0], VARIABLES))
-        inputs = (stage, job.words, job.seed, variables,
+        inputs = (stage, job.words, job.seed, job.only, variables,
                   [(path, self.tree[path]) for path in sorted(self.of(job))])
         return hashlib.sha256(repr(inputs).encode()).hexdigest()

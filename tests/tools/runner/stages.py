@@ -9,9 +9,14 @@ import dataclasses
 import os
 import re
 import shlex
+from collections.abc import Iterator
 from pathlib import Path
 
+import marks
+
 TOP = Path(__file__).resolve().parents[3]
+# The user's folder. main() leaves it.
+START = Path.cwd()
 TABLE = TOP / "tests/stages.ini"
 CI = ["test", "test-ci"]
 BEFORE_FULL = [*CI, "test-long"]
@@ -68,15 +73,16 @@ class Stage:
 
 @dataclasses.dataclass(frozen=True)
 class Job:
-    """STAGE[:WORD,...][@SEED]"""
+    """STAGE[:WORD,...][@SEED], perhaps with only one of its files"""
 
     stage: Stage
     words: str = ""
     seed: str = ""
+    only: str = ""
 
     def __str__(self) -> str:
         return self.stage.name + f":{self.words}" * bool(self.words) + \
-            f"@{self.seed}" * bool(self.seed)
+            f"@{self.seed}" * bool(self.seed) + f"+{Path(self.only).name}" * bool(self.only)
 
     def arguments(self) -> list[str]:
         return [word for word in re.split("[:,]", self.words) if word]
@@ -91,11 +97,11 @@ class Job:
     def seconds(self) -> int | None:
         """The table has one time for the stage, or one for each of its jobs: WORDS=SECONDS."""
         times = dict(each.rpartition("=")[::2] for each in self.stage.seconds.split())
-        return int(times[self.words]) if self.words in times else None
+        return int(times[self.words]) if self.words in times and not self.only else None
 
     def command(self) -> list[str]:
         variables = {"guest": self.stage.guest, "files": self.stage.files,
-                     "marked": self.stage.marked, "seed": self.seed}
+                     "marked": self.stage.marked, "seed": self.seed, "only": self.only}
         if not self.has_other_files():
             variables["pages"] = self.stage.reads
         lines = [f"{name}={shlex.quote(value)}" for name, value in variables.items()]
@@ -148,15 +154,20 @@ def load() -> dict[str, Stage]:
     return stages
 
 
-def job(stages: dict[str, Stage], text: str) -> Job:
+def without_seed(text: str) -> tuple[str, str]:
     text, _, seed = text.partition("@")
+    if seed and not re.fullmatch("[1-9][0-9]{0,8}", seed):
+        raise UsageError(f"a seed is a number from 1 on, not '{seed}'")
+    return text, seed
+
+
+def job(stages: dict[str, Stage], text: str) -> Job:
+    text, seed = without_seed(text)
     name, _, words = text.partition(":")
     for stage in stages.values():
         if name.removesuffix(ON_OLD) in (stage.name, *stage.alias.split()):
             if words and not stage.words and not stage.files:
                 raise UsageError(f"the stage {name} takes no words")
-            if seed and not re.fullmatch("[1-9][0-9]{0,8}", seed):
-                raise UsageError(f"a seed is a number from 1 on, not '{seed}'")
             found = Job(stage.on_old_kernel() if name.endswith(ON_OLD) else stage, words, seed)
             for file in found.files():
                 if not path_of(file):
@@ -167,6 +178,40 @@ def job(stages: dict[str, Stage], text: str) -> Job:
 
 def tier(stages: dict[str, Stage], name: str) -> list[Job]:
     return [Job(stage, words) for stage in stages.values() for words in stage.words_in(name)]
+
+
+def is_file_name(text: str) -> bool:
+    return bool(re.fullmatch(r"[^:]*(/[^:]*|\.py|\.sh)(@.*)?", text))
+
+
+def by_file(found: list[Job]) -> Iterator[tuple[str, Job]]:
+    """The path of each test file that these jobs run, and the job for only that file"""
+    for each in found:
+        program = each.stage.run.split()[0]
+        if not each.stage.files and program.startswith("tests/"):
+            yield program, each
+        for file in each.files():
+            path = str(path_of(file))
+            if file not in each.stage.marked.split() or marks.marked((TOP / path).read_text()):
+                yield path, each if each.files() == [file] else dataclasses.replace(each, only=file)
+
+
+def as_in_ci(stages: dict[str, Stage], text: str) -> list[Job]:
+    """FILE[@SEED]: each job of CI that has this file, without its other files"""
+    name, seed = without_seed(text)
+
+    def among(found: list[Job]) -> list[tuple[str, Job]]:
+        return [(path, each) for path, each in by_file(found)
+                if name in (path, Path(path).name) or (START / name).resolve() == TOP / path]
+
+    found = among([each for part in CI for each in tier(stages, part)])
+    if len(paths := {path for path, _ in found}) > 1:
+        raise UsageError(f"{name} can mean {' or '.join(sorted(paths))}")
+    if found:
+        return [dataclasses.replace(each, seed=seed) for _, each in found]
+    if others := [each.stage.name for _, each in among(list(map(Job, stages.values())))]:
+        raise UsageError(f"CI does not run {name}; these stages do: {', '.join(others)}")
+    raise UsageError(f"no stage has a test file {name}")
 
 
 def on_old_kernel(found: list[Job]) -> list[Job]:
@@ -195,6 +240,8 @@ def jobs(stages: dict[str, Stage], texts: list[str]) -> list[Job]:
             found += [dataclasses.replace(each, seed=str(seed))
                       for seed in range(int(seeds[1]), int(seeds[2]) + 1)
                       for each in tier(stages, SEEDED)]
+        elif is_file_name(text):
+            found += as_in_ci(stages, text)
         else:
             found.append(job(stages, text))
     if not found:

@@ -283,6 +283,61 @@ run = bash tests/selftests/one.sh "$files"
     check(run("test"), ([], 2, "tests/run: stages.ini: [two]: two.sh is not among its files"))
 
 
+def with_guests():
+    """Its guests only note their options, their variables and their files."""
+    for file, name in ("tests/guest/run", "plain"), ("tests/tools/sanitizers/guest", "sanitized"):
+        write(file, f'#!/bin/bash\nwords="{name} $*"\n'
+                    "grep -oE '^\\w+|\\w*-guest|N=\\w+|run.sh .*' <<< $words | xargs | "
+                    "sed 's/run.sh //; s/ /,/g' >> build/ran\nprintf '1..1\\nok 1\\n'\n")
+        os.chmod(file, 0o755)
+    write("tests/selftests/one.sh", "# @in_virtual_time\ntest_a()\n{\n}\n\ntest_b()\n{\n}\n")
+    write("tests/daemons/some/three.sh", "")
+    write("tests/selftests/four.sh", "")
+    write("tests/stages.ini", """
+[debug]
+about = words that are no files
+tiers = test-ci:7 test-long:8
+guest = debug-guest
+files = one.sh two.sh three.sh
+run = AMOUNT=N=$1 selftests
+words = N
+
+[exact]
+about = marks
+tiers = test
+guest = exact-guest
+marked = one.sh two.sh
+
+[long]
+about = not in CI
+tiers = test-long
+files = one.sh four.sh
+""")
+
+
+def test_a_stage_runs_only_the_marked_tests():
+    with_guests()
+    check(run("exact")[0], ["plain,exact-guest,one.sh=a"])
+    check(run("exact:one.sh", TESTS="b")[0], ["plain,exact-guest,one.sh"])
+    check(run("exact:two.sh")[:2], ([], 1))
+
+
+def test_a_file_runs_as_in_ci():
+    with_guests()
+    both = ["plain,exact-guest,one.sh=a", "sanitized,debug-guest,N=7,one.sh"]
+    for name in "one.sh", "tests/selftests/one.sh", os.path.abspath("tests/selftests/one.sh"):
+        check(run(name), (both, 0, "2 passed, 0 failed, 0 skipped"))
+    check(run("two.sh@3")[:2], (["sanitized,debug-guest,N=7,two.sh"], 0))
+    write("build/ran", "")
+    subprocess.run(("../run", "some/three.sh"), cwd="tests/daemons", env=ENV, check=True,
+                   stdout=subprocess.DEVNULL)
+    check(Path("build/ran").read_text(), "sanitized,debug-guest,N=7,three.sh\n")
+    # One file is no pass of its stage.
+    check(len(run("--resume", "test", "test-ci")[0]), 2)
+    check(run("four.sh"), ([], 2, "tests/run: CI does not run four.sh; these stages do: long"))
+    check(run("five.sh"), ([], 2, "tests/run: no stage has a test file five.sh"))
+
+
 def test_make_runs_again_after_each_change():
     def builds():
         write("build/ran", "")
