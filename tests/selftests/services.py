@@ -413,6 +413,8 @@ def test_incarnations(a, b):
     meet(a, b)
     firsts = next_event(a), next_event(b)
     a.do("service-new", {"name": "u", "unit": "u.service"})
+    # A peer follows the changes only from the first heartbeat with news on.
+    learn(b, "a", {"u": "unknown"})
     for _ in range(2):
         report(a, "u", "up", incarnation=2 ** 63 + 1)
     report(a, "u", "unknown", reason="no-follower")
