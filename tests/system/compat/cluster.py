@@ -18,7 +18,7 @@ from machines import (
     CONF, KEY, RUN, SWITCH, Machine, Program, configure, content, ip, load, network, run,
     start_client, wait_for,
 )
-from results import BUILDS, check, report
+from results import BUILDS, check, report_tests
 
 CGROUP = Path("/sys/fs/cgroup/db.slice")
 GROUP = "[Group db]\nFence=cgroup db.slice"
@@ -43,7 +43,7 @@ def settle(machines):
                  one.json("group")[0]["present"] == len(machines))
 
 
-def heartbeats():
+def test_heartbeats():
     with four() as machines:
         configure(machines)
         for one, other in both_ways(*machines[:2]):
@@ -70,7 +70,7 @@ def heartbeats():
                 other.wait("up all")
 
 
-def workers():
+def test_workers():
     """A new monitor with Address=any finds workers with the old module: at first, at their new
     addresses, and after its own restart. The old hbctl of n1 keeps a file with fixed addresses."""
     def all_return(prefix):
@@ -114,7 +114,7 @@ def application(stack):
     return process
 
 
-def leases():
+def test_leases():
     """The quorum is 3 of 4, so each lease and each takeover needs the votes of both modules."""
     with four() as machines:
         configure(machines, sections=GROUP)
@@ -135,12 +135,69 @@ def leases():
             holder.hbctl("lease db release")
 
 
+def test_leader_key():
+    """hb-etcd of one version removes the key of a leader that runs the other version."""
+    with four() as machines:
+        start_etcd(machines[0].stack)
+        configure(machines, sections=GROUP)
+        for leader, other in both_ways(*machines[2:]):
+            settle(machines)
+            application(leader.stack)
+            ttl = etcdctl("lease", "grant", "100000").split()[1]
+            etcdctl("put", "--lease", ttl, LEADER, leader.name)
+            leading, following = (one.start("hb-etcd", "db", LEADER) for one in (leader, other))
+            leading.wait("this node leads, with lease")
+            revision = json.loads(etcdctl("get", "-w", "json", LEADER))["kvs"][0]["mod_revision"]
+            wait_for("the news of the lease", lambda one=other, lease=revision: lease in [
+                member.get("lease") for member in one.json("group")[0]["member"]])
+            with leader.cut_off():
+                following.wait(f"{leader.name} is fenced, and lease {revision} has ended")
+                check("the key", etcdctl("get", LEADER), "")
+                leading.end()
+                following.end()
+            leader.hbctl("lease db release")
+
+
+def test_ring():
+    """Each hb-ring finds the members and the news of the others in etcd, and each hbctl reads
+    the roster of both versions."""
+    def all_know(state, some):
+        want = {one.name: state if one in some else "up" for one in machines}
+        for one in set(machines) - set(some):
+            wait_for(f"{want} at {one.name}", lambda one=one: want == {
+                line.split()[0]: line.split()[2]
+                for line in content(Path(one.env["HB_MEMBERS"])).splitlines()[1:]})
+            # A node that returns hears of its own death only now, until its observers correct it.
+            for version in "old", "new":
+                wait_for(f"{want} from {version} hbctl at {one.name}",
+                         lambda one=one, version=version: want == {
+                             node["name"]: node["state"] for node in one.json("members", version)})
+
+    with four() as machines:
+        start_etcd(machines[0].stack)
+        CONF.write_text(f"[Cluster]\nKey={KEY}\nWatch=ring 4\nMembers=etcd\n"
+                        "Interval=300ms\nMultiplier=3\n")
+        for machine in machines:
+            machine.start("hb-ring", CONF)
+        all_know("up", [])
+        for machine in machines:
+            wait_for("the ring", lambda one=machine:
+                     [peer["state"] for peer in one.json("peer show")] == ["up"] * 3)
+        for dead in machines[:2]:
+            with dead.cut_off():
+                all_know("down", [dead])
+            all_know("up", [])
+        check("folders", {key.rpartition("/")[0] for key in
+                          etcdctl("get", "--prefix", "--keys-only", "/").split()} - {"/hb/weak"},
+              {"/hb/members", "/hb/news"})
+
+
 def holders_among(machines):
     return [one for one in machines if FLOATING in subprocess.check_output(
         ("ip", "-n", one.name, "addr"), text=True)]
 
 
-def address():
+def test_address():
     """The quorum is 3 of 4, so each holder needs both modules. No check complains of the other
     version."""
     def holders():
@@ -182,7 +239,7 @@ def address():
         new.hbctl("ok-to-stop --timeout 30s")
 
 
-def node_by_node():
+def test_node_by_node():
     """The steps of the manual take a cluster to this tree and back, and its client loses no ping.
     The machines share the released module, so "node del" stands for its unloading."""
     def replace(machine, version):
@@ -208,7 +265,7 @@ def node_by_node():
                   tally(1), (0, 0, card))
 
 
-def deaf_holder():
+def test_deaf_holder():
     """A holder that hears nothing gives way, whichever member has the old module."""
     for versions in ("old", "new", "new"), ("new", "old", "new"), ("new", "new", "old"):
         with network() as stack:
@@ -223,30 +280,7 @@ def deaf_holder():
                 check("the holders", holders_among(machines), [machines[1]])
 
 
-def direct_link():
-    """The clients' switch fails. That demotes both machines of a mixed pair, so the address must
-    not move."""
-    with network() as stack:
-        machines = [Machine(stack, 1, "old", twin=True), Machine(stack, 2, "new")]
-        ip("link add eth1 type veth peer name eth1 netns n2", space="n1")
-        for one in machines:
-            ip(f"addr add 10.1.0.{one.name[1:]}/24 dev eth1", "link set eth1 up",
-               f"route add default via {SWITCH}", space=one.name)
-        configure(machines, sections=f"[Group web]\nAddress={FLOATING}/24\nAllowSplitBrain=yes",
-                  networks=2)
-        for holder in machines:
-            wait_for("the move", lambda one=holder:
-                     not one.call("hbctl", "move", "web", one.name)[0])
-            with machines[0].cut_off(), machines[1].cut_off():
-                time.sleep(4)
-                check("the holders", holders_among(machines), [holder])
-                for one in machines:
-                    check(f"the neighbours, as {one.name} knows them", [
-                        member.get("neighbours") for member in one.json("group")[0]["member"]],
-                        ["silent"] * 2)
-
-
-def pair():
+def test_pair():
     """Both hold, and meet without heartbeats. One gives way, whichever version is preferred."""
     def holders():
         return holders_among(machines)
@@ -270,7 +304,30 @@ def pair():
                 check("the holders after its cut", holders(), machines)
 
 
-def firewall_and_force():
+def test_direct_link():
+    """The clients' switch fails. That demotes both machines of a mixed pair, so the address must
+    not move."""
+    with network() as stack:
+        machines = [Machine(stack, 1, "old", twin=True), Machine(stack, 2, "new")]
+        ip("link add eth1 type veth peer name eth1 netns n2", space="n1")
+        for one in machines:
+            ip(f"addr add 10.1.0.{one.name[1:]}/24 dev eth1", "link set eth1 up",
+               f"route add default via {SWITCH}", space=one.name)
+        configure(machines, sections=f"[Group web]\nAddress={FLOATING}/24\nAllowSplitBrain=yes",
+                  networks=2)
+        for holder in machines:
+            wait_for("the move", lambda one=holder:
+                     not one.call("hbctl", "move", "web", one.name)[0])
+            with machines[0].cut_off(), machines[1].cut_off():
+                time.sleep(4)
+                check("the holders", holders_among(machines), [holder])
+                for one in machines:
+                    check(f"the neighbours, as {one.name} knows them", [
+                        member.get("neighbours") for member in one.json("group")[0]["member"]],
+                        ["silent"] * 2)
+
+
+def test_firewall_and_force():
     """The old module gives way to a forced node, and takes over from one behind a firewall."""
     def stays_with(holder, seconds):
         def holders():
@@ -311,67 +368,8 @@ def start_etcd(stack):
     etcd.wait("serving insecure client requests")
 
 
-def leader_key():
-    """hb-etcd of one version removes the key of a leader that runs the other version."""
-    with four() as machines:
-        start_etcd(machines[0].stack)
-        configure(machines, sections=GROUP)
-        for leader, other in both_ways(*machines[2:]):
-            settle(machines)
-            application(leader.stack)
-            ttl = etcdctl("lease", "grant", "100000").split()[1]
-            etcdctl("put", "--lease", ttl, LEADER, leader.name)
-            leading, following = (one.start("hb-etcd", "db", LEADER) for one in (leader, other))
-            leading.wait("this node leads, with lease")
-            revision = json.loads(etcdctl("get", "-w", "json", LEADER))["kvs"][0]["mod_revision"]
-            wait_for("the news of the lease", lambda one=other, lease=revision: lease in [
-                member.get("lease") for member in one.json("group")[0]["member"]])
-            with leader.cut_off():
-                following.wait(f"{leader.name} is fenced, and lease {revision} has ended")
-                check("the key", etcdctl("get", LEADER), "")
-                leading.end()
-                following.end()
-            leader.hbctl("lease db release")
-
-
-def ring():
-    """Each hb-ring finds the members and the news of the others in etcd, and each hbctl reads
-    the roster of both versions."""
-    def all_know(state, some):
-        want = {one.name: state if one in some else "up" for one in machines}
-        for one in set(machines) - set(some):
-            wait_for(f"{want} at {one.name}", lambda one=one: want == {
-                line.split()[0]: line.split()[2]
-                for line in content(Path(one.env["HB_MEMBERS"])).splitlines()[1:]})
-            # A node that returns hears of its own death only now, until its observers correct it.
-            for version in "old", "new":
-                wait_for(f"{want} from {version} hbctl at {one.name}",
-                         lambda one=one, version=version: want == {
-                             node["name"]: node["state"] for node in one.json("members", version)})
-
-    with four() as machines:
-        start_etcd(machines[0].stack)
-        CONF.write_text(f"[Cluster]\nKey={KEY}\nWatch=ring 4\nMembers=etcd\n"
-                        "Interval=300ms\nMultiplier=3\n")
-        for machine in machines:
-            machine.start("hb-ring", CONF)
-        all_know("up", [])
-        for machine in machines:
-            wait_for("the ring", lambda one=machine:
-                     [peer["state"] for peer in one.json("peer show")] == ["up"] * 3)
-        for dead in machines[:2]:
-            with dead.cut_off():
-                all_know("down", [dead])
-            all_know("up", [])
-        check("folders", {key.rpartition("/")[0] for key in
-                          etcdctl("get", "--prefix", "--keys-only", "/").split()} - {"/hb/weak"},
-              {"/hb/members", "/hb/news"})
-
-
 load("new")
 run("insmod", BUILDS / "old/ho.ko")
 run("mount", "-t", "cgroup2", "none", CGROUP.parent)
 CGROUP.mkdir()
-for test in (heartbeats, workers, leases, leader_key, ring, address, node_by_node, deaf_holder,
-             pair, direct_link, firewall_and_force):
-    report(test.__name__, test)
+report_tests(globals())

@@ -14,7 +14,7 @@ import golden
 import later
 import netlink
 import yaml
-from results import BUILDS, check, lost, report
+from results import BUILDS, check, lost, report_tests
 
 OLD, NEW = BUILDS / "old", BUILDS / "new"
 RELEASE, TREE = OLD / "source", Path(__file__).resolve().parents[3]
@@ -38,11 +38,11 @@ def spec(tree):
     return yaml.safe_load((tree / "Documentation/netlink/specs/hb.yaml").read_text())
 
 
-def netlink_numbers():
+def test_netlink_numbers():
     return netlink.only_appended(spec(RELEASE), spec(TREE))
 
 
-def netlink_features():
+def test_netlink_features():
     check("a version that names its feature",
           list(netlink.features_named(spec(TREE), later.extend(spec(TREE)))), [])
     silent = netlink.features_named(spec(TREE), later.extend(spec(TREE), "Needs nothing."))
@@ -51,7 +51,7 @@ def netlink_features():
     return netlink.features_named(spec(RELEASE), spec(TREE))
 
 
-def constants():
+def test_constants():
     """The compiler says what the names in the public headers mean."""
     headers = "include/uapi/linux/hb.h", "hbctl/libhb/libhb.h"
     text = "".join((RELEASE / header).read_text() for header in headers)
@@ -71,14 +71,14 @@ def constants():
     return gone(values, RELEASE, TREE)
 
 
-def libhb_abi():
+def test_libhb_abi():
     """Types that the installed header does not define are private."""
     output("abidiff", "--no-added-syms", "--fail-no-debug-info", "--drop-private-types",
            "--headers-dir1", OLD / "usr/include", "--headers-dir2", NEW / "usr/include",
            OLD / "usr/lib/libhb.so.0", NEW / "usr/lib/libhb.so.0")
 
 
-def commands_and_outputs():
+def test_commands_and_outputs():
     """Also exit codes, JSON, metrics, cluster files and the roster"""
     features = later.named(spec(RELEASE)["definitions"], "feature")["entries"]
     text = golden.with_module(
@@ -91,7 +91,7 @@ def commands_and_outputs():
                             for program in (OLD / "golden", BUILDS / "ctl/released")))
 
 
-def json_schema():
+def test_json_schema():
     """An enum can get more values, and a description can change."""
     def promise(item):
         if isinstance(item, list):
@@ -105,7 +105,7 @@ def json_schema():
     return lost(promise(old), promise(new))
 
 
-def options():
+def test_options():
     text = output(OLD / "usr/sbin/hbctl", "help")
     words = [name + value for name in set(re.findall("--[a-z-]+", text))
              for value in ("", "=1", "=1s", "=auto")]
@@ -114,7 +114,7 @@ def options():
         (build / "usr/sbin/hbctl", word, "-V"), capture_output=True, check=False).returncode))
 
 
-def names_in_programs():
+def test_names_in_programs():
     """Variables, fields and identities of the journal, and paths. A file *.new exists only until
     it is renamed."""
     def names(program):
@@ -126,11 +126,11 @@ def names_in_programs():
         for name in names(program) if not name.endswith(".new")))
 
 
-def installed_files():
+def test_installed_files():
     return gone(lambda build: (path.relative_to(build) for path in build.glob("usr/**/*")))
 
 
-def units():
+def test_units():
     """What enables a unit, and the files from which it takes its settings, optional or not"""
     return gone(lambda build: (
         f"{line.replace('=-', '=')} in {unit.name}"
@@ -138,11 +138,9 @@ def units():
         for line in re.findall("^(?:WantedBy|Alias|EnvironmentFile)=.*", unit.read_text(), re.M)))
 
 
-def packages():
+def test_packages():
     return gone(lambda tree: re.findall("^Package: .*", (tree / "debian/control").read_text(),
                                         re.M), RELEASE, TREE)
 
 
-for test in (netlink_numbers, netlink_features, constants, libhb_abi, commands_and_outputs,
-             json_schema, options, names_in_programs, installed_files, units, packages):
-    report(test.__name__, test)
+report_tests(globals())

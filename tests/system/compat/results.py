@@ -24,6 +24,13 @@ def report(name, test, *args):
     print(f"{'not ' if complaints else ''}ok - {name}", flush=True)
 
 
+def report_tests(names):
+    """Each test_NAME among a file's globals(), in the order of the file"""
+    for name, test in list(names.items()):
+        if name.startswith("test_"):
+            report(name[5:], test)
+
+
 def lost(old, new, where=""):
     """The places at which JSON lacks a key or a value that it had. It may have more keys."""
     if isinstance(old, dict) and isinstance(new, dict):
