@@ -283,7 +283,8 @@ struct hb_module {
 };
 
 /* This is a request. hb_send() tests the features that other requests need. */
-[[nodiscard]] int hb_module_read(struct hb_conn *conn, struct hb_module *module);
+[[nodiscard]] int hb_module_read(struct hb_conn *conn,
+				 struct hb_module *module);
 
 /* The names of the features that this program knows, with commas between */
 void hb_features_text(__u64 features, char *buf, size_t size);

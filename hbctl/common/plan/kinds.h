@@ -76,7 +76,7 @@ struct hb_daemon_kind {
 extern const struct hb_daemon_kind hb_daemon_kinds[HB_DAEMON_KINDS];
 
 #define hb_for_each_daemon(kind)					\
-	for (auto kind = hb_daemon_kinds;					\
+	for (auto kind = hb_daemon_kinds;				\
 	     (kind) < hb_daemon_kinds + HB_DAEMON_KINDS; (kind)++)
 
 /* The row of this program, or NULL */
