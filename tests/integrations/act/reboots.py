@@ -149,6 +149,7 @@ def test_a_disk_that_hangs_delays_no_action(fleet: Fleet) -> None:
 
 
 def test_a_failed_write_is_repeated(fleet: Fleet) -> None:
+    os.makedirs(os.path.dirname(RECORD), exist_ok=True)
     with Machine(fleet) as it:
         wait_for("an empty record", lambda: not content(RECORD))
         run("mount", "-o", "remount,ro", "/var/lib")
