@@ -24,8 +24,9 @@ static int node_examine(struct hb_doctor *doc)
 	if (code)
 		return code;
 	hb_doctor_node(doc, &health);
+	code = hb_health_result(&health, "doctor");
 	hb_health_free(&health);
-	return 0;
+	return code;
 }
 
 /* Programs count the entries, so notes are only in the text. */

@@ -28,7 +28,7 @@ void hb_doctor_machine(struct hb_doctor *doc, const struct hb_health *health);
 void hb_doctor_kernel(struct hb_doctor *doc);
 void hb_doctor_realtime(struct hb_doctor *doc);
 void hb_doctor_node(struct hb_doctor *doc, struct hb_health *health);
-void hb_doctor_flaps(struct hb_doctor *doc, const struct hb_list *peers);
+void hb_doctor_flaps(struct hb_doctor *doc, struct hb_health *health);
 void hb_doctor_groups(struct hb_doctor *doc, const struct hb_groups *groups);
 void hb_doctor_layouts(struct hb_doctor *doc, struct hb_health *health);
 void hb_doctor_moves(struct hb_doctor *doc, struct hb_health *health);

@@ -70,22 +70,18 @@ static void ends_print(struct hb_doctor *doc, const struct hb_rec *peer,
 	}
 }
 
-void hb_doctor_flaps(struct hb_doctor *doc, const struct hb_list *peers)
+void hb_doctor_flaps(struct hb_doctor *doc, struct hb_health *health)
 {
-	struct hb_list pages = { };
+	const struct hb_list *pages = hb_health_events(health);
+	const struct hb_list *peers = health->peers;
 	struct ends *all;
 	size_t i;
 
 	all = hb_need(calloc(peers->n, sizeof(*all)));
-	hb_request(doc->hb->conn, HB_CMD_EVENT_GET);
-	hb_put_uint(doc->hb->conn, HB_A_EVENTS_SINCE, 0);
-	if (hb_send(doc->hb->conn, &pages) < 0)
-		hb_request_fail(doc->hb->conn, "doctor", NULL);
-	for (i = 0; i < pages.n; i++)
-		hb_for_each_nested(event, pages.v[i], HB_A_EVENTS_EVENT)
+	for (i = 0; i < pages->n; i++)
+		hb_for_each_nested(event, pages->v[i], HB_A_EVENTS_EVENT)
 			event_count(peers, all, event);
 	for (i = 0; i < peers->n; i++)
 		ends_print(doc, peers->v[i], &all[i]);
-	hb_list_free(&pages);
 	free(all);
 }

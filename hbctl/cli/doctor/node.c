@@ -231,7 +231,7 @@ void hb_doctor_node(struct hb_doctor *doc, struct hb_health *health)
 		check_peers(doc, health);
 	hb_doctor_symptoms(doc, health);
 	if (has_router(&hb->peers))
-		hb_doctor_flaps(doc, &hb->peers);
+		hb_doctor_flaps(doc, health);
 	check_unknown_senders(doc);
 	hb_doctor_groups(doc, &hb->groups);
 	hb_doctor_layouts(doc, health);

@@ -10,6 +10,15 @@
 /* These are long, and a monitoring system cuts the line of check. */
 #define KEPT_OUT_MAX	4
 
+int hb_health_result(const struct hb_health *health, const char *verb)
+{
+	if (!health->err)
+		return 0;
+	return hb_fail(hb_error_exit(-health->err),
+		       "%s: cannot read the events: %s", verb,
+		       strerror(-health->err));
+}
+
 int hb_health_read(struct hb *hb, const char *verb, unsigned int flags,
 		   size_t some, struct hb_health *health)
 {
@@ -33,12 +42,9 @@ int hb_health_read(struct hb *hb, const char *verb, unsigned int flags,
 		.groups = &hb->groups,
 	};
 	hb_health_examine(health);
-	if (!health->err)
-		return 0;
-	code = hb_fail(hb_error_exit(-health->err),
-		       "%s: cannot read the events: %s", verb,
-		       strerror(-health->err));
-	hb_health_free(health);
+	code = hb_health_result(health, verb);
+	if (code)
+		hb_health_free(health);
 	return code;
 }
 

@@ -13,6 +13,8 @@
  */
 int hb_health_read(struct hb *hb, const char *verb, unsigned int flags,
 		   size_t some, struct hb_health *health);
+/* Fails if the kernel has not told all that was asked for @health. */
+int hb_health_result(const struct hb_health *health, const char *verb);
 
 typedef bool hb_symptom_test(const struct hb_symptom *symptom);
 typedef void hb_symptom_fn(void *arg, const char *what,
