@@ -57,6 +57,7 @@ make+=(-C "$kdir" -s)
 make+=(modules)
 # The name of a kernel's folder says what the kernel was made from.
 recipe="${make[*]} $(gcc --version | sed -n 1p) $(key_of tests/guest/module.sh)"
+recipe+=" ${CC:-} ${LLVM:-} ${KCFLAGS:-} ${KCPPFLAGS:-}"
 make+=("M=$objects" -j "$(nproc)")
 
 mkdir -p "$work"
@@ -89,10 +90,11 @@ build() (
 	"${make[@]}" 2>&1 | tee "$objects/.log" >&2
 	cd "$objects"
 	rm -f .sparse
-	# The next build compiles files with a warning again, and so repeats the warning.
+	# The next build compiles files with a warning again and runs modpost, and so repeats the warning.
 	if warnings < .log > .warnings; then
 		sed "s|$objects/||g" .log | grep -oE '(kmod|tests)/[^ :]*\.c' | sed 's/c$/o/' |
 			xargs -r rm -f
+		rm -f Module.symvers
 	fi
 	[[ ! ${HB_SPARSE:-} ]] ||
 		"${make[@]}" C=2 CF=-D__CHECK_ENDIAN__ 2>&1 | { warnings || :; } > .sparse
