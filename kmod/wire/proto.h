@@ -31,7 +31,7 @@ enum hb_wire_type {
 	HB_WIRE_GOODBYE = 2,
 };
 
-/* Nothing here reads HB_WIRE_F_INCARNATIONS, but each heartbeat must have it.
+/* Nothing here reads HB_WIRE_F_INCARNATIONS, but the module must send it.
  * Otherwise 0.9.0 sends its news with the type 1, which this module skips.
  */
 enum hb_wire_flags {
