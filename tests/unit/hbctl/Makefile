@@ -4,8 +4,8 @@
 ROOT	:= $(CURDIR)/../../..
 O	:= $(ROOT)/build/ctl
 LIBNL	:= libnl-3.0 libnl-genl-3.0 ncursesw yaml-0.1
-CHECKS	:= -fsanitize=address,undefined -fno-sanitize-recover=all
-FLAGS	:= -g1 -O1 -std=gnu23 -fno-builtin -Wall -MMD -MP $(CHECKS) \
+SANITIZE	:= -fsanitize=address,undefined -fno-sanitize-recover=all
+FLAGS	:= -g1 -O1 -std=gnu23 -fno-builtin -Wall -MMD -MP $(SANITIZE) \
 	$(addprefix -I$(ROOT)/,hbctl hbctl/common hbctl/libhb include/uapi) \
 	-D_GNU_SOURCE -D__SANE_USERSPACE_TYPES__ -DHB_VERSION='"0.0.0"' \
 	$(shell pkg-config --cflags $(LIBNL))
@@ -32,7 +32,7 @@ $(O)/values: $(O)/values.o $(O)/ctl_parse.o $(TOOL)
 $(O)/golden $(O)/released: LIBS := $(WRAP) -pthread \
 	-Wl,--wrap=newterm,--wrap=wgetch,--wrap=time
 $(O)/golden $(O)/values $(O)/released $(O)/reader $(O)/open:
-	@$(HB_CC) $(CHECKS) -o $@ $^ $(LIBS) $(shell pkg-config --libs $(LIBNL)) -lresolv -lm
+	@$(HB_CC) $(SANITIZE) -o $@ $^ $(LIBS) $(shell pkg-config --libs $(LIBNL)) -lresolv -lm
 
 # For tests/system/compat: the kernel has the tables of the release, and hbctl has its own.
 $(O)/released: $(O)/released.o $(O)/screen.o $(O)/played_kernel.o $(TOOL)
