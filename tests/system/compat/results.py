@@ -24,11 +24,20 @@ def report(name, test, *args):
     print(f"{'not ' if complaints else ''}ok - {name}", flush=True)
 
 
+def cases(*each):
+    """The test runs once for each case, whose words are its arguments."""
+    def mark(test):
+        test.cases = each
+        return test
+    return mark
+
+
 def report_tests(names):
     """Each test_NAME among a file's globals(), in the order of the file"""
     for name, test in list(names.items()):
         if name.startswith("test_"):
-            report(name[5:], test)
+            for case in getattr(test, "cases", [""]):
+                report(f"{name[5:]} {case}".strip(), test, *case.split())
 
 
 def lost(old, new, where=""):

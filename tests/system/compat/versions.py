@@ -11,7 +11,7 @@ import time
 from pathlib import Path
 
 from machines import CONF, KEY, RUN, Machine, configure, content, load, network, wait_for
-from results import BUILDS, check, lost, report
+from results import BUILDS, cases, check, lost, report_tests
 
 VERSION = Path("/sys/module/hb/version")
 TRACK = RUN / "n2.track"
@@ -50,7 +50,8 @@ def as_seen_by(earlier, item):
     return earlier if earlier == "later" and isinstance(item, str) else item
 
 
-def works(programs, module):
+@cases("old new", "new old", "old later", "new later")
+def test_programs_work_with_module(programs, module):
     """hbctl, hb-act, hb-units, and the release's examples with the libhb of `programs`"""
     with three(programs, module) as (n1, n2, _):
         follow, serve = (n1.start(BUILDS / "old" / name,
@@ -92,7 +93,7 @@ def works(programs, module):
             check(content(program.log), program.process.poll(), None)
 
 
-def upgrade():
+def test_upgrade_with_the_old_files():
     """The steps of the manual. The new hb-act continues with the files of the old one."""
     with three("old", "old") as machines:
         n1, n2, n3 = machines
@@ -122,7 +123,8 @@ def upgrade():
         configure(machines, ACTION, SECTIONS)
 
 
-def lacking_feature(module):
+@cases("old", "new")
+def test_a_feature_is_lacking(module):
     """The error names the feature, and the rest of the request has no effect."""
     with three("later", module) as (n1, _, _):
         version = n1.hbctl("-V", module).split()[1]
@@ -144,7 +146,7 @@ def lacking_feature(module):
         check("the name", n4.json("node show")[0].get("name"), None)
 
 
-def present_feature():
+def test_the_later_module_has_the_feature():
     with three("later", "later") as (n1, _, _):
         n1.hbctl("peer set n2 detect later")
         check("detect", n1.json("peer show n2")[0]["detect"], "later")
@@ -154,7 +156,8 @@ def present_feature():
         check("the name", n4.json("node show")[0]["name"], "asked")
 
 
-def announced(module):
+@cases("old", "new", "later")
+def test_version_and_features(module):
     """The report of this hbctl asks netlink."""
     load(module)
     with network() as stack, contextlib.chdir(RUN):
@@ -166,7 +169,7 @@ def announced(module):
         assert f"\nmodule {version}, features: base" in text, text[:300]
 
 
-def old_program_with_new_libhb():
+def test_old_program_with_new_libhb():
     with three("old", "new") as (n1, n2, _):
         follow = n1.start(BUILDS / "old/follow", LD_LIBRARY_PATH=f"{BUILDS}/new/usr/lib")
         follow.wait("n2 is up")
@@ -175,12 +178,4 @@ def old_program_with_new_libhb():
         follow.wait("n2 is now left, reason: reboot")
 
 
-for pair in ("old", "new"), ("new", "old"), ("old", "later"), ("new", "later"):
-    report("{} programs, {} module".format(*pair), works, *pair)
-report("old program, new libhb, new module", old_program_with_new_libhb)
-report("upgrade with the old files", upgrade)
-for each in "old", "new":
-    report(f"the {each} module lacks a feature", lacking_feature, each)
-report("the later module has the feature", present_feature)
-for each in "old", "new", "later":
-    report(f"version and features of the {each} module", announced, each)
+report_tests(globals())

@@ -11,7 +11,7 @@ import time
 from pathlib import Path
 
 from machines import CONF, KEY, Machine, ip, load, network, run, start_client, wait_for
-from results import check, report
+from results import check, report_tests
 
 CGROUP = Path("/sys/fs/cgroup/db")
 
@@ -40,7 +40,7 @@ def parted(one, *others):
         ip(f"route del {route}", space=space)
 
 
-def address():
+def test_an_address():
     with group("[Group web]\nAddress=10.0.0.100/24\nHolders=n1 n2\nPreempt=1s\n") as \
             (stack, n1, n2, witness):
         witness.wait("votes for n1")
@@ -57,7 +57,7 @@ def address():
         assert outage < 0.9, f"the failover takes {outage} s"
 
 
-def fence():
+def test_a_fence():
     if not CGROUP.exists():
         if not os.path.exists("/sys/fs/cgroup/cgroup.procs"):
             run("mount", "-t", "cgroup2", "none", "/sys/fs/cgroup")
@@ -77,5 +77,4 @@ def fence():
 
 
 load("old")
-report("an address", address)
-report("a fence", fence)
+report_tests(globals())

@@ -45,6 +45,7 @@ class Stage:
     guest: str = ""
     files: str = ""
     marked: str = ""
+    finds: str = ""
     run: str = 'selftests "$@"'
     words: str = ""
     superset: str = ""
@@ -181,7 +182,7 @@ def tier(stages: dict[str, Stage], name: str) -> list[Job]:
 
 
 def is_file_name(text: str) -> bool:
-    return bool(re.fullmatch(r"[^:]*(/[^:]*|\.py|\.sh)(@.*)?", text))
+    return bool(re.fullmatch(r"[^:]*(/[^:]*|\.c|\.py|\.sh)(@.*)?", text))
 
 
 def by_file(found: list[Job]) -> Iterator[tuple[str, Job]]:
@@ -190,6 +191,9 @@ def by_file(found: list[Job]) -> Iterator[tuple[str, Job]]:
         program = each.stage.run.split()[0]
         if not each.stage.files and program.startswith("tests/"):
             yield program, each
+        for pattern in each.stage.finds.split():
+            for own in sorted(str(match.relative_to(TOP)) for match in TOP.glob(pattern)):
+                yield own, dataclasses.replace(each, only=own)
         for file in each.files():
             path = str(path_of(file))
             if file not in each.stage.marked.split() or marks.marked((TOP / path).read_text()):

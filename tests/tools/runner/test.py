@@ -338,6 +338,19 @@ def test_a_file_runs_as_in_ci():
     check(run("five.sh"), ([], 2, "tests/run: no stage has a test file five.sh"))
 
 
+def test_a_file_that_a_program_finds_runs_alone():
+    write("tests/unit/a_test.c", "")
+    write("tests/unit/b_test.c", "")
+    write("tests/stages.ini", f"""{TABLE}
+[unit]
+about = a program
+tiers = test
+finds = tests/unit/*_test.c
+run = echo "$only" >> build/ran; printf '1..1\\nok 1 unit\\n'
+""")
+    check(run("b_test.c")[:2], (["tests/unit/b_test.c"], 0))
+
+
 def test_make_runs_again_after_each_change():
     def builds():
         write("build/ran", "")
