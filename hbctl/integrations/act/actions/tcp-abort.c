@@ -143,8 +143,8 @@ static int take(struct nl_msg *msg, void *arg)
  */
 struct step {
 	struct inet_diag_bc_op op;
-	/* NOLINTNEXTLINE(*-variable-sized-type-not-at-end): @addr fills it */
-	struct inet_diag_hostcond cond;
+	/* This ends in a flexible array, which @addr fills. */
+	__extension__ struct inet_diag_hostcond cond;
 	unsigned char addr[16];
 	struct inet_diag_bc_op jump;
 };
