@@ -111,6 +111,9 @@ STATIC = $(if $(filter armhf,$(WITNESS_ARCH)),-static,-static-pie)
 witness-static:
 	$(MAKE) -C hbctl witness O=../build/static/$(WITNESS_ARCH) CFLAGS=-O2 \
 		LDFLAGS='$(STATIC) -s' $(CROSS)
+	@! readelf -d build/static/$(WITNESS_ARCH)/hb-witness | grep -q 'R.*PATH' || { \
+		echo 'This compiler gives each program an RPATH, with which a static one crashes.' \
+			'Add CC=clang-22.' >&2; rm build/static/$(WITNESS_ARCH)/hb-witness; exit 1; }
 	install -D -t build/witness/$(WITNESS_ARCH) build/static/$(WITNESS_ARCH)/hb-witness
 	install -m 0644 -t build/witness/$(WITNESS_ARCH) hbctl/daemons/witness/Dockerfile
 

@@ -60,10 +60,11 @@ HB_CFLAGS := -std=gnu23 -Wall -Wextra -Wshadow -Wstrict-prototypes \
 # Both compilers take these options for each processor, which is not true of -fhardened. The user's
 # flags come later, and so win. A second _FORTIFY_SOURCE would cause a warning, as would one
 # without optimisation.
-OPTIMISED := $(filter-out -O0,$(lastword $(filter -O%,$(CFLAGS))))
-FORTIFY	:= $(if $(findstring _FORTIFY_SOURCE,$(CPPFLAGS) $(CFLAGS)),,-U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=3)
-HARDEN	:= -fPIE -fstack-protector-strong $(if $(OPTIMISED),$(FORTIFY))
-PIE	:= $(if $(filter -static -static-pie -no-pie,$(LDFLAGS)),,-pie)
+GIVEN	:= $(CC) $(CPPFLAGS) $(CFLAGS) $(LDFLAGS)
+OPTIMISED := $(filter-out -O0,$(lastword $(filter -O%,$(GIVEN))))
+FORTIFY	:= $(if $(findstring _FORTIFY_SOURCE,$(GIVEN)),,-U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=3)
+HARDEN	:= $(if $(filter -fhardened,$(GIVEN)),,-fPIE -fstack-protector-strong $(if $(OPTIMISED),$(FORTIFY)))
+PIE	:= $(if $(filter -static -static-pie -no-pie -fno-pie -fno-PIE,$(GIVEN)),,-pie)
 LINK	= $(HB_CC) $(PIE) -Wl,-z,relro,-z,now $(CFLAGS) $(LDFLAGS)
 
 ifeq ($(V),1)
@@ -134,11 +135,12 @@ $(O)/$(LIB): $(LIB_OBJS) libhb/libhb.map
 		-Wl,--version-script,libhb/libhb.map,--no-undefined-version -o $@ $(LIB_OBJS) \
 		$(call libs,$(LIB_LIBS))
 
-$(LIB_OBJS): HB_CFLAGS += -fPIC -fno-semantic-interposition
+# A library needs -fPIC, whatever the user wants for the programs.
+$(LIB_OBJS): PIC := -fPIC -fno-semantic-interposition
 $(O)/%.o: %.c Makefile $(wildcard ../VERSION)
 	$(call say,CC,$<)
 	$(Q)mkdir -p $(@D)
-	$(Q)$(HB_CC) $(HARDEN) $(HB_CPPFLAGS) $(CPPFLAGS) $(HB_CFLAGS) $(CFLAGS) -MT $@ -c -o $@ $<
+	$(Q)$(HB_CC) $(HARDEN) $(HB_CPPFLAGS) $(CPPFLAGS) $(HB_CFLAGS) $(CFLAGS) $(PIC) -MT $@ -c -o $@ $<
 
 install-lib: $(O)/$(LIB)
 	install -D -m 0644 -t $(DESTDIR)$(LIBDIR) $(O)/$(LIB)
