@@ -143,8 +143,8 @@ static int take(struct nl_msg *msg, void *arg)
  */
 struct step {
 	struct inet_diag_bc_op op;
-	/* This ends in a flexible array, which @addr fills. */
-	__extension__ struct inet_diag_hostcond cond;
+	/* That structure ends in a flexible array, so it cannot stand here. */
+	unsigned char cond[sizeof(struct inet_diag_hostcond)];
 	unsigned char addr[16];
 	struct inet_diag_bc_op jump;
 };
@@ -160,6 +160,7 @@ static int ask(struct nl_sock *sk, const struct hb_addrs *node)
 	};
 	struct nl_msg *msg = nlmsg_alloc_simple(TCPDIAG_GETSOCK,
 						NLM_F_REQUEST | NLM_F_DUMP);
+	struct inet_diag_hostcond cond = { .port = -1 };
 	struct step steps[HB_PATHS_MAX] = { };
 	const struct hb_addr *addr;
 	int err = -NLE_NOMEM;
@@ -170,15 +171,13 @@ static int ask(struct nl_sock *sk, const struct hb_addrs *node)
 		steps[i] = (struct step){
 			.op = { INET_DIAG_BC_D_COND,
 				offsetof(struct step, jump), sizeof(*steps) },
-			.cond = {
-				.family = addr->len == 4 ? AF_INET : AF_INET6,
-				.prefix_len = 8 * addr->len,
-				.port = -1,
-			},
 			.jump = { INET_DIAG_BC_JMP, 4,
 				  (node->n - i) * sizeof(*steps) -
 				  offsetof(struct step, jump) },
 		};
+		cond.family = addr->len == 4 ? AF_INET : AF_INET6;
+		cond.prefix_len = 8 * addr->len;
+		memcpy(steps[i].cond, &cond, sizeof(cond));
 		memcpy(steps[i].addr, addr->bytes, addr->len);
 	}
 	/* A jump behind the end refuses the connection. */
