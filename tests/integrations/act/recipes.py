@@ -83,6 +83,7 @@ def test_haproxy(fleet):
 
 def test_service(fleet):
     """HAProxy gives up the server of a frozen service, but no other server on that node."""
+    os.makedirs("/run/haproxy", exist_ok=True)
     config = f"{fleet.folder}/haproxy.cfg"
     with open(config, "w", encoding="ascii") as file:
         file.write(blocks(HAPROXY)[0] + FRONTEND.replace("10.0.0.3:80", "10.0.0.2:81"))
