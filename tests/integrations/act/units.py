@@ -97,6 +97,9 @@ def test_targets_tell_the_truth(fleet):
 def test_only_a_loaded_target_is_stopped(fleet):
     """systemd would have to load any other one. A unit that is not enabled loads it late."""
     manager, node, target = fleet.manager, fleet.nodes[4], "hb-up@n5.target"
+    # A dry run does not write the track file, for which acting() waits.
+    with acting(fleet):
+        wait_for("idle", is_idle)
     with acting(fleet, "--dry-run") as actor, node.silent():
         actor.wait("dry run: StartUnit hb-down@n5.target")
         time.sleep(0.5)
