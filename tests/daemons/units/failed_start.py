@@ -55,7 +55,7 @@ def without_the_module():
 def test_start(*_):
     install_hb()
     run(HBCTL, "key", "generate", "/etc/hb/key")
-    run("ip", "address", "add", "10.0.0.1/24", "dev", "lo")
+    run("ip", "address", "replace", "10.0.0.1/24", "dev", "lo")
     CONF.write_text(FILE)
     manager = Manager()
     for name in "hb.service", "hb-.service":
