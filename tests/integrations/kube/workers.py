@@ -126,7 +126,7 @@ class Worker:
     def configure(self, subnet):
         home, name = self.home, self.node.name
         os.makedirs(f"{home}/cni")
-        os.makedirs(f"/sys/fs/cgroup/{name}")
+        os.makedirs(f"/sys/fs/cgroup/{name}", exist_ok=True)
         batch(self.cluster.switch, "ip", [f"route add {subnet} via {self.node.address} dev {name}"])
         write(f"{home}/runc", RUNC)
         os.chmod(f"{home}/runc", 0o755)
