@@ -6,6 +6,7 @@
 # and builds the module for all. It has gcc and glibc of Debian 13, from the folder COMPILER.
 
 import contextlib
+import functools
 import http.client
 import os
 import pathlib
@@ -19,7 +20,7 @@ from accounts import HELM, MEMBERS
 from crowd import ROUTER, batch
 from kube_cluster import APPS, DAEMONS, main, marked
 from kubelets import Kubelets, is_ready
-from nodes import ROOT, check, enter, run, wait_for
+from nodes import ROOT, check, enter, run, sets_up, wait_for
 from pages import blocks
 from plane import ADMISSION, CONTROLLERS, NODES, SHARED, View, name_of, start
 from workers import Worker
@@ -364,6 +365,7 @@ def traces(cluster, node):
                             *cluster.taints(node)) if key.startswith("hb/")]
 
 
+@sets_up
 def test_removal_with_a_dead_node(cluster):
     with without_power(cluster, cluster.nodes[2]):
         shell(cluster, "helm uninstall hb -n kube-system")
@@ -398,6 +400,7 @@ def test_a_module_that_is_installed(cluster):
 
 
 def explained(test):
+    @functools.wraps(test)
     def call(cluster):
         try:
             test(cluster)
