@@ -127,6 +127,11 @@ def power_off(cluster):
     cluster.systemctl("start", "--no-block", "kubelet-n1")
 
 
+def disarm(cluster):
+    """With Fence=reboot, the end of the file would otherwise reset the guest."""
+    cluster.kill(cluster.nodes[0], KUBE, signal.SIGTERM)
+
+
 def kubelet_runs(cluster):
     return cluster.systemd.is_active("kubelet-n1.service")
 
@@ -490,6 +495,7 @@ def test_a_second_takeover(cluster):
         wait_for("its return", lambda: lease(cluster) and not label(cluster))
         time.sleep(2)
         check("notes", holds(writer), [])
+    disarm(cluster)
 
 
 def test_no_takeover_after_a_new_life(cluster):
@@ -536,6 +542,7 @@ def test_the_worker_repeats_no_takeover(cluster):
         restart(cluster, worker)
         wait_for("its return", lambda: lease(cluster) and not label(cluster))
         check("pods", changes(cluster), [])
+    disarm(cluster)
 
 
 def test_a_member_that_has_lost_the_worker_earlier(cluster):
@@ -660,6 +667,7 @@ def test_the_kubelet_needs_no_webhook(cluster):
     api.admit = lambda request: None
     wait_for("the rest", lambda: not cluster.taints(worker) and len(api.items["pods"]) < 2)
     check("pods", list(api.items["pods"]), ["new"])
+    disarm(cluster)
 
 
 def test_the_kubelet_needs_no_webhook_after_marks(cluster):
