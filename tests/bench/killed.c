@@ -154,6 +154,7 @@ static long long await_bytes(int fd, ssize_t n)
 {
 	char byte;
 
+	/* NOLINTNEXTLINE(*BlockInCriticalSection): not in the victim */
 	while (read(fd, &byte, 1) != n)
 		;
 	return now_ns();
