@@ -117,7 +117,7 @@ static int unknown(const char *word)
 
 	snprintf(name, sizeof(name), "%.*s", (int)strcspn(word, "="), word);
 	hb_fmt_text(name, text, sizeof(text));
-	hb_guess_start(&guess, name + 2);
+	hb_guess_start(&guess, name + strnlen(name, 2));
 	for (opt = table; opt < table_end && name[1] == '-'; opt++)
 		hb_guess_try(&guess, opt->param.name + 2);
 	if (guess.best)
