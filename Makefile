@@ -97,14 +97,14 @@ image: hbctl
 	@bash hbctl/kubernetes/image/make
 
 # Another processor needs Debian's cross compiler for its linker and its glibc, and libb2-dev and
-# libsodium-dev for it.
+# libsodium-dev for it. The user's CC would compile for this processor.
 OWN_ARCH = $(patsubst x86_64,amd64,$(patsubst aarch64,arm64,$(patsubst armv7l,armhf,$(shell uname -m))))
 WITNESS_ARCH = $(or $(ARCH),$(OWN_ARCH))
 TRIPLET-amd64 = x86_64-linux-gnu
 TRIPLET-arm64 = aarch64-linux-gnu
 TRIPLET-armhf = arm-linux-gnueabihf
 TRIPLET = $(or $(TRIPLET-$(ARCH)),$(error ARCH must be amd64, arm64 or armhf))
-CROSS = $(if $(filter-out $(OWN_ARCH),$(ARCH)),HB_TRIPLET=$(TRIPLET) \
+CROSS = $(if $(filter-out $(OWN_ARCH),$(ARCH)),CC= HB_TRIPLET=$(TRIPLET) \
 	PKG_CONFIG="env PKG_CONFIG_LIBDIR=$${PKG_CONFIG_LIBDIR:-/usr/lib/$(TRIPLET)/pkgconfig} pkg-config")
 # glibc has no static PIE for armhf.
 STATIC = $(if $(filter armhf,$(WITNESS_ARCH)),-static,-static-pie)
