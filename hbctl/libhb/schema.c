@@ -8,11 +8,36 @@ static const struct hb_names state_names = {
 } };
 
 static const struct hb_names reason_names = {
-	"reason", 23, (const char *const[]){
+	"reason", 24, (const char *const[]){
 	"none", "timeout", "goodbye", "reboot", "panic", "restart",
 	"path-deleted", "carrier", "remote-defect", "admin", "leave", "unload",
 	"namespace", "device", "shutdown", "suspend", "maintenance", "overdue",
-	"remote-down", "withdrawn", "added", "removed", "absent"
+	"remote-down", "withdrawn", "added", "removed", "absent", "moved"
+}, (const __u64[]){
+	0,
+	0,
+	0,
+	0,
+	0,
+	0,
+	0,
+	0,
+	0,
+	0,
+	0,
+	0,
+	0,
+	0,
+	0,
+	0,
+	0,
+	0,
+	0,
+	0,
+	0,
+	0,
+	0,
+	HB_FEATURE_ADDRESS_EVENTS,
 } };
 
 static const struct hb_names obstacle_names = {
@@ -149,12 +174,13 @@ static const struct hb_names service_phase_names = {
 } };
 
 static const struct hb_names feature_names = {
-	"feature", 24, (const char *const[]){
+	"feature", 26, (const char *const[]){
 	"base", "networks", "fences", "peer-keys", "bfd", "extra-since",
 	"addresses", "removal", "forecast", "removal-events", "reclaim",
 	"lossy", "override", "claims", "absent", "any-address",
 	"change-numbers", "strict", "deadlines", "programs",
-	"service-incarnations", "pulse", "stopped-renewals", "services-of-node"
+	"service-incarnations", "pulse", "stopped-renewals",
+	"services-of-node", "checked-units", "address-events"
 } };
 
 static const struct hb_set key_set = {

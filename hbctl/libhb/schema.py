@@ -205,6 +205,20 @@ def print_json():
             "incarnation": defs["event"]["properties"]["incarnation"],
             "service_incarnation": defs["event"]["properties"]["service_incarnation"],
             "realtime_ns": NUMBER}}
+    entry = {
+        "type": "object", "additionalProperties": False,
+        "required": ["node", "alive", "addresses", "state", "reason"],
+        "properties": {
+            "node": TEXT, "alive": {"type": "boolean"},
+            "addresses": {"type": "array", "items": TEXT},
+            "state": {"enum": ["up", "down", "unknown"]}, "reason": TEXT,
+            "blame": {"const": "local"},
+            "incarnation": {"type": "string", "pattern": "^0x[0-9a-f]{16}$"}}}
+    defs["watch"] = {
+        "type": "object", "additionalProperties": False, "required": ["nodes"],
+        "description": "A line of 'hbctl watch'.",
+        "properties": {"service": TEXT, "partial": {"const": True},
+                       "nodes": {"type": "array", "items": entry}}}
     defs.update((name, {"type": "object", "additionalProperties": False, "properties": keys})
                 for name, keys in COMPUTED.items())
     lists = ["node", "peer", "path", "service", "group", "member", "event", "stats",
@@ -216,9 +230,10 @@ def print_json():
     print(json.dumps({
         "$schema": "https://json-schema.org/draft/2020-12/schema",
         "title": "What hbctl -j prints",
-        "description": "monitor and workers print an object a line, other commands print an array.",
+        "description": "watch, monitor and workers print an object a line, and other commands "
+                       "print an array.",
         "anyOf": [{"$ref": f"#/$defs/{name}"}
-                  for name in ("event", "snapshot", "notice", "worker")] +
+                  for name in ("event", "snapshot", "notice", "worker", "watch")] +
                  [{"type": "array", "items": {"$ref": f"#/$defs/{name}"}} for name in lists] +
                  [{"type": "array", "items": overview}],
         "$defs": defs}, indent=1))

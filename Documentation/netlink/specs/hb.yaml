@@ -269,17 +269,24 @@ definitions:
       -
         name: added
         doc: |
-          The peer was added on this node. Only events have this reason.
+          The peer or the path was added on this node. Only events have this
+          reason.
       -
         name: removed
         doc: |
-          The peer was deleted on this node. Only events have this reason.
+          The peer or the path was deleted on this node. Only events have this
+          reason.
       -
         name: absent
         doc: |
           Has stayed in init or left for return-within-us, on a node with
           report-absent. The machine may be alive, so groups go by the earlier
           state.
+      -
+        name: moved
+        doc: |
+          The path has got another address, at either end, and keeps its state.
+          Only events have this reason. Needs the feature address-events.
   -
     type: enum
     name: obstacle
@@ -402,7 +409,8 @@ definitions:
       -
         name: path
         doc: |
-          A path failed or works again, while the peer stays in its state.
+          A path failed or works again, or was added, deleted or moved, while
+          the peer stays in its state.
       -
         name: service
         doc: A service of a peer, or of this node, changed its state.
@@ -477,8 +485,7 @@ definitions:
         name: fixed
         doc: |
           Multiplier times interval. Unless the node is strict, recent stalls
-          of either node or a queue on the path can add up to ten times as
-          much, and the stalls of this node during the silence add their length.
+          of either node or a queue on the path can make the wait much longer.
       -
         name: adaptive
         doc: |
@@ -1034,6 +1041,12 @@ definitions:
       -
         name: services-of-node
         doc: A request can read the services of a single node.
+      -
+        name: checked-units
+        doc: A service can have both a unit and a deadline.
+      -
+        name: address-events
+        doc: Events tell of a path that is added, deleted or moved.
 
 attribute-sets:
   -
@@ -1698,8 +1711,7 @@ attribute-sets:
         doc: |
           Time in which a peer has to return that announced a reboot, in
           microseconds. After this time the peer is down, reason overdue. 0
-          allows any time. A request without device-return-us also sets that
-          time: to this value, or to its default if this is the default.
+          allows any time.
       -
         name: maintenance-us
         type: uint
@@ -1741,8 +1753,7 @@ attribute-sets:
         type: uint
         doc: |
           As return-within-us, for a peer that left with reason device or
-          path-deleted. The peer has at least the detection time, unless both
-          times are the same.
+          path-deleted. The peer has at least the detection time.
       -
         name: twin-ns
         type: uint
@@ -2012,7 +2023,10 @@ attribute-sets:
       -
         name: seq
         type: uint
-        doc: Number of the event in its namespace, consecutive from 1.
+        doc: |
+          Number of the event in its namespace. The numbers are consecutive,
+          and begin at a random value between 2^40 and 2^41 with each load of
+          the module.
       -
         name: type
         type: u32
@@ -2304,7 +2318,10 @@ attribute-sets:
         doc: |
           Time after which the service fails with the reason no-follower, unless
           a request renews it, in microseconds; for this node only. The time
-          also runs before the first renewal, while the state is unknown.
+          also runs before the first renewal, while the state is unknown. If it
+          ends after this node has left with the reason leave, the state is
+          unknown instead. With a unit, which needs the feature checked-units,
+          the service is up only if the unit and the renewals both say so.
         checks:
           min: service-detect-min-us
           max: service-detect-max-us

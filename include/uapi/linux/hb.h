@@ -86,13 +86,15 @@ enum hb_state {
  * @HB_REASON_WITHDRAWN: This node keeps the BFD session down, because its
  *   service does not work or because of the attribute withdraw. The peer is
  *   admin-down meanwhile.
- * @HB_REASON_ADDED: The peer was added on this node. Only events have this
- *   reason.
- * @HB_REASON_REMOVED: The peer was deleted on this node. Only events have this
- *   reason.
+ * @HB_REASON_ADDED: The peer or the path was added on this node. Only events
+ *   have this reason.
+ * @HB_REASON_REMOVED: The peer or the path was deleted on this node. Only
+ *   events have this reason.
  * @HB_REASON_ABSENT: Has stayed in init or left for return-within-us, on a
  *   node with report-absent. The machine may be alive, so groups go by the
  *   earlier state.
+ * @HB_REASON_MOVED: The path has got another address, at either end, and keeps
+ *   its state. Only events have this reason. Needs the feature address-events.
  */
 enum hb_reason {
 	HB_REASON_NONE,
@@ -118,6 +120,7 @@ enum hb_reason {
 	HB_REASON_ADDED,
 	HB_REASON_REMOVED,
 	HB_REASON_ABSENT,
+	HB_REASON_MOVED,
 };
 
 /**
@@ -205,8 +208,8 @@ enum hb_auth {
  * @HB_EVENT_TYPE_ONE_WAY: The peer is heard but does not hear us: our packets
  *   are lost on the way to it.
  * @HB_EVENT_TYPE_TWO_WAY: The peer hears us again.
- * @HB_EVENT_TYPE_PATH: A path failed or works again, while the peer stays in
- *   its state.
+ * @HB_EVENT_TYPE_PATH: A path failed or works again, or was added, deleted or
+ *   moved, while the peer stays in its state.
  * @HB_EVENT_TYPE_SERVICE: A service of a peer, or of this node, changed its
  *   state.
  * @HB_EVENT_TYPE_CONFIRMED: A quorum of a group does not hear a member.
@@ -269,9 +272,8 @@ enum hb_event_type {
 /**
  * enum hb_detect - How the time after which a peer is declared down is found.
  * @HB_DETECT_FIXED: Multiplier times interval. Unless the node is strict,
- *   recent stalls of either node or a queue on the path can add up to ten
- *   times as much, and the stalls of this node during the silence add their
- *   length.
+ *   recent stalls of either node or a queue on the path can make the wait much
+ *   longer.
  * @HB_DETECT_ADAPTIVE: From the arrivals so far, between a floor and a
  *   ceiling; for paths whose delay varies.
  */
@@ -712,6 +714,9 @@ enum hb_service_phase {
  *   service is stopped.
  * @HB_FEATURE_SERVICES_OF_NODE: A request can read the services of a single
  *   node.
+ * @HB_FEATURE_CHECKED_UNITS: A service can have both a unit and a deadline.
+ * @HB_FEATURE_ADDRESS_EVENTS: Events tell of a path that is added, deleted or
+ *   moved.
  */
 enum hb_feature {
 	HB_FEATURE_BASE = 1,
@@ -738,9 +743,11 @@ enum hb_feature {
 	HB_FEATURE_PULSE = 2097152,
 	HB_FEATURE_STOPPED_RENEWALS = 4194304,
 	HB_FEATURE_SERVICES_OF_NODE = 8388608,
+	HB_FEATURE_CHECKED_UNITS = 16777216,
+	HB_FEATURE_ADDRESS_EVENTS = 33554432,
 
 	/* private: */
-	HB_FEATURE_MASK = 16777215,
+	HB_FEATURE_MASK = 67108863,
 };
 
 enum {
