@@ -113,8 +113,8 @@ static int since_parse(struct hb *hb, const char *text, __u64 *seq)
 	}
 	code = hb_events_read(hb, 0, &pages);
 	*seq = first_from(&pages, begin);
-	if (pages.n && *seq > 1 &&
-	    *seq == hb_uint(pages.v[0], HB_A_EVENTS_OLDEST))
+	if (pages.n && *seq == hb_uint(pages.v[0], HB_A_EVENTS_OLDEST) &&
+	    end_of(&pages) - *seq >= HB_EVENTS_KEPT)
 		hb_warn("the events before %llu are no longer kept, and some may belong to this time",
 			*seq);
 	hb_list_free(&pages);
@@ -161,7 +161,7 @@ int hb_events(struct hb *hb, int argc, char **argv)
 		   hb_events_read(hb, since, &pages);
 
 	oldest = pages.n ? hb_uint(pages.v[0], HB_A_EVENTS_OLDEST) : 0;
-	first = since ?: oldest;
+	first = since > 1 ? since : oldest;
 	if (lines && end_of(&pages) > lines && end_of(&pages) - lines > first)
 		first = end_of(&pages) - lines;
 	if (!code && !follow) {
@@ -169,6 +169,9 @@ int hb_events(struct hb *hb, int argc, char **argv)
 		if (first < oldest)
 			hb_warn("events %llu to %llu are no longer kept", first,
 				oldest - 1);
+		else if (first > end_of(&pages))
+			hb_warn("this module has no event %llu, because the numbers begin at random with each load; its next is %llu",
+				first, end_of(&pages));
 	}
 	hb_list_free(&pages);
 	return code || !follow ? code : hb_monitor_from(hb, first);

@@ -79,14 +79,29 @@ static int ring_read(struct hb_conn *conn, __u64 since)
 	return 0;
 }
 
+/* The numbers of a module begin at random, so one of an earlier module is as
+ * likely too high as too low. Both mean that events are lost.
+ */
 int hb_replay(struct hb_conn *conn, __u64 since, __u64 *end)
 {
 	int err = ring_read(conn, since);
+	__u64 oldest = 1;
 
+	if (!err && since != HB_NOW && since > conn->ring_end)
+		err = ring_read(conn, 1);
 	if (err)
 		return err;
+	if (conn->pages.n)
+		oldest = hb_uint(conn->pages.v[0], HB_A_EVENTS_OLDEST);
 	conn->stale = since > conn->ring_end;
-	conn->next = conn->stale ? conn->ring_end : since ?: 1;
+	conn->next = since ?: 1;
+	if (since == HB_NOW)
+		conn->next = conn->ring_end;
+	else if (conn->stale)
+		conn->next = 1;
+	/* Until the ring is full, it has the first event of this module. */
+	else if (since <= 1 && conn->ring_end - oldest < HB_EVENTS_KEPT)
+		conn->next = oldest;
 	if (end)
 		*end = conn->ring_end;
 	return 0;
@@ -220,17 +235,22 @@ int hb_next_event(struct hb_conn *conn, const struct hb_event **event)
 	return ret;
 }
 
+void hb_events_drop(struct hb_conn *conn)
+{
+	pages_free(conn);
+	while (recv(hb_fd(conn), NULL, 0, MSG_DONTWAIT) >= 0 ||
+	       errno == ENOBUFS)
+		;
+}
+
 /* The sockets stay, so the namespace and hb_fd() stay too. */
 int hb_reconnect(struct hb_conn *conn)
 {
 	bool subscribed = conn->next;
 	int err;
 
-	pages_free(conn);
 	/* The next module can get the number of the one that was unloaded. */
-	while (recv(hb_fd(conn), NULL, 0, MSG_DONTWAIT) >= 0 ||
-	       errno == ENOBUFS)
-		;
+	hb_events_drop(conn);
 	conn->family = 0;
 	conn->overrun = false;
 	conn->stale = false;

@@ -72,6 +72,8 @@ struct hb_conn {
 };
 
 int hb_connect(struct hb_conn *conn);
+/* Forget the events that have arrived. */
+void hb_events_drop(struct hb_conn *conn);
 int hb_send_whole(struct hb_conn *conn, struct hb_list *list);
 int hb_dump(struct hb_conn *conn, unsigned int cmd, struct hb_list *list);
 int hb_fault(struct hb_conn *conn, int code, const char *text);

@@ -2,6 +2,7 @@
 /* Events of a namespace: a ring with consecutive numbers, and its multicast. */
 #include <linux/mm.h>
 #include <linux/netdevice.h>
+#include <linux/random.h>
 #include <linux/slab.h>
 #include <linux/spinlock.h>
 #include <net/genetlink.h>
@@ -55,10 +56,21 @@ struct hb_event_ring {
 };
 
 static bool hb_event_closed;
+/* Number of the first event in each namespace */
+static u64 hb_event_first __ro_after_init;
+
+/* A subscriber may have kept a number from before a boot, and must not take it
+ * for one of this module. JavaScript has 53 bits, and hbctl takes a number from
+ * 10^15 on for a time.
+ */
+void __init hb_event_init(void)
+{
+	hb_event_first = BIT_ULL(40) | get_random_u64() >> 24;
+}
 
 static u64 hb_event_oldest(const struct hb_event_ring *ring)
 {
-	return ring->next > HB_EVENTS_KEPT ? ring->next - HB_EVENTS_KEPT : 1;
+	return max(ring->next - HB_EVENTS_KEPT, hb_event_first);
 }
 
 static struct hb_event *hb_event_at(struct hb_event_ring *ring, u64 seq)
@@ -84,8 +96,8 @@ int hb_event_ring_new(struct hb_net *hn)
 	if (!ring)
 		return -ENOMEM;
 	ring->hn = hn;
-	ring->next = 1;
-	ring->told = 1;
+	ring->next = hb_event_first;
+	ring->told = hb_event_first;
 	spin_lock_init(&ring->lock);
 	hb_charge_begin(hn);
 	hb_timer_init(&ring->timer, hb_event_timer, hn->share);
@@ -155,8 +167,8 @@ unsigned int hb_event_fill(struct hb_net *hn, struct sk_buff *skb, u64 *seq)
 
 void hb_event_range(struct hb_net *hn, u64 *oldest, u64 *next)
 {
-	*oldest = 1;
-	*next = 1;
+	*oldest = hb_event_first;
+	*next = hb_event_first;
 	if (!hn->events)
 		return;
 	spin_lock_bh(&hn->events->lock);

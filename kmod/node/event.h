@@ -87,6 +87,13 @@ struct hb_event {
 bool hb_event_put(struct sk_buff *skb, const struct hb_event *ev);
 
 /**
+ * hb_event_init() - choose the number with which the events begin
+ *
+ * Context: the load of the module, before any namespace has a ring.
+ */
+void hb_event_init(void);
+
+/**
  * hb_event_ring_new() - make the ring of a namespace
  * @hn: the namespace, which has none yet
  *

@@ -48,7 +48,7 @@ def later(look):
 def watch(b):
     """Call it before a fault. Returns a function that waits for the state and its time."""
     time.sleep(1)       # A service may come up once a second.
-    since = b.do("stats-get")["events"] + 1
+    since = b.next_event()
     return lambda: later(lambda: next((
         (f"{event['service-to']} ({event.get('service-reason')})", event["monotonic-ns"])
         for event in b.events(since)), None))

@@ -101,7 +101,7 @@ class Peer:
 
     def __init__(self, a, name):
         self.a, self.name = a, name
-        self.seen = a.do("stats-get")["events"]
+        self.seen = a.next_event() - 1
 
     def set(self, **attrs):
         """Returns a time before the request."""

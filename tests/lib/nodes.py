@@ -232,6 +232,9 @@ class Node:
         return [event for page in self.ynl.dump("event-get", {"since": since})
                 for event in page.get("event", [])]
 
+    def next_event(self):
+        return self.ynl.dump("event-get", {"since": 2 ** 64 - 1})[0]["next"]
+
     def hbctl(self, *words):
         """Exit code and output."""
         done = subprocess.run((HBCTL, "-n", self.space, *map(str, words)), check=False,
@@ -252,7 +255,7 @@ class Node:
                 item["maintenance-us"] = "on"
         counters = self.do("stats-get")
         return ([steady(item) for item in items],
-                [self.last_change(counters["events"]), *(counters[key] for key in STEADY)])
+                [self.last_change(self.next_event() - 1), *(counters[key] for key in STEADY)])
 
     def last_change(self, last):
         """The number of the last event, without the stalls that a busy host causes."""

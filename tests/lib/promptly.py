@@ -43,7 +43,7 @@ class Event:
     """The next event with these fields that a node reports from now on"""
 
     def __init__(self, node, kind, **fields):
-        self.node, self.since = node, node.do("stats-get")["events"] + 1
+        self.node, self.since = node, node.next_event()
         self.fields = {"type": kind, **dashed(fields)}
 
     def __str__(self):

@@ -92,7 +92,7 @@ def dead(*nodes):
 def test_panic(a, b):
     """Each node hears of it from the other one, and drops the other copies."""
     def told(node):
-        return [(event["to"], event["reason"]) for event in node.events(since[node]["events"] + 1)]
+        return [(event["to"], event["reason"]) for event in node.events(since[node]["next"])]
 
     def copies(node):
         return node.do("stats-get")["rx-drop-replay"] - since[node]["rx-drop-replay"]
@@ -100,7 +100,7 @@ def test_panic(a, b):
     load_helper("hb_panic")
     for address in ("addr4", "10.8.0."), ("addr6", "fd08::"):
         meet(a, b, *address, multiplier=255)
-        since = {node: node.do("stats-get") for node in (a, b)}
+        since = {node: {**node.do("stats-get"), "next": node.next_event()} for node in (a, b)}
         with dead(a, b):
             write(TELL, "1")
             wait_for("all copies", lambda: min(copies(a), copies(b)) >= GASPS - 1)

@@ -89,7 +89,7 @@ def is_ready(node):
 def is_told(a, b):
     """Does b learn of a panic?"""
     check("a is", b.peer("a")["state"], "up")
-    since = b.do("stats-get")["events"] + 1
+    since = b.next_event()
     load_helper("hb_panic")
     write("/sys/module/hb_panic/parameters/tell", "1")
     run("rmmod", "hb_panic")

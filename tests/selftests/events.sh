@@ -35,6 +35,7 @@ caught_up()
 test_storm()
 {
 	local pid
+	before=$(($(next_event "$A") - 1))
 	numbered "$COUNT" "peer-new name=s:p%s path=[ addr4=4:10.0.0.2 ] \
 interval-us=u32:$((INTERVAL_S * 1000000)) multiplier=u32:1 enabled=u32:0 auth=u32:0" |
 		in_ns "$A" genl - || fail "adding"
@@ -47,12 +48,12 @@ interval-us=u32:$((INTERVAL_S * 1000000)) multiplier=u32:1 enabled=u32:0 auth=u3
 		in_ns "$A" genl - || fail "enabling"
 	busywait events_are -ge $((3 * COUNT)) || fail "not all came up"
 	kill -STOP $pid $!
-	stopped=$(stat "$A" events)
-	note "at the stop: $stopped events"
+	stopped=$(($(next_event "$A") - 1))
+	note "at the stop: $((stopped - before)) events"
 	slowwait events_are -ge $((4 * COUNT)) || fail "not all died"
 	kill -CONT $pid $!
 	last=$(($(next_event "$A") - 1))
-	check_eq "events" "$last" $((4 * COUNT))
+	check_eq "events" "$((last - before))" $((4 * COUNT))
 	for pid in fast stopped tiny; do
 		slowwait caught_up $pid || fail "$pid is not done"
 	done
@@ -105,7 +106,7 @@ check_summary()
 	check_eq "dead for $1" "$(value dead)" "$COUNT"
 	check_eq "told twice" "$(value twice)" 0
 	check_eq "faults in the order" "$(value faults)" 0
-	check_eq "all numbers" $(($(value events) + $(value lost))) $((last - COUNT))
+	check_eq "all numbers" $(($(value events) + $(value lost))) $((last - before - COUNT))
 }
 
 # The socket of `tiny` holds a few of the deaths, and the ring may not hold all others.
@@ -126,7 +127,7 @@ test_listeners()
 
 test_ring_is_consecutive()
 {
-	local facts newest kept i
+	local facts newest i
 	# shellcheck disable=SC2046 # numbers of the listeners
 	kill $(jobs -p)
 	# These are more events than the ring holds.
@@ -135,19 +136,22 @@ test_ring_is_consecutive()
 		hb "$A" peer enable all
 	done
 	last=$(($(next_event "$A") - 1))
-	check_num "events" "$last" -gt $KEPT
+	check_num "events" $((last - before)) -gt $KEPT
 	mapfile -t facts < <(hb "$A" -j events | jq -c --argjson last "$last" "length,
 		.[0].seq, .[-1].seq, ($UNSTALLED | map(select(.seq > \$last))),
 		(map(.seq) == [range(.[0].seq; .[0].seq + length)]),
 		(group_by(.peer) | all(map(.monotonic_ns) | . == sort))")
 	newest=${facts[2]}
-	kept=$((newest < KEPT ? newest : KEPT))
-	check_eq "events kept" "${facts[0]}" "$kept"
-	check_eq "first" "${facts[1]}" $((newest - kept + 1))
+	check_eq "events kept" "${facts[0]}" $KEPT
+	check_eq "first" "${facts[1]}" $((newest - KEPT + 1))
 	check_num "newest" "$newest" -ge "$last"
 	check_eq "news after the last one" "${facts[3]}" "[]"
 	check_eq "all of them" "${facts[4]}" true
 	check_eq "time goes on for each peer" "${facts[5]}" true
+	check_eq "a monitor from the start" \
+		"$(hb "$A" -j monitor since 1 --count 1 | jq -r .event | head -n 1)" lost
+	check "a warning for a time" grep -q "no longer kept" \
+		<(hb "$A" events since 1d --lines 1 2>&1)
 }
 
 test_since()
@@ -159,7 +163,7 @@ test_since()
 	check_eq "what is to come" \
 		"$(hb "$A" -j events since $((last + 1)))" "[]"
 	check_eq "what is far away" \
-		"$(hb "$A" -j events since 18446744073709551615)" "[]"
+		"$(hb "$A" -j events since 18446744073709551615 2> /dev/null)" "[]"
 	check_eq "warnings when nothing has happened since" "$(hb "$A" -j monitor \
 		since $((last + 1)) --duration 10ms 2>&1 > /dev/null)" ""
 	hb "$A" -j monitor since $((last - 99)) --count 100 > "$TMP/on"

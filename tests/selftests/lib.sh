@@ -617,7 +617,7 @@ UNSTALLED='map(select(.event != "stall"))'
 # next_event NS: the number that the next event will get
 next_event()
 {
-	echo $(($(stat "$1" events) + 1))
+	hb "$1" events since 18446744073709551615 2>&1 | sed -n 's/.* its next is //p'
 }
 
 # changes NS SINCE: the changes of state from a number on, as "peer>state reason"

@@ -64,7 +64,7 @@ class Side:
     def __init__(self, node, other, attrs):
         self.node, self.other = node, other
         self.began = node.do("stats-get")
-        self.since, self.seen, self.told = self.began["events"] + 1, 0, []
+        self.since, self.seen, self.told = node.next_event(), 0, []
         self.listener = node.client()
         self.listener.ntf_subscribe("events")
         node.do("peer-new", {"name": other.name, **TIMING, **attrs})

@@ -42,10 +42,6 @@ def events(node, since):
             if event["type"] in ("state", "path") and not is_edit(event)]
 
 
-def next_event(node):
-    return node.ynl.dump("event-get", {})[0]["next"]
-
-
 def meet(a, b):
     for node in (a, b):
         node.do("peer-del", {"all": True})
@@ -67,7 +63,7 @@ def test_second_cable(a, b):
 def test_one_path_is_enough(a, b):
     """Cables fail in turn. The peer is up all the time."""
     for dev, index in (("eth0", 0), ("eth1", 1)):
-        since = next_event(a)
+        since = a.next_event()
         with a.silent(dev), b.silent(dev):
             wait_for(f"path {index} down", lambda: states(a, "b")[index] == "down")
             check("peer", a.peer("b")["state"], "up")
@@ -82,7 +78,7 @@ def test_one_path_is_enough(a, b):
 def test_all_paths_fail(a, b):
     """In every order, the death is told a detection time after the last heartbeat."""
     for order in (0, 1), (1, 0):
-        since = next_event(a)
+        since = a.next_event()
         with b.silent(f"eth{order[0]}"):
             wait_for("a path down", lambda: states(a, "b")[order[0]] == "down")
             with b.silent(f"eth{order[1]}"):
@@ -98,7 +94,7 @@ def test_all_paths_fail(a, b):
 
 
 def test_one_direction_fails(a, b):
-    since = next_event(b)
+    since = b.next_event()
     with a.silent("eth1"):
         wait_for("path 1 down at b", lambda: states(b, "a")[1] == "down")
         wait_for("a knows", lambda: a.path("b", 1)["state"] == "down" or
@@ -110,7 +106,7 @@ def test_one_direction_fails(a, b):
 
 def test_a_device_goes_down(a, b):
     """Its path says goodbye. The node does not."""
-    since = next_event(b)
+    since = b.next_event()
     a.ip("link set eth1 down")
     wait_for("path 1 down", lambda: states(b, "a")[1] == "down")
     check("reason", b.path("a", 1)["reason"], "device")
@@ -135,7 +131,7 @@ def test_the_carrier_is_lost(a, b):
         node.do("peer-set", {"name": name, "path": [{"addr4": f"10.2.0.{number}"}],
                              "interval-us": 1000000, "multiplier": 6})
     up((a, "b"), (b, "a"))
-    since = next_event(a)
+    since = a.next_event()
     switch.ip("link set port1 down")
     wait_for("the path is down", lambda: states(a, "b") == ["down"])
     check("peer and reason", (a.peer("b")["state"], a.path("b")["reason"]), ("up", "carrier"))
@@ -166,7 +162,7 @@ def test_a_port_goes_down(a, b):
             node.do("peer-new", {"name": name, "path": [{"addr4": f"10.5.0.{3 - number}"}],
                                  "auth": "none", "multiplier": 100})
         up((a, "b"), (b, "a"))
-        since = next_event(b)
+        since = b.next_event()
         a.ip("link set port0 down")
         heard = b.path("a")["rx-beats"]
         wait_for("heartbeats over port1", lambda: b.path("a")["rx-beats"] > heard + 3)
@@ -181,7 +177,7 @@ def test_a_device_goes_down_slowly(a, b):
     """hb hears nothing meanwhile, which is not the fault of the peer."""
     meet(a, b)
     a.do("path-del", {"name": "b", "path": [{"index": 0}]})
-    since = next_event(a)
+    since = a.next_event()
     with stalls(), open("/sys/module/hb_stall/parameters/going_down_ms", "wb", 0) as file:
         file.write(b"1000")
         began = time.monotonic_ns()
@@ -227,7 +223,7 @@ def test_addresses_change(a, b):
 def test_paths_come_and_go(a, b):
     """The peer stays up while one path is left."""
     meet(a, b)
-    since = next_event(a), next_event(b)
+    since = a.next_event(), b.next_event()
     a.do("path-del", {"name": "b", "path": [{"index": 0}]})
     a.do("path-set", {"name": "b", "path": [{"index": 1, "addr4": "10.1.0.2"}]})
     check("number", [path["index"] for path in a.peer("b")["path"]], [1])
@@ -267,7 +263,7 @@ def test_the_working_path_ends_first(a, b):
         a.do("peer-set", {"name": "b", **timing})
         b.do("peer-set", {"name": "a", **timing})
         time.sleep(0.3)
-        since = next_event(a)
+        since = a.next_event()
         with b.silent():
             if os.environ.get("HB_ICOUNT"):
                 with stalls() as stall:
@@ -294,7 +290,7 @@ def test_paths_follow_routes_and_devices(a, b):
             {"addr6": f"fd00::{number}"},
             {"addr4": f"10.1.0.{number}", "ifindex": index_of(node, "eth1")}]})
     up((a, "b"), (b, "a"))
-    since = next_event(a)
+    since = a.next_event()
     with b.silent("eth1"):
         wait_for("path 1 down", lambda: states(a, "b") == ["up", "down"])
     up((a, "b"), (b, "a"))
@@ -313,7 +309,7 @@ def test_only_one_node_knows_both_cables(a, b):
     meet(a, b)
     b.do("peer-set", {"name": "a", "path": [{"addr4": "10.0.0.1"}]})
     wait_for("one session", lambda: states(a, "b") == ["up", "down"])
-    since = next_event(a), next_event(b)
+    since = a.next_event(), b.next_event()
     time.sleep(2)
     check("events", (events(a, since[0]), events(b, since[1])), ([], []))
 
@@ -361,7 +357,7 @@ def test_one_address_is_enough_for_two_paths(a, b):
     wait_for("up", lambda: "up" in states(a, "b") and states(b, "a") == ["up"])
     wait_for("one path", lambda: states(a, "b").count("up") == 1)
     b_refuses_a_question()
-    since = next_event(a), next_event(b)
+    since = a.next_event(), b.next_event()
     time.sleep(2)
     for _ in range(2):
         b_refuses_a_question()
@@ -398,7 +394,7 @@ def the_spare_path_takes_over(a, b):
 def test_a_spare_path_waits_for_a_failure(a, b):
     """Lost heartbeats move no session, but a failure does in time."""
     with_a_spare_path(a, b, 10)
-    since = next_event(a), next_event(b)
+    since = a.next_event(), b.next_event()
     if os.environ.get("HB_ICOUNT"):
         lose(b, "10.0.0.2 numgen inc mod 10 < 3")
         time.sleep(3)
@@ -457,7 +453,7 @@ def test_one_path_is_slow(a, b):
         b.do("peer-new", {"name": "a", "path": both(1), **SHORT})
 
     def leaves_once(leave_and_return):
-        since = next_event(a)
+        since = a.next_event()
         leave_and_return()
         time.sleep(2)
         check(leave_and_return.__name__,
@@ -492,7 +488,7 @@ def test_a_second_path_holds_nobody(a, b):
 def test_a_thousand_peers_in_one_request(a, b):
     """With two paths each. Those that do not answer do not disturb b."""
     meet(a, b)
-    since = next_event(a)
+    since = a.next_event()
     a.do("change", {"peer-new": [{"name": f"p{n}", "auth": "none", "path": both(9)}
                                  for n in range(1000)]})
     check("peers", a.do("node-get")["peers"], 1001)

@@ -488,7 +488,7 @@ def test_incarnations(a, b):
     a.do("service-set", {"name": "pg", "state": "maintenance"})
     shell.end()
     is_program(b, numbers[-1], "maintenance", "ended")
-    said = b.hbctl("monitor", "since", str(b.do("stats-get")["events"]), "--count", "1", "--exec",
+    said = b.hbctl("monitor", "since", str(b.next_event() - 1), "--count", "1", "--exec",
                    "echo [$HB_SERVICE_INCARNATION $HB_SERVICE_PHASE]")[1]
     assert f"[{numbers[-1]} ended]" in said, said
     shell = Shell(a)

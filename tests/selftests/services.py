@@ -33,10 +33,6 @@ def news(node, since):
             for event in node.events(since) if event["type"] == "service"]
 
 
-def next_event(node):
-    return node.do("stats-get")["events"] + 1
-
-
 def learn(node, of, want):
     wait_for(f"{node.name} knows {want}", lambda: services(node, of) == want)
 
@@ -82,7 +78,7 @@ def test_same_bytes(a, b):
 @in_virtual_time
 def test_peers_learn(a, b):
     meet(a, b)
-    since, at_home = next_event(b), next_event(a)
+    since, at_home = b.next_event(), a.next_event()
     a.do("service-new", {"name": "pg"})
     a.do("service-new", {"name": "web", "state": "up"})
     learn(b, "a", {"pg": "stopped", "web": "up"})
@@ -208,8 +204,9 @@ def test_libhb_agrees(a, b):
         want = [(it["seq"], it["type"], it.get("peer", ""), it["to"] if it["type"] == "state" else "",
                  it.get("service", ""), it.get("service-to", ""), it.get("silence-ns", 0),
                  it["realtime-ns"]) for it in a.events()]
-        end = len(want) + 1
-        for since, got in ((0, want), (end - 1, want[-1:]), (end, []), (end + 1, ["read peers"])):
+        end, lost = want[-1][0] + 1, [*want, "read peers"]
+        for since, got in ((0, want), (1, want), (2, lost), (end - 1, want[-1:]), (end, []),
+                           (end + 1, lost), (2 ** 64 - 1, ["read peers"])):
             check(f"since {since}", (list(results(since)), get("next_seq", conn)), (got, end))
     lib.hb_close(conn)
 
@@ -219,7 +216,7 @@ def test_each_change_in_order(a, b):
     meet(a, b)
     a.do("service-new", {"name": "pg", "state": "up"})
     learn(b, "a", {"pg": "up"})
-    since, states = next_event(b), STATES[1:] * 6
+    since, states = b.next_event(), STATES[1:] * 6
     with a.silent(netem="loss 40%"), b.silent(netem="loss 40%"):
         put(a, "pg", *states)
         wait_for("all news", lambda: len(news(b, since)) >= len(states))
@@ -233,7 +230,7 @@ def test_missed_changes(a, b):
     a.do("service-new", {"name": "pg", "state": "up"})
     learn(b, "a", {"pg": "up"})
     for count in KEPT, KEPT + 1:
-        since = next_event(b)
+        since = b.next_event()
         with a.silent():
             put(a, "pg", *(("frozen", "up") * KEPT)[:count - 1], "failed")
             wait_for("down", lambda: b.peer("a")["state"] == "down")
@@ -260,7 +257,7 @@ def test_whole_table(a, b):
         assert time.monotonic() - began < 3, f"{time.monotonic() - began} s"
     put(a, names[0], *STATES)
     b.do("peer-del", {"all": True})
-    since = next_event(b)
+    since = b.next_event()
     b.do("peer-new", {"name": "a", "path": [{"addr4": "10.0.0.1"}], "auth": "none"})
     learn(b, "a", {**dict.fromkeys(names, "stopped"), names[0]: STATES[-1]})
     check("news", sorted(news(b, since)),
@@ -272,7 +269,7 @@ def test_another_number(a, b):
     meet(a, b)
     a.do("service-new", {"name": "pg", "state": "up"})
     learn(b, "a", {"pg": "up"})
-    since = next_event(b)
+    since = b.next_event()
     with a.silent():
         a.do("service-del", {"name": "pg"})
         a.do("service-new", {"name": "web", "state": "up"})
@@ -310,7 +307,7 @@ def test_new_life(a, b):
     a.do("node-set", {"name": "x"})
     a.do("node-set", {"name": "a"})
     a.do("service-del", {"name": "old"})
-    since = next_event(b)
+    since = b.next_event()
     a.do("peer-new", {"name": "b", "path": [{"addr4": "10.0.0.2"}], "auth": "none"})
     learn(b, "a", {"pg": "up"})
     check("news", news(b, since), [("pg", "up", "none"), ("old", "up", "none"),
@@ -411,7 +408,7 @@ def test_contradictions(a, b):
 def test_incarnations(a, b):
     """A new number or phase is news, also in a maintenance. The age stays that of the state."""
     meet(a, b)
-    firsts = next_event(a), next_event(b)
+    firsts = a.next_event(), b.next_event()
     a.do("service-new", {"name": "u", "unit": "u.service"})
     # A peer follows the changes only from the first heartbeat with news on.
     learn(b, "a", {"u": "unknown"})
@@ -445,7 +442,7 @@ def test_beside_full_views(a, b):
                "lease-time-us": 10 ** 7} for number in range(6)]
     for node in a, b:
         node.do("change", {"groups": {"group": groups}})
-    name, since = "n" * 63, next_event(b)
+    name, since = "n" * 63, b.next_event()
     a.do("service-new", {"name": name, "unit": "u.service"})
     report(a, name, "up", incarnation=7)
     learn(b, "a", {name: "up"})

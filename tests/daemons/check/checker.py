@@ -50,7 +50,7 @@ def becomes(node, wanted):
 
 @contextlib.contextmanager
 def undisturbed(node):
-    since = node.do("stats-get")["events"] + 1
+    since = node.next_event()
     yield
     check("news", [each for each in node.events(since) if each["type"] == "service"], [])
 

@@ -41,7 +41,7 @@ manager = Manager()
 @contextlib.contextmanager
 def news(node, *want):
     """The node reports exactly these changes of states and reasons."""
-    since = node.do("stats-get")["events"] + 1
+    since = node.next_event()
 
     def got():
         last, changes = {}, []
@@ -152,7 +152,7 @@ def test_each_invocation_is_an_incarnation(a, b):
     @contextlib.contextmanager
     def phases(*want):
         """Each change is the place of its number in the file, and the phase."""
-        since = b.do("stats-get")["events"] + 1
+        since = b.next_event()
 
         def got():
             return [pair for pair, _ in itertools.groupby(
