@@ -347,6 +347,20 @@ const struct hb_path_next *hb_change_path_next(const struct hb_peer_next *next,
 	return NULL;
 }
 
+/* The event of a new peer stands for its paths too. */
+static void hb_change_use_path(const struct hb_peer_next *next,
+			       const struct hb_path_next *its)
+{
+	if (hb_change_is_new(its->path)) {
+		hb_engine_add_path(next->peer, its->path);
+		if (next->op != HB_CHANGE_NEW)
+			hb_engine_report_address(its->path, HB_REASON_ADDED);
+	} else if (hb_change_moves(its)) {
+		hb_engine_move_path(its->path, &its->to, &its->local);
+		hb_engine_report_address(its->path, HB_REASON_MOVED);
+	}
+}
+
 void hb_change_use_paths(struct hb_peer_next *next)
 {
 	struct hb_path *path, *safe;
@@ -354,17 +368,13 @@ void hb_change_use_paths(struct hb_peer_next *next)
 
 	if (!next->npaths)
 		return;
-	for (i = 0; i < next->npaths; i++) {
-		path = next->path[i].path;
-		if (hb_change_is_new(path))
-			hb_engine_add_path(next->peer, path);
-		else if (hb_change_moves(&next->path[i]))
-			hb_engine_move_path(path, &next->path[i].to,
-					    &next->path[i].local);
-	}
+	for (i = 0; i < next->npaths; i++)
+		hb_change_use_path(next, &next->path[i]);
 	list_for_each_entry_safe(path, safe, &next->peer->paths, list) {
-		if (!hb_change_path_next(next, path))
-			hb_engine_del_path(path);
+		if (hb_change_path_next(next, path))
+			continue;
+		hb_engine_report_address(path, HB_REASON_REMOVED);
+		hb_engine_del_path(path);
 	}
 }
 

@@ -86,13 +86,14 @@ static int hb_nl_parse_service_deadline(const struct hb_nl_attrs *attrs,
 
 	if (!deadline)
 		return 0;
-	if (served->by_process || attrs->tb[HB_A_SERVICE_STATE])
+	if ((served->by_process && !*served->unit) ||
+	    attrs->tb[HB_A_SERVICE_STATE])
 		return hb_nl_refuse(attrs->extack, deadline, -EINVAL,
-				    "with a deadline, omit state, user, detect and unit");
+				    "with a deadline, omit state, user and detect");
 	served->deadline_us = nla_get_u32(deadline);
 	served->by_process = true;
-	served->state = HB_SERVICE_STATE_UNKNOWN;
-	served->reason = HB_SERVICE_REASON_NO_FOLLOWER;
+	served->check_state = HB_SERVICE_STATE_UNKNOWN;
+	served->check_reason = HB_SERVICE_REASON_NO_FOLLOWER;
 	return 0;
 }
 
@@ -180,7 +181,10 @@ static void hb_nl_report(struct genl_info *info, struct hb_net *hn, u8 slot)
 		.phase = phase ? nla_get_u32(phase) : 0,
 	};
 
-	hb_services_report(hn, slot, &report);
+	if (info->attrs[HB_A_SERVICE_RENEW])
+		hb_services_report_check(hn, slot, &report);
+	else
+		hb_services_report(hn, slot, &report);
 }
 
 /* The follower names the unit, because the service may have a new one. */
@@ -338,13 +342,21 @@ static int hb_change_service(struct hb_change *c, const struct nlattr *nest,
 	return 0;
 }
 
-/* A service that gets a deadline keeps its state, which is then bounded. */
-static bool hb_change_replaces_service(const struct hb_served *old,
-				       const struct hb_served *next)
+/* A service that gets a deadline keeps its state, which is then bounded. So
+ * does a service that keeps its unit. But the follower learns of a new unit
+ * only from an event, which a service that is unknown already would not have.
+ */
+static bool hb_change_replaces_service(const struct hb_services *services,
+				       u8 slot, const struct hb_served *next)
 {
+	const struct hb_served *old = &services->served[slot];
+
 	if (next->deadline_us)
-		return false;
-	return old->deadline_us || strcmp(old->unit, next->unit);
+		return *next->unit && strcmp(old->unit, next->unit) &&
+		       READ_ONCE(services->slot[slot].state) ==
+		       HB_SERVICE_STATE_UNKNOWN;
+	return strcmp(old->unit, next->unit) ||
+	       (old->deadline_us && !*next->unit);
 }
 
 /* Finds the services that go. Returns how many services there will be. */
@@ -361,7 +373,7 @@ static unsigned int hb_change_count_services(struct hb_change *c)
 		if (slot < 0)
 			continue;
 		named |= BIT_ULL(slot);
-		if (hb_change_replaces_service(&services->served[slot],
+		if (hb_change_replaces_service(services, slot,
 					       &next->served[i]))
 			next->gone |= BIT_ULL(slot);
 	}
@@ -423,24 +435,39 @@ static void hb_change_use_service(struct hb_net *hn, u8 slot,
 	spin_unlock_bh(&hn->services->lock);
 }
 
-/* The process or the unit that has reported so far no longer counts. */
+/* The service gets a deadline, or another one, or loses it. The process or the
+ * unit that has reported so far no longer counts, unless that unit stays.
+ */
 static void hb_change_use_deadline(struct hb_net *hn, u8 slot,
 				   const struct hb_served *next)
 {
 	struct hb_served *served = &hn->services->served[slot], old;
+	bool same_unit = !strcmp(served->unit, next->unit);
 
-	if (served->deadline_us == next->deadline_us && served->listed)
+	if (served->deadline_us == next->deadline_us && served->listed &&
+	    same_unit)
 		return;
 	hb_owner_dismiss(hn, slot);
 	spin_lock_bh(&hn->services->lock);
 	old = *served;
 	*served = *next;
 	served->maintenance = old.maintenance;
-	if (old.state != HB_SERVICE_STATE_STOPPED) {
+	if (same_unit && *next->unit) {
 		served->state = old.state;
 		served->reason = old.reason;
+		served->incarnation = old.incarnation;
+		served->phase = old.phase;
 	}
-	hb_deadline_renew_locked(hn, slot);
+	if (!old.deadline_us) {
+		old.check_state = old.state;
+		old.check_reason = old.reason;
+	}
+	if (old.check_state != HB_SERVICE_STATE_STOPPED) {
+		served->check_state = old.check_state;
+		served->check_reason = old.check_reason;
+	}
+	if (next->deadline_us)
+		hb_deadline_renew_locked(hn, slot);
 	hb_services_update_locked(hn, slot);
 	spin_unlock_bh(&hn->services->lock);
 }
@@ -460,7 +487,8 @@ void hb_change_use_services(struct hb_change *c)
 		slot = hb_services_find(hn, next->name[i]);
 		if (slot < 0)
 			hb_services_add(hn, next->name[i], &next->served[i]);
-		else if (next->served[i].deadline_us)
+		else if (next->served[i].deadline_us ||
+			 hn->services->served[slot].deadline_us)
 			hb_change_use_deadline(hn, slot, &next->served[i]);
 		else
 			hb_change_use_service(hn, slot, &next->served[i]);

@@ -72,6 +72,8 @@ static void hb_nl_switch_all(struct hb_net *hn, bool enabled, u8 reason,
 		/* The peers of another program are no part of the cluster. */
 		if (reason == HB_REASON_LEAVE && peer->cfg.owner)
 			continue;
+		if (reason == HB_REASON_LEAVE)
+			atomic64_set(&hn->left_until_ns, U64_MAX);
 		cfg = peer->cfg;
 		cfg.enabled = enabled;
 		hb_engine_configure(peer, &cfg, reason);

@@ -195,6 +195,8 @@ struct hb_pulse {
  * @path_index: finds the paths of a device or an address; has its own lock
  * @asleep: the machine goes, or sleeps: hb neither sends nor hears
  * @woke_ns: when the machine woke up last; like @asleep, softirq reads it
+ * @left_until_ns: when the node came back after hb was stopped, or U64_MAX
+ *	until then
  * @generation: counts changes, so that a dump can tell it was disturbed
  * @maintenance_ns: until when the node is in maintenance, or 0; written under
  *	@lock, read without one
@@ -238,6 +240,7 @@ struct hb_net {
 	struct hb_path_index path_index;
 	bool asleep;
 	u64 woke_ns;
+	atomic64_t left_until_ns;
 	u32 generation;
 	atomic64_t maintenance_ns;
 	atomic64_t abstains_ns;

@@ -78,9 +78,17 @@ static void hb_engine_do(struct hb_path *path, hb_engine_fn *fn, int arg)
 	local_bh_enable();
 }
 
+/* A node that has left is back when it starts or deletes a peer. */
+static void hb_engine_come_back(struct hb_peer *peer, u64 now)
+{
+	if (!peer->cfg.owner)
+		atomic64_cmpxchg(&peer->hn->left_until_ns, U64_MAX, now);
+}
+
 /* Under the lock under which the path becomes visible */
 static void hb_engine_begin(struct hb_path *path, u64 now)
 {
+	hb_engine_come_back(path->peer, now);
 	path->state = HB_STATE_INIT;
 	path->reason = HB_REASON_NONE;
 	path->since_ns = now;
@@ -279,6 +287,18 @@ void hb_engine_move_path(struct hb_path *path, const struct hb_addr *to,
 	hb_vrf_tidy(path->hn);
 }
 
+static void hb_engine_report(struct hb_path *path, struct hb_effects *fx,
+			     int reason, u64 now)
+{
+	hb_report_address(path, reason, now);
+	fx->flush = true;
+}
+
+void hb_engine_report_address(struct hb_path *path, u8 reason)
+{
+	hb_engine_do(path, hb_engine_report, reason);
+}
+
 void hb_engine_follow(struct hb_path *path)
 {
 	spin_lock(&path->peer->lock);
@@ -409,6 +429,7 @@ static void hb_engine_end(struct hb_peer *peer)
 	spin_lock(&peer->lock);
 	now = ktime_get_ns();
 	peer->dead = true;
+	hb_engine_come_back(peer, now);
 	hb_report_removed(peer, now);
 	hb_upcall_life_ended(peer, &fx, now);
 	hb_upcall_peer_changed(peer, false);

@@ -60,6 +60,16 @@ void hb_engine_move_path(struct hb_path *path, const struct hb_addr *to,
 			 const struct hb_local *local);
 
 /**
+ * hb_engine_report_address() - tell the subscribers what a request does to a
+ *	path
+ * @path: the path
+ * @reason: see hb_report_address()
+ *
+ * Context: process, under the namespace's lock.
+ */
+void hb_engine_report_address(struct hb_path *path, u8 reason);
+
+/**
  * hb_engine_follow() - a device came, went, or has another name or master
  * @path: the path; nothing is done unless it names a device
  *

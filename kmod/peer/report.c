@@ -111,19 +111,34 @@ void hb_report_removed(struct hb_peer *peer, u64 now)
 			HB_REASON_REMOVED, now);
 }
 
-void hb_report_path(struct hb_peer *peer, const struct hb_fact *fact, u8 from)
+static void hb_report_of_path(const struct hb_fact *fact, u8 from, u8 to,
+			      u8 reason)
 {
 	struct hb_path *path = fact->path;
 	struct hb_event ev = {
 		.type = HB_EVENT_TYPE_PATH,
 		.from = from,
-		.to = path->state,
-		.reason = path->reason,
+		.to = to,
+		.reason = reason,
 		.addr = path->route.to,
 	};
 
 	memcpy(ev.dev, path->route.local.dev, sizeof(ev.dev));
-	hb_report(peer, path, fact, &ev);
+	hb_report(path->peer, path, fact, &ev);
+}
+
+void hb_report_path(const struct hb_fact *fact, u8 from)
+{
+	hb_report_of_path(fact, from, fact->path->state, fact->path->reason);
+}
+
+void hb_report_address(struct hb_path *path, u8 reason, u64 now)
+{
+	const struct hb_fact fact = { .now = now, .path = path };
+	u8 from = reason == HB_REASON_ADDED ? HB_STATE_ADMIN_DOWN : path->state;
+	u8 to = reason == HB_REASON_REMOVED ? HB_STATE_ADMIN_DOWN : path->state;
+
+	hb_report_of_path(&fact, from, to, reason);
 }
 
 bool hb_report_mistake(struct hb_peer *peer, const struct hb_fact *fact)

@@ -69,11 +69,18 @@ void hb_report_removed(struct hb_peer *peer, u64 now);
 
 /**
  * hb_report_path() - a path has changed its state, and the peer has not
- * @peer: the peer
  * @fact: says which path
  * @from: the old state of the path
  */
-void hb_report_path(struct hb_peer *peer, const struct hb_fact *fact, u8 from);
+void hb_report_path(const struct hb_fact *fact, u8 from);
+
+/**
+ * hb_report_address() - the addresses of a peer change
+ * @path: the path that has the address
+ * @reason: HB_REASON_ADDED, HB_REASON_MOVED or HB_REASON_REMOVED
+ * @now: the time
+ */
+void hb_report_address(struct hb_path *path, u8 reason, u64 now);
 
 /**
  * hb_report_mistake() - a peer that is down had been alive

@@ -42,14 +42,23 @@ static void hb_roam_note_rival(struct hb_path *path, const struct hb_pdu *pdu,
 	hb_clues_other_life(path, pdu, path->rx_ns, ktime_get_ns());
 }
 
-/* NAT lets only packets from the address that the peer sends to pass. */
-static void hb_roam_move(struct hb_path *path, const struct hb_addr *to,
+/* NAT lets only packets from the address that the peer sends to pass. The first
+ * address comes with the peer's own event, and a new port is no news.
+ */
+static void hb_roam_move(struct hb_path *path, struct hb_effects *fx,
+			 const struct hb_addr *to,
 			 const struct in6_addr *source)
 {
+	bool moved = path->route.to.family &&
+		     !ipv6_addr_equal(&path->route.to.v6, &to->v6);
+
 	hb_route_lead(&path->route, to, &(struct hb_local) {});
 	hb_route_hold_source(&path->route, source);
 	hb_clues_moved(path);
 	hb_gasp_stale(path->peer);
+	if (moved)
+		hb_report_address(path, HB_REASON_MOVED, ktime_get_ns());
+	fx->flush |= moved;
 }
 
 int hb_roam_hear(struct hb_path *path, struct hb_effects *fx,
@@ -74,7 +83,7 @@ int hb_roam_hear(struct hb_path *path, struct hb_effects *fx,
 	if (hb_session_moves(&path->session, &was, pdu)) {
 		hb_drain_note(&path->drain, skb);
 		if (fx->elsewhere)
-			hb_roam_move(path, &from, &source);
+			hb_roam_move(path, fx, &from, &source);
 	}
 	/* Only the answer to a question leaves the path. */
 	if (pdu->echo || !fx->path)

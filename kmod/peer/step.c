@@ -201,7 +201,7 @@ void hb_step_path(struct hb_peer *peer, struct hb_effects *fx,
 	path->since_ns = fact->now;
 	if (peer->state != HB_STATE_UP || peer->since_ns == fact->now)
 		return;
-	hb_report_path(peer, fact, from);
+	hb_report_path(fact, from);
 	hb_upcall_path_changed(peer);
 	fx->flush = true;
 }

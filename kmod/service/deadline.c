@@ -24,6 +24,11 @@ static bool hb_deadline_has_stalled(const struct hb_deadline *d, u64 time,
 			      &stall);
 }
 
+static bool hb_deadline_is_stopped(const struct hb_net *hn)
+{
+	return (u64)atomic64_read(&hn->left_until_ns) == U64_MAX;
+}
+
 /* When to judge again, or 0 if the deadline has passed */
 static u64 hb_deadline_respite(struct hb_deadline *d, u64 time)
 {
@@ -33,6 +38,10 @@ static u64 hb_deadline_respite(struct hb_deadline *d, u64 time)
 	if (READ_ONCE(d->hn->asleep))
 		d->renewed_ns = now;
 	d->renewed_ns = max(d->renewed_ns, READ_ONCE(d->hn->woke_ns));
+	/* The checker starts with hb, and needs the whole time again. */
+	if (!hb_deadline_is_stopped(d->hn))
+		d->renewed_ns = max_t(u64, d->renewed_ns,
+				      atomic64_read(&d->hn->left_until_ns));
 	if (now < d->renewed_ns + time)
 		return d->renewed_ns + time;
 	if (d->excused || !hb_deadline_has_stalled(d, time, now))
@@ -57,8 +66,13 @@ static bool hb_deadline_judge_locked(struct hb_deadline *d)
 		hb_timer_arm(&d->timer, again);
 		return false;
 	}
-	served->state = HB_SERVICE_STATE_FAILED;
-	served->reason = HB_SERVICE_REASON_NO_FOLLOWER;
+	served->check_state = HB_SERVICE_STATE_FAILED;
+	served->check_reason = HB_SERVICE_REASON_NO_FOLLOWER;
+	/* The checker stops with hb, which says nothing about the server. */
+	if (hb_deadline_is_stopped(d->hn)) {
+		served->check_state = HB_SERVICE_STATE_UNKNOWN;
+		hb_deadline_renew_locked(d->hn, slot);
+	}
 	return hb_services_update_locked(d->hn, slot);
 }
 

@@ -115,18 +115,35 @@ static bool hb_services_has_program_news(const struct hb_service *service,
 		service->phase != served->phase);
 }
 
+/* A service with a unit and a check is up only if both say so. The unit tells
+ * best why the program is not there.
+ */
+static bool hb_services_check_decides(const struct hb_served *served)
+{
+	if (!served->deadline_us)
+		return false;
+	if (!*served->unit || served->state == HB_SERVICE_STATE_UP)
+		return true;
+	return served->state == HB_SERVICE_STATE_UNKNOWN &&
+	       served->check_state == HB_SERVICE_STATE_FAILED;
+}
+
 bool hb_services_update_locked(struct hb_net *hn, u8 slot)
 {
 	struct hb_services *services = hn->services;
 	struct hb_service *service = &services->slot[slot];
 	struct hb_served *served = &services->served[slot];
-	u8 reason = served->maintenance ? HB_SERVICE_REASON_NONE :
-					  served->reason;
-	u8 was = service->state;
+	u8 was = service->state, reason = served->reason;
 
 	lockdep_assert_held(&services->lock);
-	service->state = served->maintenance ? HB_SERVICE_STATE_MAINTENANCE :
-					       served->state;
+	service->state = served->state;
+	if (served->maintenance) {
+		service->state = HB_SERVICE_STATE_MAINTENANCE;
+		reason = HB_SERVICE_REASON_NONE;
+	} else if (hb_services_check_decides(served)) {
+		service->state = served->check_state;
+		reason = served->check_reason;
+	}
 	if (service->state != was || service->reason != reason)
 		service->since_ns = ktime_get_ns();
 	else if (!hb_services_has_program_news(service, served))
@@ -199,6 +216,31 @@ void hb_services_set(struct hb_net *hn, u8 slot, u8 state)
 	spin_unlock_bh(&services->lock);
 }
 
+/* Has the unit become active with a program that no test has seen at work? */
+static bool hb_services_has_started(const struct hb_served *served,
+				    const struct hb_report *report)
+{
+	if (report->state != HB_SERVICE_STATE_UP)
+		return false;
+	if (served->state != HB_SERVICE_STATE_UP &&
+	    served->state != HB_SERVICE_STATE_UNKNOWN)
+		return true;
+	return served->incarnation &&
+	       served->incarnation != report->incarnation;
+}
+
+void hb_services_report_check(struct hb_net *hn, u8 slot,
+			      const struct hb_report *report)
+{
+	struct hb_services *services = hn->services;
+
+	spin_lock_bh(&services->lock);
+	services->served[slot].check_state = report->state;
+	services->served[slot].check_reason = report->reason;
+	hb_services_update_locked(hn, slot);
+	spin_unlock_bh(&services->lock);
+}
+
 void hb_services_report(struct hb_net *hn, u8 slot,
 			const struct hb_report *report)
 {
@@ -206,6 +248,11 @@ void hb_services_report(struct hb_net *hn, u8 slot,
 	struct hb_served *served = &services->served[slot];
 
 	spin_lock_bh(&services->lock);
+	if (served->deadline_us && hb_services_has_started(served, report)) {
+		served->check_state = HB_SERVICE_STATE_UNKNOWN;
+		served->check_reason = HB_SERVICE_REASON_NO_FOLLOWER;
+		hb_deadline_renew_locked(hn, slot);
+	}
 	served->state = report->state;
 	served->reason = report->reason;
 	/* A follower that knows nothing knows of no new program either. */

@@ -20,8 +20,11 @@ struct hb_owner;
  * @user: may report for the service, like root
  * @detect_us: time in which a process has to report, or 0
  * @deadline_us: time in which a request has to renew the state, or 0
- * @state: enum hb_service_state, whether there is a maintenance or not
+ * @state: enum hb_service_state by the process, the unit or a script, whether
+ *	there is a maintenance or not
  * @reason: enum hb_service_reason
+ * @check_state: likewise by the renewals of the deadline, if there is one
+ * @check_reason: its reason
  * @maintenance: an operator works on the service
  * @by_process: processes report for the service: one has done so, or there is a
  *	user, a detection time, a unit or a deadline
@@ -41,6 +44,8 @@ struct hb_served {
 	u32 deadline_us;
 	u8 state;
 	u8 reason;
+	u8 check_state;
+	u8 check_reason;
 	bool maintenance;
 	bool by_process;
 	bool listed;
@@ -185,7 +190,7 @@ void hb_services_add(struct hb_net *hn, const char *name,
 void hb_services_set(struct hb_net *hn, u8 slot, u8 state);
 
 /**
- * hb_services_report() - say what became of the unit or check of a service
+ * hb_services_report() - say what became of the unit of a service
  * @hn: the node
  * @slot: number of the service
  * @report: the report
@@ -196,6 +201,9 @@ void hb_services_set(struct hb_net *hn, u8 slot, u8 state);
  */
 void hb_services_report(struct hb_net *hn, u8 slot,
 			const struct hb_report *report);
+/* The same for its check, which knows no program */
+void hb_services_report_check(struct hb_net *hn, u8 slot,
+			      const struct hb_report *report);
 
 /**
  * hb_services_update_locked() - tell what became of a service

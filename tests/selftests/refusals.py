@@ -513,8 +513,8 @@ def test_units(a, _b):
 
 
 def test_deadlines(a, _b):
-    for more in {"user": 0}, {"detect-us": 10000}, {"state": "up"}, {"unit": "u"}:
-        no(a, "EINVAL", "deadline-us", "with a deadline, omit state, user, detect and unit",
+    for more in {"user": 0}, {"detect-us": 10000}, {"state": "up"}:
+        no(a, "EINVAL", "deadline-us", "with a deadline, omit state, user and detect",
            "service-new", name="pg", deadline_us=10000, **more)
     yes(a, "service-new", name="pg", deadline_us=3600000000)
     yes(a, "service-new", name="web")

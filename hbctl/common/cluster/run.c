@@ -115,6 +115,9 @@ static int service_bind(struct hb_service_section *service,
 	if (!service->check)
 		return hb_group_refuse(group,
 				       "with Run, the Service needs a Check, because hb follows the unit itself");
+	if (service->unit)
+		return hb_group_refuse(group,
+				       "with Run, the Service needs no Unit, because hb follows the unit itself");
 	if (service->run)
 		return hb_group_refuse(group,
 				       "another group with Run has this Service already");

@@ -66,6 +66,8 @@ static enum hb_service_state state_after(const struct hb_service_spec *next,
 	enum hb_service_state state = now ? hb_uint(now, HB_A_SERVICE_STATE) :
 					    HB_SERVICE_STATE_STOPPED;
 
+	if (next->deadline_us && next->unit && !hb_unit_is_active(next->unit))
+		return HB_SERVICE_STATE_STOPPED;
 	if (next->deadline_us)
 		return state == HB_SERVICE_STATE_STOPPED ?
 		       HB_SERVICE_STATE_UNKNOWN : state;

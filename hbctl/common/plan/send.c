@@ -130,6 +130,8 @@ static void put_service(struct hb_conn *conn,
 		hb_put_uint(conn, HB_A_SERVICE_DETECT_US, spec->detect_us);
 	if (spec->deadline_us)
 		hb_put_uint(conn, HB_A_SERVICE_DEADLINE_US, spec->deadline_us);
+	if (spec->deadline_us && spec->unit)
+		hb_request_need(conn, HB_FEATURE_CHECKED_UNITS);
 	hb_nest_end(conn);
 }
 

@@ -27,6 +27,7 @@
 
 /* @last: the result that the journal has; at first, a success is no news
  * @active_ns: the start of the unit of Run that @streak belongs to
+ * @program: likewise for the service's own Unit, see program_read()
  */
 struct checker {
 	const char *name;
@@ -37,7 +38,7 @@ struct checker {
 	struct hb_runner runner;
 	struct streak streak;
 	struct hb_outcome last;
-	__u64 active_ns;
+	__u64 active_ns, program;
 };
 
 static __u64 timeout_ns(const struct checker *c)
@@ -146,6 +147,57 @@ static enum verdict test_take(struct checker *c)
 			   hb_clock_ns(CLOCK_MONOTONIC) / NS_PER_US);
 }
 
+/* A request would load the module again. */
+static bool has_module(void)
+{
+	return !access("/sys/module/hb", F_OK);
+}
+
+/* A number for the run of the service's Unit, or 0 while that unit is known not
+ * to run. Without a Unit, the number never changes.
+ */
+static __u64 program_read(const struct checker *c)
+{
+	const struct hb_rec *service = NULL;
+	struct hb_list all = { };
+	__u64 number = 1, state;
+
+	if (has_module() && !hb_services_get_of(c->conn, HB_OWN_NODE, 1, &all))
+		service = hb_checked_service(&all, c->name);
+	if (service && service->tb[HB_A_SERVICE_UNIT]) {
+		state = hb_uint(service, HB_A_SERVICE_STATE);
+		number = hb_uint(service, HB_A_SERVICE_INCARNATION) ?: 1;
+		if (state == HB_SERVICE_STATE_STOPPED ||
+		    state == HB_SERVICE_STATE_EXITED)
+			number = 0;
+	}
+	hb_list_free(&all);
+	return number;
+}
+
+/* Whether the same program has run since the last call */
+static bool program_stays(struct checker *c)
+{
+	__u64 was = c->program;
+
+	c->program = program_read(c);
+	if (c->program != was)
+		c->streak = (struct streak){ };
+	return was && c->program == was;
+}
+
+/* The tests of an earlier program say nothing about the present one. */
+static enum verdict own_test_take(struct checker *c)
+{
+	enum verdict verdict;
+
+	program_stays(c);
+	if (!c->program)
+		return VERDICT_KEEP;
+	verdict = test_take(c);
+	return program_stays(c) ? verdict : VERDICT_KEEP;
+}
+
 /* Whether the unit of Run has been active since the last call */
 static bool unit_stays_active(struct checker *c)
 {
@@ -195,12 +247,6 @@ static int unit_verdict_send(const struct checker *c, enum verdict verdict)
 	return verdict_send(c, rules_for_unit(verdict, up));
 }
 
-/* A request would load the module again. */
-static bool has_module(void)
-{
-	return !access("/sys/module/hb", F_OK);
-}
-
 /* "hbctl apply" restarts the checker, but that can fail or be interrupted. */
 static bool is_outdated(const struct checker *c)
 {
@@ -226,7 +272,7 @@ static int checker_run(struct checker *c)
 				       "the Check of %s has changed, so it needs a restart",
 				       c->name);
 		next_ns = hb_deadline(c->check.interval_us * NS_PER_US);
-		verdict = c->check.unit ? unit_test_take(c) : test_take(c);
+		verdict = c->check.unit ? unit_test_take(c) : own_test_take(c);
 		if (!has_module())
 			break;
 		err = c->check.unit ? unit_verdict_send(c, verdict) :
