@@ -11,20 +11,13 @@
 
 /* Settings of a peer */
 
-/* Programs that know only one time to return mean both with it. But they also
- * send its default when the operator has said nothing.
- */
 static void hb_change_parse_return(struct nlattr **tb, struct hb_peer_cfg *cfg)
 {
 	const struct nlattr *reboot = tb[HB_A_PEER_RETURN_WITHIN_US];
 	const struct nlattr *device = tb[HB_A_PEER_DEVICE_RETURN_US];
 
-	if (reboot) {
+	if (reboot)
 		cfg->return_within_us = nla_get_uint(reboot);
-		cfg->device_return_us = cfg->return_within_us;
-		if (cfg->return_within_us == HB_DEFAULT_RETURN_WITHIN_US)
-			cfg->device_return_us = HB_DEFAULT_DEVICE_RETURN_US;
-	}
 	if (device)
 		cfg->device_return_us = nla_get_uint(device);
 }

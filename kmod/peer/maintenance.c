@@ -79,27 +79,15 @@ static bool hb_maintenance_awaits(const struct hb_peer *peer)
 		hb_maintenance_is_cut_off(peer));
 }
 
-/* Does the time for a device come from that for a reboot, or has it no limit?
- * The two numbers have to tell, because programs compare and copy only what a
- * dump shows. A hidden flag would make the same settings act in two ways.
- */
-static bool hb_maintenance_has_one_time(const struct hb_peer_cfg *cfg)
-{
-	return !cfg->device_return_us ||
-	       cfg->device_return_us == cfg->return_within_us;
-}
-
-/* A goodbye must not make a short outage worse than a pulled cable would be. An
- * operator who has set one time for all absences gets exactly this time.
- */
+/* A goodbye must not make a short outage worse than a pulled cable would be. */
 static u64 hb_maintenance_patience_us(const struct hb_peer *peer)
 {
 	u64 us = peer->cfg.device_return_us;
 
 	if (!hb_maintenance_is_cut_off(peer))
 		return peer->cfg.return_within_us;
-	if (hb_maintenance_has_one_time(&peer->cfg))
-		return us;
+	if (!us)
+		return 0;
 	return max(us, div_u64(hb_peer_detect_ns(peer), NSEC_PER_USEC));
 }
 
@@ -184,14 +172,13 @@ void hb_maintenance_set(struct hb_peer *peer, u64 us)
 	spin_unlock_bh(&peer->lock);
 }
 
-/* The peer is up meanwhile, so a time that is meant for reboots is too long. */
+/* The peer is up meanwhile, so this time always has a limit. */
 void hb_maintenance_own_device(struct hb_path *path, u64 now)
 {
-	const struct hb_peer_cfg *cfg = &path->peer->cfg;
-	u64 us = cfg->device_return_us, allowed, until;
+	u64 us = path->peer->cfg.device_return_us, allowed, until;
 
-	if (hb_maintenance_has_one_time(cfg))
-		us = min_not_zero(us, (u64)HB_DEFAULT_DEVICE_RETURN_US);
+	if (!us)
+		us = HB_DEFAULT_DEVICE_RETURN_US;
 	until = hb_maintenance_until(us, path->since_ns);
 	allowed = hb_detect_allowed_ns(path);
 	if (until > path->silence.observed_ns + allowed)

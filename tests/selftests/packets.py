@@ -38,7 +38,7 @@ class Script:
         self.a, self.sock = a, FakePeer(b).sock
         self.own = Packet(1, BEAT, 0, HEADER.size, 3, incarnation=42, interval_us=100000,
                           min_rx_us=100, hold_us=NO_HOLD)
-        self.seen = a.do("stats-get")["events"]
+        self.seen = a.next_event() - 1
         a.do("change", {"node": {"name": "a"}, "peer-new": [
             {"name": "b", "path": [{"addr4": "10.0.0.2"}], "auth": "none"}]})
 
@@ -236,9 +236,10 @@ def test_goodbyes(a, b):
                           ("path-deleted", "left path-deleted", "down overdue"),
                           ("reboot", "left reboot", "down overdue"), ("panic", "down panic")):
         b.meet()
-        b.set(return_within_us=500000, maintenance_us=500000)
+        # For its device, a peer has at least the detection time.
+        b.set(return_within_us=1100000, device_return_us=500000, maintenance_us=500000)
         b.say(type=GOODBYE, reason=a.family.consts["reason"].entries[reason].value)
-        time.sleep(1.2)
+        time.sleep(1.8)
         check("events", [f"{event['to']} {event['reason']}" for event in b.events()[1:]], want)
         check(f"{reason}: votes", a.ynl.dump("member-get", {})[1]["votes"],
               want[-1] != "down absent")

@@ -44,15 +44,8 @@ def test_own_time(a, b):
     check_patience(a, b, S)
 
 
-def test_time_to_return_counts(a, b):
-    """Also if it is shorter than the detection time."""
-    meet(a, b, return_within_us=5 * S // US)
-    check_patience(a, b, 5 * S)
-
-
-def test_default_time_to_return_does_not_count(a, b):
-    """hbctl sends it with each apply."""
-    meet(a, b, return_within_us=600 * S // US, **FAST)
+def test_the_time_for_a_reboot_does_not_count(a, b):
+    meet(a, b, return_within_us=120 * S // US, **FAST)
     check_patience(a, b, 3 * S)
 
 

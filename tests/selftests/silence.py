@@ -87,7 +87,8 @@ def test_a_peer_that_reboots_is_expected_back(a, b):
         make_room_for_a_fake(a, b)
         fake = FakePeer(b)
         a.do("peer-new", {"name": "b", "path": [{"addr4": "10.0.0.2", "port": 7694}],
-                          "auth": "none", "multiplier": 255, "return-within-us": 2000000})
+                          "auth": "none", "multiplier": 255 if reason == REBOOT else 50,
+                          "return-within-us": 2000000 if reason == REBOOT else 0})
         fake.say(BEAT)
         wait_for("up", lambda: a.peer("b")["state"] == "up")
         a.do("peer-set", {"name": "b", "maintenance-us": maintenance})

@@ -69,11 +69,7 @@ class History:
         self.clocks.append((now_ns(), time.time_ns() - now_ns()))
 
     def configure(self, node, peer, settings):
-        """A time to return holds for devices too, unless it is the default."""
         changes = self.settings.setdefault((node, peer), [])
-        if within := settings.get("return_within_us"):
-            settings = {"device_return_us": DEFAULTS["device_return_us"]
-                        if within == DEFAULTS["return_within_us"] else within, **settings}
         changes.append((now_ns(), {**changes[-1][1], **settings}) if changes else
                        (0, {**DEFAULTS, **settings}))
 

@@ -105,10 +105,9 @@ class Verdicts:
 
     def patience(self, begin, end):
         """The shortest and the longest time to return, by the settings at the end. It is at
-        least the detection time, unless one time is set for all absences."""
+        least the detection time."""
         detect = self.detection(begin, end)
-        times = [max(settings["device_return_us"] * 1000,
-                     least * (settings["device_return_us"] != settings["return_within_us"]))
+        times = [max(settings["device_return_us"] * 1000, least)
                  for settings in during(self.history.settings[self.node, self.peer],
                                         end - SLACK_NS, end) for least in detect]
         return min(times), max(times)

@@ -129,9 +129,9 @@ static int command_check(const struct hb_service_section *service)
 {
 	if (!service->check)
 		return 0;
-	if (service->unit || service->detect.set)
+	if (service->detect.set)
 		return refuse(&service->at,
-			      "service %s: its Check judges it, so omit Unit and Detect",
+			      "service %s: its Check judges it, so omit Detect",
 			      service->name);
 	if (hb_check_deadline_us(service->check_interval.val,
 				 service->check_timeout.val,
@@ -149,7 +149,8 @@ static int service_check(const struct hb_cluster *cluster,
 	size_t nodes = service->nodes.text ? service->nodes.n :
 					     cluster->n_nodes;
 
-	if (service->unit && (service->user || service->detect.set))
+	if (service->unit && !service->check &&
+	    (service->user || service->detect.set))
 		return refuse(&service->at,
 			      "service %s: systemd judges a Unit, so omit User and Detect",
 			      service->name);
@@ -172,10 +173,9 @@ static int pair_check(const struct hb_cluster *cluster,
 	       name_check(cluster, &pair->at, pair->nodes[1]);
 }
 
-static int bounds_check(const struct hb_cluster *cluster,
-			const struct hb_node_section *node)
+static int bounds_check(const struct hb_node_section *node)
 {
-	struct hb_tuning tuning = hb_pair_tuning(cluster, node, node);
+	struct hb_tuning tuning = hb_pair_tuning(node, node);
 	const char *why = NULL;
 
 	if (tuning.detect.val != HB_DETECT_ADAPTIVE)
@@ -286,7 +286,7 @@ static int node_check(const struct hb_cluster *cluster,
 			      node->name, cluster->emptied.file ?
 			      "; an empty Address= drops the earlier ones" :
 			      "");
-	return bounds_check(cluster, node) ?: colon_check(cluster, node) ?:
+	return bounds_check(node) ?: colon_check(cluster, node) ?:
 	       hb_site_check(node, clash) ?:
 	       list_check(cluster, &node->watch) ?:
 	       roaming_check(cluster, node);
@@ -299,7 +299,7 @@ int hb_cluster_check_unlisted(const struct hb_cluster *cluster)
 	if (!cluster->members.engine)
 		return 0;
 	hb_node_inherit(cluster, &any);
-	return bounds_check(cluster, &any) ?:
+	return bounds_check(&any) ?:
 	       count_check(&any, services_common(cluster));
 }
 

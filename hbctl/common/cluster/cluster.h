@@ -141,8 +141,7 @@ struct hb_pair_section *hb_pair_find(const struct hb_cluster *cluster,
 /* How @self watches @peer. All is set, except for what needs a feature of the
  * module and is not in the file.
  */
-struct hb_tuning hb_pair_tuning(const struct hb_cluster *cluster,
-				const struct hb_node_section *self,
+struct hb_tuning hb_pair_tuning(const struct hb_node_section *self,
 				const struct hb_node_section *peer);
 
 /* self.c: the node that this machine is. Prints an error and returns NULL if

@@ -219,11 +219,9 @@ static void bounds_fill(struct hb_tuning *tuning)
 		*ceiling = MAX(*floor, MIN(10 * fixed, HB_CEILING_MAX_US));
 }
 
-struct hb_tuning hb_pair_tuning(const struct hb_cluster *cluster,
-				const struct hb_node_section *self,
+struct hb_tuning hb_pair_tuning(const struct hb_node_section *self,
 				const struct hb_node_section *peer)
 {
-	const struct hb_tuning *common = &cluster->defaults.tuning;
 	const struct hb_tuning *its = &peer->own.tuning;
 	const struct hb_tuning *pair = timing_of(&self->own.tuning, its);
 	struct hb_tuning tuning = { };
@@ -236,10 +234,6 @@ struct hb_tuning hb_pair_tuning(const struct hb_cluster *cluster,
 		*value = *hb_tuned(t->of_pair ? pair : its, t);
 		value->set = true;
 	}
-	/* An explicit ReturnWithin counts for a device too. */
-	if (!its->device_return.set && !common->device_return.set &&
-	    (its->return_within.set || common->return_within.set))
-		tuning.device_return.val = tuning.return_within.val;
 	bounds_fill(&tuning);
 	return tuning;
 }

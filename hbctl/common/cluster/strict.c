@@ -40,7 +40,7 @@ static int pair_check(const struct hb_cluster *cluster,
 
 	if (!self->own.strict.val || !hb_pair_is_linked(cluster, self, peer))
 		return 0;
-	tuning = hb_pair_tuning(cluster, self, peer);
+	tuning = hb_pair_tuning(self, peer);
 	if (!adapts(&tuning))
 		return 0;
 	return hb_fail_at(strict_at(cluster, self), HB_EXIT_USAGE,

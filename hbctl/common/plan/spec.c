@@ -130,7 +130,7 @@ static void peer_make(struct hb_peer_spec *peer,
 	memcpy(peer->paths.v, at.v, at.n * sizeof(*at.v));
 	peer->paths.n = at.n;
 	peer->port = (struct hb_value){ at.port, !hb_node_roams(node) };
-	peer->tuning = hb_pair_tuning(cluster, self, node);
+	peer->tuning = hb_pair_tuning(self, node);
 	peer->pair = hb_pair_find(cluster, self->name, node->name);
 	if (peer->pair)
 		peer->tuning.auth.val = HB_AUTH_PEER_KEY;

@@ -199,7 +199,7 @@ static int peers_add(struct config *config, const struct hb_node_section *self)
 		peer = &config->peers[config->n_peers++];
 		peer->name = node->name;
 		at = hb_site_contact(self, node);
-		tuning = hb_pair_tuning(&cluster, self, node);
+		tuning = hb_pair_tuning(self, node);
 		peer_fill(peer, &at, &tuning);
 		code = peer_keys_read(peer, self->name, &common);
 	}

@@ -11,6 +11,15 @@ from results import lost
 
 # Commands whose result was wrong in the release. Their exit code still counts. Say why here.
 CORRECTED = ()
+# Differences whose step is in the changelog. Empty this list with each release.
+ANNOUNCED = (
+    # ReturnWithin no longer sets DeviceReturn.
+    r"apply --diff < ReturnWithin=1m;\[Cluster];Key=k: no more > CHANGE .*",
+    r"apply --diff < \S*\[Node b];\S*ReturnWithin=1h: no more > CHANGE .*",
+    r"apply --diff < \S*ReturnWithin=10m: the exit code was 3, and is 0",
+    r"peer set b return-within 10m: no more > PEER_SET .* device-return-us=600000000",
+    r"config: no more DeviceReturn=3s",
+)
 
 
 def with_module(text, module):
@@ -64,6 +73,11 @@ def facts(command, lines):
 
 
 def compare(old, new):
+    return [line for line in differences(old, new)
+            if not any(re.fullmatch(f"hbctl {each}", line) for each in ANNOUNCED)]
+
+
+def differences(old, new):
     before, after = commands(old), commands(new)
     assert len(before) == len(after) > 0, f"{len(after)} of {len(before)} commands ran"
     for (command, was), (_, now) in zip(before, after, strict=True):

@@ -219,8 +219,9 @@ def test_commands_of_checks():
         says(service(f"Check={command}"), 2, cause)
     for command in "sh -c 'a ; b # c | d'", 'a --b="c ;d" e#f', "[ -e /a ]", "curl -w '%{a}' b?c":
         assert f"<{command}>" in meaning(service("# note", f"Check={command}")), command
-    for other in "Unit=a", "Detect=1s":
-        says(service("Check=a", other), 2, "omit Unit and Detect")
+    for unit in "", "Unit=a":
+        says(service("Check=a", unit, "Detect=1s"), 2, "omit Detect")
+    says(service("Check=a", "Unit=a", "User=root"), 0)
     says(service("CheckTimeout=2s"), 0, "has no Check")
     says(service("Check=a", "CheckFailures=0"), 2, "CheckFailures")
     says(service("Check=a", "CheckInterval=20min"), 2, "more than an hour")
