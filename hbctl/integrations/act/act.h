@@ -345,7 +345,7 @@ void members_watch(struct act *act);
 enum journal_kind { JOURNAL_ACTION, JOURNAL_WITHHELD, JOURNAL_FAILED };
 void __printf(3, 4) journal_say(enum journal_kind kind, const char *name,
 				const char *fmt, ...);
-void journal_event(struct hb_rec *event);
+void journal_event(const struct hb_rec *event);
 
 /* table.c */
 void table_make(struct act *act);

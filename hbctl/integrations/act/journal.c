@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Each kind of message has an ID, to find it with journalctl. */
 #include <stdarg.h>
-#include <string.h>
 
+#include "base/array.h"
 #include "integrations/act/act.h"
 #include "print/event.h"
 #include "print/fmt.h"
@@ -11,6 +11,7 @@
 #define ID_STATE	"c6f0d3d1ac2f4b0e8a40a1f8b1a7d0e1"
 #define ID_SERVICE	"5d28e0b7f4a14c6e9b03c7a1d86f52e9"
 #define ID_GROUP	"e4b96a1c07d84f35a2c8f1d07b5e63a9"
+#define ID_OTHER	"8b47d2e90c6a4f1d95e3a7b02f68c4d1"
 #define ID_ACTION	"3f1c1de2f1a24a8a9b7d5f6c0e9b42d7"
 #define ID_WITHHELD	"9a5e7c33d2f94c0fb3a8e6d4157f20bc"
 #define ID_FAILED	"71b0c4a8e6534f2f8d19c5a27b3e90f4"
@@ -44,79 +45,49 @@ static const char *number(__u64 value, char *buf, size_t size)
 #define TEXT(attr)	HB_ATTR(event, HB_A_EVENT_##attr)
 #define NUMBER(attr)	HB_FMT(number, hb_uint(event, HB_A_EVENT_##attr))
 
-static const char *verb_of(const char *state)
+/* The fields for which journalctl can search */
+#define ENTRY(id, priority, ...)					  \
+	((struct log_entry){ id, priority, .fields = {			  \
+		{ "HB_EVENT", TEXT(TYPE) }, { "HB_PEER", TEXT(PEER) },	  \
+		{ "HB_SEQ", NUMBER(SEQ) }, __VA_ARGS__			  \
+	} })
+
+/* Printing takes attributes out of the event, so it has to work on a copy. */
+static const char *line_text(const struct hb_rec *event, char *buf, size_t size)
 {
-	bool done = !strcmp(state, "left") || !strcmp(state, "exited");
+	struct hb_out out = { .fp = hb_need(fmemopen(buf, size, "w")) };
+	struct hb_event *copy = hb_need(hb_event_copy((const void *)event));
 
-	return done ? "has" : "is";
-}
-
-static void state_log(const struct hb_rec *event)
-{
-	const char *name = TEXT(PEER), *state = TEXT(TO), *why = TEXT(REASON);
-	bool down = hb_uint(event, HB_A_EVENT_TO) == HB_STATE_DOWN;
-	enum hb_reason reason = hb_uint(event, HB_A_EVENT_REASON);
-	int priority = down ? LOG_WARNING : LOG_NOTICE;
-	struct log_entry entry = { ID_STATE, priority, .fields = {
-		{ "HB_PEER", name }, { "HB_STATE", state },
-		{ "HB_REASON", why }, { "HB_SILENCE_NS", NUMBER(SILENCE_NS) },
-		{ "HB_SEQ", NUMBER(SEQ) },
-	} };
-
-	if (reason == HB_REASON_ABSENT)
-		log_write(&entry, "%s is %s (%s), which causes no action", name,
-			  state, why);
-	else if (down)
-		log_write(&entry, "%s is %s (%s), silent for %s", name, state,
-			  why, TEXT(SILENCE_NS));
-	else if (reason == HB_REASON_ADDED || reason == HB_REASON_REMOVED)
-		log_write(&entry, "the peer %s was %s", name, why);
-	else if (hb_uint(event, HB_A_EVENT_TO) == HB_STATE_ADMIN_DOWN &&
-		 reason == HB_REASON_WITHDRAWN)
-		log_write(&entry, "the session with %s is withdrawn", name);
-	else
-		log_write(&entry, "%s %s %s", name, verb_of(state), state);
-}
-
-static void service_log(const struct hb_rec *event)
-{
-	const char *name = TEXT(PEER), *service = TEXT(SERVICE);
-	const char *state = TEXT(SERVICE_TO), *why = TEXT(SERVICE_REASON);
-	struct log_entry entry = { ID_SERVICE, LOG_NOTICE, .fields = {
-		{ "HB_PEER", name }, { "HB_SERVICE", service },
-		{ "HB_SERVICE_STATE", state }, { "HB_REASON", why },
-		{ "HB_SEQ", NUMBER(SEQ) },
-	} };
-
-	log_write(&entry, hb_uint(event, HB_A_EVENT_SERVICE_REASON) ?
-		  "%s:%s %s %s (%s)" : "%s:%s %s %s", name, service,
-		  verb_of(state), state, why);
-}
-
-static void group_log(struct hb_rec *event)
-{
-	char text[2 * HB_FMT_SIZE] = "";
-	struct hb_out out = { .fp = fmemopen(text, sizeof(text), "w") };
-
-	if (!out.fp)
-		return;
-	hb_event_print(&out, false, event);
+	hb_event_print(&out, false, hb_event_rec(copy));
+	hb_event_free(copy);
 	fclose(out.fp);
-	log_write(&(struct log_entry){ ID_GROUP, LOG_NOTICE, .fields = {
-		{ "HB_EVENT", TEXT(TYPE) },
-		{ "HB_PEER", hb_str(event, HB_A_EVENT_PEER) },
-		{ "HB_GROUP", hb_str(event, HB_A_EVENT_GROUP) },
-		{ "HB_LEASE", NUMBER(LEASE) }, { "HB_SEQ", NUMBER(SEQ) },
-		{ "HB_REASON", TEXT(MOVE_REASON) },
-	} }, "%s", text);
+	return buf;
 }
 
-void journal_event(struct hb_rec *event)
+void journal_event(const struct hb_rec *event)
 {
-	if (hb_uint(event, HB_A_EVENT_TYPE) == HB_EVENT_TYPE_SERVICE)
-		service_log(event);
+	bool down = hb_uint(event, HB_A_EVENT_TO) == HB_STATE_DOWN;
+	char line[2 * HB_FMT_SIZE];
+
+	line_text(event, line, sizeof(line));
 	if (event->tb[HB_A_EVENT_GROUP])
-		group_log(event);
-	if (hb_uint(event, HB_A_EVENT_TYPE) == HB_EVENT_TYPE_STATE)
-		state_log(event);
+		log_write(&ENTRY(ID_GROUP, LOG_NOTICE,
+				 { "HB_GROUP", TEXT(GROUP) },
+				 { "HB_LEASE", NUMBER(LEASE) },
+				 { "HB_REASON", TEXT(MOVE_REASON) }),
+			  "%s", line);
+	else if (event->tb[HB_A_EVENT_SERVICE])
+		log_write(&ENTRY(ID_SERVICE, LOG_NOTICE,
+				 { "HB_SERVICE", TEXT(SERVICE) },
+				 { "HB_SERVICE_STATE", TEXT(SERVICE_TO) },
+				 { "HB_REASON", TEXT(SERVICE_REASON) }),
+			  "%s", line);
+	else if (hb_uint(event, HB_A_EVENT_TYPE) == HB_EVENT_TYPE_STATE)
+		log_write(&ENTRY(ID_STATE, down ? LOG_WARNING : LOG_NOTICE,
+				 { "HB_STATE", TEXT(TO) },
+				 { "HB_REASON", TEXT(REASON) },
+				 { "HB_SILENCE_NS", NUMBER(SILENCE_NS) }),
+			  "%s", line);
+	else
+		log_write(&ENTRY(ID_OTHER, LOG_NOTICE), "%s", line);
 }

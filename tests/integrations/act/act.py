@@ -73,8 +73,9 @@ def test_one_node_dies(fleet):
         answer.send(b"x")
         check("the other connection", spared.recv(1), b"x")
         death = next(event for event in here.events() if event.get("to") == "down")
-        has("n2 is down (timeout), silent for", "c6f0d3d1", 4, peer="n2", state="down",
-            reason="timeout", silence_ns=str(death["silence-ns"]), seq=str(death["seq"]))
+        has("DOWN     n2 up -> down reason timeout silent", "c6f0d3d1", 4, peer="n2", state="down",
+            event="state", reason="timeout",
+            silence_ns=str(death["silence-ns"]), seq=str(death["seq"]))
         has("tcp-abort: done because n2 is down", "3f1c1de2", 5, peer="n2")
         check("failures", actor.says("failed"), False)
 
@@ -113,13 +114,13 @@ def test_deaths_while_hb_act_is_away(fleet):
         actor = Actor(fleet, ready=False)
         actor.wait("because n2 is down")
         wait_for("no action runs", lambda: not os.listdir("/run/hb/busy"))
-        actor.wait("n3 is up")
+        actor.wait("UP       n3")
         check("n3", actor.says("because n3 is down"), False)
         actor.end(signal.SIGKILL)
         actor = Actor(fleet, ready=False)
     actor.wait("because n2 is up")
     check("again", actor.says("because n2 is down"), False)
-    check("old events", actor.says("n2 is down ("), False)
+    check("old events", actor.says("DOWN     n2"), False)
     actor.end()
 
 
@@ -151,7 +152,7 @@ def test_a_node_leaves(fleet):
         fleet.write(fleet.keys[:1])
         actor = Actor(fleet)
         fleet.nodes[1].hbctl("leave")
-        actor.wait("n2 has left")
+        actor.wait("n2 up -> left reason leave")
         time.sleep(0.5)
         check(setting, (content(fleet.track), os.listdir("/run/hb/dead")), (want, []))
         actor.end()
@@ -163,7 +164,7 @@ def test_an_absent_node_causes_no_action(fleet):
     with acting(fleet) as actor:
         here.do("peer-set", {"name": "n2", "return-within-us": 500000})
         check("leave", gone.hbctl("leave", "shutdown")[0], 0)
-        actor.wait("n2 is down (absent), which causes no action")
+        actor.wait("n2 left -> down reason absent")
         time.sleep(2)
         check("actions", (content(fleet.track), dead_set(here, "ip", "filter")), ("0", []))
         for node in here, gone:
@@ -424,7 +425,7 @@ def test_panics_count_for_the_limit(fleet):
             fake.say(BEAT)
             wait_for("up", lambda: here.peer(node.name)["state"] == "up")
             fake.say(GOODBYE, PANIC)
-            actor.wait(f"{node.name} is down (panic)")
+            actor.wait(f"{node.name} up -> down reason panic")
             # hb-act logs the event before it reads the peers. Two deaths would both be held.
             actor.wait(verdict)
             fake.sock.close()
@@ -497,8 +498,10 @@ def test_services(fleet):
     here, second, third = fleet.nodes[:3]
 
     def put(node, state):
+        before, = (each["state"] for each in node.ynl.dump("service-get", {"of-node": ""})
+                   if each["name"] == "pg")
         node.do("service-set", {"name": "pg", "state": state})
-        actor.wait(f"{node.name}:pg {'has' if state == 'exited' else 'is'} {state}")
+        actor.wait(f"{node.name} pg {before} -> {state}")
 
     def files(want):
         wait_for(f"files {want}", lambda: want == "".join(
@@ -536,7 +539,8 @@ def test_services(fleet):
             put(third, "failed")
             actor.wait("no actions for n3:pg: the service failed on 3 nodes")
             files("110-")
-            has("n3:pg is failed", "5d28e0b7", 5, peer="n3", service="pg", service_state="failed")
+            has("n3 pg up -> failed", "5d28e0b7", 5, peer="n3", service="pg",
+                service_state="failed")
             for state in "up", "maintenance", "up", "stopped", "up":
                 second.do("service-set", {"name": "web", "state": state})
                 wait_for(state, lambda: content(f"{fleet.track}.web") == "01"[state != "up"] and

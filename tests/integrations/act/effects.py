@@ -209,7 +209,7 @@ def test_a_death_is_in_the_journal_of_hb(fleet):
             wait_for("journald", lambda: os.path.exists(JOURNAL))
             with running(fleet, "Action=tcp-abort"), fleet.nodes[1].silent():
                 wait_for("the action", lambda: "tcp-abort: done because n2 is down" in logged())
-                assert "n2 is down (timeout)" in logged()
+                assert "n2 up -> down reason timeout" in logged()
         finally:
             journald.kill()
             shutil.rmtree("/run/systemd")

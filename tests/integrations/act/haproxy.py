@@ -537,7 +537,7 @@ def test_the_last_server_outlasts_restarts(fleet):
                 proxy.ask("set server web/other state ready")
                 time.sleep(0.7)
                 check("states", proxy.states(), {"n2": DOWN, "other": UP})
-            fleet.actor.wait("n2 is up")
+            fleet.actor.wait("UP       n2")
             fleet.actor.lines.clear()
             proxy.reload()
 
@@ -837,7 +837,7 @@ def test_haproxy_hangs(fleet):
         wait_for("a fault", lambda: faults(fleet))
         check("why", faults(fleet)[0][2], "HAProxy: no end after 10 s")
         put(fleet, "up")
-        fleet.actor.wait("n2:web is up")
+        fleet.actor.wait("n2 web failed -> up")
         proxy.process.send_signal(signal.SIGCONT)
         wait_for("no fault", lambda: faults(fleet) == [] and is_idle())
         check("states", proxy.states(), {"n2": UP})

@@ -240,7 +240,7 @@ def test_many_die_at_once(fleet):
     second.end()
     first.end()
     check("starts", handled() - before, collections.Counter(wanted))
-    said = [line.split()[0] for line in first.lines + second.lines if " is down (" in line]
+    said = [line.split()[1] for line in first.lines + second.lines if line.startswith("DOWN ")]
     check("events", sorted(said), sorted(wanted))
 
 

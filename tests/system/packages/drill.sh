@@ -323,7 +323,7 @@ actions()
 	ok "a unit starts when the node dies" wait_active failover
 	ok "the journal has the death" journalctl --grep down HB_PEER=web-2 HB_STATE=down \
 		MESSAGE_ID=c6f0d3d1ac2f4b0e8a40a1f8b1a7d0e1
-	ok "so has the journal of hb" journalctl -u hb --grep "web-2 is down"
+	ok "so has the journal of hb" journalctl -u hb --grep "web-2 up -> down"
 	ok "the other unit stops" sh -c '! systemctl is-active client'
 	ok "it can't start" sh -c '! systemctl start client'
 	ip link set web-2 master br0
