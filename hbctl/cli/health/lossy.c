@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* An overloaded or lossy network serves few clients, but its paths can all be
  * up at the moment of a check. They lose many heartbeats, or fail and return.
+ * The second needs a search through all events, so only a holder looks for it.
  */
 #include <string.h>
 
@@ -11,6 +12,8 @@
 #define OFTEN		3
 /* A path that has been up for so long has recovered. */
 #define CALM_NS		(10 * NS_PER_SEC)
+#define HOW \
+	"Look for an overloaded port or a bad cable at both ends. 'hbctl path' shows the losses."
 
 /* The event of a peer concerns the path that was heard last. But when a peer
  * comes up, its paths can come up without events of their own.
@@ -59,22 +62,17 @@ static unsigned int failures_count(struct hb_health *health,
 	return n;
 }
 
-/* What is wrong with a path, or NULL */
-static const char *trouble_text(struct hb_health *health,
-				const struct hb_rec *peer,
-				const struct hb_rec *path, char *buf,
-				size_t size)
+void hb_losses_examine(struct hb_health *health, const struct hb_rec *peer)
 {
-	unsigned int n;
-
-	if (hb_uint(path, HB_A_PATH_STATE) != HB_STATE_UP)
-		return NULL;
-	if (hb_uint(path, HB_A_PATH_LOSSY))
-		return "loses more than a tenth of its heartbeats";
-	n = failures_count(health, peer, path);
-	return n < OFTEN ? NULL :
-	       hb_fmt_printf(buf, size, "has failed %u times within a minute",
-			     n);
+	hb_for_each_path(path, peer)
+		if (hb_uint(path, HB_A_PATH_STATE) == HB_STATE_UP &&
+		    hb_uint(path, HB_A_PATH_LOSSY))
+			hb_symptom_add(health, hb_link_level(peer),
+				       HB_PROBLEM_LOSSY,
+				       HB_ATTR(peer, HB_A_PEER_NAME), HOW,
+				       "the path to %s at %s loses more than a tenth of its heartbeats",
+				       HB_ATTR(peer, HB_A_PEER_NAME),
+				       HB_FMT(hb_fmt_path, path));
 }
 
 /* Behind a gateway, the fault can be anywhere, as on the line to a cloud. */
@@ -91,8 +89,7 @@ void hb_lossy_examine(struct hb_health *health, const struct hb_rec *group,
 	unsigned int ifindex = hb_uint(address, HB_A_ADDRESS_IFINDEX);
 	const char *name = HB_ATTR(group, HB_A_GROUP_NAME);
 	struct hb_addr addr = hb_floating_of(address);
-	char buf[HB_FMT_SIZE];
-	const char *trouble;
+	unsigned int n;
 
 	hb_for_each(peer, health->peers->v, ifindex ? health->peers->n : 0) {
 		if (hb_maintenance_covers(*peer) ||
@@ -101,18 +98,17 @@ void hb_lossy_examine(struct hb_health *health, const struct hb_rec *group,
 				    hb_str(*peer, HB_A_PEER_NAME)))
 			continue;
 		hb_for_each_path(path, *peer) {
-			if (!is_in_network(path, ifindex))
+			if (hb_uint(path, HB_A_PATH_STATE) != HB_STATE_UP ||
+			    !is_in_network(path, ifindex))
 				continue;
-			trouble = trouble_text(health, *peer, path, buf,
-					       sizeof(buf));
-			if (!trouble)
+			n = failures_count(health, *peer, path);
+			if (n < OFTEN)
 				continue;
 			hb_symptom_add(health, HB_WARNING, HB_PROBLEM_FLOATING,
-				       name,
-				       "Look for an overloaded port or a bad cable at both ends. 'hbctl path' shows the losses.",
-				       "group %s: the path to %s %s, so clients may not reach %s",
-				       name, HB_ATTR(*peer, HB_A_PEER_NAME),
-				       trouble, HB_FLOATING(&addr));
+				       name, HOW,
+				       "group %s: the path to %s has failed %u times within a minute, so clients may not reach %s",
+				       name, HB_ATTR(*peer, HB_A_PEER_NAME), n,
+				       HB_FLOATING(&addr));
 			return;
 		}
 	}

@@ -218,6 +218,7 @@ void hb_peers_examine(struct hb_health *health,
 	hb_for_each(peer, health->peers->v, health->n_peers) {
 		peer_examine(health, *peer);
 		extra_time_examine(health, *peer);
+		hb_losses_examine(health, *peer);
 		if (machine->managed && !hb_peer_is_bfd(*peer) &&
 		    !hb_peer_is_owned(*peer))
 			pace_examine(health, *peer);

@@ -161,6 +161,7 @@ static bool follows_from_maintenance(const struct hb_health *health,
 	case HB_PROBLEM_NETWORK:
 		return strcmp(symptom->subject, hb_cause_words[HB_CAUSE_TWIN]);
 	case HB_PROBLEM_PEER_SILENT:
+	case HB_PROBLEM_LOSSY:
 		return true;
 	case HB_PROBLEM_FLOATING:
 		return isolated && !is_surely_vacant(health, symptom->subject);

@@ -2,6 +2,7 @@
 /* Which services do not work, or are not watched? */
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/parse.h"
 #include "base/systemctl.h"
@@ -170,6 +171,81 @@ static void loop_examine(struct hb_health *health, struct ends *ends,
 			       HB_FMT(name_text, service), n);
 }
 
+/* ReturnWithin: the longest among the peers, or 0 if one has no limit */
+static __u64 return_within_ns(const struct hb_health *health)
+{
+	__u64 us, longest = 0;
+
+	hb_for_each(peer, health->peers->v, health->peers->n) {
+		us = hb_uint(*peer, HB_A_PEER_RETURN_WITHIN_US);
+		if (hb_peer_is_bfd(*peer))
+			continue;
+		if (!us || us > UINT64_MAX / NS_PER_US)
+			return 0;
+		longest = MAX(longest, us);
+	}
+	return (longest ?: HB_DEFAULT_RETURN_WITHIN_US) * NS_PER_US;
+}
+
+/* A program may start only on the holder, and then needs its time there too. */
+static bool is_standby(const struct hb_health *health, __u64 lately_ns)
+{
+	hb_for_each(group, health->groups->list.v, health->groups->list.n)
+		if (hb_is_among_holders(health, *group) &&
+		    (!hb_uint(*group, HB_A_GROUP_HOLDS) ||
+		     hb_uint(*group, HB_A_GROUP_HOLDER_SINCE_NS) < lately_ns))
+			return true;
+	return false;
+}
+
+static size_t listed_count(const struct hb_health *health)
+{
+	size_t n = 0;
+
+	hb_for_each(service, health->services->v, health->services->n)
+		n += hb_uint(*service, HB_A_SERVICE_LISTED);
+	return n;
+}
+
+/* Each program gives its service an incarnation. A script gives none, but the
+ * first changes of a node only add the services of its file.
+ */
+static bool has_started(const struct hb_health *health,
+			const struct hb_rec *service)
+{
+	if (service->tb[HB_A_SERVICE_INCARNATION])
+		return true;
+	if (service->tb[HB_A_SERVICE_UNIT] || service->tb[HB_A_SERVICE_USER] ||
+	    service->tb[HB_A_SERVICE_DETECT_US])
+		return false;
+	return hb_uint(service, HB_A_SERVICE_CHANGE_NUMBER) >
+	       listed_count(health);
+}
+
+/* Only its own node knows that a service is in the file, and whether the node
+ * is a standby.
+ */
+static void start_examine(struct hb_health *health,
+			  const struct hb_rec *service)
+{
+	__u64 since_ns = hb_uint(service, HB_A_SERVICE_SINCE_NS), allowed_ns;
+	const char *name;
+
+	if (!hb_uint(service, HB_A_SERVICE_LISTED) ||
+	    hb_uint(service, HB_A_SERVICE_STATE) != HB_SERVICE_STATE_STOPPED ||
+	    has_started(health, service))
+		return;
+	allowed_ns = return_within_ns(health);
+	if (!allowed_ns || since_ns < allowed_ns ||
+	    is_standby(health, allowed_ns))
+		return;
+	name = HB_FMT(name_text, service);
+	hb_symptom_add(health, HB_WARNING, HB_PROBLEM_SERVICE, name,
+		       "See why its program does not start. If it is meant to stay off, run 'hbctl service set SERVICE state maintenance', or take this node out of its Nodes.",
+		       "service %s has never started in %s", name,
+		       HB_SECONDS(since_ns));
+}
+
 void hb_services_examine(struct hb_health *health)
 {
 	struct ends ends = { };
@@ -182,6 +258,7 @@ void hb_services_examine(struct hb_health *health)
 		    HB_SERVICE_STATE_MAINTENANCE)
 			service_examine(health, *service);
 		loop_examine(health, &ends, *service);
+		start_examine(health, *service);
 	}
 	free(ends.list.v);
 }

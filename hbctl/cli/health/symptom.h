@@ -87,7 +87,9 @@ void hb_forecast_examine(struct hb_health *health);
 void hb_fences_examine(struct hb_health *health);
 void hb_overrun_examine(struct hb_health *health);
 
-/* lossy.c: the paths on the device of an address that this node holds */
+/* lossy.c */
+void hb_losses_examine(struct hb_health *health, const struct hb_rec *peer);
+/* The paths on the device of an address that this node holds */
 void hb_lossy_examine(struct hb_health *health, const struct hb_rec *group,
 		      const struct hb_rec *address);
 

@@ -245,6 +245,32 @@ static void text_command(FILE *fp, const struct hb_tune_advice *a)
 	putc('\n', fp);
 }
 
+/* One long pause can decide the advice, although it has raised no alarm. */
+static void text_causes(FILE *fp, const struct hb_tune_data *d)
+{
+	static const char *const words[] = { "  rests on: ", "; " };
+	bool more = false;
+
+	if (hb_tune_hist_tail(&d->delay, 0)) {
+		fprintf(fp, "%sa pause of %s between two heartbeats",
+			words[more], SECONDS(d->delay.max));
+		more = true;
+	}
+	if (d->late.max > d->interval) {
+		fprintf(fp, "%sa pause of %s on this node", words[more],
+			SECONDS(d->late.max));
+		more = true;
+	}
+	if (d->longest) {
+		fprintf(fp, "%sa loss of %u%s in a row", words[more],
+			d->longest,
+			d->longest == HB_BURST_MAX ? " or more" : "");
+		more = true;
+	}
+	if (more)
+		putc('\n', fp);
+}
+
 static void text_evidence(FILE *fp, const struct hb_tune_advice *a)
 {
 	const struct hb_tune_data *d = a->model.data;
@@ -253,6 +279,7 @@ static void text_evidence(FILE *fp, const struct hb_tune_advice *a)
 	fprintf(fp,
 		"  seen: %.0f heartbeats in %s, %.0f lost; false alarms: %.0f\n",
 		d->beats, SECONDS(d->span), d->lost, d->mistakes);
+	text_causes(fp, d);
 	if (d->outages)
 		fprintf(fp,
 			"  outages: %.0f of up to %s; hb should report them, so they do not count as false alarms\n",

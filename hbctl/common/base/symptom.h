@@ -55,6 +55,7 @@ enum hb_level {
 	X(OLD_MODULE, "old-module", "old-module")			\
 	X(OLD_METRICS, "old-metrics", "old-metrics")			\
 	X(EXTRA_TIME, "extra-time", "extra-time")			\
+	X(LOSSY, "lossy-path", "lossy-path")				\
 	X(CARRIER_ONLY, "carrier-only", "carrier-only")			\
 	X(NETWORK, "network", "network")				\
 	/* Only doctor looks for these. */				\
