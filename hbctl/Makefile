@@ -27,7 +27,7 @@ DAEMON_DIRS := $(patsubst %/main.c,%,$(wildcard daemons/*/main.c integrations/*/
 ALL_DAEMONS := $(addprefix hb-,$(sort $(notdir $(DAEMON_DIRS))))
 # $(call folder,DAEMON)
 folder	= $(filter %/$(1:hb-%=%),$(DAEMON_DIRS))
-ALL_UNITS := $(notdir $(wildcard $(addprefix systemd/*.,service target timer)))
+ALL_UNITS := $(notdir $(wildcard $(addprefix systemd/*.,service target timer socket slice)))
 include compiler.mk libraries.mk
 DAEMONS	:= $(filter-out $(LEFT_OUT),$(ALL_DAEMONS))
 PROGRAMS := hbctl $(DAEMONS)

@@ -63,7 +63,7 @@ hb_cmd_fn hb_service_show, hb_service_wait, hb_service_run, hb_service_add,
 	hb_service_set, hb_service_del;
 hb_cmd_fn hb_group, hb_lease, hb_members, hb_apply, hb_config, hb_key_generate;
 hb_cmd_fn hb_events, hb_monitor, hb_workers, hb_wait, hb_move, hb_top;
-hb_cmd_fn hb_workers_show, hb_module_reload;
+hb_cmd_fn hb_watch, hb_workers_show, hb_module_reload;
 hb_cmd_fn hb_stats, hb_check, hb_metrics, hb_tune, hb_doctor, hb_patroni_setup;
 
 int hb_netns_enter(const char *name);
@@ -131,6 +131,7 @@ int hb_since_find(struct hb *hb, int argc, char **argv, __u64 *seq);
 int hb_events_read(struct hb *hb, __u64 since, struct hb_list *pages);
 /* monitor.c. HB_NOW begins with a snapshot. */
 int hb_monitor_from(struct hb *hb, __u64 since);
+/* subscriber.c */
 void hb_subscriber_protect(struct hb *hb);
 void hb_subscriber_buffer(struct hb *hb);
 
@@ -139,11 +140,6 @@ static inline int hb_look_ms(int left)
 {
 	return left < 0 || left > 100 ? 100 : left;
 }
-
-/* exec.c. @lasts is a tree for tsearch(), whose entries need free(). */
-void hb_exec_start(void **lasts, const char *peer, const char *command);
-/* Empty @lasts if all commands have ended. */
-void hb_exec_tidy(void **lasts);
 
 /* move.c */
 int hb_yield_set(struct hb *hb, const char *group, bool yields);

@@ -1,103 +1,125 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The commands of 'hbctl monitor --exec', in order for each peer.
- *
- * Each event gets its process at once, and that process waits for the one of
- * the peer's last event before it becomes the command. So the monitor keeps no
- * queue, never waits, and can end without dropping a command.
+/* What 'hbctl monitor --exec' tells its command. A helper has the queues, so
+ * the monitor waits for no command, and can end without dropping one.
  */
 #include <errno.h>
-#include <poll.h>
-#include <search.h>
-#include <signal.h>
 #include <stdlib.h>
-#include <string.h>
 #include <unistd.h>
-#include <sys/syscall.h>
-#include <sys/wait.h>
+#include <sys/socket.h>
 
-#include "base/array.h"
-#include "base/clock.h"
-#include "base/protect.h"
-#include "cli/cmd.h"
+#include "cli/exec.h"
+#include "print/fmt.h"
 
-/* A command that hangs must not hide the later events of its peer. */
-#define PATIENCE_NS	(30 * NS_PER_SEC)
+#define OF(name)	HB_A_EVENT_##name
 
-/* The process of a peer's last event. It begins with the name, for tsearch().
- */
-struct last {
-	char peer[HB_NAME_MAX + 1];
-	pid_t pid;
+/* An event has @attr, or else @of_service. */
+static const struct {
+	const char *name;
+	unsigned int attr, of_service;
+} variables[] = {
+	[HB_VAR_EVENT] = { "HB_EVENT", OF(TYPE) },
+	[HB_VAR_PEER] = { "HB_PEER", OF(PEER) },
+	[HB_VAR_FROM] = { "HB_FROM", OF(FROM), OF(SERVICE_FROM) },
+	[HB_VAR_STATE] = { "HB_STATE", OF(TO) },
+	[HB_VAR_REASON] = { "HB_REASON", OF(REASON), OF(SERVICE_REASON) },
+	[HB_VAR_SERVICE] = { "HB_SERVICE", OF(SERVICE) },
+	[HB_VAR_SERVICE_STATE] = { "HB_SERVICE_STATE", OF(SERVICE_TO) },
+	[HB_VAR_SERVICE_INCARNATION] = {
+		"HB_SERVICE_INCARNATION", OF(SERVICE_INCARNATION)
+	},
+	[HB_VAR_SERVICE_PHASE] = { "HB_SERVICE_PHASE", OF(SERVICE_PHASE) },
+	[HB_VAR_GROUP] = { "HB_GROUP", OF(GROUP) },
+	[HB_VAR_LEASE] = { "HB_LEASE", OF(LEASE) },
+	[HB_VAR_QUORUM] = { "HB_QUORUM", OF(QUORUM) },
+	[HB_VAR_SEQ] = { "HB_SEQ", OF(SEQ) },
+	[HB_VAR_INCARNATION] = { "HB_INCARNATION", OF(INCARNATION) },
+	[HB_VAR_BLAME] = { "HB_BLAME", OF(BLAME) },
 };
 
-static int last_compare(const void *a, const void *b)
+/* @output: the monitor's standard output, which the commands share */
+struct start {
+	struct hb *hb;
+	int output;
+};
+
+void hb_call_export(const struct hb_call *call)
 {
-	return strcmp(a, b);
+	for (unsigned int i = 0; i < HB_VARIABLES; i++)
+		setenv(variables[i].name, call->v[i], 1);
 }
 
-static struct last *last_need(void **lasts, const char *peer)
-{
-	struct last *last = hb_need(calloc(1, sizeof(*last))), **found;
-
-	snprintf(last->peer, sizeof(last->peer), "%s", peer);
-	found = hb_need(tsearch(last, lasts, last_compare));
-	if (*found != last)
-		free(last);
-	return *found;
-}
-
-/* The kernel reaps the children, so a stranger may have an old number now. */
-static bool has_child(idtype_t type, pid_t pid)
-{
-	siginfo_t info;
-
-	return !waitid(type, pid, &info, WEXITED | WNOHANG | WNOWAIT);
-}
-
-/* Returns a pidfd, or -1 if there is nothing to wait for. */
-static int last_open(const struct last *last)
-{
-	int fd;
-
-	if (!last->pid || !has_child(P_PID, last->pid))
-		return -1;
-	fd = (int)syscall(SYS_pidfd_open, last->pid, 0);
-	if (fd < 0 && has_child(P_PID, last->pid))
-		hb_warn("--exec: cannot wait for the last command of %s: %s",
-			last->peer, strerror(errno));
-	return fd;
-}
-
-/* posix_spawn() returns only when the child has run. The child is an ordinary
- * process, so real-time load would then delay the monitor too.
+/* Without the monitor's priority, load could fill the socket, and so stop the
+ * monitor.
  */
-void hb_exec_start(void **lasts, const char *peer, const char *command)
+static void helper_run(void *data, int sk)
 {
-	const struct sigaction reap = { .sa_flags = SA_NOCLDWAIT };
-	struct last *last = last_need(lasts, peer);
-	struct pollfd before = { last_open(last), POLLIN };
-	__u64 deadline = hb_deadline(PATIENCE_NS);
-	pid_t pid;
+	const struct start *start = data;
 
-	sigaction(SIGCHLD, &reap, NULL);
-	pid = fork();
-	if (!pid) {
-		if (before.fd >= 0)
-			poll(&before, 1, hb_time_left(deadline));
-		hb_shell_exec(command);
-	}
-	if (pid < 0)
-		hb_warn("--exec: %s", strerror(errno));
-	else
-		last->pid = pid;
-	if (before.fd >= 0)
-		close(before.fd);
+	dup2(start->output, STDOUT_FILENO);
+	close(start->output);
+	hb_subscriber_protect(start->hb);
+	hb_close(start->hb->conn);
+	hb_queues_run(sk, start->hb->opts.exec);
 }
 
-void hb_exec_tidy(void **lasts)
+int hb_exec_open(struct hb_helper *queues, struct hb *hb)
 {
-	if (!*lasts || has_child(P_ALL, 0))
-		return;
-	tdestroy(*lasts, free);
-	*lasts = NULL;
+	struct start start = { hb };
+	int code;
+
+	*queues = (struct hb_helper){
+		"hbctl-exec", helper_run, -1, .outlives = true,
+	};
+	if (!hb->opts.exec)
+		return 0;
+	start.output = dup(STDOUT_FILENO);
+	code = hb_helper_start(queues, &start);
+	close(start.output);
+	return code;
+}
+
+static int call_send(const struct hb_helper *queues, const struct hb_call *call)
+{
+	while (send(queues->sk, call, sizeof(*call), MSG_NOSIGNAL) < 0)
+		if (errno != EINTR)
+			return hb_helper_fail(queues);
+	return 0;
+}
+
+int hb_exec_event(const struct hb_helper *queues, const struct hb_rec *event)
+{
+	struct hb_call call;
+
+	if (queues->sk < 0)
+		return 0;
+	call = (struct hb_call){ };
+	for (unsigned int i = 0; i < HB_VARIABLES; i++) {
+		char *text = call.v[i];
+
+		hb_fmt_attr(event, variables[i].attr, text, sizeof(*call.v));
+		if (!*text && variables[i].of_service)
+			hb_fmt_attr(event, variables[i].of_service, text,
+				    sizeof(*call.v));
+	}
+	return call_send(queues, &call);
+}
+
+static void call_set(struct hb_call *call, enum hb_variable i, const char *text)
+{
+	snprintf(call->v[i], sizeof(*call->v), "%s", text);
+}
+
+int hb_exec_snapshot(const struct hb_helper *queues, const char *peer,
+		     const char *state, const char *reason,
+		     const char *incarnation)
+{
+	struct hb_call call = { .v[HB_VAR_EVENT] = "snapshot" };
+
+	if (queues->sk < 0)
+		return 0;
+	call_set(&call, HB_VAR_PEER, peer);
+	call_set(&call, HB_VAR_STATE, state);
+	call_set(&call, HB_VAR_REASON, reason);
+	call_set(&call, HB_VAR_INCARNATION, incarnation);
+	return call_send(queues, &call);
 }

@@ -53,7 +53,6 @@ static const struct habit {
 	{ "logs", "events" },
 	{ "history", "events" },
 	{ "follow", "monitor" },
-	{ "watch", "top" },
 	{ "keygen", "key generate" },
 	{ "genkey", "key generate" },
 	{ "reload", "apply" },
@@ -80,7 +79,7 @@ static const struct habit {
 	  "'hbctl peer set NAME' changes a peer, and 'hbctl node set' this node"
 	},
 	{ "subscribe", .advice =
-	  "'hbctl monitor' prints events as they happen" },
+	  "'hbctl watch' prints who is alive, and 'hbctl monitor' each event" },
 	{ "ping", .advice =
 	  "'hbctl path show PEER' shows the round trip time and the losses" },
 	{ "test", .advice = CHECK_FILE ", and 'hbctl check' the cluster" },

@@ -109,7 +109,7 @@ _hbctl_words()
 	peer+=" withdraw bfd-auth bfd-key bfd-key-send"
 
 	case ${words[*]} in
-	"") _hbctl_reply "status apply config node peer path service group lease move patroni members ok-to-stop leave module top monitor events workers wait check metrics stats tune doctor key help" ;;
+	"") _hbctl_reply "status apply config node peer path service group lease move patroni members ok-to-stop leave module top watch monitor events workers wait check metrics stats tune doctor key help" ;;
 	node) _hbctl_reply "show set del maintenance yield machine" ;;
 	"node yield") _hbctl_reply "end" ;;
 	"node maintenance" | "peer maintenance "*) _hbctl_reply "for end" ;;
@@ -133,7 +133,7 @@ _hbctl_words()
 		_hbctl_reply "$(_hbctl_column 3 path show "${words[2]}")"
 		;;
 	service) _hbctl_reply "show add set run wait del" ;;
-	"service show" | "service set" | "service run" | "service wait" | "service del") _hbctl_reply "$(_hbctl_services)" ;;
+	watch | "service show" | "service set" | "service run" | "service wait" | "service del") _hbctl_reply "$(_hbctl_services)" ;;
 	"service add "*) _hbctl_reply "state user detect unit" ;;
 	"service set "* | "service wait "*) _hbctl_reply "state" ;;
 	group | lease | move) _hbctl_reply "$(_hbctl_groups)" ;;

@@ -3,27 +3,25 @@
  * in order.
  */
 #include <errno.h>
-#include <limits.h>
 #include <poll.h>
 #include <search.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/socket.h>
 
 #include "base/array.h"
 #include "base/clock.h"
 #include "base/parse.h"
-#include "base/protect.h"
-#include "cli/cmd.h"
-#include "cli/module-state.h"
+#include "cli/exec.h"
 #include "print/event.h"
 #include "print/fmt.h"
+
+#define OF_PEER(attr)	HB_ATTR(peer, HB_A_PEER_##attr)
 
 /**
  * struct monitor - progress
  * @known: the names of the peers that exist for the reader, for tsearch()
- * @commands: of --exec, for hb_exec_start()
+ * @queues: runs the commands of --exec
  * @printed: number of events so far
  * @hurries: no line has left since the last wait
  * @continues: it has begun at an event, whose number means nothing to the next
@@ -36,7 +34,7 @@
 struct monitor {
 	struct hb *hb;
 	void *known;
-	void *commands;
+	struct hb_helper queues;
 	__u64 printed;
 	bool hurries;
 	bool continues;
@@ -97,6 +95,15 @@ static void sync_print(struct monitor *m, const struct hb_list *peers)
 	m->synced = true;
 }
 
+static void exec_check(struct monitor *m, int code)
+{
+	if (!code)
+		return;
+	m->queues.sk = -1;
+	m->code = code;
+	m->stop = true;
+}
+
 static void peer_print(struct monitor *m, const struct hb_rec *peer)
 {
 	struct hb_out *out = &m->hb->out;
@@ -106,6 +113,11 @@ static void peer_print(struct monitor *m, const struct hb_rec *peer)
 	hb_out_str(out, "peer", "", hb_str(peer, HB_A_PEER_NAME));
 	hb_out_attrs(out, peer, peer_line);
 	line_end(m);
+	if (m->queues.sk < 0)
+		return;
+	exec_check(m, hb_exec_snapshot(&m->queues, hb_str(peer, HB_A_PEER_NAME),
+				       OF_PEER(STATE), OF_PEER(REASON),
+				       OF_PEER(REMOTE_INCARNATION)));
 }
 
 static int name_compare(const void *a, const void *b)
@@ -144,6 +156,8 @@ static void gone_print(struct monitor *m, void **names, const char *reason)
 		hb_out_str(out, "state", "", "admin-down");
 		hb_out_str(out, "reason", "reason", reason);
 		line_end(m);
+		exec_check(m, hb_exec_snapshot(&m->queues, name, "admin-down",
+					       reason, ""));
 		name_remove(names, name);
 	}
 }
@@ -195,42 +209,6 @@ static void snapshot_print(struct monitor *m)
 	hb_forget(m->hb);
 }
 
-/* Start the command of --exec, and do not wait for it. */
-static void event_exec(struct monitor *m, const struct hb_rec *event)
-{
-	static const struct {
-		const char *name;
-		unsigned int attr, of_service;
-	} vars[] = {
-		{ "HB_EVENT", HB_A_EVENT_TYPE }, { "HB_PEER", HB_A_EVENT_PEER },
-		{ "HB_FROM", HB_A_EVENT_FROM, HB_A_EVENT_SERVICE_FROM },
-		{ "HB_STATE", HB_A_EVENT_TO },
-		{ "HB_REASON", HB_A_EVENT_REASON, HB_A_EVENT_SERVICE_REASON },
-		{ "HB_SERVICE", HB_A_EVENT_SERVICE },
-		{ "HB_SERVICE_STATE", HB_A_EVENT_SERVICE_TO },
-		{ "HB_SERVICE_INCARNATION", HB_A_EVENT_SERVICE_INCARNATION },
-		{ "HB_SERVICE_PHASE", HB_A_EVENT_SERVICE_PHASE },
-		{ "HB_GROUP", HB_A_EVENT_GROUP },
-		{ "HB_LEASE", HB_A_EVENT_LEASE },
-		{ "HB_QUORUM", HB_A_EVENT_QUORUM },
-		{ "HB_SEQ", HB_A_EVENT_SEQ },
-		{ "HB_INCARNATION", HB_A_EVENT_INCARNATION },
-		{ "HB_BLAME", HB_A_EVENT_BLAME },
-	};
-	char text[HB_FMT_SIZE];
-	unsigned int i;
-
-	for (i = 0; i < ARRAY_SIZE(vars); i++) {
-		hb_fmt_attr(event, vars[i].attr, text, sizeof(text));
-		if (!*text && vars[i].of_service)
-			hb_fmt_attr(event, vars[i].of_service, text,
-				    sizeof(text));
-		setenv(vars[i].name, text, 1);
-	}
-	hb_exec_start(&m->commands, hb_str(event, HB_A_EVENT_PEER),
-		      m->hb->opts.exec);
-}
-
 static void event_note(struct monitor *m, const struct hb_rec *event)
 {
 	if (hb_uint(event, HB_A_EVENT_TYPE) != HB_EVENT_TYPE_STATE)
@@ -243,15 +221,20 @@ static void event_note(struct monitor *m, const struct hb_rec *event)
 
 static void event_print(struct monitor *m, struct hb_rec *event)
 {
+	auto incarnation = event->tb[HB_A_EVENT_SERVICE_INCARNATION];
+	auto phase = event->tb[HB_A_EVENT_SERVICE_PHASE];
+
 	hb_event_print(&m->hb->out, !m->hb->opts.no_timestamp, event);
 	hb_out_line_end(&m->hb->out);
+	/* A line of text takes these out, but the command needs them. */
+	event->tb[HB_A_EVENT_SERVICE_INCARNATION] = incarnation;
+	event->tb[HB_A_EVENT_SERVICE_PHASE] = phase;
 	if (m->hurries && !event->next) {
 		fflush(m->hb->out.fp);
 		m->hurries = false;
 	}
 	event_note(m, event);
-	if (m->hb->opts.exec)
-		event_exec(m, event);
+	exec_check(m, hb_exec_event(&m->queues, event));
 	m->printed++;
 	if (m->hb->opts.count && m->printed >= m->hb->opts.count)
 		m->stop = true;
@@ -267,7 +250,6 @@ static void monitor_take(struct monitor *m)
 	int ret = HB_EVENT;
 
 	m->hurries = true;
-	hb_exec_tidy(&m->commands);
 	while (!m->stop && !m->unloaded && ret > 0) {
 		ret = hb_next_event(m->hb->conn, &event);
 		if (ret == HB_EVENT)
@@ -340,27 +322,6 @@ static void monitor_loop(struct monitor *m)
 	}
 }
 
-/* The limit of the system does not apply to root. */
-static void set_rcvbuf(int fd, __u64 size)
-{
-	int bytes = size < INT_MAX / 2 ? size : INT_MAX / 2;
-
-	if (setsockopt(fd, SOL_SOCKET, SO_RCVBUFFORCE, &bytes, sizeof(bytes)))
-		setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &bytes, sizeof(bytes));
-}
-
-void hb_subscriber_buffer(struct hb *hb)
-{
-	set_rcvbuf(hb_fd(hb->conn), hb->opts.rcvbuf);
-}
-
-/* Most users may not, and the command works all the same. */
-void hb_subscriber_protect(struct hb *hb)
-{
-	if (hb_protection_is_wanted())
-		hb_protect_if_allowed(hb->conn);
-}
-
 /* A reader that continues has these peers from its last monitor. */
 static int peers_note(struct monitor *m)
 {
@@ -390,24 +351,20 @@ static void node_check(struct hb_conn *conn)
 int hb_monitor_from(struct hb *hb, __u64 since)
 {
 	struct monitor m = { .hb = hb, .continues = since != HB_NOW };
-	__u64 next;
 
+	if (hb_exec_open(&m.queues, hb))
+		return HB_EXIT_KERNEL;
 	hb_subscriber_protect(hb);
 	hb_subscriber_buffer(hb);
 	hb_on_gap(hb->conn, gap_print, &m);
 	if (hb_subscribe(hb->conn, since))
 		return hb_request_fail(hb->conn, "monitor", NULL);
 	node_check(hb->conn);
-	next = hb_next_seq(hb->conn);
-	if (since != HB_NOW && since > next)
-		hb_warn("event %llu is yet to come, the next is %llu; starting over",
-			since, next);
 	if (since != HB_NOW)
 		m.code = peers_note(&m);
 	if (!m.code)
 		monitor_loop(&m);
 	tdestroy(m.known, free);
-	tdestroy(m.commands, free);
 	return m.code;
 }
 

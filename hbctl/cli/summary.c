@@ -11,7 +11,7 @@ static const char everyday[] =
 	"Look at the cluster:\n"
 	"  hbctl                   show this node and its peers\n"
 	"  hbctl group             show who holds each virtual IP or lease\n"
-	"  hbctl top               watch the peers live\n"
+	"  hbctl top               show the peers live\n"
 	"  hbctl check             say whether hb protects this node, for monitoring\n"
 	"  hbctl doctor            find the cause of a problem\n"
 	"\n"
@@ -27,6 +27,7 @@ static const char everyday[] =
 	"  hbctl node maintenance  announce work on this node, so that it raises no alarm\n"
 	"\n"
 	"Follow failures:\n"
+	"  hbctl watch             print who is alive, after each change\n"
 	"  hbctl monitor           print events as they happen\n"
 	"  hbctl events            print earlier events\n"
 	"  hbctl workers           say who is ready, paused or lost\n";

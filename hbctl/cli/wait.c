@@ -9,7 +9,6 @@
 
 #include "base/clock.h"
 #include "cli/cmd.h"
-#include "cli/module-state.h"
 #include "cluster/roster.h"
 #include "print/fmt.h"
 

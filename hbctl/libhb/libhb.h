@@ -27,6 +27,8 @@ struct hb_group_list;
 struct hb_peer_config;
 struct hb_group_config;
 struct hb_change;
+struct hb_watch;
+struct hb_entry;
 struct sockaddr;
 struct sockaddr_storage;
 
@@ -358,6 +360,25 @@ enum hb_blame hb_event_blame_id(const struct hb_event *event);
 /* Deadlines without a grace for stalls and queues */
 void hb_change_set_strict(struct hb_change *change, bool strict);
 bool hb_node_is_strict(const struct hb_node *node);
+
+/* The functions below have the version HB_0.10. */
+
+/* Who is alive: the list of the nodes, or of those that have a service */
+int hb_watch_open(struct hb_conn *conn, const char *service,
+		  struct hb_watch **watch);
+void hb_watch_close(struct hb_watch *watch);
+int hb_watch_fd(const struct hb_watch *watch);
+int hb_watch_update(struct hb_watch *watch);
+const struct hb_entry *hb_watch_at(const struct hb_watch *watch, size_t index);
+bool hb_watch_is_partial(const struct hb_watch *watch);
+const char *hb_watch_trouble(const struct hb_watch *watch);
+const char *hb_entry_node(const struct hb_entry *entry);
+bool hb_entry_alive(const struct hb_entry *entry);
+const char *hb_entry_address(const struct hb_entry *entry, size_t index);
+const char *hb_entry_state(const struct hb_entry *entry);
+const char *hb_entry_reason(const struct hb_entry *entry);
+uint64_t hb_entry_incarnation(const struct hb_entry *entry);
+enum hb_blame hb_entry_blame_id(const struct hb_entry *entry);
 
 #ifdef __cplusplus
 }

@@ -286,6 +286,11 @@ struct hb_module {
 [[nodiscard]] int hb_module_read(struct hb_conn *conn,
 				 struct hb_module *module);
 
+/* Unlike a request, this does not make the kernel load the module. */
+bool hb_module_is_loaded(void);
+/* Likewise for hb_reconnect(). Returns -ENOPKG while there is no module. */
+int hb_module_rejoin(struct hb_conn *conn);
+
 /* The names of the features that this program knows, with commas between */
 void hb_features_text(__u64 features, char *buf, size_t size);
 

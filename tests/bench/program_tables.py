@@ -11,7 +11,8 @@ from layout import in_page, table
 
 Records = list[dict[str, Any]]
 # The tables, with their unit
-KINDS = {"deadline": "µs", "killed": "µs", "panic": "ms", "command": "ms", "call": "ms"}
+KINDS = {"deadline": "µs", "killed": "µs", "panic": "ms", "command": "ms", "call": "ms",
+         "half": "ms"}
 NS = {"µs": 1e3, "ms": 1e6}
 
 

@@ -41,6 +41,7 @@ CALLS = ("hb_get_peers", "hb_get_services", "hb_get_peer", "hb_get_node", "hb_su
          "hb_commit")
 LINES = {"hbctl monitor": rb"DOWN +p1 ",
          "hbctl -j monitor": rb'"event":"state","peer":"p1".*"to":"down"',
+         "hbctl -j watch": rb'"node":"p1","alive":false',
          "hbctl workers": rb"PAUSED +p1 ",
          "hbctl workers state-file /run/hb/state": rb"PAUSED +p1 "}
 PATIENCE_S = 120    # for each row
@@ -131,6 +132,11 @@ def guarded(watcher: Watcher) -> Rows:
         "service add own", "service set own state up", "node")
 
 
+def mass_death(watcher: Watcher) -> Rows:
+    """This row comes after all others, because the peers stay dead."""
+    yield "half: hbctl -j watch", lambda: reactions.cpu_of_watch(watcher)
+
+
 def wireguard(peers: int) -> Rows:
     """The device stays in a namespace of its own, because deleting its peers takes minutes."""
     @functools.cache
@@ -180,7 +186,7 @@ def measure(word: str, pattern: str, build: str = "present") -> dict[str, int]:
     first = command("hbctl apply")
     watcher.settle()
     found = selected(iter([("command: hbctl apply, all peers new", lambda: first)]), pattern)
-    for rows in reads(), changes(watcher), deaths(watcher), guarded(watcher):
+    for rows in reads(), changes(watcher), deaths(watcher), guarded(watcher), mass_death(watcher):
         found |= selected(rows, pattern)
     watcher.close()
     return found

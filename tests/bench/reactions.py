@@ -10,6 +10,7 @@ import os
 import pathlib
 import re
 import select
+import signal
 import socket
 import statistics
 import subprocess
@@ -19,7 +20,7 @@ from collections.abc import Callable, Iterator
 
 import dplane_messages as dplane
 import nodes
-from watcher import KEY, PRIORITY, ROUTERS, Watcher, address, hbctl
+from watcher import INTERVAL_S, KEY, PRIORITY, ROUTERS, Watcher, address, hbctl
 
 DEATHS = 3
 TRACK = pathlib.Path(nodes.PLACE, "track")
@@ -158,6 +159,23 @@ def cpu_while_down(watcher: Watcher) -> int:
         each_ns = (used_ns() - before_ns) // DOWN_S
     watcher.revive()
     return each_ns
+
+
+def cpu_of_watch(watcher: Watcher) -> int:
+    """The ns of CPU time that the list takes while half of the peers die, one after the other"""
+    def used_ns() -> int:
+        return int(pathlib.Path(f"/proc/{process.pid}/schedstat").read_text().split()[0])
+    signal.alarm(0)
+    with subprocess.Popen(("hbctl", "-j", "watch"), stdout=subprocess.DEVNULL) as process:
+        time.sleep(10)
+        before_ns = used_ns()
+        watcher.mirror.send_signal(signal.SIGUSR1)
+        time.sleep(3 * INTERVAL_S + 5)
+        took_ns = used_ns() - before_ns
+        process.kill()
+    if hbctl("peer", "show", "state", "down").count("\n") < watcher.shape.peers // 2:
+        raise RuntimeError("too few peers have died")
+    return took_ns
 
 
 def bfdd_hear(link: socket.socket, data: bytes) -> list[int]:

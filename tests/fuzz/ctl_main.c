@@ -36,8 +36,11 @@ static void words_take(struct words *words)
 	while (replies.size && words->argc < 24) {
 		word = (const char *)replies.data;
 		len = strnlen(word, replies.size);
-		/* That command would run its words, and write to them. */
-		if (len && (len != 7 || strncasecmp(word, "workers", len)))
+		/* The first command would run its words, and write to them. The
+		 * second one would read the standard input.
+		 */
+		if (len && (len != 7 || strncasecmp(word, "workers", len)) &&
+		    (len != 5 || strncasecmp(word, "watch", len)))
 			word_add(words, word, len);
 		fuzz_take(&replies, len + 1);
 		if (!len)

@@ -51,6 +51,7 @@ declare -A groups=(
 	[fuzz]="clang-22 libclang-rt-22-dev make libc6-dev pkg-config libnl-3-dev
 		libnl-genl-3-dev libncurses-dev libb2-dev libsodium-dev libjansson-dev libyaml-dev"
 	[speakers]="jq"
+	[node]="nodejs"
 	[recipes]="haproxy keepalived nftables"
 	[patroni]="etcd-server etcd-client openssl patroni postgresql python3-etcd python3-psycopg2"
 	[engines]="etcd-server etcd-client serf"
@@ -85,6 +86,7 @@ declare -A servers=(
 # program of this name.
 declare -A stand_ins=(
 	[busybox-static]=busybox [libcurl4-openssl-dev]=libcurl-dev [qemu-system-x86]=qemu-system-x86_64
+	[nodejs]=node
 )
 
 # The names of the installed packages, and the names that they provide. A library for another

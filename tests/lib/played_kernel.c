@@ -25,8 +25,8 @@
 #include "plan/reviewer.h"
 #include "played_kernel.h"
 #include "fuzz.h"
+#include "cli/exec.h"
 #include "cli/health/symptom.h"
-#include "cli/module-state.h"
 #include "base/array.h"
 #include "cli/workers/views.h"
 #include "state/net.h"
@@ -45,7 +45,9 @@ int __wrap_getsockname(int fd, struct sockaddr *sa, socklen_t *len);
 int __wrap_clock_gettime(clockid_t clock, struct timespec *ts);
 int __wrap_poll(struct pollfd *pfd, nfds_t n, int timeout);
 struct hb_views __wrap_hb_views_read(void);
-void __wrap_hb_exec_start(void **lasts, const char *peer, const char *command);
+int __wrap_hb_exec_open(struct hb_helper *queues, struct hb *hb);
+ssize_t __wrap_send(int sk, const void *data, size_t size, int flags);
+ssize_t __real_send(int sk, const void *data, size_t size, int flags);
 int __wrap_hb_module_rejoin(struct hb_conn *conn);
 void __wrap_hb_protect_if_allowed(struct hb_conn *conn);
 int __wrap_hb_protect(struct hb_conn *conn, enum hb_role role);
@@ -185,11 +187,22 @@ int __wrap_clock_gettime(clockid_t clock, struct timespec *ts)
 	return 0;
 }
 
+/* The reader of 'hbctl watch' takes one list, and ends. */
+static bool is_reading;
+
+static int reader_poll(struct pollfd *pfd)
+{
+	is_reading = !is_reading;
+	pfd[0].revents = POLLIN;
+	pfd[1].revents = is_reading ? POLLOUT : POLLHUP;
+	return 2;
+}
+
 /* Time passes only here. Who waits forever sees the end of the module. */
 int __wrap_poll(struct pollfd *pfd, nfds_t n, int timeout)
 {
-	(void)pfd;
-	(void)n;
+	if (n == 2 && (is_reading || pfd[1].events == POLLOUT))
+		return reader_poll(pfd);
 	if (ctl_has_event())
 		return 1;
 	unloaded = timeout < 0 || timeout == 1000000;
@@ -221,7 +234,7 @@ bool __wrap_hb_module_is_loaded(void)
 /* 'hbctl monitor' and 'hbctl wait' would go on for ever with the next module. */
 int __wrap_hb_module_rejoin(struct hb_conn *conn)
 {
-	return hb_fault(conn, EIO, "no next module is played");
+	return is_reading ? 0 : hb_fault(conn, EIO, "no next module is played");
 }
 
 /* In the place of this machine's /run/hb, one 'hbctl workers' runs. */
@@ -239,16 +252,32 @@ struct hb_views __wrap_hb_views_read(void)
 	return all;
 }
 
-void __wrap_hb_exec_start(void **lasts, const char *peer, const char *command)
+/* The helper of --exec is a socket that no process has. */
+#define EXEC_SOCKET	1000000
+
+static const char *exec_command;
+
+int __wrap_hb_exec_open(struct hb_helper *queues, struct hb *hb)
 {
-	(void)lasts;
-	FUZZ_CHECK(peer);
-	printf("starts %s for %s %s: %s -> %s%s (%s)", command,
+	exec_command = hb->opts.exec;
+	queues->sk = exec_command ? EXEC_SOCKET : -1;
+	return 0;
+}
+
+ssize_t __wrap_send(int sk, const void *data, size_t size, int flags)
+{
+	const struct hb_call *call = data;
+
+	if (sk != EXEC_SOCKET)
+		return __real_send(sk, data, size, flags);
+	hb_call_export(call);
+	printf("starts %s for %s %s: %s -> %s%s (%s)", exec_command,
 	       getenv("HB_PEER"), getenv("HB_SERVICE"), getenv("HB_FROM"),
 	       getenv("HB_STATE"), getenv("HB_SERVICE_STATE"),
 	       getenv("HB_REASON"));
 	printf(" %s %s [%s,%s,%s]\n", getenv("HB_EVENT"), getenv("HB_SEQ"),
 	       getenv("HB_GROUP"), getenv("HB_LEASE"), getenv("HB_QUORUM"));
+	return size;
 }
 
 int __wrap_genl_ctrl_resolve(struct nl_sock *sk, const char *name)

@@ -28,7 +28,9 @@ hbctl/daemons/witness/* | tests/unit/* | tests/fuzz/core_* | tests/daemons/witne
 	;;
 tests/bench/count.c) flags+=(-Wno-unused-parameter) ;;
 tests/selftests/latency.c) flags+=(-Ihbctl/libhb -Itests/selftests/include) ;;
-hbctl/libhb/examples/* | tests/system/compat/* | tests/bench/*) flags+=(-Ihbctl/libhb) ;;
+hbctl/libhb/examples/* | hbctl/examples/* | tests/system/compat/* | tests/bench/*)
+	flags+=(-Ihbctl/libhb)
+	;;
 tests/daemons/* | tests/integrations/*) flags+=(-I.) ;;
 tests/selftests/*) flags+=(-Itests/selftests/include) ;;
 esac

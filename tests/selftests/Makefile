@@ -39,6 +39,8 @@ TEST_PROGS += floating_lists.py
 TEST_PROGS += floating_pair.py
 TEST_PROGS += floating_reach.py floating_standby.py
 TEST_PROGS += following.py
+TEST_PROGS += watch.py
+TEST_PROGS += queues.py
 TEST_PROGS += absent.py
 TEST_PROGS += roaming.py
 TEST_PROGS += forecast.py
@@ -114,6 +116,7 @@ TEST_PROGS += ../integrations/act/prompt_act.py
 
 TEST_FILES := files.sh isolate.sh lib.sh $(wildcard ../lib/*.py)
 TEST_GEN_FILES := disturb.so fakepeer flood genl mortal replay follow follow++ serve failover
+TEST_GEN_FILES += watch
 TEST_GEN_FILES += asker echoer follow-netlink latency resident.so
 TEST_GEN_MODS_DIR := modules
 
@@ -177,15 +180,16 @@ $(O)/libhb: $(wildcard $(LIBHB)/*) | $(O)
 		DESTDIR=$@.part PREFIX=/usr
 	$(Q)mv $@.part $@
 
-$(O)/follow $(O)/serve $(O)/failover: COMPILE := $(CC)
+$(O)/follow $(O)/serve $(O)/failover $(O)/watch: COMPILE := $(CC)
 $(O)/latency: COMPILE = $(HB_CC) $(HB_CPPFLAGS) $(HB_CFLAGS) $(CFLAGS)
 # The guests have no libstdc++, and only some compilers drop it by themselves.
 $(O)/follow++: COMPILE := $(CXX) -Wl,--as-needed -x c++
 $(O)/follow $(O)/follow++: $(LIBHB)/examples/follow.c
 $(O)/serve: $(LIBHB)/examples/serve.c
 $(O)/failover: $(LIBHB)/examples/failover.c
+$(O)/watch: $(LIBHB)/../examples/watch.c
 $(O)/latency: $(CURDIR)/latency.c $(HEADERS)
-$(O)/follow $(O)/follow++ $(O)/serve $(O)/failover $(O)/latency: $(O)/libhb
+$(O)/follow $(O)/follow++ $(O)/serve $(O)/failover $(O)/watch $(O)/latency: $(O)/libhb
 	@printf '  %-7s %s\n' CC $(@F)
 	$(Q)$(COMPILE) -Wall -Wextra -o $@ $(filter %.c,$^) -x none \
 		-Wl,-rpath,'$$ORIGIN/libhb/usr/lib' \

@@ -238,31 +238,6 @@ def test_the_guide(net):
                  {f"n2 down {first} local", f"n2 up {first}", f"n2 up {second}"})
 
 
-def test_commands_keep_the_order_of_their_peer(net):
-    """The command for a death needs 10 s for n2, and 50 s for n3."""
-    monitor = start(net, *net.nodes[1:])
-    script = ("[ $HB_EVENT = state ] || exit; case $HB_PEER$HB_STATE in "
-              "n2down) sleep 10;; n3down) sleep 50;; esac; echo ran $HB_PEER $HB_STATE")
-    with running(monitor, f"exec hbctl monitor --exec '{script}'") as (lines, process):
-        def ran():
-            return [line[4:] for line in lines() if line.startswith("ran ")]
-
-        wait_for("the snapshot", lambda: any(" sync " in line for line in lines()))
-        for node in net.nodes[:0:-1]:
-            with net.unplugged(node):
-                becomes(monitor, node.name, "down")
-            becomes(monitor, node.name, "up")
-        time.sleep(1)
-        check("its lines", sum(" UP " in line for line in lines()), 2)
-        process.terminate()
-        time.sleep(20)
-        check("n2 does not wait for n3", ran(), ["n2 down", "n2 up"])
-        time.sleep(12)
-        check("after 30 s", ran()[2:], ["n3 up"])
-        time.sleep(20)
-        check("nothing is killed", ran()[3:], ["n3 down"])
-
-
 def test_the_commands_of_a_flapping_peer_form_a_queue(net):
     """All events come while the first command runs."""
     monitor = start(net, *net.nodes[1:])

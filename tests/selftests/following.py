@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0
 #
-# A subscriber never keeps a wrong state. Three of them follow node a through random commands,
-# files, deaths, overflows and reloads of the module: the JSON monitor, libhb, and the example for
-# netlink. SEED selects the sequence, and ROUNDS its length.
+# A subscriber never keeps a wrong state. Four of them follow node a through random commands,
+# files, deaths, overflows and reloads of the module: the JSON monitor, its --exec, the list of
+# libhb, and the example for netlink. SEED selects the sequence, and ROUNDS its length.
 
 import contextlib
 import json
@@ -16,11 +16,14 @@ import sys
 import tempfile
 import time
 
-from nodes import HBCTL, HELPERS, ROOT, Node, add_both, check, main, plug, run, wait_for
+from nodes import HBCTL, HELPERS, Node, add_both, check, main, plug, run, wait_for
 
 KEPT = 8192             # events in the kernel's ring
 ADDRESSES = {"b": "10.0.0.2", "c": "10.1.0.2", **{f"x{i}": f"10.0.0.{10 + i}" for i in range(6)}}
 GONE = (None, "admin-down", "unknown")
+# The commands for a flood are slow, so that most of them are skipped.
+EXEC = """case $HB_EVENT in state | snapshot) echo $HB_PEER is $HB_STATE >&3; esac
+[ $HB_PEER != flood ] || sleep 10"""
 
 
 def does(node, *words):
@@ -41,7 +44,7 @@ class Subscriber(contextlib.ExitStack):
 
     def __init__(self, node, *command):
         super().__init__()
-        self.name, self.states, self.list = command[-1], {}, None
+        self.name, self.states, self.list = " ".join(command), {}, None
         path = f"{self.enter_context(tempfile.TemporaryDirectory())}/output"
         with open(path, "wb") as file:
             self.process = self.enter_context(subprocess.Popen(
@@ -70,7 +73,9 @@ class Subscriber(contextlib.ExitStack):
         elif not line.startswith("{"):
             peer, _, state = line.split(",")[0].split()
             (self.states if self.list is None else self.list)[peer] = state
-        elif "state" in (item := json.loads(line)):
+        elif "nodes" in (item := json.loads(line)):
+            self.states = {each["node"]: each["state"] for each in item["nodes"]}
+        elif "state" in item:
             self.states[item["peer"]] = item["state"]
 
 
@@ -88,8 +93,10 @@ class Operator(contextlib.ExitStack):
         self.configure()
         self.subscribers = [self.enter_context(Subscriber(a, *command)) for command in (
             (HBCTL, "-j", "monitor", "--rcvbuf", "65536"),
-            ("/usr/bin/python3", f"{ROOT}/hbctl/libhb/examples/follow.py"),
-            (f"{HELPERS}/follow-netlink",))]
+            (f"{HELPERS}/follow-netlink",),
+            ("sh", "-c", f'exec {HBCTL} monitor --rcvbuf 65536 --exec "$0" 3>&1 > /dev/null', EXEC),
+            (HBCTL, "-j", "watch"))]
+        self.watch = self.subscribers[-1]
 
     def apply(self, node, addresses):
         path = pathlib.Path(self.folder, "hb.conf")
@@ -172,8 +179,11 @@ class Operator(contextlib.ExitStack):
     def check(self):
         def wrong():
             truth = present(states(self.a))
+            listed = {"a": "up", **{name: truth[name] for name in truth
+                                    if truth[name] in ("up", "down")}}
             return {each.name: (said, truth) for each in self.subscribers
-                    if (said := each.read()) != truth}
+                    if (said := each.read()) != (listed if each is self.watch else truth) or
+                    (each is self.watch and set(each.states) != {"a", *states(self.a)})}
         try:
             wait_for("the agreement of all subscribers", lambda: not wrong())
         except AssertionError as error:
@@ -190,12 +200,13 @@ class Operator(contextlib.ExitStack):
             self.step()
         for each in self.subscribers:
             each.signal(signal.SIGCONT)
+        time.sleep(60)
         self.check()
 
 
 def told(node, command):
     """The events of a command"""
-    since = node.json("stats")[0]["events"] + 1
+    since = node.next_event()
     does(node, *command.split())
     keys = "event", "peer", "from", "state", "reason", "service", "service_to", "group"
     return [" ".join(event[key] for key in keys if key in event)
@@ -221,7 +232,7 @@ def test_what_comes_and_goes(a, b):
     does(a, "peer", "del", "r")
     check("another name", told(a, "node set name z"), ["service a db none", "service z db stopped"])
     check("a service goes", told(a, "service del db"), ["service z db none"])
-    since = a.do("stats-get")["events"] + 1
+    since = a.next_event()
     group = {"name": "g", "member": [{"name": "z"}, {"name": "b"}], "lease-time-us": 10 ** 6}
     for groups in [group], [group], [{**group, "lease-time-us": 2 * 10 ** 6}], []:
         a.do("change", {"groups": {"group": groups}})
@@ -252,13 +263,36 @@ def test_a_monitor_that_continues(*_):
     with contextlib.closing(Node("d")) as node:
         does(node, "node", "set", "name", "d")
         does(node, "peer", "add", "x", "addr", "10.0.0.9", "auth", "none")
-        since = str(node.json("stats")[0]["events"] + 1)
+        since = str(node.json("events")[-1]["seq"] + 1)
         with Subscriber(node, HBCTL, "-j", "monitor", "since", since) as monitor:
             monitor.states["x"] = "init"
             wait_for("its start", lambda: os.fstat(monitor.output.fileno()).st_size)
             run("rmmod", "hb")
             Node.load()
             wait_for("the end of the peer", lambda: not monitor.read())
+
+
+def test_a_number_of_an_earlier_module(*_):
+    """The next module has more events than the first, and its peer has died meanwhile."""
+    def load(peers):
+        run("rmmod", "hb")
+        Node.load()
+        does(node, "node", "set", "name", "d")
+        for number in range(peers):
+            does(node, "peer", "add", f"x{number}", "addr", f"10.0.0.{number + 9}", "auth", "none")
+        return node.json("events")[-1]["seq"] + 1
+
+    def kinds(since):
+        code, said = node.hbctl("-j", "monitor", "since", since, "--duration", "1s")
+        check(said, code, 0)
+        return [json.loads(line)["event"] for line in said.splitlines()]
+
+    with contextlib.closing(Node("d")) as node:
+        old, new = load(1), load(2)
+        for since in old, new - 3, new + 1:
+            check(since, kinds(since), ["lost", "state", "state", "snapshot", "snapshot", "sync"])
+        check("the oldest", kinds(1), ["state", "state", "sync"])
+        check("the next", kinds(new), ["sync"])
 
 
 def test_commands_that_outlive_the_module(_a, _b):
@@ -277,7 +311,7 @@ def test_commands_that_outlive_the_module(_a, _b):
                         "Address=10.0.0.1\n[Node x]\nAddress=10.0.0.9\n[Node y]\n"
                         "Address=10.0.0.8\n[Group g]\nNodes=e x y\n")
         does(node, "apply", file)
-        monitor = start("-j", "monitor", "--exec", f"echo $HB_PEER $HB_REASON $HB_SEQ >> {ran}")
+        monitor = start("-j", "monitor", "--exec", f"echo $HB_PEER $HB_REASON >> {ran}")
         down, service = start("wait", "down", "x"), start("service", "wait", "s", "state", "up")
         everybody, member = start("wait", "down", "all"), start("wait", "confirmed", "y")
         hasty = start("wait", "down", "x", "--timeout", "30s")
@@ -294,7 +328,7 @@ def test_commands_that_outlive_the_module(_a, _b):
         time.sleep(1)
         does(node, "apply", file)
         monitor.signal(signal.SIGCONT)
-        wait_for("the command", lambda: ran.exists() and "z added 1\n" in ran.read_text())
+        wait_for("the command", lambda: ran.exists() and "z added" in ran.read_text())
         wait_for("the new peers", lambda: monitor.read() == {"x": "init", "y": "init"})
         time.sleep(1)
         waiters = down, everybody, service, member

@@ -7,8 +7,10 @@
 import contextlib
 import ctypes
 import errno
+import itertools
 import os
 import re
+import select
 import signal
 import socket
 import struct
@@ -220,6 +222,31 @@ def test_node_and_connection(fleet):
     check("a wrong reason", hb.leave_cluster(conn, hb.REASON_PANIC) < 0, True)
     check("leave", hb.leave_cluster(conn, hb.REASON_REBOOT), 0)
     wait_for("the goodbye", lambda: fleet.nodes[1].peer("n1")["reason"] == "reboot")
+
+
+def test_the_list(fleet):
+    def listed():
+        if select.select([hb.watch_fd(watch)], [], [], 0)[0]:
+            assert hb.watch_update(watch) >= 0, hb.strerror(conn)
+        entries = itertools.takewhile(bool, (hb.watch_at(watch, i) for i in itertools.count()))
+        return {hb.entry_node(entry): (
+            hb.entry_alive(entry), hb.entry_state(entry), hb.entry_reason(entry),
+            hb.entry_blame_id(entry), hb.entry_incarnation(entry), hb.entry_address(entry, 0),
+            hb.entry_address(entry, 1)) for entry in entries}
+
+    node, other, _ = fleet.nodes
+    conn = connect(node)
+    check("a wrong name", fails(hb.watch_open, conn, "a b"), errno.EINVAL)
+    watch = get(hb.watch_open, conn, None)
+    rest = hb.BLAME_UNKNOWN, other.do("node-get")["incarnation"], fleet.address(2), None
+    wait_for("the list", lambda: listed().get("n2") == (True, "up", "none", *rest))
+    with other.silent():
+        wait_for("the death", lambda: listed()["n2"] == (False, "down", "timeout", *rest))
+    wait_for("the return", fleet.is_up)
+    check("the rest", (list(listed()), hb.watch_is_partial(watch), hb.watch_trouble(watch)),
+          (["n1", "n2", "n3"], False, None))
+    hb.watch_close(watch)
+    hb.close(conn)
 
 
 def test_peers_and_events(fleet):

@@ -32,6 +32,19 @@ def test_monitor(a, b):
         follows(a, b, monitor, '"to":"%s"')
 
 
+def test_watch(a, b):
+    meet(a, b)
+    with hbctl(a, "-j", "watch") as watch:
+        watch.says("\n")
+        for pause in PAUSES:
+            for enabled, (to, shown) in enumerate((("left", "unknown"), ("up", "up"))):
+                sleep(pause)
+                event = state(a, to)
+                change(b, a, enabled=enabled)
+                said = watch.says(f'"10.0.0.2"],"state":"{shown}"', 2 * PROGRAM)
+                check_time(to, said - event.time(), PROGRAM)
+
+
 def test_monitor_does_not_wait_for_its_command(a, b):
     """The commands run for longer than the whole test."""
     meet(a, b)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: LGPL-2.1-or-later
-/* Print the state of each peer, then each change. Only "up" means alive.
+/* Print the state of each peer, then each change.
  *
  * In the top folder of a checkout, after make:
  *
