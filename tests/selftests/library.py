@@ -234,7 +234,7 @@ def test_the_list(fleet):
             hb.entry_blame_id(entry), hb.entry_incarnation(entry), hb.entry_address(entry, 0),
             hb.entry_address(entry, 1)) for entry in entries}
 
-    node, other, _ = fleet.nodes
+    node, other, _ = set_group(fleet, 3)
     conn = connect(node)
     check("a wrong name", fails(hb.watch_open, conn, "a b"), errno.EINVAL)
     watch = get(hb.watch_open, conn, None)

@@ -837,7 +837,7 @@ def test_haproxy_hangs(fleet):
         wait_for("a fault", lambda: faults(fleet))
         check("why", faults(fleet)[0][2], "HAProxy: no end after 10 s")
         put(fleet, "up")
-        fleet.actor.wait("n2 web failed -> up")
+        fleet.actor.wait("n2 web frozen -> up")
         proxy.process.send_signal(signal.SIGCONT)
         wait_for("no fault", lambda: faults(fleet) == [] and is_idle())
         check("states", proxy.states(), {"n2": UP})
