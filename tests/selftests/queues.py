@@ -74,6 +74,14 @@ def test_a_death_waits_for_no_service(a, b):
         wait_for("the commands", lambda: {"service b quick", "state b down"} <= set(it.ran()))
 
 
+def test_a_service_has_a_queue_for_each_node(a, b):
+    with Monitor(a, "[ $HB_EVENT$HB_PEER != serviceb ] || sleep 1000") as it:
+        does(b, "service add web")
+        does(a, "service wait b:web state stopped")
+        does(a, "service add web")
+        wait_for("the command", lambda: "service a web" in it.ran())
+
+
 def test_a_blocked_queue_outlives_the_monitor(a, b):
     with Monitor(a, "[ $HB_EVENT$HB_STATE != statedown ] || sleep 100") as it:
         flap(a, b)

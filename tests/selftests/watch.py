@@ -114,6 +114,13 @@ def test_evidence_against_a_service(a, b):
         check("warning", typo.warnings(), "hbctl: no node that hb has heard has the service wbe\n")
 
 
+def test_a_service_with_a_longer_name(a, b):
+    does(b, "service add web-2 state failed")
+    does(a, "service wait web-2 state failed")
+    with Watch(a, "web") as web:
+        web.shows(a="up", b="up")
+
+
 def test_a_service_returns_with_its_node(a, b):
     """No event tells its state, and the ring of events has forgotten it."""
     with b.silent():

@@ -113,6 +113,21 @@ def test_a_start_is_no_failure(a, _b):
         assert {"m": "down failed"} not in map(brief, web.lines()[seen:]), web.lines()
 
 
+def test_a_slow_test_says_nothing_of_the_next_program(a, _b):
+    configure(f"{UNIT}Check=sh -c 'test ! -e {SICK} && sleep 5'\nCheckTimeout=10s\n")
+    time.sleep(22)
+    with Watch(a, "web") as web:
+        web.shows(m="up")
+        SICK.touch()
+        systemctl("restart web")
+        wait_for("its end", lambda: not web.entry("m")["alive"])
+        with web.keeps():
+            time.sleep(5)
+        SICK.unlink()
+        configure(UNIT + CHECK)
+        web.shows(m="up")
+
+
 def test_changes_and_stops_of_hb_change_nothing(a, _b):
     with Watch(a, "web") as web:
         web.shows(m="up")
