@@ -339,6 +339,7 @@ def test_a_slow_reader(a, b):
             for command in 10 * ["leave", "peer enable all"] + ["leave reboot"]:
                 time.sleep(2)
                 does(b, command)
+            time.sleep(3)
             lines = b""
             while select.select([reader], [], [], 2)[0]:
                 lines += os.read(reader, 1 << 20)
