@@ -261,7 +261,7 @@ def test_a_check_rides_out_a_restart_and_finds_a_hang(*_):
         await_candidate()
         do("systemctl", "stop", "hb")
         check("the checker without hb", checker(), "0")
-        service_becomes("failed")
+        service_becomes("unknown")
         do("systemctl", "start", "hb")
         await_candidate()
     disable("www.service")
