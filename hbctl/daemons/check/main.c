@@ -26,8 +26,7 @@
 #include "state/services.h"
 
 /* @last: the result that the journal has; at first, a success is no news
- * @active_ns: the start of the unit of Run that @streak belongs to
- * @program: likewise for the service's own Unit, see program_read()
+ * @program: the run that @streak belongs to, or 0 while no program runs
  */
 struct checker {
 	const char *name;
@@ -38,7 +37,7 @@ struct checker {
 	struct hb_runner runner;
 	struct streak streak;
 	struct hb_outcome last;
-	__u64 active_ns, program;
+	__u64 program;
 };
 
 static __u64 timeout_ns(const struct checker *c)
@@ -175,19 +174,22 @@ static __u64 program_read(const struct checker *c)
 	return number;
 }
 
-/* Whether the same program has run since the last call */
+/* Whether the same program has run since the last call. The unit of Run is
+ * known by its start.
+ */
 static bool program_stays(struct checker *c)
 {
 	__u64 was = c->program;
 
-	c->program = program_read(c);
+	c->program = c->check.unit ? hb_run_note_read(c->check.unit).active_ns :
+				     program_read(c);
 	if (c->program != was)
 		c->streak = (struct streak){ };
 	return was && c->program == was;
 }
 
-/* The tests of an earlier program say nothing about the present one. */
-static enum verdict own_test_take(struct checker *c)
+/* A test counts only if one run of the program has lasted through all of it. */
+static enum verdict program_test_take(struct checker *c)
 {
 	enum verdict verdict;
 
@@ -196,29 +198,6 @@ static enum verdict own_test_take(struct checker *c)
 		return VERDICT_KEEP;
 	verdict = test_take(c);
 	return program_stays(c) ? verdict : VERDICT_KEEP;
-}
-
-/* Whether the unit of Run has been active since the last call */
-static bool unit_stays_active(struct checker *c)
-{
-	__u64 was_ns = c->active_ns;
-
-	c->active_ns = hb_run_note_read(c->check.unit).active_ns;
-	if (c->active_ns != was_ns)
-		c->streak = (struct streak){ };
-	return was_ns && c->active_ns == was_ns;
-}
-
-/* A test counts only if one run of the unit has lasted through all of it. */
-static enum verdict unit_test_take(struct checker *c)
-{
-	enum verdict verdict;
-
-	unit_stays_active(c);
-	if (!c->active_ns)
-		return VERDICT_KEEP;
-	verdict = test_take(c);
-	return unit_stays_active(c) ? verdict : VERDICT_KEEP;
 }
 
 /* hb-units stops the service with its unit, see daemons/units/run-check.c. But
@@ -237,7 +216,7 @@ static int unit_verdict_send(const struct checker *c, enum verdict verdict)
 	if (service)
 		up = hb_uint(service, HB_A_SERVICE_STATE) ==
 		     HB_SERVICE_STATE_UP;
-	if (service && !c->active_ns &&
+	if (service && !c->program &&
 	    hb_uint(service, HB_A_SERVICE_REASON) ==
 	    HB_SERVICE_REASON_NO_FOLLOWER)
 		err = hb_service_set_stopped(c->conn, c->name);
@@ -272,7 +251,7 @@ static int checker_run(struct checker *c)
 				       "the Check of %s has changed, so it needs a restart",
 				       c->name);
 		next_ns = hb_deadline(c->check.interval_us * NS_PER_US);
-		verdict = c->check.unit ? unit_test_take(c) : own_test_take(c);
+		verdict = program_test_take(c);
 		if (!has_module())
 			break;
 		err = c->check.unit ? unit_verdict_send(c, verdict) :
